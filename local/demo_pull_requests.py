@@ -1,6 +1,5 @@
 """The chapters of `make demo` in which a pull request is planned, approved and merged."""
 
-import html
 import json
 import re
 import secrets
@@ -146,12 +145,12 @@ class PullRequestChapters:
         return text
 
     def shows(self, pull: PullRequest, part: str) -> None:
-        """Prints the summary of that comment."""
+        """Prints that comment without its folds."""
         text = self.comment(pull, part)
         self.narrator.tell("", f"(plangate's comment on #{pull.number})")
-        changes = "".join(f"{html.unescape(title)}\n" for title in re.findall("<summary><code>(.+)</code></summary>", text))
-        for line in re.sub(r"\[([^\]]+)\]\([^)]+\)", r"\1", text.partition("<details")[0] + changes + text.rpartition("</details>")[2]).splitlines():
-            if line and not line.startswith(("<!--", "<sub>", "pull request", "|---", "Commands:")):
+        unfolded = re.sub(r"(?s)<details.*?</details>", "", text)
+        for line in re.sub(r"\[([^\]]+)\]\([^)]+\)", r"\1", unfolded).splitlines():
+            if line and not line.startswith(("<!--", "<sub>", "pull request", "|---", "```")):
                 self.narrator.output(line)
 
     def show_card(self, message: Message) -> None:

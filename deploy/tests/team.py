@@ -60,12 +60,12 @@ class Team:
 
     # -- GitHub ---------------------------------------------------------------------------------------------------
 
-    def job(self, pull):
+    def job(self, pull, fails=False):
         """Runs the installer's job for the newest commit, or for the merge."""
         subject = f"{self.repository.subject}:{'ref:refs/heads/main' if pull.merge_commit else 'pull_request'}"
         done = run_on_github(self.clone, pull, subject, self.clone.folder.parent / f"job-{secrets.token_hex(4)}")
         print(f"(the job of #{pull.number})\n{done.stdout}{done.stderr}")
-        assert done.returncode == 0
+        assert bool(done.returncode) == fails
         self.reads(done.stdout + done.stderr)
 
     def check_passes(self, pull):

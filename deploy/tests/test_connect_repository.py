@@ -118,7 +118,7 @@ def test_five_commands_lead_to_a_plan_comment_on_github(clone, tmp_path):
         done = run_on_github(clone, pull, f"{repository.subject}:pull_request", tmp_path / "job")
         assert done.returncode == 0, done.stdout + done.stderr
         comment = comment_with(github, pull, "large")
-        assert "small" in comment and "1 of 3 workspaces" in comment
+        assert "small" in comment and "workspaces" not in comment
 
         for number, subject in enumerate([f"{other.subject}:pull_request", "repo:acme/infrastructure:pull_request", f"{repository.subject}:ref:refs/heads/x"]):
             refused = run_on_github(clone, pull, subject, tmp_path / f"stranger-{number}")

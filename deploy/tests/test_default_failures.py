@@ -48,7 +48,7 @@ def test_a_colleague_with_only_slack_reads_seven_errors_and_fixes_an_apply(team)
 
         for number, (text, error) in enumerate(FAILING_PLANS.items()):
             pull = team.github.open(team.repository, "bob", f"broken-{number}", {"app/broken.tf": text}, f"Break the plan, way {number}")
-            team.job(pull)
+            team.job(pull, fails=True)
             see_why(team, browser, pull, "Plan failed", error)
             team.github.close(pull, "bob")
 

@@ -22,9 +22,9 @@ def plans(merges: int) -> list[int]:
         for number in range(merges):
             shop = TeamRepository(world, github, f"shop{number}", pathlib.Path(folder, f"shop{number}"), GRANTS, rules, ("test",))
             change = shop.opens("alice", "cache", {"modules/queue/cache.tf": 'resource "terraform_data" "cache" {}\n'})
-            shop.comment(change, "Will be applied after the merge")
+            shop.comment(change, "The merge makes a new plan")
             before = len(shop.runs("test"))
             shop.merges_and_plans_once("alice", change, squash=True)
-            shop.comment(change, "Awaiting approval")
+            shop.comment(change, "Needs approval")
             counts.append(len(shop.runs("test")) - before)
     return counts

@@ -135,8 +135,8 @@ class TeamRepository:
     def shows(self, pull, run):
         """Waits until the comment has the result of a run. A look that began before this result would refuse the next command."""
         def is_settled():
-            lines = [line for comment in self.forge.own_comments(pull) for line in comment.body.splitlines() if run.id in line]
-            return lines and not any("⏳" in line for line in lines)
+            text = "".join(comment.body for comment in self.forge.own_comments(pull))
+            return run.id in text and "⏳ Planning" not in text and "⏳ Applying" not in text
         self.forge.server.wait(is_settled, f"the result of {run.id} in {pull.url}")
 
     def refuses(self, comment):

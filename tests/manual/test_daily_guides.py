@@ -38,7 +38,7 @@ def test_a_release_is_read_approved_and_rolled_back(laptop, tmp_path):
     run = proposed("Release 1.5.0, and end the sale")
     slack = re.search(r"(http://\S+), a page that fakes Slack", laptop.started)[1]
     with Examples("release") as examples:
-        assert "[Review] [Reject…]" in showing(f"{slack}/newest.txt", run)
+        assert "[Review] [Reject…]" in showing(f"{slack}/newest.txt", "end the sale")
         examples.console("approve", bob.run(f"plangate approve {run}", answers=[("[y/N]", "y")]))
         bob.output(f"plangate watch {run} --interval 0.2")
         examples.console("rollback", alice.run("plangate rollback shop --watch", expect=8))

@@ -41,7 +41,7 @@ def test_a_configuration_goes_from_a_push_to_its_apply(laptop, clone, tmp_path):
         pushed = "".join(map(alice.run, commands))
         examples.console("push", pushed)
         page = re.search(r"http://\S+", pushed)[0]
-        showing(f"{page}.md", "`+1`")
+        showing(f"{page}.md", "1 to add")
         assert "<b>plangate[bot]</b>" in showing(page, "Log of the job")
 
         # The first apply is approved after its merge.
@@ -56,7 +56,7 @@ def test_a_configuration_goes_from_a_push_to_its_apply(laptop, clone, tmp_path):
         examples.given("configuration", "hcl", TOPIC)
         alice.commit("Add a topic for refunds")
         page = re.search(r"http://\S+", alice.output("git push origin refunds"))[0]
-        examples.comment("planned", showing(f"{page}.md", "`+1`"))
+        examples.comment("planned", showing(f"{page}.md", "1 to add"))
         reviewed, *earlier = runs(bob)
 
         review_and_merge(page)

@@ -85,7 +85,7 @@ def test_a_failed_plan_its_fix_twenty_approvals_a_failed_apply_its_retry_and_a_d
     typo = f"environments/{TEAMS[0]}/subnet.tf"
     change = github.open(shop.repository, "paula", "migration", {typo: TYPO})
     shop.pipeline.plans(change, expect=4)
-    failed_plan, = re.findall(r"\[See why it failed\]\((.+?)\)", shop.comment(change, "See why it failed"))
+    failed_plan, = re.findall(r"see why \[in the console\]\((.+?)\)", shop.comment(change, "see why"))
     shop.has_status(change, **{TEAMS[0]: "failed"})
     assert github.checks(change)[f"plangate/shop-{TEAMS[0]}"].fields["details_url"] == failed_plan
     for name, browser in (("paula", paula), ("ruben", ruben)):
@@ -97,7 +97,7 @@ def test_a_failed_plan_its_fix_twenty_approvals_a_failed_apply_its_retry_and_a_d
 
     # Its fix, with a change of all teams.
     shop.pushes("paula", change, {typo: TYPO.replace("40", "8"), "modules/database/migration.tf": MIGRATION.format(outages=outage.parent)})
-    pull_request, = re.findall(r"\[Open in console\]\((.+?)\)", shop.comment(change, "Same change in 19 workspaces"))
+    pull_request, = re.findall(r"\[Full plan\]\((.+?)\)", shop.comment(change, "Same change in 19 workspaces"))
     page = read(ruben, pull_request)
     assert "Same change in 19 workspaces" in page and "Approve and apply" not in page, page
 
@@ -120,7 +120,7 @@ def test_a_failed_plan_its_fix_twenty_approvals_a_failed_apply_its_retry_and_a_d
     failed_apply = link_in_slack(f"shop-{UNLUCKY}: the apply failed")
     page = read(ruben, failed_apply)
     assert "database is down" not in page and "Retry" not in page, page
-    shop.comment(change, "To try again")
+    shop.comment(change, "` to retry")
     page = read(paula, failed_apply)
     assert "database is down" in page and "2 of 3 done" in page, page
 

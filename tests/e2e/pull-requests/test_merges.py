@@ -50,7 +50,7 @@ def test_a_direct_push_requires_a_person_and_the_next_release_only_its_check(wor
 
     def release(branch, files):
         change = merge(shop, branch, files)
-        shop.comment(change, "Checks are pending: `scan`")
+        shop.comment(change, "pending checks: `scan`")
         forge.report(change, "unrelated", "failure" if service == "github" else "manual", commit=change.merge_commit)
         forge.report(change, "scan", "success", commit=change.merge_commit)
         return change
@@ -98,7 +98,7 @@ def test_a_forbidden_change_fails_its_status_and_is_not_applied_after_a_merge(wo
     change = shop.forge.open(shop.repository, AUTHOR, "app", resource("app", "v1"))
     shop.pipeline.plans(change, expect=4)
     shop.has_status(change, test="failed")
-    shop.comment(change, "`no-apps` forbids this change", entry["message"], "**Next:** Change the configuration")
+    shop.comment(change, "`no-apps` forbids this change", entry["message"], "**Next:** change the configuration")
 
     shop.forge.review(change, REVIEWER)
     shop.merges_and_plans_once(AUTHOR, change)
@@ -119,7 +119,7 @@ def test_a_merge_without_a_run_is_announced_withdrawn_and_dismissed(world, team)
     github.comment(change, AUTHOR, "/plangate cancel")
     assert f"{AUTHOR} canceled #{change.number}" in world.slack.about("Auto-approval is paused").text
     github.report(change, "links", "success")
-    shop.comment(change, "withdrew this merge")
+    shop.comment(change, "merge a revert or a correction")
     assert [run.record["kind"] for run in shop.runs("test")].count("applicable") == 1
 
     paused, = (entry for entry in approver.cli("status").json["problems"] if entry["state"] == "paused")

@@ -19,7 +19,7 @@ from test_pull_requests import APPROVER, AUTHOR, REVIEWER
 pytestmark = pytest.mark.xdist_group("one-decision")
 world, secrets_stay_where_they_belong, branch_role = shared.world, shared.secrets_stay_where_they_belong, shared.branch_role
 AS_INSTALLED = {"apply": "on-merge", "decide": True, "reviewer_may_merge": True, "reviewer_may_merge_bots": True}
-NEEDS_A_REVIEW = "The latest commit needs a review"
+NEEDS_A_REVIEW = "to review the latest commit"
 
 
 @pytest.fixture(scope="module")
@@ -69,7 +69,7 @@ def test_planning_a_commit_again_keeps_its_run_and_the_approvals(shop: TeamRepos
         repeated = shop.newest("test", runs + 1).ended_well("planned")
         assert repeated.record["on_merge"]["earlier"] == {"run": run.id, "comparison": "same"}
         assert run.status == "awaiting_approval"
-        shop.comment(change, run.id, f"Approved by `{REVIEWER}`")
+        shop.comment(change, run.id, f"Approved by {REVIEWER}")
         has_status(shop, change, "passed")
     merges_the_reviewed_plan(shop, change, run, REVIEWER)
 
@@ -97,7 +97,7 @@ def test_late_reads_neither_void_a_review_nor_let_an_early_one_count(world: Any,
                 reviews(shop, change)
             post.open()
             run.wait("awaiting_approval")
-        assert f"Approved by `{REVIEWER}`" not in shop.comment(change, run.id, "terraform_data.unseen")
+        assert f"Approved by {REVIEWER}" not in shop.comment(change, run.id, "terraform_data.unseen")
         waits_after_the_merge(shop, change, run)
 
 

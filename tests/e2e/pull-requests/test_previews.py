@@ -102,7 +102,7 @@ def apply(shop: TeamRepository, branch: str, files: Files) -> None:
     # A function can miss a new workspace for five seconds, and drops its events then. The job's report ends that.
     plans(shop, pull)
     merged(shop, pull)
-    shop.comment(pull, "To apply")
+    shop.comment(pull, "` to apply.")
     shop.forge.comment(pull, AUTHOR, "/plangate apply")
     run = apply_of(shop, pull).wait("awaiting_approval")
     run.approve(APPROVER)
@@ -159,7 +159,7 @@ def test_a_preview_equals_the_plan_after_the_merge_or_says_why_not(world: Any, t
     shop.forge.comment(slow, AUTHOR, "/plangate plan")
     again = shop.newest("test", count + 1).wait("planned")
     assert resources_of(again)["fast"]["actions"] == ["delete"]
-    assert first_line(shop, slow, "terraform_data.fast will be destroyed").startswith("**Warning:** This branch is behind `main`")
+    assert first_line(shop, slow, "terraform_data.fast will be destroyed", "update the branch").startswith("### Out of date")
 
     # The advice helps.
     preview = plans(shop, slow)

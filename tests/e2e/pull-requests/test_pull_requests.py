@@ -101,12 +101,12 @@ def test_a_change_of_a_module_is_reviewed_applied_at_the_second_attempt_and_merg
     change = shop.opens(AUTHOR, "larger", {"modules/database/main.tf": LIMITED.replace("default = 1", "default = 11")})
     shop.has_status(change, test=None, staging="waiting", production="waiting")
     assert shop.runs("test") == [] and [len(shop.runs(name)) for name in ("staging", "production")] == [1, 1]
-    shop.comment(change, "affects 2 of 3 workspaces", "module.database.terraform_data.database")
+    shop.comment(change, " · 2 workspaces", "module.database.terraform_data.database")
 
     # All that is missing is named at once.
     github.report(change, "tests", None)
     shop.refuses(github.comment(change, AUTHOR, "/plangate apply"))
-    shop.comment(change, "needs a review", "`tests`")
+    shop.comment(change, "Needs a review: ", "`tests`")
     github.report(change, "tests", "success")
     github.review(change, REVIEWER)
     github.comment(change, AUTHOR, f"/plangate apply {shop.name}-staging")
@@ -117,7 +117,7 @@ def test_a_change_of_a_module_is_reviewed_applied_at_the_second_attempt_and_merg
     run.approve(REVIEWER)
     run.ended_well("failed", "apply-errored")
     line = LIMITED[:LIMITED.index("provisioner")].count("\n") + 1
-    shop.comment(change, f"`modules/database/main.tf` line {line}, `module.database.terraform_data.database`")
+    shop.comment(change, f"`modules/database/main.tf:{line}`", "in `module.database.terraform_data.database`", "1 of 2 done")
     shop.has_status(change, staging="failed")
 
     # A new commit needs a new review.
@@ -138,7 +138,7 @@ def test_a_change_of_a_module_is_reviewed_applied_at_the_second_attempt_and_merg
 
     shop.merges(REVIEWER, change)
     assert [shop.newest(name, count).end() for name, count in (("staging", 5), ("production", 4))] == ["no_changes"] * 2
-    shop.comment(change, change.merge_commit[:7], f"Applied, approved by `{REVIEWER}`")
+    shop.comment(change, change.merge_commit[:7], "✅ Applied", f"Approved by {REVIEWER}")
 
 
 def test_push_review_merge_and_one_press_in_slack_apply_three_environments(world, team):
@@ -167,7 +167,7 @@ def test_push_review_merge_and_one_press_in_slack_apply_three_environments(world
 def test_the_job_of_a_merge_plans_by_itself_if_no_apply_is_proposed(world, team):
     shop = team(environments=("production",), rules={"apply": "after-merge", "propose_on_merge": True})
     change = shop.opens(AUTHOR, "unreviewed", larger(3))
-    shop.comment(change, "Before you merge")
+    shop.comment(change, "Needs a review")
     reported, = shop.merges_and_plans_once(AUTHOR, change)
     assert (reported["kind"], reported["status"]) == ("plan-only", "planned")
     world.github.review(change, REVIEWER)
@@ -180,7 +180,7 @@ def test_one_pull_request_applies_three_layers_in_two_environments_in_order(worl
     keys = [f"{layer}-{environment}" for layer in LAYERS for environment in ENVIRONMENTS]
     change = layers.opens(AUTHOR, "layers", files)
     layers.has_status(change, **dict.fromkeys(keys, "waiting"))
-    layers.comment(change, "planned once the outputs of `plain-cluster-production` are applied")
+    layers.comment(change, "planned after applying `plain-cluster-production`")
     for run in layers.applies(change, *keys):
         passes(run)
     layers.has_status(change, **dict.fromkeys(keys, "passed"))
@@ -202,7 +202,7 @@ def test_a_merge_request_on_gitlab_is_planned_applied_and_merged(world, team):
     shop.pipeline.plans(change)
     shop.has_status(change, test="passed", production="waiting")
     gitlab.comment(change, AUTHOR, "/plangate apply")
-    shop.comment(change, "needs a review")
+    shop.comment(change, "Needs a review: ")
     gitlab.review(change, REVIEWER)
     gitlab.comment(change, AUTHOR, "/plangate apply")
     run = shop.newest("production", 2).wait("awaiting_approval")
@@ -240,7 +240,7 @@ def test_the_buttons_of_a_check_do_what_the_commands_do(world, production):
     production.has_status(change, production="waiting")
     change.draft, pressed = True, github.checks(change)[f"plangate/{production.name}-production"]
     github.press(change, AUTHOR, pressed.name, "apply")
-    production.comment(change, "is a draft", AUTHOR)
+    production.comment(change, "does not apply a draft", AUTHOR)
     github.server.wait(lambda: github.checks(change)[pressed.name].fields["output"] == pressed.fields["output"], "the status as it was")
     change.draft = False
     delivery = github.press(change, AUTHOR, f"plangate/{production.name}-production", "apply")
@@ -320,14 +320,14 @@ def test_every_grant_of_the_functions_for_pull_requests_is_used(world, team):
         assert (run.record["decision"]["by"]["person"], run.record["decision"]["projection"]) == (REVIEWER, run.digest)
 
         shop.pushes(AUTHOR, change, {file: None})
-        shop.comment(change, "`-1`", "reserved for this pull request")
+        shop.comment(change, "1 to destroy", "reserved for this pull request")
         shop.has_status(change, production="waiting")
         github.comment(change, AUTHOR, "/plangate apply")
         run = shop.newest("production", 5).wait("awaiting_approval")
         github.push(shop.repository, AUTHOR, {file: 'resource "terraform_data" "cache" { inptu = 1 }\n', "environments/new/main.tf": ""}, change.branch)
         shop.pipeline.plans(change, expect=2)
         run.ended_well("canceled")
-        shop.comment(change, f"`{file}` line 1", "Unsupported argument", "No workspace exists for `environments/new`")
+        shop.comment(change, f"`{file}:1`", "Unsupported argument", "No workspace exists for `environments/new`")
         shop.pushes(AUTHOR, change, {file: None, "environments/new/main.tf": None, "environments/production/main.tf": 'variable "database_password" {}\n'})
         shop.comment(change, "requires the `destroy` permission")
 

@@ -118,7 +118,7 @@ def reviewed_long_ago(shop: TeamRepository, branch: str, files: dict[str, str]) 
     shop.comment(change, "terraform_data.login will be")
     reviews(shop, change)
     wait_until(lambda: run.record["on_merge"].get("reviews"), "the review in the run")
-    shop.comment(change, f"Approved by `{REVIEWER}`")
+    shop.comment(change, f"Approved by {REVIEWER}")
     ages(run)
     return change, run
 

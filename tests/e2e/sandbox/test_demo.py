@@ -60,7 +60,7 @@ def test_the_story_is_short_and_names_what_is_lost_and_opened(tmp_path):
         "The plan that was reviewed is applied", "A routine change is auto-approved", "A dangerous change is approved in Slack", "A stale plan is not applied",
         "An auditor verifies the audit log"]
     assert len(demo.text.splitlines()) <= 120
-    assert all(words in demo.text for words in ("Autumn sale", "Critical: All data in table ledger will be lost", "Port 22 opens", "a recording"))
+    assert all(words in demo.text for words in ("Autumn sale", "🔴 All data in table ledger will be lost", "Port 22 opens", "a recording"))
 
 
 @pytest.mark.stack
