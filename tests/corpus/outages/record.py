@@ -126,9 +126,10 @@ def echo(resources: list[Json]) -> None:
             groups = ["referenced_security_group_id", "source_security_group_id"]
             sources = {"cidr_blocks": ["cidr_ipv4"], "prefix_list_ids": ["prefix_list_id"], "security_groups": groups}
             rule: Json = {key: [values[name] for name in names if values.get(name)] for key, names in sources.items()}
+            rule["cidr_blocks"] += values.get("cidr_blocks") or []
             rule |= {name: values[name] or 0 for name in ("from_port", "to_port")} | {"description": "", "ipv6_cidr_blocks": [], "self": False}
             rule["protocol"] = values.get("protocol") or values["ip_protocol"]
-            owners[values["security_group_id"]]["egress" if "egress" in kind else "ingress"].append(rule)
+            owners[values["security_group_id"]][values.get("type") or ("egress" if "egress" in kind else "ingress")].append(rule)
 
 
 def tagged(text: str, tag: str) -> str:
