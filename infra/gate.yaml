@@ -3799,7 +3799,10 @@ Resources:
       FunctionResponseTypes: [ReportBatchItemFailures]
       MaximumRetryAttempts: 20
       MaximumRecordAgeInSeconds: 3600
-      FilterCriteria: {Filters: [{Pattern: '{"eventName":["INSERT","MODIFY"],"dynamodb":{"Keys":{"pk":{"S":[{"prefix":"EVENT#"},{"prefix":"REPORT#"},{"prefix":"RUN#"}]}}}}'}]}
+      FilterCriteria:
+        Filters:
+        - Pattern: '{"eventName":["INSERT","MODIFY"],"dynamodb":{"Keys":{"pk":{"S":[{"prefix":"EVENT#"},{"prefix":"REPORT#"},{"prefix":"RUN#"}]}}}}'
+        - Pattern: '{"eventName":["INSERT","MODIFY"],"dynamodb":{"Keys":{"pk":{"S":[{"prefix":"NOTICE#"}]},"sk":{"S":["FAILURE#POSTED"]}}}}'
       DestinationConfig: {OnFailure: {Destination: !GetAtt PullRequestsFailures.Arn}}
   PullRequestsFailures:
     Type: AWS::SQS::Queue

@@ -104,14 +104,14 @@ def see_why(team, browser, pull, state, error):
 
 
 def fix(team, failed):
-    """Bob fixes alice's merge, so each of them approves the part of the other."""
+    """Bob fixes alice's merge. Without carol, each of them approves the part of the other."""
     pull = team.github.open(team.repository, "bob", "fix", {"app/limits.tf": limits(50)}, "Lower the limit")
     team.job(pull)
-    comment = team.comment(pull, "alice and bob approve")
+    comment = team.comment(pull, "alice, bob or carol approves")
     assert "paused" in comment and f"`#{failed.number}`" in comment
 
     approve(team, "Lower the limit", "bob")
-    team.comment(pull, "alice approves")
+    team.comment(pull, "alice or carol approves")
     card = approve(team, "Lower the limit", "alice")
     team.comment(pull, "### Needs a review")
     team.slack.wait(lambda: "Needs a review" in card.text, "the missing review on the card")

@@ -3,6 +3,7 @@
 use plangate_control::Error;
 use plangate_control::background::notices::Topic;
 use plangate_control::documents::find_workspace;
+use plangate_control::pull_requests::events;
 use plangate_records::run::Run;
 use plangate_slack::{CallError, Message, Subject};
 
@@ -26,6 +27,10 @@ impl<C> Notifier<'_, C> {
         let subject = Subject { run, workspace: &workspace.name, projection: None, limits: None, next };
         let Some(message) = Message::failed_apply(&subject, self.has_failure_links) else { return Ok(()) };
         let message = self.link_to(run, message);
-        self.post_once(Topic::FailedApply(&run.id), &slack.channel, &message, None).await
+        self.post_once(Topic::FailedApply(&run.id), &slack.channel, &message, None).await?;
+        match run.pull_request_id().filter(|_| self.has_failure_links) {
+            Some(id) => events::wake_for_card(self.store, &id, self.now).await,
+            None => Ok(()),
+        }
     }
 }

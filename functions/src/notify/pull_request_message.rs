@@ -10,7 +10,7 @@ use plangate_control::background::notices::{Announcement, LeasedNotice, Topic};
 use plangate_control::background::{notices, run_batches};
 use plangate_control::documents::{find_workspace, judged_limits};
 use plangate_control::pull_requests::checklists::Checklists;
-use plangate_control::pull_requests::records;
+use plangate_control::pull_requests::{events, records};
 use plangate_policy::Limits;
 use plangate_records::advice::NextStep;
 use plangate_records::run::Run;
@@ -43,6 +43,8 @@ pub(super) struct Update {
     /// A reply that notifies the channel.
     pub(super) news: Option<Message>,
     pub(super) announcements: BTreeMap<RunId, Announcement>,
+    /// Whether the comment waits for this message, to link to its *See why*.
+    pub(super) has_failure: bool,
 }
 
 impl<C> Notifier<'_, C> {
@@ -86,7 +88,11 @@ impl<C> Notifier<'_, C> {
         // The runs are read after the lease, so no other process shows older statuses later.
         let mut leased = self.wait_for_lease(topic, channel).await?;
         match self.prepare(id, run, &mut leased).await {
-            Ok(Some(update)) => self.send(leased, update).await,
+            Ok(Some(update)) => {
+                let is_awaited = leased.notice.posted.is_none() && update.has_failure;
+                self.send(leased, update).await?;
+                if is_awaited { events::wake_for_card(self.store, id, self.now).await } else { Ok(()) }
+            }
             nothing => notices::release(self.store, leased, None, self.now).await.and(nothing.map(drop)),
         }
     }
@@ -169,7 +175,8 @@ impl<C> Notifier<'_, C> {
             first.map(|listed| (&listed.run, listed.workspace.name.as_str())).chain(reaching(Announcement::Announced)),
         );
         let news = PullRequestRuns::news(id.number, &new, &reaching(Announcement::Reminded));
-        Ok(Some(Update { message: built.message, short, news, announcements }))
+        let has_failure = runs.iter().any(|listed| has_failed_plan(&listed.run));
+        Ok(Some(Update { message: built.message, short, news, announcements, has_failure }))
     }
 
     /// Returns the message about `runs`, and its short form. Without a pull request, they verify migrated states.
@@ -239,7 +246,7 @@ impl<C> Notifier<'_, C> {
     where
         C: AsyncFn() -> Result<M, CallError>,
     {
-        let Update { message, short, news, announcements } = update;
+        let Update { message, short, news, announcements, .. } = update;
         let channel = &leased.notice.channel;
         let called = async {
             let messenger = (self.connect)().await?;

@@ -77,6 +77,12 @@ impl<C> Notifier<'_, C> {
         for batch in &built.batches {
             run_batches::store(self.store, batch, self.now).await?;
         }
-        Ok(Some(Update { message: built.message, short, news: None, announcements: notice.runs.clone() }))
+        Ok(Some(Update {
+            message: built.message,
+            short,
+            news: None,
+            announcements: notice.runs.clone(),
+            has_failure: false,
+        }))
     }
 }

@@ -810,7 +810,7 @@ impl<'a> Reconciler<'a> {
     }
 
     async fn write(&mut self) -> Result<(), ReconcileError> {
-        let Worker { store, objects, pages, console, decisions, condensing, pauses, .. } = *self.worker;
+        let Worker { store, objects, pages, console, decisions, condensing, .. } = *self.worker;
         let record = self.leased.record.clone();
         let some_lack_credentials = decisions.issuer.is_empty()
             && !self.situation.newest.is_empty()
@@ -829,7 +829,7 @@ impl<'a> Reconciler<'a> {
         // Before the forge, which can be slow or over its limit. The card of a failed plan follows this write.
         display.checklists(&self.situation).store(store, id, now).await?;
 
-        let cards = Box::pin(SlackCards::find(store, id, &display, pauses, now)).await?;
+        let cards = Box::pin(SlackCards::find(store, id, &display, now)).await?;
         if cards.is_one_due {
             self.look_again_at.get_or_insert(now);
         }

@@ -1,7 +1,6 @@
 //! The links from a comment to the cards in Slack that its steps name.
 
 use std::collections::{BTreeMap, btree_map::Entry};
-use std::time::Duration;
 
 use plangate_base::ids::WorkspaceId;
 use plangate_base::time::Timestamp;
@@ -17,38 +16,17 @@ use crate::display::{PullRequestView, Row};
 
 /// For so long after a failure its card is expected, in seconds. After that the link leads to the channel.
 const MAX_POSTING_SECONDS: u32 = 300;
-/// A card that takes longer gets its link with the next schedule.
-const WAITING_ROUNDS: usize = 3;
 
 #[derive(Debug, Default)]
 pub(crate) struct SlackCards {
     /// The URL for each workspace, and whether it is for a failure.
     urls: BTreeMap<WorkspaceId, (String, bool)>,
-    /// Whether the card of a failure is not posted yet.
+    /// Whether the card of a failure is not posted yet. `notify` asks for another look when it is.
     pub(crate) is_one_due: bool,
 }
 
 impl SlackCards {
-    /// Slack hears of a failure at the same moment as the pull request, so this waits for its card. `pauses` are those of one round.
     pub(crate) async fn find(
-        store: &dyn Store,
-        id: &PullRequestId,
-        display: &PullRequestView<'_>,
-        pauses: &[Duration],
-        now: Timestamp,
-    ) -> Result<Self, Error> {
-        let mut cards = Self::read(store, id, display, now).await?;
-        for pause in pauses.iter().cycle().take(pauses.len() * WAITING_ROUNDS) {
-            if !cards.is_one_due {
-                break;
-            }
-            tokio::time::sleep(*pause).await;
-            cards = Self::read(store, id, display, now).await?;
-        }
-        Ok(cards)
-    }
-
-    async fn read(
         store: &dyn Store,
         id: &PullRequestId,
         display: &PullRequestView<'_>,

@@ -241,7 +241,7 @@ def test_the_buttons_of_a_check_do_what_the_commands_do(world, production):
     change.draft, pressed = True, github.checks(change)[f"plangate/{production.name}-production"]
     github.press(change, AUTHOR, pressed.name, "apply")
     production.comment(change, "does not apply a draft", AUTHOR)
-    github.server.wait(lambda: github.checks(change)[pressed.name].fields["output"] == pressed.fields["output"], "the status as it was")
+    github.server.wait(lambda: github.checks(change)[pressed.name].fields["output"]["title"].startswith("Draft"), "the status of a draft")
     change.draft = False
     delivery = github.press(change, AUTHOR, f"plangate/{production.name}-production", "apply")
     run = production.newest("production", 2).wait("awaiting_approval")

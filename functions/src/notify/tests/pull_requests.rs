@@ -208,6 +208,10 @@ async fn a_failed_plan_gets_a_card_only_where_that_has_see_why() {
         world.needs(&runs[0], step, has_failure_links).await;
 
         assert_eq!(world.wall.calls().len(), usize::from(has_failure_links));
+        let wakes = world.store.items().into_iter().filter(|item| item.key.sk == "FAILURE#POSTED");
+        let woken =
+            Vec::from_iter(wakes.filter_map(|item| plangate_control::table::keys::pull_request_of_key(&item.key)));
+        assert_eq!(woken, Vec::from_iter(has_failure_links.then(pull_request)));
         assert!(!has_failure_links || world.wall.text().contains("See why") && !world.wall.text().contains("hunter2"));
     }
 }

@@ -1,4 +1,4 @@
-//! What wakes the function of pull requests. Only `webhook` writes these items, and they have no authority: the state of a pull request
+//! What wakes the function of pull requests. These items have no authority: the state of a pull request
 //! is computed from its record and the forge's API.
 
 use plangate_base::purpose::CommitId;
@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::error::Error;
 use crate::ports::store::{Item, Key, Store, Write};
-use crate::table::keys::{PRESSES, check_event_key, press_key, pull_request_event_key};
+use crate::table::keys::{PRESSES, check_event_key, posted_failure_key, press_key, pull_request_event_key};
 use crate::table::retry::{Attempt, commit};
 use crate::table::rows;
 
@@ -49,6 +49,14 @@ pub async fn wake(store: &dyn Store, id: &PullRequestId, now: Timestamp) -> Resu
 /// The table does not respond.
 pub async fn wake_for_check(store: &dyn Store, commit: &CommitId, now: Timestamp) -> Result<(), Error> {
     put_event(store, check_event_key(commit), now).await
+}
+
+/// Asks for another look at a pull request, so that its comment links to the card of a failure.
+///
+/// # Errors
+/// The table does not respond.
+pub async fn wake_for_card(store: &dyn Store, id: &PullRequestId, now: Timestamp) -> Result<(), Error> {
+    put_event(store, posted_failure_key(id), now).await
 }
 
 async fn put_event(store: &dyn Store, key: Key, now: Timestamp) -> Result<(), Error> {

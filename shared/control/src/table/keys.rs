@@ -523,7 +523,14 @@ pub(crate) fn reply_key(action: &str) -> Key {
 
 /// The key of a message in Slack about the run or the change with this id.
 pub(crate) fn notice_key(id: &str, topic: &str) -> Key {
-    Key::new(format!("NOTICE#{id}"), topic)
+    Key::new(format!("{NOTICES}{id}"), topic)
+}
+
+const NOTICES: &str = "NOTICE#";
+
+/// The key of the event that Slack has the card of a pull request's failure. `notify` writes it, and `pull-requests` follows it.
+pub(crate) fn posted_failure_key(id: &PullRequestId) -> Key {
+    Key::new(pull_request_partition(NOTICES, id), "FAILURE#POSTED")
 }
 
 /// What the partitions of reports about pull requests begin with. `pull-requests` follows the table's stream.
@@ -540,10 +547,11 @@ fn pull_request_partition(kind: &str, id: &PullRequestId) -> String {
     format!("{kind}{}", id.to_string().to_ascii_lowercase())
 }
 
-/// The pull request that has this key, if it is the key of a report, an event or a record.
+/// The pull request that has this key, if it is the key of a report, an event, a record or a card.
 #[must_use]
 pub fn pull_request_of_key(key: &Key) -> Option<PullRequestId> {
-    let id = [REPORTS, PULL_REQUEST_EVENTS, PULL_REQUESTS].iter().find_map(|kind| key.pk.strip_prefix(kind))?;
+    let id =
+        [REPORTS, PULL_REQUEST_EVENTS, PULL_REQUESTS, NOTICES].iter().find_map(|kind| key.pk.strip_prefix(kind))?;
     let (repository, number) = id.rsplit_once('#')?;
     Some(PullRequestId { repository: repository.parse().ok()?, number: number.parse().ok()? })
 }
