@@ -396,14 +396,14 @@ fn each_first_screen_has_what_a_decision_needs() {
         let comments = [waiting.show(&["--markdown"]), waiting.pull_request()].map(|text| before(text, "```"));
         for first in [question.to_owned(), page, before(slack, "  - terraform_data")].into_iter().chain(comments) {
             let first = Vec::from_iter(first.split_whitespace()).join(" ");
-            let first = Vec::from_iter(first.split_whitespace()).join(" ");
             // A card or comment whose whole diff is open has no summary.
             let has_open_diff = first.contains("rich_text")
                 || (first.contains("### Needs approval") && !first.contains("<summary>Plan"));
             assert!(first.contains(" 512 → 1024") || has_open_diff, "{first}");
-            for answer in ["will be destroyed", "2 runs queued behind this one"] {
-                assert!(first.contains(answer), "no `{answer}` in\n{first}");
-            }
+            assert!(first.contains("will be destroyed"), "{first}");
+            // The comment of a pull request is not rewritten when the queue changes.
+            let is_pull_request = first.starts_with("<!-- plangate pull request");
+            assert_eq!(first.contains("2 runs queued behind this one"), !is_pull_request, "{first}");
             assert_eq!(first.find("threshold of 10") > first.find("will be destroyed"), count > 10, "{first}");
             // A pull request shows its author and title itself.
             let context = ["123456789012", "ana", "Move the orders", "06:00:00"];
