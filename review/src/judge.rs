@@ -131,7 +131,8 @@ impl Judge {
 
         let projection = Projection::new(&redaction.secrets.search, FORMAT, &plan, &self.redactions);
         let unredacted_account = plan.account();
-        let account = unredacted_account.clone().filter(|id| !redaction.secrets.search.is_in(id));
+        let account = unredacted_account.clone().or_else(|| plan.allowed_account());
+        let account = account.filter(|id| !redaction.secrets.search.is_in(id));
         let targets = providers::targets_without(&redaction.secrets.search, &plan, account.as_deref());
         let objects = self.has_several_plans.then(|| {
             PlanObjects::new(&plan, &projection, projection.addresses(), &self.redactions, account.as_deref())

@@ -13,7 +13,6 @@ use plangate_guardrails::objects::moved_blocks;
 use plangate_guardrails::unset_values::ConfigurationGaps;
 use plangate_guardrails::{Described, GuardContext, Guardrails, HiddenValues, describe, providers};
 use plangate_overview::{Judged, UnreviewableWarning};
-use plangate_plan::document::PlanDocument;
 use plangate_plan::provider_target::Setting;
 use plangate_policy::{CustomRules, UNNAMED_RULE, never_applies};
 use plangate_projection::{FORMAT, Projection, ProjectionView, Proof};
@@ -61,7 +60,7 @@ pub(crate) fn guard(console: &Console, args: &Guard) -> Result<Exit, CliError> {
     }
     let context = GuardContext {
         provider_findings,
-        account: document.ok().and_then(PlanDocument::account),
+        account: document.ok().and_then(|plan| plan.account().or_else(|| plan.allowed_account())),
         ..GuardContext::default()
     };
     let outcome = Guardrails::evaluate_with(&engine, document, projection, &policy, &context);

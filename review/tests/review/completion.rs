@@ -186,7 +186,6 @@ fn a_hole_that_could_decide_the_result_leaves_the_policy_unreviewable() {
             "{public}, {}",
             statement("Allow", r#"Resource = "*", Condition = { IpAddress = { "aws:SourceIp" = random_id.new.hex } }"#)
         ),
-        statement("Allow", r#"Resource = "*", Sid = random_id.new.hex"#),
         statement("Allow", r#"Resource = replace(aws_kms_key.new.arn, "/key.*/", "*")"#),
     ] {
         let project = with_policy(&format!("jsonencode({{ Statement = [{statements}] }})"), "");

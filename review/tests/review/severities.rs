@@ -20,7 +20,7 @@ fn unknown(mut change: Value, mask: Value) -> Value {
 }
 
 /// Reviews each change in a plan of the account [`OWN`]. `""` is no finding.
-fn assert_severities(cases: impl IntoIterator<Item = (Value, &'static str)>) {
+pub(crate) fn assert_severities(cases: impl IntoIterator<Item = (Value, &'static str)>) {
     let role = json!({ "arn": format!("arn:aws:iam::{OWN}:role/other") });
     let mut kept = row("aws_iam_role.other", "no-op", &role, &role);
     kept["mode"] = "managed".into();

@@ -43,7 +43,14 @@ pub fn is_revision(resource: &ResourceChange<'_, Value<'_>>) -> bool {
 pub fn reads_as_revision(resource: &ResourceChange<'_, Value<'_>>) -> bool {
     let entry = plangate_catalog::find(&resource.kind);
     let series = entry.and_then(|entry| Some((entry.kind, entry.deletion.revision_of.as_deref()?)));
-    is_revision(resource) || is_shown_in(series.as_slice(), resource)
+    let continues = |series: &str| {
+        // A redacted value has the same placeholder on both sides only if the real values are equal.
+        let [before, after] = sides::of_projection(resource);
+        let stays = |name: &str| before.get(name) == after.get(name) && *after.get(name) != sides::UNKNOWN;
+        !after.get(series).is_empty() && stays(series) && stays("region")
+    };
+    is_revision(resource)
+        || series_attribute(series.as_slice(), &resource.kind, &resource.actions).is_some_and(continues)
 }
 
 /// Whether a change of a projection is a replacement that `allow_release_replacements` covers.

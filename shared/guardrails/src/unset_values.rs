@@ -15,6 +15,8 @@ use crate::reference_types::fits;
 use crate::sentence::Sentence;
 use crate::subject::Resource;
 
+const CREDENTIAL_ENDS: [&str; 3] = ["password", "secret", "token"];
+
 /// What a plan that no runner has made leaves open about its configuration. Its redacted form shows such values as unset.
 #[derive(Debug, Clone, Default)]
 pub struct ConfigurationGaps {
@@ -53,7 +55,14 @@ pub fn has_unreviewable_part(resource: &Resource<'_>, name: Option<&str>, gaps: 
                 && (is_reference || PLACEMENT.contains(&leaf))
     };
 
+    // Nobody could review a password if it were known, and it says nothing about who has access.
+    let is_credential = |part: &Attribute<Value<'_>>| {
+        plangate_catalog::secret_arguments(&resource.kind).any(|path| path == part.path)
+            && CREDENTIAL_ENDS.iter().any(|end| part.path.ends_with(end))
+    };
+
     parts(resource, name).any(|part| match (&part.before, &part.after) {
+        _ if is_credential(part) => false,
         (Some(Shown::Sensitive), _) | (_, Some(Shown::Sensitive)) => true,
         (_, after) => *after == Some(Shown::Unknown) && !is_accounted_for(part),
     })

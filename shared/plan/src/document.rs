@@ -355,6 +355,15 @@ impl<'a> PlanDocument<'a> {
         accounts.next().filter(|first| accounts.all(|other| other == *first))
     }
 
+    /// The only account in the `allowed_account_ids` of all providers, for a plan whose ARNs have none.
+    #[must_use]
+    pub fn allowed_account(&self) -> Option<String> {
+        self.facts.aws.allowed_account(|name| {
+            let value = self.sources.variables().into_iter().find(|(own, _)| own == name)?.1;
+            (!self.sources.sensitive_variables().contains(name)).then_some(value)
+        })
+    }
+
     /// Whether an apply changes an output.
     #[must_use]
     pub fn changes_outputs(&self) -> bool {

@@ -4,7 +4,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use plangate_findings::{Grade, code};
+use plangate_findings::{Grade, Severity, code};
 use plangate_plan::value::Value;
 use serde_json::{Map, Value as Json};
 
@@ -200,7 +200,9 @@ fn privilege(container: &str, name: &str, key: &str, value: &Value<'_>) -> Descr
         _ if all.is_empty() => say!("sets", "Sets {name}", name = code(name)),
         _ => say!("sets-to", "Sets {name} to {all}", name = code(name), all),
     };
-    graded(of_container(container, text))
+    let description = graded(of_container(container, text));
+    // Such a container controls its host, and with that all other containers there.
+    if key == "privileged" { description.with_severity(Severity::High) } else { description }
 }
 
 fn of_container(container: &str, mut text: Sentence) -> Sentence {

@@ -24,8 +24,12 @@ use crate::sides::{Change, is_unseen};
 pub(super) use sources::ADDRESS_LISTS;
 
 /// Types in which a URL is the site's own origin or its issuer of tokens, and receives no data.
-const SIGN_IN_AND_CORS_TYPES: [&str; 3] =
-    ["aws_apigatewayv2_api", "aws_apigatewayv2_authorizer", "aws_s3_bucket_cors_configuration"];
+const SIGN_IN_AND_CORS_TYPES: [&str; 4] = [
+    "aws_apigatewayv2_api",
+    "aws_apigatewayv2_authorizer",
+    "aws_iam_openid_connect_provider",
+    "aws_s3_bucket_cors_configuration",
+];
 
 /// Describes the finding about the attribute `path`, or about the whole resource.
 pub(crate) fn describe(

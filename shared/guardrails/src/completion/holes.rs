@@ -59,7 +59,7 @@ fn are_placed(value: &Json, key: &str, kind: Option<DefinitionKind>) -> bool {
 }
 
 fn is_placed(text: &str, key: &str, kind: Option<DefinitionKind>) -> bool {
-    if ["action", "effect", "id", "notaction", "sid", "version"].contains(&key.to_lowercase().as_str()) {
+    if ["action", "effect", "notaction", "version"].contains(&key.to_lowercase().as_str()) {
         return false;
     }
     if let ["arn", partition, service, region, account, _] = Vec::from_iter(text.splitn(6, ':'))[..] {

@@ -41,11 +41,13 @@ pub(super) struct Loss {
     pub(super) text: String,
     /// Whether only old versions or snapshots expire.
     pub(super) spares_current_objects: bool,
+    /// Whether the removed rules of a firewall only counted requests.
+    pub(super) only_counted: bool,
 }
 
 impl Loss {
     pub(super) const fn new(text: String) -> Self {
-        Self { text, spares_current_objects: false }
+        Self { text, spares_current_objects: false, only_counted: false }
     }
 }
 
@@ -134,7 +136,10 @@ pub(super) fn loss(
         Direction::Tls => (tls::oldest_version(after)? < tls::oldest_version(before)?)
             .then(|| format!("older TLS versions are accepted, {}", as_written())),
         Direction::Emptied => (is_in_use(before) && after.is_empty()).then(|| "removed".to_owned()),
-        Direction::Fewer => fewer(before, after).map(|lost| format!("{lost} removed")),
+        Direction::Fewer => {
+            let text = format!("{} removed", fewer(before, after)?);
+            return Some(Loss { only_counted: loses_only_counting_rules(before, after), ..Loss::new(text) });
+        }
         Direction::More => fewer(after, before).map(|new| format!("{new} added")),
         Direction::Down(words) => (place(words, after)? > place(words, before)?).then(as_written),
         Direction::Major => {
@@ -167,7 +172,7 @@ pub(super) fn loss(
             let (what, old, new) = expiry::shortened(before, after, budget)?;
             let new = new.map_or("unknown".to_owned(), |days| amount(days, "days"));
             let text = format!("{} → {new} for {}", amount(old, "days"), what.noun());
-            return Some(Loss { text, spares_current_objects: what != Expiring::Objects });
+            return Some(Loss { spares_current_objects: what != Expiring::Objects, ..Loss::new(text) });
         }
         Direction::Lockout => {
             access::locked_out(before, after, budget).map(|actions| format!("everybody is denied {actions}"))
@@ -215,4 +220,14 @@ fn fewer(before: &Value<'_>, after: &Value<'_>) -> Option<String> {
     let kept: BTreeSet<&str> = after.elements().iter().filter_map(Value::text).collect();
     let lost: Vec<&str> = before.elements().iter().filter_map(Value::text).filter(|one| !kept.contains(one)).collect();
     (new < old).then(|| if lost.is_empty() { format!("{} of {old}", old - new) } else { codes(lost) })
+}
+
+fn loses_only_counting_rules(before: &Value<'_>, after: &Value<'_>) -> bool {
+    let counts = |rule: &Value<'_>| {
+        let mut actions = ["action", "override_action"].into_iter().flat_map(|name| rule.get(name).elements());
+        actions.any(|action| !action.get("count").is_empty())
+    };
+    let kept: BTreeSet<&str> = after.elements().iter().filter_map(|rule| rule.get("name").text()).collect();
+    let is_kept = |rule: &Value<'_>| rule.get("name").text().is_some_and(|name| kept.contains(name));
+    before.elements().iter().any(counts) && before.elements().iter().all(|rule| counts(rule) || is_kept(rule))
 }

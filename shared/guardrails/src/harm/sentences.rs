@@ -18,6 +18,9 @@ pub(super) fn describe(rule: &HarmRule, change: Change<'_>, path: &[&str], loss:
 }
 
 fn severity(rule: &HarmRule, change: Change<'_>, loss: &Loss) -> Severity {
+    if loss.only_counted {
+        return Severity::Medium;
+    }
     let is_about_logs = change.kind.split('_').any(|word| matches!(word, "log" | "logging"));
     let is_limited = loss.spares_current_objects || change.kind.starts_with("datadog_") && names_monitors(change.after);
     let stated = rule.severity_for_logs.filter(|_| is_about_logs).or(rule.severity).filter(|_| !is_limited);

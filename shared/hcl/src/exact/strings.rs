@@ -153,14 +153,21 @@ fn moved(name: &str, arguments: &[ExactValue]) -> Option<ExactValue> {
     }
 }
 
-/// Modules fill placeholders such as `_S3_BUCKET_ARN_` into a finished policy. No hole has a `_`, and no layout of JSON.
+/// Modules fill placeholders such as `_S3_BUCKET_ARN_` or `%BUCKET%` into a finished policy. A placeholder must not be a part of the
+/// layout of JSON or of an escape in it, and must not begin in a hole, which has only letters, digits and `-.:`.
 fn can_replace(text: &ExactValue, from: &str, to: &ExactValue) -> bool {
     let (Some(scalar), Some(to)) = (text.scalar(), to.scalar()) else { return false };
     if text.plain().is_some() {
         return true;
     }
 
-    let is_placeholder = from.starts_with('_') && from.chars().all(|one| one == '_' || one.is_ascii_alphanumeric());
+    const MARKS: [char; 6] = ['_', '%', '@', '#', '$', '!'];
+    let is_word = from.chars().all(|one| one.is_ascii_alphanumeric() || MARKS.contains(&one) || "-.:/{}".contains(one));
+    let has_name = from.contains(|one: char| {
+        MARKS.contains(&one) || (one.is_ascii_alphabetic() && !one.is_ascii_hexdigit() && one != 'u')
+    });
+    let is_placeholder =
+        is_word && has_name && !from.starts_with('/') && (from.starts_with(MARKS) || !has_hole(&scalar.text));
     let mut before_holes = scalar.text.split(|one| hole_number(one).is_some()).rev().skip(1);
     let can_end_in_hole = has_hole(&scalar.text)
         && before_holes

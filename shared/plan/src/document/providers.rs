@@ -36,6 +36,14 @@ pub struct AwsProviders {
     pub iam_role_account: Option<String>,
     /// The key of the configuration that each block of a resource of `aws` uses, by the address of the block.
     pub of_blocks: BTreeMap<String, String>,
+    /// For each configuration with `allowed_account_ids`, the only account that it allows.
+    allowed: BTreeMap<String, Option<AllowedAccount>>,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+enum AllowedAccount {
+    Id(String),
+    Variable(String),
 }
 
 impl AwsProviders {
@@ -43,6 +51,24 @@ impl AwsProviders {
     pub(super) fn add(&mut self, key: &str, expressions: Option<&str>) {
         let read = Value::read(&mut Reader::of(expressions.unwrap_or("{}"))).unwrap_or(Value::Bool(false));
         self.configured.entry(key.to_owned()).or_insert_with(|| settings(&read));
+        self.allowed.extend(read.field("allowed_account_ids").map(|list| (key.to_owned(), allowed_account(key, list))));
+    }
+
+    /// The one account to which all providers are confined. `variable` gives the value of a public variable of the root module.
+    pub(super) fn allowed_account<'v>(&self, variable: impl Fn(&str) -> Option<Value<'v>>) -> Option<String> {
+        let id = |allowed: &Option<AllowedAccount>| match allowed.as_ref()? {
+            AllowedAccount::Id(id) => Some(id.clone()),
+            AllowedAccount::Variable(name) => only_account(&variable(name)?),
+        };
+        let mut ids = self.allowed.values().map(id);
+        let first = ids.next()??;
+
+        // A configuration without the list acts there too, if it has the role of one with the list.
+        let confined = Vec::from_iter(self.allowed.keys().filter_map(|key| Some(&self.configured.get(key)?.0)));
+        let is_confined = |(key, (role, _)): (&String, &(Setting, Setting))| {
+            self.allowed.contains_key(key) || (*role != Setting::Unknown && confined.contains(&role))
+        };
+        (ids.all(|other| other.as_ref() == Some(&first)) && self.configured.iter().all(is_confined)).then_some(first)
     }
 
     /// Reads [`PROVIDERS_SECTION`].
@@ -54,6 +80,19 @@ impl AwsProviders {
         self.configured.extend(blocks.iter().map(|(key, expressions)| (key.to_string(), settings(expressions))));
         Ok(())
     }
+}
+
+fn allowed_account(key: &str, list: &Value<'_>) -> Option<AllowedAccount> {
+    match list.get("references").elements() {
+        [] => only_account(list.get("constant_value")).map(AllowedAccount::Id),
+        [only] if !key.contains(':') => Some(AllowedAccount::Variable(only.text()?.strip_prefix("var.")?.to_owned())),
+        _ => None,
+    }
+}
+
+fn only_account(value: &Value<'_>) -> Option<String> {
+    let [only] = value.as_list() else { return None };
+    only.scalar().filter(|id| is_account(id)).map(str::to_owned)
 }
 
 fn settings(expressions: &Value<'_>) -> (Setting, Setting) {

@@ -1,7 +1,7 @@
 //! The attributes of resources and data sources, as the apply will read them.
 
 use plangate_catalog::conditions::{Conditions, Expected};
-use plangate_hcl::exact::{ExactValue, Form};
+use plangate_hcl::exact::{ExactValue, Form, hole_number};
 use plangate_plan::actions::Actions;
 use plangate_plan::address::{AddressParts, block_of_address};
 use plangate_plan::document::Row;
@@ -139,7 +139,10 @@ impl Predictor<'_> {
                 let arguments = ExactValue::map(names.into_iter().map(argument).collect::<Option<Vec<_>>>()?);
                 let policy = keeping_secrets(&arguments, |arguments| {
                     let arguments = to_strings(arguments)?.to_string();
-                    Some(ExactValue::with_holes(policy_document::render(&Value::of_document(&arguments)?)?, true))
+                    let arguments = Value::of_document(&arguments)?;
+                    let policy =
+                        policy_document::render(&arguments).filter(|policy| !may_override(&arguments, policy))?;
+                    Some(ExactValue::with_holes(policy, true))
                 })?;
                 // The engine knows of a secret that no argument has.
                 Some(policy.secret_if(row.is_masked() && !arguments.has_secret()))
@@ -152,6 +155,15 @@ impl Predictor<'_> {
             _ => None,
         }
     }
+}
+
+/// A statement replaces that of a merged document with the same `Sid`, so a hole there could decide what is granted.
+fn may_override(arguments: &Value<'_>, policy: &str) -> bool {
+    let has = |name: &str| !arguments.get(name).is_empty();
+    let has_hole =
+        |statement: &Value<'_>| statement.get("Sid").texts().flat_map(str::chars).any(|one| hole_number(one).is_some());
+    let is_merged = has("override_policy_documents") || (has("source_policy_documents") && has("statement"));
+    is_merged && Value::of_document(policy).is_none_or(|policy| policy.get("Statement").as_list().iter().any(has_hole))
 }
 
 fn is_text(value: &ExactValue) -> bool {

@@ -7,6 +7,7 @@ use crate::access::iam::gains::GIVE_RIGHTS;
 use crate::access::iam::metadata::{is_account_wide, reveals_only_metadata};
 use crate::access::iam::name_set::{NamePattern as _, NameSet};
 use crate::access::iam::policy::Statement;
+use crate::access::iam::principal::Principal;
 use crate::access::step_budget::StepBudget;
 
 /// Stands for the account of the plan's own resources, if the plan does not reveal it.
@@ -14,6 +15,7 @@ pub(in crate::access) const UNKNOWN_ACCOUNT: &str = "000000000000";
 /// Services in which full access to one resource is a way to other rights.
 const IDENTITY_SERVICES: [&str; 8] =
     ["account", "cloudformation", "eks", "iam", "identitystore", "organizations", "sso", "sts"];
+const DELIVERY_ACTIONS: [&str; 4] = ["s3:GetBucketAcl", "s3:GetBucketPolicy", "s3:PutObject", "s3:PutObjectAcl"];
 
 impl Statement {
     /// Returns `None` if the grades decide. `own` are the accounts that count as the plan's, and `account` is the known one.
@@ -24,8 +26,18 @@ impl Statement {
             (None, _) => Some(Severity::Medium),
             (Some(Grade::OtherAccount), false) if self.only_admits_named_subjects() => Some(Severity::Medium),
             (Some(Grade::OtherAccount), false) if self.only_admits_own_services(account) => Some(Severity::Medium),
+            (Some(Grade::OtherAccount), false) if self.only_admits_log_delivery() => Some(Severity::Medium),
             _ => None,
         }
+    }
+
+    fn only_admits_log_delivery(&self) -> bool {
+        let accounts =
+            plangate_catalog::provider_of("aws_s3_bucket").map_or(&[][..], |rules| &rules.log_delivery_accounts);
+        let delivers = |principal: &Principal| accounts.iter().any(|id| principal.account() == Some(id));
+        let is_needed = |action: &String| DELIVERY_ACTIONS.iter().any(|one| one.eq_ignore_ascii_case(action));
+        matches!((&self.principals, &self.actions), (NameSet::In(all), NameSet::In(_)) if all.iter().all(delivers))
+            && self.action_names.iter().all(is_needed)
     }
 
     /// A bucket's ARN has no account, and a plan may not reveal its own. Such a source still admits less than none.

@@ -125,6 +125,7 @@ fn a_hole_is_moved_and_never_inspected() {
         (r#"try(coalesce(local.a, "b"), "c")"#, "?"),
         (r#"local.a != null && local.a != "" ? "x" : "y""#, "x"),
         (r#"replace("_ID_/${local.a}", "_ID_", local.a)"#, "?/?"),
+        (r#"replace("%ID%/${local.a}", "%ID%", "b")"#, "b/?"),
     ] {
         assert_eq!(text(expression).as_deref(), Some(expected), "{expression}");
     }
