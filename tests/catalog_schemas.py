@@ -70,6 +70,33 @@ def paths_of_entry(entry: Json) -> Iterator[tuple[Word, str]]:
         yield from paths_of_rule(rule)
 
 
+def paths_in(term: str) -> Iterator[str]:
+    for factor in term.split(" * "):
+        if not re.fullmatch(r"[\d.]+", factor):
+            yield re.sub(r"^\w+\((.*)\)$", r"\1", factor)
+
+
+def operands(test: Any) -> Iterator[Word]:
+    """The terms that a test compares with."""
+    for name, operand in test.items() if isinstance(test, dict) else ():
+        if name in ("above", "below", "among", "starts", "ends", "other_version", "other_major", "older_version"):
+            yield operand
+        elif name in ("not", "none", "all", "any"):
+            yield from (term for inner in (operand if isinstance(operand, list) else [operand]) for term in operands(inner))
+
+
+def paths_of_breakage(kind: str, rule: Json) -> Iterator[tuple[str, Word, str]]:
+    """What a need or a constraint reads, each with its type. A path can lead through other resources."""
+    clauses = [*rule.get("if", {}).items(), *rule.get("was", {}).items()]
+    terms = [*(word for term, test in clauses for word in (term, *operands(test))), *rule.get("ports", [])]
+    terms += [rule[field] for field in ("to", "role", "source", "groups", "who") if field in rule]
+    start = f"{rule['each']}." if "each" in rule else ""
+    for word in terms:
+        for first, *hops in ((path[1:] if path.startswith(".") else start + path).split(">") for path in paths_in(word)):
+            yield kind, word, f".{first}"
+            yield from ((other, word, f".{path or 'id'}") for other, _, path in (hop.partition(".") for hop in hops))
+
+
 class Judge:
     """Judges the types of the providers that `schemas` has."""
 
@@ -95,6 +122,12 @@ class Judge:
         yield from (f"{word.place}: there is no attribute {path}" for word, path in missing if path not in marked)
         yield from (f"{word.place}: {word} exists or is not used, so it needs no mark" for word in marked if word not in {path for _, path in missing})
 
+    def described_part(self, kind: str, path: str) -> str:
+        """A path can go on inside a map or a JSON text, which the schema does not describe."""
+        starts = (path[:dot.start()] for dot in re.finditer(r"\.", path))
+        is_value = (start for start in starts if start in self.paths[kind] and not any(other.startswith(f"{start}.") for other in self.paths[kind]))
+        return next(is_value, path)
+
     def check_entry(self, kind: Word, entry: Json) -> Iterator[str]:
         if "not_in_schema" in entry and kind in self.paths:
             yield f"{kind.place}: the schema has {kind}: remove `not_in_schema`"
@@ -106,7 +139,10 @@ class Judge:
                 yield f"{alias.place}: there is no type {alias} with the attributes of {kind}"
         if (owner := entry.get("setting_of", {}).get("type")) and owner not in self.paths:
             yield f"{owner.place}: there is no type {owner}"
-        yield from self.check_paths([((kind,), *use) for use in paths_of_entry(entry)], entry.get("former_attributes", []))
+        read = [use for rule in [*entry.get("needs", []), *entry.get("constraints", [])] for use in paths_of_breakage(kind, rule)]
+        yield from (f"{word.place}: there is no type {other}" for other, word, _ in read if other not in self.paths)
+        uses = [((other,), word, self.described_part(other, path)) for other, word, path in read if other in self.paths]
+        yield from self.check_paths([*uses, *(((kind,), *use) for use in paths_of_entry(entry))], entry.get("former_attributes", []))
 
     def check_shared(self, provider: str, shared: Json) -> Iterator[str]:
         own = tuple(kind for kind in self.paths if provider in ("", kind.partition("_")[0]))

@@ -98,6 +98,7 @@ pub enum Feature {
     FailureProgress,
     ExpectedMerges,
     FirstApplies,
+    BreakageFindings,
 }
 
 impl Feature {
@@ -177,6 +178,9 @@ impl Feature {
                 (RecordFormat::V8, "approving earlier merges with the plan of an open pull request")
             }
             Self::FirstApplies => (RecordFormat::V8, "the finding `state-may-exist`"),
+            Self::BreakageFindings => {
+                (RecordFormat::V8, "a finding about missing access or a setting that cannot work")
+            }
             Self::Readers => (RecordFormat::V4, "recording which workspaces read changed outputs"),
             Self::Layers => (RecordFormat::V3, "sharing outputs between workspaces, or a dependency order"),
             Self::Targets => (RecordFormat::V4, "recording the target branch of a pull request's plans"),

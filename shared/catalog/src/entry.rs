@@ -7,9 +7,11 @@ use serde::Deserialize;
 
 use crate::access::{AccessClass, AccessRules, PolicySize, Sentence};
 use crate::conditions::Conditions;
+use crate::constraint::Constraint;
 use crate::deletion::Deletion;
 use crate::harm::{HarmRule, SettingOf};
 use crate::name::{NameRule, Owner};
+use crate::need::{Need, ResourcePolicy};
 use crate::summary::SummaryRule;
 
 /// Everything that is known about one resource type. Each field is optional.
@@ -64,6 +66,12 @@ pub struct ResourceType {
     pub same_harms_as: Option<String>,
     /// What its deletion does.
     pub deletion: Deletion,
+    /// The settings that cannot work, and the changes that are judged by comparing values.
+    pub constraints: Vec<Constraint>,
+    /// The access that its references need.
+    pub needs: Vec<Need>,
+    /// Who may use it, besides those whose IAM policies allow that.
+    pub resource_policy: Option<ResourcePolicy>,
 }
 
 /// Why the pinned version of a provider lacks a type.
@@ -100,4 +108,8 @@ pub struct SharedRules {
     pub access_sentences: Vec<Sentence>,
     /// Harmful changes.
     pub harms: Vec<HarmRule>,
+    /// What AWS's usual managed policies allow, by their names. Resources and conditions are left out, so each may allow less.
+    pub managed_policies: BTreeMap<String, Vec<String>>,
+    /// The accounts from which AWS itself delivers logs to a bucket.
+    pub log_delivery_accounts: Vec<String>,
 }

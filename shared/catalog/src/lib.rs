@@ -10,14 +10,17 @@
 
 pub mod access;
 pub mod conditions;
+pub mod constraint;
 pub mod deletion;
 mod entry;
 pub mod harm;
 mod index;
 pub mod name;
+pub mod need;
 mod noun;
 mod secret_arguments;
 pub mod summary;
+pub mod terms;
 
 pub use entry::{ResourceType, SharedRules};
 pub use index::{canonical, common, digest, find, provider_of, types};

@@ -8,8 +8,10 @@ use plangate_findings::Reason;
 use serde::de::DeserializeOwned;
 
 use super::*;
+use crate::constraint::Constraint;
 use crate::deletion::Fate;
 use crate::harm::Direction;
+use crate::need::Need;
 
 fn children(directory: &Path) -> impl Iterator<Item = PathBuf> + use<> {
     fs::read_dir(directory).unwrap().map(|child| child.unwrap().path())
@@ -38,6 +40,39 @@ fn rules_of_harms(rules: &[HarmRule]) -> Vec<(bool, &'static str)> {
         ]
     });
     each.collect()
+}
+
+fn is_id(text: &str) -> bool {
+    !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_lowercase() || byte.is_ascii_digit() || byte == b'-')
+}
+
+fn rules_of_constraint(constraint: &Constraint) -> [(bool, &'static str); 4] {
+    let reasons = [Reason::SettingInvalid, Reason::MadePublic, Reason::FirewallWeakened, Reason::IndexRebuilt];
+    let last = constraint.state.0.last();
+    [
+        (is_id(&constraint.id), "an `id` has lower case, digits and hyphens"),
+        (reasons.contains(&constraint.reason), "that `reason` is not for constraints"),
+        (last.is_some_and(|(term, _)| !term.paths().is_empty()), "the last term of `if` must name an attribute"),
+        (constraint.each.is_some() || !constraint.text.contains("{block}"), "`{block}` needs `each`"),
+    ]
+}
+
+fn rules_of_need(need: &Need) -> [(bool, &'static str); 4] {
+    let callers = [need.role.is_some(), need.service.is_some(), need.groups.is_some()];
+    let has_arn = |kind: &String| find(kind).is_some_and(|entry| entry.results.contains_key("arn"));
+    let is_complete = match need.groups {
+        Some(_) => !need.ports.is_empty(),
+        None => !need.actions.is_empty() && !need.verb.is_empty(),
+    };
+    [
+        (is_id(&need.id), "an `id` has lower case, digits and hyphens"),
+        (callers.into_iter().filter(|is_set| *is_set).count() == 1, "a need has one of `role`, `service` and `groups`"),
+        (is_complete, "a need has `ports` with `groups`, and otherwise `actions` and a `verb`"),
+        (
+            need.groups.is_some() || need.kind.iter().all(has_arn),
+            "the `type` of a need must have an `arn` in `results`",
+        ),
+    ]
 }
 
 fn rules_of_entry(entry: &ResourceType) -> Vec<(bool, &'static str)> {
@@ -72,6 +107,8 @@ fn rules_of_entry(entry: &ResourceType) -> Vec<(bool, &'static str)> {
         ),
     ];
     rules.extend(rules_of_harms(&entry.harms));
+    rules.extend(entry.constraints.iter().flat_map(rules_of_constraint));
+    rules.extend(entry.needs.iter().flat_map(rules_of_need));
     rules
 }
 

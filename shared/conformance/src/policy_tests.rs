@@ -50,8 +50,8 @@ pub fn run(engine: &dyn RuleEngine, policy: &Policy, case: &TestCase) -> Result<
         .iter()
         // A case leaves out most attributes, such as `force_destroy`, and no setting of a policy decides on these reasons.
         .filter(|finding| !is_optional(finding.reason) && !finding.reason.is_about_objects())
-        // Nor do those for release 0.5 know these, and they can expect no finding.
-        .filter(|finding| !finding.reason.is_outage())
+        // Nor do those for releases 0.5 and 0.7 know these, and they can expect no finding.
+        .filter(|finding| !finding.reason.is_outage() && !finding.reason.is_breakage())
         // This is about the policy, which can be stored again with such a rule, and not about the case.
         .filter(|finding| !matches!(finding.detail, Some(Detail::UnusableRule(_))))
         .all(|finding| case.findings.iter().any(|expected| names(expected, finding)));

@@ -5,6 +5,7 @@
 
 use std::borrow::Cow;
 
+use crate::broken_rule::BrokenRule;
 use crate::reason::Reason;
 
 /// Declares [`Detail`] and both directions of its translation, so that they cannot disagree. A row has the stored text, or what
@@ -102,6 +103,8 @@ details! {
     MissingPermission(MissingPermission) = "" for ApplyMayFail,
     /// Like [`Self::MinorLoss`], for one attribute.
     MinorLossIn(String) = "a minor loss in " for AccessLost,
+    /// A need or a constraint of the catalog.
+    Breaks(Box<BrokenRule>) = "" for AccessMissing | RulesConflict | SettingInvalid | FirewallWeakened | IndexRebuilt | MadePublic,
     /// These resources stay and use the object, in words for people.
     UsedBy(String) = "used by " for ServiceDisrupted,
     /// This many other workspaces use the object. They are not named, because the run's readers may have no permission there.
@@ -131,6 +134,7 @@ impl Detail {
     pub fn attribute(&self) -> Option<&str> {
         match self {
             Self::Attribute(name) | Self::MinorLossIn(name) => Some(name),
+            Self::Breaks(rule) => Some(rule.attribute.as_str()).filter(|name| !name.is_empty()),
             Self::StandsFor(_, detail) => detail.as_ref()?.attribute(),
             _ => None,
         }
@@ -230,6 +234,16 @@ impl StoredValue for usize {
 
     fn read(text: &str) -> Option<Self> {
         text.parse().ok().filter(|number: &Self| number.write() == text)
+    }
+}
+
+impl StoredValue for Box<BrokenRule> {
+    fn write(&self) -> Cow<'_, str> {
+        self.to_text().into()
+    }
+
+    fn read(text: &str) -> Option<Self> {
+        BrokenRule::from_text(text).map(Box::new)
     }
 }
 

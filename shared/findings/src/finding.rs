@@ -68,7 +68,9 @@ impl Finding {
     #[must_use]
     pub fn without_stand_in(self) -> Self {
         match self.detail {
-            Some(Detail::StandsFor(reason, detail)) if reason.is_outage() || reason == Reason::StateMayExist => {
+            Some(Detail::StandsFor(reason, detail))
+                if reason.is_outage() || reason.is_breakage() || reason == Reason::StateMayExist =>
+            {
                 Self { reason, detail: detail.map(|detail| *detail), ..self }
             }
             _ => self,

@@ -14,6 +14,7 @@
 //! println!("{}", Headline::new(&finding).text);
 //! ```
 
+mod broken_rule;
 mod detail;
 mod finding;
 mod forbid_match;
@@ -27,6 +28,7 @@ mod rule_warnings;
 mod severity;
 mod verdicts;
 
+pub use broken_rule::{BrokenRule, Parties};
 pub use detail::{Detail, MissingPermission, PermissionObstacle, VersionChange, deposed_key, filter_path};
 pub use finding::Finding;
 pub use forbid_match::{Certainty, ForbidEffect, ForbidMatch};

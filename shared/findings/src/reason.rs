@@ -141,6 +141,23 @@ coded_enum! {
         /// The change sends traffic elsewhere, restarts or resizes an instance, or removes an object that is still in use. See
         /// docs/guides/findings.md#harmful-changes.
         ServiceDisrupted = "service-disrupted" => Some("deny_harm"),
+        /// A role, a service or a load balancer lacks the access that a reference needs, such as a task's role for its secret.
+        /// See docs/guides/findings.md#missing-access.
+        AccessMissing = "access-missing" => Some("deny_harm"),
+        /// A principal loses some actions or resources, or gets a new condition. See docs/guides/findings.md#missing-access.
+        AccessReduced = "access-reduced" => Some("deny_harm"),
+        /// A separate rule or route belongs to a group, an ACL or a table that also has inline ones, so applies undo each
+        /// other. See docs/guides/findings.md#missing-access.
+        RulesConflict = "rules-conflict" => Some("deny_harm"),
+        /// An index of a table is deleted and built again. See docs/guides/findings.md#firewalls-indexes-and-public-settings.
+        IndexRebuilt = "index-rebuilt" => Some("deny_harm"),
+        /// A rule of a firewall stops blocking. See docs/guides/findings.md#firewalls-indexes-and-public-settings.
+        FirewallWeakened = "firewall-weakened" => Some("access_widening"),
+        /// A setting makes something private public. See docs/guides/findings.md#firewalls-indexes-and-public-settings.
+        MadePublic = "made-public" => Some("access_widening"),
+        /// AWS refuses a setting that the provider accepts, or the setting cannot work. See
+        /// docs/guides/findings.md#settings-that-cannot-work.
+        SettingInvalid = "setting-invalid" => None,
         /// Two resource addresses, in this workspace or in two workspaces, manage the same real object. See
         /// docs/guides/findings.md#one-object-two-addresses.
         SameObject = "same-object" => None,
@@ -167,6 +184,7 @@ impl Reason {
     pub(crate) const fn stand_in(self) -> Option<(Feature, Self)> {
         Some(match self {
             Self::PlanRoleGranted => (Feature::HarmFindings, Self::TouchesGate),
+            _ if self.is_breakage() => (Feature::BreakageFindings, Self::ProtectedChanged),
             _ if self.is_outage() => (Feature::OutageFindings, Self::ProtectedChanged),
             _ if self.is_harm() => (Feature::HarmFindings, Self::ProtectedChanged),
             Self::CredentialInPlainText => (Feature::MaskingFindings, Self::ProtectedChanged),
@@ -190,10 +208,25 @@ impl Reason {
         matches!(self, Self::AccessLost | Self::ServiceDisrupted)
     }
 
+    /// Whether it comes from the needs and constraints of the catalog, or from a partial loss of access. These have codes of their
+    /// own for the same reason.
+    pub const fn is_breakage(self) -> bool {
+        matches!(
+            self,
+            Self::AccessMissing
+                | Self::AccessReduced
+                | Self::RulesConflict
+                | Self::IndexRebuilt
+                | Self::FirewallWeakened
+                | Self::MadePublic
+                | Self::SettingInvalid
+        )
+    }
+
     /// Whether the projection can tell more about such a finding.
     pub const fn is_described(self) -> bool {
         let is_access = matches!(self, Self::AccessWidened | Self::AccessNotUnderstood | Self::PlanRoleGranted);
-        is_access || self.is_harm() || self.is_about_objects()
+        is_access || self.is_harm() || self.is_breakage() || self.is_about_objects()
     }
 
     /// Whether it comes from what is known about the objects of AWS.
@@ -236,6 +269,13 @@ impl Reason {
             | Self::MonitoringReduced
             | Self::AccessLost
             | Self::ServiceDisrupted
+            | Self::AccessMissing
+            | Self::AccessReduced
+            | Self::RulesConflict
+            | Self::IndexRebuilt
+            | Self::FirewallWeakened
+            | Self::MadePublic
+            | Self::SettingInvalid
             | Self::SameObject
             | Self::ApplyMayFail
             | Self::CustomRuleDenied => true,

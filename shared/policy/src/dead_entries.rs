@@ -110,9 +110,11 @@ fn is_reported(policy: &Policy, rule: Selector<'_>, reason: Reason) -> bool {
         Reason::ProviderNotAllowed => policy.allowed_providers.is_some(),
         Reason::OutputChanged => policy.deny_output_changes,
         Reason::DriftPresent => policy.deny_drift,
-        Reason::AccessWidened | Reason::AccessNotUnderstood => policy.access_widening == AccessWidening::Deny,
+        Reason::AccessWidened | Reason::AccessNotUnderstood | Reason::FirewallWeakened | Reason::MadePublic => {
+            policy.access_widening == AccessWidening::Deny
+        }
         Reason::CustomRuleDenied | Reason::CustomRuleError => policy.own_rules.is_some(),
-        _ if reason.is_harm() => policy.deny_harm,
+        _ if reason.setting() == Some("deny_harm") => policy.deny_harm,
         _ => true,
     }
 }

@@ -352,3 +352,75 @@ harms:
      paths: [instance_class, instance_type, node_type, host_instance_type, replication_instance_class]}
   - {types: [aws_*_cluster_instance], reason: service-disrupted, subject: Restart, change: restarts,
      paths: [.instance_class, .engine_version, .port, .ca_cert_identifier, .db_subnet_group_name]}
+
+# From https://docs.aws.amazon.com/aws-managed-policy/latest/reference/, as moto has recorded it. The actions of a service that no need asks about are `SERVICE:*`.
+managed_policies:
+  AWSLambdaBasicExecutionRole: [logs:CreateLogGroup, logs:CreateLogStream, logs:PutLogEvents]
+  AWSLambdaDynamoDBExecutionRole: [dynamodb:DescribeStream, dynamodb:GetRecords, dynamodb:GetShardIterator, dynamodb:ListStreams, logs:CreateLogGroup,
+    logs:CreateLogStream, logs:PutLogEvents]
+  AWSLambdaENIManagementAccess: [ec2:AssignPrivateIpAddresses, ec2:CreateNetworkInterface, ec2:DeleteNetworkInterface, ec2:DescribeNetworkInterfaces,
+    ec2:UnassignPrivateIpAddresses]
+  AWSLambdaExecute: [logs:*, s3:GetObject, s3:PutObject]
+  AWSLambdaInvocation-DynamoDB: [dynamodb:DescribeStream, dynamodb:GetRecords, dynamodb:GetShardIterator, dynamodb:ListStreams, lambda:InvokeFunction]
+  AWSLambdaKinesisExecutionRole: [kinesis:DescribeStream, kinesis:DescribeStreamSummary, kinesis:GetRecords, kinesis:GetShardIterator, kinesis:ListShards,
+    kinesis:ListStreams, kinesis:SubscribeToShard, logs:CreateLogGroup, logs:CreateLogStream, logs:PutLogEvents]
+  AWSLambdaRole: [lambda:InvokeFunction]
+  AWSLambdaSQSQueueExecutionRole: [logs:CreateLogGroup, logs:CreateLogStream, logs:PutLogEvents, sqs:DeleteMessage, sqs:GetQueueAttributes, sqs:ReceiveMessage]
+  AWSLambdaVPCAccessExecutionRole: [ec2:AssignPrivateIpAddresses, ec2:CreateNetworkInterface, ec2:DeleteNetworkInterface, ec2:DescribeNetworkInterfaces,
+    ec2:DescribeSubnets, ec2:UnassignPrivateIpAddresses, logs:CreateLogGroup, logs:CreateLogStream, logs:PutLogEvents]
+  AWSSecretsManagerClientReadOnlyAccess: [kms:Decrypt, secretsmanager:DescribeSecret, secretsmanager:GetSecretValue]
+  AWSStepFunctionsFullAccess: [states:*]
+  AWSXRayDaemonWriteAccess: [xray:*]
+  AWSXrayWriteOnlyAccess: [xray:*]
+  AdministratorAccess: ["*"]
+  AmazonDynamoDBFullAccess: [application-autoscaling:*, cloudwatch:*, datapipeline:*, dax:*, dynamodb:*, ec2:DescribeSecurityGroups, ec2:DescribeSubnets,
+    ec2:DescribeVpcs, iam:*, kinesis:DescribeStream, kinesis:DescribeStreamSummary, kinesis:ListStreams, kms:DescribeKey, kms:ListAliases,
+    lambda:CreateEventSourceMapping, lambda:CreateFunction, lambda:DeleteEventSourceMapping, lambda:DeleteFunction, lambda:GetFunctionConfiguration,
+    lambda:ListEventSourceMappings, lambda:ListFunctions, resource-groups:*, sns:CreateTopic, sns:DeleteTopic, sns:ListSubscriptions,
+    sns:ListSubscriptionsByTopic, sns:ListTopics, sns:SetTopicAttributes, sns:Subscribe, sns:Unsubscribe, tag:*]
+  AmazonDynamoDBReadOnlyAccess: [application-autoscaling:*, cloudwatch:*, datapipeline:*, dax:*, dynamodb:BatchGetItem, dynamodb:Describe*,
+    dynamodb:GetAbacStatus, dynamodb:GetItem, dynamodb:GetResourcePolicy, dynamodb:List*, dynamodb:PartiQLSelect, dynamodb:Query, dynamodb:Scan,
+    ec2:DescribeSecurityGroups, ec2:DescribeSubnets, ec2:DescribeVpcs, iam:*, kinesis:DescribeStream, kinesis:DescribeStreamSummary, kinesis:ListStreams,
+    kms:DescribeKey, kms:ListAliases, lambda:GetFunctionConfiguration, lambda:ListEventSourceMappings, lambda:ListFunctions, resource-groups:*,
+    sns:ListSubscriptionsByTopic, sns:ListTopics, tag:*]
+  AmazonEC2ContainerRegistryFullAccess: [cloudtrail:*, ecr:*, iam:*]
+  AmazonEC2ContainerRegistryPowerUser: [ecr:BatchCheckLayerAvailability, ecr:BatchGetImage, ecr:CompleteLayerUpload, ecr:DescribeImageScanFindings,
+    ecr:DescribeImages, ecr:DescribeRepositories, ecr:GetAuthorizationToken, ecr:GetDownloadUrlForLayer, ecr:GetLifecyclePolicy, ecr:GetLifecyclePolicyPreview,
+    ecr:GetRepositoryPolicy, ecr:InitiateLayerUpload, ecr:ListImages, ecr:ListTagsForResource, ecr:PutImage, ecr:UploadLayerPart]
+  AmazonEC2ContainerRegistryPullOnly: [ecr:BatchGetImage, ecr:BatchImportUpstreamImage, ecr:GetAuthorizationToken, ecr:GetDownloadUrlForLayer]
+  AmazonEC2ContainerRegistryReadOnly: [ecr:BatchCheckLayerAvailability, ecr:BatchGetImage, ecr:DescribeImageScanFindings, ecr:DescribeImages,
+    ecr:DescribeRepositories, ecr:GetAuthorizationToken, ecr:GetDownloadUrlForLayer, ecr:GetLifecyclePolicy, ecr:GetLifecyclePolicyPreview,
+    ecr:GetRepositoryPolicy, ecr:ListImages, ecr:ListTagsForResource]
+  AmazonEC2ContainerServiceEventsRole: [ecs:RunTask, ecs:TagResource, iam:*]
+  AmazonEC2ContainerServiceRole: [ec2:AuthorizeSecurityGroupIngress, ec2:Describe*, elasticloadbalancing:*]
+  AmazonECSTaskExecutionRolePolicy: [ecr:BatchCheckLayerAvailability, ecr:BatchGetImage, ecr:GetAuthorizationToken, ecr:GetDownloadUrlForLayer,
+    logs:CreateLogStream, logs:PutLogEvents]
+  AmazonKinesisFullAccess: [kinesis:*]
+  AmazonKinesisReadOnlyAccess: [kinesis:Describe*, kinesis:Get*, kinesis:List*]
+  AmazonS3FullAccess: [s3-object-lambda:*, s3:*]
+  AmazonS3ReadOnlyAccess: [s3-object-lambda:*, s3:Describe*, s3:Get*, s3:List*]
+  AmazonSESFullAccess: [ses:*]
+  AmazonSNSFullAccess: [sms-voice:*, sns:*]
+  AmazonSQSFullAccess: [sqs:*]
+  AmazonSQSReadOnlyAccess: [sqs:GetQueueAttributes, sqs:GetQueueUrl, sqs:ListDeadLetterSourceQueues, sqs:ListMessageMoveTasks, sqs:ListQueueTags,
+    sqs:ListQueues]
+  AmazonSSMFullAccess: [cloudwatch:*, ds:*, ec2:DescribeInstanceStatus, ec2messages:*, iam:*, logs:*, ssm:*, ssmmessages:CreateControlChannel,
+    ssmmessages:CreateDataChannel, ssmmessages:OpenControlChannel, ssmmessages:OpenDataChannel]
+  AmazonSSMManagedInstanceCore: [ec2messages:*, ssm:DescribeAssociation, ssm:DescribeDocument, ssm:GetDeployablePatchSnapshotForInstance, ssm:GetDocument,
+    ssm:GetManifest, ssm:GetParameter, ssm:GetParameters, ssm:ListAssociations, ssm:ListInstanceAssociations, ssm:PutComplianceItems,
+    ssm:PutConfigurePackageResult, ssm:PutInventory, ssm:UpdateAssociationStatus, ssm:UpdateInstanceAssociationStatus, ssm:UpdateInstanceInformation,
+    ssmmessages:CreateControlChannel, ssmmessages:CreateDataChannel, ssmmessages:OpenControlChannel, ssmmessages:OpenDataChannel]
+  AmazonSSMReadOnlyAccess: [ssm:Describe*, ssm:Get*, ssm:List*]
+  CloudWatchAgentServerPolicy: [cloudwatch:*, ec2:DescribeTags, ec2:DescribeVolumes, logs:CreateLogGroup, logs:CreateLogStream, logs:DescribeLogGroups,
+    logs:DescribeLogStreams, logs:PutLogEvents, logs:PutRetentionPolicy, ssm:GetParameter, xray:*]
+  CloudWatchLambdaInsightsExecutionRolePolicy: [logs:CreateLogGroup, logs:CreateLogStream, logs:PutLogEvents]
+  CloudWatchLogsFullAccess: [cloudwatch:*, logs:*, observabilityadmin:*]
+  SecretsManagerReadWrite: [cloudformation:*, docdb-elastic:*, ec2:DescribeSecurityGroups, ec2:DescribeSubnets, ec2:DescribeVpcs, kms:DescribeKey,
+    kms:ListAliases, kms:ListKeys, lambda:AddPermission, lambda:CreateFunction, lambda:GetFunction, lambda:InvokeFunction, lambda:ListFunctions,
+    lambda:UpdateFunctionConfiguration, rds:*, redshift-serverless:*, redshift:*, s3:GetObject, secretsmanager:*, serverlessrepo:*, tag:*]
+
+# Those of Elastic Load Balancing in each older region, and that of billing reports, as the provider's data sources have them.
+log_delivery_accounts: ["009996457667", "027434742980", "033677994240", "037604701340", "048591011584", "054676820928", "076674570225", "098369216593",
+  "114774131450", "127311923021", "156460612806", "190560391635", "383597477331", "386209384616", "507241528517", "582318560864", "589379963580",
+  "600734575887", "635631232127", "638102146993", "652711504416", "718504428378", "754344448648", "783225319266", "797873946194", "897822967062",
+  "985666609251"]

@@ -13,6 +13,9 @@ aws_api_gateway_authorizer:
   access: either
   access_sentences:
     - {may_be: public, text: "Adds an API authorizer[ ({type})]"}
+  needs:
+    - {id: function, if: {authorizer_credentials: unset}, service: apigateway.amazonaws.com, to: authorizer_uri>aws_lambda_function.arn,
+      type: aws_lambda_function, actions: [lambda:InvokeFunction], verb: invoke}
 
 aws_api_gateway_base_path_mapping:
   name:
@@ -40,6 +43,13 @@ aws_api_gateway_domain_name:
   access: exposes
   access_sentences:
     - {may_be: public, claim: api-domain, text: "Adds a custom domain for APIs[, {domain_name}]"}
+  constraints:
+    - {id: certificate-region, if: {certificate_arn: {all: [{matches: '^arn:aws:acm:'}, {not: {matches: ':us-east-1:'}}]}, endpoint_configuration.types: EDGE},
+      text: "an edge domain needs a `certificate_arn` in us-east-1"}
+    - {id: public-endpoint, reason: made-public, was: {endpoint_configuration.types: PRIVATE}, if: {endpoint_configuration.types: [REGIONAL, EDGE]},
+      text: it gets an endpoint on the internet}
+    - {id: no-client-certificate, reason: made-public, was: {mutual_tls_authentication.truststore_uri: set},
+      if: {mutual_tls_authentication.truststore_uri: unset}, text: 'without `mutual_tls_authentication`, callers need no client certificate'}
 
 aws_api_gateway_domain_name_access_association: {access: grant}
 
@@ -54,6 +64,13 @@ aws_api_gateway_integration:
     - {may_be: any, text: "Adds an API integration[ for {http_method}][ ({type})][ with {uri}]"}
   harms:
     - {reason: service-disrupted, subject: "{} will send its traffic elsewhere", change: {loses: []}, paths: [.uri]}
+  constraints:
+    - {id: lambda-method, if: {type: AWS_PROXY, integration_http_method: [GET, PUT, DELETE, PATCH]}, severity: medium,
+      text: "a function can only be called with the `integration_http_method` POST"}
+    - {id: function-arn, if: {type: [AWS, AWS_PROXY], uri: {matches: '^arn:[^:]+:lambda:'}}, text: "`uri` takes the function's `invoke_arn`, not its ARN"}
+  needs:
+    - {id: function, if: {credentials: unset}, service: apigateway.amazonaws.com, to: uri>aws_lambda_function.arn, type: aws_lambda_function,
+      actions: [lambda:InvokeFunction], verb: invoke}
 
 aws_api_gateway_integration_response:
   name: {scope: region, attributes: [rest_api_id, resource_id, http_method, status_code], second_creation: overwrites}
@@ -93,6 +110,12 @@ aws_api_gateway_rest_api:
     execution_arn: "arn:{partition}:execute-api:{region}:{account}:{id}"
   access: attributes
   access_rules: {attributes: {body: exact, policy: {document: default}}}
+  constraints:
+    - {id: public-endpoint, reason: made-public, was: {endpoint_configuration.types: PRIVATE}, if: {endpoint_configuration.types: [REGIONAL, EDGE]},
+      text: it gets an endpoint on the internet}
+    - {id: default-endpoint, reason: made-public, severity: medium, was: {disable_execute_api_endpoint: true},
+      if: {endpoint_configuration.types: {none: PRIVATE}, disable_execute_api_endpoint: false},
+      text: 'its default endpoint opens, which bypasses the checks of a custom domain'}
 
 aws_api_gateway_rest_api_policy:
   name: {scope: region, attributes: [rest_api_id], second_creation: overwrites}
@@ -106,6 +129,8 @@ aws_api_gateway_stage:
   access: exposes
   access_sentences:
     - {may_be: public, text: "Publishes an API[ as stage {stage_name}]"}
+  constraints:
+    - {id: log-format, if: {access_log_settings.format: {not: {matches: '(?i)requestId'}}}, text: "the `format` of the access log must have $context.requestId"}
 
 aws_api_gateway_usage_plan:
   access: grant

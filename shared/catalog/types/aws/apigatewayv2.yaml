@@ -8,6 +8,9 @@ aws_apigatewayv2_api:
     attributes: {body: exact, cors_configuration: exact, credentials_arn: exact, disable_execute_api_endpoint: closes, route_key: exact, target: exact}
   access_sentences:
     - {may_be: public, text: "Creates an API[, {name},] with an endpoint on the internet"}
+  constraints:
+    - {id: default-endpoint, reason: made-public, severity: medium, was: {disable_execute_api_endpoint: true}, if: {disable_execute_api_endpoint: false},
+      text: 'its default endpoint opens, which bypasses the checks of a custom domain'}
 
 aws_apigatewayv2_api_mapping:
   name: {scope: region, attributes: [domain_name, api_mapping_key], ignore_case: [domain_name], defaults: {api_mapping_key: ""}, second_creation: either}
@@ -21,6 +24,9 @@ aws_apigatewayv2_authorizer:
   access: either
   access_sentences:
     - {may_be: public, text: "Adds an API authorizer[ ({authorizer_type})][, for tokens from {jwt_configuration.issuer}]"}
+  needs:
+    - {id: function, if: {authorizer_credentials_arn: unset}, service: apigateway.amazonaws.com, to: authorizer_uri>aws_lambda_function.arn,
+      type: aws_lambda_function, actions: [lambda:InvokeFunction], verb: invoke}
 
 aws_apigatewayv2_deployment:
   access: none
@@ -31,6 +37,9 @@ aws_apigatewayv2_domain_name:
   access: exposes
   access_sentences:
     - {may_be: public, claim: api-domain, text: "Adds a custom domain for APIs[, {domain_name}]"}
+  constraints:
+    - {id: no-client-certificate, reason: made-public, was: {mutual_tls_authentication.truststore_uri: set},
+      if: {mutual_tls_authentication.truststore_uri: unset}, text: 'without `mutual_tls_authentication`, callers need no client certificate'}
 
 aws_apigatewayv2_integration:
   access: grant
@@ -38,6 +47,9 @@ aws_apigatewayv2_integration:
     - {may_be: any, text: "Adds an API integration[ ({integration_type})][ with {integration_uri}]"}
   harms:
     - {reason: service-disrupted, subject: "{} will send its traffic elsewhere", change: {loses: []}, paths: [.integration_uri]}
+  needs:
+    - {id: function, if: {credentials_arn: unset}, service: apigateway.amazonaws.com, to: integration_uri>aws_lambda_function.arn, type: aws_lambda_function,
+      actions: [lambda:InvokeFunction], verb: invoke}
 
 aws_apigatewayv2_integration_response: {access: none}
 
@@ -64,6 +76,8 @@ aws_apigatewayv2_stage:
   access: exposes
   access_sentences:
     - {may_be: public, text: "Publishes an API[ as stage {name}]"}
+  constraints:
+    - {id: log-format, if: {access_log_settings.format: {not: {matches: '(?i)requestId'}}}, text: "the `format` of the access log must have $context.requestId"}
 
 aws_apigatewayv2_vpc_link:
   access: grant

@@ -21,6 +21,8 @@ aws_autoscaling_group:
     - {reason: service-stopped, subject: Load balancing, change: fewer, paths: [.load_balancers, .target_group_arns, .traffic_source]}
     - {reason: service-stopped, subject: Suspended processes, change: more, paths: [.suspended_processes]}
     - {reason: service-disrupted, subject: "{} will match different requests", change: {loses: []}, paths: [.target_group_arns]}
+  constraints:
+    - {id: size-range, if: {min_size: {above: max_size}}, text: "`min_size` cannot exceed `max_size`"}
 
 aws_autoscaling_group_tag:
   access: none
@@ -45,6 +47,8 @@ aws_autoscaling_schedule:
   setting_of: {attribute: autoscaling_group_name, type: aws_autoscaling_group}
   harms:
     - {reason: service-stopped, subject: Scheduled capacity, change: set-zero, paths: [desired_capacity, max_size]}
+  constraints:
+    - {id: schedule, if: {recurrence: {matches: '^(cron|rate)\(|^(\S+ +){5}\S'}}, text: "`recurrence` takes the five fields of Unix cron, without cron()"}
 
 aws_autoscaling_traffic_source_attachment:
   access: grant

@@ -20,6 +20,13 @@ aws_backup_plan:
     - {reason: safeguard-removed, subject: Backups, change: fewer, paths: [.rule, copy_action, schedule]}
     - {reason: safeguard-removed, subject: Backups, change: emptied, paths: [rule.schedule]}
     - {reason: safeguard-removed, subject: Backups, change: deleted}
+  constraints:
+    - {id: schedule, if: {rule.schedule: {all: [{fault: cron}, {matches: '^cron[^?]+$|^cron\((\S+ ){3}[^? ]+ \S+ \*\)'}]}},
+      text: "`schedule` is no valid cron(), which has six fields, with ? for one of the two days"}
+    - {id: cold-storage, each: rule.lifecycle, if: {cold_storage_after: {above: 0}, delete_after: {all: [{above: 0}, {any: [{below: 91},
+      {not: {above: cold_storage_after}}]}]}}, text: "`delete_after` must be at least 90 days more than `cold_storage_after`"}
+    - {id: continuous-retention, each: rule, if: {enable_continuous_backup: true, lifecycle.delete_after: {above: 35}},
+      text: "a continuous backup takes a `delete_after` of at most 35 days"}
 
 aws_backup_region_settings:
   name: {scope: region, attributes: [], second_creation: overwrites}
@@ -41,6 +48,8 @@ aws_backup_selection:
     - {reason: safeguard-removed, subject: Backups, change: fewer, paths: [.resources, .selection_tag]}
     - {reason: safeguard-removed, subject: Backups, change: more, paths: [.not_resources]}
     - {reason: safeguard-removed, subject: Backups, change: deleted}
+  needs:
+    - {id: role, service: backup.amazonaws.com, to: iam_role_arn, type: aws_iam_role, actions: [sts:AssumeRole], verb: assume}
 
 aws_backup_vault:
   name: {scope: region, attributes: [name], second_creation: either}

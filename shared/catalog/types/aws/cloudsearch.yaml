@@ -8,3 +8,8 @@ aws_cloudsearch_domain:
 aws_cloudsearch_domain_service_access_policy:
   name: {scope: region, attributes: [domain_name], second_creation: overwrites}
   access: either
+  constraints:
+    - {id: open-policy, reason: made-public, each: access_policy.Statement, if: {Effect: Allow, Condition: unset, Principal: '*'},
+      text: 'a statement of `access_policy` allows everybody, without a condition'}
+    - {id: open-policy-aws, reason: made-public, each: access_policy.Statement, if: {Effect: Allow, Condition: unset, Principal.AWS: '*'},
+      text: 'a statement of `access_policy` allows everybody, without a condition'}

@@ -8,6 +8,10 @@ aws_cloudtrail:
     - {reason: monitoring-reduced, subject: Audit logging, severity: high, change: {down: [[All], [WriteOnly, ReadOnly]]}, paths: [read_write_type]}
     - {reason: monitoring-reduced, subject: Audit logging, severity: high, change: emptied, paths: [.sns_topic_name]}
     - {reason: monitoring-reduced, subject: Audit logging, severity: high, change: deleted}
+  needs:
+    - {id: bucket, service: cloudtrail.amazonaws.com, to: s3_bucket_name, type: aws_s3_bucket, by_name: true, below: /*, actions: [s3:PutObject],
+      verb: write to}
+    - {id: key, service: cloudtrail.amazonaws.com, to: kms_key_id, type: aws_kms_key, actions: [kms:GenerateDataKey], verb: encrypt with}
 
 aws_cloudtrail_event_data_store:
   name: {scope: region, attributes: [name], second_creation: fails}

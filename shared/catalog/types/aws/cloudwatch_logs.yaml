@@ -20,6 +20,11 @@ aws_cloudwatch_log_delivery_destination:
 aws_cloudwatch_log_delivery_destination_policy:
   name: {scope: region, attributes: [delivery_destination_name], second_creation: overwrites}
   access: either
+  constraints:
+    - {id: open-policy, reason: made-public, each: delivery_destination_policy.Statement, if: {Effect: Allow, Condition: unset, Principal: '*'},
+      text: 'a statement of `delivery_destination_policy` allows everybody, without a condition'}
+    - {id: open-policy-aws, reason: made-public, each: delivery_destination_policy.Statement, if: {Effect: Allow, Condition: unset, Principal.AWS: '*'},
+      text: 'a statement of `delivery_destination_policy` allows everybody, without a condition'}
 
 aws_cloudwatch_log_delivery_source:
   name: {scope: region, attributes: [name], second_creation: either}
@@ -46,6 +51,10 @@ aws_cloudwatch_log_group:
       - {because: protected, if: {deletion_protection_enabled: true}}
     remains:
       - {data: lost, text: its events go with it}
+  needs:
+    - {id: key, service: logs.amazonaws.com, to: kms_key_id, type: aws_kms_key, actions: [kms:GenerateDataKey*], verb: use}
+  constraints:
+    - {id: tag-value, if: {tags_all.*: {matches: '[,;&()''"!?#%<>*]'}}, text: "the value of a tag can have only letters, digits, spaces and _.:/=+-@"}
 
 aws_cloudwatch_log_index_policy:
   name: {scope: region, attributes: [log_group_name], second_creation: overwrites}
@@ -56,6 +65,11 @@ aws_cloudwatch_log_metric_filter:
   access: none
   harms:
     - {reason: monitoring-reduced, subject: Alerting, change: deleted}
+  constraints:
+    - {id: default-with-dimensions, if: {metric_transformation.dimensions.*: set, metric_transformation.default_value: {matches: '\d'}},
+      text: "a metric with `dimensions` takes no `default_value`"}
+    - {id: word-as-operator, if: {pattern: {matches: '(?i)^\s*\{([^"%]|"[^"]*"|%[^%]*%)*[^=\s]\s+(like|and|or|contains)\s'}},
+      text: "a JSON `pattern` has only the operators =, !=, <, >, &&, || and IS"}
 
 aws_cloudwatch_log_resource_policy:
   name: {scope: region, attributes: [policy_name, resource_arn], defaults: {policy_name: "", resource_arn: ""}, second_creation: overwrites}
@@ -75,6 +89,12 @@ aws_cloudwatch_log_subscription_filter:
   access: grant
   access_sentences:
     - {may_be: other-account, text: "Sends the logs[ of {log_group_name}] to a destination[, {destination_arn}]"}
+  needs:
+    - {id: function, service: logs.amazonaws.com, to: destination_arn, type: aws_lambda_function, actions: [lambda:InvokeFunction], verb: invoke}
+    - {id: stream, role: role_arn, to: destination_arn, type: aws_kinesis_stream, actions: [kinesis:PutRecord], verb: write to}
+  constraints:
+    - {id: no-role, was: {role_arn: unset}, if: {role_arn: unset, destination_arn: {all: [changed, {matches: '^arn:[^:]+:(firehose|kinesis):'}]}},
+      text: "a stream as `destination_arn` needs a `role_arn`"}
 
 aws_cloudwatch_log_transformer:
   name: {scope: global, attributes: [log_group_arn], second_creation: overwrites}

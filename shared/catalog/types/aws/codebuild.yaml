@@ -7,6 +7,15 @@ aws_codebuild_project:
   results: {arn: "arn:{partition}:codebuild:{region}:{account}:project/{name}", id: "{arn}"}
   access: attributes
   unset: [public_project_alias]
+  constraints:
+    - {id: public-builds, reason: made-public, was: {project_visibility: {none: PUBLIC_READ}}, if: {project_visibility: PUBLIC_READ},
+      text: 'anyone can read its build logs, artifacts and environment variables'}
+  needs:
+    - {id: role, service: codebuild.amazonaws.com, to: service_role, type: aws_iam_role, actions: [sts:AssumeRole], verb: assume}
+    - {id: parameter, each: environment.environment_variable, if: {type: PARAMETER_STORE}, role: .service_role, to: value, type: aws_ssm_parameter,
+      by_name: true, actions: [ssm:GetParameters], verb: read}
+    - {id: secret, each: environment.environment_variable, if: {type: SECRETS_MANAGER}, role: .service_role, to: value, type: aws_secretsmanager_secret,
+      actions: [secretsmanager:GetSecretValue], verb: read}
 
 aws_codebuild_report_group:
   name: {scope: region, attributes: [name], second_creation: fails}

@@ -62,18 +62,29 @@ aws_cognito_user_pool:
       - {because: protected, if: {deletion_protection: ACTIVE}}
     remains:
       - {data: lost, text: its users go with it}
+  constraints:
+    - {id: open-sign-up, reason: made-public, was: {admin_create_user_config.allow_admin_create_user_only: true},
+      if: {admin_create_user_config.allow_admin_create_user_only: false}, text: anyone can sign up once `allow_admin_create_user_only` is off}
+  needs:
+    - {id: function, service: cognito-idp.amazonaws.com, to: lambda_config.*, type: aws_lambda_function, actions: [lambda:InvokeFunction], verb: invoke}
 
 aws_cognito_user_pool_client:
   results: {id: "{generated}"}
   access: grant
   access_sentences:
     - {may_be: public, text: "Adds an app client[ {name}] to a user pool"}
+  constraints:
+    - {id: plain-callback, if: {callback_urls: {all: [{matches: '^http://'}, {not: {matches: '^http://(localhost|127\.0\.0\.1|\[::1\])'}}]}},
+      text: "`callback_urls` need HTTPS, except for localhost"}
 
 aws_cognito_user_pool_domain:
   name: {scope: region, attributes: [domain], second_creation: either}
   access: exposes
   access_sentences:
     - {may_be: public, text: "Puts the sign-in page of a user pool on the internet[, as {domain}]"}
+  constraints:
+    - {id: certificate-region, if: {certificate_arn: {all: [{matches: '^arn:aws:acm:'}, {not: {matches: ':us-east-1:'}}]}},
+      text: "`certificate_arn` must name a certificate in us-east-1"}
 
 aws_cognito_user_pool_ui_customization:
   name: {scope: global, attributes: [user_pool_id, client_id], defaults: {client_id: ALL}, second_creation: overwrites}

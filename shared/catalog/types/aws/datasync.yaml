@@ -10,4 +10,9 @@ aws_datasync_location_nfs: {access: none}
 aws_datasync_location_object_storage: {access: attributes}
 aws_datasync_location_s3: {access: attributes}
 aws_datasync_location_smb: {access: none}
-aws_datasync_task: {access: exposes}
+
+aws_datasync_task:
+  access: exposes
+  constraints:
+    - {id: schedule, if: {schedule.schedule_expression: {all: [{matches: '^cron\((\S+ ){5}'}, {fault: cron}]}},
+      text: "`schedule_expression` is no valid cron()"}

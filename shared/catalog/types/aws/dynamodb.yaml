@@ -45,6 +45,25 @@ aws_dynamodb_table:
     remains:
       - {if: {point_in_time_recovery.enabled: true}, data: recoverable, text: "a system backup, for 35 days"}
       - {if: {point_in_time_recovery.enabled: unset}, data: lost, text: point-in-time recovery is off}
+  resource_policy: {bypassed_by: [aws_dynamodb_resource_policy, resource_arn]}
+  constraints:
+    - {id: projection, each: global_secondary_index, if: {projection_type: [ALL, KEYS_ONLY], non_key_attributes: set},
+      text: "the `non_key_attributes` of {block} need the `projection_type` INCLUDE"}
+    - {id: index-projection, each: global_secondary_index, reason: index-rebuilt, was: {name: set}, if: {name: {not: changed}, projection_type: changed},
+      text: "{block} gets another projection, so queries on it fail until it is built again"}
+    - {id: index-attributes, each: global_secondary_index, reason: index-rebuilt, was: {name: set},
+      if: {name: {not: changed}, projection_type: {not: changed}, non_key_attributes: changed},
+      text: "{block} gets other attributes, so queries on it fail until it is built again"}
+    - {id: index-key, each: global_secondary_index, reason: index-rebuilt, was: {hash_key: set}, if: {name: {not: changed}, hash_key: {all: [set, changed]}},
+      text: "{block} gets another key, so queries on it fail until it is built again"}
+    - {id: index-range-key, each: global_secondary_index, reason: index-rebuilt, was: {hash_key: set},
+      if: {name: {not: changed}, hash_key: {all: [set, {not: changed}]}, range_key: changed},
+      text: "{block} gets another sort key, so queries on it fail until it is built again"}
+    - {id: index-key-schema, each: global_secondary_index, reason: index-rebuilt, was: {key_schema: set},
+      if: {name: {not: changed}, key_schema: {all: [set, changed]}}, text: "{block} gets another key, so queries on it fail until it is built again"}
+    - {id: index-name, each: global_secondary_index, reason: index-rebuilt, was: {name: set}, if: {name: changed},
+      text: "{block} takes the place of an index that is deleted, so queries on that fail"}
+    - {id: tag-value, if: {tags_all.*: {matches: '[,;&()''"!?#%<>*]'}}, text: "the value of a tag can have only letters, digits, spaces and _.:/=+-@"}
 
 aws_dynamodb_table_export: {access: exposes}
 aws_dynamodb_table_item: {access: none}

@@ -52,6 +52,11 @@ aws_ebs_snapshot_block_public_access:
   name: {scope: region, attributes: [], second_creation: overwrites}
   access: limits
   access_rules: {attributes: {state: {closed: [block-all-sharing]}}}
+  constraints:
+    - {id: unblocked, reason: made-public, was: {state: [block-all-sharing, block-new-sharing]}, if: {state: unblocked},
+      text: snapshots in the region can be shared with every AWS account}
+    - {id: old-shares-unblocked, reason: made-public, was: {state: block-all-sharing}, if: {state: block-new-sharing},
+      text: snapshots that were shared with every AWS account become public again}
 
 aws_ebs_snapshot_copy:
   access: none
@@ -71,6 +76,9 @@ aws_ebs_volume:
     remains:
       - {if: {final_snapshot: true}, data: recoverable, text: a final snapshot}
       - {if: {final_snapshot: unset}, data: lost, text: it takes no final snapshot}
+  constraints:
+    - {id: disk-size, if: {type: [st1, sc1], size: {below: 125}}, text: "st1 and sc1 need a `size` of at least 125 GiB"}
+    - {id: shrinks, was: {id: set}, if: {id: set, size: {below: was(size)}}, text: "`size` cannot shrink"}
 
 aws_ebs_volume_copy:
   access: none
@@ -115,6 +123,8 @@ aws_ec2_image_block_public_access:
   name: {scope: region, attributes: [], second_creation: overwrites}
   access: limits
   access_rules: {attributes: {state: {closed: [block-new-sharing]}}}
+  constraints:
+    - {id: unblocked, reason: made-public, if: {state: unblocked}, text: images in the region can be shared with every AWS account}
 
 aws_ec2_instance_connect_endpoint: {access: exposes}
 
@@ -222,6 +232,9 @@ aws_eip:
   unset: [instance, network_interface, public_ipv4_pool]
   harms:
     - {reason: service-disrupted, subject: "{} will send its traffic elsewhere", change: {loses: []}, paths: [.instance]}
+  constraints:
+    - {id: public-address, reason: made-public, severity: medium, was: {instance: unset, network_interface: unset}, if: {instance: set},
+      text: '`instance` gives an instance a public address'}
 
 aws_eip_association:
   access: grant
@@ -247,6 +260,9 @@ aws_instance:
       - {if: {root_block_device.delete_on_termination: true, ebs_block_device.delete_on_termination: true}, data: lost, text: its volumes go with it}
       - {if: {root_block_device.delete_on_termination: true}, data: partly-lost, text: nothing of its root volume}
       - {if: {root_block_device.delete_on_termination: false, ebs_block_device.delete_on_termination: unset}, data: recoverable, text: its EBS volumes}
+  constraints:
+    - {id: disk-shrinks, was: {id: set}, if: {id: set, root_block_device.volume_size: {below: was(root_block_device.volume_size)}},
+      text: "the `volume_size` of the root volume cannot shrink"}
 
 aws_key_pair:
   name: {scope: region, attributes: [key_name], second_creation: fails}
@@ -268,6 +284,9 @@ aws_launch_template:
        text: "<The template> uses instance profile {iam_instance_profile.name,iam_instance_profile.arn}"}
   harms:
     - {reason: access-lost, subject: "{} loses a role", change: emptied, paths: [.iam_instance_profile]}
+  constraints:
+    - {id: groups-twice, if: {count(network_interfaces): {above: 0}, vpc_security_group_ids: set}, severity: medium,
+      text: "with `network_interfaces`, an instance cannot launch with `vpc_security_group_ids`", fix: "Move the groups into the interface."}
 
 aws_placement_group:
   name: {scope: region, attributes: [name], second_creation: fails}

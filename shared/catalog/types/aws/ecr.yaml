@@ -10,6 +10,10 @@ aws_ecr_lifecycle_policy:
   setting_of: {attribute: repository, type: aws_ecr_repository}
   harms:
     - {reason: safeguard-removed, subject: Retention, change: images, paths: [.policy]}
+  constraints:
+    - {id: priorities, if: {policy.rules.rulePriority: repeated}, text: "two rules have the same `rulePriority`"}
+    - {id: no-tags, each: policy.rules, if: {selection.tagStatus: tagged, selection.tagPrefixList: unset, selection.tagPatternList: unset},
+      text: "a rule for tagged images needs a `tagPrefixList` or a `tagPatternList`"}
 
 aws_ecr_pull_through_cache_rule:
   name: {scope: region, attributes: [ecr_repository_prefix], second_creation: fails}
@@ -51,10 +55,18 @@ aws_ecr_repository:
     remains:
       - {if: {force_delete: true}, data: lost, text: its images go with it}
       - {if: {force_delete: unset}, data: recoverable, text: "its images, because only an empty repository is deleted"}
+  resource_policy: {set_by: [aws_ecr_repository_policy, repository]}
 
 aws_ecr_repository_creation_template:
   name: {scope: region, attributes: [prefix], second_creation: fails}
   access: attributes
+  constraints:
+    - {id: open-policy, reason: made-public, was: {repository_policy.Statement.Principal: {none: '*'}},
+      if: {repository_policy.Statement.Effect: {none: Deny}, repository_policy.Statement.Condition: unset, repository_policy.Statement.Principal: '*'},
+      text: 'a statement of `repository_policy` allows everybody, without a condition'}
+    - {id: open-policy-aws, reason: made-public, was: {repository_policy.Statement.Principal.AWS: {none: '*'}},
+      if: {repository_policy.Statement.Effect: {none: Deny}, repository_policy.Statement.Condition: unset, repository_policy.Statement.Principal.AWS: '*'},
+      text: 'a statement of `repository_policy` allows everybody, without a condition'}
 
 aws_ecr_repository_policy:
   name: {scope: region, attributes: [repository], second_creation: overwrites}

@@ -17,6 +17,9 @@ aws_eks_addon:
 aws_eks_capability:
   name: {scope: region, attributes: [cluster_name, capability_name], second_creation: fails}
   access: attributes
+  constraints:
+    - {id: public-argo-cd, reason: made-public, severity: medium, was: {configuration.argo_cd.network_access.vpce_ids: set},
+      if: {configuration.argo_cd.network_access.vpce_ids: unset}, text: 'without `vpce_ids`, the Argo CD server gets an endpoint on the internet'}
 
 aws_eks_cluster:
   name: {scope: region, attributes: [name], second_creation: fails}
@@ -30,6 +33,8 @@ aws_eks_cluster:
       - {because: protected, if: {deletion_protection: true}}
     remains:
       - {data: unknown}
+  needs:
+    - {id: role, service: eks.amazonaws.com, to: role_arn, type: aws_iam_role, actions: [sts:AssumeRole], verb: assume}
 
 aws_eks_fargate_profile:
   name: {scope: region, attributes: [cluster_name, fargate_profile_name], second_creation: fails}
@@ -46,6 +51,11 @@ aws_eks_node_group:
     - {reason: safeguard-removed, subject: On-demand capacity, change: {down: [[ON_DEMAND, FARGATE], [SPOT, FARGATE_SPOT]]},
        paths: [.capacity_type]}
     - {reason: service-stopped, subject: Minimum capacity, change: {falls: 3}, paths: [min_size]}
+  constraints:
+    - {id: size-range, if: {scaling_config.desired_size: {any: [{below: scaling_config.min_size}, {above: scaling_config.max_size}]}},
+      text: "`desired_size` must lie between `min_size` and `max_size`"}
+    - {id: architecture, if: {ami_type: {matches: x86}, instance_types: {matches: '^[cmrt]\dg'}},
+      text: "`instance_types` with Graviton need an `ami_type` for ARM"}
 
 aws_eks_pod_identity_association:
   name: {scope: region, attributes: [cluster_name, namespace, service_account], second_creation: fails}

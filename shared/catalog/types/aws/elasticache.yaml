@@ -10,6 +10,13 @@ aws_elasticache_cluster:
       - {if: {engine: memcached}, data: lost, text: memcached has no snapshots}
       - {if: {final_snapshot_identifier: set}, data: named-snapshot, text: "final snapshot {final_snapshot_identifier}"}
       - {if: {final_snapshot_identifier: unset}, data: lost, text: it takes no final snapshot}
+  constraints:
+    - {id: group-version, if: {parameter_group_name>aws_elasticache_parameter_group.family: {other_version: engine_version}},
+      text: "the parameter group's `family` does not fit `engine_version`"}
+    - {id: group-engine, if: {engine: [redis, valkey, memcached], parameter_group_name>aws_elasticache_parameter_group.family: {not: {starts: engine}}},
+      text: "the parameter group's `family` does not fit `engine`"}
+    - {id: default-group-version, if: {engine_version: {not: changed}, parameter_group_name: {all: [{matches: '^default\.'}, {other_version: engine_version}]}},
+      text: "`parameter_group_name` does not fit `engine_version`"}
 
 aws_elasticache_global_replication_group:
   access: none
@@ -31,6 +38,22 @@ aws_elasticache_replication_group:
     remains:
       - {if: {final_snapshot_identifier: set}, data: named-snapshot, text: "final snapshot {final_snapshot_identifier}"}
       - {if: {final_snapshot_identifier: unset}, data: lost, text: it takes no final snapshot}
+  constraints:
+    - {id: group-version, if: {parameter_group_name>aws_elasticache_parameter_group.family: {other_version: engine_version}},
+      text: "the parameter group's `family` does not fit `engine_version`"}
+    - {id: group-engine, if: {engine: [redis, valkey, memcached], parameter_group_name>aws_elasticache_parameter_group.family: {not: {starts: engine}}},
+      text: "the parameter group's `family` does not fit `engine`"}
+    - {id: default-group-version, if: {engine_version: {not: changed}, parameter_group_name: {all: [{matches: '^default\.'}, {other_version: engine_version}]}},
+      text: "`parameter_group_name` does not fit `engine_version`"}
+    - {id: default-group-engine, if: {engine: {all: [valkey, {not: changed}]}, parameter_group_name: {matches: '^default\.redis'}},
+      text: "Valkey needs a `parameter_group_name` of its own engine"}
+    - {id: shards-without-cluster-mode, if: {parameter_group_name: {matches: '^default\.(redis|valkey)[0-9.x]+$'}, num_node_groups: {above: 1}},
+      text: "`num_node_groups` above 1 needs a parameter group with cluster mode"}
+    - {id: no-users, reason: made-public, was: {user_group_ids: set}, if: {auth_token: unset, user_group_ids: unset},
+      text: 'without `user_group_ids` or an `auth_token`, clients connect without authentication'}
+    - {id: no-token, reason: made-public, was: {user_group_ids: unset, auth_token_update_strategy: {none: DELETE}},
+      if: {user_group_ids: unset, auth_token_update_strategy: DELETE},
+      text: 'its token is deleted and it has no `user_group_ids`, so clients connect without authentication'}
 
 aws_elasticache_reserved_cache_node: {access: none}
 
@@ -41,6 +64,9 @@ aws_elasticache_serverless_cache:
   deletion:
     remains:
       - {data: unknown}
+  constraints:
+    - {id: no-users, reason: made-public, was: {user_group_id: set}, if: {user_group_id: unset},
+      text: 'without `user_group_id`, clients connect without authentication'}
 
 aws_elasticache_subnet_group:
   name: {scope: region, attributes: [name], ignore_case: [name], second_creation: fails}
@@ -49,6 +75,9 @@ aws_elasticache_subnet_group:
 aws_elasticache_user:
   name: {scope: region, attributes: [user_id], ignore_case: [user_id], second_creation: fails}
   access: grant
+  constraints:
+    - {id: no-password-mode, reason: made-public, was: {authentication_mode.type: [password, iam]},
+      if: {access_string: {matches: (^| )on( |$)}, authentication_mode.type: no-password-required}, text: the user signs in without a password}
 
 aws_elasticache_user_group:
   name: {scope: region, attributes: [user_group_id], ignore_case: [user_group_id], second_creation: fails}

@@ -9,6 +9,11 @@ aws_elasticsearch_domain:
   deletion:
     remains:
       - {data: unknown}
+  constraints:
+    - {id: public-endpoint, reason: made-public, was: {vpc_options.subnet_ids: set}, if: {vpc_options.subnet_ids: unset},
+      text: 'without `vpc_options`, the domain gets an endpoint on the internet'}
+    - {id: no-access-control, reason: made-public, was: {advanced_security_options.enabled: true}, if: {advanced_security_options.enabled: unset},
+      text: 'without `advanced_security_options`, callers no longer sign in to the domain'}
 
 aws_elasticsearch_domain_policy:
   name: {scope: region, attributes: [domain_name], second_creation: overwrites}

@@ -44,6 +44,15 @@ aws_cloudwatch_event_rule:
   access: attributes
   harms:
     - {reason: service-stopped, subject: Service, disables: true, change: set-off, paths: [.state, .is_enabled]}
+  constraints:
+    - {id: schedule, if: {schedule_expression: {any: [{fault: cron}, {not: {matches: '^\s*(cron|rate)'}}]}},
+      text: "`schedule_expression` is no valid cron() or rate()", fix: "cron() has six fields, with ? for one of the two days."}
+    - {id: schedule-on-own-bus, if: {schedule_expression: set, event_bus_name: {not: {matches: '(^|/)default$'}}},
+      text: "a schedule works only with the default `event_bus_name`"}
+    - {id: rate-unit, if: {schedule_expression: {matches: '^rate\((1 \w+s|([2-9]|\d\d+) \w+[^s])\)'}},
+      text: "in `schedule_expression`, the unit is singular for 1, and plural otherwise"}
+    - {id: pattern-value, if: {event_pattern: {matches: '^\{\s*"(source|detail-type)"\s*:\s*"|,\s*"(source|detail-type)"\s*:\s*"'}},
+      text: "each value of `event_pattern` must be in a list"}
 
 aws_cloudwatch_event_target:
   name: {scope: region, attributes: [rule, target_id, event_bus_name], defaults: {event_bus_name: default}, second_creation: overwrites}
@@ -51,3 +60,30 @@ aws_cloudwatch_event_target:
   access: attributes
   harms:
     - {reason: service-disrupted, subject: "{} will send its traffic elsewhere", change: {loses: []}, paths: [.arn]}
+  needs:
+    - {id: function, if: {role_arn: unset}, service: events.amazonaws.com, source: rule>aws_cloudwatch_event_rule.arn, to: arn, type: aws_lambda_function,
+      actions: [lambda:InvokeFunction], who: rule>aws_cloudwatch_event_rule, verb: invoke}
+    - {id: queue, if: {role_arn: unset}, service: events.amazonaws.com, source: rule>aws_cloudwatch_event_rule.arn, to: arn, type: aws_sqs_queue,
+      actions: [sqs:SendMessage], who: rule>aws_cloudwatch_event_rule, verb: send to}
+    - {id: topic, if: {role_arn: unset}, service: events.amazonaws.com, to: arn, type: aws_sns_topic, actions: [sns:Publish],
+      who: rule>aws_cloudwatch_event_rule, verb: publish to}
+    - {id: queue-key, if: {role_arn: unset}, service: events.amazonaws.com, to: arn>aws_sqs_queue.kms_master_key_id, type: aws_kms_key, by_name: true,
+      actions: [kms:GenerateDataKey], who: rule>aws_cloudwatch_event_rule, verb: encrypt messages with}
+    - {id: topic-key, if: {role_arn: unset}, service: events.amazonaws.com, to: arn>aws_sns_topic.kms_master_key_id, type: aws_kms_key, by_name: true,
+      actions: [kms:GenerateDataKey], who: rule>aws_cloudwatch_event_rule, verb: encrypt messages with}
+    - {id: dead-letter-queue, service: events.amazonaws.com, source: rule>aws_cloudwatch_event_rule.arn, to: dead_letter_config.arn, type: aws_sqs_queue,
+      actions: [sqs:SendMessage], who: rule>aws_cloudwatch_event_rule, verb: send failed events to}
+    - {id: role, service: events.amazonaws.com, to: role_arn, type: aws_iam_role, actions: [sts:AssumeRole], who: rule>aws_cloudwatch_event_rule, verb: assume}
+    - {id: state-machine, role: role_arn, to: arn, type: aws_sfn_state_machine, actions: [states:StartExecution], who: rule>aws_cloudwatch_event_rule,
+      verb: start}
+    - {id: stream, role: role_arn, to: arn, type: aws_kinesis_stream, actions: [kinesis:PutRecord*], who: rule>aws_cloudwatch_event_rule, verb: write to}
+    - {id: task, role: role_arn, to: ecs_target.task_definition_arn, actions: [ecs:RunTask], who: rule>aws_cloudwatch_event_rule, verb: run its task}
+  constraints:
+    - {id: fifo-group, if: {arn: {matches: ':sqs:.*\.fifo$'}, sqs_target.message_group_id: unset},
+      text: "a FIFO queue needs the `message_group_id` of `sqs_target`"}
+    - {id: no-role, if: {arn: {matches: '^arn:[^:]+:(states|ecs|kinesis|firehose|batch|codebuild|codepipeline):'}, role_arn: unset},
+      text: "this kind of target needs a `role_arn`"}
+    - {id: key-of-aws, if: {role_arn: unset, arn>aws_sqs_queue.kms_master_key_id: alias/aws/sqs},
+      text: "EventBridge cannot send to a queue with the key `alias/aws/sqs`"}
+    - {id: topic-key-of-aws, if: {role_arn: unset, arn>aws_sns_topic.kms_master_key_id: alias/aws/sns},
+      text: "EventBridge cannot publish to a topic with the key `alias/aws/sns`"}

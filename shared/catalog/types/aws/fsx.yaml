@@ -56,7 +56,17 @@ aws_fsx_openzfs_volume:
     remains:
       - {data: unknown}
 
-aws_fsx_s3_access_point_attachment: {access: grant}
+aws_fsx_s3_access_point_attachment:
+  access: grant
+  constraints:
+    - {id: internet-origin, reason: made-public, severity: medium, was: {s3_access_point.vpc_configuration.vpc_id: set},
+      if: {s3_access_point.vpc_configuration.vpc_id: unset}, text: 'without `vpc_configuration`, the access point takes requests from the internet'}
+    - {id: open-policy, reason: made-public, each: s3_access_point.policy.Statement,
+      if: {.s3_access_point.vpc_configuration.vpc_id: unset, Effect: Allow, Condition: unset, Principal: '*'},
+      text: 'a statement of `policy` allows everybody, without a condition'}
+    - {id: open-policy-aws, reason: made-public, each: s3_access_point.policy.Statement,
+      if: {.s3_access_point.vpc_configuration.vpc_id: unset, Effect: Allow, Condition: unset, Principal.AWS: '*'},
+      text: 'a statement of `policy` allows everybody, without a condition'}
 
 aws_fsx_windows_file_system:
   access: attributes

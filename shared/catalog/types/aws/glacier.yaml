@@ -11,3 +11,8 @@ aws_glacier_vault_lock:
   access: either
   harms:
     - {reason: safeguard-removed, subject: Immutability, change: deleted}
+  constraints:
+    - {id: open-policy, reason: made-public, each: policy.Statement, if: {Effect: Allow, Condition: unset, Principal: '*'},
+      text: 'a statement of `policy` allows everybody, without a condition'}
+    - {id: open-policy-aws, reason: made-public, each: policy.Statement, if: {Effect: Allow, Condition: unset, Principal.AWS: '*'},
+      text: 'a statement of `policy` allows everybody, without a condition'}

@@ -33,6 +33,9 @@ aws_glue_connection:
 aws_glue_crawler:
   name: {scope: region, attributes: [name], second_creation: fails}
   access: attributes
+  constraints:
+    - {id: schedule, if: {schedule: {all: [{matches: ^cron}, {fault: cron}]}},
+      text: "`schedule` is no valid cron(), which has six fields, with ? for one of the two days"}
 
 aws_glue_data_catalog_encryption_settings:
   name: {scope: region, attributes: [], second_creation: overwrites}
@@ -47,6 +50,8 @@ aws_glue_job:
   name: {scope: region, attributes: [name], second_creation: either}
   results: {id: "{name}", arn: "arn:{partition}:glue:{region}:{account}:job/{name}"}
   access: attributes
+  needs:
+    - {id: role, service: glue.amazonaws.com, to: role_arn, type: aws_iam_role, actions: [sts:AssumeRole], verb: assume}
 
 aws_glue_ml_transform: {access: attributes}
 aws_glue_partition: {access: none}
@@ -77,6 +82,9 @@ aws_glue_security_configuration:
 aws_glue_trigger:
   name: {scope: region, attributes: [name], second_creation: either}
   access: none
+  constraints:
+    - {id: schedule, if: {schedule: {all: [{matches: ^cron}, {fault: cron}]}},
+      text: "`schedule` is no valid cron(), which has six fields, with ? for one of the two days"}
 
 aws_glue_user_defined_function: {access: none}
 

@@ -6,6 +6,9 @@ aws_grafana_workspace:
   deletion:
     remains:
       - {data: unknown}
+  constraints:
+    - {id: any-network, reason: made-public, severity: medium, was: {count(network_access_control): {above: 0}}, if: {count(network_access_control): 0},
+      text: 'without `network_access_control`, the workspace is reachable from the whole internet'}
 
 aws_grafana_workspace_api_key: {access: grant}
 

@@ -10,6 +10,9 @@ aws_imagebuilder_container_recipe:
 aws_imagebuilder_distribution_configuration:
   name: {scope: region, attributes: [name], second_creation: fails}
   access: attributes
+  constraints:
+    - {id: shared-with-all, reason: made-public, was: {distribution.ami_distribution_configuration.launch_permission.user_groups: {none: all}},
+      if: {distribution.ami_distribution_configuration.launch_permission.user_groups: all}, text: every AWS account can launch the images that it distributes}
 
 aws_imagebuilder_image:
   access: attributes

@@ -1,6 +1,9 @@
 aws_iot_authorizer:
   name: {scope: region, attributes: [name], second_creation: fails}
   access: either
+  constraints:
+    - {id: unsigned-tokens, reason: made-public, severity: medium, was: {signing_disabled: unset}, if: {signing_disabled: true},
+      text: '`signing_disabled` lets anyone invoke the authorizer''s function without a signed token'}
 
 aws_iot_billing_group:
   name: {scope: region, attributes: [name], second_creation: either}
@@ -67,5 +70,11 @@ aws_iot_thing_type:
 aws_iot_topic_rule:
   name: {scope: region, attributes: [name], second_creation: fails}
   access: attributes
+  constraints:
+    - {id: public-objects, reason: made-public, was: {s3.canned_acl: {none: [public-read, public-read-write, authenticated-read]}},
+      if: {s3.canned_acl: [public-read, public-read-write, authenticated-read]}, text: '`canned_acl` makes the messages that it writes to S3 public'}
+    - {id: public-error-objects, reason: made-public, was: {error_action.s3.canned_acl: {none: [public-read, public-read-write, authenticated-read]}},
+      if: {error_action.s3.canned_acl: [public-read, public-read-write, authenticated-read]},
+      text: '`canned_acl` makes the failed messages that it writes to S3 public'}
 
 aws_iot_topic_rule_destination: {access: attributes}

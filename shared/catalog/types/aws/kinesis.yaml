@@ -7,6 +7,10 @@ aws_kinesis_firehose_delivery_stream:
   deletion:
     remains:
       - {data: unknown}
+  needs:
+    - {id: role, service: firehose.amazonaws.com, to: extended_s3_configuration.role_arn, type: aws_iam_role, actions: [sts:AssumeRole], verb: assume}
+    - {id: bucket, role: extended_s3_configuration.role_arn, to: extended_s3_configuration.bucket_arn, type: aws_s3_bucket, below: /*, actions: [s3:PutObject],
+      verb: write to}
 
 aws_kinesis_resource_policy:
   name: {scope: global, attributes: [resource_arn], second_creation: overwrites}
@@ -23,6 +27,7 @@ aws_kinesis_stream:
   deletion:
     remains:
       - {data: lost, text: its records go with it}
+  resource_policy: {bypassed_by: [aws_kinesis_resource_policy, resource_arn]}
 
 aws_kinesis_stream_consumer:
   name: {scope: global, attributes: [stream_arn, name], second_creation: fails}

@@ -36,6 +36,14 @@ aws_kms_key:
     remains:
       - {if: {deletion_window_in_days: set}, data: recoverable, text: "recoverable for {deletion_window_in_days} days"}
       - {if: {deletion_window_in_days: unset}, data: recoverable, text: recoverable for 30 days}
+  resource_policy: {attribute: policy, set_by: [aws_kms_key_policy, key_id], bypassed_by: [aws_kms_grant, key_id], is_required: true,
+    default: '{"Statement": {"Effect": "Allow", "Principal": {"AWS": "arn:aws:iam::own:root"}, "Action": "kms:*"}}'}
+  constraints:
+    - {id: lockout, if: {policy: {fault: key-lockout}}, text: "the `policy` lets nobody change it again",
+      fix: "Allow kms:PutKeyPolicy to the account or to an administrator."}
+    - {id: principal, if: {policy.Statement.Principal.AWS: {matches: '^arn:.*(\*|:group/)|^arn:[^:]+:iam:::|^[^:]+\.amazonaws\.com$|^\d{1,11}$'}},
+      text: "an AWS `Principal` must be an account, a role or a user, without wildcards in its ARN"}
+    - {id: no-action, each: policy.Statement, if: {Effect: set, NotAction: unset, Action: unset}, text: "each statement needs an `Action`"}
 
 aws_kms_key_policy:
   name: {scope: global, attributes: [key_id], second_creation: overwrites}
@@ -43,6 +51,9 @@ aws_kms_key_policy:
   access_rules: {targets: [key_id], attributes: {policy: {document: default}}, harmless: [bypass_policy_lockout_safety_check]}
   # https://docs.aws.amazon.com/kms/latest/developerguide/resource-limits.html
   policy_size: {attribute: policy, max: 32768, unit: bytes}
+  constraints:
+    - {id: lockout, if: {policy: {fault: key-lockout}}, text: "the `policy` lets nobody change it again",
+      fix: "Allow kms:PutKeyPolicy to the account or to an administrator."}
 
 aws_kms_replica_external_key:
   access: attributes

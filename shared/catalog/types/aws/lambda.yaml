@@ -7,7 +7,33 @@ aws_lambda_capacity_provider:
   access: attributes
 
 aws_lambda_code_signing_config: {access: either}
-aws_lambda_event_source_mapping: {access: attributes}
+
+aws_lambda_event_source_mapping:
+  access: attributes
+  needs:
+    - {id: queue, role: function_name>aws_lambda_function.role, to: event_source_arn, type: aws_sqs_queue,
+      actions: [sqs:ReceiveMessage, sqs:DeleteMessage, sqs:GetQueueAttributes], who: function_name>aws_lambda_function, verb: read}
+    - {id: queue-key, role: function_name>aws_lambda_function.role, to: event_source_arn>aws_sqs_queue.kms_master_key_id, type: aws_kms_key, by_name: true,
+      actions: [kms:Decrypt], who: function_name>aws_lambda_function, verb: decrypt messages with}
+    - {id: stream, if: {event_source_arn: {none: {matches: /consumer/}}}, role: function_name>aws_lambda_function.role, to: event_source_arn,
+      type: aws_kinesis_stream, actions: [kinesis:GetRecords, kinesis:GetShardIterator], who: function_name>aws_lambda_function, verb: read}
+    - {id: stream-key, role: function_name>aws_lambda_function.role, to: event_source_arn>aws_kinesis_stream.kms_key_id, type: aws_kms_key, by_name: true,
+      actions: [kms:Decrypt], who: function_name>aws_lambda_function, verb: decrypt records with}
+    - {id: table-stream, role: function_name>aws_lambda_function.role, to: event_source_arn, type: aws_dynamodb_table, below: /stream/*,
+      actions: [dynamodb:GetRecords, dynamodb:GetShardIterator, dynamodb:DescribeStream], who: function_name>aws_lambda_function, verb: read the stream of}
+    - {id: failure-queue, role: function_name>aws_lambda_function.role, to: destination_config.on_failure.destination_arn, type: aws_sqs_queue,
+      actions: [sqs:SendMessage], who: function_name>aws_lambda_function, verb: send failures to}
+  constraints:
+    - {id: visibility-timeout, if: {event_source_arn>aws_sqs_queue.visibility_timeout_seconds: {below: function_name>aws_lambda_function.timeout}},
+      text: "the queue's `visibility_timeout_seconds` must be at least the function's `timeout`"}
+    - {id: fifo-batch, if: {event_source_arn: {matches: ':sqs:.*\.fifo$'}, batch_size: {above: 10}}, text: "a FIFO queue takes a `batch_size` of at most 10"}
+    - {id: fifo-window, if: {event_source_arn: {matches: ':sqs:.*\.fifo$'}, maximum_batching_window_in_seconds: {above: 0}},
+      text: "a FIFO queue takes no `maximum_batching_window_in_seconds`"}
+    - {id: batch-without-window, if: {event_source_arn: {matches: ':sqs:[^.]+$'}, maximum_batching_window_in_seconds: unset, batch_size: {above: 10}},
+      text: "a `batch_size` above 10 needs `maximum_batching_window_in_seconds`"}
+    - {id: queue-position, if: {event_source_arn: {matches: '^arn:[^:]+:sqs:'}, starting_position: set}, text: "a queue takes no `starting_position`"}
+    - {id: stream-position, if: {event_source_arn: {matches: '^arn:[^:]+:(kinesis|dynamodb):'}, starting_position: unset},
+      text: "a stream needs a `starting_position`"}
 
 aws_lambda_function:
   name: {scope: region, attributes: [function_name], second_creation: fails}
@@ -24,10 +50,38 @@ aws_lambda_function:
     - {reason: service-stopped, subject: The timeout, change: {falls: 10}, paths: [.timeout]}
     - {reason: service-stopped, subject: Connection to the VPC, change: emptied, paths: [.vpc_config, vpc_config.subnet_ids]}
   deletion: {skipped_by: skip_destroy}
+  resource_policy: {set_by: [aws_lambda_permission, function_name]}
+  needs:
+    - {id: role, service: lambda.amazonaws.com, to: role, type: aws_iam_role, actions: [sts:AssumeRole], verb: assume}
+    - {id: network, role: role, to: vpc_config.subnet_ids, actions: [ec2:CreateNetworkInterface, ec2:DescribeNetworkInterfaces, ec2:DeleteNetworkInterface],
+      verb: connect to its VPC}
+    - {id: dead-letter-queue, role: role, to: dead_letter_config.target_arn, type: aws_sqs_queue, actions: [sqs:SendMessage], verb: send to}
+    - {id: dead-letter-topic, role: role, to: dead_letter_config.target_arn, type: aws_sns_topic, actions: [sns:Publish], verb: publish to}
+    - {id: named-queue, role: role, to: environment.variables.*, type: aws_sqs_queue, actions: ["sqs:*"], verb: use, is_guess: true}
+    - {id: named-topic, role: role, to: environment.variables.*, type: aws_sns_topic, actions: ["sns:*"], verb: use, is_guess: true}
+    - {id: named-table, role: role, to: environment.variables.*, type: aws_dynamodb_table, by_name: true, actions: ["dynamodb:*"], verb: use, is_guess: true}
+    - {id: named-bucket, role: role, to: environment.variables.*, type: aws_s3_bucket, by_name: true, actions: ["s3:*"], verb: use, is_guess: true}
+    - {id: named-secret, role: role, to: environment.variables.*, type: aws_secretsmanager_secret, by_name: true, actions: ["secretsmanager:*"], verb: use,
+      is_guess: true}
+    - {id: named-parameter, role: role, to: environment.variables.*, type: aws_ssm_parameter, by_name: true, actions: ["ssm:GetParameter*"], verb: read,
+      is_guess: true}
+    - {id: named-key, role: role, to: environment.variables.*, type: aws_kms_key, by_name: true, actions: ["kms:*"], verb: use, is_guess: true}
+  constraints:
+    - {id: reserved-region, if: {environment.variables.AWS_REGION: set}, text: "Lambda reserves the variable `AWS_REGION`"}
+    - {id: reserved-default-region, if: {environment.variables.AWS_DEFAULT_REGION: set}, text: "Lambda reserves the variable `AWS_DEFAULT_REGION`"}
+    - {id: image-layers, if: {package_type: Image, layers: set}, text: "a function from an image takes no `layers`"}
+    - {id: code-region, if: {s3_bucket>aws_s3_bucket.region: {not: {among: region}}}, text: "the `s3_bucket` with the code must be in the function's region"}
+    - {id: name-length, if: {function_name: {matches: '^[^:]{65,}$'}}, text: "`function_name` can have at most 64 characters"}
+    - {id: environment-size, if: {length(environment.variables): {above: 4096}}, text: "all `variables` together can have at most 4 KB"}
 
 aws_lambda_function_event_invoke_config:
   name: {scope: region, attributes: [function_name, qualifier], defaults: {qualifier: ""}, second_creation: overwrites}
   access: none
+  needs:
+    - {id: queue, role: function_name>aws_lambda_function.role, to: destination_config.*.destination, type: aws_sqs_queue, actions: [sqs:SendMessage],
+      who: function_name>aws_lambda_function, verb: send to}
+    - {id: topic, role: function_name>aws_lambda_function.role, to: destination_config.*.destination, type: aws_sns_topic, actions: [sns:Publish],
+      who: function_name>aws_lambda_function, verb: publish to}
 
 aws_lambda_function_recursion_config:
   name: {scope: region, attributes: [function_name], second_creation: overwrites}
@@ -65,11 +119,19 @@ aws_lambda_permission:
   name: {scope: region, attributes: [function_name, statement_id, qualifier], defaults: {qualifier: ""}, second_creation: fails}
   access: grant
   access_rules: {shape: lambda-permission, targets: [function_name, qualifier], harmless: [statement_id, statement_id_prefix]}
+  constraints:
+    - {id: source-of-other-service, if: {principal: {matches: '^(s3|sns|events|apigateway)\.amazonaws'},
+      source_arn: {matches: '^arn:[^:]+:(lambda|apigateway|iam):'}}, severity: medium, text: "this `source_arn` never matches a call of the principal"}
 
 aws_lambda_provisioned_concurrency_config:
   name: {scope: region, attributes: [function_name, qualifier], second_creation: overwrites}
   access: none
   deletion: {skipped_by: skip_destroy}
+  constraints:
+    - {id: latest, if: {qualifier: "$LATEST"}, text: "`qualifier` must be a published version or an alias"}
+    - {id: above-reserved, if: {function_name>aws_lambda_function.reserved_concurrent_executions: {above: -1},
+      provisioned_concurrent_executions: {above: function_name>aws_lambda_function.reserved_concurrent_executions}},
+      text: "it cannot exceed the function's `reserved_concurrent_executions`"}
 
 aws_lambda_runtime_management_config:
   name: {scope: region, attributes: [function_name, qualifier], defaults: {qualifier: ""}, second_creation: overwrites}

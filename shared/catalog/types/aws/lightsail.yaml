@@ -16,7 +16,11 @@ aws_lightsail_container_service:
   name: {scope: region, attributes: [name], second_creation: fails}
   access: attributes
 
-aws_lightsail_container_service_deployment_version: {access: exposes}
+aws_lightsail_container_service_deployment_version:
+  access: exposes
+  constraints:
+    - {id: public-endpoint, reason: made-public, was: {public_endpoint.container_name: unset}, if: {public_endpoint.container_name: set},
+      text: '`public_endpoint` makes a container reachable from the internet'}
 
 aws_lightsail_database:
   name: {scope: region, attributes: [relational_database_name], second_creation: fails}
@@ -50,6 +54,9 @@ aws_lightsail_instance:
 aws_lightsail_instance_public_ports:
   name: {scope: region, attributes: [instance_name], second_creation: overwrites}
   access: grant
+  constraints:
+    - {id: any-address, reason: made-public, each: port_info, if: {protocol: [tcp, udp, all], from_port: {not: [80, 443]}, cidrs: 0.0.0.0/0},
+      text: '`port_info` opens a port other than those of a website to the internet'}
 
 aws_lightsail_key_pair:
   name: {scope: region, attributes: [name], second_creation: fails}

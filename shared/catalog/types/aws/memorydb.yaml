@@ -11,6 +11,9 @@ aws_memorydb_cluster:
     remains:
       - {if: {final_snapshot_name: set}, data: named-snapshot, text: "final snapshot {final_snapshot_name}"}
       - {if: {final_snapshot_name: unset}, data: lost, text: it takes no final snapshot}
+  constraints:
+    - {id: open-access, reason: made-public, was: {acl_name: {not: open-access}}, if: {acl_name: open-access},
+      text: its ACL lets clients connect without authentication}
 
 aws_memorydb_multi_region_cluster:
   access: none

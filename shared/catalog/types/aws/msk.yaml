@@ -6,6 +6,9 @@ aws_msk_cluster:
   deletion:
     remains:
       - {data: unknown}
+  constraints:
+    - {id: public-brokers, reason: made-public, was: {broker_node_group_info.connectivity_info.public_access.type: {none: SERVICE_PROVIDED_EIPS}},
+      if: {broker_node_group_info.connectivity_info.public_access.type: SERVICE_PROVIDED_EIPS}, text: its brokers get public addresses}
 
 aws_msk_cluster_policy:
   name: {scope: global, attributes: [cluster_arn], second_creation: either}

@@ -23,6 +23,11 @@ aws_networkfirewall_resource_policy:
 aws_networkfirewall_rule_group:
   name: {scope: region, attributes: [name, type], second_creation: fails}
   access: either
+  constraints:
+    - {id: list-inverted, reason: firewall-weakened, was: {rule_group.rules_source.rules_source_list.generated_rules_type: [ALLOWLIST, DENYLIST]},
+      if: {rule_group.rules_source.rules_source_list.generated_rules_type: {all: [set, changed]}}, text: "its list of domains means the opposite"}
+    - {id: stops-dropping, reason: firewall-weakened, severity: medium, was: {rule_group.rules_source.stateful_rule.action: [DROP, REJECT]},
+      if: {rule_group.rules_source.stateful_rule.action: {all: [set, {none: [DROP, REJECT]}]}}, text: "none of its rules drops traffic any more"}
 
 aws_networkfirewall_tls_inspection_configuration:
   name: {scope: region, attributes: [name], second_creation: fails}

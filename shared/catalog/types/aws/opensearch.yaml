@@ -12,6 +12,13 @@ aws_opensearch_domain:
   deletion:
     remains:
       - {data: unknown}
+  constraints:
+    - {id: subnets-without-zones, if: {cluster_config.zone_awareness_enabled: unset, count(vpc_options.subnet_ids): {above: 1}},
+      text: "several `subnet_ids` need `zone_awareness_enabled`"}
+    - {id: public-endpoint, reason: made-public, was: {vpc_options.subnet_ids: set}, if: {vpc_options.subnet_ids: unset},
+      text: 'without `vpc_options`, the domain gets an endpoint on the internet'}
+    - {id: no-access-control, reason: made-public, was: {advanced_security_options.enabled: true}, if: {advanced_security_options.enabled: unset},
+      text: 'without `advanced_security_options`, callers no longer sign in to the domain'}
 
 aws_opensearch_domain_policy:
   same_object_as: aws_elasticsearch_domain_policy

@@ -25,5 +25,8 @@ aws_opensearchserverless_security_config:
 aws_opensearchserverless_security_policy:
   name: {scope: region, attributes: [name, type], second_creation: fails}
   access: either
+  constraints:
+    - {id: public-network, reason: made-public, was: {policy.AllowFromPublic: {none: true}}, if: {type: network, policy.AllowFromPublic: true},
+      text: '`AllowFromPublic` makes its collections or dashboards reachable from the internet'}
 
 aws_opensearchserverless_vpc_endpoint: {access: grant}

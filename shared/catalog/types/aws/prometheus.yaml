@@ -9,6 +9,11 @@ aws_prometheus_query_logging_configuration:
 aws_prometheus_resource_policy:
   name: {scope: global, attributes: [workspace_id], second_creation: overwrites}
   access: either
+  constraints:
+    - {id: open-policy, reason: made-public, each: policy_document.Statement, if: {Effect: Allow, Condition: unset, Principal: '*'},
+      text: 'a statement of `policy_document` allows everybody, without a condition'}
+    - {id: open-policy-aws, reason: made-public, each: policy_document.Statement, if: {Effect: Allow, Condition: unset, Principal.AWS: '*'},
+      text: 'a statement of `policy_document` allows everybody, without a condition'}
 
 aws_prometheus_rule_group_namespace:
   name: {scope: global, attributes: [workspace_id, name], second_creation: fails}

@@ -42,6 +42,36 @@ aws_db_instance:
       - {if: {skip_final_snapshot: true, delete_automated_backups: true}, data: lost, text: its automatic backups go with it}
       - {if: {skip_final_snapshot: true, delete_automated_backups: false, backup_retention_period: set}, data: recoverable,
          text: "automatic backups, for up to {backup_retention_period} days"}
+  constraints:
+    - {id: group-version, if: {replicate_source_db: unset, parameter_group_name>aws_db_parameter_group.family: {all: [{matches: '^(postgres|mysql|mariadb)\d'},
+      {other_version: engine_version}]}}, text: "the parameter group does not fit `engine_version`"}
+    - {id: group-engine, if: {engine: [postgres, mysql, mariadb], parameter_group_name>aws_db_parameter_group.family: {not: {starts: engine}}},
+      text: "the parameter group's `family` does not fit `engine`"}
+    - {id: default-group-version, if: {engine_version: {not: changed}, parameter_group_name: {all: [{matches: '^default\.(postgres|mysql|mariadb)\d'},
+      {other_version: engine_version}]}}, text: "`parameter_group_name` does not fit `engine_version`"}
+    - {id: storage-maximum, if: {max_allocated_storage: {all: [{above: 0}, {below: allocated_storage}]}},
+      text: "`max_allocated_storage` cannot be below `allocated_storage`"}
+    - {id: gp3-iops, if: {engine: [postgres, mysql, mariadb], storage_type: {all: [gp3, {not: changed}]}, allocated_storage: {below: 400}, iops: {above: 3000}},
+      text: "below 400 GiB, gp3 storage takes no `iops`"}
+    - {id: key-without-encryption, if: {engine: {not: {matches: ^custom-}}, replicate_source_db: unset, count(restore_to_point_in_time): 0,
+      storage_encrypted: unset, kms_key_id: set}, severity: medium, text: "`kms_key_id` needs `storage_encrypted`"}
+    - {id: reserved-user, if: {engine: postgres, username: [admin, user, rdsadmin]}, text: "RDS for PostgreSQL reserves this `username`"}
+    - {id: database-name, if: {engine: [postgres, mysql, mariadb], db_name: {matches: '[-. ]'}},
+      text: "`db_name` can have only letters, digits and underscores"}
+    - {id: identifier-length, if: {length(identifier): {above: 63}}, text: "`identifier` can have at most 63 characters"}
+    - {id: replica-source, if: {replicate_source_db: {matches: '^[^:]*[._ ][^:]*$'}}, text: "`replicate_source_db` takes an identifier or an ARN"}
+    - {id: tag-value, if: {tags_all.*: {matches: '[,;&()''"!?#%<>*]'}}, text: "the value of a tag can have only letters, digits, spaces and _.:/=+-@"}
+    - {id: storage-shrinks, was: {id: set}, if: {id: set, blue_green_update.enabled: unset, allocated_storage: {below: was(allocated_storage)}},
+      text: "`allocated_storage` cannot shrink"}
+    - {id: downgrade, was: {id: set}, if: {id: set, engine: {not: changed}, engine_version: {older_version: was(engine_version)}},
+      text: "`engine_version` cannot go back", fix: "AWS may have upgraded it: name the version that it has now."}
+    - {id: major-not-allowed, was: {id: set}, if: {id: set, engine: {matches: 'postgres|mysql'}, blue_green_update.enabled: unset,
+      allow_major_version_upgrade: unset, engine_version: {other_major: was(engine_version)}},
+      text: "another major `engine_version` needs `allow_major_version_upgrade`"}
+    - {id: monitoring-role, was: {monitoring_interval: unset}, if: {monitoring_role_arn: unset, monitoring_interval: {above: 0}},
+      text: "`monitoring_interval` needs a `monitoring_role_arn`"}
+  needs:
+    - {id: role, service: monitoring.rds.amazonaws.com, to: monitoring_role_arn, type: aws_iam_role, actions: [sts:AssumeRole], verb: assume}
 
 aws_db_instance_automated_backups_replication:
   access: none
@@ -64,6 +94,10 @@ aws_db_parameter_group:
   name: {scope: region, attributes: [name], ignore_case: [name], second_creation: fails}
   access: none
   deletion: {skipped_by: skip_destroy}
+  constraints:
+    - {id: static-parameter, each: parameter, if: {.family: {matches: postgres}, name: [max_connections, max_locks_per_transaction, max_prepared_transactions,
+      max_replication_slots, max_wal_senders, max_worker_processes, rds.logical_replication, shared_buffers, shared_preload_libraries,
+      track_activity_query_size], apply_method: immediate}, text: "the static parameter {block} needs the `apply_method` pending-reboot"}
 
 aws_db_proxy:
   name: {scope: region, attributes: [name], ignore_case: [name], second_creation: fails}
@@ -128,6 +162,23 @@ aws_rds_cluster:
       - {if: {skip_final_snapshot: true, delete_automated_backups: true}, data: lost, text: its automatic backups go with it}
       - {if: {skip_final_snapshot: true, delete_automated_backups: false, backup_retention_period: set}, data: recoverable,
          text: "automatic backups, for up to {backup_retention_period} days"}
+  constraints:
+    - {id: group-version, if: {global_cluster_identifier: unset,
+      db_cluster_parameter_group_name>aws_rds_cluster_parameter_group.family: {other_version: engine_version}},
+      text: "the cluster parameter group's `family` does not fit `engine_version`"}
+    - {id: group-engine, if: {engine: set, db_cluster_parameter_group_name>aws_rds_cluster_parameter_group.family: {not: {starts: engine}}},
+      text: "the cluster parameter group's `family` does not fit `engine`"}
+    - {id: default-group-version, if: {engine_version: {not: changed}, db_cluster_parameter_group_name: {all: [{matches: '^default\.'},
+      {other_version: engine_version}]}}, text: "`db_cluster_parameter_group_name` does not fit `engine_version`"}
+    - {id: aurora-storage, if: {engine: [aurora-mysql, aurora-postgresql], storage_type: [gp2, gp3, io1, io2]},
+      text: "Aurora takes the `storage_type` aurora or aurora-iopt1"}
+    - {id: identifier-length, if: {length(cluster_identifier): {above: 63}}, text: "`cluster_identifier` can have at most 63 characters"}
+    - {id: tag-value, if: {tags_all.*: {matches: '[,;&()''"!?#%<>*]'}}, text: "the value of a tag can have only letters, digits, spaces and _.:/=+-@"}
+    - {id: downgrade, was: {id: set}, if: {id: set, engine: {not: changed}, engine_version: {older_version: was(engine_version)}},
+      text: "`engine_version` cannot go back", fix: "AWS may have upgraded it: name the version that it has now."}
+    - {id: major-not-allowed, was: {id: set}, if: {id: set, engine: {matches: 'postgres|mysql'}, global_cluster_identifier: unset,
+      allow_major_version_upgrade: unset, engine_version: {other_major: was(engine_version)}},
+      text: "another major `engine_version` needs `allow_major_version_upgrade`"}
 
 aws_rds_cluster_activity_stream: {access: exposes}
 
@@ -142,10 +193,21 @@ aws_rds_cluster_instance:
   deletion:
     remains:
       - {data: recoverable, text: "whatever remains of its cluster, which holds the data"}
+  constraints:
+    - {id: identifier-length, if: {length(identifier): {above: 63}}, text: "`identifier` can have at most 63 characters"}
+    - {id: cluster-engine, if: {engine: {not: {among: cluster_identifier>aws_rds_cluster.engine}}}, text: "`engine` must be that of the cluster"}
+    - {id: group-version, if: {db_parameter_group_name>aws_db_parameter_group.family: {other_version: cluster_identifier>aws_rds_cluster.engine_version}},
+      text: "the parameter group's `family` does not fit the cluster's `engine_version`"}
+    - {id: monitoring-role, was: {monitoring_interval: unset}, if: {monitoring_role_arn: unset, monitoring_interval: {above: 0}},
+      text: "`monitoring_interval` needs a `monitoring_role_arn`"}
 
 aws_rds_cluster_parameter_group:
   name: {scope: region, attributes: [name], ignore_case: [name], second_creation: fails}
   access: none
+  constraints:
+    - {id: static-parameter, each: parameter, if: {.family: {matches: postgres}, name: [max_connections, max_locks_per_transaction, max_prepared_transactions,
+      max_replication_slots, max_wal_senders, max_worker_processes, rds.logical_replication, shared_buffers, shared_preload_libraries,
+      track_activity_query_size], apply_method: immediate}, text: "the static parameter {block} needs the `apply_method` pending-reboot"}
 
 aws_rds_cluster_role_association: {access: grant}
 

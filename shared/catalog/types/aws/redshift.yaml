@@ -65,6 +65,9 @@ aws_redshift_resource_policy:
 aws_redshift_scheduled_action:
   name: {scope: region, attributes: [name], ignore_case: [name], second_creation: fails}
   access: attributes
+  constraints:
+    - {id: schedule, if: {schedule: {all: [{fault: cron}, {matches: '^cron[^?]+$|^cron\((\S+ ){3}[^? ]+ \S+ \*\)'}]}},
+      text: "`schedule` is no valid cron(), which has six fields, with ? for one of the two days"}
 
 aws_redshift_snapshot_copy:
   name: {scope: region, attributes: [cluster_identifier], ignore_case: [cluster_identifier], second_creation: either}

@@ -38,6 +38,15 @@ aws_route53_record:
     - {reason: monitoring-reduced, subject: Health checks, change: emptied, paths: [.health_check_id]}
     - {reason: service-disrupted, subject: "{} will point elsewhere", change: {loses: []}, paths: [.records]}
     - {reason: service-disrupted, subject: "{} will point elsewhere", change: {loses: [name]}, paths: [.alias]}
+  constraints:
+    - {id: cname-values, if: {type: CNAME, count(records): {above: 1}}, text: "a CNAME can have only one value in `records`"}
+    - {id: cname-at-apex, if: {type: CNAME, name: {among: zone_id>aws_route53_zone.name}}, text: "a CNAME cannot have the zone's own `name`",
+      fix: "Use an A record with an alias."}
+    - {id: address, if: {type: A, records: {matches: '[A-Za-z:/]'}}, text: "the `records` of type A must be IPv4 addresses"}
+    - {id: text-length, if: {type: [TXT, SPF], records: {matches: '^[^"\\]{256}'}}, text: "a text in `records` can have at most 255 characters in one piece",
+      fix: "Split it with \"\" between the pieces."}
+    - {id: other-zone, if: {zone_id>aws_route53_zone.name: set, name: {all: [{matches: '\.(au|ca|com|de|dev|eu|example|fr|gov|io|net|nl|org|uk)$'},
+      {not: {ends: zone_id>aws_route53_zone.name}}]}}, severity: medium, text: "`name` is not in its zone, so the provider appends the zone's name"}
 
 aws_route53_records_exclusive:
   name: {scope: global, attributes: [zone_id], second_creation: overwrites}
@@ -55,7 +64,12 @@ aws_route53_resolver_firewall_config:
   access: either
 
 aws_route53_resolver_firewall_domain_list: {access: either}
-aws_route53_resolver_firewall_rule: {access: either}
+
+aws_route53_resolver_firewall_rule:
+  access: either
+  constraints:
+    - {id: stops-blocking, reason: firewall-weakened, severity: medium, was: {action: BLOCK}, if: {action: [ALLOW, ALERT]}, text: "it no longer blocks"}
+
 aws_route53_resolver_firewall_rule_group: {access: either}
 
 aws_route53_resolver_firewall_rule_group_association:

@@ -2,6 +2,22 @@ aws_s3_access_point:
   name: {scope: region, attributes: [name], second_creation: fails}
   results: {arn: "arn:{partition}:s3:{region}:{account}:accesspoint/{name}"}
   access: exposes
+  constraints:
+    - {id: internet-origin, reason: made-public, severity: medium, was: {vpc_configuration.vpc_id: set}, if: {vpc_configuration.vpc_id: unset},
+      text: 'without `vpc_configuration`, the access point takes requests from the internet'}
+    - {id: block-public-acls-off, reason: made-public, was: {public_access_block_configuration.block_public_acls: true},
+      if: {public_access_block_configuration.block_public_acls: false}, text: '`block_public_acls` no longer blocks public access'}
+    - {id: block-public-policy-off, reason: made-public, was: {public_access_block_configuration.block_public_policy: true},
+      if: {public_access_block_configuration.block_public_policy: false}, text: '`block_public_policy` no longer blocks public access'}
+    - {id: ignore-public-acls-off, reason: made-public, was: {public_access_block_configuration.ignore_public_acls: true},
+      if: {public_access_block_configuration.ignore_public_acls: false}, text: '`ignore_public_acls` no longer blocks public access'}
+    - {id: restrict-public-buckets-off, reason: made-public, was: {public_access_block_configuration.restrict_public_buckets: true},
+      if: {public_access_block_configuration.restrict_public_buckets: false}, text: '`restrict_public_buckets` no longer blocks public access'}
+    - {id: open-policy, reason: made-public, each: policy.Statement, if: {.vpc_configuration.vpc_id: unset, Effect: Allow, Condition: unset, Principal: '*'},
+      text: 'a statement of `policy` allows everybody, without a condition'}
+    - {id: open-policy-aws, reason: made-public, each: policy.Statement,
+      if: {.vpc_configuration.vpc_id: unset, Effect: Allow, Condition: unset, Principal.AWS: '*'},
+      text: 'a statement of `policy` allows everybody, without a condition'}
 
 aws_s3_account_public_access_block:
   name: {scope: account, attributes: [], second_creation: overwrites}
@@ -31,6 +47,10 @@ aws_s3_bucket:
     remains:
       - {if: {force_destroy: true}, data: lost, text: its objects and their versions go with it}
       - {if: {force_destroy: unset}, data: recoverable, text: "its objects, because only an empty bucket is deleted"}
+  resource_policy: {attribute: policy, set_by: [aws_s3_bucket_policy, bucket]}
+  constraints:
+    - {id: name, if: {region: {not: us-east-1}, bucket: {matches: '[A-Z_]'}}, text: "`bucket` cannot have capitals or underscores"}
+    - {id: tag-value, if: {tags_all.*: {matches: '[,;&()''"!?#%<>*]'}}, text: "the value of a tag can have only letters, digits, spaces and _.:/=+-@"}
 
 aws_s3_bucket_abac:
   name: {scope: global, attributes: [bucket], second_creation: overwrites}
@@ -47,6 +67,9 @@ aws_s3_bucket_acl:
   access: object
   access_rules: {targets: [bucket, expected_bucket_owner], attributes: {access_control_policy: grant, acl: {closed: ["", private]}}}
   unset: [access_control_policy]
+  constraints:
+    - {id: acls-disabled, if: {bucket>aws_s3_bucket_ownership_controls.rule.object_ownership: BucketOwnerEnforced, acl: {not: [private,
+      bucket-owner-full-control]}}, text: "a bucket with BucketOwnerEnforced takes no `acl`"}
 
 aws_s3_bucket_analytics_configuration:
   name: {scope: global, attributes: [bucket, name], second_creation: overwrites}
@@ -72,6 +95,9 @@ aws_s3_bucket_lifecycle_configuration:
   name: {scope: global, attributes: [bucket], second_creation: overwrites}
   access: none
   setting_of: {attribute: bucket}
+  constraints:
+    - {id: expires-first, each: rule, if: {expiration.days: {all: [{above: 0}, {any: [{below: transition.days}, {among: transition.days}]}]}},
+      text: "the `days` of `expiration` must exceed those of each `transition`"}
 
 aws_s3_bucket_logging:
   name: {scope: global, attributes: [bucket], second_creation: overwrites}
@@ -91,6 +117,18 @@ aws_s3_bucket_notification:
   harms:
     - {reason: service-stopped, subject: Events, change: fewer, paths: [.lambda_function, .queue, .topic]}
     - {reason: service-stopped, subject: Events, change: turned-off, paths: [.eventbridge]}
+  needs:
+    - {id: queue, service: s3.amazonaws.com, source: bucket>aws_s3_bucket.arn, to: queue.queue_arn, type: aws_sqs_queue, actions: [sqs:SendMessage],
+      who: bucket>aws_s3_bucket, verb: notify}
+    - {id: topic, service: s3.amazonaws.com, source: bucket>aws_s3_bucket.arn, to: topic.topic_arn, type: aws_sns_topic, actions: [sns:Publish],
+      who: bucket>aws_s3_bucket, verb: notify}
+    - {id: function, service: s3.amazonaws.com, source: bucket>aws_s3_bucket.arn, to: lambda_function.lambda_function_arn, type: aws_lambda_function,
+      actions: [lambda:InvokeFunction], who: bucket>aws_s3_bucket, verb: invoke}
+    - {id: queue-key, service: s3.amazonaws.com, to: queue.queue_arn>aws_sqs_queue.kms_master_key_id, type: aws_kms_key, by_name: true,
+      actions: [kms:GenerateDataKey], who: bucket>aws_s3_bucket, verb: encrypt messages with}
+  constraints:
+    - {id: fifo-queue, if: {queue.queue_arn: {matches: '\.fifo$'}}, text: "S3 cannot notify a FIFO `queue`"}
+    - {id: key-of-aws, if: {queue.queue_arn>aws_sqs_queue.kms_master_key_id: alias/aws/sqs}, text: "S3 cannot notify a queue with the key `alias/aws/sqs`"}
 
 aws_s3_bucket_object:
   same_object_as: aws_s3_object
@@ -124,6 +162,17 @@ aws_s3_bucket_policy:
   # https://docs.aws.amazon.com/AmazonS3/latest/userguide/bucket-policies.html
   policy_size: {attribute: policy, max: 20480, unit: bytes}
   setting_of: {attribute: bucket}
+  constraints:
+    - {id: principal, if: {policy.Statement.Principal.AWS: {matches: '^arn:.*(\*|:group/)|^arn:[^:]+:iam:::|^[^:]+\.amazonaws\.com$|^\d{1,11}$'}},
+      text: "an AWS `Principal` must be an account, a role or a user, without wildcards in its ARN"}
+    - {id: object-action-on-bucket, each: policy.Statement, if: {Action: {matches: '^s3:(Get|Put|Delete)Object$'}, count(Resource): {above: 0},
+      Resource: {none: {matches: '[/*?$]'}}}, text: "an action on objects needs a `Resource` such as BUCKET/*"}
+    - {id: no-action, each: policy.Statement, if: {Effect: set, NotAction: unset, Action: unset}, text: "each statement needs an `Action`"}
+    - {id: no-principal, each: policy.Statement, if: {Effect: set, NotPrincipal: unset, Principal: unset}, text: "each statement needs a `Principal`"}
+    - {id: wildcard-in-equals, each: policy.Statement, if: {Condition.StringEquals.*: {matches: '.\*$'}}, severity: medium,
+      text: "StringEquals takes a * literally, so its `Condition` never holds", fix: "Use StringLike."}
+    - {id: public-is-blocked, each: policy.Statement, if: {.bucket>aws_s3_bucket_public_access_block.block_public_policy: true, Effect: Allow, Condition: unset,
+      Principal: "*"}, severity: medium, text: "`block_public_policy` refuses a `policy` that allows everybody"}
 
 aws_s3_bucket_public_access_block:
   name: {scope: global, attributes: [bucket], second_creation: overwrites}
@@ -139,6 +188,9 @@ aws_s3_bucket_replication_configuration:
   access: grant
   access_sentences:
     - {may_be: other-account, text: "Replicates the objects[ of {bucket}] to another bucket[, {rule.destination.bucket}]"}
+  constraints:
+    - {id: no-versioning, if: {bucket>aws_s3_bucket_versioning.versioning_configuration.status: [Suspended, Disabled]},
+      text: "replication needs versioning on its `bucket`"}
 
 aws_s3_bucket_request_payment_configuration:
   name: {scope: global, attributes: [bucket], second_creation: overwrites}

@@ -18,3 +18,8 @@ aws_s3vectors_vector_bucket:
 aws_s3vectors_vector_bucket_policy:
   name: {scope: global, attributes: [vector_bucket_arn], second_creation: overwrites}
   access: either
+  constraints:
+    - {id: open-policy, reason: made-public, each: policy.Statement, if: {Effect: Allow, Condition: unset, Principal: '*'},
+      text: 'a statement of `policy` allows everybody, without a condition'}
+    - {id: open-policy-aws, reason: made-public, each: policy.Statement, if: {Effect: Allow, Condition: unset, Principal.AWS: '*'},
+      text: 'a statement of `policy` allows everybody, without a condition'}

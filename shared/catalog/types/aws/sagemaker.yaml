@@ -31,7 +31,12 @@ aws_sagemaker_feature_group:
     remains:
       - {data: unknown}
 
-aws_sagemaker_flow_definition: {access: attributes}
+aws_sagemaker_flow_definition:
+  access: attributes
+  constraints:
+    - {id: public-workforce, reason: made-public, was: {human_loop_config.workteam_arn: {matches: workteam/(private|vendor)-crowd/}},
+      if: {human_loop_config.workteam_arn: {matches: workteam/public-crowd/}}, text: its tasks and their data go to the public workforce of Mechanical Turk}
+
 aws_sagemaker_hub: {access: none}
 aws_sagemaker_human_task_ui: {access: none}
 
@@ -45,7 +50,14 @@ aws_sagemaker_image:
   access: attributes
 
 aws_sagemaker_image_version: {access: none}
-aws_sagemaker_labeling_job: {access: attributes, keeps_manual_approval: true}
+
+aws_sagemaker_labeling_job:
+  access: attributes
+  keeps_manual_approval: true
+  constraints:
+    - {id: public-workforce, reason: made-public, was: {human_task_config.workteam_arn: {matches: workteam/(private|vendor)-crowd/}},
+      if: {human_task_config.workteam_arn: {matches: workteam/public-crowd/}}, text: its tasks and their data go to the public workforce of Mechanical Turk}
+
 aws_sagemaker_mlflow_app: {access: attributes, keeps_manual_approval: true}
 
 aws_sagemaker_mlflow_tracking_server:
@@ -113,5 +125,14 @@ aws_sagemaker_user_profile:
   name: {scope: global, attributes: [domain_id, user_profile_name], second_creation: fails}
   access: attributes
 
-aws_sagemaker_workforce: {access: either}
+aws_sagemaker_workforce:
+  access: either
+  constraints:
+    - {id: any-address, reason: made-public, severity: medium,
+      was: {source_ip_config.cidrs: {none: [0.0.0.0/0, '::/0']}, count(source_ip_config.cidrs): {above: 0}}, if: {source_ip_config.cidrs: [0.0.0.0/0, '::/0']},
+      text: its worker portal admits every address}
+    - {id: public-portal, reason: made-public, severity: medium, was: {workforce_vpc_config.vpc_id: set},
+      if: {source_ip_config.cidrs: unset, workforce_vpc_config.vpc_id: unset},
+      text: 'without `workforce_vpc_config`, its worker portal is reachable from the internet'}
+
 aws_sagemaker_workteam: {access: grant}

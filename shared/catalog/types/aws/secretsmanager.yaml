@@ -14,6 +14,7 @@ aws_secretsmanager_secret:
     remains:
       - {if: {recovery_window_in_days: set}, data: recoverable, text: "recoverable for {recovery_window_in_days} days"}
       - {if: {recovery_window_in_days: unset}, data: lost, text: it has no recovery window}
+  resource_policy: {attribute: policy, set_by: [aws_secretsmanager_secret_policy, secret_arn]}
 
 aws_secretsmanager_secret_policy:
   name: {scope: global, attributes: [secret_arn], second_creation: overwrites}
@@ -27,6 +28,11 @@ aws_secretsmanager_secret_rotation:
   access: none
   harms:
     - {reason: safeguard-removed, subject: Rotation, change: deleted}
+  constraints:
+    - {id: schedule, if: {rotation_rules.schedule_expression: {any: [{all: [{matches: ^cron}, {fault: cron}]}, {matches: '^rate\(([0-3] hour|\d+ minute)'}]}},
+      text: "`schedule_expression` must be a valid cron(), or a rate() in days or of 4 hours or more"}
+  needs:
+    - {id: function, service: secretsmanager.amazonaws.com, to: rotation_lambda_arn, type: aws_lambda_function, actions: [lambda:InvokeFunction], verb: invoke}
 
 aws_secretsmanager_secret_version:
   access: none

@@ -1,5 +1,10 @@
 aws_ssm_activation: {access: grant}
-aws_ssm_association: {access: either}
+
+aws_ssm_association:
+  access: either
+  constraints:
+    - {id: schedule, if: {schedule_expression: {any: [{matches: '^(cron\()?([^ ?]+ ){4}[^ ?]+$'}, {matches: '^rate\([12]?\d minute'}]}},
+      text: "`schedule_expression` needs a cron() of six or seven fields, or a rate() of 30 minutes or more"}
 
 aws_ssm_default_patch_baseline:
   name: {scope: region, attributes: [operating_system], second_creation: overwrites}
@@ -11,8 +16,15 @@ aws_ssm_document:
   results_if: {document_type: Command}
   access: attributes
   access_rules: {attributes: {permissions: grant}}
+  constraints:
+    - {id: shared-with-all, reason: made-public, was: {permissions.account_ids: {none: {matches: '(?i)(^|,) *all *(,|$)'}}},
+      if: {permissions.account_ids: {matches: '(?i)(^|,) *all *(,|$)'}}, text: every AWS account can read and run the document}
 
-aws_ssm_maintenance_window: {access: none}
+aws_ssm_maintenance_window:
+  access: none
+  constraints:
+    - {id: schedule, if: {schedule: {matches: '^(cron\()?([^ ?]+ ){4}[^ ?]+$'}}, text: "`schedule` needs a cron() of six or seven fields, not the five of Unix"}
+
 aws_ssm_maintenance_window_target: {access: none}
 
 aws_ssm_maintenance_window_task:
@@ -29,6 +41,9 @@ aws_ssm_parameter:
   deletion:
     remains:
       - {data: lost, text: its versions go with it}
+  constraints:
+    - {id: reserved-name, if: {name: {matches: '(?i)^(aws|ssm)[^/]*$|^/(aws|ssm)/'}}, text: "`name` cannot start with aws or ssm"}
+    - {id: relative-name, if: {name: {matches: '^[^/:]+/'}}, text: "a `name` with a path must start with a slash"}
 
 aws_ssm_patch_baseline: {access: none}
 

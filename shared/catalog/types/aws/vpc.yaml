@@ -146,6 +146,9 @@ aws_security_group:
   harms:
     - {reason: service-stopped, subject: Incoming traffic, is_minor: true, change: emptied, paths: [.ingress]}
     - {reason: service-stopped, subject: Outgoing traffic, is_minor: true, change: emptied, paths: [.egress]}
+  constraints:
+    - {id: port-range, each: ingress, if: {protocol: [tcp, udp, 6, 17], from_port: {above: to_port}}, text: "`from_port` cannot exceed `to_port`"}
+    - {id: description, if: {description: {matches: '[^ -~]|[''"<>%?|\\]'}}, text: "`description` has a character that EC2 refuses, such as an apostrophe"}
 
 aws_security_group_rule:
   access: object
@@ -155,14 +158,25 @@ aws_security_group_rule:
 aws_subnet:
   results: {id: "subnet-{generated}", arn: "arn:{partition}:ec2:{region}:{account}:subnet/{id}"}
   access: attributes
+  constraints:
+    - {id: size, if: {cidr_block: {matches: '/(\d|1[0-5]|29|3\d)$'}}, text: "`cidr_block` must be between /16 and /28"}
+    - {id: zone-region, if: {region: set, availability_zone: {not: {starts: region}}}, text: "`availability_zone` is not in the subnet's region"}
 aws_vpc:
   results: {id: "vpc-{generated}", arn: "arn:{partition}:ec2:{region}:{account}:vpc/{id}"}
   access: none
-aws_vpc_block_public_access_exclusion: {access: grant}
+
+aws_vpc_block_public_access_exclusion:
+  access: grant
+  constraints:
+    - {id: unblocked, reason: made-public, if: {internet_gateway_exclusion_mode: allow-bidirectional},
+      text: traffic from the internet is no longer blocked for its VPC or subnet}
 
 aws_vpc_block_public_access_options:
   name: {scope: region, attributes: [], second_creation: overwrites}
   access: either
+  constraints:
+    - {id: unblocked, reason: made-public, was: {internet_gateway_block_mode: [block-bidirectional, block-ingress]}, if: {internet_gateway_block_mode: 'off'},
+      text: traffic from the internet is no longer blocked for the VPCs of the region}
 
 aws_vpc_dhcp_options: {access: none}
 
@@ -184,6 +198,10 @@ aws_vpc_endpoint:
     - {attribute: security_group_ids, may_be: public, text: "<The endpoint> joins security group {security_group_ids}"}
   harms:
     - {reason: access-lost, subject: "{} loses a network", change: {loses: []}, paths: [.route_table_ids]}
+  constraints:
+    - {id: gateway-service, if: {vpc_endpoint_type: Gateway,
+      service_name: {matches: '\.(ecr\.api|ecr\.dkr|ec2|kms|logs|monitoring|secretsmanager|sns|sqs|ssm|sts)$'}},
+      text: "this `service_name` needs the `vpc_endpoint_type` Interface"}
 
 aws_vpc_endpoint_connection_accepter: {access: grant}
 aws_vpc_endpoint_connection_notification: {access: none}
@@ -211,6 +229,9 @@ aws_vpc_endpoint_service:
   access: attributes
   access_rules: {attributes: {acceptance_required: closes, allowed_principals: members}}
   unset: [allowed_principals]
+  constraints:
+    - {id: no-acceptance, reason: made-public, was: {acceptance_required: true, allowed_principals: '*'},
+      if: {allowed_principals: '*', acceptance_required: false}, text: connections from every AWS account no longer need to be accepted}
 
 aws_vpc_endpoint_service_allowed_principal:
   name: {scope: global, attributes: [vpc_endpoint_service_id, principal_arn], second_creation: either}
@@ -261,10 +282,16 @@ aws_vpc_route_server_vpc_association: {access: grant}
 aws_vpc_security_group_egress_rule:
   access: object
   access_rules: {shape: single-rule, targets: [security_group_id], harmless: [security_group_rule_id]}
+  constraints:
+    - {id: description, if: {description: {matches: '[^ -~]|[''"<>%?|\\]'}}, text: "`description` has a character that EC2 refuses, such as an apostrophe"}
 
 aws_vpc_security_group_ingress_rule:
   access: object
   access_rules: {shape: single-rule, targets: [security_group_id], harmless: [security_group_rule_id]}
+  constraints:
+    - {id: port-range, if: {ip_protocol: [tcp, udp, 6, 17], from_port: {above: to_port}}, text: "`from_port` cannot exceed `to_port`"}
+    - {id: no-ports, if: {ip_protocol: [tcp, udp, 6, 17], count(to_port): 0}, text: "TCP and UDP need `from_port` and `to_port`"}
+    - {id: description, if: {description: {matches: '[^ -~]|[''"<>%?|\\]'}}, text: "`description` has a character that EC2 refuses, such as an apostrophe"}
 
 aws_vpc_security_group_rules_exclusive:
   name: {scope: global, attributes: [security_group_id], second_creation: overwrites}

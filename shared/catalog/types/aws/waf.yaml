@@ -8,5 +8,13 @@ aws_waf_rule: {access: limits}
 aws_waf_rule_group: {access: limits}
 aws_waf_size_constraint_set: {access: limits}
 aws_waf_sql_injection_match_set: {access: limits}
-aws_waf_web_acl: {access: limits}
+
+aws_waf_web_acl:
+  access: limits
+  constraints:
+    - {id: rule-allows, each: rules, reason: firewall-weakened, was: {action.type: BLOCK}, if: {action.type: ALLOW},
+      text: "rule {block} allows requests instead of blocking"}
+    - {id: rule-counts, each: rules, reason: firewall-weakened, severity: medium, was: {action.type: BLOCK}, if: {action.type: COUNT},
+      text: "rule {block} no longer blocks"}
+
 aws_waf_xss_match_set: {access: limits}
