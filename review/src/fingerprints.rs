@@ -32,8 +32,8 @@ pub(crate) fn of_unknown_values(
 
     let definitions = UnknownValues::from_plan(&view).unreviewable;
     let mut addresses = BTreeSet::from_iter(definitions.iter().map(|one| one.location.address.as_str()));
-    addresses
-        .extend(plan.findings.iter().filter(|one| one.reason.is_described()).filter_map(|one| one.address.as_deref()));
+    let described = plan.findings.iter().filter(|one| one.reason.is_described() && !one.reason.is_breakage());
+    addresses.extend(described.filter_map(|one| one.address.as_deref()));
     let mut places = BTreeSet::new();
     for resource in view.resources.iter().filter(|one| addresses.contains(&*one.address)) {
         let unknown =

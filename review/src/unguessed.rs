@@ -55,6 +55,7 @@ impl UnguessedResult {
                 path: path(&subject.path),
                 severity: (!finding.is_vague).then_some(finding.severity),
                 is_over_budget: finding.is_over_budget,
+                is_breakage: finding.is_breakage(),
             }));
         }
 

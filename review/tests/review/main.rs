@@ -3,12 +3,14 @@
 #![allow(clippy::unwrap_used, clippy::indexing_slicing, reason = "test helpers")]
 
 mod acceptance;
+mod breakage;
 mod catalog;
 mod completion;
 mod custom_rules;
 mod drift;
 mod evidence;
 mod exit_codes;
+mod false_highs;
 mod formats;
 mod hidden_values;
 mod inputs;

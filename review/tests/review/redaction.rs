@@ -16,7 +16,7 @@ resource aws_vpc a {
 }
 "#;
 
-fn plan_with(rendered: &str) -> Value {
+pub(crate) fn plan_with(rendered: &str) -> Value {
     let mut plan =
         plan([create("aws_vpc.a", &json!({ "digest": "a-digest", "stage": "from-a-local", "fixed": "a-constant" }))]);
     plan["prior_state"] = json!({ "values": { "root_module": { "resources": [{

@@ -39,7 +39,6 @@ use plangate_policy::{AccessWidening, Policy};
 
 use crate::access::diff::{AttributeDiff, ResourceDiff};
 use crate::access::evaluate::AccessFinding;
-use crate::access::iam::IamPolicy;
 use crate::access::plan_role::PlanRoles;
 use crate::access::unset::Unset;
 use crate::description::{Description, OBJECT};
@@ -48,8 +47,9 @@ use crate::resolved_policies::ResolvedPolicies;
 use crate::sentence::say;
 use crate::sides::Change;
 
-pub(super) use iam::AllowedActions;
 pub use iam::{ALL_RESOURCES, sort_actions};
+pub(super) use iam::{AllowedActions, Caller, IamPolicy, Request, Ruling};
+pub(super) use network::{AddressRange, Peer, Protocol, Rule};
 pub(super) use origins::{Origins, PLACEMENT};
 pub(super) use redacted_policies::describe_visible_part;
 pub(super) use sentences::describe;

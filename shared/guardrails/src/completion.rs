@@ -24,16 +24,17 @@ use plangate_policy::Policy;
 use plangate_projection::{FORMAT, Projection, ProjectionView, Shown};
 use plangate_secrets::{PlainCredential, RedactionPolicy, SecretSearch, plain_credentials};
 
-use self::selection::{OpenValues, has_unknown_withheld, reads_withheld};
+use self::selection::OpenValues;
 use crate::access::definitions::{Definition, DefinitionKind};
 use crate::index::WorkspaceIndex;
 use crate::subject::Resource;
 use crate::unknown_values::UnknownValues;
 use crate::unset_values::{ConfigurationGaps, has_unreviewable_part};
-use crate::{GuardContext, Guardrails, describe, hidden_values, is_about_access};
+use crate::{Checks, GuardContext, Guardrails, describe, hidden_values, is_about_access};
 
 pub use listed_fields::ListedTexts;
 pub use selection::is_judged;
+pub(crate) use selection::{has_unknown_withheld, reads_withheld};
 
 /// The most bytes of the expected values, with those before the change.
 pub const MAX_EXPECTED_BYTES: usize = 768 * 1024;
@@ -364,7 +365,9 @@ fn evaluate(
 ) -> Vec<Finding> {
     let policy = Policy { own_rules: None, approvals: Vec::new(), forbid: Vec::new(), ..policy };
     let context = GuardContext { provider_findings: Vec::new(), history_findings: Vec::new(), ..plan.context.clone() };
-    Guardrails::evaluate(Ok(document), Some(projection), &policy, &context).findings().to_vec()
+    Guardrails::evaluate_checks(Checks::OfSeverities, Ok(document), Some(projection), &policy, &context)
+        .findings()
+        .to_vec()
 }
 
 fn is_about_values(record: &FindingRecord) -> bool {

@@ -13,7 +13,7 @@ use crate::object_name::ObjectName;
 use crate::objects::Sentences;
 use crate::revisions::reads_as_revision;
 use crate::sentence::{Sentence, say};
-use crate::{access, harm, permissions, sides};
+use crate::{access, breakage, harm, permissions, sides};
 
 const PLAN_ROLE_REMEDY: &str = "Name the apply role or your administrators instead of `aws_caller_identity`";
 const EKS: &str = " (EKS module: `enable_cluster_creator_admin_permissions = false`, `access_entries`, \
@@ -85,6 +85,17 @@ pub fn describe<'f>(
         }
         if real.detail == Some(Detail::UnknownName) {
             return Some(Description::unseen("name an existing object").with_severity(Severity::Medium));
+        }
+        if let Some(Detail::Breaks(rule)) = &real.detail {
+            return breakage::describe(reason, rule, resource);
+        }
+        if reason == Reason::AccessReduced {
+            let general =
+                || Description::reduction(say!("takes-some-access", "{OBJECT} takes some access away", OBJECT));
+            return Some(losses.describe_reduction(subject.0, finding.attribute().as_deref()).unwrap_or_else(general));
+        }
+        if reason.is_breakage() {
+            return None;
         }
         if reason.is_about_objects() {
             return objects.as_ref()?.describe(finding, resource);

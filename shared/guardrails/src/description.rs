@@ -77,6 +77,11 @@ impl Description {
         Self::graded(text, []).with_severity(Severity::High)
     }
 
+    /// A part of some access is lost, which is often meant.
+    pub(super) fn reduction(text: Sentence) -> Self {
+        Self::graded(text, []).with_severity(Severity::Medium)
+    }
+
     /// A person who loses access can ask for it again.
     pub(super) fn into_personal(self) -> Self {
         self.with_severity(Severity::Medium)

@@ -8,6 +8,7 @@
 
 mod access;
 mod approvals;
+mod breakage;
 mod change_limits;
 pub mod completion;
 pub mod consequences;
@@ -139,6 +140,13 @@ impl Eligible {
     }
 }
 
+#[derive(Clone, Copy)]
+enum Checks<'e> {
+    All(&'e dyn RuleEngine),
+    /// For a plan with hidden values. Needs, constraints and custom rules are left out, because their results would reveal them.
+    OfSeverities,
+}
+
 /// The guardrails.
 #[derive(Debug)]
 pub struct Guardrails;
@@ -194,6 +202,16 @@ impl Guardrails {
         policy: &Policy,
         context: &GuardContext,
     ) -> Outcome {
+        Self::evaluate_checks(Checks::All(engine), document, projection, policy, context)
+    }
+
+    fn evaluate_checks(
+        checks: Checks<'_>,
+        document: Result<&PlanDocument<'_>, &DocumentError>,
+        projection: Option<&Projection>,
+        policy: &Policy,
+        context: &GuardContext,
+    ) -> Outcome {
         let mut findings = context.provider_findings.clone();
         findings.extend(context.history_findings.iter().cloned());
         if context.manages_gate {
@@ -223,11 +241,16 @@ impl Guardrails {
                         &mut findings,
                     );
                 }
-                if let Some(projection) = projection.filter(|_| policy.deny_harm) {
+                if let Some(projection) = projection {
                     let excerpts = Excerpts::new(document, &redactions, projection.secrets(document, &redactions));
-                    access::losses::check(document, projection, &excerpts, &mut findings);
-                    metric_writers::check(document, projection, &excerpts, &mut findings);
-                    users::check(document, projection, &excerpts, &disabled, &mut findings);
+                    if policy.deny_harm {
+                        access::losses::check(document, projection, &excerpts, &mut findings);
+                        metric_writers::check(document, projection, &excerpts, &mut findings);
+                        users::check(document, projection, &excerpts, &disabled, &mut findings);
+                    }
+                    if let Checks::All(_) = checks {
+                        breakage::check(document, projection, &excerpts, &redactions, policy, &mut findings);
+                    }
                 }
                 findings.extend(plain_credentials(document, &redactions).into_iter().map(hidden_values::to_finding));
             }
@@ -248,7 +271,9 @@ impl Guardrails {
         if u64::try_from(size).is_ok_and(|size| size > policy.projection_budget_bytes) {
             // A projection over budget is not given to the custom rules either.
             findings.push(Finding::plan(Reason::ProjectionOverBudget));
-        } else if let (Some(rules), Ok(document), Some(projection)) = (&policy.own_rules, document, projection) {
+        } else if let (Checks::All(engine), Some(rules), Ok(document), Some(projection)) =
+            (checks, &policy.own_rules, document, projection)
+        {
             let warnings = custom_rules::check(engine, rules, document, projection, &mut findings);
             if context.format.is_none_or(|format| format.allows(Feature::RuleWarnings)) {
                 rule_warnings = warnings;

@@ -60,10 +60,11 @@ impl<'f> Found<'f> {
     }
 
     pub(super) fn from_record(finding: &'f FindingRecord) -> Self {
+        let real = finding.to_real_finding();
         Self {
-            reason: Reason::of_code(&finding.reason).unwrap_or(Reason::GuardrailError),
+            reason: real.as_ref().map_or(Reason::GuardrailError, |real| real.reason),
             address: finding.address.as_deref(),
-            detail: finding.detail(),
+            detail: real.and_then(|real| real.detail),
             previous: Vec::new(),
             // A record has no grades, and all wider access counts as this one.
             grades: vec![Grade::FurtherActions],

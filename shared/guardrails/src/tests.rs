@@ -537,7 +537,7 @@ fn a_changed_table_changes_the_digest_of_the_rule_set() {
     let in_code = Guardrails::rules_in_code();
     assert_eq!(
         Digest::of(in_code.as_bytes()).to_string(),
-        "sha256:e3a3a249f06d962c27a881a3d972ed76a2577e741f5b42fe94a4fe4ca799617e"
+        "sha256:9bbe55f338e7411ab9dc05a148c1a6e2f762824ea60ed3f9a7aa8115e793b9fa"
     );
 
     let rules = Guardrails::rule_set();

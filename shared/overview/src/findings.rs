@@ -79,7 +79,7 @@ impl Explanation {
         let mut findings = causes::describe(records, judged, index);
         for Draft { finding, details, .. } in &mut findings {
             let own = finding.subjects.iter().filter_map(|subject| by_subject.get(&(&subject.address, &subject.path)));
-            let own = Vec::from_iter(own.flatten());
+            let own = Vec::from_iter(own.flatten().filter(|one| one.is_breakage == finding.is_breakage()));
             finding.is_over_budget |= own.iter().any(|one| one.is_over_budget);
             let hidden =
                 judged.hidden.filter(|_| finding.reasons.iter().any(|code| code == Reason::DriftPresent.code()));

@@ -137,7 +137,8 @@ impl<'r> RecordIndex<'r> {
             let own = index.entry((subject, is_output)).or_default();
 
             let attribute = record.attribute().map(|path| top(&path).to_owned());
-            let is_about_settings = reason.is_some_and(|reason| reason.is_described() && !reason.is_about_objects())
+            let is_about_settings = reason
+                .is_some_and(|reason| reason.is_described() && !reason.is_about_objects() && !reason.is_breakage())
                 && !names_users(record);
             if vague.contains(&(address, &record.path)) {
                 own.vague.push(attribute);

@@ -14,7 +14,7 @@ mod ledger;
 mod members;
 mod policies;
 mod row;
-mod traffic;
+pub(crate) mod traffic;
 
 use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};
@@ -39,6 +39,7 @@ use crate::subject::Resource;
 #[derive(Default)]
 pub(crate) struct Losses<'r> {
     found: BTreeMap<Place<'r>, Vec<Description>>,
+    reduced: BTreeMap<Place<'r>, Vec<Description>>,
     /// For each compared resource, whether everything that it had is known to stay, or is only public or personal access.
     are_dispensable: BTreeMap<&'r str, bool>,
     /// For each compared place, whether its holders had everything before that it gives them.
@@ -76,12 +77,15 @@ impl<'r> Losses<'r> {
         losses
     }
 
-    fn add(&mut self, Comparison { place, lost, is_understood, is_dispensable, is_repeated }: Comparison<'r>) {
+    fn add(&mut self, Comparison { place, lost, reduced, is_understood, is_dispensable, is_repeated }: Comparison<'r>) {
         *self.are_dispensable.entry(place.address).or_insert(true) &= is_dispensable;
         *self.are_repeated.entry(place).or_insert(true) &= is_repeated;
         *self.compared.entry(place).or_insert(true) &= is_understood;
         if !lost.is_empty() {
             self.found.entry(place).or_default().extend(lost);
+        }
+        if !reduced.is_empty() {
+            self.reduced.entry(place).or_default().extend(reduced);
         }
     }
 
@@ -89,6 +93,12 @@ impl<'r> Losses<'r> {
     pub(crate) fn describe(&self, address: &str, attribute: Option<&str>) -> Option<Description> {
         let found: &BTreeMap<Place<'_>, _> = &self.found;
         Description::joined(found.get(&Place { address, attribute })?.clone())
+    }
+
+    /// The same for what is lost in part.
+    pub(crate) fn describe_reduction(&self, address: &str, attribute: Option<&str>) -> Option<Description> {
+        let reduced: &BTreeMap<Place<'_>, _> = &self.reduced;
+        Description::joined(reduced.get(&Place { address, attribute })?.clone())
     }
 
     /// Iterates over all sentences.
@@ -173,7 +183,7 @@ fn redacted_losses<'d>(
     names.map(|name| Finding::about(Reason::AccessLost, row.object()).attribute(name)).collect()
 }
 
-/// Adds the findings `access-lost`. It also corrects those that are about less than they seem: a list of rules that becomes empty
+/// Adds the findings `access-lost` and `access-reduced`. It also corrects those that are about less than they seem: a list of rules that becomes empty
 /// without a loss, and the deletion of what unchanged resources give too.
 pub(crate) fn check<'d>(
     document: &PlanDocument<'d>,
@@ -229,6 +239,11 @@ pub(crate) fn check<'d>(
         };
         let Some(address) = addresses.get(address) else { continue };
         findings.push(Finding { detail, ..Finding::at(Reason::AccessLost, *address) });
+    }
+    for Place { address, attribute } in losses.reduced.keys().filter(|place| !losses.found.contains_key(place)) {
+        let detail = attribute.map(|name| Detail::Attribute(name.to_owned()));
+        findings
+            .extend(addresses.get(address).map(|own| Finding { detail, ..Finding::at(Reason::AccessReduced, *own) }));
     }
 }
 

@@ -11,8 +11,8 @@ pub(super) use closings::{RuleList, in_words, list_name};
 pub(super) use coverage::Coverage;
 pub(super) use openings::{is_web_port, openings};
 pub(super) use parse::{acl_rules, group_rules, single_rule};
-pub(super) use range::AddressRange;
-pub(super) use rules::{Peer, Protocol, Rule};
+pub(crate) use range::AddressRange;
+pub(crate) use rules::{Peer, Protocol, Rule};
 
 use crate::access::step_budget::StepBudget;
 

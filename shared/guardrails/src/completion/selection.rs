@@ -22,6 +22,7 @@ pub fn is_judged(kind: &str, path: &[&str]) -> bool {
         || Definition::from_path(kind, &path.join(".")).is_some()
         || path.iter().any(|name| is_about_access(kind, name))
         || plangate_catalog::harms(kind).any(|rule| rule.names(path))
+        || path.first().is_some_and(|name| crate::breakage::reads(kind, name))
 }
 
 /// The unknown values that people cannot review as the plan has them.
@@ -67,7 +68,7 @@ impl<'v, 'a> OpenValues<'v, 'a> {
 }
 
 /// Whether a prediction has read an attribute that the policy withholds.
-pub(super) fn reads_withheld(prediction: &Prediction, redactions: &RedactionPolicy) -> bool {
+pub(crate) fn reads_withheld(prediction: &Prediction, redactions: &RedactionPolicy) -> bool {
     prediction.reads.iter().any(|(kind, attribute)| {
         let paths = redactions.paths_for(kind);
         if attribute.is_empty() { !paths.is_empty() } else { is_withheld(&paths, attribute) }
@@ -76,7 +77,7 @@ pub(super) fn reads_withheld(prediction: &Prediction, redactions: &RedactionPoli
 
 /// Whether the configuration sets a withheld attribute to a value that is unknown. The runner of a plan does not know the policy, and no
 /// search finds what goes into such a value.
-pub(super) fn has_unknown_withheld(plan: &PlanDocument<'_>, redactions: &RedactionPolicy) -> bool {
+pub(crate) fn has_unknown_withheld(plan: &PlanDocument<'_>, redactions: &RedactionPolicy) -> bool {
     let mut rows = plan.planned().rows.iter().filter(|row| !plan.is_bare() && !row.unknown().is_clear());
     let arguments = std::cell::LazyCell::new(|| plan.sources().arguments());
     rows.any(|row| {

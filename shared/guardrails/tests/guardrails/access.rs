@@ -262,9 +262,10 @@ fn reported(before: &Value, after: &Value) -> bool {
     let projection = Projection::from_plan(&document, &RedactionPolicy::default());
     let policy = Policy { deny_harm: false, ..Policy::default() };
     let outcome = Guardrails::evaluate(Ok(&document), Some(&projection), &policy, &GuardContext::default());
-    let found: Vec<String> = outcome.findings().iter().map(ToString::to_string).collect();
+    let found: Vec<String> =
+        outcome.findings().iter().filter(|one| !one.reason.is_breakage()).map(ToString::to_string).collect();
     assert!(found.is_empty() || found == ["access-widened aws_s3_bucket_policy.p policy"], "{found:?}");
-    !outcome.is_eligible()
+    !found.is_empty()
 }
 
 #[test]

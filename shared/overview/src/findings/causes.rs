@@ -240,6 +240,8 @@ impl<'a> Effects<'a> {
 
         let path = attribute.or(record.path.clone());
         let cause = match actions {
+            // What will break must not end as a detail of what changes.
+            _ if reason.is_some_and(Reason::is_breakage) => None,
             _ if is_part_of_removal => Some((self.owner(subject), None)),
             None => is_described_drift.then_some((subject, None)),
             Some(Actions::Update) => Some((subject, path)),

@@ -7,7 +7,7 @@ use std::hash::Hash;
 use plangate_base::digest::Digest;
 use plangate_base::display::{and_more, capital, inert, list_some};
 use plangate_findings::FindingRecord;
-use plangate_findings::{Grade, Severity, quote};
+use plangate_findings::{Grade, Reason, Severity, quote};
 use plangate_guardrails::completion::Completion;
 use plangate_guardrails::index::IndexSupplement;
 use plangate_guardrails::unset_values::ConfigurationGaps;
@@ -159,9 +159,17 @@ pub struct KnownSeverity {
     pub severity: Option<Severity>,
     /// As in [`Finding`].
     pub is_over_budget: bool,
+    /// Whether it is about a need or a constraint. Those say nothing about other findings at the same place, nor the other way round.
+    pub is_breakage: bool,
 }
 
 impl Finding {
+    /// Whether it comes from a need or a constraint of the catalog, or from a partial loss of access.
+    #[must_use]
+    pub fn is_breakage(&self) -> bool {
+        self.reasons.iter().filter_map(|code| Reason::of_code(code)).any(Reason::is_breakage)
+    }
+
     /// Creates a finding that has only a headline.
     #[must_use]
     pub fn new(severity: Severity, headline: impl Into<String>) -> Self {

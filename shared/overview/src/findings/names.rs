@@ -32,7 +32,7 @@ impl<'n> Namer<'n> {
                 Some(
                     Reason::AccessWidened | Reason::AccessNotUnderstood | Reason::AccessLost | Reason::PlanRoleGranted
                 )
-            )
+            ) || reason.is_some_and(Reason::is_breakage)
         });
         let entries = entries.unwrap_or_default();
         let name = |object| {

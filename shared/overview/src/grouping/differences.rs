@@ -251,7 +251,9 @@ type Cell<'c> = (usize, &'c Content);
 
 /// Leaves out the findings that depend only on a workspace's policy.
 fn severities_by_address(findings: &[Finding]) -> HashMap<String, Severity> {
-    let is_described = |code: &String| Reason::of_code(code).is_some_and(Reason::is_described);
+    // Less access is as severe as more access, and would hide that the same value has opposite effects.
+    let is_described =
+        |code: &String| Reason::of_code(code).is_some_and(|one| one.is_described() && one != Reason::AccessReduced);
     let mut severities = HashMap::new();
     // The most severe finding comes first.
     for finding in findings.iter().filter(|finding| finding.reasons.iter().any(is_described)) {

@@ -57,6 +57,8 @@ fn judge_by(plan: &Value, mut policy: Value, context: GuardContext) -> Judgement
         findings: outcome.findings().iter().map(ToString::to_string).collect(),
         texts: explain_all(&outcome.record(policy.digest(), None).findings, &judged)
             .into_iter()
+            // These resources are too incomplete to work. `outages::breakage` has those findings.
+            .filter(|one| !one.is_breakage())
             .map(|one| as_text(&one))
             .collect(),
         projection: serde_json::from_slice(projection.bytes()).unwrap(),

@@ -1,6 +1,7 @@
 //! Outages. Each stands beside a twin that has no such finding, or a lesser one. tests/corpus/outages has plans of real providers.
 
 mod access;
+mod breakage;
 mod drift;
 mod network;
 mod settings;

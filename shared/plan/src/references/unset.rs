@@ -16,6 +16,18 @@ pub struct Block<'m, 'd> {
 }
 
 impl Block<'_, '_> {
+    /// Whether the block has the argument, or a `dynamic` block of that name. An expression can still be null.
+    pub fn has_argument(&self, name: &str) -> bool {
+        let is_written = |expression: &Value<'_>| expression.field("constant_value") != Some(&Value::Null);
+        self.dynamic_blocks.contains(&format!("{}{name}", self.prefix))
+            || self.expressions.field(name).is_some_and(is_written)
+    }
+
+    /// Whether the argument is a constant other than null.
+    pub fn has_constant(&self, name: &str) -> bool {
+        *self.expressions.get(name).get("constant_value") != Value::Null
+    }
+
     /// Whether nothing but a constant is written at `path`. `uuid()` has no references, and is no constant.
     pub fn leaves_unset(&self, path: &str) -> bool {
         let steps = path::parse(path).unwrap_or_default();

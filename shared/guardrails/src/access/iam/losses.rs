@@ -1,4 +1,4 @@
-//! Says who loses all access by a policy, and what it newly denies. A caller that keeps any action loses nothing here.
+//! Says who loses all access by a policy, and what it newly denies. `reductions` has the callers that keep some action.
 
 use std::collections::BTreeSet;
 

@@ -35,7 +35,7 @@ pub(super) struct Statement {
 
 /// The statements of one policy, or of several policies that apply together.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
-pub(in crate::access) struct IamPolicy {
+pub(crate) struct IamPolicy {
     pub(super) statements: Vec<Statement>,
 }
 
@@ -46,7 +46,7 @@ impl IamPolicy {
     }
 
     /// The policy in an attribute, which may be unset.
-    pub(in crate::access) fn of_attribute(value: &Value<'_>) -> Option<Self> {
+    pub(crate) fn of_attribute(value: &Value<'_>) -> Option<Self> {
         if value.is_empty() { Some(Self::empty()) } else { Self::parse(value.text()?).ok() }
     }
 
@@ -88,7 +88,7 @@ impl IamPolicy {
     }
 
     /// Adds the statements of another policy that applies together with this one.
-    pub(in crate::access) fn and(mut self, other: Self) -> Self {
+    pub(crate) fn and(mut self, other: Self) -> Self {
         self.statements.extend(other.statements);
         self
     }

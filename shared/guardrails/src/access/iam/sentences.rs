@@ -150,7 +150,7 @@ fn principals(grant: &Statement, reach: Option<Grade>, max: usize) -> String {
 }
 
 /// Returns " on …", without the resources on which the `predecessor` allowed the same.
-fn resources(grant: &Statement, predecessor: Option<&Statement>, max: usize) -> String {
+pub(super) fn resources(grant: &Statement, predecessor: Option<&Statement>, max: usize) -> String {
     match &grant.resources {
         NameSet::Unnamed => String::new(),
         _ if grant.takes_no_resource() => String::new(),

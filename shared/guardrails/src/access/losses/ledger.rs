@@ -25,6 +25,8 @@ pub(super) struct Place<'r> {
 pub(super) struct Comparison<'r> {
     pub(super) place: Place<'r>,
     pub(super) lost: Vec<Description>,
+    /// The actions and resources that a caller loses while it keeps others.
+    pub(super) reduced: Vec<Description>,
     /// Whether all that the holder has afterwards could be read.
     pub(super) is_understood: bool,
     /// These two are as in [`super::Losses`].
@@ -34,13 +36,20 @@ pub(super) struct Comparison<'r> {
 
 impl<'r> Comparison<'r> {
     pub(super) const fn unclear(place: Place<'r>) -> Self {
-        Self { place, lost: Vec::new(), is_understood: false, is_dispensable: false, is_repeated: false }
+        Self {
+            place,
+            lost: Vec::new(),
+            reduced: Vec::new(),
+            is_understood: false,
+            is_dispensable: false,
+            is_repeated: false,
+        }
     }
 
     /// `keeps_limits` is whether the denials of the place stay in force.
     pub(super) fn new(place: Place<'r>, lost: Vec<Description>, keeps_limits: bool, is_repeated: bool) -> Self {
         let is_dispensable = keeps_limits && lost.iter().all(|one| one.severity() == Some(Severity::Medium));
-        Self { place, lost, is_understood: true, is_dispensable, is_repeated }
+        Self { place, lost, reduced: Vec::new(), is_understood: true, is_dispensable, is_repeated }
     }
 }
 
@@ -129,7 +138,7 @@ impl<'r, K: Ord + Clone, T: Clone> Ledger<'r, K, T> {
     ) {
         let mut report = |comparison: Comparison<'r>| {
             for place in self.links.get(&comparison.place).into_iter().flatten() {
-                report(Comparison { place: *place, lost: Vec::new(), ..comparison });
+                report(Comparison { place: *place, lost: Vec::new(), reduced: Vec::new(), ..comparison });
             }
             report(comparison);
         };

@@ -109,14 +109,22 @@ pub(super) fn compare<'r>(
             limits::new_boundary(row, &managed, budget).or_else(|| limits::exclusive_list(row, &role_rows, objects));
         limit.into_iter().for_each(&mut *report);
     }
+    // A spent budget is a high finding, which the search for partial losses must not cause.
+    let own_budget = StepBudget::new();
     ledger.compare(budget, report, |holder, account| {
         let context =
             LossContext { holder: &holder.in_words(), is_destroyed: &is_destroyed, role_policy: &role_policy, budget };
-        (!objects.comes_or_goes(&holder.kind, &holder.name)).then(|| compare_holder(holder, account, &context))
+        (!objects.comes_or_goes(&holder.kind, &holder.name))
+            .then(|| compare_holder(holder, account, &context, &own_budget))
     });
 }
 
-fn compare_holder<'r>(holder: &Holder, account: &Account<'r, Grant>, context: &LossContext<'_>) -> Vec<Comparison<'r>> {
+fn compare_holder<'r>(
+    holder: &Holder,
+    account: &Account<'r, Grant>,
+    context: &LossContext<'_>,
+    budget_for_reductions: &StepBudget,
+) -> Vec<Comparison<'r>> {
     let [before, after] = [&account.before, &account.after].map(|grants| statements(grants));
     let has = |grants: &[Grant], name: &String| names(grants).any(|other| other == name);
 
@@ -151,7 +159,11 @@ fn compare_holder<'r>(holder: &Holder, account: &Account<'r, Grant>, context: &L
                 && (new != IamPolicy::empty() || names(new_grants).next().is_some())
                 && !iam::widens(&before.only(true), &new.only(true), context.budget)
                 && names(new_grants).all(|name| has(&account.before, name));
-            Comparison::new(*place, lost, keeps_limits, is_repeated)
+            // A new managed policy whose text the plan lacks may allow the rest.
+            let has_successor = names(&account.after).any(|name| !has(&account.before, name));
+            let context = LossContext { budget: budget_for_reductions, ..*context };
+            let reduced = if has_successor { Vec::new() } else { iam::reductions(&old, &after, &context) };
+            Comparison { reduced, ..Comparison::new(*place, lost, keeps_limits, is_repeated) }
         });
     comparisons.collect()
 }

@@ -65,6 +65,11 @@ fn source(kind: &str) -> Option<(ListKind, &'static str)> {
     })
 }
 
+/// Parses a rule or route of a type, or one of its blocks. `id` is that of the list.
+pub(crate) fn parse_rules(kind: &str, id: &str, block: &Value<'_>) -> Option<Vec<Rule>> {
+    Holder { kind: source(kind)?.0, id: id.to_owned(), is_outgoing: false }.parse(block)
+}
+
 pub(super) fn reads(kind: &str) -> bool {
     source(kind).is_some()
 }

@@ -5,7 +5,7 @@ use std::net::IpAddr;
 
 /// A range of addresses of one family, from the first to the last address.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(in crate::access) struct AddressRange {
+pub(crate) struct AddressRange {
     /// Whether the addresses are IPv6 addresses.
     pub(super) v6: bool,
     pub(super) first: u128,
@@ -14,7 +14,7 @@ pub(in crate::access) struct AddressRange {
 
 impl AddressRange {
     /// Parses an address or a range such as `10.0.0.0/8`. Address bits after the prefix are ignored.
-    pub(in crate::access) fn parse(text: &str) -> Option<Self> {
+    pub(crate) fn parse(text: &str) -> Option<Self> {
         let (address, bits) = match text.split_once('/') {
             Some((address, bits)) if bits.bytes().all(|byte| byte.is_ascii_digit()) => {
                 (address, Some(bits.parse::<u32>().ok()?))
@@ -63,6 +63,11 @@ impl AddressRange {
 
     const fn prefix(&self) -> u32 {
         (if self.v6 { 128 } else { 32 }) - (self.last - self.first).count_ones()
+    }
+
+    /// Whether an address can be in both. One of the other family can belong to the same host.
+    pub(crate) const fn may_meet(&self, other: &Self) -> bool {
+        self.v6 != other.v6 || (self.first <= other.last && other.first <= self.last)
     }
 
     /// Whether this range contains all addresses of `other`.

@@ -7,7 +7,7 @@ use crate::access::step_budget::StepBudget;
 
 /// The other end of a connection.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
-pub(in crate::access) enum Peer {
+pub(crate) enum Peer {
     /// An address range.
     Addresses(AddressRange),
     /// A security group or a prefix list by id, or `self` for the security group of the rule.
@@ -16,7 +16,7 @@ pub(in crate::access) enum Peer {
 
 /// The protocol of a rule.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
-pub(in crate::access) enum Protocol {
+pub(crate) enum Protocol {
     /// All protocols.
     All,
     /// One protocol: the number of TCP, UDP, ICMP or ICMPv6, and the text of the rule for any other.
@@ -25,15 +25,15 @@ pub(in crate::access) enum Protocol {
 
 /// One rule, which allows or denies traffic.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
-pub(in crate::access) struct Rule {
+pub(crate) struct Rule {
     /// The position of the rule. The first rule that matches a packet decides.
-    pub(in crate::access) order: u64,
+    pub(crate) order: u64,
     /// Whether the rule allows the traffic.
-    pub(in crate::access) allows: bool,
-    pub(in crate::access) protocol: Protocol,
+    pub(crate) allows: bool,
+    pub(crate) protocol: Protocol,
     /// The first and the last port. An ICMP message has the number `type * 256 + code`.
-    pub(in crate::access) ports: (u32, u32),
-    pub(in crate::access) peer: Peer,
+    pub(crate) ports: (u32, u32),
+    pub(crate) peer: Peer,
 }
 
 pub(super) const LAST_PORT: u32 = 0xffff;

@@ -1,0 +1,85 @@
+//! Says which actions or resources a caller loses while it keeps others, and which conditions it has to meet from now on.
+
+use std::collections::BTreeSet;
+
+use plangate_findings::code;
+
+use crate::access::iam::compare::is_covered;
+use crate::access::iam::gains::uncovered;
+use crate::access::iam::losses::LossContext;
+use crate::access::iam::name_set::NameSet;
+use crate::access::iam::policy::{IamPolicy, Statement};
+use crate::access::iam::principal::Principal;
+use crate::access::iam::sentences::{actions, resources};
+use crate::description::{Description, OBJECT, codes};
+use crate::sentence::say;
+
+/// Describes what `old` allows and `remaining` does not.
+pub(in crate::access) fn reductions(
+    old: &IamPolicy,
+    remaining: &IamPolicy,
+    context: &LossContext<'_>,
+) -> Vec<Description> {
+    let allowed = remaining.with_effect(true);
+    let lost = uncovered(old, true, &allowed, context.budget).into_iter();
+    let found =
+        lost.filter_map(|one| still_wanted(one, &allowed, context)).map(|one| describe(&one, &allowed, context));
+    let found = Vec::from_iter(found);
+    if context.budget.is_spent() { Vec::new() } else { found }
+}
+
+/// Leaves out the public, the callers that are gone altogether, and the objects that are destroyed.
+fn still_wanted(mut lost: Statement, allowed: &[Statement], context: &LossContext<'_>) -> Option<Statement> {
+    let is_public = lost.conditions.is_empty() && lost.named().iter().any(|one| one.name == "*");
+    let mut sources = lost.conditions.iter().flat_map(|one| one.required("aws:sourcearn"));
+    if is_public || sources.any(|arn| (context.is_destroyed)(arn)) {
+        return None;
+    }
+
+    if let NameSet::In(principals) = &mut lost.principals {
+        principals.retain(|principal| allowed.iter().any(|one| one.named().contains(principal)));
+        principals.first()?;
+    }
+    if let NameSet::In(all) = &lost.resources {
+        let named = all.iter().cloned().zip(lost.resource_names.iter().cloned());
+        let is_lost = |one| {
+            let part = || Statement { resources: NameSet::In(vec![one]), ..lost.clone() };
+            context.budget.spend_many(lost.size) && !is_covered(&part(), allowed, context.budget)
+        };
+        let (kept, names): (Vec<_>, Vec<_>) =
+            named.filter(|(one, name)| !(context.is_destroyed)(name) && is_lost(one.clone())).unzip();
+        names.first()?;
+        (lost.resources, lost.resource_names) = (NameSet::In(kept), names);
+    }
+    (!is_covered(&lost, allowed, context.budget)).then_some(lost)
+}
+
+fn describe(lost: &Statement, allowed: &[Statement], context: &LossContext<'_>) -> Description {
+    let (who, place) = match lost.named() {
+        [] => (context.holder.to_owned(), resources(lost, None, 3)),
+        named => (codes(named.iter().map(|Principal { name, .. }| name)), format!(" on {OBJECT}")),
+    };
+    let actions = actions(lost);
+
+    let unconditional = |one: &Statement| [Statement { conditions: Vec::new(), ..one.clone() }];
+    let successors = allowed.iter().filter(|one| is_covered(lost, &unconditional(one), context.budget));
+    let new = successors.flat_map(|one| &one.conditions).filter(|one| !lost.conditions.contains(one));
+    let keys = BTreeSet::from_iter(new.map(|one| one.key.as_str()));
+
+    Description::reduction(match keys.first() {
+        None => say!("actions-lost", "{who} loses {actions}{place}", who, actions, place)
+            .or_briefly(format!("{who} loses {actions}")),
+        Some(first) => {
+            let keys = codes(&keys);
+            say!(
+                "new-condition",
+                "{who} has {actions}{place} only under a new condition on {keys}",
+                who,
+                actions,
+                place,
+                keys
+            )
+            .or_briefly(format!("{who} gets a new condition on {}", code(first)))
+        }
+    })
+}

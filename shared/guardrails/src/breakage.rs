@@ -1,0 +1,73 @@
+//! Says what will break, from the needs and the constraints in the catalog.
+//!
+//! ```text
+//! plan ── redaction, references, public predictions ── Workspace ──┬── constraints ──┬── a finding with ids and addresses
+//!                                                                  ├── needs ────────┤
+//!                                                                  └── inline rules ─┘   sentences: the catalog and the redacted plan
+//! ```
+//!
+//! Nothing here sees a redacted value, so no finding can reveal one. Whatever is not known leads to no finding: the other checks
+//! report such values.
+
+mod clauses;
+mod constraints;
+mod inline_rules;
+mod needs;
+mod rule_lists;
+mod schedules;
+mod sentences;
+mod values;
+mod workspace;
+
+use plangate_findings::{BrokenRule, Detail, Finding, Parties, Reason};
+use plangate_plan::document::PlanDocument;
+use plangate_policy::{AccessWidening, Policy};
+use plangate_projection::{Excerpts, Projection};
+use plangate_secrets::RedactionPolicy;
+
+use self::workspace::{Object, Workspace};
+
+pub(crate) use sentences::describe;
+
+pub(crate) fn check<'d>(
+    document: &PlanDocument<'d>,
+    projection: &Projection,
+    excerpts: &Excerpts<'_, 'd>,
+    redactions: &RedactionPolicy,
+    policy: &Policy,
+    findings: &mut Vec<Finding>,
+) {
+    let workspace = Workspace::new(document, projection, excerpts, redactions);
+    let mut found = constraints::check(&workspace);
+    found.extend(inline_rules::check(&workspace));
+    // What a partial plan leaves out may meet any need.
+    if policy.deny_harm && !document.is_partial() && !document.leaves_out_resources() {
+        found.extend(needs::check(&workspace));
+    }
+
+    findings.extend(found.into_iter().filter(|finding| match finding.reason {
+        Reason::SettingInvalid => true,
+        Reason::FirewallWeakened | Reason::MadePublic => policy.access_widening == AccessWidening::Deny,
+        _ => policy.deny_harm,
+    }));
+}
+
+/// Whether a need or a constraint reads an attribute, so that it is worth a prediction.
+pub(crate) fn reads(kind: &str, attribute: &str) -> bool {
+    plangate_catalog::find(kind).is_some_and(|entry| {
+        let of_constraints = entry.constraints.iter().flat_map(|one| one.attributes());
+        of_constraints.chain(entry.needs.iter().flat_map(|one| one.attributes())).any(|name| name == attribute)
+    })
+}
+
+/// The finding that the `attribute` of a changed resource breaks the rule with a type and an id.
+fn finding(
+    reason: Reason,
+    place: &Object<'_, '_>,
+    attribute: &str,
+    [kind, id]: [&str; 2],
+    parties: Parties,
+) -> Finding {
+    let rule = BrokenRule { attribute: attribute.to_owned(), kind: kind.to_owned(), id: id.to_owned(), parties };
+    Finding::at(reason, place.address()).with(Detail::Breaks(rule.into()))
+}

@@ -1,0 +1,233 @@
+//! Judges the terms and tests of the catalog. Each answer is true, false, or `None` if it depends on an unknown or redacted value.
+
+use std::cell::RefCell;
+use std::collections::BTreeSet;
+
+use plangate_catalog::terms::{Clauses, Fault, Relation, Term, Test, ValuePath};
+use plangate_plan::document::HOLE_BRACKETS;
+use plangate_plan::value::Value;
+use serde_json::Value as Json;
+
+use super::schedules;
+use super::values::{entered, has_gap, is_unseen, number, unknown, values_at, word};
+use super::workspace::{Object, Side, Workspace};
+use crate::access::IamPolicy;
+
+/// Where terms are read.
+#[derive(Clone, Copy)]
+pub(super) struct Scope<'s, 'w, 'm, 'd> {
+    pub(super) workspace: &'w Workspace<'m, 'd>,
+    pub(super) side: Side,
+    pub(super) resource: &'s Json,
+    /// The resource itself, unless its blocks are judged.
+    pub(super) block: &'s Json,
+    /// What `changed` compares with.
+    pub(super) former: Option<&'s Scope<'s, 'w, 'm, 'd>>,
+    /// Collects the other resources that terms read.
+    pub(super) visited: &'s RefCell<Vec<&'w Object<'m, 'd>>>,
+}
+
+/// For each clause, the values that make it hold.
+pub(super) type Evidence = BTreeSet<(usize, String)>;
+
+impl Scope<'_, '_, '_, '_> {
+    pub(super) fn holds(&self, clauses: &Clauses) -> Option<bool> {
+        all(clauses.0.iter().map(|(term, test)| self.judge(term, &self.term(term), test)))
+    }
+
+    pub(super) fn evidence(&self, clauses: &Clauses) -> Evidence {
+        let mut evidence = Evidence::new();
+        for (position, (term, test)) in clauses.0.iter().enumerate() {
+            // If the former policy seems to lock the key too, somebody can change it in a way that is not known here.
+            if *test == Test::Fault(Fault::KeyLockout) {
+                continue;
+            }
+            let values = self.term(term).into_iter().filter(|value| self.passes(value, test) != Some(false));
+            let operands = test.paths().into_iter().flat_map(|path| self.values(path));
+            evidence.extend(values.chain(operands).map(|value| (position, word(&value).unwrap_or_default())));
+        }
+        evidence
+    }
+
+    pub(super) fn values(&self, path: &ValuePath) -> Vec<Json> {
+        let start = values_at(self.start(path), &path.names);
+        path.hops.iter().fold(start, |values, (kind, names)| {
+            let follow = |value: &Json| {
+                let Some(object) = self.workspace.find(kind, value, self.side).managed() else {
+                    return vec![unknown()];
+                };
+                self.visited.borrow_mut().push(object);
+                match names.as_slice() {
+                    [result] if result == "arn" => vec![self.workspace.expected(object, result, self.side).into()],
+                    _ => values_at(self.workspace.values(object, self.side), names),
+                }
+            };
+            values.iter().flat_map(follow).collect()
+        })
+    }
+
+    const fn start(&self, path: &ValuePath) -> &Json {
+        if path.is_from_top { self.resource } else { self.block }
+    }
+
+    fn term(&self, term: &Term) -> Vec<Json> {
+        let total = |values: Vec<Json>, of: &dyn Fn(&[Json]) -> Option<f64>| match values.iter().any(is_unseen) {
+            true => vec![unknown()],
+            false => vec![of(&values).map_or_else(unknown, from_number)],
+        };
+        match term {
+            Term::Number(number) => vec![from_number(*number)],
+            Term::Values(path) => self.values(path),
+            Term::Former(path) => self.former.map_or_else(Vec::new, |former| former.values(path)),
+            Term::Count(path) => total(self.values(path).into_iter().flat_map(entered).collect(), &|all| {
+                // A hole can stand for a whole list.
+                all.iter().all(|one| one.is_object() || !is_hole(one)).then_some(all.len() as f64)
+            }),
+            Term::Sum(path) => total(self.values(path), &|all| all.iter().map(number).sum()),
+            Term::Length(path) => total(self.values(path), &|all| {
+                let length = |one: &Json| {
+                    (!has_gap(one)).then(|| word(one).unwrap_or_else(|| one.to_string()).chars().count() as f64)
+                };
+                all.iter().try_fold(0.0, |longest, one| Some(length(one)?.max(longest)))
+            }),
+            Term::Product(factors) => {
+                let factors: Option<Vec<_>> =
+                    factors.iter().map(|factor| self.term(factor).into_iter().next()).collect();
+                factors.map_or_else(Vec::new, |all| total(all, &|all| all.iter().map(number).product()))
+            }
+        }
+    }
+
+    /// Judges all `values` of a `term`.
+    fn judge(&self, term: &Term, values: &[Json], test: &Test) -> Option<bool> {
+        let any_value = |test| any(values.iter().map(|value| self.passes(value, test)));
+        match test {
+            Test::Unset => any_value(&Test::Set).map(|is_set| !is_set),
+            Test::None(test) => any_value(test).map(|passes| !passes),
+            Test::Not(test) if is_about_all(test) => self.judge(term, values, test).map(|holds| !holds),
+            Test::Any(tests) => any(tests.iter().map(|test| self.judge(term, values, test))),
+            Test::All(tests) => {
+                let (of_all, of_one): (Vec<_>, Vec<_>) = tests.iter().partition(|test| is_about_all(test));
+                let one_passes = |value| all(of_one.iter().map(|test| self.passes(value, test)));
+                let of_one = (!of_one.is_empty()).then(|| any(values.iter().map(one_passes)));
+                all(of_all.into_iter().map(|test| self.judge(term, values, test)).chain(of_one))
+            }
+            Test::Repeated => {
+                let mut seen = BTreeSet::new();
+                Some(values.iter().filter(|value| !has_gap(value)).any(|value| !seen.insert(value.to_string())))
+            }
+            Test::Changed => {
+                let Some(former) = self.former else { return Some(false) };
+                let content = |values: &[Json]| {
+                    let set = values.iter().filter(|value| self.passes(value, &Test::Set) != Some(false));
+                    (!values.iter().any(has_gap)).then(|| BTreeSet::from_iter(set.map(Json::to_string)))
+                };
+                Some(content(values)? != content(&former.term(term))?)
+            }
+            _ => any_value(test),
+        }
+    }
+
+    /// Judges one value.
+    fn passes(&self, value: &Json, test: &Test) -> Option<bool> {
+        let text = || word(value).filter(|_| !has_gap(value));
+        match test {
+            _ if is_unseen(value) => None,
+            Test::Set => Some(*value != false && number(value) != Some(0.0)),
+            Test::Unset => self.passes(value, &Test::Set).map(|is_set| !is_set),
+            Test::Not(test) | Test::None(test) => self.passes(value, test).map(|passes| !passes),
+            Test::All(tests) => all(tests.iter().map(|test| self.passes(value, test))),
+            Test::Any(tests) => any(tests.iter().map(|test| self.passes(value, test))),
+            Test::Changed | Test::Repeated => None,
+            Test::OneOf(_) | Test::Matches(_) if value.is_object() => Some(false),
+            Test::OneOf(words) => Some(words.contains(&text()?)),
+            Test::Steps([first, last, step]) => {
+                let offset = number(value)? - f64::from(*first);
+                Some(
+                    (0.0..=f64::from(last.saturating_sub(*first))).contains(&offset)
+                        && offset % f64::from(*step) == 0.0,
+                )
+            }
+            Test::Matches(expression) => match text() {
+                Some(text) => expression.is_match(&text),
+                // What stands before the first hole is known.
+                None => {
+                    let start = value.as_str()?.split(HOLE_BRACKETS).next()?;
+                    expression.is_match(start).filter(|found| *found && !expression.text.contains('$'))
+                }
+            },
+            Test::Compares(relation, term) => {
+                let text = text()?;
+                let relates = |other: &Json| relates(*relation, &text, &word(other).filter(|_| !has_gap(other))?);
+                let others = self.term(term);
+                // Another version of the provider can lack the attribute, and a hop can have nothing to follow.
+                let is_there = |path: &&ValuePath| {
+                    path.hops.is_empty() && self.start(path).get(path.attribute(None)).is_some_and(|one| !one.is_null())
+                };
+                any(others.iter().map(relates)).filter(|_| !others.is_empty() || term.paths().iter().all(is_there))
+            }
+            Test::Fault(Fault::Cron) => Some(schedules::is_refused(&text()?)),
+            Test::Fault(Fault::KeyLockout) => {
+                Some(IamPolicy::of_attribute(&Value::String(value.as_str()?.into()))?.locks_key())
+            }
+        }
+    }
+}
+
+fn is_about_all(test: &Test) -> bool {
+    match test {
+        Test::Unset | Test::None(_) | Test::Changed | Test::Repeated => true,
+        Test::Not(test) => is_about_all(test),
+        _ => false,
+    }
+}
+
+fn is_hole(value: &Json) -> bool {
+    value.as_str().is_some_and(|text| text.starts_with(HOLE_BRACKETS))
+}
+
+fn relates(relation: Relation, text: &str, other: &str) -> Option<bool> {
+    let numbers = || text.parse::<f64>().ok().zip(other.parse::<f64>().ok());
+    Some(match relation {
+        Relation::Above => numbers().map(|(own, other)| own > other)?,
+        Relation::Below => numbers().map(|(own, other)| own < other)?,
+        Relation::Among => text == other,
+        Relation::Starts => text.starts_with(other),
+        Relation::Ends => text.to_lowercase().ends_with(&other.trim_end_matches('.').to_lowercase()),
+        Relation::OtherMajor => version(text)?.first()? != version(other)?.first()?,
+        Relation::OlderVersion => version(text)?
+            .into_iter()
+            .zip(version(other)?)
+            .find(|(own, other)| own != other)
+            .is_some_and(|(own, other)| own < other),
+        Relation::OtherVersion => version(text)?.iter().zip(version(other)?).any(|(own, other)| *own != other),
+    })
+}
+
+/// The first version in a text, such as 6 in `default.redis6.x`.
+fn version(text: &str) -> Option<Vec<u32>> {
+    let start = text.get(text.find(|letter: char| letter.is_ascii_digit())?..)?;
+    let digits = start.split(|letter: char| !letter.is_ascii_digit() && letter != '.').next()?;
+    Some(digits.split('.').map_while(|part| part.parse().ok()).collect())
+}
+
+/// A whole number is written without a fraction, as in the catalog.
+fn from_number(number: f64) -> Json {
+    number.to_string().parse().map_or_else(|_| unknown(), Json::Number)
+}
+
+pub(super) fn any(answers: impl Iterator<Item = Option<bool>>) -> Option<bool> {
+    let mut result = Some(false);
+    for answer in answers {
+        match answer {
+            Some(true) => return answer,
+            Some(false) => {}
+            None => result = None,
+        }
+    }
+    result
+}
+
+fn all(answers: impl Iterator<Item = Option<bool>>) -> Option<bool> {
+    any(answers.map(|answer| answer.map(|holds| !holds))).map(|fails| !fails)
+}

@@ -1,0 +1,171 @@
+//! Finds the constraints of the catalog that a change breaks.
+
+use std::cell::{LazyCell, RefCell};
+use std::collections::{BTreeMap, BTreeSet};
+
+use plangate_catalog::constraint::Constraint;
+use plangate_catalog::terms::Clauses;
+use plangate_findings::{Finding, Parties};
+use serde_json::Value as Json;
+
+use super::clauses::Scope;
+use super::values::{blocks_at, key_of};
+use super::workspace::{Object, Side, Workspace};
+
+/// More blocks than AWS allows in a firewall. Beyond this, a renamed block is not compared with each new one.
+const MAX_RENAMED: usize = 200;
+
+pub(super) fn check(workspace: &Workspace<'_, '_>) -> Vec<Finding> {
+    let mut findings = Vec::new();
+    let changed_kinds = workspace.kinds().filter(|(_, objects)| objects.iter().any(Object::is_changed));
+    let changed_kinds = BTreeSet::from_iter(changed_kinds.map(|(kind, _)| kind));
+    if changed_kinds.is_empty() {
+        return findings;
+    }
+
+    for (kind, objects) in workspace.kinds() {
+        let constraints = plangate_catalog::find(kind).map_or(&[][..], |entry| &entry.constraints);
+        let reads_changed = |constraint: &&Constraint| {
+            constraint.paths().flat_map(|path| &path.hops).any(|(other, _)| changed_kinds.contains(other.as_str()))
+        };
+        let [for_changed, for_unchanged] =
+            [Vec::from_iter(constraints), constraints.iter().filter(reads_changed).collect()].map(|constraints| {
+                (BTreeSet::from_iter(constraints.iter().flat_map(|one| one.attributes())), constraints)
+            });
+
+        for object in objects.iter().filter(|object| object.exists(Side::After)) {
+            let (attributes, constraints) = if object.is_changed() { &for_changed } else { &for_unchanged };
+            if constraints.is_empty() {
+                continue;
+            }
+            let sides = workspace.read(object, |name| attributes.contains(name));
+            let is_same = matches!(&sides, [before, after] if before == after);
+            for constraint in constraints.iter().filter(|one| !is_same || reads_changed(one)) {
+                findings.extend(Case { workspace, object, constraint, sides: &sides }.findings());
+            }
+        }
+    }
+    findings
+}
+
+/// One constraint, and one resource.
+struct Case<'c, 'w, 'm, 'd> {
+    workspace: &'w Workspace<'m, 'd>,
+    object: &'w Object<'m, 'd>,
+    constraint: &'c Constraint,
+    sides: &'c [Json; 2],
+}
+
+impl Case<'_, '_, '_, '_> {
+    fn findings(&self) -> Vec<Finding> {
+        let Self { workspace, object, constraint, sides: [before, after] } = *self;
+        let has_former = object.exists(Side::Before);
+        if constraint.was.is_some() && !has_former {
+            return Vec::new();
+        }
+
+        let blocks = |side| constraint.each.as_ref().map(|each| blocks_at(side, &each.names));
+        let (old, new) = (LazyCell::new(|| blocks(before)), blocks(after));
+        let old = || old.as_deref().unwrap_or(std::slice::from_ref(before));
+        let new = new.as_deref().unwrap_or(std::slice::from_ref(after));
+        let visited = RefCell::default();
+        let former =
+            |block| Scope { workspace, side: Side::Before, resource: before, block, former: None, visited: &visited };
+        let holds = |clauses: &Clauses, scope: Scope<'_, '_, '_, '_>| scope.holds(clauses) == Some(true);
+
+        // AWS has accepted what is already there, or it has never worked.
+        let old_evidence = LazyCell::new(|| {
+            let bad = old().iter().map(former).filter(|scope| has_former && holds(&constraint.state, *scope));
+            Vec::from_iter(bad.map(|scope| scope.evidence(&constraint.state)))
+        });
+        let pairs = LazyCell::new(|| Pairs::new(old(), new, constraint.each.is_some()));
+        let is_broken = |block: &Json, partner: Option<&Json>| {
+            let partner = partner.map(|block| Scope { block, ..former(before) });
+            let scope = Scope {
+                workspace,
+                side: Side::After,
+                resource: after,
+                block,
+                former: partner.as_ref(),
+                visited: &visited,
+            };
+            holds(&constraint.state, scope)
+                && match (&constraint.was, partner) {
+                    (Some(was), partner) => partner.is_some_and(|partner| holds(was, partner)),
+                    (None, _) => {
+                        let evidence = scope.evidence(&constraint.state);
+                        !old_evidence.iter().any(|old| evidence.is_subset(old))
+                    }
+                }
+        };
+        // A block that is gone is taken to be renamed if none of the new ones does its job.
+        let is_renamed = LazyCell::new(|| {
+            let is_weaker = |old: &&Json| pairs.added.iter().all(|new| is_broken(new, Some(old)));
+            constraint.was.is_some()
+                && pairs.added.len() <= MAX_RENAMED
+                && pairs.removed.iter().take(MAX_RENAMED).any(is_weaker)
+        });
+
+        let mut findings = Vec::new();
+        for (position, block) in new.iter().enumerate() {
+            visited.borrow_mut().clear();
+            let is_found = match has_former.then(|| pairs.partner(block)) {
+                None => is_broken(block, None),
+                Some(Some(partner)) => is_broken(block, Some(partner)),
+                Some(None) => is_broken(block, Some(&Json::Null)) || key_of(block).is_some() && *is_renamed,
+            };
+            findings.extend(is_found.then(|| self.finding(position, &visited.borrow())).flatten());
+        }
+        findings
+    }
+
+    /// It stands at the resource that changes, which can be one that the constraint only reads.
+    fn finding(&self, position: usize, visited: &[&Object<'_, '_>]) -> Option<Finding> {
+        let Self { workspace, object, constraint, sides: [before, after] } = *self;
+        let rule = [object.kind, &constraint.id];
+        if before == after || !object.is_changed() {
+            let parties = Parties { who: Some(workspace.displayed(object)), ..Parties::default() };
+            return Some(super::finding(
+                constraint.reason,
+                visited.iter().find(|one| one.is_changed())?,
+                "",
+                rule,
+                parties,
+            ));
+        }
+
+        let (term, _) = constraint.state.0.last()?;
+        let attribute = term.paths().first()?.attribute(constraint.each.as_ref());
+        let at = constraint.text.contains(super::sentences::BLOCK).then_some(position);
+        Some(super::finding(constraint.reason, object, attribute, rule, Parties { at, ..Parties::default() }))
+    }
+}
+
+/// The blocks of both sides, paired by their names.
+struct Pairs<'p> {
+    /// The resource, if it is judged as a whole.
+    whole: Option<&'p Json>,
+    old: BTreeMap<String, &'p Json>,
+    removed: Vec<&'p Json>,
+    added: Vec<&'p Json>,
+}
+
+impl<'p> Pairs<'p> {
+    fn new(old: &'p [Json], new: &'p [Json], are_blocks: bool) -> Self {
+        // A block without a name, or with a redacted one, can only be the partner of a single other.
+        let is_single = matches!((old, new), ([old], [new]) if key_of(old).is_none() && key_of(new).is_none());
+        let whole = old.first().filter(|_| !are_blocks || is_single);
+
+        let by_key =
+            |blocks: &'p [Json]| BTreeMap::from_iter(blocks.iter().filter_map(|block| Some((key_of(block)?, block))));
+        let (old, new) = (by_key(old), by_key(new));
+        let only_in = |own: &BTreeMap<String, &'p Json>, other: &BTreeMap<String, &'p Json>| {
+            Vec::from_iter(own.iter().filter(|(key, _)| !other.contains_key(*key)).map(|(_, block)| *block))
+        };
+        Self { whole, removed: only_in(&old, &new), added: only_in(&new, &old), old }
+    }
+
+    fn partner(&self, block: &Json) -> Option<&'p Json> {
+        self.whole.or_else(|| self.old.get(&key_of(block)?).copied())
+    }
+}

@@ -1,0 +1,167 @@
+//! Finds the needs that a plan creates without meeting them, and those that it stops meeting.
+//!
+//! A need that was not met before is no finding, because something outside the workspace must meet it. It is the same need as long as
+//! the same caller wants the same of the same object, whichever resource says so.
+
+mod policies;
+mod requests;
+mod traffic;
+
+use std::cell::{LazyCell, RefCell};
+use std::collections::{BTreeMap, BTreeSet};
+
+use plangate_catalog::need::Need;
+use plangate_findings::{Finding, Parties, Reason};
+use plangate_plan::actions::Actions;
+
+use self::policies::Policies;
+use self::traffic::Traffic;
+use super::clauses::Scope;
+use super::values::{entered, is_unseen};
+use super::workspace::{Object, Side, Workspace};
+use crate::access::losses::gives_access;
+use crate::sides;
+
+/// Who wants what, of which object.
+type Key = [String; 3];
+
+/// One thing that a reference needs, on one side of the plan.
+struct Demand<'w, 'm, 'd> {
+    key: Key,
+    /// `None` if something that decides it cannot be read.
+    is_met: Option<bool>,
+    parties: Parties,
+    /// The resources that meet it, and after them the others that decide it.
+    involved: Vec<&'w Object<'m, 'd>>,
+}
+
+/// What is known about one side.
+struct Judge<'w, 'm, 'd> {
+    workspace: &'w Workspace<'m, 'd>,
+    side: Side,
+    policies: Policies<'w, 'm, 'd>,
+    traffic: Traffic<'w, 'm, 'd>,
+}
+
+pub(super) fn check(workspace: &Workspace<'_, '_>) -> Vec<Finding> {
+    let needs_of = |kind| plangate_catalog::find(kind).map_or(&[][..], |entry| &entry.needs);
+    let holders =
+        workspace.kinds().flat_map(|(kind, objects)| objects.iter().map(move |object| (object, needs_of(kind))));
+    let holders = Vec::from_iter(holders.filter(|(_, needs)| !needs.is_empty()));
+    let hops = workspace.kinds().flat_map(|(kind, _)| needs_of(kind)).flat_map(|need| &need.to.hops);
+    let passed = BTreeSet::from_iter(hops.map(|(kind, _)| kind.as_str()));
+    let mut deciding = workspace.kinds().filter(|(kind, _)| matters(kind) || passed.contains(kind));
+    if holders.is_empty() || !deciding.any(|(_, objects)| objects.iter().any(may_break)) {
+        return Vec::new();
+    }
+
+    let [before, after] = [Side::Before, Side::After].map(|side| Judge::new(workspace, side));
+    let each = || holders.iter().flat_map(|(object, needs)| needs.iter().map(move |need| (*object, need)));
+    let old = LazyCell::new(|| {
+        let demands = each().flat_map(|(object, need)| before.demands(object, need).unwrap_or_default());
+        BTreeMap::from_iter(demands.map(|demand| (demand.key.clone(), demand)))
+    });
+
+    let mut findings = Vec::new();
+    for (object, need) in each() {
+        let unmet = after.demands(object, need).into_iter().flatten().filter(|demand| demand.is_met == Some(false));
+        let mut reported = BTreeSet::new();
+        for demand in unmet {
+            let former = old.get(&demand.key);
+            let is_news = former.map_or_else(|| before.demands(object, need).is_some(), |old| old.is_met == Some(true));
+            // One missing action is enough to name.
+            if is_news && reported.insert((demand.parties.what.clone(), demand.parties.at)) {
+                findings.extend(finding(workspace, object, need, demand, former));
+            }
+        }
+    }
+    findings
+}
+
+/// A finding stands at the change that causes it.
+fn finding<'w, 'm, 'd>(
+    workspace: &Workspace<'m, 'd>,
+    holder: &'w Object<'m, 'd>,
+    need: &Need,
+    demand: Demand<'w, 'm, 'd>,
+    former: Option<&Demand<'w, 'm, 'd>>,
+) -> Option<Finding> {
+    let granted = former.iter().flat_map(|old| old.involved.iter().copied());
+    let place = granted.chain([holder]).chain(demand.involved).find(|object| may_break(object))?;
+    let is_own = place.address() == holder.address();
+
+    let mut parties = Parties { was_met: former.is_some(), ..demand.parties };
+    if !is_own {
+        parties.who.get_or_insert_with(|| workspace.displayed(holder));
+        parties.at = None;
+    }
+    let attribute = if is_own { need.to.attribute(need.each.as_ref()) } else { "" };
+    Some(super::finding(Reason::AccessMissing, place, attribute, [holder.kind, &need.id], parties))
+}
+
+fn matters(kind: &str) -> bool {
+    let has_part =
+        plangate_catalog::find(kind).is_some_and(|entry| !entry.needs.is_empty() || entry.resource_policy.is_some());
+    has_part || gives_access(kind) || traffic::matters(kind)
+}
+
+/// Spares a plan that only changes tags the reading of all policies.
+fn may_break(object: &Object<'_, '_>) -> bool {
+    if object.row.actions != Actions::Update {
+        return object.is_changed();
+    }
+    let [before, after] = sides::of_row(&object.row.difference(), &[]);
+    before.differing(&after).iter().any(|name| !matches!(*name, "description" | "tags" | "tags_all"))
+}
+
+impl<'w, 'm, 'd> Judge<'w, 'm, 'd> {
+    fn new(workspace: &'w Workspace<'m, 'd>, side: Side) -> Self {
+        Self { workspace, side, policies: Policies::new(workspace, side), traffic: Traffic::new(workspace, side) }
+    }
+
+    /// `None` if the resource may have other demands, which cannot be read. Those before the apply could then be any.
+    fn demands(&self, object: &'w Object<'m, 'd>, need: &Need) -> Option<Vec<Demand<'w, 'm, 'd>>> {
+        let Self { workspace, side, .. } = *self;
+        let mut all = Vec::new();
+        // A guess is only about objects of the workspace, and this spares most plans the reading of all policies.
+        let is_idle = need.is_guess && need.kind.as_ref().is_some_and(|kind| workspace.all(kind).is_empty());
+        if is_idle || !object.exists(side) {
+            return Some(all);
+        }
+
+        let resource = workspace.values(object, side);
+        let passed = RefCell::default();
+        let top = Scope { workspace, side, resource, block: resource, former: None, visited: &passed };
+        let blocks = need.each.as_ref().map(|each| Vec::from_iter(top.values(each).into_iter().flat_map(entered)));
+        for block in blocks.as_deref().unwrap_or(std::slice::from_ref(resource)) {
+            let visited = passed.clone();
+            let scope = Scope { block, visited: &visited, ..top };
+            let targets = scope.values(&need.to);
+            let applies = if targets.is_empty() { Some(false) } else { scope.holds(&need.state) };
+            if applies == Some(false) {
+                continue;
+            }
+            // A hop has no value for an object outside the workspace, on either side.
+            let is_unread = need.to.hops.is_empty() && targets.iter().any(is_unseen);
+            if side == Side::Before && (applies.is_none() || is_unread || has_unseen_role(scope, need)) {
+                return None;
+            }
+
+            for (position, target) in targets.iter().enumerate().filter(|_| applies.is_some()) {
+                let demands = match need.groups {
+                    Some(_) => self.traffic.demands(scope, need, target),
+                    None => self.requests(scope, object, need, target, position),
+                };
+                all.extend(demands.into_iter().map(|mut demand| {
+                    demand.involved.extend(visited.borrow().iter());
+                    demand
+                }));
+            }
+        }
+        Some(all)
+    }
+}
+
+fn has_unseen_role(scope: Scope<'_, '_, '_, '_>, need: &Need) -> bool {
+    need.role.iter().chain(&need.groups).any(|path| scope.values(path).iter().any(is_unseen))
+}

@@ -1,0 +1,217 @@
+//! Gathers all policies of a role, and of an object that callers use.
+
+use std::cell::{OnceCell, RefCell};
+use std::collections::HashMap;
+use std::rc::Rc;
+
+use plangate_plan::value::Value;
+use serde_json::{Value as Json, json};
+
+use crate::access::{IamPolicy, Request, Ruling, StepBudget};
+use crate::breakage::values::{is_unseen, values_at, visible};
+use crate::breakage::workspace::{Named, Object, Side, Workspace};
+
+pub(super) const ROLE: &str = "aws_iam_role";
+const INLINE: (&str, &str) = ("aws_iam_role_policy", "role");
+const ATTACHMENTS: [(&str, &str); 2] =
+    [("aws_iam_role_policy_attachment", "role"), ("aws_iam_policy_attachment", "roles")];
+
+/// The policies of one holder.
+#[derive(Default)]
+pub(super) struct Grants<'w, 'm, 'd> {
+    /// Each with the resources that bring it.
+    policies: Vec<(Rc<IamPolicy>, Vec<&'w Object<'m, 'd>>)>,
+    /// Whether there is another one, which may allow anything.
+    has_unreadable: bool,
+    /// As in the catalog's `resource_policy`.
+    pub(super) is_required: bool,
+}
+
+/// The resources of one type, by the address of the object that they belong to.
+#[derive(Default)]
+struct Parts<'w, 'm, 'd> {
+    by_owner: HashMap<&'m str, Vec<&'w Object<'m, 'd>>>,
+    /// Whether one may belong to any object.
+    has_unclear: bool,
+}
+
+pub(super) struct Policies<'w, 'm, 'd> {
+    workspace: &'w Workspace<'m, 'd>,
+    side: Side,
+    budget: StepBudget,
+    /// By the type of the parts.
+    parts: RefCell<HashMap<(String, Side), Rc<Parts<'w, 'm, 'd>>>>,
+    of_roles: RefCell<HashMap<&'m str, Rc<Grants<'w, 'm, 'd>>>>,
+    of_resources: RefCell<HashMap<&'m str, Rc<Grants<'w, 'm, 'd>>>>,
+    of_aws: OnceCell<HashMap<&'static str, Rc<IamPolicy>>>,
+}
+
+impl<'w, 'm, 'd> Grants<'w, 'm, 'd> {
+    fn add(&mut self, policy: Option<Rc<IamPolicy>>, sources: Vec<&'w Object<'m, 'd>>) {
+        self.has_unreadable |= policy.is_none();
+        self.policies.extend(policy.map(|policy| (policy, sources)));
+    }
+}
+
+impl<'w, 'm, 'd> Policies<'w, 'm, 'd> {
+    pub(super) fn new(workspace: &'w Workspace<'m, 'd>, side: Side) -> Self {
+        let (parts, of_roles, of_resources, of_aws) = Default::default();
+        Self { workspace, side, budget: StepBudget::new(), parts, of_roles, of_resources, of_aws }
+    }
+
+    /// `None` if only a policy that cannot be read could allow it. The resources that allow it are added to `granted_by`.
+    pub(super) fn rule_on(
+        &self,
+        grants: &Grants<'w, 'm, 'd>,
+        request: Request<'_>,
+        granted_by: &mut Vec<&'w Object<'m, 'd>>,
+    ) -> Option<Ruling> {
+        let mut result = Ruling::Silent;
+        for (policy, sources) in &grants.policies {
+            let ruling = policy.rule_on(request, &self.budget);
+            granted_by.extend(sources.iter().filter(|_| ruling != Ruling::Silent));
+            result = result.max(ruling);
+        }
+        Some(result).filter(|result| !self.budget.is_spent() && (*result != Ruling::Silent || !grants.has_unreadable))
+    }
+
+    pub(super) fn of_role(&self, role: &'w Object<'m, 'd>) -> Rc<Grants<'w, 'm, 'd>> {
+        Rc::clone(self.of_roles.borrow_mut().entry(role.address()).or_insert_with(|| self.read_role(role).into()))
+    }
+
+    pub(super) fn of_resource(&self, object: &'w Object<'m, 'd>) -> Rc<Grants<'w, 'm, 'd>> {
+        Rc::clone(
+            self.of_resources.borrow_mut().entry(object.address()).or_insert_with(|| self.read_resource(object).into()),
+        )
+    }
+
+    fn read_role(&self, role: &'w Object<'m, 'd>) -> Grants<'w, 'm, 'd> {
+        let mut grants = Grants::default();
+        let (inline, has_unclear) = self.parts_of(role, INLINE, self.side);
+        grants.has_unreadable |= has_unclear;
+        inline.into_iter().for_each(|policy| grants.add(parse(self.field(policy, "policy", self.side)), vec![policy]));
+        for kind in ATTACHMENTS {
+            let (attachments, has_unclear) = self.parts_of(role, kind, self.side);
+            grants.has_unreadable |= has_unclear;
+            attachments
+                .into_iter()
+                .for_each(|one| self.attach(&mut grants, self.field(one, "policy_arn", self.side), one));
+        }
+
+        // A role also lists what other resources have given it so far. The rest is its own, or comes from outside the workspace.
+        let repeated = |kinds: &[(&str, &str)], attribute: &str| {
+            let parts = kinds.iter().flat_map(|kind| self.parts_of(role, *kind, Side::Before).0);
+            Vec::from_iter(parts.map(|part| self.field(part, attribute, Side::Before)))
+        };
+        let (names, arns) = (repeated(&[INLINE], "name"), repeated(&ATTACHMENTS, "policy_arn"));
+        let listed = |attribute: &str| values_at(self.workspace.values(role, self.side), &[attribute.to_owned()]);
+        for block in listed("inline_policy") {
+            if block.get("name").is_none_or(|name| is_unseen(name) || !names.contains(&name)) {
+                grants.add(
+                    parse(if block.is_object() { block.get("policy").unwrap_or(&Json::Null) } else { &block }),
+                    vec![role],
+                );
+            }
+        }
+        for arn in listed("managed_policy_arns").iter().filter(|arn| is_unseen(arn) || !arns.contains(arn)) {
+            self.attach(&mut grants, arn, role);
+        }
+        grants
+    }
+
+    fn attach(&self, grants: &mut Grants<'w, 'm, 'd>, arn: &Json, attachment: &'w Object<'m, 'd>) {
+        match self.workspace.find("aws_iam_policy", arn, self.side) {
+            Named::Managed(policy) => {
+                grants.add(parse(self.field(policy, "policy", self.side)), vec![attachment, policy])
+            }
+            _ => grants.add(visible(arn).and_then(|arn| self.of_aws(arn)), vec![attachment]),
+        }
+    }
+
+    fn of_aws(&self, arn: &str) -> Option<Rc<IamPolicy>> {
+        let name = arn.split_once(":iam::aws:policy/")?.1.rsplit('/').next()?;
+        let all = self.of_aws.get_or_init(|| {
+            let listed = plangate_catalog::provider_of(ROLE).into_iter().flat_map(|rules| &rules.managed_policies);
+            let text =
+                |actions| json!({ "Statement": { "Effect": "Allow", "Action": actions, "Resource": "*" } }).to_string();
+            listed.filter_map(|(name, actions)| Some((name.as_str(), parse(&text(actions).into())?))).collect()
+        });
+        all.get(name).cloned()
+    }
+
+    fn read_resource(&self, object: &'w Object<'m, 'd>) -> Grants<'w, 'm, 'd> {
+        let Some(rule) = plangate_catalog::find(object.kind).and_then(|entry| entry.resource_policy.as_ref()) else {
+            return Grants::default();
+        };
+        let mut grants = Grants { is_required: rule.is_required, ..Grants::default() };
+        let parts = |link: &Option<(String, String)>, side| {
+            link.as_ref().map(|(kind, attribute)| self.parts_of(object, (kind, attribute), side)).unwrap_or_default()
+        };
+        let ((setters, has_unclear), (bypasses, may_bypass)) =
+            (parts(&rule.set_by, self.side), parts(&rule.bypassed_by, self.side));
+        grants.has_unreadable = has_unclear || may_bypass || !bypasses.is_empty();
+
+        for setter in &setters {
+            let values = self.workspace.values(setter, self.side);
+            let policy = if setter.kind == "aws_lambda_permission" {
+                permission(values)
+            } else {
+                parse(self.field(setter, "policy", self.side))
+            };
+            grants.add(policy, vec![setter]);
+        }
+        if setters.is_empty() {
+            // The object still repeats the policy of a resource that is gone.
+            let attribute = rule.attribute.as_ref().filter(|_| parts(&rule.set_by, Side::Before).0.is_empty());
+            let own = attribute.map(|name| self.field(object, name, self.side)).filter(|own| visible(own) != Some(""));
+            grants.add(parse(own.unwrap_or(&rule.default.clone().into())), vec![object]);
+        }
+        grants
+    }
+
+    /// The resources of a type whose attribute names `owner`, and whether another one may.
+    fn parts_of(
+        &self,
+        owner: &Object<'m, 'd>,
+        (kind, link): (&str, &str),
+        side: Side,
+    ) -> (Vec<&'w Object<'m, 'd>>, bool) {
+        let mut known = self.parts.borrow_mut();
+        let parts = known.entry((kind.to_owned(), side)).or_insert_with(|| {
+            let mut parts = Parts::default();
+            for part in self.workspace.existing(kind, side) {
+                for name in values_at(self.workspace.values(part, side), &[link.to_owned()]) {
+                    match self.workspace.find(owner.kind, &name, side) {
+                        Named::Managed(owner) => parts.by_owner.entry(owner.address()).or_default().push(part),
+                        Named::Outside => {}
+                        Named::Unclear => parts.has_unclear = true,
+                    }
+                }
+            }
+            parts.into()
+        });
+        (parts.by_owner.get(owner.address()).cloned().unwrap_or_default(), parts.has_unclear)
+    }
+
+    /// Every attribute of a resource that is redacted as a whole is so too.
+    fn field(&self, object: &'w Object<'m, 'd>, name: &str, side: Side) -> &'w Json {
+        let values = self.workspace.values(object, side);
+        if is_unseen(values) { values } else { values.get(name).unwrap_or(&Json::Null) }
+    }
+}
+
+fn parse(text: &Json) -> Option<Rc<IamPolicy>> {
+    IamPolicy::of_attribute(&Value::String(visible(text)?.into())).map(Rc::new)
+}
+
+/// A Lambda permission as a policy. Only its source is a condition that can be judged.
+fn permission(values: &Json) -> Option<Rc<IamPolicy>> {
+    let [principal, action, source] =
+        ["principal", "action", "source_arn"].map(|name| values.get(name).map_or(Some(""), visible));
+    let source = source.filter(|arn| !arn.is_empty()).unwrap_or("*");
+    let kind = if principal?.contains(".amazonaws.com") { "Service" } else { "AWS" };
+    let statement = json!({
+        "Effect": "Allow", "Principal": { kind: principal }, "Action": action?, "Condition": { "StringLike": { "aws:SourceArn": source } },
+    });
+    parse(&json!({ "Statement": statement }).to_string().into())
+}

@@ -1,0 +1,144 @@
+//! Judges what a role or a service must be allowed to call.
+
+use plangate_catalog::need::Need;
+use plangate_findings::Parties;
+use plangate_plan::document::{HOLE_BRACKETS, OWN_ACCOUNT};
+use serde_json::Value as Json;
+
+use super::policies::{Grants, ROLE};
+use super::{Demand, Judge};
+use crate::access::{Caller, Request, Ruling};
+use crate::breakage::clauses::Scope;
+use crate::breakage::values::visible;
+use crate::breakage::workspace::{Named, Object, fill};
+
+/// The object of a need.
+struct Target<'w, 'm, 'd> {
+    /// `None` if it is outside the workspace, or if the need has no object.
+    object: Option<&'w Object<'m, 'd>>,
+    /// The ARNs by which a policy can name it.
+    arns: Vec<String>,
+}
+
+impl<'w, 'm, 'd> Judge<'w, 'm, 'd> {
+    /// `value` is one of the need's `to`, at `position`.
+    pub(super) fn requests(
+        &self,
+        scope: Scope<'_, 'w, 'm, 'd>,
+        holder: &'w Object<'m, 'd>,
+        need: &Need,
+        value: &Json,
+        position: usize,
+    ) -> Vec<Demand<'w, 'm, 'd>> {
+        let Self { workspace, side, .. } = *self;
+        let Some(target) = self.target(need, value) else { return Vec::new() };
+        let first = |path| scope.values(path).into_iter().next();
+        let role = need.role.as_ref().and_then(first).and_then(|name| workspace.find(ROLE, &name, side).managed());
+        let source = need.source.as_ref().and_then(first);
+        let source = source.as_ref().and_then(visible);
+
+        let role_arn = role.map(|role| workspace.expected(role, "arn", side));
+        let (caller, who) = match (&need.service, role.zip(role_arn.as_deref())) {
+            (None, Some((role, arn))) => (Caller::Role(arn), role.address().to_owned()),
+            (Some(service), _) if target.object.is_some() => {
+                (Caller::Service(service, source), format!("{service} {}", source.unwrap_or_default()))
+            }
+            _ => return Vec::new(),
+        };
+
+        let subject = need.who.as_ref().and_then(|path| {
+            let count = scope.visited.borrow().len();
+            scope.values(path);
+            scope.visited.borrow().get(count).copied()
+        });
+        let is_outside = target.object.is_none() && need.kind.is_some();
+        let parties = Parties {
+            who: subject.filter(|one| one.address() != holder.address()).map(|one| workspace.displayed(one)),
+            what: target.object.map(|object| workspace.displayed(object)),
+            by: role.map(|role| workspace.displayed(role)),
+            at: Some(position).filter(|_| is_outside && need.each.is_none() && need.to.hops.is_empty()),
+            is_open: is_outside,
+            ..Parties::default()
+        };
+
+        let of_role = role.map(|role| self.policies.of_role(role));
+        let of_target = target.object.map(|object| self.policies.of_resource(object));
+        let what = target.object.map(Object::address).or(target.arns.first().map(String::as_str)).unwrap_or_default();
+        let demands = need.actions.iter().enumerate().map(|(action, name)| {
+            let request = Request { caller, action: name, resources: &target.arns };
+            let mut involved = Vec::new();
+            let is_met = self.is_allowed(request, of_role.as_deref(), of_target.as_deref(), &mut involved);
+            involved.extend(role.into_iter().chain(target.object));
+            let key = [who.clone(), name.clone(), what.to_owned()];
+            Demand { key, is_met, parties: Parties { action, ..parties.clone() }, involved }
+        });
+        demands.collect()
+    }
+
+    fn is_allowed(
+        &self,
+        request: Request<'_>,
+        of_role: Option<&Grants<'w, 'm, 'd>>,
+        of_target: Option<&Grants<'w, 'm, 'd>>,
+        granted_by: &mut Vec<&'w Object<'m, 'd>>,
+    ) -> Option<bool> {
+        let mut ask = |grants: Option<&Grants<'w, 'm, 'd>>, request| {
+            grants.map_or(Some(Ruling::Silent), |grants| self.policies.rule_on(grants, request, granted_by))
+        };
+        let by_target = ask(of_target, request);
+        let mut by_role = ask(of_role, request);
+        if by_role == Some(Ruling::MayAllow) && of_target.is_some_and(|grants| grants.is_required) {
+            by_role = ask(of_target, Request { caller: Caller::Account, ..request });
+        }
+
+        let rulings = [by_role, by_target];
+        match rulings.into_iter().flatten().max() {
+            Some(Ruling::Denies) => Some(false),
+            Some(Ruling::MayAllow) => Some(true),
+            _ => rulings.iter().all(Option::is_some).then_some(false),
+        }
+    }
+
+    /// `None` if the value names no object of the need's type, or if that is not known.
+    fn target(&self, need: &Need, value: &Json) -> Option<Target<'w, 'm, 'd>> {
+        let Self { workspace, side, .. } = *self;
+        let Some(kind) = &need.kind else { return Some(Target { object: None, arns: Vec::new() }) };
+        let text = visible(value)?;
+        let template = plangate_catalog::find(kind)?.results.get("arn")?;
+        let is_name = !text.starts_with("arn:") && !text.contains(HOLE_BRACKETS) && !text.contains(".amazonaws.com/");
+        let is_other_service = text.starts_with("arn:") && text.split(':').nth(2) != template.split(':').nth(2);
+        // An alias hides which key it is, and AWS's own keys admit the whole account.
+        if is_other_service || (is_name && !need.by_name) || text.starts_with("alias/") || text.contains(":alias/") {
+            return None;
+        }
+
+        let (object, arn) = match workspace.find(kind, value, side) {
+            Named::Managed(object) => (Some(object), workspace.expected(object, "arn", side)),
+            Named::Outside if !need.is_guess => (None, outside_arn(template, text, is_name)?),
+            _ => return None,
+        };
+        let mut arns = vec![arn + &need.below];
+        // A policy can name the qualifier of a function.
+        arns.extend((need.below.is_empty() && text.starts_with("arn:")).then(|| text.to_owned()));
+        if need.is_guess {
+            arns.extend(arns.first().map(|arn| format!("{arn}/*")));
+        }
+        Some(Target { object, arns })
+    }
+}
+
+fn outside_arn(template: &str, text: &str, is_name: bool) -> Option<String> {
+    const SECRET_PARTS: usize = 7;
+    if text.starts_with("arn:") {
+        return Some(match template.contains(":secret:") {
+            // A key can follow, and the random suffix can be left out.
+            true => Vec::from_iter(text.split(':').take(SECRET_PARTS)).join(":") + "*",
+            // The need adds the stream of a table.
+            false => text.split("/stream/").next()?.to_owned(),
+        });
+    }
+
+    let image = text.split_once(".dkr.ecr.").and_then(|(_, rest)| rest.split_once('/')?.1.split([':', '@']).next());
+    let name = image.filter(|_| template.contains(":ecr:")).or(is_name.then_some(text))?;
+    Some(fill(template, |token| if token == "region" { OWN_ACCOUNT } else { name }.to_owned()))
+}

@@ -1,0 +1,221 @@
+//! Judges whether the security groups let a load balancer reach a target. A prefix list may contain either of them, and so may an address range
+//! unless the subnets are known.
+
+use std::cell::OnceCell;
+use std::collections::HashMap;
+
+use plangate_catalog::need::Need;
+use plangate_findings::Parties;
+use serde_json::Value as Json;
+
+use super::Demand;
+use crate::access::{AddressRange, Peer, Protocol, Rule};
+use crate::breakage::clauses::{Scope, any};
+use crate::breakage::rule_lists::{GROUPS, SeparateRules, own_rules, parse};
+use crate::breakage::values::{is_unseen, number, values_at};
+use crate::breakage::workspace::{Named, Object, Side, Workspace};
+
+const BALANCER: &str = "aws_lb";
+const LISTENER: &str = "aws_lb_listener";
+const LISTENER_RULE: &str = "aws_lb_listener_rule";
+const TARGET_GROUP: &str = "aws_lb_target_group";
+const TCP: &str = "6";
+
+pub(super) struct Traffic<'w, 'm, 'd> {
+    workspace: &'w Workspace<'m, 'd>,
+    side: Side,
+    /// By the address of a target group: each load balancer that forwards to it, and the listener or rule that does.
+    balancers: OnceCell<HashMap<&'m str, Vec<[&'w Object<'m, 'd>; 2]>>>,
+    /// Those before the apply, and those of this side.
+    rules: OnceCell<[SeparateRules<'w, 'm, 'd>; 2]>,
+}
+
+/// The security groups of one end.
+struct End<'w, 'm, 'd> {
+    ids: Vec<Json>,
+    groups: Vec<Named<'w, 'm, 'd>>,
+    /// Those of all its subnets. Empty if one is not known.
+    ranges: Vec<AddressRange>,
+}
+
+pub(super) fn matters(kind: &str) -> bool {
+    [BALANCER, LISTENER, LISTENER_RULE, TARGET_GROUP].contains(&kind)
+}
+
+impl<'w, 'm, 'd> End<'w, 'm, 'd> {
+    fn first(&self) -> Option<&'w Object<'m, 'd>> {
+        self.groups.first()?.managed()
+    }
+
+    fn is_managed(&self) -> bool {
+        !self.groups.is_empty() && self.groups.iter().all(|group| group.managed().is_some())
+    }
+
+    fn in_words(&self) -> String {
+        let name = |(id, group): (&Json, &Named<'_, '_, '_>)| {
+            group.managed().map_or(id.to_string(), |own| own.address().to_owned())
+        };
+        Vec::from_iter(self.ids.iter().zip(&self.groups).map(name)).join(" ")
+    }
+}
+
+impl<'w, 'm, 'd> Traffic<'w, 'm, 'd> {
+    pub(super) const fn new(workspace: &'w Workspace<'m, 'd>, side: Side) -> Self {
+        Self { workspace, side, balancers: OnceCell::new(), rules: OnceCell::new() }
+    }
+
+    pub(super) fn demands(
+        &self,
+        scope: Scope<'_, 'w, 'm, 'd>,
+        need: &Need,
+        target_group: &Json,
+    ) -> Vec<Demand<'w, 'm, 'd>> {
+        let Self { workspace, side, .. } = *self;
+        let mut ports = need.ports.iter().flat_map(|path| scope.values(path));
+        let Some(port) = ports.find(|port| *port != 0).as_ref().and_then(number) else { return Vec::new() };
+        let target = self.end(need.groups.iter().flat_map(|path| scope.values(path)).collect());
+        let group = workspace.find(TARGET_GROUP, target_group, side).managed();
+        let protocol = group.and_then(|group| workspace.values(group, side).get("protocol")?.as_str());
+        // Other protocols belong to other kinds of load balancers.
+        if protocol.is_some_and(|protocol| !protocol.starts_with("HTTP") && !["TCP", "TLS"].contains(&protocol)) {
+            return Vec::new();
+        }
+
+        let demand = |own: &End<'w, 'm, 'd>,
+                      peer: Option<&End<'w, 'm, 'd>>,
+                      is_outgoing: bool,
+                      route: &[&'w Object<'m, 'd>]| {
+            let mut involved = Vec::new();
+            let is_met = self.admits(own, if is_outgoing { "egress" } else { "ingress" }, port, peer, &mut involved);
+            involved.extend(route.iter().chain(&group));
+            let parties = Parties {
+                what: route.first().map(|balancer| workspace.displayed(balancer)),
+                by: own.first().map(|group| workspace.displayed(group)),
+                action: usize::from(is_outgoing),
+                is_open: !peer.is_some_and(End::is_managed),
+                ..Parties::default()
+            };
+            let key = [own.in_words(), format!("{is_outgoing} {port}"), peer.map(End::in_words).unwrap_or_default()];
+            Demand { key, is_met, parties, involved }
+        };
+
+        let routes = group.and_then(|group| self.balancers().get(group.address())).map_or(&[][..], Vec::as_slice);
+        let mut demands = Vec::from_iter(routes.is_empty().then(|| demand(&target, None, false, &[])));
+        for route @ [balancer, _] in routes {
+            let balancer = self.end_of_balancer(balancer);
+            let peer = Some(&balancer).filter(|end| !end.ids.is_empty());
+            demands.push(demand(&target, peer, false, route));
+            demands.extend(peer.map(|own| demand(own, Some(&target), true, route)));
+        }
+        demands
+    }
+
+    fn end(&self, ids: Vec<Json>) -> End<'w, 'm, 'd> {
+        End {
+            groups: ids.iter().map(|id| GROUPS.find(self.workspace, id, self.side)).collect(),
+            ids,
+            ranges: Vec::new(),
+        }
+    }
+
+    fn end_of_balancer(&self, balancer: &Object<'m, 'd>) -> End<'w, 'm, 'd> {
+        let Self { workspace, side, .. } = *self;
+        let listed = |attribute: &str| values_at(workspace.values(balancer, side), &[attribute.to_owned()]);
+        let range = |id: &Json| {
+            let subnet = workspace.find("aws_subnet", id, side).managed()?;
+            AddressRange::parse(workspace.values(subnet, side).get("cidr_block")?.as_str()?)
+        };
+        let ranges: Option<_> = listed("subnets").iter().map(range).collect();
+        End { ranges: ranges.unwrap_or_default(), ..self.end(listed("security_groups")) }
+    }
+
+    /// Whether a group of `own` has a rule for the port and the `peer`, which can be anybody.
+    fn admits(
+        &self,
+        own: &End<'w, 'm, 'd>,
+        attribute: &'static str,
+        port: f64,
+        peer: Option<&End<'w, 'm, 'd>>,
+        granted_by: &mut Vec<&'w Object<'m, 'd>>,
+    ) -> Option<bool> {
+        let Self { workspace, side, .. } = *self;
+        let [former, separate] =
+            self.rules.get_or_init(|| [Side::Before, side].map(|side| GROUPS.separate_rules(workspace, side)));
+        let mut answers = Vec::from_iter((own.groups.is_empty() || separate.has_unclear).then_some(None));
+
+        for group in own.groups.iter().map(|group| group.managed()) {
+            let Some(group) = group else {
+                answers.push(None);
+                continue;
+            };
+            let of_resource = |rule: &&'w Object<'m, 'd>| {
+                (*rule, parse(rule.kind, workspace.values(group, side), workspace.values(rule, side)))
+            };
+            let inline = (group, own_rules(workspace, group, attribute, side, former));
+            for (source, rules) in separate.of(group, attribute).iter().map(of_resource).chain([inline]) {
+                let answer = rules.and_then(|rules| any(rules.iter().map(|rule| self.fits(rule, group, port, peer))));
+                granted_by.extend((answer == Some(true)).then_some(source));
+                answers.push(answer);
+            }
+        }
+        any(answers.into_iter())
+    }
+
+    fn fits(&self, rule: &Rule, group: &Object<'_, '_>, port: f64, peer: Option<&End<'_, '_, '_>>) -> Option<bool> {
+        let has_protocol =
+            matches!(&rule.protocol, Protocol::One(name) if name == TCP) || rule.protocol == Protocol::All;
+        if !has_protocol || !(f64::from(rule.ports.0)..=f64::from(rule.ports.1)).contains(&port) {
+            return Some(false);
+        }
+        let Some(peer) = peer else { return Some(true) };
+        let name = match &rule.peer {
+            Peer::Addresses(range) => {
+                return Some(peer.ranges.is_empty() || peer.ranges.iter().any(|own| own.may_meet(range)));
+            }
+            Peer::Named(name) => name,
+        };
+        if name.starts_with("pl-") || name.contains("prefix_list") {
+            return Some(true);
+        }
+
+        let id = Json::from(name.as_str());
+        let named = if name == "self" { Named::Managed(group) } else { GROUPS.find(self.workspace, &id, self.side) };
+        any(peer.ids.iter().zip(&peer.groups).map(|(other_id, other)| match (named, other) {
+            (Named::Managed(one), Named::Managed(other)) => Some(one.address() == other.address()),
+            (Named::Unclear, _) | (_, Named::Unclear) => None,
+            _ => Some(name.rsplit('/').next() == other_id.as_str()).filter(|_| !is_unseen(other_id)),
+        }))
+    }
+
+    fn balancers(&self) -> &HashMap<&'m str, Vec<[&'w Object<'m, 'd>; 2]>> {
+        let Self { workspace, side, .. } = *self;
+        let at = |object, path: &str| {
+            values_at(workspace.values(object, side), &Vec::from_iter(path.split('.').map(str::to_owned)))
+        };
+        let follow = |object, path: &str, kind: &str| workspace.find(kind, at(object, path).first()?, side).managed();
+
+        self.balancers.get_or_init(|| {
+            let mut all = HashMap::<_, Vec<[&Object<'_, '_>; 2]>>::new();
+            for (kind, action) in [(LISTENER, "default_action"), (LISTENER_RULE, "action")] {
+                for forwarder in workspace.existing(kind, side) {
+                    let listener =
+                        if kind == LISTENER { Some(forwarder) } else { follow(forwarder, "listener_arn", LISTENER) };
+                    let Some(balancer) = listener.and_then(|one| follow(one, "load_balancer_arn", BALANCER)) else {
+                        continue;
+                    };
+                    let arns = ["target_group_arn", "forward.target_group.arn"]
+                        .map(|path| at(forwarder, &format!("{action}.{path}")));
+                    for group in
+                        arns.concat().iter().filter_map(|arn| workspace.find(TARGET_GROUP, arn, side).managed())
+                    {
+                        let routes = all.entry(group.address()).or_default();
+                        if routes.iter().all(|[known, _]| known.address() != balancer.address()) {
+                            routes.push([balancer, forwarder]);
+                        }
+                    }
+                }
+            }
+            all
+        })
+    }
+}

@@ -1,0 +1,149 @@
+//! Puts a broken need or constraint into words. They come from the catalog, the addresses in the record, and the redacted plan.
+
+use plangate_base::display::capital;
+use plangate_catalog::constraint::Constraint;
+use plangate_catalog::need::Need;
+use plangate_catalog::noun;
+use plangate_findings::{BrokenRule, Parties, Reason, Severity, code};
+
+use super::values::{blocks_at, has_gap, key_of, to_json, values_at};
+use crate::description::{Description, OBJECT};
+use crate::sentence::{Sentence, say};
+use crate::sides;
+use crate::subject::Resource;
+
+/// Stands for the name of the block in the text of a constraint.
+pub(super) const BLOCK: &str = "{block}";
+/// What a headline has room for after the noun. A longer clause becomes the detail.
+const MAX_CLAUSE: usize = 56;
+
+/// `None` if the catalog lacks the rule.
+pub(crate) fn describe(reason: Reason, rule: &BrokenRule, resource: &Resource<'_>) -> Option<Description> {
+    let entry = plangate_catalog::find(&rule.kind)?;
+    let who = rule.parties.who.as_deref().map_or_else(|| OBJECT.to_owned(), code);
+    Some(match reason {
+        Reason::RulesConflict => conflict(rule, &who),
+        Reason::AccessMissing => match entry.needs.iter().find(|need| need.id == rule.id)? {
+            need if need.groups.is_some() => missing_path(&rule.parties, &who),
+            need => missing_permission(need, &rule.parties, &who, resource)?,
+        },
+        _ => broken(entry.constraints.iter().find(|one| one.id == rule.id)?, rule, &who, resource),
+    })
+}
+
+fn after(resource: &Resource<'_>) -> serde_json::Value {
+    let [_, after] = sides::of_projection(resource);
+    to_json(&after)
+}
+
+fn broken(constraint: &Constraint, rule: &BrokenRule, who: &str, resource: &Resource<'_>) -> Description {
+    let block = constraint.each.as_ref().zip(rule.parties.at);
+    let name = block.and_then(|(each, at)| key_of(blocks_at(&after(resource), &each.names).get(at)?));
+    let name = name.as_deref().map(code).unwrap_or_default();
+    let clause = match name.as_str() {
+        "" => constraint.text.replace(&format!(" {BLOCK}"), "").replace(BLOCK, "a block"),
+        name => constraint.text.replace(BLOCK, name),
+    };
+
+    let outcome = match constraint.reason {
+        Reason::FirewallWeakened => "is weakened",
+        Reason::IndexRebuilt => "rebuilds an index",
+        Reason::MadePublic => "becomes public",
+        _ if constraint.severity > Severity::High => "may not work",
+        _ => "cannot work",
+    };
+    let claim = |words| Sentence::new("constraint", &[&rule.kind, &rule.id, &who, &name], words);
+    let (text, details) = match (name.as_str(), rule.attribute.as_str()) {
+        _ if outcome.len() + clause.len() <= MAX_CLAUSE + name.len() => {
+            (claim(format!("{who} {outcome}: {clause}")), None)
+        }
+        ("", "") => (claim(format!("{who} {outcome}")), Some(clause)),
+        ("", attribute) => (claim(format!("{who} {outcome}, because of {}", code(attribute))), Some(clause)),
+        (name, _) => (claim(format!("{who} {outcome}, because of {name}")), Some(clause)),
+    };
+    let details = Vec::from_iter(details.map(|clause| Sentence::new("limit", &[&rule.id], capital(&clause))));
+    let remedy = constraint.fix.as_ref().map(|fix| Sentence::new("fix", &[], fix.trim_end_matches('.')));
+    Description { details, remedy, ..Description::graded(text, []).with_severity(constraint.severity) }
+}
+
+fn missing_permission(need: &Need, parties: &Parties, who: &str, resource: &Resource<'_>) -> Option<Description> {
+    let outside = parties.at.and_then(|at| values_at(&after(resource), &need.to.names).into_iter().nth(at));
+    let outside = outside.as_ref().filter(|value| !has_gap(value)).and_then(|value| value.as_str());
+    let name = parties.what.as_deref().or(outside).map(|name| format!(" {}", code(name))).unwrap_or_default();
+    let which = if parties.was_met { "its" } else { "its new" };
+    let what = need.kind.as_ref().map(|kind| format!(" {which} {}{name}", noun(kind))).unwrap_or_default();
+    let deed = format!("{}{what}", need.verb);
+
+    let is_certain = !parties.is_open && !need.is_guess;
+    let words = match (is_certain, parties.was_met) {
+        (true, false) => format!("{who} cannot {deed}"),
+        (true, true) => format!("{who} can no longer {deed}"),
+        (false, false) => format!("Nothing in this workspace lets {who} {deed}"),
+        (false, true) => format!("Nothing in this workspace lets {who} {deed} any more"),
+    };
+    let target = format!("that {}", need.kind.as_deref().map(noun).unwrap_or_default());
+    let action = code(need.actions.get(parties.action)?);
+    let brief = format!("{who} {} {action}", if is_certain { "lacks" } else { "may lack" });
+    let text = Sentence::new("need", &[&need.id, &who, &name, &parties.was_met], words).or_briefly(brief);
+    let detail = match (&need.service, &parties.by) {
+        (Some(service), _) if need.source.is_some() => say!(
+            "source-lacks",
+            "No policy of {target} allows {action} to {service} for this source",
+            target,
+            action,
+            service = code(service)
+        ),
+        (Some(service), _) => {
+            say!(
+                "service-lacks",
+                "No policy of {target} allows {action} to {service}",
+                target,
+                action,
+                service = code(service)
+            )
+        }
+        (None, Some(role)) => say!("role-lacks", "No policy allows {action} to {role}", action, role = code(role)),
+        (None, None) => say!("its-role-lacks", "No policy allows {action} to its role", action),
+    };
+    Some(with_detail(text, detail, is_certain))
+}
+
+fn missing_path(parties: &Parties, who: &str) -> Description {
+    let balancer = parties.what.as_deref().map_or_else(|| "its load balancer".to_owned(), code);
+    let words = match (parties.is_open, parties.was_met) {
+        (false, false) => format!("{balancer} cannot reach {who}"),
+        (false, true) => format!("{balancer} can no longer reach {who}"),
+        (true, _) => format!("Nothing in this workspace lets {balancer} reach {who}"),
+    };
+    let text = Sentence::new("no-path", &[&balancer, &who, &parties.was_met], words);
+
+    let group = parties.by.as_deref().map(|group| format!(" {}", code(group))).unwrap_or_default();
+    let detail = match parties.action {
+        0 => say!(
+            "no-ingress",
+            "Security group{group} has no ingress rule from the load balancer on the target's port",
+            group
+        ),
+        _ => say!("no-egress", "Security group{group} has no egress rule to the target's port", group),
+    };
+    with_detail(text, detail, !parties.is_open)
+}
+
+fn with_detail(text: Sentence, detail: Sentence, is_certain: bool) -> Description {
+    let severity = if is_certain { Severity::High } else { Severity::Medium };
+    Description { details: vec![detail], ..Description::graded(text, []).with_severity(severity) }
+}
+
+fn conflict(rule: &BrokenRule, list: &str) -> Description {
+    let (list, blocks) = (format!("{} {list}", noun(&rule.kind)), code(&rule.id));
+    let other = rule.parties.what.as_deref().map_or_else(|| "the new rule".to_owned(), code);
+    let text = say!(
+        "inline-rules",
+        "{list} has inline {blocks} blocks, so each apply removes or restores {other}",
+        list,
+        blocks,
+        other
+    );
+    let remedy = say!("one-place", "Write all of them inline, or all as separate resources");
+    Description::graded(text, []).with_severity(Severity::High).with_remedy(remedy)
+}

@@ -1,0 +1,214 @@
+//! All managed resources of a plan, the unchanged ones too, before and after the apply. Each is read when it is first asked for.
+
+mod identifiers;
+
+use std::cell::{LazyCell, OnceCell, RefCell};
+use std::collections::{BTreeMap, HashMap};
+use std::rc::Rc;
+
+use plangate_plan::actions::Actions;
+use plangate_plan::address::is_managed;
+use plangate_plan::document::{HOLE_BRACKETS, PlanDocument, Prediction, Reference, Referred, Row, Secrecy};
+use plangate_plan::references::{Block, Unproven};
+use plangate_plan::value::Value;
+use plangate_projection::{Attribute, Excerpts, Projection};
+use plangate_secrets::RedactionPolicy;
+use serde_json::Value as Json;
+
+use self::identifiers::Identifiers;
+use super::values::to_json;
+use crate::completion::{has_unknown_withheld, reads_withheld};
+use crate::sides;
+
+pub(super) use identifiers::fill;
+
+#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+pub(super) enum Side {
+    Before,
+    After,
+}
+
+pub(super) struct Workspace<'m, 'd> {
+    document: &'m PlanDocument<'d>,
+    projection: &'m Projection,
+    excerpts: &'m Excerpts<'m, 'd>,
+    redactions: &'m RedactionPolicy,
+    unproven: Unproven<'m, 'd>,
+    by_kind: BTreeMap<&'m str, Vec<Object<'m, 'd>>>,
+    /// Those without any secret, by their addresses.
+    predictions: OnceCell<HashMap<&'m str, Vec<&'m Prediction>>>,
+    identifiers: RefCell<HashMap<(&'m str, Side), Rc<Identifiers>>>,
+}
+
+pub(super) struct Object<'m, 'd> {
+    /// The type, or the one that it is an alias of.
+    pub(super) kind: &'m str,
+    pub(super) row: &'m Row<'d>,
+    values: OnceCell<Box<[Rc<Json>; 2]>>,
+}
+
+/// What a text names.
+#[derive(Clone, Copy)]
+pub(super) enum Named<'w, 'm, 'd> {
+    Managed(&'w Object<'m, 'd>),
+    Outside,
+    /// It is unknown or redacted, or fits several.
+    Unclear,
+}
+
+impl<'w, 'm, 'd> Named<'w, 'm, 'd> {
+    pub(super) const fn managed(self) -> Option<&'w Object<'m, 'd>> {
+        if let Self::Managed(object) = self { Some(object) } else { None }
+    }
+}
+
+impl<'m> Object<'m, '_> {
+    pub(super) fn address(&self) -> &'m str {
+        &self.row.address
+    }
+
+    /// A forgotten object stays as it is.
+    pub(super) fn is_changed(&self) -> bool {
+        !self.row.actions.is_no_op() && self.row.actions != Actions::Forget
+    }
+
+    pub(super) fn exists(&self, side: Side) -> bool {
+        self.row.actions != if side == Side::Before { Actions::Create } else { Actions::Delete }
+    }
+}
+
+impl<'m, 'd> Workspace<'m, 'd> {
+    pub(super) fn new(
+        document: &'m PlanDocument<'d>,
+        projection: &'m Projection,
+        excerpts: &'m Excerpts<'m, 'd>,
+        redactions: &'m RedactionPolicy,
+    ) -> Self {
+        let mut by_kind = BTreeMap::<_, Vec<_>>::new();
+        for row in document.planned().rows.iter().filter(|row| !row.is_deposed() && is_managed(&row.address)) {
+            let kind = plangate_catalog::canonical(&row.kind);
+            by_kind.entry(kind).or_default().push(Object { kind, row, values: OnceCell::new() });
+        }
+        let (predictions, identifiers) = Default::default();
+        Self {
+            document,
+            projection,
+            excerpts,
+            redactions,
+            unproven: Unproven::of(document),
+            by_kind,
+            predictions,
+            identifiers,
+        }
+    }
+
+    /// Iterates over the types, each with its resources.
+    pub(super) fn kinds(&self) -> impl Iterator<Item = (&'m str, &[Object<'m, 'd>])> {
+        self.by_kind.iter().map(|(kind, objects)| (*kind, objects.as_slice()))
+    }
+
+    pub(super) fn all(&self, kind: &str) -> &[Object<'m, 'd>] {
+        self.by_kind.get(kind).map_or(&[], Vec::as_slice)
+    }
+
+    pub(super) fn existing(&self, kind: &str, side: Side) -> impl Iterator<Item = &Object<'m, 'd>> + use<'_, 'm, 'd> {
+        self.all(kind).iter().filter(move |object| object.exists(side))
+    }
+
+    pub(super) fn displayed(&self, object: &Object<'_, '_>) -> String {
+        self.projection.addresses().displayed(object.address()).to_owned()
+    }
+
+    pub(super) fn configuration_of(&self, object: &Object<'_, '_>) -> Option<Block<'m, 'd>> {
+        self.unproven.block_of(object.row)
+    }
+
+    /// The values of a resource without its tags, which are kept for the next question.
+    pub(super) fn values<'o>(&self, object: &'o Object<'m, 'd>, side: Side) -> &'o Json {
+        let [before, after] = &**object.values.get_or_init(|| {
+            let [before, after] = self.read(object, |name| !matches!(name, "tags" | "tags_all")).map(Rc::new);
+            let after = if after == before { Rc::clone(&before) } else { after };
+            Box::new([before, after])
+        });
+        if side == Side::Before { before } else { after }
+    }
+
+    /// Some attributes of both sides. An unknown value has its prediction, or is a hole with the address that it comes from.
+    pub(super) fn read(&self, object: &Object<'m, 'd>, is_wanted: impl Fn(&str) -> bool) -> [Json; 2] {
+        let row = object.row;
+        let excerpt = self.excerpts.row(row, &is_wanted);
+        let unproven = LazyCell::new(|| self.unproven.of_row(row));
+        let resolve = |attribute: &Attribute<Value<'d>>| {
+            let referred = match self.document.sole_references() {
+                Some(proven) => proven.0.get(object.address()).and_then(|all| all.get(&attribute.path)),
+                None => unproven.get(&attribute.path),
+            };
+            referred.and_then(as_holes).or_else(|| self.is_left_out(object, &attribute.path).then_some(Value::Null))
+        };
+
+        let [before, mut after] = sides::of_projection_with(&excerpt, resolve).map(|side| to_json(&side));
+        if let Json::Object(fields) = &mut after {
+            let is_hidden = |name: &str| fields.get(name).is_none_or(super::values::has_hidden);
+            let predicted = self.predictions(object).iter().filter(|one| !is_hidden(&one.attribute));
+            let predicted = Vec::from_iter(predicted.map(|one| (one.attribute.clone(), one.value.clone())));
+            fields.extend(predicted);
+        }
+        if row.actions == Actions::Forget { [before.clone(), before] } else { [before, after] }
+    }
+
+    /// Whether a new object has nothing in an attribute, because the configuration does not set it.
+    fn is_left_out(&self, object: &Object<'_, '_>, path: &str) -> bool {
+        let is_listed =
+            plangate_catalog::find(object.kind).is_some_and(|entry| entry.unset.iter().any(|name| name == path));
+        is_listed && object.row.actions.creates() && self.unproven.is_unset(object.row, path)
+    }
+
+    fn predictions(&self, object: &Object<'_, '_>) -> &[&'m Prediction] {
+        let all = self.predictions.get_or_init(|| {
+            let mut all = HashMap::<_, Vec<_>>::new();
+            let values = &self.document.predictions().values;
+            if values.is_empty() || has_unknown_withheld(self.document, self.redactions) {
+                return all;
+            }
+            let is_public = |one: &&Prediction| {
+                one.secrecy == Secrecy::Public
+                    && !one.value.is_null()
+                    && !reads_withheld(one, self.redactions)
+                    && !self.excerpts.secrets().is_in(&one.value.to_string())
+            };
+            values.iter().filter(is_public).for_each(|one| all.entry(one.address.as_str()).or_default().push(one));
+            all
+        });
+        all.get(object.address()).map_or(&[], Vec::as_slice)
+    }
+
+    /// Finds the resource of a type by its ARN, id, URL or name, or by a hole that stands for it.
+    pub(super) fn find(&self, kind: &str, value: &Json, side: Side) -> Named<'_, 'm, 'd> {
+        let Some(text) = value.as_str().filter(|text| !text.starts_with('\0')) else { return Named::Unclear };
+        let Some((kind, objects)) = self.by_kind.get_key_value(kind) else { return Named::Outside };
+
+        let known = self.identifiers.borrow().get(&(*kind, side)).cloned();
+        let identifiers = known.unwrap_or_else(|| Rc::new(Identifiers::new(self, objects, side)));
+        self.identifiers.borrow_mut().insert((*kind, side), Rc::clone(&identifiers));
+        match identifiers.find(text, &self.document.predictions().holes) {
+            [] => Named::Outside,
+            [only] => objects.get(*only).map_or(Named::Unclear, Named::Managed),
+            _ => Named::Unclear,
+        }
+    }
+
+    /// The ARN, or another result of a resource. That of a new one has holes.
+    pub(super) fn expected(&self, object: &Object<'m, 'd>, attribute: &str, side: Side) -> String {
+        identifiers::expected(object, self.values(object, side), attribute)
+    }
+}
+
+fn as_holes<'d>(referred: &Referred) -> Option<Value<'d>> {
+    let [open, close] = HOLE_BRACKETS;
+    let hole = |one: &Reference| Value::String(format!("{open}{}{close}", one.address).into());
+    match referred {
+        Referred::One(one) => Some(hole(one)),
+        Referred::List(all) if !all.is_empty() => Some(Value::Array(all.iter().map(hole).collect())),
+        _ => None,
+    }
+}
