@@ -205,6 +205,7 @@ corpus-record: real-tools ## record the plans of `make corpus` again, on the AWS
 	@$(PYTHON) -m tests.corpus.everyday.other_providers
 	@$(REAL) $(PYTHON) -m tests.corpus.everyday.record_others
 	@$(PYTHON) -m tests.corpus.outages.record
+	@$(PYTHON) -m tests.corpus.reverts.record tests/corpus/reverts/tuning.yaml tests/corpus/reverts/held_out.yaml
 	@$(REAL) $(PYTHON) -m tests.corpus.merges.record
 
 PUBLISHED := $(patsubst releases/%/openapi.json,%,$(wildcard releases/*/openapi.json))
