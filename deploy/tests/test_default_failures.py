@@ -57,9 +57,8 @@ def test_a_colleague_with_only_slack_reads_seven_errors_and_fixes_an_apply(team)
         assert "of 3 done" in team.comment(failed, "1 change has not begun") and "terraform_data.first" in page
         fix(team, failed)
 
-        # The default image has no shell.
-        script = RESOURCE.format("script", 'provisioner "local-exec" {\n    interpreter = ["/absent/shell"]\n    command     = "true"\n  }')
-        see_why(team, browser, merge(team, "script", {"network/script.tf": script}), "Apply failed", "/absent/shell")
+        script = RESOURCE.format("script", 'provisioner "local-exec" {\n    command = "exit 7"\n  }')
+        see_why(team, browser, merge(team, "script", {"network/script.tf": script}), "Apply failed", "exit status 7")
 
     assert not any(form in team.everything_shown().encode() for form in written(story.PASSWORD)) and not team.slack.refusals
     today = datetime.datetime.now(datetime.UTC).date()

@@ -351,3 +351,60 @@ aws_iam_role_policy resource-no-arn:
   type: AWS::IAM::Policy
   bad: {PolicyDocument: {Version: "2012-10-17", Statement: [{Effect: Allow, Action: "s3:GetObject", Resource: "data/*"}]}}
   good: {PolicyDocument: {Version: "2012-10-17", Statement: [{Effect: Allow, Action: "s3:GetObject", Resource: "arn:aws:s3:::data/*"}]}}
+aws_iam_policy sid:
+  rule: E3510
+  type: AWS::IAM::ManagedPolicy
+  bad: {PolicyDocument: {Version: '2012-10-17', Statement: [{Sid: read-files, Effect: Allow, Action: 's3:GetObject', Resource: '*'}]}}
+  good: {PolicyDocument: {Version: '2012-10-17', Statement: [{Sid: ReadFiles, Effect: Allow, Action: 's3:GetObject', Resource: '*'}]}}
+aws_iam_policy same-sid:
+  rule: E3510
+  type: AWS::IAM::ManagedPolicy
+  bad: {PolicyDocument: {Version: '2012-10-17', Statement: [{Sid: Read, Effect: Allow, Action: 's3:GetObject', Resource: '*'}, {Sid: Read, Effect: Allow,
+          Action: 's3:ListBucket', Resource: '*'}]}}
+  good: {PolicyDocument: {Version: '2012-10-17', Statement: [{Sid: Read, Effect: Allow, Action: 's3:GetObject', Resource: '*'}]}}
+aws_iam_policy action-without-service:
+  rule: W3037
+  type: AWS::IAM::ManagedPolicy
+  bad: {PolicyDocument: {Version: '2012-10-17', Statement: [{Effect: Allow, Action: GetObject, Resource: '*'}]}}
+  good: {PolicyDocument: {Version: '2012-10-17', Statement: [{Effect: Allow, Action: 's3:GetObject', Resource: '*'}]}}
+aws_iam_policy key-alias:
+  rule: I3510
+  type: AWS::IAM::ManagedPolicy
+  bad: {PolicyDocument: {Version: '2012-10-17', Statement: [{Effect: Allow, Action: 'kms:Decrypt', Resource: 'arn:aws:kms:eu-west-1:111122223333:alias/app'}]}}
+  good: {PolicyDocument: {Version: '2012-10-17', Statement: [{Effect: Allow, Action: 'kms:Decrypt', Resource: 'arn:aws:kms:eu-west-1:111122223333:key/1'}]}}
+aws_iam_policy other-service:
+  rule: I3510
+  type: AWS::IAM::ManagedPolicy
+  bad: {PolicyDocument: {Version: '2012-10-17', Statement: [{Effect: Allow, Action: 'kms:Decrypt', Resource: 'arn:aws:s3:::files/*'}]}}
+  good: {PolicyDocument: {Version: '2012-10-17', Statement: [{Effect: Allow, Action: 's3:GetObject', Resource: 'arn:aws:s3:::files/*'}]}}
+aws_wafv2_ip_set description:
+  rule: E3031
+  type: AWS::WAFv2::IPSet
+  bad: {Description: Office (VPN)}
+  good: {Description: 'Office, VPN'}
+aws_wafv2_web_acl description:
+  rule: E3031
+  type: AWS::WAFv2::WebACL
+  bad: {Description: Office (VPN)}
+  good: {Description: 'Office, VPN'}
+aws_wafv2_rule_group description:
+  rule: E3031
+  type: AWS::WAFv2::RuleGroup
+  bad: {Description: Office (VPN)}
+  good: {Description: 'Office, VPN'}
+aws_wafv2_regex_pattern_set description:
+  rule: E3031
+  type: AWS::WAFv2::RegexPatternSet
+  bad: {Description: Office (VPN)}
+  good: {Description: 'Office, VPN'}
+aws_cloudwatch_metric_alarm query-id:
+  rule: E3031
+  type: AWS::CloudWatch::Alarm
+  bad: {Metrics: [{Id: error-rate}]}
+  good: {Metrics: [{Id: error_rate}]}
+aws_route53_record other-zone:
+  rule: E3041
+  type: AWS::Route53::RecordSet
+  values: {HostedZoneName: example.com.}
+  bad: {Name: www.example.org.}
+  good: {Name: www.example.com.}
