@@ -72,7 +72,7 @@ def paths_of_entry(entry: Json) -> Iterator[tuple[Word, str]]:
 
 def paths_in(term: str) -> Iterator[str]:
     for factor in term.split(" * "):
-        if not re.fullmatch(r"[\d.]+", factor):
+        if not re.fullmatch(r"-?[\d.]+", factor):
             yield re.sub(r"^\w+\((.*)\)$", r"\1", factor)
 
 
@@ -87,7 +87,7 @@ def operands(test: Any) -> Iterator[Word]:
 
 def paths_of_breakage(kind: str, rule: Json) -> Iterator[tuple[str, Word, str]]:
     """What a need or a constraint reads, each with its type. A path can lead through other resources."""
-    clauses = [*rule.get("if", {}).items(), *rule.get("was", {}).items()]
+    clauses = [clause for field in ("if", "was", "unless") for clause in rule.get(field, {}).items()]
     terms = [*(word for term, test in clauses for word in (term, *operands(test))), *rule.get("ports", [])]
     terms += [rule[field] for field in ("to", "role", "source", "groups", "who") if field in rule]
     start = f"{rule['each']}." if "each" in rule else ""

@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 
-use crate::project::{FORMATS, Project, SECRET, create, plan};
+use crate::project::{FORMATS, Project, SECRET, create, plan, row};
 use crate::redaction::plan_with;
 
 const GATE: &str = "- --fail-on high";
@@ -36,5 +36,28 @@ fn a_value_that_only_a_guess_redacts_keeps_its_severity_and_shows_no_limit() {
             let shown = project.review(&format!("- {format}")).out;
             assert!(!shown.contains("4096") && !shown.contains("4 vCPU"), "{format}: {shown}");
         }
+    }
+}
+
+#[test]
+fn inline_rules_conflict_with_a_separate_one_unless_their_changes_are_ignored() {
+    let rule = json!({ "from_port": 443, "to_port": 443, "protocol": "tcp", "cidr_blocks": ["10.0.0.0/16"] });
+    let group = json!({ "id": "sg-1", "ingress": [rule] });
+    let separate = json!({ "security_group_id": "sg-1", "ip_protocol": "-1", "cidr_ipv4": "10.1.0.0/16" });
+    let mut plan = plan([
+        row("aws_security_group.a", "no-op", &group, &group),
+        create("aws_vpc_security_group_ingress_rule.a", &separate),
+    ]);
+    let block = json!({ "address": "aws_security_group.a", "mode": "managed", "type": "aws_security_group", "name": "a",
+        "expressions": { "ingress": { "constant_value": [rule] } } });
+    plan["configuration"] = json!({ "root_module": { "resources": [block] } });
+
+    for (ignored, conflicts) in [("[egress]", true), ("[tags, ingress]", false), ("all", false)] {
+        let project = Project::with_plan(&plan);
+        let files = format!(
+            "resource aws_security_group a {{\n ingress {{}}\n lifecycle {{\n ignore_changes = {ignored}\n}}\n}}\n"
+        );
+        project.write("main.tf", files);
+        assert_eq!(project.review("- --configuration . --json").out.contains("rules-conflict"), conflicts, "{ignored}");
     }
 }

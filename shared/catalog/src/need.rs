@@ -13,6 +13,8 @@ pub struct Need {
     pub each: Option<ValuePath>,
     #[serde(default, rename = "if")]
     pub state: Clauses,
+    /// Unlike `if`, it leaves the need alone while a value is not known.
+    pub unless: Option<Clauses>,
     pub to: ValuePath,
     #[serde(rename = "type")]
     pub kind: Option<String>,
@@ -37,11 +39,16 @@ pub struct Need {
 }
 
 impl Need {
+    /// Iterates over all that it reads.
+    pub fn paths(&self) -> impl Iterator<Item = &ValuePath> {
+        let optional = [&self.role, &self.source, &self.groups, &self.who].into_iter().flatten();
+        let clauses = self.unless.iter().chain([&self.state]).flat_map(Clauses::paths);
+        optional.chain([&self.to]).chain(&self.ports).chain(clauses)
+    }
+
     /// Iterates over the attributes of the resource that it reads.
     pub fn attributes(&self) -> impl Iterator<Item = &str> {
-        let optional = [&self.role, &self.source, &self.groups, &self.who].into_iter().flatten();
-        let paths = optional.chain([&self.to]).chain(&self.ports).chain(self.state.paths());
-        paths.map(|path| path.attribute(self.each.as_ref()))
+        self.paths().map(|path| path.attribute(self.each.as_ref()))
     }
 }
 

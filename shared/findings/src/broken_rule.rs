@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 /// With more, a record would shorten the path, and lose its end.
 const MAX_PARTY_BYTES: usize = 330;
 
-/// Which rule a change breaks, and who is concerned. It has only ids, addresses and positions.
+/// Which rule a change breaks, and who is concerned. It has only ids, addresses, positions and a port that is not redacted.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct BrokenRule {
     /// The attribute of the finding's resource. Empty if it is about all of it.
@@ -35,6 +35,9 @@ pub struct Parties {
     /// The position of the missing action among those of the need. For traffic, 0 is the way in and 1 the way out.
     #[serde(skip_serializing_if = "is_default")]
     pub action: usize,
+    /// For traffic, the port of the target.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub port: Option<u16>,
     /// Whether the need was met before. Otherwise it is new.
     #[serde(skip_serializing_if = "is_default")]
     pub was_met: bool,

@@ -21,7 +21,8 @@ pub struct PlanSetup {
     pub top_folder: Option<String>,
     /// Whether the configuration reads an absolute path.
     pub reads_own_path: bool,
-    /// The `dynamic` blocks of all resources, each as `TYPE.NAME.BLOCK`. The engine's document leaves them out.
+    /// The `dynamic` blocks of all resources, each as `TYPE.NAME.BLOCK`, and what they ignore, as `TYPE.NAME.lifecycle.ARGUMENT`. The
+    /// engine's document leaves both out.
     pub dynamic_blocks: Option<BTreeSet<String>>,
     /// The warnings of the plan.
     pub warnings: EngineWarnings,

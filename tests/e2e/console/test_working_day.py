@@ -117,7 +117,7 @@ def test_a_failed_plan_its_fix_twenty_approvals_a_failed_apply_its_retry_and_a_d
     assert [team for team, run in runs.items() if run.end() != "applied"] == [UNLUCKY]
 
     # A failed apply.
-    failed_apply = link_in_slack(f"Apply failed in shop-{UNLUCKY}")
+    failed_apply = link_in_slack("comment in #1 has the next step")
     page = read(ruben, failed_apply)
     assert "database is down" not in page and "Retry" not in page, page
     shop.comment(change, "` to retry")

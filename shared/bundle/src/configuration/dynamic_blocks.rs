@@ -1,8 +1,10 @@
-//! The `dynamic` blocks of resources. In a plan document, one with an unknown `for_each` looks like no block at all.
+//! The `dynamic` blocks of resources. In a plan document, one with an unknown `for_each` looks like no block at all. The document
+//! has no `lifecycle` either.
 
 use plangate_hcl::{Body, Expression};
 
-/// Those of a file, each as `TYPE.NAME.BLOCK`. A name too many only asks a person.
+/// Those of a file, each as `TYPE.NAME.BLOCK`. A name too many only asks a person. What `ignore_changes` names is
+/// `TYPE.NAME.lifecycle.ARGUMENT`.
 pub(super) fn of(file: &Body) -> Vec<String> {
     let mut found = Vec::new();
     for resource in file.blocks.iter().filter(|block| block.kind == "resource") {
@@ -42,6 +44,11 @@ pub(super) fn of(file: &Body) -> Vec<String> {
             });
         }
         found.extend(names.iter().map(|name| format!("{}.{name}", resource.labels.join("."))));
+
+        let lists = resource.body.blocks_of("lifecycle").filter_map(|block| block.body.value("ignore_changes"));
+        let ignored = lists.flat_map(|list| list.as_array().unwrap_or(std::slice::from_ref(list)));
+        let whole = ignored.map(Expression::address).filter(|name| !name.contains(['.', '[']));
+        found.extend(whole.map(|name| format!("{}.lifecycle.{name}", resource.labels.join("."))));
     }
     found
 }

@@ -61,23 +61,31 @@ aws_cloudwatch_event_target:
   harms:
     - {reason: service-disrupted, subject: "{} will send its traffic elsewhere", change: {loses: []}, paths: [.arn]}
   needs:
-    - {id: function, if: {role_arn: unset}, service: events.amazonaws.com, source: rule>aws_cloudwatch_event_rule.arn, to: arn, type: aws_lambda_function,
-      actions: [lambda:InvokeFunction], who: rule>aws_cloudwatch_event_rule, verb: invoke}
-    - {id: queue, if: {role_arn: unset}, service: events.amazonaws.com, source: rule>aws_cloudwatch_event_rule.arn, to: arn, type: aws_sqs_queue,
-      actions: [sqs:SendMessage], who: rule>aws_cloudwatch_event_rule, verb: send to}
-    - {id: topic, if: {role_arn: unset}, service: events.amazonaws.com, to: arn, type: aws_sns_topic, actions: [sns:Publish],
-      who: rule>aws_cloudwatch_event_rule, verb: publish to}
-    - {id: queue-key, if: {role_arn: unset}, service: events.amazonaws.com, to: arn>aws_sqs_queue.kms_master_key_id, type: aws_kms_key, by_name: true,
-      actions: [kms:GenerateDataKey], who: rule>aws_cloudwatch_event_rule, verb: encrypt messages with}
-    - {id: topic-key, if: {role_arn: unset}, service: events.amazonaws.com, to: arn>aws_sns_topic.kms_master_key_id, type: aws_kms_key, by_name: true,
-      actions: [kms:GenerateDataKey], who: rule>aws_cloudwatch_event_rule, verb: encrypt messages with}
-    - {id: dead-letter-queue, service: events.amazonaws.com, source: rule>aws_cloudwatch_event_rule.arn, to: dead_letter_config.arn, type: aws_sqs_queue,
-      actions: [sqs:SendMessage], who: rule>aws_cloudwatch_event_rule, verb: send failed events to}
+    - {id: function, unless: {rule>aws_cloudwatch_event_rule.state: DISABLED}, if: {role_arn: unset}, service: events.amazonaws.com,
+      source: rule>aws_cloudwatch_event_rule.arn, to: arn, type: aws_lambda_function, actions: [lambda:InvokeFunction], who: rule>aws_cloudwatch_event_rule,
+      verb: invoke}
+    - {id: queue, unless: {rule>aws_cloudwatch_event_rule.state: DISABLED}, if: {role_arn: unset}, service: events.amazonaws.com,
+      source: rule>aws_cloudwatch_event_rule.arn, to: arn, type: aws_sqs_queue, actions: [sqs:SendMessage], who: rule>aws_cloudwatch_event_rule, verb: send to}
+    - {id: topic, unless: {rule>aws_cloudwatch_event_rule.state: DISABLED}, if: {role_arn: unset}, service: events.amazonaws.com, to: arn, type: aws_sns_topic,
+      actions: [sns:Publish], who: rule>aws_cloudwatch_event_rule, verb: publish to}
+    - {id: queue-key, unless: {rule>aws_cloudwatch_event_rule.state: DISABLED}, if: {role_arn: unset}, service: events.amazonaws.com,
+      to: arn>aws_sqs_queue.kms_master_key_id, type: aws_kms_key, by_name: true, actions: [kms:GenerateDataKey], who: rule>aws_cloudwatch_event_rule,
+      verb: encrypt messages with}
+    - {id: topic-key, unless: {rule>aws_cloudwatch_event_rule.state: DISABLED}, if: {role_arn: unset}, service: events.amazonaws.com,
+      to: arn>aws_sns_topic.kms_master_key_id, type: aws_kms_key, by_name: true, actions: [kms:GenerateDataKey], who: rule>aws_cloudwatch_event_rule,
+      verb: encrypt messages with}
+    - {id: dead-letter-queue, unless: {rule>aws_cloudwatch_event_rule.state: DISABLED}, service: events.amazonaws.com,
+      source: rule>aws_cloudwatch_event_rule.arn, to: dead_letter_config.arn, type: aws_sqs_queue, actions: [sqs:SendMessage],
+      who: rule>aws_cloudwatch_event_rule, verb: send failed events to}
     - {id: role, service: events.amazonaws.com, to: role_arn, type: aws_iam_role, actions: [sts:AssumeRole], who: rule>aws_cloudwatch_event_rule, verb: assume}
-    - {id: state-machine, role: role_arn, to: arn, type: aws_sfn_state_machine, actions: [states:StartExecution], who: rule>aws_cloudwatch_event_rule,
-      verb: start}
-    - {id: stream, role: role_arn, to: arn, type: aws_kinesis_stream, actions: [kinesis:PutRecord*], who: rule>aws_cloudwatch_event_rule, verb: write to}
-    - {id: task, role: role_arn, to: ecs_target.task_definition_arn, actions: [ecs:RunTask], who: rule>aws_cloudwatch_event_rule, verb: run its task}
+    - {id: state-machine, unless: {rule>aws_cloudwatch_event_rule.state: DISABLED}, role: role_arn, to: arn, type: aws_sfn_state_machine,
+      actions: [states:StartExecution], who: rule>aws_cloudwatch_event_rule, verb: start}
+    - {id: stream, unless: {rule>aws_cloudwatch_event_rule.state: DISABLED}, role: role_arn, to: arn, type: aws_kinesis_stream, actions: [kinesis:PutRecord*],
+      who: rule>aws_cloudwatch_event_rule, verb: write to}
+    - {id: task, unless: {rule>aws_cloudwatch_event_rule.state: DISABLED}, role: role_arn, to: ecs_target.task_definition_arn, actions: [ecs:RunTask],
+      who: rule>aws_cloudwatch_event_rule, verb: run its task}
+    - {id: invocation, unless: {rule>aws_cloudwatch_event_rule.state: DISABLED}, role: role_arn, to: arn, type: aws_lambda_function,
+      actions: [lambda:InvokeFunction], who: rule>aws_cloudwatch_event_rule, verb: invoke}
   constraints:
     - {id: fifo-group, if: {arn: {matches: ':sqs:.*\.fifo$'}, sqs_target.message_group_id: unset},
       text: "a FIFO queue needs the `message_group_id` of `sqs_target`"}

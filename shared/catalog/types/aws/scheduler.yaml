@@ -7,10 +7,12 @@ aws_scheduler_schedule:
     - {reason: service-disrupted, subject: "{} will send its traffic elsewhere", change: {loses: []}, paths: [.arn, target.arn]}
   needs:
     - {id: role, service: scheduler.amazonaws.com, to: target.role_arn, type: aws_iam_role, actions: [sts:AssumeRole], verb: assume}
-    - {id: function, role: target.role_arn, to: target.arn, type: aws_lambda_function, actions: [lambda:InvokeFunction], verb: invoke}
-    - {id: queue, role: target.role_arn, to: target.arn, type: aws_sqs_queue, actions: [sqs:SendMessage], verb: send to}
-    - {id: state-machine, role: target.role_arn, to: target.arn, type: aws_sfn_state_machine, actions: [states:StartExecution], verb: start}
-    - {id: task, role: target.role_arn, to: target.ecs_parameters.task_definition_arn, actions: [ecs:RunTask], verb: run its task}
+    - {id: function, unless: {state: DISABLED}, role: target.role_arn, to: target.arn, type: aws_lambda_function, actions: [lambda:InvokeFunction],
+      verb: invoke}
+    - {id: queue, unless: {state: DISABLED}, role: target.role_arn, to: target.arn, type: aws_sqs_queue, actions: [sqs:SendMessage], verb: send to}
+    - {id: state-machine, unless: {state: DISABLED}, role: target.role_arn, to: target.arn, type: aws_sfn_state_machine, actions: [states:StartExecution],
+      verb: start}
+    - {id: task, unless: {state: DISABLED}, role: target.role_arn, to: target.ecs_parameters.task_definition_arn, actions: [ecs:RunTask], verb: run its task}
   constraints:
     - {id: schedule, if: {schedule_expression: {any: [{all: [{matches: ^cron}, {fault: cron}]}, {not: {matches: '^\s*(cron|at|rate)'}},
       {matches: '^rate.*(second|week|month)'}]}}, text: "`schedule_expression` is no valid cron(), rate() or at()"}

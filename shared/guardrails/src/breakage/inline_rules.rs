@@ -54,7 +54,8 @@ fn has_inline<'m, 'd>(
     attribute: &'static str,
     former: &SeparateRules<'_, 'm, 'd>,
 ) -> bool {
-    let Some(block) = workspace.configuration_of(list).filter(|block| block.has_argument(attribute)) else {
+    let block = workspace.configuration_of(list);
+    let Some(block) = block.filter(|block| block.has_argument(attribute) && !block.ignores(attribute)) else {
         return false;
     };
     let has_blocks =

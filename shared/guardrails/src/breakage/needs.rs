@@ -22,6 +22,8 @@ use super::workspace::{Object, Side, Workspace};
 use crate::access::losses::gives_access;
 use crate::sides;
 
+pub(super) const ROLE: &str = "aws_iam_role";
+
 /// Who wants what, of which object.
 type Key = [String; 3];
 
@@ -48,7 +50,7 @@ pub(super) fn check(workspace: &Workspace<'_, '_>) -> Vec<Finding> {
     let holders =
         workspace.kinds().flat_map(|(kind, objects)| objects.iter().map(move |object| (object, needs_of(kind))));
     let holders = Vec::from_iter(holders.filter(|(_, needs)| !needs.is_empty()));
-    let hops = workspace.kinds().flat_map(|(kind, _)| needs_of(kind)).flat_map(|need| &need.to.hops);
+    let hops = workspace.kinds().flat_map(|(kind, _)| needs_of(kind)).flat_map(Need::paths).flat_map(|path| &path.hops);
     let passed = BTreeSet::from_iter(hops.map(|(kind, _)| kind.as_str()));
     let mut deciding = workspace.kinds().filter(|(kind, _)| matters(kind) || passed.contains(kind));
     if holders.is_empty() || !deciding.any(|(_, objects)| objects.iter().any(may_break)) {
@@ -62,15 +64,17 @@ pub(super) fn check(workspace: &Workspace<'_, '_>) -> Vec<Finding> {
         BTreeMap::from_iter(demands.map(|demand| (demand.key.clone(), demand)))
     });
 
-    let mut findings = Vec::new();
-    for (object, need) in each() {
+    let (mut findings, mut named) = (Vec::new(), BTreeSet::new());
+    // The guesses come last, because they only add what is not yet named.
+    for (object, need) in each().filter(|(_, need)| !need.is_guess).chain(each().filter(|(_, need)| need.is_guess)) {
         let unmet = after.demands(object, need).into_iter().flatten().filter(|demand| demand.is_met == Some(false));
         let mut reported = BTreeSet::new();
         for demand in unmet {
             let former = old.get(&demand.key);
             let is_news = former.map_or_else(|| before.demands(object, need).is_some(), |old| old.is_met == Some(true));
+            let is_repeated = is_news && !named.insert(demand.key.clone()) && need.is_guess;
             // One missing action is enough to name.
-            if is_news && reported.insert((demand.parties.what.clone(), demand.parties.at)) {
+            if is_news && !is_repeated && reported.insert((demand.parties.what.clone(), demand.parties.at)) {
                 findings.extend(finding(workspace, object, need, demand, former));
             }
         }
@@ -138,7 +142,8 @@ impl<'w, 'm, 'd> Judge<'w, 'm, 'd> {
             let scope = Scope { block, visited: &visited, ..top };
             let targets = scope.values(&need.to);
             let applies = if targets.is_empty() { Some(false) } else { scope.holds(&need.state) };
-            if applies == Some(false) {
+            let is_off = || need.unless.as_ref().is_some_and(|clauses| scope.holds(clauses) == Some(true));
+            if applies == Some(false) || is_off() {
                 continue;
             }
             // A hop has no value for an object outside the workspace, on either side.

@@ -6,6 +6,7 @@ use plangate_catalog::need::Need;
 use plangate_catalog::noun;
 use plangate_findings::{BrokenRule, Parties, Reason, Severity, code};
 
+use super::needs::ROLE;
 use super::values::{blocks_at, has_gap, key_of, to_json, values_at};
 use crate::description::{Description, OBJECT};
 use crate::sentence::{Sentence, say};
@@ -81,30 +82,17 @@ fn missing_permission(need: &Need, parties: &Parties, who: &str, resource: &Reso
         (false, false) => format!("Nothing in this workspace lets {who} {deed}"),
         (false, true) => format!("Nothing in this workspace lets {who} {deed} any more"),
     };
-    let target = format!("that {}", need.kind.as_deref().map(noun).unwrap_or_default());
-    let action = code(need.actions.get(parties.action)?);
+    let action = need.actions.get(parties.action)?;
+    let action = action.strip_suffix(":*").map_or_else(|| code(action), |all| format!("any action of {}", code(all)));
     let brief = format!("{who} {} {action}", if is_certain { "lacks" } else { "may lack" });
     let text = Sentence::new("need", &[&need.id, &who, &name, &parties.was_met], words).or_briefly(brief);
-    let detail = match (&need.service, &parties.by) {
-        (Some(service), _) if need.source.is_some() => say!(
-            "source-lacks",
-            "No policy of {target} allows {action} to {service} for this source",
-            target,
-            action,
-            service = code(service)
-        ),
-        (Some(service), _) => {
-            say!(
-                "service-lacks",
-                "No policy of {target} allows {action} to {service}",
-                target,
-                action,
-                service = code(service)
-            )
-        }
-        (None, Some(role)) => say!("role-lacks", "No policy allows {action} to {role}", action, role = code(role)),
-        (None, None) => say!("its-role-lacks", "No policy allows {action} to its role", action),
-    };
+
+    let caller = need.service.as_deref().or(parties.by.as_deref()).map_or_else(|| "its role".to_owned(), code);
+    let policy = if need.service.is_some() && need.kind.as_deref() == Some(ROLE) { "trust policy" } else { "policy" };
+    let place = need.kind.as_deref().map(|kind| format!(" on that {}", noun(kind))).unwrap_or_default();
+    let source = if need.source.is_some() { " for this source" } else { "" };
+    let detail =
+        say!("lacks", "No {policy} grants {action}{place} to {caller}{source}", policy, caller, action, place, source);
     Some(with_detail(text, detail, is_certain))
 }
 
@@ -117,14 +105,11 @@ fn missing_path(parties: &Parties, who: &str) -> Description {
     };
     let text = Sentence::new("no-path", &[&balancer, &who, &parties.was_met], words);
 
-    let group = parties.by.as_deref().map(|group| format!(" {}", code(group))).unwrap_or_default();
+    let group = parties.by.as_deref().map_or_else(|| "its security groups".to_owned(), code);
+    let port = parties.port.unwrap_or_default();
     let detail = match parties.action {
-        0 => say!(
-            "no-ingress",
-            "Security group{group} has no ingress rule from the load balancer on the target's port",
-            group
-        ),
-        _ => say!("no-egress", "Security group{group} has no egress rule to the target's port", group),
+        0 => say!("no-ingress", "No rule of {group} admits the load balancer on port {port}", group, port),
+        _ => say!("no-egress", "No rule of {group} lets the load balancer out to port {port}", group, port),
     };
     with_detail(text, detail, !parties.is_open)
 }

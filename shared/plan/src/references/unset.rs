@@ -23,6 +23,11 @@ impl Block<'_, '_> {
             || self.expressions.field(name).is_some_and(is_written)
     }
 
+    /// Whether `ignore_changes` names the argument, here or in a block with this name in another module.
+    pub fn ignores(&self, name: &str) -> bool {
+        [name, "all"].iter().any(|name| self.dynamic_blocks.contains(&format!("{}lifecycle.{name}", self.prefix)))
+    }
+
     /// Whether the argument is a constant other than null.
     pub fn has_constant(&self, name: &str) -> bool {
         *self.expressions.get(name).get("constant_value") != Value::Null

@@ -4,17 +4,22 @@ use std::cell::{OnceCell, RefCell};
 use std::collections::HashMap;
 use std::rc::Rc;
 
+use plangate_plan::address::type_of_address;
+use plangate_plan::document::HOLE_BRACKETS;
 use plangate_plan::value::Value;
 use serde_json::{Value as Json, json};
 
+use super::ROLE;
 use crate::access::{IamPolicy, Request, Ruling, StepBudget};
 use crate::breakage::values::{is_unseen, values_at, visible};
 use crate::breakage::workspace::{Named, Object, Side, Workspace};
 
-pub(super) const ROLE: &str = "aws_iam_role";
 const INLINE: (&str, &str) = ("aws_iam_role_policy", "role");
-const ATTACHMENTS: [(&str, &str); 2] =
-    [("aws_iam_role_policy_attachment", "role"), ("aws_iam_policy_attachment", "roles")];
+const ATTACHMENTS: [(&str, &str); 3] = [
+    ("aws_iam_role_policy_attachment", "role"),
+    ("aws_iam_policy_attachment", "roles"),
+    ("aws_iam_role_policy_attachments_exclusive", "role_name"),
+];
 
 /// The policies of one holder.
 #[derive(Default)]
@@ -93,17 +98,16 @@ impl<'w, 'm, 'd> Policies<'w, 'm, 'd> {
         for kind in ATTACHMENTS {
             let (attachments, has_unclear) = self.parts_of(role, kind, self.side);
             grants.has_unreadable |= has_unclear;
-            attachments
-                .into_iter()
-                .for_each(|one| self.attach(&mut grants, self.field(one, "policy_arn", self.side), one));
+            for attachment in attachments {
+                self.attached(attachment, self.side).iter().for_each(|arn| self.attach(&mut grants, arn, attachment));
+            }
         }
 
         // A role also lists what other resources have given it so far. The rest is its own, or comes from outside the workspace.
-        let repeated = |kinds: &[(&str, &str)], attribute: &str| {
-            let parts = kinds.iter().flat_map(|kind| self.parts_of(role, *kind, Side::Before).0);
-            Vec::from_iter(parts.map(|part| self.field(part, attribute, Side::Before)))
-        };
-        let (names, arns) = (repeated(&[INLINE], "name"), repeated(&ATTACHMENTS, "policy_arn"));
+        let former = |kind| self.parts_of(role, kind, Side::Before).0;
+        let names = Vec::from_iter(former(INLINE).into_iter().map(|part| self.field(part, "name", Side::Before)));
+        let arns =
+            Vec::from_iter(ATTACHMENTS.into_iter().flat_map(former).flat_map(|one| self.attached(one, Side::Before)));
         let listed = |attribute: &str| values_at(self.workspace.values(role, self.side), &[attribute.to_owned()]);
         for block in listed("inline_policy") {
             if block.get("name").is_none_or(|name| is_unseen(name) || !names.contains(&name)) {
@@ -117,6 +121,11 @@ impl<'w, 'm, 'd> Policies<'w, 'm, 'd> {
             self.attach(&mut grants, arn, role);
         }
         grants
+    }
+
+    fn attached(&self, attachment: &Object<'m, 'd>, side: Side) -> Vec<Json> {
+        let values = self.workspace.values(attachment, side);
+        ["policy_arn", "policy_arns"].into_iter().flat_map(|name| values_at(values, &[name.to_owned()])).collect()
     }
 
     fn attach(&self, grants: &mut Grants<'w, 'm, 'd>, arn: &Json, attachment: &'w Object<'m, 'd>) {
@@ -154,7 +163,7 @@ impl<'w, 'm, 'd> Policies<'w, 'm, 'd> {
         for setter in &setters {
             let values = self.workspace.values(setter, self.side);
             let policy = if setter.kind == "aws_lambda_permission" {
-                permission(values)
+                permission(values, &self.source_of(values))
             } else {
                 parse(self.field(setter, "policy", self.side))
             };
@@ -167,6 +176,15 @@ impl<'w, 'm, 'd> Policies<'w, 'm, 'd> {
             grants.add(parse(own.unwrap_or(&rule.default.clone().into())), vec![object]);
         }
         grants
+    }
+
+    /// The ARN that a permission admits. A reference to a new resource is only a hole, which would fit every source.
+    fn source_of(&self, permission: &Json) -> Json {
+        let source = permission.get("source_arn").unwrap_or(&Json::Null);
+        let address = source.as_str().and_then(|text| text.strip_prefix(HOLE_BRACKETS)?.strip_suffix(HOLE_BRACKETS));
+        let kind = address.filter(|address| !address.contains(HOLE_BRACKETS)).and_then(type_of_address);
+        let object = kind.and_then(|kind| self.workspace.find(kind, source, self.side).managed());
+        object.map_or_else(|| source.clone(), |object| self.workspace.expected(object, "arn", self.side).into())
     }
 
     /// The resources of a type whose attribute names `owner`, and whether another one may.
@@ -205,10 +223,9 @@ fn parse(text: &Json) -> Option<Rc<IamPolicy>> {
 }
 
 /// A Lambda permission as a policy. Only its source is a condition that can be judged.
-fn permission(values: &Json) -> Option<Rc<IamPolicy>> {
-    let [principal, action, source] =
-        ["principal", "action", "source_arn"].map(|name| values.get(name).map_or(Some(""), visible));
-    let source = source.filter(|arn| !arn.is_empty()).unwrap_or("*");
+fn permission(values: &Json, source: &Json) -> Option<Rc<IamPolicy>> {
+    let [principal, action] = ["principal", "action"].map(|name| values.get(name).map_or(Some(""), visible));
+    let source = visible(source).filter(|arn| !arn.is_empty()).unwrap_or("*");
     let kind = if principal?.contains(".amazonaws.com") { "Service" } else { "AWS" };
     let statement = json!({
         "Effect": "Allow", "Principal": { kind: principal }, "Action": action?, "Condition": { "StringLike": { "aws:SourceArn": source } },

@@ -5,8 +5,8 @@ use plangate_findings::Parties;
 use plangate_plan::document::{HOLE_BRACKETS, OWN_ACCOUNT};
 use serde_json::Value as Json;
 
-use super::policies::{Grants, ROLE};
-use super::{Demand, Judge};
+use super::policies::Grants;
+use super::{Demand, Judge, ROLE};
 use crate::access::{Caller, Request, Ruling};
 use crate::breakage::clauses::Scope;
 use crate::breakage::values::visible;

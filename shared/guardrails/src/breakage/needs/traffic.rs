@@ -12,7 +12,7 @@ use super::Demand;
 use crate::access::{AddressRange, Peer, Protocol, Rule};
 use crate::breakage::clauses::{Scope, any};
 use crate::breakage::rule_lists::{GROUPS, SeparateRules, own_rules, parse};
-use crate::breakage::values::{is_unseen, number, values_at};
+use crate::breakage::values::{is_unseen, values_at, word};
 use crate::breakage::workspace::{Named, Object, Side, Workspace};
 
 const BALANCER: &str = "aws_lb";
@@ -43,8 +43,8 @@ pub(super) fn matters(kind: &str) -> bool {
 }
 
 impl<'w, 'm, 'd> End<'w, 'm, 'd> {
-    fn first(&self) -> Option<&'w Object<'m, 'd>> {
-        self.groups.first()?.managed()
+    fn only(&self) -> Option<&'w Object<'m, 'd>> {
+        self.groups.first().filter(|_| self.groups.len() == 1)?.managed()
     }
 
     fn is_managed(&self) -> bool {
@@ -72,7 +72,10 @@ impl<'w, 'm, 'd> Traffic<'w, 'm, 'd> {
     ) -> Vec<Demand<'w, 'm, 'd>> {
         let Self { workspace, side, .. } = *self;
         let mut ports = need.ports.iter().flat_map(|path| scope.values(path));
-        let Some(port) = ports.find(|port| *port != 0).as_ref().and_then(number) else { return Vec::new() };
+        let Some(port) = ports.find(|port| *port != 0).as_ref().and_then(word).and_then(|port| port.parse().ok())
+        else {
+            return Vec::new();
+        };
         let target = self.end(need.groups.iter().flat_map(|path| scope.values(path)).collect());
         let group = workspace.find(TARGET_GROUP, target_group, side).managed();
         let protocol = group.and_then(|group| workspace.values(group, side).get("protocol")?.as_str());
@@ -90,7 +93,8 @@ impl<'w, 'm, 'd> Traffic<'w, 'm, 'd> {
             involved.extend(route.iter().chain(&group));
             let parties = Parties {
                 what: route.first().map(|balancer| workspace.displayed(balancer)),
-                by: own.first().map(|group| workspace.displayed(group)),
+                by: own.only().map(|group| workspace.displayed(group)),
+                port: Some(port),
                 action: usize::from(is_outgoing),
                 is_open: !peer.is_some_and(End::is_managed),
                 ..Parties::default()
@@ -134,7 +138,7 @@ impl<'w, 'm, 'd> Traffic<'w, 'm, 'd> {
         &self,
         own: &End<'w, 'm, 'd>,
         attribute: &'static str,
-        port: f64,
+        port: u16,
         peer: Option<&End<'w, 'm, 'd>>,
         granted_by: &mut Vec<&'w Object<'m, 'd>>,
     ) -> Option<bool> {
@@ -161,10 +165,10 @@ impl<'w, 'm, 'd> Traffic<'w, 'm, 'd> {
         any(answers.into_iter())
     }
 
-    fn fits(&self, rule: &Rule, group: &Object<'_, '_>, port: f64, peer: Option<&End<'_, '_, '_>>) -> Option<bool> {
+    fn fits(&self, rule: &Rule, group: &Object<'_, '_>, port: u16, peer: Option<&End<'_, '_, '_>>) -> Option<bool> {
         let has_protocol =
             matches!(&rule.protocol, Protocol::One(name) if name == TCP) || rule.protocol == Protocol::All;
-        if !has_protocol || !(f64::from(rule.ports.0)..=f64::from(rule.ports.1)).contains(&port) {
+        if !has_protocol || !(i64::from(rule.ports.0)..=i64::from(rule.ports.1)).contains(&port.into()) {
             return Some(false);
         }
         let Some(peer) = peer else { return Some(true) };

@@ -39,7 +39,7 @@ fn expand(value: Value) -> Value {
             match fields.iter().next().filter(|_| fields.len() == 1).map(|(key, one)| (key.as_str(), one)) {
                 Some(("json", inner)) => expand(inner.clone()).to_string().into(),
                 Some(("times", pair)) => pair[0].as_str().unwrap().repeat(pair[1].as_u64().unwrap() as usize).into(),
-                Some(("allow", pair)) if !pair[1].is_null() => {
+                Some(("allow", pair)) if pair[1].is_string() => {
                     document(json!({ "Effect": "Allow", "Action": pair[0], "Resource": pair[1] }))
                 }
                 Some(("admit", pair)) => {

@@ -35,6 +35,7 @@ fn a_need_is_high_with_both_ends_medium_with_the_role_and_otherwise_no_finding()
     let other_policy = "{aws_iam_role_policy.p: {role: app, policy: {allow: ['s3:GetObject', '*']}}}";
     let hidden = json!({ "before_sensitive": { "policy": true }, "after_sensitive": { "policy": true } });
     let unknown_role = json!({ "after": { "policy": yaml(READS) }, "after_unknown": { "role": true } });
+    let exclusive = "{aws_iam_role_policy_attachments_exclusive.a: {role_name: app, policy_arns: [$opens]}}";
     let renamed = task.replace(".web", ".site");
 
     let wording = check(
@@ -53,6 +54,7 @@ fn a_need_is_high_with_both_ends_medium_with_the_role_and_otherwise_no_finding()
                 adding(&task, &[&attached("arn:aws:iam::aws:policy/SecretsManagerReadWrite")]),
                 None,
             ),
+            ("a policy among the exclusive ones", adding(&task, &[exclusive]), None),
             ("another policy of AWS", adding(&task, &[&attached("arn:aws:iam::aws:policy/Rare")]), None),
             (
                 "a policy of another workspace",
@@ -92,6 +94,7 @@ fn a_service_needs_its_own_source_and_a_load_balancer_both_directions() {
             "{{aws_lambda_permission.p: {{function_name: $function, action: 'lambda:InvokeFunction', principal: events.amazonaws.com, source_arn: '{source}'}}}}"
         )
     };
+    let other_rule = "{aws_cloudwatch_event_rule.other: {name: other, arn: $rule-other}}";
     let service = "{aws_ecs_service.web: {name: web, network_configuration: [{security_groups: [sg-inner]}], load_balancer: [{target_group_arn: $targets, container_port: 8080}]}}";
     let rule = |port: u16, peer: &str| {
         format!(
@@ -108,6 +111,8 @@ fn a_service_needs_its_own_source_and_a_load_balancer_both_directions() {
         &["access-missing"],
         vec![
             ("another source", adding(target, &[&permission("$rule-old")]), HIGH),
+            ("!a disabled rule", adding(target, &["{aws_cloudwatch_event_rule.rule: {state: DISABLED}}"]), None),
+            ("another new rule", adding(target, &[other_rule, &permission("⟨aws_cloudwatch_event_rule.other⟩")]), HIGH),
             ("!any rule", adding(target, &[&permission("arn:aws:events:*:111122223333:rule/*")]), None),
             ("!a function of another workspace", adding(&target.replace("$function", "$function-2"), &[]), None),
             ("the wrong way round", adding(service, &[backwards]), HIGH),

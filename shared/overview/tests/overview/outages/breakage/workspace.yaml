@@ -1,4 +1,4 @@
-# The unchanged resources of needs.txt. Nothing here allows anything. `$NAME` is the ARN of the resource with that name.
+# The unchanged resources of needs.txt. Nothing here allows anything to anybody. `$NAME` is the ARN of the resource with that name.
 aws_iam_role.role: {name: app, id: app, arn: "arn:aws:iam::111122223333:role/app", assume_role_policy: {admit: [ec2, "sts:AssumeRole"]}}
 aws_secretsmanager_secret.secret: {name: smtp, arn: "arn:aws:secretsmanager:eu-west-1:111122223333:secret:smtp-Ab12Cd", kms_key_id: $key}
 aws_ssm_parameter.parameter: {name: /shop/mode, arn: "arn:aws:ssm:eu-west-1:111122223333:parameter/shop/mode", key_id: "1234"}
@@ -21,4 +21,9 @@ aws_lb.balancer: {name: edge, arn: "arn:aws:elasticloadbalancing:eu-west-1:11112
 aws_lb_listener.listener: {load_balancer_arn: $balancer, default_action: [{target_group_arn: $targets}]}
 aws_lb_target_group.targets: {name: web, arn: "arn:aws:elasticloadbalancing:eu-west-1:111122223333:targetgroup/web/1", protocol: HTTP, port: 8080}
 aws_s3_bucket_server_side_encryption_configuration.encryption: {bucket: files, rule: [{apply_server_side_encryption_by_default: [{kms_master_key_id: $key}]}]}
-aws_iam_policy.uses: {name: uses, arn: "arn:aws:iam::111122223333:policy/uses", policy: {allow: [["s3:GetObject", "s3:PutObject", "secretsmanager:GetSecretValue", "sns:Publish", "sqs:ReceiveMessage", "sqs:SendMessage"], [$bucket/*, $queue, $secret, $topic]]}}
+aws_iam_policy.writes: {name: writes, arn: "arn:aws:iam::111122223333:policy/writes", policy: {allow: ["s3:PutObject", $bucket/*]}}
+aws_iam_policy.reads: {name: reads, arn: "arn:aws:iam::111122223333:policy/reads", policy: {allow: ["s3:GetObject", $bucket/*]}}
+aws_iam_policy.sends: {name: sends, arn: "arn:aws:iam::111122223333:policy/sends", policy: {allow: ["sqs:SendMessage", $queue]}}
+aws_iam_policy.receives: {name: receives, arn: "arn:aws:iam::111122223333:policy/receives", policy: {allow: ["sqs:ReceiveMessage", $queue]}}
+aws_iam_policy.publishes: {name: publishes, arn: "arn:aws:iam::111122223333:policy/publishes", policy: {allow: ["sns:Publish", $topic]}}
+aws_iam_policy.opens: {name: opens, arn: "arn:aws:iam::111122223333:policy/opens", policy: {allow: ["secretsmanager:GetSecretValue", $secret]}}
