@@ -41,7 +41,7 @@ pub struct Parties {
     /// Whether the need was met before. Otherwise it is new.
     #[serde(skip_serializing_if = "is_default")]
     pub was_met: bool,
-    /// Whether something outside the workspace may meet the need.
+    /// Whether something outside the workspace may meet the need. For a conflict of rules, whether a later change may end it.
     #[serde(skip_serializing_if = "is_default")]
     pub is_open: bool,
 }

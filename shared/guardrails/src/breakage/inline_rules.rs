@@ -4,6 +4,7 @@ use std::cell::LazyCell;
 
 use plangate_findings::{Finding, Parties, Reason};
 use plangate_plan::actions::Actions;
+use serde_json::json;
 
 use super::rule_lists::{ALL_KINDS, ListKind, SeparateRules, own_rules};
 use super::values::values_at;
@@ -36,7 +37,10 @@ fn conflicts(workspace: &Workspace<'_, '_>, kind: ListKind) -> Vec<Finding> {
             }
 
             let id = [list.kind, attribute];
-            let parties = |rule| Parties { who: Some(workspace.displayed(list)), what: rule, ..Parties::default() };
+            // An empty list is the only way to remove the inline rules, so it is the first of two steps to separate ones.
+            let is_open = list.row.actions == Actions::Update && before() != after() && after() == Some(&json!([]));
+            let parties =
+                |rule| Parties { who: Some(workspace.displayed(list)), what: rule, is_open, ..Parties::default() };
             findings.extend(new.iter().map(|rule| super::finding(Reason::RulesConflict, rule, "", id, parties(None))));
             let of_list = || {
                 super::finding(Reason::RulesConflict, list, attribute, id, parties(Some(workspace.displayed(first))))

@@ -122,6 +122,12 @@ fn with_detail(text: Sentence, detail: Sentence, is_certain: bool) -> Descriptio
 fn conflict(rule: &BrokenRule, list: &str) -> Description {
     let (list, blocks) = (format!("{} {list}", noun(&rule.kind)), code(&rule.id));
     let other = rule.parties.what.as_deref().map_or_else(|| "the new rule".to_owned(), code);
+    if rule.parties.is_open {
+        let text = say!("emptied", "The next apply removes {other} from {list} again", other, list);
+        let remedy = say!("second-step", "Remove the empty {blocks} after this apply", blocks);
+        return Description::reduction(text).with_remedy(remedy);
+    }
+
     let text = say!(
         "inline-rules",
         "{list} has inline {blocks} blocks, so each apply removes or restores {other}",
