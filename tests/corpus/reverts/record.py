@@ -2,9 +2,9 @@
 
     .venv/bin/python -m tests.corpus.reverts.record tests/corpus/reverts/tuning.yaml
 
-A case is a change that a team reverted or had to fix, written anew. It has a `name`, `what` went wrong, and its `source`: the repository, the change and the fix.
-`about` lists the addresses at which a finding could name the cause. `before` is the configuration, and `read` has what the provider would read back for each
-address. `edits` make the change, and `twin` makes a harmless one like it, both in the notation of tests/corpus/edits.py.
+A case is a change that a team reverted or had to fix, written anew. It has a `name`, `what` went wrong, and its `source`: the repository, the change and
+the fix. `about` lists the addresses at which a finding could name the cause. `before` is the configuration, and `read` has what the provider would read
+back for each address. `edits` make the change, and `twin` makes a harmless one like it, both in the notation of tests/corpus/edits.py.
 """
 
 import functools
