@@ -87,6 +87,7 @@ def choices(found):
         GITHUB, GITLAB, {**GITHUB, **GITLAB}, {**GITLAB, "PageLinks": "DISABLED", "ExistingGateKeyArn": KEY}, {**GITHUB, "PullRequestDecisions": "ENABLED"},
         {"Console": "ENABLED"}, {"Console": "ENABLED", "ConsoleDecisions": "ENABLED", "ConsoleActions": "ENABLED", "ConsoleClientSecretParameter": "/c", "TransactionKeys": "TABLE"},
         {"Console": "ENABLED", "SlackReviewLinks": "ENABLED", "SlackSigningSecretParameter": "/s", "SlackBotTokenParameter": "/t"},
+        {"Console": "ENABLED", "SlackReviewLinks": "ENABLED", "SlackFailureLinks": "ENABLED", "SlackSigningSecretParameter": "/s", "SlackBotTokenParameter": "/t"},
         {**GITLAB, "FunctionSubnets": "subnet-1", "FunctionSecurityGroups": "sg-1", "TrustedAuthoritiesParameter": "/authorities"},
         *({**GITHUB, "GitHubAppKey": keys} for keys in ("first-second", "second-first", "second")),
     ]

@@ -7,8 +7,8 @@ use plangate_base::time::Timestamp;
 use plangate_base::types::{LockFile, Phase};
 use plangate_records::failure::{FailureCause, FailureReason, TASK_STOPPED};
 use plangate_records::protocol::order::WorkOrder;
+use plangate_records::protocol::progress::ProgressCounts;
 use plangate_records::protocol::receipt::OrphanedLock;
-use plangate_records::run::engine_log::ProgressCounts;
 
 use crate::cloud::Cloud;
 use crate::config::{Config, EngineUser};

@@ -2,7 +2,8 @@
 
 use plangate_plan::document::PlanDocument;
 use plangate_projection::Projection;
-use plangate_records::run::engine_log::{ApplyProgress, ProgressCounts};
+use plangate_records::protocol::progress::ProgressCounts;
+use plangate_records::run::engine_log::ApplyProgress;
 
 use super::publish::Publisher;
 use crate::log::Log;

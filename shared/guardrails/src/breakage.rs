@@ -13,19 +13,20 @@ mod clauses;
 mod constraints;
 mod inline_rules;
 mod needs;
+mod record;
 mod rule_lists;
 mod schedules;
 mod sentences;
 mod values;
 mod workspace;
 
-use plangate_findings::{BrokenRule, Detail, Finding, Parties, Reason};
+use plangate_findings::{Finding, Reason};
 use plangate_plan::document::PlanDocument;
 use plangate_policy::{AccessWidening, Policy};
 use plangate_projection::{Excerpts, Projection};
 use plangate_secrets::RedactionPolicy;
 
-use self::workspace::{Object, Workspace};
+use self::workspace::Workspace;
 
 pub(crate) use sentences::describe;
 
@@ -58,16 +59,4 @@ pub(crate) fn reads(kind: &str, attribute: &str) -> bool {
         let of_constraints = entry.constraints.iter().flat_map(|one| one.attributes());
         of_constraints.chain(entry.needs.iter().flat_map(|one| one.attributes())).any(|name| name == attribute)
     })
-}
-
-/// The finding that the `attribute` of a changed resource breaks the rule with a type and an id.
-fn finding(
-    reason: Reason,
-    place: &Object<'_, '_>,
-    attribute: &str,
-    [kind, id]: [&str; 2],
-    parties: Parties,
-) -> Finding {
-    let rule = BrokenRule { attribute: attribute.to_owned(), kind: kind.to_owned(), id: id.to_owned(), parties };
-    Finding::at(reason, place.address()).with(Detail::Breaks(rule.into()))
 }

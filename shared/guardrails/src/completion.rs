@@ -30,11 +30,11 @@ use crate::index::WorkspaceIndex;
 use crate::subject::Resource;
 use crate::unknown_values::UnknownValues;
 use crate::unset_values::{ConfigurationGaps, has_unreviewable_part};
+use crate::withheld::{has_unknown_withheld, reads_withheld};
 use crate::{Checks, GuardContext, Guardrails, describe, hidden_values, is_about_access};
 
 pub use listed_fields::ListedTexts;
 pub use selection::is_judged;
-pub(crate) use selection::{has_unknown_withheld, reads_withheld};
 
 /// The most bytes of the expected values, with those before the change.
 pub const MAX_EXPECTED_BYTES: usize = 768 * 1024;

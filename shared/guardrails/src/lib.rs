@@ -44,6 +44,7 @@ pub mod timeouts;
 pub mod unknown_values;
 pub mod unset_values;
 pub mod users;
+mod withheld;
 
 use std::sync::LazyLock;
 

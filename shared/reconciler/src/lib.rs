@@ -43,6 +43,7 @@ mod commit_graph;
 mod display;
 mod executor;
 mod expected_approval;
+mod forecasts;
 mod forges;
 mod held_back;
 mod inbox;

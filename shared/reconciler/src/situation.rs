@@ -26,7 +26,7 @@ use plangate_records::run::{Actor, Run};
 use plangate_wire::{PullRequestReport, ReportedResult, ReportedWorkspace};
 
 use crate::expected_approval::ExpectedApproval;
-use crate::merge_effect::{BranchForecast, MergeForecast};
+use crate::forecasts::{BranchForecast, MergeForecast};
 use crate::requirements::ReviewState;
 use crate::targets::{ReportMismatch, has_new_target, is_for_other_target};
 

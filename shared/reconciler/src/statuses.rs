@@ -10,7 +10,8 @@ use plangate_records::run::lifecycle::Status;
 use plangate_records::run::wording::State;
 use plangate_wire::{ChangeState, Checklist};
 
-use crate::merge_effect::{MergeEffect, MergeForecast};
+use crate::forecasts::MergeForecast;
+use crate::merge_effect::MergeEffect;
 use crate::situation::Situation;
 
 const MAX_NAMED_WORKSPACES: usize = 2;

@@ -7,6 +7,7 @@ pub mod keys;
 pub mod log_parts;
 pub mod order;
 pub mod printed;
+pub mod progress;
 pub mod public_key;
 pub mod receipt;
 pub mod receipt_keys;

@@ -3,6 +3,7 @@
 use plangate_records::failure::FailureReason;
 
 use crate::facts::{prose, rich_text, text};
+use crate::interaction::About;
 use crate::message::{Message, Subject, Surroundings, footer, is_harmless};
 use crate::{buttons, card, checklist, outcome, run_card};
 
@@ -40,7 +41,7 @@ impl Message {
         parts.extend(advice.into_iter().flat_map(|advice| prose(&format!("\n{advice}."))));
 
         let mut blocks = vec![rich_text(&parts), footer(run, &[])];
-        blocks.extend(has_failure_links.then(|| buttons::row(&[buttons::see_why(&run_card::about_ended(run))])));
+        blocks.extend(has_failure_links.then(|| buttons::row(&[buttons::see_why(&About::ended(run))])));
         let workspace = if is_harmless(subject.workspace) { subject.workspace } else { run.workspace.as_str() };
         Some(Self { text: format!("{workspace}: {headline}"), blocks })
     }

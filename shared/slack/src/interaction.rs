@@ -5,7 +5,7 @@
 use plangate_base::digest::Digest;
 use plangate_base::ids::{ChangeId, RunId};
 use plangate_records::config::slack_id;
-use plangate_records::run::Choice;
+use plangate_records::run::{Choice, Run};
 use serde::Deserialize;
 
 use crate::form;
@@ -71,6 +71,11 @@ impl std::fmt::Display for About {
 }
 
 impl About {
+    /// Names a run in a button that decides nothing.
+    pub(crate) fn ended(run: &Run) -> Self {
+        Self { target: Target::Run(run.id.clone()), shown: run.bundle.digest }
+    }
+
     fn parse(text: &str) -> Option<Self> {
         let mut parts = text.split(' ');
         let (version, target, shown) = (parts.next()?, parts.next()?, parts.next()?);

@@ -15,8 +15,9 @@ use plangate_wire::Checklist;
 use serde::Serialize;
 use serde_json::{Value, json};
 
+use crate::interaction::About;
 use crate::text::{cut, field, length, pieces, plain, preformatted, section};
-use crate::{buttons, facts, run_card};
+use crate::{buttons, facts};
 
 /// The most bytes of a projection that a message is made from. A larger one is never shown.
 pub const PROJECTION_LIMIT: u64 = 1024 * 1024;
@@ -226,7 +227,7 @@ pub(crate) fn details(run: &Run) -> Value {
 /// The button that renews a run, which decides nothing and so does not need the change.
 pub(crate) fn renewal(subject: &Subject<'_>) -> Option<Value> {
     let can_renew = subject.next.iter().any(|step| step.action == StepKind::Renew);
-    can_renew.then(|| buttons::renew(&run_card::about_ended(subject.run)))
+    can_renew.then(|| buttons::renew(&About::ended(subject.run)))
 }
 
 /// The commands for what a run has found, such as drift.

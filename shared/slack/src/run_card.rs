@@ -157,14 +157,9 @@ fn result(subject: &Subject<'_>, surroundings: &Surroundings) -> Vec<Value> {
     [outcome::block(&[(run, subject.workspace)], &untitled(subject), end, &steps)].into_iter().chain(row).collect()
 }
 
-/// Names a run in a button that decides nothing.
-pub(crate) fn about_ended(run: &Run) -> About {
-    About { target: Target::Run(run.id.clone()), shown: run.bundle.digest }
-}
-
 pub(crate) fn buttons_after_end(subject: &Subject<'_>, has_failure_links: bool) -> Option<Value> {
     let run = subject.run;
-    let see_why = (has_failure_links && outcome::has_errors(run)).then(|| buttons::see_why(&about_ended(run)));
+    let see_why = (has_failure_links && outcome::has_errors(run)).then(|| buttons::see_why(&About::ended(run)));
     // The next push or the fresh run follows by itself.
     let renew = renewal(subject).filter(|_| !run.awaits_merge() && run.outdated().is_none());
     Some(Vec::from_iter(see_why.into_iter().chain(renew))).filter(|row| !row.is_empty()).map(|row| buttons::row(&row))

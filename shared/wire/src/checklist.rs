@@ -9,14 +9,11 @@ mod codes;
 mod run;
 mod step;
 
-use plangate_base::display::{inert, list_some};
 use schemars::JsonSchema;
 use serde::{Deserialize, Deserializer, Serialize};
 
 pub use self::codes::{ChangeState, Role, StepCode};
 pub use self::step::Step;
-
-const MAX_NAMED_WORKSPACES: usize = 3;
 
 /// Where a change stands, and the steps that it needs.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -98,11 +95,6 @@ impl Checklist {
             .or(merge.filter(|step| step.excluded.is_empty()).and_then(|step| step.detail.as_deref()));
         Some(Vec::from_iter([first.scoped_action().as_str()].into_iter().chain(second)).join(" "))
     }
-}
-
-/// `` `a`, `b` ``, and how many more there are.
-fn name_workspaces(names: &[String]) -> String {
-    list_some(names.iter().map(|name| format!("`{}`", inert(name).replace('`', "'"))), MAX_NAMED_WORKSPACES)
 }
 
 #[cfg(test)]

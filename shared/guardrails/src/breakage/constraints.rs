@@ -9,6 +9,7 @@ use plangate_findings::{Finding, Parties};
 use serde_json::Value as Json;
 
 use super::clauses::Scope;
+use super::record;
 use super::values::{blocks_at, key_of};
 use super::workspace::{Object, Side, Workspace};
 
@@ -125,7 +126,7 @@ impl Case<'_, '_, '_, '_> {
         let rule = [object.kind, &constraint.id];
         if before == after || !object.is_changed() {
             let parties = Parties { who: Some(workspace.displayed(object)), ..Parties::default() };
-            return Some(super::finding(
+            return Some(record::finding(
                 constraint.reason,
                 visited.iter().find(|one| one.is_changed())?,
                 "",
@@ -137,7 +138,7 @@ impl Case<'_, '_, '_, '_> {
         let (term, _) = constraint.state.0.last()?;
         let attribute = term.paths().first()?.attribute(constraint.each.as_ref());
         let at = constraint.text.contains(super::sentences::BLOCK).then_some(position);
-        Some(super::finding(constraint.reason, object, attribute, rule, Parties { at, ..Parties::default() }))
+        Some(record::finding(constraint.reason, object, attribute, rule, Parties { at, ..Parties::default() }))
     }
 }
 

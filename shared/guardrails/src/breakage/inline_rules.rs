@@ -6,6 +6,7 @@ use plangate_findings::{Finding, Parties, Reason};
 use plangate_plan::actions::Actions;
 use serde_json::json;
 
+use super::record;
 use super::rule_lists::{ALL_KINDS, ListKind, SeparateRules, own_rules};
 use super::values::values_at;
 use super::workspace::{Object, Side, Workspace};
@@ -41,9 +42,9 @@ fn conflicts(workspace: &Workspace<'_, '_>, kind: ListKind) -> Vec<Finding> {
             let is_open = list.row.actions == Actions::Update && before() != after() && after() == Some(&json!([]));
             let parties =
                 |rule| Parties { who: Some(workspace.displayed(list)), what: rule, is_open, ..Parties::default() };
-            findings.extend(new.iter().map(|rule| super::finding(Reason::RulesConflict, rule, "", id, parties(None))));
+            findings.extend(new.iter().map(|rule| record::finding(Reason::RulesConflict, rule, "", id, parties(None))));
             let of_list = || {
-                super::finding(Reason::RulesConflict, list, attribute, id, parties(Some(workspace.displayed(first))))
+                record::finding(Reason::RulesConflict, list, attribute, id, parties(Some(workspace.displayed(first))))
             };
             findings.extend(new.is_empty().then(of_list));
         }

@@ -17,6 +17,7 @@ use plangate_plan::actions::Actions;
 use self::policies::Policies;
 use self::traffic::Traffic;
 use super::clauses::Scope;
+use super::record;
 use super::values::{entered, is_unseen};
 use super::workspace::{Object, Side, Workspace};
 use crate::access::losses::gives_access;
@@ -100,7 +101,7 @@ fn finding<'w, 'm, 'd>(
         parties.at = None;
     }
     let attribute = if is_own { need.to.attribute(need.each.as_ref()) } else { "" };
-    Some(super::finding(Reason::AccessMissing, place, attribute, [holder.kind, &need.id], parties))
+    Some(record::finding(Reason::AccessMissing, place, attribute, [holder.kind, &need.id], parties))
 }
 
 fn matters(kind: &str) -> bool {

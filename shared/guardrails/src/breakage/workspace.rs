@@ -17,8 +17,8 @@ use serde_json::Value as Json;
 
 use self::identifiers::Identifiers;
 use super::values::to_json;
-use crate::completion::{has_unknown_withheld, reads_withheld};
 use crate::sides;
+use crate::withheld::{has_unknown_withheld, reads_withheld};
 
 pub(super) use identifiers::fill;
 

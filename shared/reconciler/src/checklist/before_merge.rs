@@ -6,7 +6,8 @@ use plangate_records::run::Run;
 use plangate_wire::{ChangeState, Checklist, Step, StepCode};
 
 use super::{Lister, without_steps};
-use crate::merge_effect::{MergeEffect, MergeForecast};
+use crate::forecasts::MergeForecast;
+use crate::merge_effect::MergeEffect;
 use crate::requirements::plain_review;
 
 const MAX_NAMED_PEOPLE: usize = 3;

@@ -20,7 +20,7 @@ use plangate_wire::StepCode;
 
 use super::reviewed_plans::{clause, shown_plan};
 use super::{ReconcileError, Surveyor};
-use crate::merge_effect::{BranchForecast, MergeForecast};
+use crate::forecasts::{BranchForecast, MergeForecast};
 use crate::situation::Situation;
 
 /// The plans that the merge could apply.

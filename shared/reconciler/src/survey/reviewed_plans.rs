@@ -20,7 +20,7 @@ use plangate_records::run::Run;
 
 use super::{ReconcileError, Surveyor, unless_refused};
 use crate::expected_approval::ExpectedApproval;
-use crate::merge_effect::MergeForecast;
+use crate::forecasts::MergeForecast;
 use crate::requirements::is_approved;
 use crate::situation::Situation;
 

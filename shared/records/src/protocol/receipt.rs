@@ -16,7 +16,7 @@ use crate::config::workspace::Engine;
 use crate::failure::{APPLY_TIME_LIMIT, FailureCause, FailureReason};
 use crate::protocol::approvers::ApproversSummary;
 use crate::protocol::order::Roles;
-use crate::run::engine_log::ProgressCounts;
+use crate::protocol::progress::ProgressCounts;
 use crate::state::StateIdentity;
 
 /// The maximum size of a receipt, a claim or an apply result, in bytes.

@@ -4,7 +4,7 @@
 mod apply_progress;
 mod errors;
 
-pub use apply_progress::{ApplyProgress, Outcome, ProgressCounts, ResourceProgress};
+pub use apply_progress::{ApplyProgress, Outcome, ResourceProgress};
 pub use errors::EngineErrors;
 
 use plangate_base::types::Phase;

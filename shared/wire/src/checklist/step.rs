@@ -1,12 +1,14 @@
 //! One step of a checklist.
 
-use plangate_base::display::capital;
+use plangate_base::display::{capital, inert, list_some};
 use plangate_base::ids::Person;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use super::{Role, StepCode, name_workspaces};
+use super::codes::{Role, StepCode};
 use crate::DecisionPlace;
+
+const MAX_NAMED_WORKSPACES: usize = 3;
 
 /// Something that a change needs.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -103,4 +105,9 @@ impl Step {
         };
         Vec::from_iter(steps.iter().map(explain)).join(" ")
     }
+}
+
+/// `` `a`, `b` ``, and how many more there are.
+fn name_workspaces(names: &[String]) -> String {
+    list_some(names.iter().map(|name| format!("`{}`", inert(name).replace('`', "'"))), MAX_NAMED_WORKSPACES)
 }

@@ -1,15 +1,14 @@
 //! What an apply has done, from its log and from the projection of its plan.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::fmt;
 
 use plangate_base::display::{inert, list_some};
 use plangate_plan::actions::Actions;
 use plangate_plan::address::block_of_address;
 use plangate_plan::value::Value;
 use plangate_projection::{ProjectionView, ResourceChange};
-use schemars::JsonSchema;
-use serde::{Deserialize, Serialize};
+
+use crate::protocol::progress::ProgressCounts;
 
 /// The maximum number of addresses in one line.
 const SHOWN: usize = 10;
@@ -89,25 +88,6 @@ pub struct ResourceProgress<'p> {
     pub outcome: Outcome,
     /// The time that the engine has spent on it, if that is known.
     pub seconds: Option<u32>,
-}
-
-/// How far a failed apply has come, in changes of resources.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[serde(deny_unknown_fields)]
-#[schemars(rename = "common.v1.progress")]
-pub struct ProgressCounts {
-    /// The changes that are complete.
-    pub done: u64,
-    /// The changes that have not begun.
-    pub not_begun: u64,
-    /// All changes of the plan.
-    pub total: u64,
-}
-
-impl fmt::Display for ProgressCounts {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{} of {} done", self.done, self.total)
-    }
 }
 
 /// The resources that the log of an apply names.

@@ -101,8 +101,9 @@ async fn in_format_7_the_second_approval_is_announced_for_after_the_merge() {
 #[tokio::test]
 async fn a_freeze_is_announced_before_the_merge_and_is_the_step_after_it() {
     let mut team = on_merge_team(true, false).await;
+    let number = team.opens(ANA).await;
     team.freezes(true).await;
-    let number = team.reviewed_pull_request(ANA).await;
+    team.reviews(number, BOB).await;
     shows(&team, number, "frozen");
 
     team.squashes(number).await;

@@ -1,0 +1,17 @@
+//! How a broken rule is recorded.
+
+use plangate_findings::{BrokenRule, Detail, Finding, Parties, Reason};
+
+use super::workspace::Object;
+
+/// The finding that the `attribute` of a changed resource breaks the rule with a type and an id.
+pub(super) fn finding(
+    reason: Reason,
+    place: &Object<'_, '_>,
+    attribute: &str,
+    [kind, id]: [&str; 2],
+    parties: Parties,
+) -> Finding {
+    let rule = BrokenRule { attribute: attribute.to_owned(), kind: kind.to_owned(), id: id.to_owned(), parties };
+    Finding::at(reason, place.address()).with(Detail::Breaks(rule.into()))
+}
