@@ -127,7 +127,7 @@ def test_a_failed_plan_its_fix_twenty_approvals_a_failed_apply_its_retry_and_a_d
     # Its retry.
     outage.unlink()
     paula.click(".retry button")
-    wait_for(paula, "awaiting approval")
+    wait_for(paula, "needs approval")
     retried = paula.evaluate("location.href")
     assert "Approve and apply" not in read(paula, retried)
     read(ruben, link_in_slack("1 run awaiting approval"))
