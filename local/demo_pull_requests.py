@@ -131,6 +131,7 @@ class PullRequestChapters:
     def merge(self, pull: PullRequest) -> None:
         second_after(self.story.last_run()["proposed_at"])  # or the comment could go on to show the plan as the newest run
         self.comment(pull, self.github.merge(pull, "alice")[:7])  # on GitHub, the webhook comes long before the job
+        time.sleep(2)  # the pass that has written the comment still has to end
         self.plan(pull)
         self.story.git("pull", "--quiet")
 

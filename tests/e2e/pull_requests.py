@@ -4,6 +4,7 @@ the pipeline that plans each push."""
 import json
 import pathlib
 import subprocess
+import time
 
 from gate import PATIENCE, wait_until
 from local import deploy
@@ -106,6 +107,7 @@ class TeamRepository:
         self.comment(pull)
         self.forge.merge(pull, by, **how)
         self.comment(pull, pull.merge_commit[:7])
+        time.sleep(2)  # the pass that has written the comment still has to end
         return [one for one in self.pipeline.plans(pull, "--plan-once", role=role)["workspaces"] if one["affected"]]
 
     # -- what they see --------------------------------------------------------------------------------------------
