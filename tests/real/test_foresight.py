@@ -289,9 +289,9 @@ def remains(plan: Json, address: str) -> str:
     """What `project` says about a deletion."""
     alone = plan | {"resource_changes": [row for row in plan["resource_changes"] if row["address"] == address]}
     text = subprocess.run([PLANGATE, "project", "-"], input=json.dumps(alone), capture_output=True, text=True, check=True).stdout
-    found = re.search(r"\(remains\) += (.+)", text)
+    found = re.search(r"\(data\) += (?:what remains is )?(.+)", text)
     assert found, text
-    return found[1].replace("`", "")
+    return found[1].replace("`", "").replace("all lost:", "nothing:")
 
 
 @pytest.mark.parametrize("name", [name for name, case in DELETIONS.items() if "stops" not in case])
