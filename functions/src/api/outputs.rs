@@ -30,7 +30,7 @@ pub(crate) async fn read(context: &RequestContext<'_>, caller: &Caller, id: &str
         return Err(Refusal::new(Reason::NotPermitted, message).into());
     }
     known_workspace(store, &workspace).await?;
-    let Some(Head { current, changing }) = outputs::head(objects, &workspace).await? else {
+    let Some(Head { current, changing, .. }) = outputs::head(objects, &workspace).await? else {
         let message = "the workspace has not published any outputs yet. Outputs are published by each apply of the whole \
              configuration. If the plan has no changes, publish them with `plangate propose --again RUN \
              --make-current`";

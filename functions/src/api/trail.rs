@@ -17,7 +17,8 @@ pub(crate) fn queries(
 ) -> Vec<SuggestedCommand> {
     let taken = from.minus_seconds(SESSION);
     let role = format!("role/plangate/break-glass/{workspace}-break-glass");
-    let (region, bucket, key) = (&spec.state.region, &spec.state.bucket, &spec.state.key);
+    let state = spec.applied_state();
+    let (region, bucket, key) = (&spec.state.region, &state.bucket, &state.key);
     let events = format!(
         "aws cloudtrail lookup-events --region {region} --start-time {taken} --end-time {to} \
          --lookup-attributes AttributeKey=EventName,AttributeValue=AssumeRole \

@@ -75,6 +75,12 @@ fn add_release(
             format!("plangate workspace acknowledge {workspace} --run RUN --note TEXT"),
         ),
     ];
+    let unsaved = record.and_then(|run| run.apply.as_ref()).filter(|apply| !apply.errored_state_is_partial());
+    if let Some(StoredObject { bucket, key, .. }) = unsaved.and_then(|apply| apply.errored_state.as_ref()) {
+        let what = "under the break-glass role, download the state that could not be saved, and push it \
+                    (docs/operate/recovery.md#recover-a-state-that-was-not-saved)";
+        view.steps.insert(2, step(what, format!("aws s3api get-object --bucket {bucket} --key {key} errored.tfstate")));
+    }
     view.next_step = Some(format!(
         "plangate does not know which changes `{run}` applied: check the infrastructure, propose a plan-only run, \
          then run `plangate workspace acknowledge {workspace} --run RUN --note TEXT`"

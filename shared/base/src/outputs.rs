@@ -136,6 +136,9 @@ pub struct Head {
     /// A later run whose apply changes outputs, and has not published them.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub changing: Option<RunId>,
+    /// The digest of the state that the outputs are from, if others can write that state.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub state: Option<Digest>,
 }
 
 /// What a run gets of a workspace that it may want to read.
@@ -145,7 +148,7 @@ pub struct Head {
 pub enum Offered<T> {
     /// The workspace's outputs.
     Published(T),
-    /// No outputs, because the workspace has not published any.
+    /// No outputs, because the workspace has not published those of its present state.
     Unpublished,
     /// No outputs, because the workspace does not exist or does not list the reader in `output_readers`.
     NotPermitted,
@@ -161,7 +164,7 @@ impl<T> Offered<T> {
     pub const fn get(&self) -> Result<&T, &'static str> {
         match self {
             Self::Published(outputs) => Ok(outputs),
-            Self::Unpublished => Err("has published no outputs yet: apply it first"),
+            Self::Unpublished => Err("has published no outputs of its present state yet: apply it first"),
             Self::NotPermitted => Err("does not exist, or does not list this workspace in `output_readers`"),
             Self::TooLarge => {
                 Err("has too many outputs: together, the workspaces under `reads` exceed the limit of 8 MiB per run")
@@ -190,13 +193,13 @@ pub struct Offer {
     pub name: String,
     /// The version of the workspace's outputs.
     pub outputs: Offered<Publication>,
-    /// The state from which the runner reads the outputs directly, if both workspaces are in side-by-side mode
-    /// (`beside`).
+    /// The state from which the runner reads the outputs directly after another tool has written it, if both
+    /// workspaces have `beside` or `backend`.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub live: Option<LiveState>,
 }
 
-/// A state that another tool applies, with the rules by which its workspace would publish outputs.
+/// A state that another tool can write, with the rules by which its workspace would publish outputs.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct LiveState {
@@ -225,6 +228,9 @@ pub struct OutputsRead {
     /// Whether the outputs have changed since the last applied run read them.
     #[serde(skip_serializing_if = "std::ops::Not::not", default)]
     pub changed: bool,
+    /// Whether they came directly from a state that plangate did not write. `outputs` then names the run that read them.
+    #[serde(skip_serializing_if = "std::ops::Not::not", default)]
+    pub live: bool,
 }
 
 impl std::fmt::Display for OutputsRead {

@@ -11,7 +11,7 @@ pub mod inventory;
 pub mod last_applied;
 pub mod migration;
 pub mod news;
-mod only_copy;
+pub(crate) mod only_copy;
 pub mod outputs;
 pub mod owned_objects;
 pub mod pauses;

@@ -123,6 +123,8 @@ details! {
     RepeatsPartOfStopped(String) = "a part of " for StoppedChange,
     /// The run may bring back this stopped change.
     RepeatsStopped(String) = "" for StoppedChange,
+    /// The plan has the outputs of this workspace, whose state was written outside plangate.
+    OutsideOutputs(String) = "the outputs of " for StateWrittenOutside,
     /// What has happened, in words for people. No decision depends on it. Old record formats use the last two codes in place of others.
     Cause(String) = "" for StateWrittenOutside | UpstreamChanged | MergeOutdated | CommitUnreviewed | MergedByBot
         | PullRequestBypassed | WorkspacePaused | EngineChanged | DriftPresent | ProviderNotAllowed,

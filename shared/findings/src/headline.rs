@@ -83,9 +83,12 @@ fn from_detail(finding: &Finding, general: Headline) -> Option<Headline> {
         )),
         (_, Detail::UsedBy(users)) => general.saying(format!("It is still used by {}", inert(users))),
         (_, Detail::UsedElsewhere(count)) => general.saying(format!("{} it", other_workspaces_use(*count))),
-        (_, Detail::UnknownStateOrigin) => general.saying(
-            "plangate has applied no full plan since the state was migrated, or since an apply whose result is unknown",
-        ),
+        (_, Detail::UnknownStateOrigin) => {
+            general.saying("plangate has not fully applied to this state yet, or its last result is unknown")
+        }
+        (_, Detail::OutsideOutputs(workspace)) => {
+            general.saying(format!("The outputs of {} come from a state that plangate did not write", code(workspace)))
+        }
         (_, Detail::DefaultRegion(region)) => {
             let text = format!(
                 "New resources go to the default region {}, but provider {} has all its other resources elsewhere. Set the provider's `region`",

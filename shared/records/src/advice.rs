@@ -381,6 +381,7 @@ impl<'a> Adviser<'a> {
                 | Reason::BackendMismatch
                 | Reason::PolicyForbidden
                 | Reason::StateNotAdopted
+                | Reason::StateMissing
                 | Reason::DestroyNotPermitted,
             ) => Vec::new(),
             Some(Reason::WorkspaceReserved) => now.reserved_for.map_or_else(again, |id| self.reserved(id)),

@@ -4,6 +4,7 @@
 
 pub mod approval_budget;
 pub mod aws_roles;
+pub mod backend;
 pub mod changed_fields;
 pub mod effect;
 pub mod environment;

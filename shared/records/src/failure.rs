@@ -157,6 +157,10 @@ coded_enum! {
         /// docs/guides/migrating.md#migration-status.
         StateNotAdopted = "state-not-adopted" =>
             "an administrator must run `plangate repo adopt --verify` in the repository, with `--replace` if the workspace has left; then propose again",
+        /// The workspace's own S3 backend has no state, and the workspace was not started empty. See
+        /// docs/guides/keeping-state.md#if-the-state-is-missing.
+        StateMissing = "state-missing" =>
+            "restore the state, or correct its location with `plangate repo init DIRECTORY`; if the root module is new, an administrator runs `plangate repo adopt DIRECTORY --empty`",
         /// The workspace's list of people who can sign approvals is invalid or cannot be read.
         ApproversInvalid = "approvers-invalid" => "run `plangate approvers show`, and fix the version of the approver list named in the error; if Parameter Store did not respond, propose again",
         /// The workspace requires signed approvals, and the run has too few, or its plan file was not made from the

@@ -222,7 +222,7 @@ impl MigrationRecord {
         }
     }
 
-    /// Records that side-by-side mode has ended. It has read the state at `source`.
+    /// Records that the workspace no longer reads the state at `source` where it is, side by side or in place.
     pub fn end_beside(&mut self, source: String) {
         // Release 0.6 let the mode begin after a migration.
         self.awaits_export = self.holds_only_copy(false);
@@ -230,6 +230,12 @@ impl MigrationRecord {
         if !self.is(MigrationStatus::Left) {
             self.status = Some(MigrationStatus::AwaitingState);
         }
+    }
+
+    /// Records that the workspace applies in the team's own backend, so that no migration is under way.
+    pub fn keep_in_place(&mut self) {
+        // A later adoption has to overwrite the copy that an earlier one has left.
+        *self = Self { replaceable: std::mem::take(&mut self.replaceable), ..Self::default() };
     }
 
     /// Records that the state with this `digest` is about to be copied, over the one that `replaces` names.

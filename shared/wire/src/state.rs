@@ -106,8 +106,8 @@ pub struct MigrationRequest {
 pub struct MigrationAnswer {
     /// The workspace's migration.
     pub migration: MigrationRecord,
-    /// Whether plangate may hold the only current copy of a migrated state. The workspace can then be neither deleted nor put
-    /// into side-by-side mode. Only `GET` returns it.
+    /// Whether plangate may hold the only current copy of a migrated state, or of one that an apply could not save in the
+    /// workspace's `backend`. The workspace can then be neither deleted nor put into side-by-side mode. Only `GET` returns it.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub only_copy: Option<bool>,
     /// Whether the workspace has no state, awaits none, and was not started empty. Only `GET` returns it.

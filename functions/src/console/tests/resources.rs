@@ -13,7 +13,8 @@ const GROUP: &str = "aws_security_group.db";
 impl World {
     /// Publishes resources, and indexes them as the end of an apply does.
     pub(super) async fn publish(&self, workspace: &WorkspaceId, run: &RunId, resources: &Value) {
-        let head = Head { current: Publication { run: run.clone(), digest: Digest::of(b"") }, changing: None };
+        let head =
+            Head { current: Publication { run: run.clone(), digest: Digest::of(b"") }, changing: None, state: None };
         self.objects.replace(&inventory_key(workspace, run), resources.to_string().as_bytes());
         self.objects.replace(&outputs_head_key(workspace), &serde_json::to_vec(&head).unwrap());
         readers::index_publication(&StepContext { format: RecordFormat::NEWEST, ..self.context() }, workspace)
@@ -153,7 +154,7 @@ async fn the_search_finds_by_address_id_arn_and_message() {
 async fn what_an_earlier_release_has_published_is_found_by_its_address() {
     let (world, session) = with_reader().await;
     let run = world.applied(1, "A change", json!([])).await;
-    let head = Head { current: Publication { run: run.clone(), digest: Digest::of(b"") }, changing: None };
+    let head = Head { current: Publication { run: run.clone(), digest: Digest::of(b"") }, changing: None, state: None };
     world.objects.replace(&outputs_head_key(&workspace()), &serde_json::to_vec(&head).unwrap());
     world.objects.replace(&resources_key(&workspace(), &run), json!([GROUP]).to_string().as_bytes());
 

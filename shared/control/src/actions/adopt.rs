@@ -101,6 +101,7 @@ async fn after_adoption(
 ) -> Result<MigrationRecord, Error> {
     let refuse = |message: &str| Err(Refusal::new(Reason::NotAdoptable, message).into());
     require_own_state(spec)?;
+    migrate::require_sealed_state(spec, Reason::NotAdoptable)?;
     // A canceled plan can still hold the lock. Its apply would refuse the new state.
     if matches!(lock.lock.lock, LockState::Quarantined { .. }) || is_applying(store, &tracker.workspace).await? {
         return refuse("an apply is running, or the workspace is quarantined");

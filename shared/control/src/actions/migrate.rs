@@ -33,7 +33,12 @@ pub async fn read(store: &dyn Store, caller: &Caller, workspace: &WorkspaceId) -
     let (_, known, mut row) = MigrationRow::load_with_sources(store, workspace).await?;
     let only_copy = Some(row.holds_only_copy(store, &known.tracker).await?);
     show_beside(&spec, &mut row.migration);
-    let undecided = row.is_undecided() && known.tracker.seen_digest().is_none();
+    let tracker = &known.tracker;
+    let is_open = match spec.backend {
+        Some(_) => !tracker.starts_empty && tracker.applied.is_none() && tracker.external_change.is_none(),
+        None => row.is_undecided(),
+    };
+    let undecided = is_open && tracker.seen_digest().is_none();
     Ok(MigrationAnswer { migration: row.migration, only_copy, undecided })
 }
 
@@ -52,17 +57,23 @@ pub async fn record(
     let idempotent = IdempotentRequest::new(caller.person(), &request.request_id, &(workspace, request), now)?;
 
     let migration = commit(store, workspace.as_str(), async || {
-        let (mut lock, known, mut row) = load(store, workspace).await?;
+        let (mut lock, mut known, mut row) = load(store, workspace).await?;
         if idempotent.first_answer(store).await?.is_some() {
             return Ok(Attempt::Done(row.migration));
+        }
+        let spec = known_workspace(store, workspace).await?;
+        let starts_in_place = spec.backend.is_some() && request.step == MigrationStep::StartEmpty {};
+        if !starts_in_place {
+            require_sealed_state(&spec, Reason::WrongMigrationStatus)?;
         }
         let before = row.migration.status;
         let recorded = row.migration.record(request.step, known.tracker.seen_digest().is_some());
         recorded.map_err(|error| Refusal::new(Reason::WrongMigrationStatus, error.to_string()))?;
         row.fit(format);
+        known.tracker.starts_empty |= starts_in_place;
 
         let mut events = Vec::new();
-        if row.migration.status != before && format.allows(Feature::Migrations) {
+        if (row.migration.status != before || starts_in_place) && format.allows(Feature::Migrations) {
             events.push(EventKind::MigrationRecorded { migration: row.migration.status });
         }
         // The freeze also stops plans of the outdated state, and still holds after a downgrade.
@@ -72,7 +83,8 @@ pub async fn record(
             events.push(EventKind::Frozen { reason });
         }
 
-        let mut writes = vec![row.put()?, lock.put()?, known.check(), idempotent.write("recorded")?];
+        let tracker = if starts_in_place { known.put()? } else { known.check() };
+        let mut writes = vec![row.put()?, lock.put()?, tracker, idempotent.write("recorded")?];
         if !events.is_empty() {
             let mut ledger = ChainRow::of_workspace(store, workspace).await?;
             events.into_iter().try_for_each(|event| ledger.append(now, caller.actor(), event).map(drop))?;
@@ -86,6 +98,18 @@ pub async fn record(
         cancel_open_runs(context, caller, workspace, "the workspace has left plangate").await?;
     }
     Ok(migration)
+}
+
+/// Refuses with `reason` if the workspace keeps its state in the team's backend, where there is nothing to copy or to give back.
+pub(super) fn require_sealed_state(spec: &WorkspaceSpec, reason: Reason) -> Result<(), Refusal> {
+    let Some(backend) = &spec.backend else { return Ok(()) };
+    let message = format!(
+        "`{}` keeps its state at `{}`. To leave plangate, delete the workspace. To copy the state into plangate, see \
+         docs/guides/keeping-state.md#seal-the-state-later",
+        spec.name,
+        backend.location().url()
+    );
+    Err(Refusal::new(reason, message))
 }
 
 /// Reads the migration with the items that it can be derived from.

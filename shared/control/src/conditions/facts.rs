@@ -14,6 +14,7 @@ use crate::table::prefetch::PrefetchedStore;
 use crate::workspaces::apply_history::ApplyHistory;
 use crate::workspaces::branch_facts::BranchFacts;
 use crate::workspaces::migration::MigrationRow;
+use crate::workspaces::outputs;
 use crate::workspaces::state_origin::{StateOrigin, state_origin};
 use crate::workspaces::state_tracker::StateTrackerRow;
 use crate::workspaces::upstream::state_of_change;
@@ -69,5 +70,6 @@ async fn load(context: &StepContext<'_>, run: &Run) -> Result<RecordedFacts, Err
     // Only a run with a recorded pull request is checked again before its apply.
     let is_waiting =
         run.pull_request().is_some() && branch.as_ref().is_some_and(|facts| facts.awaited(run, now).is_some());
-    Ok(RecordedFacts { state, upstream, branch, is_waiting })
+    let outside_outputs = outputs::written_outside(store, run).await?;
+    Ok(RecordedFacts { state, outside_outputs, upstream, branch, is_waiting })
 }

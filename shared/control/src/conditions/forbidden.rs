@@ -32,6 +32,11 @@ pub(crate) async fn check(
             "the workspace has been switched to side-by-side mode (`beside`), so plangate cannot apply",
         )));
     }
+    // The plan file has the backend's settings, so its apply would take the former locks.
+    if spec.backend.as_ref() != run.kept_backend() {
+        let detail = "the workspace's `backend` has changed since this plan was made";
+        return Ok(Some(failure(FailureReason::ApplyNotStarted, detail)));
+    }
     let current = stored_policy(store, &spec.policy).await?;
     let shown = run.guardrails.as_ref().map_or(&[][..], |outcome| &outcome.forbid);
 

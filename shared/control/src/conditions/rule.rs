@@ -18,6 +18,8 @@ const MAX_VIOLATIONS_PER_CONDITION: usize = 10;
 #[derive(Debug)]
 pub(crate) struct RecordedFacts {
     pub(crate) state: StateOrigin,
+    /// The workspaces whose outputs the plan has read, and whose states were written outside plangate, by name.
+    pub(crate) outside_outputs: Vec<String>,
     /// The upstream workspaces that the run's merges affect, and those that it waited for, by name.
     pub(crate) upstream: Vec<(String, UpstreamState)>,
     /// `None` if no pull request proposed the run.
@@ -32,6 +34,7 @@ pub(crate) struct RecordedFacts {
 pub(crate) enum Violation {
     OutsideWrite(RunId),
     StateOfUnknownOrigin,
+    OutsideOutputs(String),
     Upstream(String, UpstreamState),
     /// This later change of the branch was not reviewed.
     Superseded(BranchChange),
@@ -44,12 +47,14 @@ pub(crate) enum Violation {
 
 /// Returns why a run cannot be auto-approved. Empty only if all four conditions hold.
 pub(crate) fn violations(facts: &RecordedFacts) -> Vec<Violation> {
-    // 1. plangate wrote the state.
+    // 1. plangate wrote the state, and those whose outputs the plan has read.
     let mut found = match &facts.state {
         StateOrigin::Plangate => Vec::new(),
         StateOrigin::Outside(noticed_by) => vec![Violation::OutsideWrite(noticed_by.clone())],
         StateOrigin::Unknown => vec![Violation::StateOfUnknownOrigin],
     };
+    let sources = facts.outside_outputs.iter().take(MAX_VIOLATIONS_PER_CONDITION);
+    found.extend(sources.cloned().map(Violation::OutsideOutputs));
 
     // 2. Each upstream workspace still has the change.
     let lacking = facts.upstream.iter().filter(|(_, state)| *state != UpstreamState::Applied);
@@ -116,7 +121,7 @@ impl Violation {
         let reason = match self {
             // Older releases do not know the codes below.
             _ if !format.allows(Feature::CleanMerges) => Reason::DriftPresent,
-            Self::OutsideWrite(_) | Self::StateOfUnknownOrigin => Reason::StateWrittenOutside,
+            Self::OutsideWrite(_) | Self::StateOfUnknownOrigin | Self::OutsideOutputs(_) => Reason::StateWrittenOutside,
             Self::Upstream(..) => Reason::UpstreamChanged,
             Self::Superseded(_) | Self::Reverted(_) | Self::UnknownHead => Reason::MergeOutdated,
             Self::Included(change) if change.arrival == Arrival::ByBot => Reason::MergedByBot,
@@ -124,6 +129,7 @@ impl Violation {
         };
         Finding::plan(reason).with(match self {
             Self::StateOfUnknownOrigin => Detail::UnknownStateOrigin,
+            Self::OutsideOutputs(name) => Detail::OutsideOutputs(name.clone()),
             _ => Detail::Cause(self.to_string()),
         })
     }
@@ -134,6 +140,7 @@ impl fmt::Display for Violation {
         match self {
             Self::OutsideWrite(run) => write!(f, "{run} found a state that plangate did not write"),
             Self::StateOfUnknownOrigin => f.write_str("no full run has been applied to this state yet"),
+            Self::OutsideOutputs(name) => write!(f, "it reads `{name}`, whose state was written outside plangate"),
             Self::Upstream(name, state) => match state {
                 UpstreamState::RolledBack(run) => write!(f, "the change was rolled back in `{name}` by {run}"),
                 UpstreamState::Overwritten(run) => write!(f, "{run} has since changed the same resources in `{name}`"),

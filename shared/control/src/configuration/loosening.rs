@@ -160,8 +160,10 @@ async fn of_workspace(
 ) -> Result<Vec<Effect>, Error> {
     let Ok(id) = after.id.parse::<WorkspaceId>() else { return Ok(Vec::new()) };
     let new: WorkspaceSpec = spec(after)?;
-    let ends_trial = new.beside.is_none() && readable::<WorkspaceSpec>(before).is_some_and(|old| old.beside.is_some());
-    if !ends_trial && !is_live(store, &id, &new.state).await? {
+    // Either lets it apply to infrastructure that exists, whatever its runs have seen.
+    let gains_state = readable::<WorkspaceSpec>(before)
+        .is_some_and(|old| (old.beside.is_some() && new.beside.is_none()) || old.backend != new.backend);
+    if !gains_state && !is_live(store, &id, &new.applied_state()).await? {
         return Ok(Vec::new());
     }
     let new_policy = documents::readable_policy(store, &new.policy).await?;

@@ -42,7 +42,7 @@ pub(crate) async fn live_among(
         for workspace in workspaces {
             let invalid =
                 |_| Error::RecordInvalid { what: "a workspace", error: format!("`{}` is not an id", workspace.id) };
-            let state = workspace_spec(workspace.spec.clone())?.state;
+            let state = workspace_spec(workspace.spec.clone())?.applied_state();
             places.push((workspace.id.parse().map_err(invalid)?, applied_state_key(&state)));
         }
         let (ids, marks): (Vec<WorkspaceId>, BTreeSet<Key>) = places.iter().cloned().unzip();

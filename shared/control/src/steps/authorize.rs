@@ -340,6 +340,7 @@ async fn apply_order(
     let pinned = run.pinned.as_ref().ok_or_else(|| invalid("it was not prepared"))?;
     let plan = run.plan.as_ref().ok_or_else(|| invalid("it has no plan"))?;
     let mut order = orders::unapproved(objects, run, pinned, Phase::Apply, ordered_at, plan.expires_at).await?;
+    let live = plan.reads.iter().filter(|read| read.live);
     order.approved = Some(ApprovedPlan {
         artifact: plan.artifact.clone(),
         projection,
@@ -347,6 +348,7 @@ async fn apply_order(
         public_values: policy.public_values.clone(),
         lock_file: plan.lock_file.clone(),
         state: plan.state.clone(),
+        live_outputs: live.map(|read| (read.workspace.clone(), read.outputs.digest)).collect(),
     });
     orders::bytes(&order)
 }

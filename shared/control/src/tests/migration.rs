@@ -1,6 +1,7 @@
 //! The status of a migration: what sets it, and what it lets runs do. The CLI's tests explore the orders of its commands.
 
 mod first_applies;
+mod in_place;
 mod old_states;
 
 use plangate_base::digest::Digest;

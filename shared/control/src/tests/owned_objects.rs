@@ -47,7 +47,7 @@ fn claim(bucket: &str) -> Claim {
 /// Publishes the policies of these buckets, as the runner of an apply does.
 fn publish(world: &World, workspace: &WorkspaceId, run: &RunId, buckets: &[&str]) {
     let objects: BTreeSet<Digest> = buckets.iter().map(|bucket| claim(bucket).object).collect();
-    let head = Head { current: Publication { run: run.clone(), digest: Digest::of(b"") }, changing: None };
+    let head = Head { current: Publication { run: run.clone(), digest: Digest::of(b"") }, changing: None, state: None };
     world.objects.replace(&objects_key(workspace, run), &serde_json::to_vec(&objects).unwrap());
     world.objects.replace(&outputs_head_key(workspace), &serde_json::to_vec(&head).unwrap());
 }

@@ -56,7 +56,7 @@ pub(super) fn publish(world: &World, run: &RunId, changing: Option<&RunId>) -> P
     let values = [("vpc".to_owned(), Output { value: json!("one"), kind: json!("string") })].into();
     let outputs = Outputs { salt: "s".into(), values, withheld: [("password".into(), Withheld::Sensitive)].into() };
     let current = Publication { run: run.clone(), digest: outputs.digest() };
-    let head = Head { current: current.clone(), changing: changing.cloned() };
+    let head = Head { current: current.clone(), changing: changing.cloned(), state: None };
     world.objects.replace(&outputs_key(&world.workspace, run), &outputs.bytes());
     world.objects.replace(&outputs_head_key(&world.workspace), &serde_json::to_vec(&head).unwrap());
     current

@@ -41,7 +41,7 @@ async fn uses(world: &World, number: u8, version: u8, identifiers: &[&str]) {
         world.put(DocumentKind::Workspace, workspace.as_str(), World::spec(workspace.as_str(), &name, &name)).await;
     }
     let digests = Vec::from_iter(identifiers.iter().map(|text| Digest::of(text.as_bytes())));
-    let head = Head { current: Publication { run: run.clone(), digest: Digest::of(b"") }, changing: None };
+    let head = Head { current: Publication { run: run.clone(), digest: Digest::of(b"") }, changing: None, state: None };
     world.objects.replace(&uses_key(&workspace, &run), &serde_json::to_vec(&digests).unwrap());
     world.objects.replace(&outputs_head_key(&workspace), &serde_json::to_vec(&head).unwrap());
     index_publication(&world.context(at(0)), &workspace).await.unwrap();

@@ -434,6 +434,7 @@ impl World {
         };
         let mut receipt = self.receipt(run, Phase::Plan);
         receipt.planned = Some(Planned {
+            live_outputs: BTreeMap::new(),
             exit_code,
             artifact: object(&order.sealed.bucket, artifact_key(run), b"artifact"),
             document: object(BUCKET, key, document.as_bytes()),

@@ -161,7 +161,7 @@ pub(crate) fn has_leave_freeze(lock: &Lock) -> bool {
 pub(crate) async fn record_apply(store: &dyn Store, run: &Run, is_unknown: bool) -> Result<Option<Write>, Error> {
     let mut row = MigrationRow::load(store, &run.workspace).await?;
     let before = row.migration.clone();
-    if let Some(apply) = finished_apply(run, is_unknown).filter(|_| row.is_stored()) {
+    if let Some(apply) = finished_apply(run, is_unknown).filter(|_| row.is_stored() && run.kept_backend().is_none()) {
         row.migration.record_apply(apply);
     }
     (row.migration != before).then(|| row.put()).transpose()

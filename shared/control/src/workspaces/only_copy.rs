@@ -24,8 +24,11 @@ impl MigrationRow {
         Ok((lock, known, row))
     }
 
-    /// Whether plangate may hold the only current copy of the migrated state.
+    /// Whether plangate may hold the only current copy of the migrated state, or of one that an apply could not save.
     pub(crate) async fn holds_only_copy(&self, store: &dyn Store, tracker: &StateTracker) -> Result<bool, Error> {
+        if tracker.unsaved.is_some() {
+            return Ok(true);
+        }
         if self.migration.status.is_none() {
             return Ok(false);
         }
@@ -38,7 +41,7 @@ impl MigrationRow {
 }
 
 /// Whether no run has seen a state, or the last apply has destroyed all that was in it.
-async fn is_state_empty(store: &dyn Store, tracker: &StateTracker) -> Result<bool, Error> {
+pub(crate) async fn is_state_empty(store: &dyn Store, tracker: &StateTracker) -> Result<bool, Error> {
     let Some(seen) = tracker.seen_digest() else { return Ok(true) };
     let Some(latest) = ApplyHistory::load(store, &tracker.workspace).await?.latest().cloned() else { return Ok(false) };
     let Some(RunRow { run, .. }) = RunRow::find(store, &latest).await? else { return Ok(false) };

@@ -1,7 +1,8 @@
 //! The outputs that workspaces have published. The control plane decides who gets them, and cannot write them.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
+use plangate_base::digest::Digest;
 use plangate_base::ids::WorkspaceId;
 use plangate_base::outputs::{
     HEAD_LIMIT, Head, LiveState, OUTPUTS_LIMIT, Offer, Offered, Outputs, OutputsRead, Publication, SOURCES_LIMIT,
@@ -19,6 +20,7 @@ use crate::ports::store::Store;
 use crate::table::rows::RunRow;
 use crate::workspaces::apply_history::ApplyHistory;
 use crate::workspaces::last_applied::last_applied;
+use crate::workspaces::state_origin::is_written_outside;
 
 fn invalid(error: impl ToString) -> Error {
     Error::RecordInvalid { what: "the outputs of a workspace", error: error.to_string() }
@@ -50,7 +52,7 @@ pub(crate) async fn published_names(objects: &dyn Objects, workspace: &Workspace
     Ok(read(objects, workspace, &head.current).await?.values.into_keys().collect())
 }
 
-/// Whether the readers of a workspace wait for outputs that an interrupted apply has not published.
+/// Whether the readers of a workspace wait for outputs that an interrupted apply or a write from outside has not published.
 pub(crate) async fn are_awaited(
     store: &dyn Store,
     objects: &dyn Objects,
@@ -59,6 +61,9 @@ pub(crate) async fn are_awaited(
 ) -> Result<bool, Error> {
     if spec.output_readers.is_empty() {
         return Ok(false);
+    }
+    if are_outdated(store, workspace, spec).await? {
+        return Ok(true);
     }
     match head(objects, workspace).await {
         Ok(Some(head)) => Ok(head.changing.is_some()),
@@ -72,6 +77,26 @@ pub(crate) async fn are_awaited(
         Err(Error::RecordInvalid { .. }) => Ok(true),
         Err(error) => Err(error),
     }
+}
+
+/// Whether a run has found that the team has written its own backend, and no full apply has followed.
+async fn are_outdated(store: &dyn Store, workspace: &WorkspaceId, spec: &WorkspaceSpec) -> Result<bool, Error> {
+    Ok(spec.backend.is_some() && is_written_outside(store, workspace).await?)
+}
+
+/// The names of the workspaces whose outputs `run` has read, and whose states were written outside plangate.
+pub(crate) async fn written_outside(store: &dyn Store, run: &Run) -> Result<Vec<String>, Error> {
+    let mut names = Vec::new();
+    for read in run.reads() {
+        // The tracker comes first, because it is small, and mostly decides.
+        let is_outside = read.live
+            || (is_written_outside(store, &read.workspace).await?
+                && existing_workspace(store, &read.workspace).await?.is_some_and(|source| source.backend.is_some()));
+        if is_outside {
+            names.push(read.name.clone());
+        }
+    }
+    Ok(names)
 }
 
 /// What each workspace under `reads` offers to `reader` now.
@@ -89,25 +114,26 @@ pub(crate) async fn offers(
             offers.push(Offer { name: workspace.to_string(), workspace, outputs: Offered::NotPermitted, live: None });
             continue;
         };
-        if spec.beside.is_some()
-            && let Some(live) = live_state(store, &source).await?
-        {
-            offers.push(Offer { workspace, name: source.name, outputs: Offered::Unpublished, live: Some(live) });
-            continue;
-        }
+        // Only such a reader's roles can read the state of another workspace.
+        let live = if spec.shared_state().is_some() { live_state(store, &source).await? } else { None };
+        let is_unpublished = match live {
+            Some(_) => source.beside.is_some(),
+            None => are_outdated(store, &workspace, &source).await?,
+        };
+
         let mut outputs = Offered::Unpublished;
-        if let Some(Head { current, .. }) = head(objects, &workspace).await? {
+        if !is_unpublished && let Some(Head { current, .. }) = head(objects, &workspace).await? {
             let bytes = objects.head(&outputs_key(&workspace, &current.run)).await?.map_or(0, |(bytes, _)| bytes);
             outputs = if bytes <= room { Offered::Published(current) } else { Offered::TooLarge };
             room = room.checked_sub(bytes).unwrap_or(room);
         }
-        offers.push(Offer { workspace, name: source.name, outputs, live: None });
+        offers.push(Offer { workspace, name: source.name, outputs, live });
     }
     Ok(offers)
 }
 
 async fn live_state(store: &dyn Store, source: &WorkspaceSpec) -> Result<Option<LiveState>, Error> {
-    let Some(location) = source.beside.clone() else { return Ok(None) };
+    let Some(location) = source.shared_state() else { return Ok(None) };
     let policy = stored_policy(store, &source.policy).await?;
     Ok(Some(LiveState {
         bucket: location.bucket,
@@ -119,11 +145,20 @@ async fn live_state(store: &dyn Store, source: &WorkspaceSpec) -> Result<Option<
 }
 
 /// What to record of the workspaces that the plan of `run` has read. `None` if one of them was not offered.
-pub(crate) fn recorded(run: &Run, read: &[WorkspaceId]) -> Option<Vec<OutputsRead>> {
+pub(crate) fn recorded(
+    run: &Run,
+    read: &[WorkspaceId],
+    live_outputs: &BTreeMap<WorkspaceId, Digest>,
+) -> Option<Vec<OutputsRead>> {
     let record = |workspace: &WorkspaceId| {
         let offer = run.sources.iter().find(|offer| offer.workspace == *workspace)?;
-        let outputs = offer.outputs.get().ok()?.clone();
-        Some(OutputsRead { workspace: workspace.clone(), name: offer.name.clone(), outputs, changed: false })
+        let live = live_outputs.get(workspace).filter(|_| offer.live.is_some());
+        let outputs = match live {
+            Some(digest) => Publication { run: run.id.clone(), digest: *digest },
+            None => offer.outputs.get().ok()?.clone(),
+        };
+        let name = offer.name.clone();
+        Some(OutputsRead { workspace: workspace.clone(), name, outputs, changed: false, live: live.is_some() })
     };
     read.iter().collect::<BTreeSet<_>>().into_iter().map(record).collect()
 }

@@ -1,6 +1,7 @@
 //! Whether plangate wrote the present state of a workspace.
 
-use plangate_base::ids::RunId;
+use plangate_base::ids::{RunId, WorkspaceId};
+use plangate_records::config::backend::KeptBackend;
 use plangate_records::failure::FailureReason;
 use plangate_records::run::Run;
 use plangate_records::run::state_tracker::{ExternalChange, StateTracker};
@@ -10,6 +11,7 @@ use crate::error::Error;
 use crate::ports::store::Store;
 use crate::table::rows::RunRow;
 use crate::workspaces::apply_history::ApplyHistory;
+use crate::workspaces::state_tracker::StateTrackerRow;
 
 /// Who wrote a state.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -32,21 +34,8 @@ pub(crate) async fn state_origin(
     let Some(planned) = run.plan.as_ref().map(|plan| &plan.state) else { return Ok(StateOrigin::Unknown) };
     let has_state = *planned != StateIdentity::None;
 
-    // The applies since the last full one, newest first, and that one.
-    let mut incomplete = Vec::new();
-    let mut last_full = None;
-    for id in history.newest_first().chain(&history.current) {
-        let Some(RunRow { run: apply, .. }) = RunRow::find(store, id).await? else { continue };
-        if apply.was_fully_applied() {
-            last_full = Some(apply);
-            break;
-        }
-        incomplete.push(apply);
-    }
-
-    if let Some(change) = &tracker.external_change
-        && !last_full.as_ref().is_some_and(|apply| has_ended_after(apply, change))
-    {
+    let (incomplete, last_full) = latest_applies(store, history).await?;
+    if let Some(change) = unanswered_change(tracker, last_full.as_ref()) {
         return Ok(StateOrigin::Outside(change.after.run.clone()));
     }
     let started_from =
@@ -58,7 +47,37 @@ pub(crate) async fn state_origin(
     let is_migrated = last_full.is_none()
         && has_state
         && !incomplete.last().is_some_and(|first| started_from(first, &StateIdentity::None));
-    Ok(if is_unsettled || is_migrated { StateOrigin::Unknown } else { StateOrigin::Plangate })
+    // The first apply in a team's backend needs a person, also if it creates the state.
+    let location = |run: &Run| run.kept_backend().map(KeptBackend::location);
+    let is_first_in_place = location(run).is_some() && last_full.as_ref().and_then(location) != location(run);
+    Ok(if is_unsettled || is_migrated || is_first_in_place { StateOrigin::Unknown } else { StateOrigin::Plangate })
+}
+
+/// Whether a run has noticed a write of the workspace's state from outside, and no full apply has followed.
+pub(crate) async fn is_written_outside(store: &dyn Store, workspace: &WorkspaceId) -> Result<bool, Error> {
+    let tracker = StateTrackerRow::load(store, workspace).await?.tracker;
+    if tracker.external_change.is_none() {
+        return Ok(false);
+    }
+    let (_, last_full) = latest_applies(store, &ApplyHistory::load(store, workspace).await?).await?;
+    Ok(unanswered_change(&tracker, last_full.as_ref()).is_some())
+}
+
+/// The applies since the last full one, newest first, and that one.
+async fn latest_applies(store: &dyn Store, history: &ApplyHistory) -> Result<(Vec<Run>, Option<Run>), Error> {
+    let mut incomplete = Vec::new();
+    for id in history.newest_first().chain(&history.current) {
+        let Some(RunRow { run: apply, .. }) = RunRow::find(store, id).await? else { continue };
+        if apply.was_fully_applied() {
+            return Ok((incomplete, Some(apply)));
+        }
+        incomplete.push(apply);
+    }
+    Ok((incomplete, None))
+}
+
+fn unanswered_change<'t>(tracker: &'t StateTracker, last_full: Option<&Run>) -> Option<&'t ExternalChange> {
+    tracker.external_change.as_ref().filter(|change| !last_full.is_some_and(|apply| has_ended_after(apply, change)))
 }
 
 /// Whether `run` ended after an outside write was noticed. Timestamps have whole seconds, so the states break a tie.

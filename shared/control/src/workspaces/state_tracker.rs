@@ -5,10 +5,12 @@ use plangate_base::ids::WorkspaceId;
 use plangate_base::time::Timestamp;
 use plangate_base::types::Phase;
 use plangate_records::audit::EventKind;
-use plangate_records::run::Run;
+use plangate_records::failure::FailureReason;
+use plangate_records::protocol::receipt::PhaseFailure;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::lock::LockState;
-use plangate_records::run::state_tracker::{ObservedState, StateComparison, StateTracker};
+use plangate_records::run::state_tracker::{ObservedState, StateComparison, StateTracker, UnsavedState};
+use plangate_records::run::{Run, failure};
 
 use crate::documents::live_workspaces::mark_destroyed;
 use crate::error::Error;
@@ -86,6 +88,18 @@ pub(crate) async fn compare_state(
     Ok((write, event))
 }
 
+/// The failure of a plan that has found no state in the team's own backend, unless none is expected there.
+pub(crate) async fn missing_state(store: &dyn Store, run: &Run) -> Result<Option<PhaseFailure>, Error> {
+    let Some(backend) = run.kept_backend() else { return Ok(None) };
+    let has_state = run.plan.as_ref().is_some_and(|plan| plan.state.digest().is_some());
+    if has_state || run.unlocks() || StateTrackerRow::load(store, &run.workspace).await?.tracker.starts_empty {
+        return Ok(None);
+    }
+    let detail =
+        format!("there is no state at `{}`, so this plan would create everything again", backend.location().url());
+    Ok(Some(failure(FailureReason::StateMissing, detail)))
+}
+
 /// Whether the run that holds the workspace's lock is applying.
 pub(crate) async fn is_applying(store: &dyn Store, workspace: &WorkspaceId) -> Result<bool, Error> {
     let LockState::Held { run } = LockRow::load(store, workspace).await?.lock.lock else { return Ok(false) };
@@ -116,6 +130,11 @@ pub(crate) async fn record_apply(
             row.tracker.record_apply(ObservedState { state, run, phase, from: apply.ordered_at, to: now });
         }
         _ => row.tracker.mark_unknown(run.id.clone()),
+    }
+    if unknown && run.kept_backend().is_some() {
+        let is_whole = apply.errored_state.is_some() && !apply.errored_state_is_partial();
+        let outdated = apply.state_after.clone().filter(|_| is_whole);
+        row.tracker.unsaved = Some(UnsavedState { run: run.id.clone(), outdated });
     }
     if !run.options.refresh_only {
         let item = store.get(&apply_history_key(&run.workspace)).await?;

@@ -13,6 +13,7 @@ use serde_json::Value;
 
 use crate::config::approval_budget::ApprovalBudget;
 use crate::config::aws_roles::{self, AwsRole, MOST_ROLES};
+use crate::config::backend::{KeptBackend, is_literal};
 use crate::config::environment::{self, EnvironmentVariable, MOST_VARIABLES};
 use crate::config::providers::ProviderSources;
 use crate::config::pull_requests::{ApplyTime, PullRequestRules};
@@ -127,6 +128,12 @@ impl StateLocation {
     pub fn lock_key(&self) -> String {
         format!("{}.tflock", self.key)
     }
+
+    /// The `LockID` of the state's lock in a DynamoDB table.
+    #[must_use]
+    pub fn lock_item(&self) -> String {
+        format!("{}/{}", self.bucket, self.key)
+    }
 }
 
 /// A secret input variable. The runner reads its value from an SSM parameter, with the workspace's role.
@@ -227,8 +234,12 @@ pub struct WorkspaceSpec {
     pub name: String,
     /// The OpenTofu or Terraform version that plans and applies.
     pub engine: Engine,
-    /// Where the workspace's state is stored in S3.
+    /// Where the workspace's state is stored in S3, unless it has `backend`.
     pub state: StateLocation,
+    /// Keeps the state in your own S3 backend, with your key and your locks. No two workspaces can have the same
+    /// location. See docs/guides/keeping-state.md.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub backend: Option<KeptBackend>,
     /// Turns on side-by-side mode: the location of a state that another tool still applies. While this is set, the
     /// workspace plans against that state and cannot apply. See docs/guides/migrating.md#side-by-side-mode.
     #[serde(skip_serializing_if = "Option::is_none", default)]
@@ -454,6 +465,12 @@ impl Engine {
         (major, minor)
     }
 
+    /// Whether its `s3` backend has `use_lockfile`.
+    #[must_use]
+    pub fn has_lock_file(&self) -> bool {
+        self.release() >= (1, 10)
+    }
+
     /// Whether `plan` has the option `-exclude`.
     #[must_use]
     pub fn can_exclude(&self) -> bool {
@@ -471,7 +488,19 @@ impl WorkspaceSpec {
     /// Where the other tool has the state, by these settings.
     #[must_use]
     pub fn old_location(&self) -> Option<String> {
-        self.beside.as_ref().map(StateLocation::url).or_else(|| self.old_state.clone())
+        self.shared_state().map(|state| state.url()).or_else(|| self.old_state.clone())
+    }
+
+    /// The state that runs read in the team's own bucket, side by side or in place. Others can write it.
+    #[must_use]
+    pub fn shared_state(&self) -> Option<StateLocation> {
+        self.beside.clone().or_else(|| self.backend.as_ref().map(KeptBackend::location))
+    }
+
+    /// The state that applies write.
+    #[must_use]
+    pub fn applied_state(&self) -> StateLocation {
+        self.backend.as_ref().map_or_else(|| self.state.clone(), KeptBackend::location)
     }
 
     /// Whether the review of a pull request can stand for the approval of its run.
@@ -510,8 +539,6 @@ impl WorkspaceSpec {
 
     fn validate_beside(&self) -> Result<(), SpecError> {
         let Some(beside) = &self.beside else { return Ok(()) };
-        // Both become part of an IAM policy.
-        let is_literal = |text: &str, limit| plain(text, limit) && !text.contains(['*', '?', ',', '$']);
         let is_foreign = !beside.bucket.starts_with("plangate-ws-") && beside.bucket != self.state.bucket;
 
         require(
@@ -523,6 +550,18 @@ impl WorkspaceSpec {
         require("beside.region", is_region(&beside.region), "must be the AWS region of the bucket")?;
         let has_name = self.engine_workspace.as_ref().is_none_or(|name| beside.in_engine_workspace(name).is_some());
         require("beside.key", has_name, "must be the full key, `env:/NAME/KEY`, because `engine_workspace` is set")
+    }
+
+    fn validate_backend(&self) -> Result<(), SpecError> {
+        let Some(backend) = &self.backend else { return Ok(()) };
+        let is_alone = self.beside.is_none() && self.old_state.is_none();
+        require("backend", is_alone, "cannot be combined with `beside` or `old_state`")?;
+        require("backend.bucket", backend.bucket != self.state.bucket, "must not be the bucket of `state`")?;
+        backend.validate(&self.engine)?;
+
+        let location = backend.location();
+        let has_name = self.engine_workspace.as_ref().is_none_or(|name| location.in_engine_workspace(name).is_some());
+        require("backend.key", has_name, "must be the full key, `env:/NAME/KEY`, because `engine_workspace` is set")
     }
 
     fn validate_shadow_review(&self) -> Result<(), SpecError> {
@@ -561,6 +600,7 @@ impl WorkspaceSpec {
         require("state.key", plain(&self.state.key, 512), "must be an S3 object key")?;
         require("state.region", plain(&self.state.region, 32), "must be an AWS region")?;
         self.validate_beside()?;
+        self.validate_backend()?;
         let is_location = self.old_state.as_deref().is_none_or(|location| plain(location, 1024));
         require("old_state", is_location, "must be a location such as `s3://BUCKET/KEY`, or `unknown`")?;
         let has_region = self.default_region.as_deref().is_none_or(is_default_region);

@@ -132,10 +132,17 @@ pub fn result_key(workspace: &WorkspaceId, run: &RunId) -> String {
     format!("results/{workspace}/{run}.json")
 }
 
-/// The key of the [`Head`](plangate_base::outputs::Head) of a workspace's outputs. It is the only object that is overwritten.
+/// The key of the [`Head`](plangate_base::outputs::Head) of a workspace's outputs. Each apply overwrites it.
 #[must_use]
 pub fn outputs_head_key(workspace: &WorkspaceId) -> String {
     format!("outputs/{workspace}/head.json")
+}
+
+/// The key of the object that names the workspace which applies the state at this place of a team's own backend. It ends like a
+/// head's, which every workspace can read.
+#[must_use]
+pub fn state_owner_key(bucket: &str, key: &str) -> String {
+    format!("outputs/states/{bucket}/{key}/head.json")
 }
 
 /// The key of the [`Outputs`](plangate_base::outputs::Outputs) that an apply has published.

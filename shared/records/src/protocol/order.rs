@@ -16,6 +16,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use crate::config::aws_roles::{self, AwsRole, DEFAULT_PROFILE, GATE_PROFILE};
+use crate::config::backend::KeptBackend;
 use crate::config::environment::{self, EnvironmentVariable};
 use crate::config::providers::ProviderSources;
 use crate::config::reads::RemoteState;
@@ -108,6 +109,9 @@ pub struct WorkOrder {
     pub engine: Engine,
     /// The location of the state.
     pub state: StateLocation,
+    /// The team's own backend, if `state` is in it.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub backend: Option<KeptBackend>,
     /// The state of another tool, which a plan-only run reads in place of `state`.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub beside: Option<StateLocation>,
@@ -162,7 +166,7 @@ pub struct Source {
     pub remote_states: Vec<RemoteState>,
     /// The workspace's outputs. The runner compares them with the outputs that the workspace itself published.
     pub outputs: Offered<Outputs>,
-    /// Where the runner reads the outputs itself, because another tool applies that workspace.
+    /// Where the runner reads the outputs itself, if another tool has written that workspace's state.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub live: Option<LiveState>,
 }
@@ -184,6 +188,9 @@ pub struct ApprovedPlan {
     pub lock_file: LockFile,
     /// The state that the plan was made against.
     pub state: StateIdentity,
+    /// The digests of the outputs that the plan has read directly from the states of other workspaces.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub live_outputs: BTreeMap<WorkspaceId, Digest>,
 }
 
 impl WorkOrder {
@@ -206,22 +213,28 @@ impl WorkOrder {
     }
 
     /// The settings of the `s3` backend, with the names and types that the engine uses (`R1`): the location of the
-    /// state, the sealed key, and a lock object beside the state.
+    /// state, with the team's key and locks, or else the sealed key and a lock object beside the state.
     #[must_use]
     pub fn backend_settings(&self) -> BTreeMap<&'static str, Value> {
+        let mut settings = self.backend.as_ref().map_or_else(|| self.sealed_settings(), KeptBackend::settings);
         let state = self.planned_state();
         let workspace = self.engine_workspace.as_deref().and_then(|name| state.in_engine_workspace(name));
-        let key = workspace.map_or(state.key.as_str(), |(_, key)| key);
-        let prefix = workspace.map(|(prefix, _)| ("workspace_key_prefix", Value::from(prefix)));
-        let settings = [
-            ("bucket", Value::from(state.bucket.as_str())),
-            ("key", Value::from(key)),
-            ("region", Value::from(state.region.as_str())),
-            ("use_lockfile", Value::from(true)),
-            ("encrypt", Value::from(true)),
-            ("kms_key_id", Value::from(self.sealed.key_arn.as_str())),
-        ];
-        settings.into_iter().chain(prefix).collect()
+
+        settings.insert("bucket", Value::from(state.bucket.as_str()));
+        settings.insert("key", Value::from(workspace.map_or(state.key.as_str(), |(_, key)| key)));
+        settings.insert("region", Value::from(state.region.as_str()));
+        settings.extend(workspace.map(|(prefix, _)| ("workspace_key_prefix", Value::from(prefix))));
+        settings
+    }
+
+    fn sealed_settings(&self) -> BTreeMap<&'static str, Value> {
+        let mut settings =
+            BTreeMap::from([("encrypt", Value::from(true)), ("kms_key_id", Value::from(self.sealed.key_arn.as_str()))]);
+        // Side by side, nothing is locked, so an engine without the setting can plan.
+        if self.beside.is_none() || self.engine.has_lock_file() {
+            settings.insert("use_lockfile", Value::from(true));
+        }
+        settings
     }
 
     /// The same settings as values of `-backend-config`: `name=value`.
@@ -243,6 +256,13 @@ impl WorkOrder {
         let mapped = self.aws_roles.iter().enumerate();
         let mapped = mapped.map(|(index, one)| (one.profile_name(index), one.assumed(self.phase).or(usual)));
         mapped.chain([(DEFAULT_PROFILE.to_owned(), usual), (GATE_PROFILE.to_owned(), None)]).collect()
+    }
+
+    /// The team's backend, as a projection shows it among the variables. No variable has such a name.
+    #[must_use]
+    pub fn shown_backend(&self) -> Option<PlanVariable> {
+        let value = Some(Value::from(self.backend.as_ref()?.summary()));
+        Some(PlanVariable { name: "backend.s3".to_owned(), source: VariableSource::Workspace, value })
     }
 
     /// The entries of `aws_roles` and `environment`, as a projection shows them among the variables. No variable has such a name.
@@ -276,9 +296,18 @@ impl WorkOrder {
             (Phase::Apply, Kind::PlanOnly, _) => return malformed("a plan-only run is never applied"),
             _ => return malformed("`approved` does not match the phase"),
         }
-        let only_observes = order.beside.is_some() || order.sources.iter().any(|source| source.live.is_some());
+        let reads_live = order.sources.iter().any(|source| source.live.is_some());
+        let only_observes = order.beside.is_some() || (reads_live && order.backend.is_none());
         if only_observes && order.kind != Kind::PlanOnly {
             return malformed("a workspace in side-by-side mode (`beside`) can only plan");
+        }
+        if let Some(backend) = &order.backend {
+            if order.beside.is_some() || backend.location() != order.state {
+                return malformed("`backend` does not have the state");
+            }
+            if let Err(error) = backend.validate(&order.engine) {
+                return malformed(&error.to_string());
+            }
         }
         if !order.default_region.as_deref().is_none_or(is_default_region) {
             return malformed("`default_region` is not a region");

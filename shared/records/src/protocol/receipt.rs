@@ -1,6 +1,8 @@
 //! Receipts, claims and apply results: the reports of a runner. They are read strictly, and the control plane compares
 //! them with the order.
 
+use std::collections::BTreeMap;
+
 use plangate_base::digest::Digest;
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::schema_tag;
@@ -190,6 +192,9 @@ pub struct Planned {
     /// The workspaces whose outputs the plan has read.
     #[serde(skip_serializing_if = "Vec::is_empty", default)]
     pub reads: Vec<WorkspaceId>,
+    /// Those of them whose outputs came directly from their states, each with the digest of these outputs.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty", default)]
+    pub live_outputs: BTreeMap<WorkspaceId, Digest>,
     /// The short-lived token in the plan that expires first.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub token: Option<ShortLivedToken>,

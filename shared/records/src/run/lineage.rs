@@ -7,6 +7,7 @@ use plangate_base::types::Phase;
 use plangate_findings::{Detail, Reason};
 use plangate_plan::setup::RepositoryFiles;
 
+use crate::config::backend::KeptBackend;
 use crate::run::lifecycle::Status;
 use crate::run::merges::IncludedMerge;
 use crate::run::provenance::{PullRequestSource, Renewal, RepeatedRun};
@@ -43,6 +44,12 @@ impl Run {
     #[must_use]
     pub fn is_beside(&self) -> bool {
         self.pinned.as_ref().is_some_and(|pinned| pinned.spec.beside.is_some())
+    }
+
+    /// The team's own backend, if the run's state is in it.
+    #[must_use]
+    pub fn kept_backend(&self) -> Option<&KeptBackend> {
+        self.pinned.as_ref()?.spec.backend.as_ref()
     }
 
     /// The pull request that has proposed the run.

@@ -1,10 +1,12 @@
 //! Locks on the state. A plan finds that of another process, so an approver knows that an apply would wait for it and fail. An apply
 //! can leave one behind, and a run with the option `unlock` removes it.
 
+use plangate_base::display::shell_word;
 use plangate_base::ids::WorkspaceId;
 use plangate_base::time::Timestamp;
 use plangate_base::types::is_lock_id;
 
+use crate::config::backend::KeptBackend;
 use crate::config::workspace::StateLocation;
 use crate::protocol::receipt::OrphanedLock;
 use crate::run::Run;
@@ -33,11 +35,23 @@ impl OrphanedLock {
 
     /// The command that removes the lock. One without a usable id is left to the account's administrator.
     #[must_use]
-    pub fn remove_command(&self, workspace: &WorkspaceId, state: &StateLocation) -> String {
+    pub fn remove_command(
+        &self,
+        workspace: &WorkspaceId,
+        state: &StateLocation,
+        backend: Option<&KeptBackend>,
+    ) -> String {
         if is_lock_id(&self.id) {
-            format!("plangate state unlock {workspace} {} --watch", self.id)
-        } else {
-            format!("aws s3api delete-object --bucket {} --key {}", state.bucket, state.lock_key())
+            return format!("plangate state unlock {workspace} {} --watch", self.id);
+        }
+        match backend.filter(|backend| !backend.takes_lock_file()).and_then(|backend| backend.dynamodb_table.as_ref()) {
+            Some(table) => {
+                let key = serde_json::json!({ "LockID": { "S": state.lock_item() } }).to_string();
+                format!("aws dynamodb delete-item --table-name {} --key {}", shell_word(table), shell_word(&key))
+            }
+            None => {
+                format!("aws s3api delete-object --bucket {} --key {}", state.bucket, shell_word(&state.lock_key()))
+            }
         }
     }
 
@@ -87,7 +101,8 @@ impl Run {
     /// The command that removes `lock` from the state of the run's workspace.
     #[must_use]
     pub fn remove_lock_command(&self, lock: &OrphanedLock) -> Option<String> {
-        Some(lock.remove_command(&self.workspace, &self.pinned.as_ref()?.spec.state))
+        let spec = &self.pinned.as_ref()?.spec;
+        Some(lock.remove_command(&self.workspace, &spec.applied_state(), spec.backend.as_ref()))
     }
 }
 

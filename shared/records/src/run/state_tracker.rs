@@ -81,6 +81,18 @@ pub struct AdoptedState {
     pub at: Timestamp,
 }
 
+/// A state that an apply may have failed to save in a team's own backend. Only the workspace's sealed bucket has it.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+#[schemars(rename = "known.v1.unsaved")]
+pub struct UnsavedState {
+    /// The run of that apply.
+    pub run: RunId,
+    /// The outdated state that the backend had afterwards. Absent if the apply has not reported a state to recover.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub outdated: Option<StateIdentity>,
+}
+
 /// The last recorded state of a workspace.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
@@ -112,6 +124,12 @@ pub struct StateTracker {
     /// infrastructure.
     #[serde(skip_serializing_if = "std::ops::Not::not", default)]
     pub was_beside: bool,
+    /// Whether a workspace with its own `backend` was started empty, and has had no state since.
+    #[serde(skip_serializing_if = "std::ops::Not::not", default)]
+    pub starts_empty: bool,
+    /// The state that an apply could not save in the workspace's `backend`, until it is recovered.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub unsaved: Option<UnsavedState>,
 }
 
 impl StateTracker {
@@ -129,6 +147,8 @@ impl StateTracker {
             external_change: None,
             adopted: None,
             was_beside: false,
+            starts_empty: false,
+            unsaved: None,
         }
     }
 
@@ -144,6 +164,16 @@ impl StateTracker {
         self.adopted = Some(adopted);
         // What a plan has seen of a replaced copy says nothing about the new one.
         self.seen.take_if(|seen| seen.state != StateIdentity::None);
+        self.revision += 1;
+    }
+
+    /// Records that the workspace uses another state from now on, because its `backend` has changed.
+    pub fn forget_state(&mut self) {
+        // The workspace still counts as having infrastructure.
+        self.was_beside |= self.adopted.take().is_some() || self.seen_digest().is_some();
+        self.seen = None;
+        self.external_change = None;
+        self.starts_empty = false;
         self.revision += 1;
     }
 
@@ -172,6 +202,9 @@ impl StateTracker {
     pub fn record_plan(&mut self, observed: ObservedState, revision: u64, applying: bool) -> StateComparison {
         if applying || revision != self.revision {
             return StateComparison::Unclear;
+        }
+        if self.unsettled.is_none() {
+            self.note_recovery(&observed.state);
         }
         if let StateIdentity::Present { digest, .. } = observed.state
             && let Some(adopted) = self.adopted.take()
@@ -207,6 +240,7 @@ impl StateTracker {
     pub fn record_apply(&mut self, observed: ObservedState) {
         self.unsettled = None;
         self.adopted = None;
+        self.note_recovery(&observed.state);
         self.record(observed);
     }
 
@@ -218,12 +252,20 @@ impl StateTracker {
 
     /// Ends the unknown result of an apply: a person has checked the state `observed`. Later changes are reported again.
     pub fn acknowledge(&mut self, observed: ObservedState) {
+        self.note_recovery(&observed.state);
         if self.unsettled.take().is_some() && self.seen.as_ref().is_none_or(|seen| seen.state != observed.state) {
             self.record(observed);
         }
     }
 
+    /// An unsaved state counts as recovered once a person has checked the apply, and the backend has a newer state.
+    fn note_recovery(&mut self, present: &StateIdentity) {
+        let is_newer = |outdated: &StateIdentity| present.digest().is_some() && present.digest() != outdated.digest();
+        self.unsaved.take_if(|unsaved| unsaved.outdated.as_ref().is_none_or(is_newer));
+    }
+
     fn record(&mut self, observed: ObservedState) {
+        self.starts_empty &= observed.state == StateIdentity::None;
         self.seen = Some(observed);
         self.revision += 1;
     }

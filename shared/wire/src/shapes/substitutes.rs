@@ -34,6 +34,7 @@ const RELATIVES: &[(&str, &str)] = &[
     ("policy-forbidden", "apply-not-started"),
     ("workspace-reserved", "apply-not-started"),
     ("state-not-adopted", "apply-not-started"),
+    ("state-missing", "plan-errored"),
     ("outputs-unavailable", "plan-errored"),
     ("output-withheld", "plan-errored"),
     ("outputs-changed", "state-identity-mismatch"),

@@ -7,6 +7,7 @@ use plangate_base::ids::WorkspaceId;
 use plangate_base::record_format::{Feature, RecordFormat};
 use plangate_records::config::workspace::WorkspaceSpec;
 use plangate_records::migration::is_unique_location;
+use plangate_records::run::state_tracker::StateTracker;
 use plangate_wire::Reason;
 
 use crate::documents::existing_workspace;
@@ -15,6 +16,7 @@ use crate::ports::store::{Item, Store, Write};
 use crate::table::keys::unique_key;
 use crate::table::rows;
 use crate::workspaces::migration::MigrationRow;
+use crate::workspaces::only_copy::is_state_empty;
 use crate::workspaces::state_tracker::{StateTrackerRow, is_applying};
 
 /// The writes for a workspace whose settings become `new`. `last` are its last ones, also if it `was_deleted`.
@@ -30,7 +32,13 @@ pub(super) async fn of_change(
     let (mut writes, mut claimed) = (Vec::new(), Vec::from_iter(new.old_location()));
     claimed.retain(|location| was_deleted || last_location.as_ref() != Some(location));
 
+    let kept_state = |spec: &WorkspaceSpec| spec.backend.as_ref().map(|backend| backend.location().url());
+    let last_kept = last.and_then(kept_state);
     match (last_beside, &new.beside) {
+        _ if last_kept != kept_state(new) => {
+            let source = new.old_state.clone().or(last_kept.clone());
+            writes.extend(move_backend(store, workspace, last_kept.is_some(), source, new).await?);
+        }
         (None, Some(_)) if last.is_some() => {
             writes.push(require_other_copy(store, workspace, new, "put into side-by-side mode").await?);
         }
@@ -62,6 +70,31 @@ pub(super) async fn of_change(
     Ok(writes)
 }
 
+/// The writes for a workspace whose `backend` begins, ends or gets another location. `source` is the state that it has to copy if it
+/// has neither `backend` nor `beside` afterwards.
+async fn move_backend(
+    store: &dyn Store,
+    workspace: &WorkspaceId,
+    had_backend: bool,
+    source: Option<String>,
+    new: &WorkspaceSpec,
+) -> Result<Vec<Write>, Error> {
+    let (_, mut known, mut row) = MigrationRow::load_with_sources(store, workspace).await?;
+    // A state that plangate has created has no migration, and no other copy either.
+    let has_own_state =
+        !had_backend && row.migration.status.is_none() && !is_state_empty(store, &known.tracker).await?;
+    if has_own_state || known.tracker.unsettled.is_some() || row.holds_only_copy(store, &known.tracker).await? {
+        return Err(only_copy_refusal(new, "given another `backend`", &known.tracker));
+    }
+
+    known.tracker.forget_state();
+    row.migration.keep_in_place();
+    if let Some(source) = source.filter(|_| new.shared_state().is_none()) {
+        row.migration.end_beside(source);
+    }
+    Ok(vec![known.put()?, row.put()?])
+}
+
 /// Refuses if plangate holds the only current copy of the workspace's migrated state. Returns the condition that this stays so.
 pub(super) async fn require_other_copy(
     store: &dyn Store,
@@ -73,12 +106,22 @@ pub(super) async fn require_other_copy(
     if !row.holds_only_copy(store, &known.tracker).await? {
         return Ok(row.check());
     }
-    let message = format!(
-        "the workspace `{}` cannot be {change}, because plangate may hold the only current copy of its migrated state. Give the state \
-         back first with `plangate repo leave` (docs/guides/migrating.md#leave-plangate)",
-        spec.name
-    );
-    Err(Refusal::new(Reason::WrongMigrationStatus, message).into())
+    Err(only_copy_refusal(spec, change, &known.tracker))
+}
+
+fn only_copy_refusal(spec: &WorkspaceSpec, change: &str, tracker: &StateTracker) -> Error {
+    let cause = match &tracker.unsaved {
+        Some(unsaved) => format!(
+            "only plangate may have the state after the apply of {}. Recover that state first \
+             (docs/operate/recovery.md#recover-a-state-that-was-not-saved)",
+            unsaved.run
+        ),
+        None => "plangate may hold the only current copy of its migrated state. Give the state back first with \
+                 `plangate repo leave` (docs/guides/migrating.md#leave-plangate)"
+            .to_owned(),
+    };
+    let message = format!("the workspace `{}` cannot be {change}, because {cause}", spec.name);
+    Refusal::new(Reason::WrongMigrationStatus, message).into()
 }
 
 async fn await_state(store: &dyn Store, workspace: &WorkspaceId, source: &str) -> Result<Option<Write>, Error> {

@@ -44,10 +44,10 @@ pub(super) async fn of_change(
             let last = (last.as_ref(), change.stored.is_some() && before.is_none());
             writes.extend(Box::pin(old_states::of_change(store, &workspace, last, new, format)).await?);
             match old {
-                Some(old) if state_value(&old.state) != state_value(&new.state) => {
-                    writes.extend(retirement::leave_state(store, &workspace, &old).await?);
+                Some(old) if state_value(&old.state) != state_value(&new.state) || old.backend != new.backend => {
+                    writes.extend(retirement::leave_state(store, &workspace, &old, new).await?);
                 }
-                None if change.stored.is_some() => writes.extend(retirement::bring_back(store, &workspace).await?),
+                None if change.stored.is_some() => writes.extend(retirement::bring_back(store, &workspace, new).await?),
                 None => writes.extend(creation::record(store, &workspace, format).await?),
                 Some(_) => {}
             }

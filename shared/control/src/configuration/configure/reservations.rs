@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 
 use plangate_base::ids::WorkspaceId;
 use plangate_records::config::DocumentKind;
-use plangate_records::config::workspace::{StateLocation, WorkspaceSpec};
+use plangate_records::config::workspace::WorkspaceSpec;
 use plangate_records::run::Run;
 use plangate_records::run::lock::LockState;
 use plangate_wire::Reason;
@@ -30,6 +30,7 @@ fn unique_values(spec: &WorkspaceSpec) -> Vec<(&'static str, String)> {
         ("apply_role", spec.apply_role.clone()),
         ("sealed_bucket", spec.sealed_bucket.clone()),
     ];
+    values.extend(spec.backend.as_ref().map(|backend| (STATE, state_value(&backend.location()))));
     if let Some(estate) = &spec.estate {
         values.push(("estate.plan_role", estate.plan_role.clone()));
         values.push(("estate.apply_role", estate.apply_role.clone()));
@@ -54,10 +55,10 @@ pub(super) async fn writes(
             if owner.as_str() == id {
                 continue;
             }
-            match new {
-                Some(new) if *name == STATE => check_free_state(store, &owner, &new.state).await?,
-                _ => return Err(not_unique(name).into()),
+            if *name != STATE {
+                return Err(not_unique(name).into());
             }
+            check_free_state(store, &owner, value).await?;
             item.version = reserved.version;
         }
         writes.push(Write::Put(item));
@@ -76,14 +77,14 @@ fn not_unique(name: &str) -> Refusal {
 }
 
 /// Checks that the workspace for which `state` is reserved does not use it any more, nor do its open runs.
-async fn check_free_state(store: &dyn Store, owner: &WorkspaceId, state: &StateLocation) -> Result<(), Error> {
+async fn check_free_state(store: &dyn Store, owner: &WorkspaceId, state: &str) -> Result<(), Error> {
+    let has_state = |spec: &WorkspaceSpec| unique_values(spec).iter().any(|(name, own)| *name == STATE && own == state);
     if let Some(document) = documents::get(store, DocumentKind::Workspace, owner.as_str()).await?
-        && state_value(&workspace_spec(document.spec)?.state) == state_value(state)
+        && has_state(&workspace_spec(document.spec)?)
     {
         return Err(not_unique(STATE).into());
     }
-    let uses =
-        |run: &Run| run.pinned.as_ref().is_some_and(|pinned| state_value(&pinned.spec.state) == state_value(state));
+    let uses = |run: &Run| run.pinned.as_ref().is_some_and(|pinned| has_state(&pinned.spec));
     let mut runs = open_runs::of_workspace(store, owner).await?;
     // A pull request can stay open for days, and its merge applies no plan that was made with other settings.
     runs.retain(|row| !row.run.collects_approvals());

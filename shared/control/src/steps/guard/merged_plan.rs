@@ -118,7 +118,12 @@ pub(super) async fn outdated(
     let digest = |offer: &Offer| offer.outputs.get().ok().map(|published| published.digest);
     let is_used = |old: &Offer| digest(old).is_none() || plan.reads.iter().any(|read| read.workspace == old.workspace);
     let offers = outputs::offers(store, objects, &run.workspace, spec).await?;
-    let has_changed = run.sources.iter().zip(&offers).any(|(old, new)| is_used(old) && digest(old) != digest(new));
+    // An apply can have published exactly what the plan has read from the state.
+    let was_read = |new: &Offer| {
+        plan.reads.iter().any(|read| read.workspace == new.workspace && Some(read.outputs.digest) == digest(new))
+    };
+    let differs = |(old, new): (&Offer, &Offer)| is_used(old) && digest(old) != digest(new) && !was_read(new);
+    let has_changed = run.sources.iter().zip(&offers).any(differs);
     Ok(has_changed.then_some(Outdated::OtherOutputs))
 }
 

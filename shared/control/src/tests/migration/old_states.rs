@@ -34,7 +34,7 @@ impl World {
     }
 
     /// Writes workspace `number` with these fields. The world's own is 5.
-    async fn sets_at(&self, format: u32, number: u8, fields: Value) -> Option<Reason> {
+    pub(super) async fn sets_at(&self, format: u32, number: u8, fields: Value) -> Option<Reason> {
         let id = WorkspaceId::new([number; 10]).to_string();
         let mut spec = match number {
             5 => Self::spec(&id, "payments", "sealed"),
@@ -55,7 +55,7 @@ impl World {
         self.sets_at(7, number, fields).await
     }
 
-    async fn deletes(&self, validate_only: bool) -> Option<Reason> {
+    pub(super) async fn deletes(&self, validate_only: bool) -> Option<Reason> {
         let (kind, id) = (DocumentKind::Workspace, self.workspace.as_str());
         let etag = documents::get(self, kind, id).await.unwrap().unwrap().etag;
         let request = DocumentDelete { request_id: format!("delete-{etag}").parse().unwrap(), etag, validate_only };
@@ -64,14 +64,14 @@ impl World {
     }
 
     /// What the uninstaller is told. A deletion must agree with it.
-    async fn holds_only_copy(&self) -> bool {
+    pub(super) async fn holds_only_copy(&self) -> bool {
         let answer = migrate::read(self, &self.caller("ana").await, &self.workspace).await.unwrap();
         let only_copy = answer.only_copy.unwrap();
         assert_eq!(self.deletes(true).await, REFUSED.filter(|_| only_copy));
         only_copy
     }
 
-    async fn exports(&self) {
+    pub(super) async fn exports(&self) {
         let exported = self.state(&self.workspace).digest();
         assert_eq!(self.records("administrator", "export", MigrationStep::Leave { exported }).await, None);
     }

@@ -412,7 +412,7 @@ impl Team {
         let outputs = Outputs { salt: "s".into(), values: BTreeMap::new(), withheld: BTreeMap::new() };
         let is_marked = is_killed && self.host.get().withheld != Some(Withheld::Interruptions);
         let current = Publication { run: run.id.clone(), digest: outputs.digest() };
-        let head = Head { current, changing: is_marked.then(|| run.id.clone()) };
+        let head = Head { current, changing: is_marked.then(|| run.id.clone()), state: None };
         self.world.objects.replace(&outputs_key(&run.workspace, &run.id), &outputs.bytes());
         self.world.objects.replace(&outputs_head_key(&run.workspace), &serde_json::to_vec(&head).unwrap());
         self.blocks_readers = is_killed;
@@ -525,6 +525,7 @@ impl Team {
                 bytes: document.len() as u64,
             };
             planned = Some(Planned {
+                live_outputs: BTreeMap::new(),
                 exit_code: if wanted == *estate { PlanExit::NoChanges } else { PlanExit::Changes },
                 artifact: object(&order.sealed.bucket, artifact_key(id)),
                 document: object("exchange", document_key(workspace, id)),

@@ -96,6 +96,7 @@ impl Class {
             | F::PolicyForbidden
             | F::WorkspaceReserved
             | F::StateNotAdopted
+            | F::StateMissing
             | F::OutputsChanged
             | F::EarlierRunFailed
             | F::ApprovalRevoked

@@ -90,6 +90,7 @@ pub(super) fn weaker_spec(before: &WorkspaceSpec, after: &WorkspaceSpec) -> Vec<
     let WorkspaceSpec {
         name,
         state,
+        backend,
         beside,
         default_region,
         plan_role,
@@ -159,6 +160,7 @@ pub(super) fn weaker_spec(before: &WorkspaceSpec, after: &WorkspaceSpec) -> Vec<
     let before_mirror = providers.as_ref().and_then(|providers| providers.network_mirror.clone());
     let replaced = [
         ("state", after.state != *state),
+        ("backend", after.backend != *backend),
         ("beside", after.beside.is_some() && after.beside != *beside),
         ("default_region", after.default_region != *default_region),
         ("plan_role", after.plan_role != *plan_role),
