@@ -1,6 +1,7 @@
 //! The services of AWS, under the role of the task. Nothing is read from a configuration file of the AWS SDK.
 
 mod large_objects;
+mod lock_table;
 
 use std::collections::BTreeMap;
 use std::future::Future;
@@ -16,6 +17,7 @@ use aws_credential_types::Credentials;
 use aws_credential_types::provider::SharedCredentialsProvider;
 use aws_sdk_s3::config::{SharedAsyncSleep, SharedHttpClient};
 use aws_sdk_s3::error::{ProvideErrorMetadata, SdkError};
+use aws_sdk_s3::operation::get_object::GetObjectError;
 use aws_sdk_s3::primitives::ByteStream;
 use aws_sdk_s3::types::ServerSideEncryption;
 use aws_smithy_http_client::tls;
@@ -28,7 +30,7 @@ use plangate_records::protocol::order::Sealed;
 use plangate_records::protocol::receipt_keys::RECEIPT_SIGNATURE;
 use tokio::runtime::{Builder, Handle};
 
-use crate::cloud::{Cloud, Fetched, Place, Protection, Put, Secret, Session, Token};
+use crate::cloud::{Cloud, Fetched, LockItem, Place, Protection, Put, Secret, Session, Token};
 use crate::config::Config;
 use crate::environment::Invocation;
 use crate::error::{Result, RunnerError};
@@ -215,6 +217,16 @@ impl Aws {
 
     /// An object with its ETag.
     async fn get(s3: &aws_sdk_s3::Client, place: Place<'_>, limit: u64) -> Result<Option<(Fetched, Option<String>)>> {
+        Self::get_unless(s3, place, limit, |error| error.as_service_error().is_some_and(GetObjectError::is_no_such_key))
+            .await
+    }
+
+    async fn get_unless(
+        s3: &aws_sdk_s3::Client,
+        place: Place<'_>,
+        limit: u64,
+        is_missing: fn(&SdkError<GetObjectError>) -> bool,
+    ) -> Result<Option<(Fetched, Option<String>)>> {
         let too_large = || RunnerError::TooLarge { place: place.to_string(), limit };
         let request = || s3.get_object().bucket(place.bucket).key(place.key);
         let mut response = request().send().await;
@@ -225,7 +237,7 @@ impl Aws {
         }
         let mut found = match response {
             Ok(found) => found,
-            Err(error) if error.as_service_error().is_some_and(|error| error.is_no_such_key()) => return Ok(None),
+            Err(error) if is_missing(&error) => return Ok(None),
             Err(error) => return Err(failed("GetObject", &place, &error)),
         };
         let announced = found.content_length.and_then(|length| u64::try_from(length).ok()).unwrap_or(0);
@@ -405,6 +417,13 @@ impl Cloud for Aws {
         Ok(self.wait(Self::get(&self.s3, place, limit))?.map(|(found, _)| found))
     }
 
+    fn fetch_unlisted(&self, place: Place<'_>, limit: u64) -> Result<Option<Fetched>> {
+        let found = Self::get_unless(&self.s3, place, limit, |error| {
+            matches!(error.code(), Some("AccessDenied" | "NoSuchKey"))
+        });
+        Ok(self.wait(found)?.map(|(found, _)| found))
+    }
+
     fn fetch_as(&self, session: &Session, place: Place<'_>, limit: u64) -> Result<Option<Fetched>> {
         let config = self.s3.config().to_builder().credentials_provider(session_credentials(session));
         let s3 = aws_sdk_s3::Client::from_conf(config.build());
@@ -437,12 +456,26 @@ impl Cloud for Aws {
             Err(error) => return Err(error),
         };
         let etag = etag.ok_or_else(|| RunnerError::gate(format!("GetObject of `{place}` returned no ETag")))?;
-        match self.wait(self.s3.delete_object().bucket(place.bucket).key(place.key).if_match(etag).send()) {
+        let request = || self.s3.delete_object().bucket(place.bucket).key(place.key).if_match(&etag);
+        let mut response = self.wait(request().send());
+        if let Some(region) = response.as_ref().err().and_then(redirected_region) {
+            let there = aws_sdk_s3::config::Builder::new().region(region);
+            response = self.wait(request().customize().config_override(there).send());
+        }
+        match response {
             Ok(_) => Ok(true),
             // Another process has deleted, is writing or has replaced the object.
             Err(error) if matches!(status(&error), Some(404 | 409 | 412)) => Ok(false),
             Err(error) => Err(failed("DeleteObject", &place, &error)),
         }
+    }
+
+    fn lock_item(&self, item: LockItem<'_>) -> Result<Option<String>> {
+        self.get_lock(item)
+    }
+
+    fn delete_same_lock_item(&self, item: LockItem<'_>, info: &str) -> Result<bool> {
+        self.delete_lock(item, info)
     }
 
     fn claim(&self, place: Place<'_>, bytes: &[u8]) -> Result<Put> {

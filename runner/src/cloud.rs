@@ -55,6 +55,17 @@ impl fmt::Display for Place<'_> {
     }
 }
 
+/// The place of a state's lock in a DynamoDB table.
+#[derive(Debug, Clone, Copy)]
+pub struct LockItem<'a> {
+    /// The ARN of the table.
+    pub table: &'a str,
+    /// Its region.
+    pub region: &'a str,
+    /// The item's `LockID`.
+    pub id: &'a str,
+}
+
 /// An object that was read whole.
 #[derive(Debug, Clone)]
 pub struct Fetched {
@@ -204,6 +215,14 @@ pub trait Cloud: LargeObjects + Send + Sync {
     /// It is larger, or the service cannot be reached or refuses: not being allowed to look is not "does not exist".
     fn fetch(&self, place: Place<'_>, limit: u64) -> Result<Option<Fetched>>;
 
+    /// Like [`Self::fetch`], for an object that the role may read, in a bucket that it may not list. S3 then denies a missing object.
+    ///
+    /// # Errors
+    /// It is larger, or the service cannot be reached.
+    fn fetch_unlisted(&self, place: Place<'_>, limit: u64) -> Result<Option<Fetched>> {
+        self.fetch(place, limit)
+    }
+
     /// Like [`Self::fetch`], with the `session` of another role.
     ///
     /// # Errors
@@ -247,6 +266,18 @@ pub trait Cloud: LargeObjects + Send + Sync {
     /// # Errors
     /// The service cannot be reached or refuses.
     fn delete_same(&self, place: Place<'_>, bytes: &[u8]) -> Result<bool>;
+
+    /// The `Info` of a lock in a table, if the lock is held.
+    ///
+    /// # Errors
+    /// The service cannot be reached or refuses.
+    fn lock_item(&self, item: LockItem<'_>) -> Result<Option<String>>;
+
+    /// As [`Self::delete_same`], for a lock in a table with exactly this `info`.
+    ///
+    /// # Errors
+    /// The service cannot be reached or refuses.
+    fn delete_same_lock_item(&self, item: LockItem<'_>, info: &str) -> Result<bool>;
 }
 
 /// Stores an object that the receipt names with its digest.

@@ -19,6 +19,7 @@ use plangate_plan::setup::EngineWarnings;
 use plangate_records::failure::FailureCause;
 use rustix::process::{Pid, Signal, WaitId, WaitIdOptions, kill_process, kill_process_group, waitid};
 
+use self::output::Refusal;
 use crate::config::EngineUser;
 use crate::engine::lines::{Lines, Piece};
 use crate::engine::missing::Missing;
@@ -101,6 +102,8 @@ pub struct Ended {
     pub lock_error: bool,
     /// Whether the lock file has a version that the configuration does not allow.
     pub lock_inconsistent: bool,
+    /// Why it has not begun to apply, if another run is the cause.
+    pub refusal: Option<Refusal>,
     /// Whether the configuration may not read the state of another one.
     pub remote_state_denied: bool,
     /// What its errors have missed.
@@ -280,6 +283,7 @@ impl Engine {
             kept: heard.kept,
             lock_error: heard.renderer.saw_lock_error(),
             lock_inconsistent: heard.renderer.lock_inconsistent,
+            refusal: heard.renderer.refusal.filter(|_| code == 1 && !heard.renderer.has_begun),
             remote_state_denied: heard.renderer.saw_remote_state_denied(),
             missing: heard.renderer.missing.clone(),
             provider_denied: heard.renderer.saw_provider_denied(),

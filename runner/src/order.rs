@@ -77,6 +77,10 @@ pub(crate) fn check(order: &WorkOrder, config: &Config, invocation: &Invocation,
             "the runner's work order specifies a configuration bundle outside this installation's S3 bucket",
         );
     }
+    // The control plane can write to that bucket, and must not be able to make up outputs.
+    if order.sources.iter().flat_map(|source| &source.live).any(|live| live.bucket == config.exchange_bucket) {
+        return invalid("the runner's work order specifies a state in this installation's own S3 bucket");
+    }
     check_expiry(order, now)?;
     if now > order.issued_at.plus_seconds(START_SECONDS) || order.issued_at > now.plus_seconds(CLOCK_TOLERANCE) {
         let issued = order.issued_at;

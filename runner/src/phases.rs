@@ -11,6 +11,7 @@ mod former_outputs;
 mod hidden_places;
 mod inputs;
 mod interruption;
+mod kept_backend;
 mod live_outputs;
 pub mod local_exec;
 mod new_attributes;

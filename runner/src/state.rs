@@ -1,61 +1,57 @@
-//! The state's identity (`R12`), read straight from its object, and its lock object.
+//! The state's identity (`R12`), read straight from its object.
+
+pub(crate) mod locks;
 
 use std::io::{Cursor, Read};
 
 use plangate_base::digest::Digest;
-use plangate_base::time::Timestamp;
 use plangate_plan::state::State;
-use plangate_records::config::workspace::StateLocation;
 use plangate_records::failure::FailureReason;
 use plangate_records::protocol::order::WorkOrder;
-use plangate_records::protocol::receipt::OrphanedLock;
 use plangate_records::state::StateIdentity;
-use serde::Deserialize;
 
 use crate::cloud::{Cloud, Fetched, Place};
 use crate::error::{Result, RunnerError};
 
-/// Reads the identity of the state that stands at `state` now.
+/// S3's own id for an object without versions.
+pub(crate) const NO_VERSION: &str = "null";
+
+/// Reads the present identity of the state that `order` is planned against.
 ///
 /// # Errors
 /// It is larger than `limit` bytes, is no state, or cannot be read; not being allowed to is not "there is none".
-pub(crate) fn identity(cloud: &dyn Cloud, state: &StateLocation, limit: u64) -> Result<StateIdentity> {
-    read(cloud, state, limit).map(|(identity, _)| identity)
+pub(crate) fn identity(cloud: &dyn Cloud, order: &WorkOrder, limit: u64) -> Result<StateIdentity> {
+    read(cloud, order, limit).map(|(identity, _)| identity)
 }
 
-/// Reads the state that stands at `state` now, with its identity. There are no bytes if there is no state.
+/// Reads that state, with its identity. There are no bytes if there is no state.
 ///
 /// # Errors
 /// As [`identity`].
-pub(crate) fn read(cloud: &dyn Cloud, state: &StateLocation, limit: u64) -> Result<(StateIdentity, Vec<u8>)> {
+pub(crate) fn read(cloud: &dyn Cloud, order: &WorkOrder, limit: u64) -> Result<(StateIdentity, Vec<u8>)> {
+    let state = order.planned_state();
     let place = Place { bucket: &state.bucket, key: &state.key };
-    identify(place, cloud.fetch(place, limit)?)
-}
+    if order.beside.is_none() && order.backend.is_none() {
+        return identify(place, cloud.fetch(place, limit)?);
+    }
 
-/// Reads the state that `order` is planned against, with its identity.
-///
-/// # Errors
-/// As [`identity`].
-pub(crate) fn read_planned(cloud: &dyn Cloud, order: &WorkOrder, limit: u64) -> Result<(StateIdentity, Vec<u8>)> {
-    let Some(beside) = &order.beside else { return read(cloud, &order.state, limit) };
-    let place = Place { bucket: &beside.bucket, key: &beside.key };
+    // A team's bucket need not have versions. Lineage, serial and digest still tell its states apart.
     let mut found = fetch_foreign(cloud, place, limit)?;
-
-    // Only an apply needs a versioned bucket. This is S3's own id for an object without versions.
     if let Some(found) = &mut found {
-        found.version_id.get_or_insert_with(|| "null".to_owned());
+        found.version_id.get_or_insert_with(|| NO_VERSION.to_owned());
     }
     identify(place, found).map_err(|error| error.because(FailureReason::InitFailed))
 }
 
-/// Fetches a state that another tool applies.
+/// Fetches a state in a team's own bucket.
 ///
 /// # Errors
 /// `init-failed`.
 pub(crate) fn fetch_foreign(cloud: &dyn Cloud, place: Place<'_>, limit: u64) -> Result<Option<Fetched>> {
     cloud.fetch(place, limit).map_err(|error| {
         let cause = error.for_receipt().detail;
-        let detail = format!("the plan role cannot read a state ({cause}); see docs/guides/migrating.md#permissions");
+        let detail =
+            format!("the workspace's role cannot read a state ({cause}); see docs/guides/migrating.md#permissions");
         RunnerError::failed(FailureReason::InitFailed, detail)
     })
 }
@@ -113,58 +109,6 @@ pub(crate) fn check_artifact(artifact: &[u8], state: &StateIdentity, limit: u64)
         "the state changed during the plan: the plan was made from state serial {serial}, and the state in the bucket is: {state}"
     );
     Err(RunnerError::failed(FailureReason::StateMovedDuringPlan, detail))
-}
-
-/// What an engine writes into its lock object.
-#[derive(Debug, Deserialize)]
-#[serde(rename_all = "PascalCase")]
-struct LockInfo {
-    #[serde(rename = "ID")]
-    id: String,
-    #[serde(default)]
-    operation: String,
-    #[serde(default)]
-    created: String,
-    #[serde(default)]
-    who: String,
-}
-
-/// The bytes of the lock object beside the state, if there is one.
-///
-/// # Errors
-/// The object cannot be read.
-pub(crate) fn lock_object(cloud: &dyn Cloud, state: &StateLocation) -> Result<Option<Vec<u8>>> {
-    let key = state.lock_key();
-    Ok(cloud.fetch(Place { bucket: &state.bucket, key: &key }, 64 * 1024)?.map(|found| found.bytes))
-}
-
-/// The lock on the state, if there is one, with its owner.
-///
-/// # Errors
-/// The object cannot be read. An object that is no lock is reported as one without an id.
-pub(crate) fn standing_lock(cloud: &dyn Cloud, state: &StateLocation) -> Result<Option<OrphanedLock>> {
-    Ok(lock_object(cloud, state)?.as_deref().map(lock_of))
-}
-
-/// Whether a process on this machine has taken the lock, at `since` or later. Engines write `user@machine`, and times in UTC.
-pub(crate) fn is_taken_on(object: &[u8], machine: &str, since: Timestamp) -> bool {
-    let Ok(info) = serde_json::from_slice::<LockInfo>(object) else { return false };
-    let second = info.created.split(['.', 'Z']).next().unwrap_or_default();
-    let is_new = format!("{second}Z").parse::<Timestamp>().is_ok_and(|created| created >= since);
-    is_new && info.who.rsplit_once('@').is_some_and(|(_, holder)| holder == machine)
-}
-
-/// The lock in the bytes of a lock object.
-pub(crate) fn lock_of(object: &[u8]) -> OrphanedLock {
-    let info = serde_json::from_slice::<LockInfo>(object).unwrap_or_else(|_| LockInfo {
-        id: String::new(),
-        operation: String::new(),
-        created: String::new(),
-        who: String::new(),
-    });
-    let short = |text: String| text.chars().filter(|c| !c.is_control()).take(128).collect::<String>();
-    let lock = OrphanedLock { id: short(info.id), operation: short(info.operation), created: short(info.created) };
-    lock.owned_by(&short(info.who))
 }
 
 #[cfg(test)]

@@ -33,7 +33,7 @@ use crate::phase_context::{Evidence, PhaseContext, time_limit};
 use crate::phases::apply::{Outcome, apply};
 use crate::phases::plan::plan;
 use crate::phases::unlock;
-use crate::state;
+use crate::state::locks::{self, HeldLock};
 use crate::stop::Stop;
 use crate::task::ahead::Waiting;
 
@@ -245,11 +245,11 @@ fn record_orphaned_lock(context: &mut PhaseContext<'_>) {
     if !context.evidence.engine_ran {
         return;
     }
-    let reference = &context.order.state;
-    match state::standing_lock(context.cloud, reference) {
+    let order = context.order;
+    match locks::held(context.cloud, order).map(|held| held.first().map(HeldLock::describe)) {
         Ok(None) => {}
         Ok(Some(lock)) => {
-            let command = lock.remove_command(&context.order.workspace, reference);
+            let command = lock.remove_command(&order.workspace, &order.state, order.backend.as_ref());
             context.log.text(&format!(
                 "plangate: the state is locked: {} of `{}` since {}. If no process uses the state any more, \
                  remove the lock with: {command}",

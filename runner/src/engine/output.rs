@@ -14,6 +14,22 @@ const LOCK_FILE: &str = "lock file";
 /// The error of `plan` for a locked version outside the constraints.
 const LOCK_INCONSISTENT: &str = r#""summary":"Inconsistent dependency lock file""#;
 
+/// The errors of an apply that has not begun, because of another run.
+const REFUSALS: [(&str, Refusal); 3] = [
+    ("Error acquiring the state lock", Refusal::Locked),
+    ("Saved plan is stale", Refusal::StalePlan),
+    ("Saved plan does not match the given state", Refusal::StalePlan),
+];
+
+/// Why an apply has not begun.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Refusal {
+    /// It did not get the state's lock.
+    Locked,
+    /// The state has changed since the plan.
+    StalePlan,
+}
+
 /// What they report if S3 refuses them an object.
 const S3_ERROR: &str = "operation error S3: ";
 const DENIED: &str = "StatusCode: 403";
@@ -42,6 +58,7 @@ pub(crate) struct Renderer {
     lock_error: bool,
     pub(super) lock_inconsistent: bool,
     state_dumped: bool,
+    pub(super) refusal: Option<Refusal>,
     /// Whether the engine has begun to work on a resource.
     pub(super) has_begun: bool,
     remote_state_denied: bool,
@@ -117,6 +134,8 @@ impl Renderer {
                 self.lock_inconsistent |= text.contains(LOCK_INCONSISTENT);
                 self.state_dumped |= text.contains(STATE_DUMP);
                 self.has_begun |= text.contains(HOOK);
+                let refusal = REFUSALS.iter().find(|(summary, _)| text.contains(summary) && is_error(&text));
+                self.refusal = self.refusal.or(refusal.map(|(_, refusal)| *refusal));
                 self.remote_state_denied |= is_remote_state_denied(&text);
                 if self.denied_action.is_none() && is_provider_denied(&text) {
                     self.provider_denied = true;

@@ -12,7 +12,7 @@ use plangate_plan::state::State;
 use plangate_projection::Projection;
 use plangate_records::failure::{APPLY_TIME_LIMIT, FailureReason, TASK_STOPPED};
 use plangate_records::protocol::keys::{artifact_key, claim_key, errored_state_key, result_key};
-use plangate_records::protocol::order::ApprovedPlan;
+use plangate_records::protocol::order::{ApprovedPlan, WorkOrder};
 use plangate_records::protocol::receipt::{Applied, ApplyResult, Claim, ClaimHolder, ClaimSchema, ResultSchema};
 use plangate_records::state::StateIdentity;
 use plangate_secrets::ComputedPlaces;
@@ -28,11 +28,11 @@ use crate::phases::comparison::{GivenValues, check_plan_file, mismatch_reason};
 use crate::phases::copies::Copies;
 use crate::phases::interruption::{INTERRUPTED, Interruption, release_own_lock};
 use crate::phases::prepare::{Prepared, variable_argument};
-use crate::phases::publish::Publisher;
+use crate::phases::publish::{self, Publisher};
 use crate::phases::show::GivenPlan;
 use crate::phases::{
-    approvers, hidden_places, new_attributes, partial, progress, redaction, revocation, secrets, sections, show,
-    written_files,
+    approvers, hidden_places, kept_backend, live_outputs, new_attributes, partial, progress, redaction, revocation,
+    secrets, sections, show, state_key, written_files,
 };
 use crate::schemas::Schemas;
 use crate::{order, state};
@@ -52,7 +52,13 @@ pub(crate) struct Outcome {
 
 /// Applies. The order has been checked.
 pub(crate) fn apply(context: &mut PhaseContext<'_>, order_digest: Digest) -> Outcome {
-    match ready(context) {
+    let given = context.order;
+    let order = match live_outputs::add_to_order(context) {
+        Ok(order) => order,
+        Err(error) => return Outcome { applied: None, failure: Some(error) },
+    };
+    let context = &mut PhaseContext { order: &order, log: context.log, evidence: context.evidence, ..*context };
+    match ready(context, given) {
         Ok(ready) => start(context, order_digest, ready),
         Err(error) => Outcome { applied: None, failure: Some(error) },
     }
@@ -69,8 +75,8 @@ struct Ready {
     signers: Option<Approvers>,
 }
 
-/// Everything before the claim. A failure here ends the run without any change.
-fn ready(context: &mut PhaseContext<'_>) -> Result<Ready> {
+/// Everything before the claim. A failure here ends the run without any change. `given_order` lacks the live outputs.
+fn ready(context: &mut PhaseContext<'_>, given_order: &WorkOrder) -> Result<Ready> {
     let Some(approved) = context.order.approved.clone() else {
         return Err(RunnerError::failed(
             FailureReason::OrderInvalid,
@@ -88,6 +94,7 @@ fn ready(context: &mut PhaseContext<'_>) -> Result<Ready> {
         return Err(RunnerError::failed(FailureReason::LockFileInvalid, detail));
     }
     partial::check_plan_file(&artifact, context)?;
+    kept_backend::check_plan_file(&artifact, context, &approved)?;
     let mismatch = mismatch_reason(context.order, is_signed);
     let compared = mismatch.map(|reason| check_plan_file(context, &prepared, &artifact, reason)).transpose()?;
     let given = mismatch.map(|reason| GivenValues::of(context, &prepared, reason)).transpose()?;
@@ -132,9 +139,13 @@ fn ready(context: &mut PhaseContext<'_>) -> Result<Ready> {
         None
     };
 
+    kept_backend::wait_for_locks(context)?;
     order::check_expiry(context.order, (context.clock)())?;
     let before = check_state(context, &approved)?;
+    state_key::check_backend(context).map_err(|error| error.because(FailureReason::ApplyNotStarted))?;
     prepared.reads.verify(context)?;
+    live_outputs::check_unchanged(context, given_order, &prepared.reads)?;
+    kept_backend::name_owner(context, &prepared.folder)?;
     context.check_stop()?;
     Interruption::of(context).check()?;
     let publisher = Publisher { document, redactions: withhold };
@@ -143,7 +154,7 @@ fn ready(context: &mut PhaseContext<'_>) -> Result<Ready> {
 
 /// The identity of the state, if it is still that of the plan (`R12`).
 pub(super) fn check_state(context: &PhaseContext<'_>, approved: &ApprovedPlan) -> Result<StateIdentity> {
-    let now = state::identity(context.cloud, &context.order.state, context.config.limits.document_bytes)?;
+    let now = state::identity(context.cloud, context.order, context.config.limits.document_bytes)?;
     if now != approved.state {
         let detail = format!(
             "the state has changed since the plan: the plan was made from {}, and the current state is {now}",
@@ -206,7 +217,7 @@ fn start(context: &mut PhaseContext<'_>, order_digest: Digest, ready: Ready) -> 
     if let Some(Err(error)) = signers.map(|signers| revocation::check(context, &signers)) {
         return with_unchanged_state(context, order_digest, before, Some(error));
     }
-    publisher.announce(context, &prepared.folder);
+    let former_head = publisher.announce(context, &prepared.folder);
     remember_providers(context, prepared);
     let mut arguments: Vec<OsString> = ["apply", "-input=false", "-json", LOCK_TIMEOUT].map(OsString::from).into();
     if context.order.options.destroy && abilities::reports_forgetting_as_error(&context.order.engine) {
@@ -229,12 +240,17 @@ fn start(context: &mut PhaseContext<'_>, order_digest: Digest, ready: Ready) -> 
     if ended.as_ref().is_ok_and(|ended| ended.stopped == Some(Stopped::BeforeFirstResource)) {
         release_own_lock(context, began_at);
     }
+    if let Some(error) = ended.as_ref().ok().and_then(|ended| kept_backend::lost_race(context.order, ended)) {
+        print_held(context.log, true);
+        publish::restore_head(context, &prepared.folder, former_head);
+        return with_unchanged_state(context, order_digest, before, Some(error));
+    }
     let unsaved = keep_errored_state(context, prepared);
     let cause = ended.as_ref().ok().and_then(Ended::cause);
     let failure = failure(&ended, &unsaved, &context.describe_time_limit()).map(|failure| failure.caused_by(cause));
     let limit = context.config.limits.document_bytes;
     let state_after =
-        retry(context, "cannot read the state", |context| state::read(context.cloud, &context.order.state, limit));
+        retry(context, "cannot read the state", |context| state::read(context.cloud, context.order, limit));
     let state_after = match state_after {
         Ok((state_after, state)) => {
             // An error can repeat a value that this apply has made.
@@ -256,6 +272,7 @@ fn start(context: &mut PhaseContext<'_>, order_digest: Digest, ready: Ready) -> 
                 publisher.publish(
                     context,
                     &prepared.folder,
+                    &state_after,
                     searched.as_ref().map(|(state, secrets)| (state, &secrets.search)),
                 );
             }
@@ -309,6 +326,8 @@ fn remember_copies(context: &mut PhaseContext<'_>, prepared: &Prepared, former: 
     });
     match kept.map(|()| copies.is_empty()) {
         Ok(true) => {}
+        // The list can also have outputs that only may be secret.
+        Ok(false) if context.order.backend.is_some() && context.order.environment.is_empty() => {}
         Ok(false) => context
             .log
             .text("plangate: warning: the state contains a secret from the workspace's `environment`, and every plan can read it there"),
@@ -412,7 +431,7 @@ fn retry<T>(
     attempt(context)
 }
 
-/// Ends a claimed apply that has not started the engine. A claim without a result would quarantine the workspace.
+/// Ends a claimed apply whose engine has written nothing. A claim without a result would quarantine the workspace.
 pub(super) fn with_unchanged_state(
     context: &mut PhaseContext<'_>,
     order: Digest,

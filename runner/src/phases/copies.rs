@@ -13,6 +13,7 @@ use crate::cloud::{Place, Secret, overwrite};
 use crate::error::{Result, RunnerError};
 use crate::folder::Folder;
 use crate::phase_context::PhaseContext;
+use crate::phases::live_outputs::vouched_texts;
 use crate::plan_file;
 
 /// The name of the list in a plan file. Engines ignore it.
@@ -29,7 +30,7 @@ impl Copies {
     /// Those that the last apply has left in the state. From here on the log hides them.
     pub(crate) fn of_state(context: &mut PhaseContext<'_>) -> Result<Self> {
         match context.cloud.fetch(Place { bucket: &context.order.sealed.bucket, key: COPIES_KEY }, LIMIT)? {
-            Some(found) => Self::read(&found.bytes, context),
+            Some(found) => Self::read(&found.bytes, &vouched_texts(context.order), context),
             None => Ok(Self::default()),
         }
     }
@@ -37,13 +38,14 @@ impl Copies {
     /// Those that the plan has found. From here on the log hides them.
     pub(crate) fn of_plan_file(plan: &[u8], context: &mut PhaseContext<'_>) -> Result<Self> {
         match plan_file::member(plan, MEMBER, LIMIT).map_err(damaged)? {
-            Some(list) => Self::read(&list, context),
+            Some(list) => Self::read(&list, &BTreeSet::new(), context),
             None => Ok(Self::default()),
         }
     }
 
-    fn read(list: &[u8], context: &mut PhaseContext<'_>) -> Result<Self> {
-        let copies = Self(serde_json::from_slice(list).map_err(damaged)?);
+    fn read(list: &[u8], public: &BTreeSet<String>, context: &mut PhaseContext<'_>) -> Result<Self> {
+        let mut copies = Self(serde_json::from_slice(list).map_err(damaged)?);
+        copies.0.retain(|text| !public.contains(text));
         context.log.learn(&copies.secrets());
         Ok(copies)
     }
@@ -76,7 +78,7 @@ impl Copies {
 
     /// Stores the list beside the state, in place of `former`.
     pub(crate) fn keep(&self, former: &Self, context: &PhaseContext<'_>, folder: &Folder) -> Result<()> {
-        if self.0.is_empty() && former.0.is_empty() {
+        if self.0.is_empty() && former.0.is_empty() && context.order.backend.is_none() {
             return Ok(());
         }
         let place = Place { bucket: &context.order.sealed.bucket, key: COPIES_KEY };

@@ -14,7 +14,7 @@ use plangate_records::protocol::keys::interruption_key;
 use crate::cloud::{Cloud, Place};
 use crate::error::{Result, RunnerError};
 use crate::phase_context::PhaseContext;
-use crate::state;
+use crate::state::locks;
 use crate::stop::Stop;
 
 /// How the detail of a failure begins after an interruption.
@@ -76,16 +76,14 @@ impl<'p> Interruption<'p> {
     }
 }
 
-/// Removes the lock of the state if the engine of this task has taken it, and was killed. Any other lock stays, and is reported.
+/// Removes the locks of the state that the engine of this task has taken, if it was killed. Any other lock stays, and is reported.
 pub(super) fn release_own_lock(context: &mut PhaseContext<'_>, began_at: Timestamp) {
-    let location = &context.order.state;
-    let Ok(Some(object)) = state::lock_object(context.cloud, location) else { return };
     let machine = rustix::system::uname();
-    if !state::is_taken_on(&object, &machine.nodename().to_string_lossy(), began_at) {
-        return;
-    }
-    let key = location.lock_key();
-    if let Ok(true) = context.cloud.delete_same(Place { bucket: &location.bucket, key: &key }, &object) {
-        context.log.text("plangate: released the state lock that the stopped apply left behind");
+    for lock in locks::held(context.cloud, context.order).unwrap_or_default() {
+        if locks::is_taken_on(&lock.bytes, &machine.nodename().to_string_lossy(), began_at)
+            && let Ok(true) = lock.remove(context.cloud, context.order)
+        {
+            context.log.text("plangate: released the state lock that the stopped apply left behind");
+        }
     }
 }

@@ -1,49 +1,137 @@
-//! Reads the outputs of states that another tool applies. `terraform_remote_state` would drop their sensitive marks, so the engine
+//! Reads the outputs of states that another tool has written. `terraform_remote_state` would drop their sensitive marks, so the engine
 //! gets only what an apply would publish.
 
 use std::borrow::Cow;
+use std::collections::{BTreeMap, BTreeSet};
 
+use plangate_base::digest::Digest;
 use plangate_base::ids::WorkspaceId;
 use plangate_base::outputs::{LiveState, Offered, Outputs};
 use plangate_plan::document::RemoteOutputs;
 use plangate_plan::state::State;
 use plangate_projection::redact_state;
 use plangate_records::failure::FailureReason;
-use plangate_records::protocol::order::WorkOrder;
+use plangate_records::protocol::order::{Source, WorkOrder};
 use plangate_secrets::{RedactionPolicy, RemoteOutputRule, SecretInputs, find_secrets};
 use serde_json::Value;
 
 use crate::cloud::{Place, Secret};
 use crate::error::{Result, RunnerError};
 use crate::phase_context::PhaseContext;
+use crate::phases::publish::head_of;
 use crate::phases::reads::{Reads, unmapped_outputs};
 use crate::state::fetch_foreign;
 
-/// Returns the order with the outputs of its live sources.
+/// Returns the order with the outputs of its live sources. A source whose published outputs stay in use is not live in it.
 pub(super) fn add_to_order<'p>(context: &mut PhaseContext<'p>) -> Result<Cow<'p, WorkOrder>> {
-    if context.order.beside.is_none() {
+    if context.order.sources.iter().all(|source| source.live.is_none()) {
         return Ok(Cow::Borrowed(context.order));
     }
 
     let mut order = context.order.clone();
     for source in &mut order.sources {
-        let Some(live) = &source.live else { continue };
-        let place = Place { bucket: &live.bucket, key: &live.key };
-        let Some(found) = fetch_foreign(context.cloud, place, context.config.limits.document_bytes)? else { continue };
-        let outputs = offered_outputs(&found.bytes, live).ok_or_else(|| {
-            let detail = format!(
-                "the outputs of workspace `{}` cannot be read: `{place}` is encrypted, or is not in the current state format",
-                source.name
-            );
-            RunnerError::failed(FailureReason::OutputWithheld, detail)
-        })?;
+        let Some(live) = source.live.take() else { continue };
+        let approved = context.order.approved.as_ref().map(|approved| approved.live_outputs.get(&source.workspace));
+        // An apply gets the outputs from where its plan got them.
+        if approved == Some(None) {
+            continue;
+        }
+        let state = fetch_state(context, &live)?;
+        if approved.is_none() && is_published(context, source, state.as_deref()) {
+            continue;
+        }
 
-        let redacted = if live.has_secrets { "; redacted, because that workspace has secrets" } else { "" };
-        context.log.text(&format!("plangate: outputs of {}: read from {place}{redacted}", source.name));
-        source.outputs = Offered::Published(outputs);
+        let outputs =
+            state.map(|bytes| offered_outputs(&bytes, &live).ok_or_else(|| unreadable(source, &live))).transpose()?;
+        if approved.is_some_and(|digest| digest.copied() != outputs.as_ref().map(Outputs::digest)) {
+            return Err(changed(source));
+        }
+        if outputs.is_some() {
+            let redacted = if live.has_secrets { "; redacted, because that workspace has secrets" } else { "" };
+            context.log.text(&format!("plangate: outputs of {}: read from {}{redacted}", source.name, place_of(&live)));
+        }
+        source.outputs = outputs.map_or(Offered::Unpublished, Offered::Published);
+        source.live = Some(live);
     }
     context.log.learn(&possible_secrets(&order));
     Ok(Cow::Owned(order))
+}
+
+/// Whether `state` is the one whose outputs the source has published, or its own apply is about to publish new ones.
+fn is_published(context: &PhaseContext<'_>, source: &Source, state: Option<&[u8]>) -> bool {
+    source.outputs != Offered::Unpublished
+        && head_of(context, &source.workspace).is_some_and(|head| {
+            head.changing.is_some() || head.state.is_some_and(|published| Some(published) == state.map(Digest::of))
+        })
+}
+
+/// Checks that the states which others can write still have the outputs that the plan has used. `given` is the order as it came.
+pub(super) fn check_unchanged(context: &PhaseContext<'_>, given: &WorkOrder, reads: &Reads) -> Result<()> {
+    for (offered, source) in given.sources.iter().zip(&context.order.sources) {
+        let Some(live) = offered.live.as_ref().filter(|_| reads.used.contains(&source.workspace)) else { continue };
+        let state = fetch_state(context, live)?;
+        if source.live.is_none() && is_published(context, source, state.as_deref()) {
+            continue;
+        }
+
+        // Only the values are compared, so this withholds as little as it can.
+        let inputs = SecretInputs { only_certain: true, ..SecretInputs::default() };
+        let present =
+            state.zip(policy_of(live)).and_then(|(bytes, policy)| publishable_outputs(&bytes, &policy, inputs));
+        if !present.zip(source.outputs.get().ok()).is_some_and(|(present, used)| has_same_values(&present, used)) {
+            return Err(changed(source));
+        }
+    }
+    Ok(())
+}
+
+fn has_same_values(present: &Outputs, used: &Outputs) -> bool {
+    let names =
+        |outputs: &Outputs| outputs.values.keys().chain(outputs.withheld.keys()).cloned().collect::<BTreeSet<_>>();
+    names(present) == names(used) && used.values.iter().all(|(name, output)| present.values.get(name) == Some(output))
+}
+
+/// The workspaces that a receipt names as read, and the digests of the live outputs among them. A plan in side-by-side mode is never
+/// applied, so its live outputs are not recorded.
+pub(super) fn recorded(order: &WorkOrder, reads: &Reads) -> (Vec<WorkspaceId>, BTreeMap<WorkspaceId, Digest>) {
+    let (mut read, mut live) = (reads.used.clone(), BTreeMap::new());
+    for source in order.sources.iter().filter(|source| source.live.is_some() && reads.used.contains(&source.workspace))
+    {
+        match source.outputs.get() {
+            Ok(outputs) if order.backend.is_some() => live.extend([(source.workspace.clone(), outputs.digest())]),
+            _ => read.retain(|workspace| *workspace != source.workspace),
+        }
+    }
+    (read.into_iter().collect(), live)
+}
+
+/// The strings that the sources' own applies have published. An earlier plan that read them live could not tell that they are no secrets.
+pub(super) fn vouched_texts(order: &WorkOrder) -> BTreeSet<String> {
+    let sources = order.sources.iter().filter(|source| order.backend.is_some() && source.live.is_none());
+    let outputs = sources.filter_map(|source| source.outputs.get().ok()).flat_map(|outputs| outputs.values.values());
+    texts(outputs.map(|output| &output.value).collect()).iter().map(|text| text.expose().to_owned()).collect()
+}
+
+fn place_of(live: &LiveState) -> Place<'_> {
+    Place { bucket: &live.bucket, key: &live.key }
+}
+
+fn fetch_state(context: &PhaseContext<'_>, live: &LiveState) -> Result<Option<Vec<u8>>> {
+    Ok(fetch_foreign(context.cloud, place_of(live), context.config.limits.document_bytes)?.map(|found| found.bytes))
+}
+
+fn unreadable(source: &Source, live: &LiveState) -> RunnerError {
+    let detail = format!(
+        "the outputs of workspace `{}` cannot be read: `{}` is encrypted, or is not in the current state format",
+        source.name,
+        place_of(live)
+    );
+    RunnerError::failed(FailureReason::OutputWithheld, detail)
+}
+
+fn changed(source: &Source) -> RunnerError {
+    let detail = format!("the outputs in the state of workspace `{}` have changed since the plan", source.name);
+    RunnerError::failed(FailureReason::OutputsChanged, detail)
 }
 
 fn policy_of(live: &LiveState) -> Option<RedactionPolicy> {
@@ -78,9 +166,7 @@ pub(super) fn confirmed_outputs(bytes: &[u8], policy: &RedactionPolicy) -> Optio
 
 /// Reads the [`confirmed_outputs`] of a live state.
 pub(super) fn read_confirmed(context: &PhaseContext<'_>, live: &LiveState) -> Option<Outputs> {
-    let place = Place { bucket: &live.bucket, key: &live.key };
-    let found = context.cloud.fetch(place, context.config.limits.document_bytes).ok()??;
-    confirmed_outputs(&found.bytes, &policy_of(live)?)
+    confirmed_outputs(&fetch_state(context, live).ok()??, &policy_of(live)?)
 }
 
 /// Returns all that the plan in `document` has read from live states, and that may be a secret.
@@ -121,10 +207,6 @@ pub(super) fn texts(mut worklist: Vec<&Value>) -> Vec<Secret> {
         }
     }
     texts
-}
-
-pub(super) fn is_live(order: &WorkOrder, workspace: &WorkspaceId) -> bool {
-    order.sources.iter().any(|source| source.workspace == *workspace && source.live.is_some())
 }
 
 #[cfg(test)]

@@ -12,6 +12,7 @@ use plangate_plan::drift::StoredAttributes;
 use plangate_plan::state::State;
 use plangate_records::failure::FailureReason;
 use plangate_records::protocol::keys::{artifact_key, document_key};
+use plangate_records::protocol::order::WorkOrder;
 use plangate_records::protocol::receipt::{Planned, ShortLivedToken};
 use plangate_records::state::StateIdentity;
 use plangate_secrets::{RedactionPolicy, RemoteOutputRule};
@@ -32,13 +33,13 @@ use crate::phases::remote_states::RemoteStates;
 use crate::phases::show::GivenPlan;
 use crate::phases::written_files::Snapshots;
 use crate::phases::{
-    approvers, hidden_places, live_outputs, local_exec, new_attributes, partial, redaction, revocation, secrets,
-    sections, show, state_key, tokens,
+    approvers, hidden_places, kept_backend, live_outputs, local_exec, new_attributes, partial, redaction, revocation,
+    secrets, sections, show, state_key, tokens,
 };
 use crate::providers::Package;
 use crate::providers::new_packages::NewPackages;
 use crate::schemas::{Recordings, Schemas};
-use crate::state;
+use crate::state::{self, NO_VERSION};
 
 /// What to do if the configuration reads the state of another workspace without permission.
 const REMOTE_STATE_DENIED: &str = "; S3 denied access to the state that `terraform_remote_state` reads: list its workspace under `reads` \
@@ -64,6 +65,7 @@ pub(crate) fn plan(context: &mut PhaseContext<'_>) -> Result<Planned> {
 fn plan_with_outputs(context: &mut PhaseContext<'_>) -> Result<Planned> {
     let may_name_approvers = context.invocation.record_format.allows(Feature::SignedApprovals);
     let approvers = if may_name_approvers { approvers::read(context)? } else { None };
+    check_lock_file(context.order)?;
     check_engine_workspace(context)?;
     let secrets = secrets::resolve(context.cloud, &context.order.secrets, context.log)?;
     let mut prepared = Prepared::unpack(context, &secrets)?;
@@ -83,8 +85,15 @@ fn plan_initialised(
     is_signed: bool,
 ) -> Result<Planned> {
     let limits = &context.config.limits;
-    let (before, state) = state::read_planned(context.cloud, context.order, limits.document_bytes)?;
+    let (before, state) = state::read(context.cloud, context.order, limits.document_bytes)?;
     context.log.text(&format!("plangate: state: {before}"));
+    if context.order.backend.is_some()
+        && matches!(&before, StateIdentity::Present { version_id, .. } if version_id == NO_VERSION)
+    {
+        context.log.text(
+            "plangate: warning: the state's bucket keeps no versions, so an overwritten state cannot be restored",
+        );
+    }
     let copies = Copies::of_state(context)?;
     let (mut former, stored, former_outputs, mut remote) = {
         let bytes = prepared.decrypt(context, state)?;
@@ -106,7 +115,7 @@ fn plan_initialised(
     let after = match context.order.beside {
         // The other tool may apply at any time, and this plan never is.
         Some(_) => before.clone(),
-        None => state::identity(context.cloud, &context.order.state, limits.document_bytes)?,
+        None => state::identity(context.cloud, context.order, limits.document_bytes)?,
     };
     if after != before {
         let detail =
@@ -143,6 +152,8 @@ fn plan_initialised(
     let new = new_attributes::of_plan(&stored, &document);
     let artifact = new_attributes::added_to(artifact, &new)?;
     let artifact = partial::added_to(artifact, &context.order.options)?;
+    let (reads, live_outputs) = live_outputs::recorded(context.order, &prepared.reads);
+    let artifact = kept_backend::added_to(artifact, context.order, &live_outputs)?;
     let artifact = if is_signed { revocation::mark(artifact)? } else { artifact };
     if artifact.len() as u64 > limits.artifact_bytes {
         let detail = format!(
@@ -163,8 +174,19 @@ fn plan_initialised(
     let document = store(context.cloud, document_place, &document, Protection::Key(&context.config.document_key))?;
     context.log.text(&format!("plangate: planned; plan file {}, plan JSON {}", artifact.digest, document.digest));
     let lock_file = prepared.lock_file.clone();
-    let reads = prepared.reads.used.iter().filter(|id| !live_outputs::is_live(context.order, id)).cloned().collect();
-    Ok(Planned { exit_code, artifact, document, plan_format, lock_file, state: before, approvers: None, reads, token })
+    let state = before;
+    Ok(Planned {
+        exit_code,
+        artifact,
+        document,
+        plan_format,
+        lock_file,
+        state,
+        approvers: None,
+        reads,
+        live_outputs,
+        token,
+    })
 }
 
 fn learn_plan(context: &mut PhaseContext<'_>, prepared: &Prepared, json: &[u8], remote: &RemoteStates) -> Result<()> {
@@ -269,17 +291,31 @@ fn run(
     Ok((exit_code, artifact?.ok_or_else(missing)?))
 }
 
+/// Checks that the engine can lock a sealed state.
+fn check_lock_file(order: &WorkOrder) -> Result<()> {
+    if order.engine.has_lock_file() || order.beside.is_some() || order.backend.is_some() {
+        return Ok(());
+    }
+    Err(RunnerError::refused(format!(
+        "{} cannot lock a state in plangate's bucket: set the workspace's `engine` to 1.10 or later",
+        order.engine
+    )))
+}
+
 /// Checks that the engine's own workspace has a state. An engine creates the state of a new one before it plans, and the role of a
 /// plan cannot write it.
 fn check_engine_workspace(context: &PhaseContext<'_>) -> Result<()> {
     let Some(name) = &context.order.engine_workspace else { return Ok(()) };
     let limit = context.config.limits.document_bytes;
-    if state::read_planned(context.cloud, context.order, limit)?.0 != StateIdentity::None {
+    if state::read(context.cloud, context.order, limit)?.0 != StateIdentity::None {
         return Ok(());
     }
+    let remedy = match context.order.backend {
+        Some(_) => "restore the state, or create it with `workspace new` of OpenTofu or Terraform",
+        None => "migrate its state first (docs/guides/migrating.md)",
+    };
     let detail = format!(
-        "the OpenTofu/Terraform workspace `{name}` (`engine_workspace`) has no state yet, and a plan cannot create \
-         one: migrate its state first (docs/guides/migrating.md)"
+        "the OpenTofu/Terraform workspace `{name}` (`engine_workspace`) has no state yet, and a plan cannot create one: {remedy}"
     );
     Err(RunnerError::failed(FailureReason::InitFailed, detail))
 }

@@ -1,5 +1,6 @@
 //! Publishes the outputs, addresses, ids and objects of the state after an apply. A plan runs unreviewed code, so it publishes nothing.
 
+use plangate_base::ids::WorkspaceId;
 use plangate_base::outputs::{HEAD_LIMIT, Head, MOST_OBJECTS, Publication};
 use plangate_base::record_format::Feature;
 use plangate_base::untrusted;
@@ -11,6 +12,7 @@ use plangate_projection::{Inventory, redact_state};
 use plangate_records::protocol::keys::{
     inventory_key, objects_key, outputs_head_key, outputs_key, resources_key, uses_key,
 };
+use plangate_records::state::StateIdentity;
 use plangate_secrets::{FoundSecrets, RedactionPolicy, SecretInputs, SecretSearch, find_secrets};
 use serde::Serialize;
 
@@ -28,18 +30,20 @@ pub(super) struct Publisher {
 }
 
 impl Publisher {
-    /// Tells readers that the outputs are about to change, if they are. The mark stays if the apply ends without a publication.
-    pub(super) fn announce(&self, context: &mut PhaseContext<'_>, folder: &Folder) {
+    /// Tells readers that the outputs are about to change, if they are, and returns the former head. The mark stays if the apply ends
+    /// without a publication.
+    pub(super) fn announce(&self, context: &mut PhaseContext<'_>, folder: &Folder) -> Option<Head> {
         let changes = || PlanDocument::parse_untrusted(&self.document).is_ok_and(|plan| plan.changes_outputs());
-        if is_enabled(context)
-            && changes()
-            && let Some(head) = head(context)
-            && let Err(error) = mark_changing(context, folder, head)
-        {
+        if !is_enabled(context) || !changes() {
+            return None;
+        }
+        let head = head(context)?;
+        if let Err(error) = mark_changing(context, folder, head.clone()) {
             context.log.text(&format!(
                 "plangate: cannot mark this workspace's outputs as changing for the workspaces that read them: {error}"
             ));
         }
+        Some(head)
     }
 
     /// Parses the state after the apply, and finds its certain secrets. From here on the log redacts all of its secrets. Returns `None`
@@ -81,6 +85,7 @@ impl Publisher {
         &self,
         context: &mut PhaseContext<'_>,
         folder: &Folder,
+        identity: &StateIdentity,
         searched: Option<(&State<'_>, &SecretSearch)>,
     ) {
         if !is_enabled(context) {
@@ -101,7 +106,7 @@ impl Publisher {
                 "plangate: the ids of this workspace's resources were not published, so the console cannot find them, and plans of other workspaces may miss that it uses their objects: {error}"
             ));
         }
-        let said = attempt(context, folder, searched).unwrap_or_else(|error| {
+        let said = attempt(context, folder, identity, searched).unwrap_or_else(|error| {
             format!("the outputs were not published for other workspaces (if the role is missing a permission, run `plangate-install`): {error}")
         });
         context.log.text(&format!("plangate: {said}"));
@@ -150,6 +155,7 @@ fn own_account<'c>(context: &'c PhaseContext<'_>) -> Option<&'c str> {
 fn attempt(
     context: &PhaseContext<'_>,
     folder: &Folder,
+    identity: &StateIdentity,
     searched: Option<(&State<'_>, &SecretSearch)>,
 ) -> Result<String> {
     let (workspace, run) = (&context.order.workspace, &context.order.run);
@@ -168,16 +174,31 @@ fn attempt(
     write(context, folder, &outputs_key(workspace, run), &outputs)?;
     write(context, folder, &resources_key(workspace, run), &resources)?;
     let current = Publication { run: run.clone(), digest: outputs.digest() };
-    write(context, folder, &outputs_head_key(workspace), &Head { current, changing: None })?;
+    let state = identity.digest().filter(|_| context.order.backend.is_some());
+    write(context, folder, &outputs_head_key(workspace), &Head { current, changing: None, state })?;
     Ok(format!("outputs: {} published, {} withheld", outputs.values.len(), outputs.withheld.len()))
 }
 
-/// What was published last. The role may not list objects, so the first apply gets an error, which means nothing.
+/// What was published last.
 pub(super) fn head(context: &PhaseContext<'_>) -> Option<Head> {
-    let key = outputs_head_key(&context.order.workspace);
+    head_of(context, &context.order.workspace)
+}
+
+/// What a workspace has published last. The role may not list objects, so a missing head is an error, which means nothing.
+pub(super) fn head_of(context: &PhaseContext<'_>, workspace: &WorkspaceId) -> Option<Head> {
+    let key = outputs_head_key(workspace);
     let place = Place { bucket: &context.config.exchange_bucket, key: &key };
     let found = context.cloud.fetch(place, HEAD_LIMIT as u64).ok()??;
     untrusted::parse("head", &found.bytes, HEAD_LIMIT).ok()
+}
+
+/// Takes back what [`Publisher::announce`] has told readers. If that fails, they wait for the next apply.
+pub(super) fn restore_head(context: &mut PhaseContext<'_>, folder: &Folder, former: Option<Head>) {
+    if let Some(head) = former
+        && let Err(error) = write(context, folder, &outputs_head_key(&context.order.workspace), &head)
+    {
+        context.log.text(&format!("plangate: this workspace's outputs stay marked as changing: {error}"));
+    }
 }
 
 /// Makes readers wait for the next publication.

@@ -155,7 +155,7 @@ impl Reads {
             let found =
                 context.cloud.fetch(Place { bucket: &context.config.exchange_bucket, key: &key }, HEAD_LIMIT as u64)?;
             let head = found.and_then(|found| untrusted::parse::<Head>("head", &found.bytes, HEAD_LIMIT).ok());
-            let Head { current, changing } = head.ok_or_else(|| {
+            let Head { current, changing, .. } = head.ok_or_else(|| {
                 changed(format!("workspace `{name}` has not published the outputs that this run uses"))
             })?;
             if current.digest != outputs_of(source)?.digest() {

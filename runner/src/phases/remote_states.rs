@@ -4,19 +4,20 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use plangate_base::ids::WorkspaceId;
-use plangate_base::outputs::{HEAD_LIMIT, Head, Outputs, Withheld};
-use plangate_base::untrusted;
+use plangate_base::outputs::{HEAD_LIMIT, Outputs, Withheld};
 use plangate_plan::address::block_of_address;
 use plangate_plan::document::RemoteOutputs;
 use plangate_plan::state::{State, StateObject};
 use plangate_plan::value::Value;
 use plangate_records::config::aws_roles::DEFAULT_PROFILE;
-use plangate_records::protocol::keys::outputs_head_key;
+use plangate_records::protocol::keys::state_owner_key;
 use plangate_secrets::{RedactionPolicy, SecretInputs, find_doubtful_outputs, is_remote_state};
 
 use crate::cloud::Place;
+use crate::error::{Result, RunnerError};
 use crate::phase_context::PhaseContext;
 use crate::phases::live_outputs::{confirmed_outputs, publishable_outputs, read_confirmed, texts};
+use crate::phases::publish::head_of;
 
 /// What is known about the outputs that a plan reads.
 pub(super) struct RemoteStates {
@@ -156,21 +157,32 @@ impl StateSource {
         Some(found.ok()??.bytes)
     }
 
-    /// A state in the bucket of a workspace does not mark that workspace's secrets, or what its policy withholds. Its own apply knew
-    /// them, so the digest of what that has published decides.
+    /// The state of a workspace does not mark that workspace's secrets, or what its policy withholds. Its own apply knew them, so the
+    /// digest of what that has published decides.
     fn agrees_with_its_workspace(&self, context: &PhaseContext<'_>, state: &[u8]) -> bool {
-        let id = self.bucket.strip_prefix("plangate-").and_then(|rest| rest.rsplit_once('-'));
-        let Some(workspace) = id.and_then(|(id, _account)| id.parse::<WorkspaceId>().ok()) else { return true };
-
-        let key = outputs_head_key(&workspace);
-        let found =
-            context.cloud.fetch(Place { bucket: &context.config.exchange_bucket, key: &key }, HEAD_LIMIT as u64);
-        let head =
-            found.ok().flatten().and_then(|found| untrusted::parse::<Head>("head", &found.bytes, HEAD_LIMIT).ok());
+        let workspace = match self.workspace(context) {
+            Ok(Some(workspace)) => workspace,
+            Ok(None) => return true,
+            Err(_) => return false,
+        };
+        let head = head_of(context, &workspace);
 
         let inputs = SecretInputs { only_certain: true, ..SecretInputs::default() };
         let expected = publishable_outputs(state, &RedactionPolicy::default(), inputs);
         head.zip(expected).is_some_and(|(head, expected)| head.current.digest == expected.digest())
+    }
+
+    /// The workspace that applies this state, in its own bucket or in a team's.
+    fn workspace(&self, context: &PhaseContext<'_>) -> Result<Option<WorkspaceId>> {
+        let id = self.bucket.strip_prefix("plangate-").and_then(|rest| rest.rsplit_once('-'));
+        if let Some(workspace) = id.and_then(|(id, _account)| id.parse().ok()) {
+            return Ok(Some(workspace));
+        }
+
+        let key = state_owner_key(&self.bucket, &self.key);
+        let place = Place { bucket: &context.config.exchange_bucket, key: &key };
+        let Some(found) = context.cloud.fetch_unlisted(place, HEAD_LIMIT as u64)? else { return Ok(None) };
+        String::from_utf8_lossy(&found.bytes).parse().map(Some).map_err(RunnerError::gate)
     }
 }
 

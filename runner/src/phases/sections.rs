@@ -38,8 +38,9 @@ pub(crate) fn add(
     // An unused value decides nothing, and nobody has had a reason to mark it.
     let used = prepared.modules.used_variables();
     variables.iter_mut().filter(|one| !used.contains(one.name.as_str())).for_each(|one| one.value = None);
-    // They can lead a provider elsewhere, so approvers see and sign them.
+    // They can lead a provider or the state elsewhere, so approvers see and sign them.
     variables.extend(order.provider_settings());
+    variables.extend(order.shown_backend());
     variables.sort_by(|one, other| one.name.cmp(&other.name));
     let mut sections = section(FORMER_SECTION, &former.secrets)?;
     sections.extend(section(NEW_ATTRIBUTES_SECTION, new_attributes)?);

@@ -1,4 +1,4 @@
-//! Refuses to take over a state in place. An apply encrypts it under the workspace's key, which its owners cannot use.
+//! Refuses an apply that would encrypt the state under another key, which its other users may be unable to use.
 
 use plangate_base::types::Kind;
 
@@ -14,6 +14,10 @@ pub(super) fn check(context: &mut PhaseContext<'_>, sealed_object: Place<'_>) ->
     // The workspace's own bucket accepts no other key.
     if order.kind != Kind::Applicable || order.state.bucket == order.sealed.bucket {
         return Ok(());
+    }
+
+    if order.backend.is_some() {
+        return check_backend(context);
     }
 
     let place = Place { bucket: &order.state.bucket, key: &order.state.key };
@@ -37,7 +41,25 @@ pub(super) fn check(context: &mut PhaseContext<'_>, sealed_object: Place<'_>) ->
         context.log.text(&format!("plangate: warning: {problem}"));
         return Ok(());
     }
-    let remedy = "To only plan against that state, set `beside` (side-by-side mode) instead of `state` on the workspace. To \
-        migrate it, see docs/guides/migrating.md";
+    let remedy = "To apply to that state with its own key, set `backend` instead of `state` on the workspace \
+        (docs/guides/keeping-state.md)";
     Err(RunnerError::refused(format!("{problem}. {remedy}")))
+}
+
+/// Checks that the state in the team's own backend has the key that an apply would write it with.
+pub(super) fn check_backend(context: &PhaseContext<'_>) -> Result<()> {
+    let Some(backend) = &context.order.backend else { return Ok(()) };
+    let place = Place { bucket: &backend.bucket, key: &backend.key };
+    let Some(state) = context.cloud.fetch(place, context.config.limits.document_bytes)? else { return Ok(()) };
+    if state.kms_key == backend.kms_key_id {
+        return Ok(());
+    }
+
+    let named = |key: &Option<String>| key.as_ref().map_or("S3's own encryption".to_owned(), |arn| format!("`{arn}`"));
+    Err(RunnerError::refused(format!(
+        "an apply would change the state's key from {} to {}. To update the workspace, run `plangate repo init DIRECTORY` and \
+         `plangate-install`",
+        named(&state.kms_key),
+        named(&backend.kms_key_id)
+    )))
 }

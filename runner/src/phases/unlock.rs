@@ -2,6 +2,8 @@
 //!
 //! The artifact is a copy of the lock object, and the projection has its id. So an approval and its signature cover exactly one lock.
 
+use std::collections::BTreeMap;
+
 use plangate_approval::Approvers;
 use plangate_base::digest::Digest;
 use plangate_base::types::{LockFile, PlanExit};
@@ -19,6 +21,7 @@ use crate::phase_context::PhaseContext;
 use crate::phases::apply::{Outcome, check_projection, check_state, claim, with_unchanged_state};
 use crate::phases::interruption::Interruption;
 use crate::phases::{approvers, revocation};
+use crate::state::locks::{self, HeldLock};
 use crate::{order, state};
 
 /// The version of the plan document's format.
@@ -31,9 +34,10 @@ const PLAN_FORMAT: &str = "1.2";
 pub(crate) fn plan(context: &mut PhaseContext<'_>, id: &str) -> Result<Planned> {
     let order = context.order;
     let approvers = approvers::read(context)?;
-    let lock = find_lock(context, id)?;
-    context.evidence.orphan = Some(state::lock_of(&lock));
-    let state = state::identity(context.cloud, &order.state, context.config.limits.document_bytes)?;
+    let locks = find_locks(context, id)?;
+    context.evidence.orphan = locks.first().map(HeldLock::describe);
+    let lock = copy_of(&locks);
+    let state = state::identity(context.cloud, order, context.config.limits.document_bytes)?;
 
     let artifact_key = artifact_key(&order.run);
     let artifact_place = Place { bucket: &order.sealed.bucket, key: &artifact_key };
@@ -52,6 +56,7 @@ pub(crate) fn plan(context: &mut PhaseContext<'_>, id: &str) -> Result<Planned> 
         state,
         approvers: approvers.as_ref().map(Approvers::summary),
         reads: Vec::new(),
+        live_outputs: BTreeMap::new(),
         token: None,
     })
 }
@@ -65,9 +70,8 @@ pub(crate) fn apply(context: &mut PhaseContext<'_>, id: &str, order_digest: Dige
     if let Some(Err(error)) = claimed.signers.map(|signers| revocation::check(context, &signers)) {
         return with_unchanged_state(context, order_digest, claimed.state, Some(error));
     }
-    let location = &context.order.state;
-    let key = location.lock_key();
-    let failure = match context.cloud.delete_same(Place { bucket: &location.bucket, key: &key }, &claimed.lock) {
+    let remove = |all_removed: bool, lock: &HeldLock| Ok(all_removed && lock.remove(context.cloud, context.order)?);
+    let failure = match claimed.locks.iter().try_fold(true, remove) {
         Ok(true) => None,
         Ok(false) => {
             Some(changed(format!("the state lock {id} was replaced or released just before plangate could remove it")))
@@ -82,8 +86,7 @@ pub(crate) fn apply(context: &mut PhaseContext<'_>, id: &str, order_digest: Dige
 
 /// A removal that has passed all checks.
 struct Claimed {
-    /// The bytes of the lock object.
-    lock: Vec<u8>,
+    locks: Vec<HeldLock>,
     state: StateIdentity,
     signers: Option<Approvers>,
 }
@@ -98,8 +101,8 @@ fn check_and_claim(context: &mut PhaseContext<'_>, id: &str) -> Result<Claimed> 
     };
     let signers = approvers::check_signed(context, approved)?;
     check_projection(&document(order), approved, signers.is_some())?;
-    let lock = find_lock(context, id)?;
-    if Digest::of(&lock) != approved.artifact.digest {
+    let locks = find_locks(context, id)?;
+    if Digest::of(&copy_of(&locks)) != approved.artifact.digest {
         return Err(changed(format!("the state lock {id} has been rewritten since it was shown for approval")));
     }
     // A state that has changed under this lock shows that its holder is running.
@@ -108,34 +111,40 @@ fn check_and_claim(context: &mut PhaseContext<'_>, id: &str) -> Result<Claimed> 
     context.check_stop()?;
     Interruption::of(context).check()?;
     claim(context)?;
-    Ok(Claimed { lock, state, signers })
+    Ok(Claimed { locks, state, signers })
 }
 
-/// The bytes of the lock object, if it has this id.
-fn find_lock(context: &PhaseContext<'_>, id: &str) -> Result<Vec<u8>> {
-    let Some(object) = state::lock_object(context.cloud, &context.order.state)? else {
-        return Err(changed("the state is not locked".to_owned()));
-    };
-    let found = state::lock_of(&object);
-    if found.id != id {
-        return Err(changed(format!(
-            "the state has had the lock `{}` since {}, but this run was to remove the lock {id}",
-            found.id, found.created
-        )));
+/// The locks with this id. A run with a lock file and a table holds both under one id.
+fn find_locks(context: &PhaseContext<'_>, id: &str) -> Result<Vec<HeldLock>> {
+    let (found, others): (Vec<_>, Vec<_>) =
+        locks::held(context.cloud, context.order)?.into_iter().partition(|lock| lock.describe().id == id);
+    if !found.is_empty() {
+        return Ok(found);
     }
-    Ok(object)
+    Err(changed(match others.first().map(HeldLock::describe) {
+        Some(other) => format!(
+            "the state has had the lock `{}` since {}, but this run was to remove the lock {id}",
+            other.id, other.created
+        ),
+        None => "the state is not locked".to_owned(),
+    }))
+}
+
+/// What the run stores in place of a plan file.
+fn copy_of(locks: &[HeldLock]) -> Vec<u8> {
+    locks.iter().flat_map(|lock| lock.bytes.iter().copied()).collect()
 }
 
 fn changed(detail: String) -> RunnerError {
     RunnerError::failed(FailureReason::StateLockChanged, detail)
 }
 
-/// The plan document, which has only the options of the order.
+/// The plan document, which has only the options and the backend of the order.
 fn document(order: &WorkOrder) -> Vec<u8> {
     let origin = PlanOrigin {
         projection: RulesVersion::NEWEST as u32,
         options: order.options.clone(),
-        variables: Vec::new(),
+        variables: order.shown_backend().into_iter().collect(),
         copies: Vec::new(),
     };
     let document = serde_json::json!({ "format_version": PLAN_FORMAT, ORIGIN_SECTION: origin, "resource_changes": [] });

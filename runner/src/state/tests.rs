@@ -2,7 +2,7 @@ use std::collections::BTreeMap;
 use std::io::{Read, Write};
 
 use super::*;
-use crate::cloud::{Fetched, LargeObjects, Listed, LocalFile, Protection, Put, Secret, Session};
+use crate::cloud::{Fetched, LargeObjects, Listed, LocalFile, LockItem, Protection, Put, Secret, Session};
 use crate::stop::Stop;
 
 /// A bucket of objects with versions, and nothing else.
@@ -83,17 +83,29 @@ impl Cloud for Bucket {
         Err(RunnerError::gate("not here"))
     }
 
+    fn lock_item(&self, _: LockItem<'_>) -> Result<Option<String>> {
+        Err(RunnerError::gate("not here"))
+    }
+
+    fn delete_same_lock_item(&self, _: LockItem<'_>, _: &str) -> Result<bool> {
+        Err(RunnerError::gate("not here"))
+    }
+
     fn claim(&self, _: Place<'_>, _: &[u8]) -> Result<Put> {
         Err(RunnerError::gate("not here"))
     }
 }
 
-fn reference() -> StateLocation {
-    StateLocation {
-        bucket: "b".to_owned(),
-        key: "state/terraform.tfstate".to_owned(),
-        region: "eu-central-1".to_owned(),
-    }
+fn reference() -> WorkOrder {
+    serde_json::from_value(serde_json::json!({
+        "schema": "plangate.work-order.v1", "audience": "plangate-runner", "run": "run-00000000000000000000000001",
+        "workspace": "ws-0000000000000001", "kind": "applicable", "phase": "plan", "attempt": 1, "fence": 7,
+        "issued_at": "2026-11-30T04:59:00Z", "expires_at": "2026-11-30T06:00:00Z", "roles": {"plan": "p", "apply": "a"},
+        "bundle": {"bucket": "e", "key": "k", "digest": Digest::of(b""), "bytes": 0},
+        "engine": {"name": "terraform", "version": "1.11.4"}, "secrets": [], "sealed": {"bucket": "b", "key_arn": "k"},
+        "state": {"bucket": "b", "key": "state/terraform.tfstate", "region": "eu-central-1"},
+    }))
+    .unwrap()
 }
 
 const STATE: &str = r#"{"version":4,"terraform_version":"1.11.4","serial":7,"lineage":"l-1","outputs":{"x":{"value":"serial"}},"resources":[]}"#;
@@ -102,7 +114,7 @@ const STATE: &str = r#"{"version":4,"terraform_version":"1.11.4","serial":7,"lin
 fn a_states_identity_is_lineage_serial_version_and_bytes() {
     let at = reference();
     let of = |bucket: &Bucket| identity(bucket, &at, 1000);
-    let first = of(&Bucket::with(&at.key, STATE, Some("v1"))).unwrap();
+    let first = of(&Bucket::with(&at.state.key, STATE, Some("v1"))).unwrap();
     assert_eq!(
         first,
         StateIdentity::Present {
@@ -114,17 +126,17 @@ fn a_states_identity_is_lineage_serial_version_and_bytes() {
     );
     assert_eq!(of(&Bucket::default()).unwrap(), StateIdentity::None);
     // Written again with the same content, or restored and counted up to the same serial: another identity.
-    assert_ne!(of(&Bucket::with(&at.key, STATE, Some("v2"))).unwrap(), first);
-    assert_ne!(of(&Bucket::with(&at.key, &STATE.replace("\"x\"", "\"y\""), Some("v1"))).unwrap(), first);
+    assert_ne!(of(&Bucket::with(&at.state.key, STATE, Some("v2"))).unwrap(), first);
+    assert_ne!(of(&Bucket::with(&at.state.key, &STATE.replace("\"x\"", "\"y\""), Some("v1"))).unwrap(), first);
 }
 
 #[test]
 fn what_cannot_be_identified_is_not_taken_for_no_state() {
     let at = reference();
     for (bytes, version) in [("", Some("v1")), ("{}", Some("v1")), ("{\"serial\":1}", Some("v1")), (STATE, None)] {
-        assert!(identity(&Bucket::with(&at.key, bytes, version), &at, 1000).is_err(), "`{bytes}`");
+        assert!(identity(&Bucket::with(&at.state.key, bytes, version), &at, 1000).is_err(), "`{bytes}`");
     }
-    assert!(identity(&Bucket::with(&at.key, STATE, Some("v1")), &at, 10).is_err(), "too large");
+    assert!(identity(&Bucket::with(&at.state.key, STATE, Some("v1")), &at, 10).is_err(), "too large");
 }
 
 fn plan_file(tfstate: Option<&str>) -> Vec<u8> {
@@ -142,7 +154,7 @@ fn plan_file(tfstate: Option<&str>) -> Vec<u8> {
 #[test]
 fn a_plan_file_tells_the_state_it_was_made_against() {
     let at = reference();
-    let present = identity(&Bucket::with(&at.key, STATE, Some("v1")), &at, 1000).unwrap();
+    let present = identity(&Bucket::with(&at.state.key, STATE, Some("v1")), &at, 1000).unwrap();
     let reason = |file: &[u8], state: &StateIdentity| match check_artifact(file, state, 1000) {
         Ok(()) => None,
         Err(RunnerError::Failed { reason, .. }) => Some(reason),
@@ -164,7 +176,9 @@ fn a_plan_file_tells_the_state_it_was_made_against() {
 #[test]
 fn a_standing_lock_has_its_id_and_its_owner_if_it_can_be_read() {
     let at = reference();
-    let key = at.lock_key();
+    let key = at.state.lock_key();
+    let standing_lock =
+        |bucket: &Bucket, order| locks::held(bucket, order).map(|all| all.first().map(locks::HeldLock::describe));
     assert_eq!(standing_lock(&Bucket::default(), &at).unwrap(), None);
     let info = r#"{"ID":"4f0c","Operation":"OperationTypeApply","Info":"","Who":"a@b","Version":"1.11.4","Created":"2026-11-30T05:00:00Z","Path":"b/k"}"#;
     let lock = standing_lock(&Bucket::with(&key, info, Some("v1")), &at).unwrap().unwrap();

@@ -7,7 +7,7 @@ use std::time::{Duration, SystemTime};
 
 use plangate_base::digest::Digest;
 use plangate_runner::cloud::{
-    Cloud, Fetched, LISTED, LargeObjects, Listed, LocalFile, Place, Protection, Put, Secret, Session, Token,
+    Cloud, Fetched, LISTED, LargeObjects, Listed, LocalFile, LockItem, Place, Protection, Put, Secret, Session, Token,
 };
 use plangate_runner::error::{Result, RunnerError};
 use plangate_runner::stop::Stop;
@@ -287,6 +287,16 @@ impl Cloud for Memory {
             self.delete(place.bucket, place.key);
         }
         Ok(is_same)
+    }
+
+    /// An item is kept like an object, with its table as the bucket.
+    fn lock_item(&self, item: LockItem<'_>) -> Result<Option<String>> {
+        let found = self.fetch(Place { bucket: item.table, key: item.id }, u64::MAX)?;
+        Ok(found.map(|found| String::from_utf8(found.bytes).unwrap()))
+    }
+
+    fn delete_same_lock_item(&self, item: LockItem<'_>, info: &str) -> Result<bool> {
+        self.delete_same(Place { bucket: item.table, key: item.id }, info.as_bytes())
     }
 
     fn claim(&self, place: Place<'_>, bytes: &[u8]) -> Result<Put> {

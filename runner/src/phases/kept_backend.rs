@@ -1,0 +1,105 @@
+//! What a state in the team's own backend needs besides a sealed one: others hold its locks, write it, and choose its key.
+
+use std::collections::BTreeMap;
+
+use plangate_base::digest::Digest;
+use plangate_base::ids::WorkspaceId;
+use plangate_records::failure::FailureReason;
+use plangate_records::protocol::keys::state_owner_key;
+use plangate_records::protocol::order::{ApprovedPlan, WorkOrder};
+
+use crate::cloud::{Place, overwrite};
+use crate::engine::Ended;
+use crate::engine::output::Refusal;
+use crate::error::{Result, RunnerError};
+use crate::folder::Folder;
+use crate::phase_context::PhaseContext;
+use crate::phases::interruption::Interruption;
+use crate::plan_file;
+use crate::state::locks;
+
+/// The name of the backend and the live outputs in a plan file.
+const MEMBER: &str = "plangate/backend.json";
+
+/// How often an apply looks at the locks before it gives up. With the usual pause, that takes a minute.
+const LOCK_CHECKS: u32 = 30;
+
+/// The plan file with the backend and the `live_outputs` that it was made with. Signed approvals cover the plan file.
+pub(super) fn added_to(
+    plan: Vec<u8>,
+    order: &WorkOrder,
+    live_outputs: &BTreeMap<WorkspaceId, Digest>,
+) -> Result<Vec<u8>> {
+    match content(order, live_outputs) {
+        Some(bytes) => plan_file::with_member(plan, MEMBER, &bytes).map_err(damaged),
+        None => Ok(plan),
+    }
+}
+
+/// Checks that the order has the backend of its plan. The engine uses that of the plan file, while the runner checks the order's.
+pub(super) fn check_plan_file(plan: &[u8], context: &PhaseContext<'_>, approved: &ApprovedPlan) -> Result<()> {
+    let planned = plan_file::member(plan, MEMBER, context.config.limits.document_bytes).map_err(damaged)?;
+    if planned == content(context.order, &approved.live_outputs) {
+        return Ok(());
+    }
+    let detail = "the plan file was made with another backend or other outputs than the approved plan shows";
+    Err(RunnerError::failed(FailureReason::ProjectionMismatch, detail))
+}
+
+fn content(order: &WorkOrder, live_outputs: &BTreeMap<WorkspaceId, Digest>) -> Option<Vec<u8>> {
+    let backend = order.backend.as_ref()?;
+    Some(serde_json::json!({ "backend": backend, "live_outputs": live_outputs }).to_string().into_bytes())
+}
+
+fn damaged<E>(_: E) -> RunnerError {
+    RunnerError::gate(format!("cannot read or write `{MEMBER}` inside the plan file"))
+}
+
+/// Waits until the team's run has released the state. The state is compared only afterwards, because that run may write it.
+pub(super) fn wait_for_locks(context: &mut PhaseContext<'_>) -> Result<()> {
+    if context.order.backend.is_none() {
+        return Ok(());
+    }
+    let mut checks = 0;
+    while let Some(held) = locks::held(context.cloud, context.order)?.first() {
+        let lock = held.describe();
+        let holder = format!("{} since {}", lock.operation, lock.created);
+        checks += 1;
+        if checks == 1 {
+            context.log.text(&format!("plangate: waiting for the state's lock: {holder}"));
+        }
+        if checks == LOCK_CHECKS {
+            let detail = format!("nothing was applied, because the state is locked: {holder}");
+            return Err(RunnerError::failed(FailureReason::ApplyNotStarted, detail));
+        }
+
+        context.check_stop()?;
+        Interruption::of(context).check()?;
+        std::thread::sleep(context.retry_pause);
+    }
+    Ok(())
+}
+
+/// Why the engine has written nothing, if the team's run got the lock between the runner's checks and the engine's. The state in the
+/// bucket is then that run's, and must not be recorded as this apply's.
+pub(super) fn lost_race(order: &WorkOrder, ended: &Ended) -> Option<RunnerError> {
+    order.backend.as_ref()?;
+    Some(match ended.refusal? {
+        Refusal::Locked => {
+            RunnerError::failed(FailureReason::ApplyNotStarted, "nothing was applied, because the state is locked")
+        }
+        Refusal::StalePlan => {
+            RunnerError::failed(FailureReason::StateIdentityMismatch, "the state has changed since the plan")
+        }
+    })
+}
+
+/// Tells the plans of other workspaces whose state this is. It comes before the apply, which can put secrets into the state that
+/// only this workspace knows to be secret.
+pub(super) fn name_owner(context: &PhaseContext<'_>, folder: &Folder) -> Result<()> {
+    let Some(backend) = &context.order.backend else { return Ok(()) };
+    let key = state_owner_key(&backend.bucket, &backend.key);
+    let place = Place { bucket: &context.config.exchange_bucket, key: &key };
+    overwrite(context.cloud, place, context.order.workspace.as_str().as_bytes(), &folder.scratch())
+        .map_err(|error| error.because(FailureReason::ApplyNotStarted))
+}

@@ -1,0 +1,170 @@
+//! Plans and applies in a team's own backend.
+
+use plangate_base::digest::Digest;
+use plangate_records::failure::FailureReason;
+use serde_json::{Value, json};
+
+use crate::stage::{EXCHANGE, RUN, SEALED, STATE, Stage, WS, projection};
+
+const BUCKET: &str = "acme-states";
+const KEY: &str = "shop.tfstate";
+const TABLE: &str = "arn:aws:dynamodb:eu-central-1:123456789012:table/locks";
+const KMS_KEY: &str = "arn:aws:kms:eu-central-1:123456789012:key/of-the-team";
+const LOCK: &str = r#"{"ID":"4f0c","Operation":"OperationTypeApply","Who":"ana@laptop","Created":"then"}"#;
+const LOCK_FILE: (&str, &str) = (BUCKET, "shop.tfstate.tflock");
+const LOCK_ITEM: (&str, &str) = (TABLE, "acme-states/shop.tfstate");
+
+/// A backend with both locks and a key.
+fn planning() -> Stage {
+    let mut stage = Stage::planning();
+    stage.record_format = "8";
+    stage.memory.put(BUCKET, KEY, STATE.as_bytes(), Some(KMS_KEY));
+    stage.order["state"] = json!({ "bucket": BUCKET, "key": KEY, "region": "eu-central-1" });
+    stage.order["backend"] = json!({
+        "bucket": BUCKET, "key": KEY, "region": "eu-central-1", "encrypt": true, "kms_key_id": KMS_KEY, "use_lockfile": true,
+        "dynamodb_table": TABLE,
+    });
+    records_backend(&stage);
+    stage
+}
+
+/// Lets the script engine record the backend of the order, as `init` does.
+fn records_backend(stage: &Stage) {
+    stage.engine(
+        "backend.json",
+        json!({ "version": 3, "backend": { "type": "s3", "config": stage.order["backend"] } }).to_string(),
+    );
+}
+
+fn approved(mut stage: Stage) -> Stage {
+    let receipt = stage.run();
+    assert_eq!(receipt.failure, None);
+    let planned = receipt.planned.unwrap();
+    let document = stage.memory.get(EXCHANGE, &planned.document.key).unwrap();
+    *stage.memory.caller.lock().unwrap() =
+        format!("arn:aws:sts::123456789012:assumed-role/{WS}-apply/0123456789abcdef");
+    stage.order["phase"] = json!("apply");
+    stage.order["approved"] = json!({
+        "artifact": planned.artifact, "projection": projection(&document.bytes), "withhold": [], "lock_file": "none",
+        "state": planned.state, "live_outputs": planned.live_outputs,
+    });
+    stage
+}
+
+/// Runs an apply that must end before its claim.
+fn refusal(stage: &Stage) -> FailureReason {
+    let (reason, _) = stage.fails();
+    assert!(!stage.calls().contains("apply ") && stage.memory.get(EXCHANGE, &format!("claims/{WS}/{RUN}")).is_none());
+    reason
+}
+
+#[test]
+fn the_engine_gets_the_teams_settings_and_the_plan_file_stays_sealed() {
+    let stage = approved(planning());
+    assert_eq!(stage.order["approved"]["artifact"]["bucket"], SEALED);
+    assert_eq!(stage.run().failure, None);
+
+    let calls = stage.calls();
+    for setting in [format!("bucket={BUCKET}"), format!("kms_key_id={KMS_KEY}"), format!("dynamodb_table={TABLE}")] {
+        assert_eq!(calls.matches(&format!("-backend-config={setting}")).count(), 2, "{calls}");
+    }
+    let head = stage.memory.get(EXCHANGE, &format!("outputs/{WS}/head.json")).unwrap();
+    assert_eq!(serde_json::from_slice::<Value>(&head.bytes).unwrap()["state"], json!(Digest::of(STATE.as_bytes())));
+    assert_eq!(stage.memory.keys().iter().filter(|(bucket, _)| bucket == BUCKET).count(), 1);
+}
+
+#[test]
+fn an_apply_does_not_begin_under_either_lock_of_the_team() {
+    for (place, key) in [LOCK_FILE, LOCK_ITEM] {
+        let stage = approved(planning());
+        stage.memory.put(place, key, LOCK.as_bytes(), None);
+        assert_eq!(refusal(&stage), FailureReason::ApplyNotStarted);
+        assert!(stage.memory.get(place, key).is_some());
+    }
+}
+
+#[test]
+fn a_state_with_another_key_is_neither_planned_nor_applied() {
+    for other in [None, Some("arn:aws:kms:eu-central-1:123456789012:key/another")] {
+        let stage = planning();
+        stage.memory.put(BUCKET, KEY, STATE.as_bytes(), other);
+        assert!(stage.run().planned.is_none());
+
+        let mut stage = approved(planning());
+        stage.order["approved"]["state"]["version_id"] = json!(stage.memory.put(BUCKET, KEY, STATE.as_bytes(), other));
+        assert_eq!(refusal(&stage), FailureReason::ApplyNotStarted);
+    }
+}
+
+#[test]
+fn an_unreadable_state_fails_the_plan() {
+    let stage = planning();
+    stage.memory.break_after("fetch", KEY, 0);
+    assert_eq!(stage.fails().0, FailureReason::InitFailed);
+
+    let stage = planning();
+    stage.memory.put(BUCKET, KEY, b"", Some(KMS_KEY));
+    assert_eq!(stage.fails().0, FailureReason::InitFailed);
+}
+
+#[test]
+fn a_write_from_outside_fails_the_waiting_plan() {
+    let stage = approved(planning());
+    stage.memory.put(BUCKET, KEY, STATE.replace('3', "4").as_bytes(), Some(KMS_KEY));
+    assert_eq!(refusal(&stage), FailureReason::StateIdentityMismatch);
+}
+
+#[test]
+fn an_approval_covers_the_backend() {
+    let mut stage = approved(planning());
+    stage.order["backend"].as_object_mut().unwrap().remove("dynamodb_table");
+    records_backend(&stage);
+    assert_eq!(refusal(&stage), FailureReason::ProjectionMismatch);
+
+    let mut other = planning();
+    other.order["backend"].as_object_mut().unwrap().remove("dynamodb_table");
+    records_backend(&other);
+    assert_ne!(approved(other).order["approved"]["projection"], stage.order["approved"]["projection"]);
+}
+
+#[test]
+fn a_state_that_the_team_writes_after_the_last_check_is_not_recorded_as_this_applys() {
+    for (summary, reason) in [
+        ("Error acquiring the state lock", FailureReason::ApplyNotStarted),
+        ("Saved plan is stale", FailureReason::StateIdentityMismatch),
+    ] {
+        let stage = approved(planning());
+        let error = json!({ "@level": "error", "@message": format!("Error: {summary}"), "type": "diagnostic",
+            "diagnostic": { "severity": "error", "summary": summary, "detail": "" } });
+        stage.engine("apply", format!("echo '{error}'; exit 1"));
+
+        let receipt = stage.run();
+        let applied = receipt.applied.unwrap();
+        assert_eq!(receipt.failure.unwrap().reason, reason);
+        assert!(applied.outcome_is_known() && applied.state_after == applied.state_before);
+        assert!(stage.memory.get(EXCHANGE, &format!("outputs/{WS}/head.json")).is_none());
+    }
+}
+
+#[test]
+fn unlocking_removes_the_locks_with_that_id() {
+    for other in [LOCK.to_owned(), LOCK.replace("4f0c", "77aa")] {
+        let mut stage = planning();
+        stage.memory.put(LOCK_ITEM.0, LOCK_ITEM.1, LOCK.as_bytes(), None);
+        stage.memory.put(LOCK_FILE.0, LOCK_FILE.1, other.as_bytes(), None);
+        stage.order["options"] = json!({ "unlock": "4f0c" });
+
+        let stage = approved(stage);
+        assert_eq!(stage.run().failure, None);
+        let left = [LOCK_ITEM, LOCK_FILE].map(|(place, key)| stage.memory.get(place, key).is_some());
+        assert_eq!(left, [false, other != LOCK]);
+    }
+}
+
+#[test]
+fn an_engine_without_lock_files_gets_no_sealed_state() {
+    let mut stage = Stage::planning();
+    stage.order["engine"]["version"] = json!("1.9.8");
+    let (_, detail) = stage.fails();
+    assert!(detail.contains("1.10") && stage.calls().is_empty(), "{detail}");
+}
