@@ -13,6 +13,7 @@ mod engines;
 mod handover;
 pub(crate) mod init;
 mod json_file;
+mod kept_backend;
 mod layers;
 pub(crate) mod leave;
 mod left_behind;

@@ -1,7 +1,6 @@
 //! `propose`, `reassemble`, `rollback`, `drift` and `bundle`: a folder or an earlier run becomes a run.
 
 pub(crate) mod again;
-mod beside;
 pub(crate) mod bundle;
 pub(crate) mod engine;
 mod environment;
@@ -12,4 +11,5 @@ pub(crate) mod purpose;
 pub(crate) mod reassemble;
 pub(crate) mod recovery;
 mod rollback_target;
+pub(crate) mod same_state;
 pub(crate) mod terragrunt;

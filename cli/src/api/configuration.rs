@@ -8,6 +8,7 @@ use plangate_base::suggestion::nearest;
 use plangate_plan::provider_target::account_of;
 use plangate_policy::ReassemblyRules;
 use plangate_records::config::DocumentKind;
+use plangate_records::config::backend::KeptBackend;
 use plangate_records::config::workspace::{EngineName, SecretReference, StateLocation, Variants};
 use plangate_wire::{ApiErrorBody, Document, DocumentAnswer, DocumentsAnswer, Reason};
 
@@ -152,8 +153,10 @@ pub(crate) struct ProposedWorkspace {
     pub(crate) network_mirror: Option<String>,
     /// Its `engine_workspace`, if it is known to set one.
     pub(crate) engine_workspace: Option<String>,
-    /// Its name and the state that it reads, if it is known to be in side-by-side mode.
-    pub(crate) beside: Option<(String, StateLocation)>,
+    /// Its name and its state, if it is known to use one in the team's own bucket.
+    pub(crate) shared_state: Option<(String, StateLocation)>,
+    /// The backend in which it applies to that state.
+    pub(crate) backend: Option<KeptBackend>,
     /// The AWS account in which its providers act, if the caller may read.
     pub(crate) account: Option<String>,
     /// Whether it is in side-by-side mode, or the caller is not allowed to read that.
@@ -184,14 +187,17 @@ pub(crate) fn proposed_workspace(api: &Api<'_>, id_or_name: &str) -> Result<Prop
         Err(error) => return Err(error),
     };
     let field = |path: &str| answer.as_ref().and_then(|answer| answer.document.spec.pointer(path)).cloned();
+    let backend: Option<KeptBackend> = field("/backend").and_then(|backend| serde_json::from_value(backend).ok());
+    let beside = field("/beside").and_then(|state| serde_json::from_value(state).ok());
     Ok(ProposedWorkspace {
         id,
         engine: field("/engine/name").and_then(|name| serde_json::from_value(name).ok()),
         network_mirror: field("/providers/network_mirror").and_then(|url| serde_json::from_value(url).ok()),
         engine_workspace: field("/engine_workspace").and_then(|name| serde_json::from_value(name).ok()),
-        beside: field("/name")
+        shared_state: field("/name")
             .and_then(|name| serde_json::from_value(name).ok())
-            .zip(field("/beside").and_then(|state| serde_json::from_value(state).ok())),
+            .zip(beside.or(backend.as_ref().map(KeptBackend::location))),
+        backend,
         account: field("/estate/apply_role")
             .or_else(|| field("/apply_role"))
             .and_then(|role| account_of(role.as_str()?).map(str::to_owned)),

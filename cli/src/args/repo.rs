@@ -68,7 +68,7 @@ pub(crate) struct RepoCheck {
 /// `repo init`
 #[derive(Debug, Args)]
 pub(crate) struct RepoInit {
-    /// Create workspaces only for the root modules in and below these directories, and correct the state locations of their existing ones
+    /// Create workspaces only for the root modules in and below these directories, and correct the state locations and backends of their existing ones
     #[arg(value_name = "DIRECTORY")]
     pub(crate) folders: Vec<PathBuf>,
     /// Settings file for `plangate-install`. The command adds to the file, or creates it
@@ -77,7 +77,17 @@ pub(crate) struct RepoInit {
     /// Start a side-by-side trial: create plan-only workspaces that read your existing S3 states while your current tool keeps applying
     #[arg(long)]
     pub(crate) beside: bool,
-    /// End a side-by-side trial, so that you can migrate the states and apply with plangate
+    /// Apply with plangate, and keep the states in your S3 backends. Also ends a side-by-side trial. Reads each backend with your AWS
+    /// credentials
+    #[arg(long, conflicts_with_all = ["beside", "end_beside", "seal_state"])]
+    pub(crate) keep_state: bool,
+    /// Confirm that your own runs take no state lock, where a backend that is kept names none
+    #[arg(long)]
+    pub(crate) no_lock: bool,
+    /// Stop keeping the states in your S3 backends, so that `repo adopt` can copy them into plangate
+    #[arg(long, conflicts_with = "beside")]
+    pub(crate) seal_state: bool,
+    /// End a side-by-side trial, so that `repo adopt` can copy the states into plangate
     #[arg(long, conflicts_with = "beside")]
     pub(crate) end_beside: bool,
     /// Region for AWS providers that do not set one; usually the AWS_REGION of your pipeline

@@ -34,6 +34,9 @@ pub(crate) fn add_status(sheet: &mut Sheet, document: &Document) {
     if let Some(status) = document.migration {
         sheet.row("migration", status.in_words());
     }
+    if document.spec.get("backend").is_some() {
+        sheet.row("migration", "none: the state stays in your own backend");
+    }
     if let Some(known) = &document.known {
         add_state(sheet, known);
     }

@@ -9,7 +9,7 @@ use super::engines::Writers;
 use super::handover::{self, Adoption, Mode, Obstacle};
 use super::layers::Layers;
 use super::local_workspace::listed;
-use super::migration::{Migration, Workspace};
+use super::migration::{Migration, TO_SEAL, Workspace};
 use super::old_state::OldBackend;
 use super::outcome::{LeftBehind, Outcome, Status, summarize};
 use super::own_state::OwnState;
@@ -62,7 +62,10 @@ pub(crate) fn adopt(api: &Api<'_>, console: &Console, args: &RepoAdopt) -> Resul
             &outcomes,
             &left_behind,
             (Status::Complete, "verified"),
-            "To stop the old tool from using the old states, run: plangate repo retire",
+            match chosen.iter().all(|workspace| workspace.kept_state().is_some()) {
+                true => "There is no state to copy.",
+                false => "To stop the old tool from using the old states, run: plangate repo retire",
+            },
         );
     }
     let next = NextSteps::of(&migration, &unverified);
@@ -86,6 +89,9 @@ struct Copier<'a> {
 
 impl Copier<'_> {
     fn copy(&self, workspace: &Workspace) -> Outcome {
+        if let Some(outcome) = workspace.skip_kept(self.console, TO_SEAL) {
+            return outcome;
+        }
         let top = &self.migration.repository.top;
         let awaited =
             workspace.remote.spec.old_state.as_deref().filter(|_| workspace.record.is(MigrationStatus::AwaitingState));

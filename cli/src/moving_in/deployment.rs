@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use std::path::Path;
 
 use plangate_base::purpose::RepositoryName;
+use plangate_records::config::backend::KeptBackend;
 use plangate_records::config::workspace::{Engine, EngineName, NO_REGION, StateLocation};
 use plangate_records::migration::UNKNOWN_LOCATION;
 use serde::Deserialize;
@@ -58,6 +59,7 @@ struct KnownWorkspace {
     engine: Option<Engine>,
     engine_workspace: Option<String>,
     beside: Option<serde_json::Value>,
+    backend: Option<KeptBackend>,
     old_state: Option<String>,
     estate: Option<serde_json::Value>,
     var_files: Option<Vec<String>>,
@@ -69,13 +71,14 @@ struct KnownWorkspace {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) enum RecordedLocation {
     Beside(StateLocation),
+    Kept(StateLocation),
     OldState(String),
 }
 
 impl RecordedLocation {
     pub(super) fn url(&self) -> String {
         match self {
-            Self::Beside(state) => state.url(),
+            Self::Beside(state) | Self::Kept(state) => state.url(),
             Self::OldState(location) => location.clone(),
         }
     }
@@ -128,6 +131,11 @@ impl<'p> Deployment<'p> {
         self.known.workspaces.get(name).is_some_and(|workspace| workspace.beside.is_none())
     }
 
+    /// The backend in which a workspace keeps its state.
+    pub(super) fn backend(&self, name: &str) -> Option<&KeptBackend> {
+        self.known.workspaces.get(name)?.backend.as_ref()
+    }
+
     /// The account of a workspace's `estate`.
     pub(super) fn target_account(&self, name: &str) -> Option<&str> {
         let own = self.known.workspaces.get(name).and_then(|workspace| workspace.estate.as_ref());
@@ -137,9 +145,10 @@ impl<'p> Deployment<'p> {
 
     /// The locations of the old states, by the names of their workspaces.
     pub(super) fn locations(&self) -> BTreeMap<String, RecordedLocation> {
-        let recorded = |workspace: &KnownWorkspace| match &workspace.beside {
-            Some(beside) => StateLocation::deserialize(beside).ok().map(RecordedLocation::Beside),
-            None => workspace.old_state.clone().map(RecordedLocation::OldState),
+        let recorded = |workspace: &KnownWorkspace| match (&workspace.beside, &workspace.backend) {
+            (Some(beside), _) => StateLocation::deserialize(beside).ok().map(RecordedLocation::Beside),
+            (None, Some(backend)) => Some(RecordedLocation::Kept(backend.location())),
+            (None, None) => workspace.old_state.clone().map(RecordedLocation::OldState),
         };
         self.known.workspaces.iter().filter_map(|(name, known)| Some((name.clone(), recorded(known)?))).collect()
     }
@@ -207,6 +216,8 @@ impl<'p> Deployment<'p> {
         }
         if common.args.beside {
             file.add(&settings, "beside", json!(workspace.beside()?))?;
+        } else if let Some(backend) = &workspace.kept {
+            file.add(&settings, "backend", json!(backend))?;
         } else if let Some(location) = workspace.old_state(common.top) {
             file.add(&settings, "old_state", json!(location))?;
         } else if common.are_new == Some(true) {
@@ -257,6 +268,38 @@ impl<'p> Deployment<'p> {
     }
 }
 
+/// Corrects the location of the state, or changes how the workspace uses it. The installer leaves a field alone that the settings
+/// omit, so a field that ends becomes `null`.
+fn set_state(file: &JsonFile, workspace: &LocalWorkspace, common: &Common<'_>) -> Result<(), String> {
+    let settings = ["workspaces", workspace.name()];
+    if let Some(backend) = &workspace.kept {
+        // Setting the same value again would lose its layout.
+        if file.field(&settings, "backend") != Some(json!(backend)) {
+            file.set(&settings, "backend", json!(backend))?;
+        }
+        file.replace(&settings, "beside", json!(null))?;
+        return file.replace(&settings, "old_state", json!(null));
+    }
+
+    match common.corrections.get(workspace.name()) {
+        Some(RecordedLocation::Beside(state)) => file.set(&settings, "beside", json!(state))?,
+        Some(RecordedLocation::OldState(location)) => file.set(&settings, "old_state", json!(location))?,
+        Some(RecordedLocation::Kept(_)) | None => {}
+    }
+    if common.args.end_beside {
+        if let Some(beside) = file.field(&settings, "beside").and_then(|state| StateLocation::deserialize(state).ok()) {
+            file.set(&settings, "old_state", json!(beside.url()))?;
+        }
+        file.replace(&settings, "beside", json!(null))?;
+    }
+    let kept = file.field(&settings, "backend").and_then(|backend| KeptBackend::deserialize(backend).ok());
+    if let Some(backend) = kept.filter(|_| common.args.seal_state) {
+        file.set(&settings, "old_state", json!(backend.location().url()))?;
+        file.replace(&settings, "backend", json!(null))?;
+    }
+    Ok(())
+}
+
 /// Adds the parameters of the command line, and the fields `reads` and `output_readers`.
 fn add_missing(
     file: &JsonFile,
@@ -267,20 +310,7 @@ fn add_missing(
     let name = workspace.name();
     if common.selection.covers(&workspace.folder) {
         let settings = ["workspaces", name];
-        match common.corrections.get(name) {
-            Some(RecordedLocation::Beside(state)) => file.set(&settings, "beside", json!(state))?,
-            Some(RecordedLocation::OldState(location)) => file.set(&settings, "old_state", json!(location))?,
-            None => {}
-        }
-        if common.args.end_beside {
-            if let Some(beside) =
-                file.field(&settings, "beside").and_then(|state| StateLocation::deserialize(state).ok())
-            {
-                file.set(&settings, "old_state", json!(beside.url()))?;
-            }
-            // The installer leaves a field alone that the settings omit.
-            file.replace(&settings, "beside", json!(null))?;
-        }
+        set_state(file, workspace, common)?;
         if let Some(region) = &common.args.default_region {
             if file.field(&settings, "default_region").is_some_and(|present| present == NO_REGION) {
                 file.replace(&settings, "default_region", json!(region))?;

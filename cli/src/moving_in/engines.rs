@@ -13,6 +13,44 @@ use crate::error::CliError;
 use crate::files::state_file::StateFile;
 use crate::proposals::engine::local_engine;
 
+/// What replaces a pinned Terraform that is too old, if no other is at hand. The tests run with this version.
+const NEWER_TERRAFORM: &str = "1.15.5";
+
+/// What the engine of a workspace has to do.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct Needs<'a> {
+    pub(super) root: &'a RootModule,
+    /// Whether its applies take a lock file, which 1.9 does not know.
+    pub(super) lock_file: bool,
+}
+
+impl Needs<'_> {
+    pub(super) fn are_met_by(self, engine: &Engine) -> bool {
+        self.root.engine.is_none_or(|name| name == engine.name) && self.allow_version_of(engine)
+    }
+
+    fn allow_version_of(self, engine: &Engine) -> bool {
+        let required = Vec::from_iter(self.root.required_versions.iter().map(String::as_str)).join(",");
+        engine_fits(&engine.version, &required) && (!self.lock_file || engine.has_lock_file())
+    }
+
+    pub(super) fn in_words(self, pin: &Pin) -> String {
+        let root = self.root;
+        let mut text = match (pin.name, root.engine) {
+            (Some(name), _) => {
+                format!("{} (by `{}`)", name.as_str(), pin.file.as_deref().unwrap_or("terraform_distribution"))
+            }
+            (None, Some(name)) => format!("{} (by its lock file or `.tofu` files)", name.as_str()),
+            (None, None) => "OpenTofu or Terraform".to_owned(),
+        };
+        text += if self.lock_file { " 1.10 or later" } else { " 1.9 or later" };
+        if !root.required_versions.is_empty() {
+            text += &format!(" with `required_version` {}", listed(root.required_versions.iter().map(String::as_str)));
+        }
+        text
+    }
+}
+
 /// The engine that another tool uses for a folder, as far as its settings name it.
 #[derive(Debug, Clone, Default)]
 pub(super) struct Pin {
@@ -101,33 +139,40 @@ impl Engines {
         Self { in_settings: of_settings.len(), known: of_settings, has_asked_machine: false, usual }
     }
 
-    /// The first engine that can plan `root`. A pinned version that can do so wins, even if it is not installed yet.
-    pub(super) fn choose(&mut self, root: &RootModule, pin: &Pin) -> Option<Engine> {
-        let wanted = pin.name.or(root.engine);
-        if let Some(version) = pin.version.as_ref().filter(|version| allows(root, version)) {
+    /// The first engine that meets the `needs`. A pinned version that does so wins, even if it is not installed yet.
+    pub(super) fn choose(&mut self, needs: Needs<'_>, pin: &Pin) -> Option<Engine> {
+        let mut wanted = pin.name.or(needs.root.engine);
+        if let Some(version) = &pin.version {
             // The server of Atlantis can have OpenTofu as its default, which the repository does not show.
             let has = |name| self.known.contains(&Engine { name, version: version.clone() });
             let is_opentofu = has(EngineName::Opentofu) && !has(EngineName::Terraform);
-            let name = wanted.unwrap_or(if is_opentofu { EngineName::Opentofu } else { EngineName::Terraform });
-            return Some(Engine { name, version: version.clone() });
+            // A newer version is one of the same product.
+            let name = *wanted.get_or_insert(if is_opentofu { EngineName::Opentofu } else { EngineName::Terraform });
+            let pinned = Engine { name, version: version.clone() };
+            if needs.allow_version_of(&pinned) {
+                return Some(pinned);
+            }
         }
-        let fits = |engine: &Engine| wanted.is_none_or(|name| engine.name == name) && allows(root, &engine.version);
+
+        let fits = |engine: &Engine| wanted.is_none_or(|name| engine.name == name) && needs.allow_version_of(engine);
         if !self.known.iter().any(|engine| fits(engine) && !pin.has_other_series_than(engine)) {
             self.ask_machine();
         }
-        self.known
-            .iter()
-            .filter(|engine| fits(engine))
-            .min_by_key(|engine| (pin.has_other_series_than(engine), Some(engine.name) != self.usual))
-            .cloned()
+        let known = self.known.iter().filter(|engine| fits(engine));
+        let known = known.min_by_key(|engine| (pin.has_other_series_than(engine), Some(engine.name) != self.usual));
+        let newer = Engine { name: EngineName::Terraform, version: NEWER_TERRAFORM.to_owned() };
+        let is_pinned = pin.version.is_some() || (pin.series.is_some() && wanted.is_some());
+        known.cloned().or_else(|| Some(newer).filter(|newer| is_pinned && fits(newer)))
     }
 
     /// Why `choose` has returned `engine`.
     pub(super) fn explain(&self, engine: &Engine, root: &RootModule, pin: &Pin) -> String {
         let origin = if self.known.iter().take(self.in_settings).any(|known| known == engine) {
             "the first suitable version in the settings file"
-        } else {
+        } else if self.known.contains(engine) {
             "the version on this machine"
+        } else {
+            "a version that plangate is tested with"
         };
         match (&pin.version, pin.name, root.engine) {
             (Some(version), ..) if *version == engine.version => format!("pinned in `{}`", pin.source()),
@@ -151,7 +196,7 @@ impl Engines {
     ///
     /// # Errors
     /// No engine is known at all.
-    pub(super) fn explain_none(&self, root: &RootModule, pin: &Pin) -> Result<String, CliError> {
+    pub(super) fn explain_none(&self, needs: Needs<'_>, pin: &Pin) -> Result<String, CliError> {
         if self.known.is_empty() {
             let next = "install `tofu` or `terraform`, set PLANGATE_ENGINE, or pass your installation's `deploy.json` with `--settings`";
             return Err(CliError::Usage(format!(
@@ -162,7 +207,7 @@ impl Engines {
         Ok(format!(
             "no available engine version fits: the root module needs {}, but the only choices are {}. Add a matching version to \
              `image.engines` in `deploy.json`, or change the root module",
-            needs(root, pin),
+            needs.in_words(pin),
             listed(known.iter().map(String::as_str))
         ))
     }
@@ -180,31 +225,6 @@ fn installed_engines() -> Vec<Engine> {
     let programs =
         [EngineName::Opentofu, EngineName::Terraform].into_iter().filter_map(|name| local_engine(Some(name)));
     programs.filter_map(|program| version(&program)).collect()
-}
-
-/// Whether `engine` can plan `root` as it is.
-pub(super) fn can_plan(engine: &Engine, root: &RootModule) -> bool {
-    root.engine.is_none_or(|name| name == engine.name) && allows(root, &engine.version)
-}
-
-/// The engine that `root` needs, for people.
-pub(super) fn needs(root: &RootModule, pin: &Pin) -> String {
-    let mut text = match (pin.name, root.engine) {
-        (Some(name), _) => {
-            format!("{} (by `{}`)", name.as_str(), pin.file.as_deref().unwrap_or("terraform_distribution"))
-        }
-        (None, Some(name)) => format!("{} (by its lock file or `.tofu` files)", name.as_str()),
-        (None, None) => "OpenTofu or Terraform".to_owned(),
-    };
-    text += " 1.10 or later";
-    if !root.required_versions.is_empty() {
-        text += &format!(" with `required_version` {}", listed(root.required_versions.iter().map(String::as_str)));
-    }
-    text
-}
-
-fn allows(root: &RootModule, version: &str) -> bool {
-    engine_fits(version, &Vec::from_iter(root.required_versions.iter().map(String::as_str)).join(","))
 }
 
 fn version(program: &Path) -> Option<Engine> {

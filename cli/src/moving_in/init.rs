@@ -1,6 +1,7 @@
 //! `plangate repo init`
 
 mod accounts;
+mod in_place;
 mod locations;
 mod new_roots;
 mod report;
@@ -43,24 +44,17 @@ pub(crate) fn init(console: &Console, args: &RepoInit) -> Result<Exit, CliError>
     let (top, [name, _]) = (top()?, SETTINGS_FILE_NAMES);
     let file = SettingsFile::read(&top)?.map_or_else(|| SettingsFile::parse(name, b""), Ok)?;
     let (deployment, selection) = (Deployment::read(&args.settings)?, Selection::new(&top, &args.folders)?);
-    if args.end_beside && !deployment.has_workspaces() {
+    if (args.end_beside || args.seal_state) && !deployment.has_workspaces() {
         let path = inert(&args.settings.to_string_lossy());
         return Err(CliError::Usage(format!(
-            "`{path}` has no workspaces: pass the settings file of the side-by-side trial with `--settings`"
+            "`{path}` has no workspaces: pass the settings file of your installation with `--settings`"
         )));
     }
     let repository: Option<RepositoryName> =
         Git::new(&top).text(&["ls-remote", "--get-url"]).and_then(|address| address.parse().ok());
     let hints = hints(&top, args)?;
-    let inputs = Inputs {
-        top: &top,
-        file: &file,
-        deployment: &deployment,
-        selection: &selection,
-        hints: &hints,
-        is_beside: args.beside,
-        ends_beside: args.end_beside,
-    };
+    let inputs =
+        Inputs { top: &top, file: &file, deployment: &deployment, selection: &selection, hints: &hints, args, console };
     let own = Source::alone(&top).own_top_folder();
     let own = repository.as_ref().and_then(|name| name.as_str().rsplit('/').next()).unwrap_or(&own);
     let survey = Survey::of(&inputs, own)?;

@@ -30,7 +30,9 @@ pub(crate) fn leave(api: &Api<'_>, console: &Console, args: &RepoLeave) -> Resul
     let mut outcomes = migration.failures.clone();
     let mut ready = Vec::new();
     for workspace in migration.chosen() {
-        if workspace.record.is(MigrationStatus::Beside) && workspace.has_only_copy {
+        if let Some(outcome) = workspace.skip_kept(console, "To leave plangate, delete the workspace") {
+            outcomes.push(outcome);
+        } else if workspace.record.is(MigrationStatus::Beside) && workspace.has_only_copy {
             // Release 0.6 let the mode begin after a migration.
             outcomes.push(advice::report(console, workspace, Obstacle::Beside));
         } else if workspace.record.is(MigrationStatus::Beside) {
@@ -65,9 +67,12 @@ pub(crate) fn leave(api: &Api<'_>, console: &Console, args: &RepoLeave) -> Resul
             }
         }));
     }
-    let next = match outcomes.iter().all(|outcome| outcome.status == Status::Present) {
-        true => "To stop a side-by-side trial, remove its CI job.",
-        false => "Your own tool can apply again, and plangate cannot. You can delete the workspaces.",
+    let next = if outcomes.iter().all(|outcome| outcome.status == Status::Present) {
+        "To stop a side-by-side trial, remove its CI job."
+    } else if outcomes.iter().any(|outcome| outcome.status == Status::Skipped) {
+        "Your own tool can apply. Delete the workspaces: docs/guides/keeping-state.md#leave-plangate"
+    } else {
+        "Your own tool can apply again, and plangate cannot. You can delete the workspaces."
     };
     summarize(console, &outcomes, &LeftBehind::default(), (Status::Returned, "given back"), next)
 }

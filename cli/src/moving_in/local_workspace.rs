@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
 use plangate_bundle::{DEFAULT_WORKSPACE, Limits, RootModule, Source, Unlocated};
+use plangate_records::config::backend::KeptBackend;
 use plangate_records::config::repository::Assignment;
 use plangate_records::config::workspace::{StateLocation, WorkspaceSpec};
 use plangate_records::migration::UNKNOWN_LOCATION;
@@ -62,6 +63,8 @@ pub(super) struct LocalWorkspace {
     pub(super) has_computed_location: bool,
     /// The environment variables whose defaults decide where a unit's state is.
     pub(super) location_defaults: BTreeSet<String>,
+    /// The setting `backend` that `repo init` gives it.
+    pub(super) kept: Option<KeptBackend>,
     /// Whether the old tool can have a backend that the files do not show.
     may_hide_backend: bool,
 }
@@ -98,6 +101,7 @@ impl LocalWorkspace {
         };
         let location_defaults = defaults.filter(|(_, setting)| !is_assigned(setting)).map(|(name, _)| name).collect();
         Ok(Self {
+            kept: None,
             location_defaults,
             may_hide_backend,
             folder: folder.to_owned(),
@@ -121,14 +125,18 @@ impl LocalWorkspace {
         self.engine_workspace.as_deref().unwrap_or(DEFAULT_WORKSPACE)
     }
 
+    pub(super) fn has_s3_backend(&self) -> bool {
+        self.root.backend.kind == "s3"
+    }
+
     /// Returns the bucket and the key of its state, if that is in S3.
     pub(super) fn s3_object(&self) -> Option<(String, String)> {
-        let location = self.location().ok().filter(|_| self.root.backend.kind == "s3")?;
+        let location = self.location().ok().filter(|_| self.has_s3_backend())?;
         let (bucket, key) = location.strip_prefix("s3://")?.split_once('/')?;
         Some((bucket.to_owned(), key.to_owned()))
     }
 
-    /// Returns the state that a side-by-side trial reads.
+    /// Returns its state, as a workspace reads it side by side or in place.
     pub(super) fn beside(&self) -> Result<StateLocation, String> {
         if let (Err(cause), "s3") = (self.location(), self.root.backend.kind.as_str()) {
             return Err(format!(

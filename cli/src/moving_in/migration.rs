@@ -23,6 +23,10 @@ use crate::proposals::terragrunt::local_terragrunt;
 use crate::repository::settings::SettingsFile;
 use crate::repository::{shown, top};
 
+/// For a workspace that keeps its state in the team's backend.
+pub(super) const TO_SEAL: &str =
+    "To copy it into plangate, first run `plangate repo init --seal-state` and `plangate-install`";
+
 /// A workspace, as the repository and the control plane know it.
 #[derive(Debug)]
 pub(super) struct Workspace {
@@ -42,6 +46,17 @@ pub(super) struct Workspace {
 impl Workspace {
     pub(super) fn name(&self) -> &str {
         self.local.name()
+    }
+
+    /// Where it keeps its state, if that is the team's own backend.
+    pub(super) fn kept_state(&self) -> Option<String> {
+        self.remote.spec.backend.as_ref().map(|backend| backend.location().url())
+    }
+
+    /// Reports that a command which moves states has nothing to do there, with the `way` to what a person may have meant.
+    pub(super) fn skip_kept(&self, console: &Console, way: &str) -> Option<Outcome> {
+        let message = format!("skipped, because it keeps its state at `{}`. {way}", self.kept_state()?);
+        Some(self.report(console, Ok((Status::Skipped, message))))
     }
 
     /// Whether plangate applies there, and has published the outputs of the live state.

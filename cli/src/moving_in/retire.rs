@@ -7,7 +7,7 @@ use plangate_records::migration::MigrationStatus;
 use super::handover::{self, Obstacle, OldHolder as _, OldState};
 use super::local_workspace::LocalWorkspace;
 use super::location::location;
-use super::migration::{Migration, Workspace};
+use super::migration::{Migration, TO_SEAL, Workspace};
 use super::old_state::OldBackend;
 use super::outcome::{LeftBehind, Outcome, Status, confirm, summarize};
 use super::own_state::OwnState;
@@ -33,7 +33,9 @@ pub(crate) fn retire(api: &Api<'_>, console: &Console, args: &RepoRetire) -> Res
 
     // Only a state that plangate overwrites needs a confirmation.
     let (ready, others): (Vec<_>, Vec<_>) = migration.chosen().into_iter().partition(|workspace| {
-        handover::check_retirement(&workspace.record).is_ok() && S3Backend::supported_object(&workspace.local).is_ok()
+        workspace.kept_state().is_none()
+            && handover::check_retirement(&workspace.record).is_ok()
+            && S3Backend::supported_object(&workspace.local).is_ok()
     });
     let mut outcomes = migration.failures.clone();
     outcomes.extend(in_parallel(&others, retire_one));
@@ -51,11 +53,17 @@ pub(crate) fn retire(api: &Api<'_>, console: &Console, args: &RepoRetire) -> Res
         &outcomes,
         &left_behind,
         (Status::Retired, "retired"),
-        "Only plangate can use these states now. To move them back, run `plangate repo leave`.",
+        match migration.chosen().iter().all(|workspace| workspace.kept_state().is_some()) {
+            true => "There is no state to retire.",
+            false => "Only plangate can use these states now. To move them back, run `plangate repo leave`.",
+        },
     )
 }
 
 fn retire_one(api: &Api<'_>, console: &Console, migration: &Migration, workspace: &Workspace) -> Outcome {
+    if let Some(outcome) = workspace.skip_kept(console, TO_SEAL) {
+        return outcome;
+    }
     let old = OldBackend::new(console, &migration.repository.top, workspace);
     let from = workspace.old_location();
 

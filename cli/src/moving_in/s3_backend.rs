@@ -8,6 +8,7 @@ use aws_sdk_dynamodb::error::ProvideErrorMetadata as _;
 use aws_sdk_dynamodb::types::AttributeValue;
 use aws_sdk_s3::types::ServerSideEncryption;
 use md5::{Digest as _, Md5};
+use plangate_bundle::Backend;
 use serde_json::{Value, json};
 use tokio::runtime::Runtime;
 
@@ -53,6 +54,9 @@ const CONDITION_FAILED: &str = "ConditionalCheckFailedException";
 pub(super) struct S3Backend {
     pub(super) bucket: Bucket,
     pub(super) key: String,
+    /// The credentials and the region of the backend.
+    pub(super) config: SdkConfig,
+    settings: Settings,
     /// What the backend's settings ask for.
     configured_encryption: Encryption,
     uses_lock_file: bool,
@@ -82,12 +86,13 @@ impl S3Backend {
     /// Creates the clients, if the caller's account is one that the backend allows.
     pub(super) fn open(workspace: &LocalWorkspace) -> Result<Self, String> {
         let (name, key) = Self::supported_object(workspace)?;
-        let settings = Settings(json!(workspace.root.backend.config));
+        let backend = &workspace.root.backend;
+        let settings = Settings(json!(backend.config));
         let (runtime, config) = settings.sign_in()?;
         settings.check_account(&runtime, &config)?;
 
         let mut s3 = aws_sdk_s3::config::Builder::from(&config)
-            .force_path_style(settings.is_on("use_path_style") || settings.is_on("force_path_style"));
+            .force_path_style(backend.is_on("use_path_style") || backend.is_on("force_path_style"));
         if let Some(url) = settings.text(&["/endpoints/s3", "/endpoint"]) {
             s3 = s3.endpoint_url(with_scheme(url));
         }
@@ -104,12 +109,24 @@ impl S3Backend {
                 acl: settings.text(&["/acl"]).map(Into::into),
             },
             key,
-            configured_encryption: settings.encryption(),
-            uses_lock_file: settings.is_on("use_lockfile"),
+            configured_encryption: configured_encryption(backend),
+            uses_lock_file: backend.is_on("use_lockfile"),
             table: settings
                 .text(&["/dynamodb_table"])
                 .map(|table| (aws_sdk_dynamodb::Client::from_conf(dynamodb.build()), table.to_owned())),
+            config,
+            settings,
         })
+    }
+
+    /// The ARN of a table or key that the backend names. A name is one of the account that the backend acts in.
+    pub(super) fn own_arn(&self, service: &str, kind: &str, name: &str) -> Result<String, String> {
+        if name.starts_with("arn:") {
+            return Ok(name.to_owned());
+        }
+        let (partition, account) = self.settings.caller(&self.bucket.runtime, &self.config)?;
+        let region = self.config.region().map_or("", AsRef::as_ref);
+        Ok(format!("arn:{partition}:{service}:{region}:{account}:{kind}/{name}"))
     }
 
     pub(super) fn url(&self) -> String {
@@ -230,23 +247,16 @@ impl Settings {
         pointers.iter().filter_map(|pointer| self.0.pointer(pointer)?.as_str()).find(|text| !text.is_empty())
     }
 
-    fn is_on(&self, name: &str) -> bool {
-        self.0.get(name).is_some_and(|flag| flag == true || flag == "true" || flag == "1")
-    }
-
-    fn encryption(&self) -> Encryption {
-        if !self.is_on("encrypt") {
-            return Encryption::default();
+    /// The partition and the account of the credentials.
+    fn caller(&self, runtime: &Runtime, config: &SdkConfig) -> Result<(String, String), String> {
+        let mut sts = aws_sdk_sts::config::Builder::from(config);
+        if let Some(url) = self.text(&["/endpoints/sts"]) {
+            sts = sts.endpoint_url(with_scheme(url));
         }
-        let kms_key = self.text(&["/kms_key_id"]).map(str::to_owned);
-        Encryption {
-            algorithm: Some(if kms_key.is_some() {
-                ServerSideEncryption::AwsKms
-            } else {
-                ServerSideEncryption::Aes256
-            }),
-            kms_key,
-        }
+        let caller = runtime.block_on(aws_sdk_sts::Client::from_conf(sts.build()).get_caller_identity().send());
+        let caller = caller.map_err(|error| format!("cannot find out your AWS account ({})", error_code(&error)))?;
+        let partition = caller.arn().and_then(|arn| arn.split(':').nth(1)).unwrap_or("aws");
+        Ok((partition.to_owned(), caller.account().unwrap_or_default().to_owned()))
     }
 
     fn check_account(&self, runtime: &Runtime, config: &SdkConfig) -> Result<(), String> {
@@ -256,15 +266,8 @@ impl Settings {
             return Ok(());
         }
 
-        let mut sts = aws_sdk_sts::config::Builder::from(config);
-        if let Some(url) = self.text(&["/endpoints/sts"]) {
-            sts = sts.endpoint_url(with_scheme(url));
-        }
-        let caller = runtime.block_on(aws_sdk_sts::Client::from_conf(sts.build()).get_caller_identity().send());
-        let caller = caller.map_err(|error| format!("cannot find out your AWS account ({})", error_code(&error)))?;
-        let account = caller.account().unwrap_or_default();
-
-        let has_account = |ids: &[Value]| ids.iter().any(|id| id == account);
+        let (_, account) = self.caller(runtime, config)?;
+        let has_account = |ids: &[Value]| ids.iter().any(|id| *id == account);
         if has_account(forbidden) || !allowed.is_empty() && !has_account(allowed) {
             return Err(format!(
                 "the backend's `allowed_account_ids` or `forbidden_account_ids` exclude your AWS account {account}"
@@ -291,6 +294,14 @@ impl Settings {
             config = config.into_builder().credentials_provider(provider).build();
         }
         Ok((runtime, config))
+    }
+}
+
+fn configured_encryption(backend: &Backend) -> Encryption {
+    match (backend.is_on("encrypt"), backend.text("kms_key_id")) {
+        (false, _) => Encryption::default(),
+        (true, None) => Encryption { algorithm: Some(ServerSideEncryption::Aes256), kms_key: None },
+        (true, Some(key)) => Encryption::with_key(Some(key.to_owned())),
     }
 }
 

@@ -105,7 +105,7 @@ pub(crate) fn show_holder(api: &Api<'_>, console: &Console, workspace: &str) -> 
         console.out_json(&holder)?;
     } else {
         let answer = if holder.only_copy == Some(true) { "may hold" } else { "does not hold" };
-        console.out(&format!("{}: plangate {answer} the only current copy of a migrated state\n", inert(workspace)))?;
+        console.out(&format!("{}: plangate {answer} the only current copy of a state\n", inert(workspace)))?;
     }
     Ok(Exit::Success)
 }

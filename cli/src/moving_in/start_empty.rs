@@ -22,8 +22,12 @@ pub(super) fn start(
     migration: &Migration,
     are_named: bool,
 ) -> Result<Exit, CliError> {
-    let (awaiting, others): (Vec<_>, Vec<_>) =
-        migration.chosen().into_iter().partition(|workspace| workspace.record.is(MigrationStatus::AwaitingState));
+    // If the team's backend has lost a state, starting again must be asked for by name.
+    let is_open = |one: &&Workspace| match one.kept_state() {
+        Some(_) => are_named || one.is_undecided,
+        None => one.record.is(MigrationStatus::AwaitingState),
+    };
+    let (awaiting, others): (Vec<_>, Vec<_>) = migration.chosen().into_iter().partition(is_open);
     let proofs = in_parallel(&awaiting, |workspace| require_no_state(migration, workspace));
     let is_failure = are_named || proofs.iter().all(Result::is_err);
 
@@ -41,8 +45,11 @@ pub(super) fn start(
                     )
                 })
                 .map_err(|error| error.to_string()),
-            Err(cause) if is_failure => Err(format!("still awaits its state: {cause}")),
-            Err(cause) => Ok((Status::Skipped, format!("still awaits its state: {cause}"))),
+            Err(cause) => {
+                let is =
+                    if workspace.kept_state().is_some() { "does not start empty" } else { "still awaits its state" };
+                if is_failure { Err(format!("{is}: {cause}")) } else { Ok((Status::Skipped, format!("{is}: {cause}"))) }
+            }
         };
         outcomes.push(workspace.report(console, result));
     }
@@ -68,7 +75,8 @@ fn require_no_state(migration: &Migration, workspace: &Workspace) -> Result<(), 
             workspace.directory
         )
     };
-    workspace.check_location(workspace.record.source.as_deref())?;
+    let kept = workspace.kept_state();
+    workspace.check_location(kept.as_deref().or(workspace.record.source.as_deref()))?;
 
     let folder = migration.repository.top.join(&local.folder);
     // The engine leaves an empty file when it moves a state to a backend.
@@ -80,7 +88,11 @@ fn require_no_state(migration: &Migration, workspace: &Workspace) -> Result<(), 
 
     let backend = S3Backend::open(local).map_err(unproven)?;
     let is_empty = |bytes| StateFile::parse(bytes, true).is_ok_and(|state| state.is_empty());
-    if backend.read().map_err(unproven)?.is_some_and(|object| !is_empty(object.bytes)) {
+    let state = backend.read().map_err(unproven)?;
+    if kept.is_some() && state.is_some() {
+        return Err(format!("`{}` exists, and plans use it", backend.url()));
+    }
+    if state.is_some_and(|object| !is_empty(object.bytes)) {
         return Err(format!(
             "`{}` exists. Copy it with `plangate repo adopt {} --verify`",
             backend.url(),

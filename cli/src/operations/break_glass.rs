@@ -13,6 +13,7 @@ use std::os::unix::fs::DirBuilderExt as _;
 use std::path::Path;
 
 use plangate_base::ids::WorkspaceId;
+use plangate_base::outputs::Offered;
 use plangate_base::types::Phase;
 use plangate_bundle::{Dialect, Limits, output_files, typed, unpack_verified};
 use plangate_records::config::aws_roles::GATE_PROFILE;
@@ -72,7 +73,7 @@ impl ApplyOrder {
     fn read(path: &Path, workspace: &WorkspaceId) -> Result<Self, CliError> {
         let invalid = |detail: String| invalid(path, detail);
         let bytes = read_file(path, ORDER_LIMIT as u64)?;
-        let order = WorkOrder::parse_untrusted(&bytes).map_err(|error| invalid(error.to_string()))?;
+        let mut order = WorkOrder::parse_untrusted(&bytes).map_err(|error| invalid(error.to_string()))?;
         if order.workspace != *workspace {
             return Err(invalid(format!("the work order is for {}, not for {workspace}", order.workspace)));
         }
@@ -96,6 +97,12 @@ impl ApplyOrder {
             || !own_secrets
         {
             return Err(invalid("the work order contains an invalid name".to_owned()));
+        }
+        // What these have published is older than what the run has read. The role can read their states.
+        let live = order.approved.as_ref().map(|approved| approved.live_outputs.clone()).unwrap_or_default();
+        for source in order.sources.iter_mut().filter(|source| live.contains_key(&source.workspace)) {
+            source.remote_states.clear();
+            source.outputs = Offered::Unpublished;
         }
         Ok(Self { order, estate_role })
     }

@@ -16,7 +16,7 @@ use crate::error::CliError;
 use crate::format::{bytes, inert};
 use crate::output::console::Console;
 use crate::proposals::purpose::Background;
-use crate::proposals::{beside, engine, terragrunt};
+use crate::proposals::{engine, same_state, terragrunt};
 
 /// A folder to propose.
 #[derive(Debug)]
@@ -59,7 +59,7 @@ impl Proposal {
         background: &Background,
     ) -> Result<(ProposeRequest, Bundle), CliError> {
         let Self { source, workspace, .. } = self;
-        beside::require_same_state(console, &source, &workspace)?;
+        same_state::require(console, &source, &workspace)?;
         let rendered = terragrunt::rendered(source.clone(), Some((api, &workspace, self.kind)), console)?;
         let bundle = engine::build_bundle(rendered, Some(&workspace), console, |draft| {
             Ok(announce(api, &workspace.id, draft)?.paths)

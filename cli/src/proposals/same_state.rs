@@ -1,6 +1,7 @@
-//! In side-by-side mode, a plan is of use only if it reads the state that the other tool will apply to.
+//! A workspace that shares a state with the team's own runs must agree with them on its location, its key and its locks.
 
 use plangate_bundle::{Backend, DEFAULT_WORKSPACE, Limits, RootModule, Source};
+use plangate_records::config::backend::KeptBackend;
 use plangate_records::config::workspace::StateLocation;
 use plangate_terragrunt::TerragruntUnit;
 use plangate_wire::Reason;
@@ -11,16 +12,12 @@ use crate::format::inert;
 use crate::output::console::Console;
 use crate::repository::{Repository, assigned_backend};
 
-/// Refuses a configuration whose backend names another state than the workspace reads.
+/// Refuses a configuration whose backend differs from that of the workspace.
 ///
 /// # Errors
-/// The refusal, with both locations.
-pub(super) fn require_same_state(
-    console: &Console,
-    source: &Source,
-    workspace: &ProposedWorkspace,
-) -> Result<(), CliError> {
-    let Some((name, beside)) = &workspace.beside else { return Ok(()) };
+/// The refusal, with the difference.
+pub(super) fn require(console: &Console, source: &Source, workspace: &ProposedWorkspace) -> Result<(), CliError> {
+    let Some((name, beside)) = &workspace.shared_state else { return Ok(()) };
     let engine_workspace = workspace.engine_workspace.as_deref().unwrap_or(DEFAULT_WORKSPACE);
     // The bundle names what cannot be read.
     let Some(backend) = backend(source, workspace, name, engine_workspace) else { return Ok(()) };
@@ -31,15 +28,56 @@ pub(super) fn require_same_state(
             .note(&format!("warning: the configuration has no backend. The plan assumes that your tool uses `{url}`"));
         return Ok(());
     }
-    let Some(other) = other_state(&backend, engine_workspace, beside) else { return Ok(()) };
+    let url = beside.url();
+    let difference = match (other_state(&backend, engine_workspace, beside), &workspace.backend) {
+        (Some(other), None) => format!(
+            "the configuration names {other}, but the workspace reads `{url}`, so its plan would not show what your tool will do. If the \
+             state has moved"
+        ),
+        (Some(other), Some(_)) => {
+            format!("the configuration names {other}, but the workspace applies to `{url}`. If the state has moved")
+        }
+        (None, Some(kept)) => {
+            let Some(setting) = other_setting(&backend, kept) else {
+                if kept.no_lock && !backend.is_on("use_lockfile") {
+                    console.note("warning: your own runs take no state lock. Add `use_lockfile = true` to the backend");
+                }
+                return Ok(());
+            };
+            format!("the configuration's backend has another `{setting}` than the workspace. If that is right")
+        }
+        (None, None) => return Ok(()),
+    };
 
     let message = format!(
-        "the configuration names {other}, but the workspace reads `{}`, so its plan would not show what your tool will do. If the \
-         state has moved, run `plangate repo init DIRECTORY` and `plangate-install`. If your pipeline sets the backend, add its \
-         settings as `backend_config` in `plangate.yaml`",
-        beside.url()
+        "{difference}, run `plangate repo init DIRECTORY` and `plangate-install`. If your pipeline sets the backend, add its settings as \
+         `backend_config` in `plangate.yaml`"
     );
     Err(CliError::refused(Reason::WrongMigrationStatus, inert(&message)))
+}
+
+/// The first known setting for the region, the key, the ACL or the locks in which `backend` differs from `kept`.
+pub(crate) fn other_setting(backend: &Backend, kept: &KeptBackend) -> Option<&'static str> {
+    let key = backend.text("kms_key_id");
+    let has_same_key = match backend.is_on("encrypt") {
+        true => is_named(kept.kms_key_id.as_deref(), key) || (key.is_some() && key == kept.kms_alias.as_deref()),
+        // The bucket chooses the key, and each run checks the one that the state has.
+        false => !kept.encrypt || kept.kms_key_id.is_none() || backend.unknown.contains("encrypt"),
+    };
+    let same = [
+        ("region", backend.text("region").is_none_or(|region| region == kept.region)),
+        ("kms_key_id", has_same_key),
+        ("acl", backend.text("acl") == kept.acl.as_deref()),
+        ("dynamodb_table", is_named(kept.dynamodb_table.as_deref(), backend.text("dynamodb_table"))),
+        // A team without a lock has been asked to add this one.
+        ("use_lockfile", kept.no_lock || backend.is_on("use_lockfile") == kept.use_lockfile),
+    ];
+    same.into_iter().find(|(name, is_same)| !is_same && !backend.unknown.contains(*name)).map(|(name, _)| name)
+}
+
+/// Whether `name` is that ARN or its last part, or neither is there.
+fn is_named(arn: Option<&str>, name: Option<&str>) -> bool {
+    name == arn || (name.is_some() && name == arn.and_then(|arn| arn.rsplit('/').next()))
 }
 
 /// The backend, as far as the files show it. The environment of this job need not be that of the other tool.
@@ -67,8 +105,7 @@ fn backend(source: &Source, workspace: &ProposedWorkspace, name: &str, engine_wo
 
 /// Describes the state of `backend`, if a known setting differs from `beside`.
 fn other_state(backend: &Backend, engine_workspace: &str, beside: &StateLocation) -> Option<String> {
-    let text =
-        |name: &str| backend.config.get(name).and_then(serde_json::Value::as_str).filter(|text| !text.is_empty());
+    let text = |name: &str| backend.text(name);
     match backend.kind.as_str() {
         "s3" => {}
         // These are from `backend_config`, for a block that the pipeline adds.

@@ -80,6 +80,11 @@ impl RepositoryWorkspace {
         self.document.as_ref().is_some_and(|document| document.spec.get("beside").is_some_and(|state| !state.is_null()))
     }
 
+    /// Whether its state is in the team's own backend, side by side or in place.
+    pub(super) fn shares_state(&self) -> bool {
+        self.is_beside() || self.document.as_ref().is_some_and(|document| document.spec.get("backend").is_some())
+    }
+
     /// The entry of `others` with the same directory and workspace.
     pub(super) fn among<'a>(&self, others: &'a [Self]) -> Option<&'a Self> {
         others.iter().find(|other| other.folder == self.folder && other.id == self.id)

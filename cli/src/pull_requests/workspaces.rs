@@ -274,7 +274,7 @@ fn mark_affected(workspaces: &mut [RepositoryWorkspace], top: &Path, change: &Ch
         };
         workspace.is_affected |=
             is_included_anew || is_assigned_anew || is_touched || workspace.former_folder.is_some();
-        workspace.is_affected |= workspace.is_beside() && changes_backend(folder, change, &former, &settings);
+        workspace.is_affected |= workspace.shares_state() && changes_backend(folder, change, &former, &settings);
         workspace.is_in_doubt = !workspace.is_affected && !workspace.built_inputs.is_empty();
         workspace.is_affected |= workspace.is_in_doubt;
     }

@@ -341,7 +341,7 @@ fn the_projects_of_atlantis_become_workspaces_and_the_rest_of_its_file_is_report
         "atlantis.yaml: `automerge`\n",
         "`autoplan` (Network, shop_live, shop_test)",
         "`depends_on` `gone`",
-        "`terraform_version`, because the workspace has opentofu 1.11.5 (sites/web (blue))",
+        "`terraform_version`, because the workspace has terraform 1.11.4 (sites/web (blue))",
         "a `dir` that contains no Terraform configuration (removed)",
         "`-backend-config` for `secret_key`",
         "`-var` for `token`",

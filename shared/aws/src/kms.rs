@@ -1,4 +1,4 @@
-//! Signatures by keys in KMS.
+//! Keys in KMS: their signatures and their ARNs.
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
@@ -30,4 +30,25 @@ pub async fn sign(kms: &Service, key_arn: &str, digest: &Digest) -> Result<Optio
     });
     let answer: Signed = kms.call("Sign", &input).await?;
     Ok(answer.signature.filter(|signature| STANDARD.decode(signature).is_ok()))
+}
+
+#[derive(Debug, Deserialize)]
+#[serde(rename_all = "PascalCase")]
+struct Described {
+    key_metadata: KeyMetadata,
+}
+
+#[derive(Debug, Deserialize)]
+#[serde(rename_all = "PascalCase")]
+struct KeyMetadata {
+    arn: String,
+}
+
+/// The ARN of the key that an alias stands for.
+///
+/// # Errors
+/// KMS does not answer or refuses.
+pub async fn key_arn(kms: &Service, alias: &str) -> Result<String, CallError> {
+    let answer: Described = kms.call("DescribeKey", &json!({ "KeyId": alias })).await?;
+    Ok(answer.key_metadata.arn)
 }

@@ -9,6 +9,6 @@ mod xml;
 
 pub use endpoint::ServiceEndpoint;
 pub use iam::Iam;
-pub use kms::{KMS, sign};
+pub use kms::{KMS, key_arn, sign};
 pub use parameters::{PARAMETERS_AT_ONCE, get_parameters};
 pub use service::{CallError, Names, Post, Service};

@@ -139,8 +139,14 @@ impl TerragruntUnit {
 
         if let Some(mut backend) = remote_state {
             let is_own = |name: &String| BOOTSTRAP_SETTING_PREFIXES.iter().any(|start| name.starts_with(start));
+            // Terragrunt passes this old name on as `dynamodb_table`.
+            if backend.unknown.contains("lock_table") || backend.text("lock_table").is_some() {
+                backend.set("dynamodb_table", backend.config.get("lock_table").cloned());
+                backend.set("lock_table", Some(Json::Null));
+            }
             if matches!(backend.kind.as_str(), "s3" | "gcs") {
                 backend.config.retain(|name, _| !is_own(name));
+                backend.unknown.retain(|name| !is_own(name));
             }
             root.backend =
                 if root.backend.kind == backend.kind { root.backend.overridden_by(backend) } else { backend };

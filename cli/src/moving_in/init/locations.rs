@@ -20,7 +20,7 @@ type Recorded = BTreeMap<String, RecordedLocation>;
 
 impl Inputs<'_> {
     /// Whether the command line asks to correct the location of `workspace`.
-    fn corrects(&self, workspace: &LocalWorkspace) -> bool {
+    pub(super) fn corrects(&self, workspace: &LocalWorkspace) -> bool {
         self.selection.is_limited() && self.selection.covers(&workspace.folder)
     }
 
@@ -43,15 +43,22 @@ impl Survey {
 
     /// Asks Terragrunt for the backends that a unit's files do not show, as `repo adopt` does.
     fn locate_units(&mut self, inputs: &Inputs<'_>, recorded: &Recorded) {
+        let (is_beside, keeps_states) = (inputs.args.beside, self.keeps_states(inputs));
         let is_unknown = |one: &LocalWorkspace| {
-            one.unit_sources.is_some() && inputs.selection.covers(&one.folder) && one.beside().is_err()
+            // A backend that is kept also needs its key and its locks.
+            let is_incomplete = one.beside().is_err() || (!is_beside && !one.root.backend.unknown.is_empty());
+            one.unit_sources.is_some() && inputs.selection.covers(&one.folder) && is_incomplete
         };
         let is_wanted = |one: &LocalWorkspace| match recorded.get(one.name()) {
+            _ if Self::reads_backend(inputs, one, keeps_states) => true,
             // Whoever ends the trial need not have the credentials of the unit's account.
-            Some(location) => inputs.corrects(one) && !inputs.ends_beside && location.url().starts_with("s3://"),
-            None => inputs.is_beside && inputs.deployment.engine(one.name()).is_none(),
+            Some(location) => {
+                let ends = inputs.args.end_beside || inputs.args.seal_state;
+                inputs.corrects(one) && !ends && location.url().starts_with("s3://") && one.beside().is_err()
+            }
+            None => is_beside && inputs.deployment.engine(one.name()).is_none(),
         };
-        let new = self.new.iter_mut().filter(|_| inputs.is_beside);
+        let new = self.new.iter_mut().filter(|_| is_beside || keeps_states);
         let units = self.assigned.iter_mut().filter(|one| is_wanted(one)).chain(new);
         let units = Vec::from_iter(units.filter(|one| is_unknown(one)));
 
@@ -60,10 +67,10 @@ impl Survey {
             LocalWorkspace::read(inputs.top, &unit.folder, unit.assignment.clone(), setup)
         });
         for (unit, result) in units.into_iter().zip(rendered) {
-            let cause = unit.beside().err().unwrap_or_default();
+            let cause = unit.beside().err().unwrap_or_else(|| "a backend setting is not known".to_owned());
             match result {
                 Ok(located) => *unit = located,
-                Err(error) if inputs.is_beside => {
+                Err(error) if is_beside || keeps_states => {
                     self.left_out.insert(unit.folder.clone(), format!("{cause}. Terragrunt could not tell: {error}"));
                 }
                 Err(error) => {
@@ -107,6 +114,7 @@ impl Survey {
                 // Workspaces that older releases have migrated have no location, and need none.
                 None if !inputs.corrects(workspace) || inputs.deployment.engine(workspace.name()).is_none() => None,
                 Some(RecordedLocation::Beside(_)) => workspace.beside().ok().map(RecordedLocation::Beside),
+                Some(RecordedLocation::Kept(_)) => workspace.beside().ok().map(RecordedLocation::Kept),
                 Some(RecordedLocation::OldState(_)) | None => workspace
                     .old_state(inputs.top)
                     .filter(|one| is_unique_location(one))
@@ -141,7 +149,13 @@ impl Survey {
                 self.left_out.insert(workspace.folder.clone(), cause);
                 continue;
             }
-            let note = format!("corrected the state of `{name}` from `{old}` to `{url}`");
+            let note = match new {
+                // That also needs the backend to be readable.
+                RecordedLocation::Kept(_) => {
+                    format!("the configuration moves the state of `{name}` from `{old}` to `{url}`")
+                }
+                _ => format!("corrected the state of `{name}` from `{old}` to `{url}`"),
+            };
             self.notes.insert((shown(&workspace.folder).to_owned(), note));
             self.corrections.insert(name.to_owned(), new);
         }

@@ -23,6 +23,8 @@ pub(super) struct Report<'a> {
     workspaces: Vec<Workspace<'a>>,
     /// The folders that get no workspace or no settings yet.
     left_out: Vec<Note<'a>>,
+    /// Those of them that `--no-lock` would take in.
+    without_lock: &'a BTreeSet<String>,
     /// The folders that nothing calls, and that look like modules.
     modules: &'a [String],
     remote_state_blocks: &'a Blocks,
@@ -42,6 +44,8 @@ struct Workspace<'a> {
     state: Option<String>,
     /// Whether its root module has neither a backend nor a state here.
     without_state: bool,
+    /// Whether the command has given it the setting `backend`.
+    keeps_state: bool,
     reads: BTreeSet<&'a str>,
     /// Absent for a workspace that is assigned by its id.
     engine: Option<&'a Engine>,
@@ -70,6 +74,7 @@ impl<'a> Report<'a> {
             engine_reason: survey.engine_choices.get(local.name()).map(|(_, reason)| reason.as_str()),
             state: local.old_state(top).and(local.location().ok()),
             without_state: local.old_state(top).is_none(),
+            keeps_state: local.kept.is_some(),
             reads: readers.reads.get(local.name()).into_iter().flatten().map(|read| read.workspace.as_str()).collect(),
         };
         let assigned = survey.assigned.iter().map(|local| workspace(local, false));
@@ -78,6 +83,7 @@ impl<'a> Report<'a> {
         Self {
             workspaces,
             left_out: survey.left_out.iter().map(|(folder, message)| Note { place: shown(folder), message }).collect(),
+            without_lock: &survey.without_lock,
             modules: &survey.modules,
             remote_state_blocks: &readers.blocks,
             notes: readers.notes.iter().map(|(place, message)| Note { place, message }).collect(),
@@ -123,7 +129,10 @@ impl<'a> Report<'a> {
         );
         text.extend(self.written.iter().map(|path| format!("Wrote {}.\n", inert(&path.to_string_lossy()))));
         text.extend(self.written.is_empty().then_some("No file has changed.\n"));
-        text.extend((!self.workspaces.is_empty() && !args.dry_run).then(|| next_steps(args, is_installed)));
+        let keeps_states = args.keep_state || self.workspaces.iter().any(|workspace| workspace.keeps_state);
+        text.extend(
+            (!self.workspaces.is_empty() && !args.dry_run).then(|| next_steps(args, is_installed, keeps_states)),
+        );
         console.out(&text)
     }
 
@@ -145,10 +154,14 @@ impl<'a> Report<'a> {
     }
 }
 
-fn next_steps(args: &RepoInit, is_installed: bool) -> String {
+fn next_steps(args: &RepoInit, is_installed: bool, keeps_states: bool) -> String {
     let settings = std::fs::canonicalize(&args.settings).unwrap_or_else(|_| args.settings.clone());
+    let install = format!("  plangate-install --settings {}\n", inert(&shell_word(&settings.to_string_lossy())));
     let missing = [
-        (args.adopter.is_empty(), "`--adopter ARN` sets the IAM role that is allowed to copy their states"),
+        (
+            args.adopter.is_empty() && !keeps_states,
+            "`--adopter ARN` sets the IAM role that is allowed to copy their states",
+        ),
         // Otherwise `plangate-install` asks for it.
         (args.apply_policy.is_empty() && is_installed, "`--apply-policy ARN` sets the IAM policy for their applies"),
     ];
@@ -156,16 +169,19 @@ fn next_steps(args: &RepoInit, is_installed: bool) -> String {
         .iter()
         .filter(|(is_missing, _)| *is_missing && !args.beside)
         .map(|(_, how)| format!("  If not yet set for the workspaces: {how}\n"));
+    if keeps_states {
+        return format!(
+            "\nStop the applies of your old tool. The states stay in your backends, so plangate notices a write from outside, but \
+             cannot prevent it (docs/guides/keeping-state.md#what-is-not-protected).\n\nNext:\n{}{install}",
+            String::from_iter(missing)
+        );
+    }
     let last = if args.beside {
         "Connect the repository, if it is not yet (docs/guides/pull-requests.md#set-up-pull-requests). After a week: plangate repo report"
     } else {
         "plangate repo adopt --verify"
     };
-    format!(
-        "\nNext:\n{}  plangate repo check\n  plangate-install --settings {}\n  {last}\n",
-        String::from_iter(missing),
-        inert(&shell_word(&settings.to_string_lossy()))
-    )
+    format!("\nNext:\n{}  plangate repo check\n{install}  {last}\n", String::from_iter(missing))
 }
 
 /// One line for each message, with all its places.

@@ -9,13 +9,15 @@ use plangate_records::config::repository::Assignment;
 use plangate_records::config::workspace::Engine;
 use plangate_terragrunt::read_usage;
 
+use crate::args::repo::RepoInit;
 use crate::error::CliError;
 use crate::moving_in::atlantis::{Atlantis, Project};
 use crate::moving_in::deployment::{Deployment, RecordedLocation};
 use crate::moving_in::discovery::{self, Hints, words};
-use crate::moving_in::engines::{self, Engines, Pin};
+use crate::moving_in::engines::{Engines, Needs, Pin};
 use crate::moving_in::local_workspace::{LocalWorkspace, Setup};
 use crate::moving_in::selection::Selection;
+use crate::output::console::Console;
 use crate::repository::roots::{Role, Roles};
 use crate::repository::settings::SettingsFile;
 use crate::repository::shown;
@@ -30,8 +32,8 @@ pub(super) struct Inputs<'a> {
     pub(super) deployment: &'a Deployment<'a>,
     pub(super) selection: &'a Selection,
     pub(super) hints: &'a Hints,
-    pub(super) is_beside: bool,
-    pub(super) ends_beside: bool,
+    pub(super) args: &'a RepoInit,
+    pub(super) console: &'a Console,
 }
 
 #[derive(Debug)]
@@ -51,6 +53,8 @@ pub(super) struct Survey {
     pub(super) corrections: BTreeMap<String, RecordedLocation>,
     /// The folders that get no workspace or no settings yet, with the causes.
     pub(super) left_out: BTreeMap<String, String>,
+    /// Those of them whose backends have no lock, which nobody has confirmed.
+    pub(super) without_lock: BTreeSet<String>,
     /// The folders that nothing calls, and that look like modules or shared files.
     pub(super) modules: Vec<String>,
     /// What a person has to settle, each with its place.
@@ -78,6 +82,7 @@ impl Survey {
             engine_choices: BTreeMap::new(),
             corrections: BTreeMap::new(),
             left_out: BTreeMap::new(),
+            without_lock: BTreeSet::new(),
             modules: Vec::new(),
             notes: BTreeSet::new(),
         };
@@ -91,11 +96,12 @@ impl Survey {
             }
         }
         survey.settle_locations(inputs);
-        if inputs.is_beside {
+        if inputs.args.beside {
             survey.leave_out_unobservable(inputs.deployment);
         }
         survey.name_workspaces(repository, inputs);
-        survey.choose_engines(inputs.top, inputs.deployment)?;
+        survey.keep_states(inputs)?;
+        survey.choose_engines(inputs)?;
         survey.order_workspaces(inputs.selection);
         survey.note_assumptions(inputs);
         Ok(survey)
@@ -181,7 +187,8 @@ impl Survey {
     }
 
     /// Gives an engine to each workspace that the settings lack, or leaves its folder out.
-    fn choose_engines(&mut self, top: &Path, deployment: &Deployment<'_>) -> Result<(), CliError> {
+    fn choose_engines(&mut self, inputs: &Inputs<'_>) -> Result<(), CliError> {
+        let Inputs { top, deployment, .. } = *inputs;
         let mut shown_engines = self.workspaces().filter_map(|workspace| workspace.root.engine);
         let usual = shown_engines.next().filter(|first| shown_engines.all(|other| other == *first));
         drop(shown_engines);
@@ -193,8 +200,9 @@ impl Survey {
             let project = self.atlantis.project_of(workspace).cloned().unwrap_or_default();
             let known = deployment.engine(workspace.name());
             let pin = project.pin.or_version_file(top, workspace, usual);
-            let Some(engine) = known.cloned().or_else(|| engines.choose(&workspace.root, &pin)) else {
-                without_engine.insert(workspace.folder.clone(), engines.explain_none(&workspace.root, &pin)?);
+            let needs = Needs { root: &workspace.root, lock_file: takes_lock_file(inputs, workspace) };
+            let Some(engine) = known.cloned().or_else(|| engines.choose(needs, &pin)) else {
+                without_engine.insert(workspace.folder.clone(), engines.explain_none(needs, &pin)?);
                 continue;
             };
             let reason = match (known, pin.file.as_ref().filter(|_| pin.name != Some(engine.name))) {
@@ -213,8 +221,8 @@ impl Survey {
                 let what = format!("`terraform_distribution`, because the workspace has {engine}");
                 self.atlantis.add_unused(&what, &project.label());
             }
-            if !engines::can_plan(&engine, &workspace.root) {
-                let needs = engines::needs(&workspace.root, &Pin::default());
+            if !needs.are_met_by(&engine) {
+                let needs = needs.in_words(&Pin::default());
                 let note = format!(
                     "workspace `{}` uses {engine}, but the root module needs {needs}: change the workspace's `engine`, or the root module",
                     workspace.name()
@@ -282,6 +290,18 @@ impl Survey {
         for (what, project) in unused {
             self.atlantis.add_unused(&what, &project);
         }
+    }
+}
+
+/// Whether the applies of a workspace take a lock file, once the command has ended.
+fn takes_lock_file(inputs: &Inputs<'_>, workspace: &LocalWorkspace) -> bool {
+    let (name, args) = (workspace.name(), inputs.args);
+    let is_covered = inputs.selection.covers(&workspace.folder);
+    let present = inputs.deployment.backend(name).filter(|_| !(args.seal_state && is_covered));
+    match workspace.kept.as_ref().or(present) {
+        Some(backend) => backend.takes_lock_file(),
+        None if inputs.lacks(workspace) => !args.beside,
+        None => inputs.deployment.can_apply(name) || (args.end_beside && is_covered),
     }
 }
 

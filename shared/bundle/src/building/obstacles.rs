@@ -180,7 +180,7 @@ const PLAN_ENCRYPTION: Kind = error(
     "plangate must be able to read the plan file, and encrypts it itself: remove the `plan` block from `encryption`",
 );
 const OLD_ENGINE: Kind =
-    error("old-engine", "plangate requires OpenTofu or Terraform 1.10 or later: raise `required_version`");
+    error("old-engine", "plangate requires OpenTofu or Terraform 1.9 or later: raise `required_version`");
 const WORKSPACE: Kind = setting(
     "engine-workspace",
     "`terraform.workspace` is `default` on the runner, even with a `cloud` block, unless the workspace sets \

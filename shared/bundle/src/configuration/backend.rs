@@ -60,8 +60,29 @@ impl Backend {
     #[must_use]
     pub fn is_public(setting: &str) -> bool {
         let naming = ["s3", "gcs", "azurerm", "consul", "remote"].into_iter().filter_map(naming_settings);
-        let others = ["region", "profile", "dynamodb_table", "encrypt", "use_lockfile", "resource_group_name"];
+        let others = [
+            "region",
+            "profile",
+            "dynamodb_table",
+            "encrypt",
+            "kms_key_id",
+            "acl",
+            "use_lockfile",
+            "resource_group_name",
+        ];
         others.contains(&setting) || naming.flatten().any(|names| names.contains(&setting))
+    }
+
+    /// The value of a setting, if it is a known text that is not empty.
+    #[must_use]
+    pub fn text(&self, name: &str) -> Option<&str> {
+        self.config.get(name)?.as_str().filter(|text| !text.is_empty())
+    }
+
+    /// Whether a setting is known to be true. `-backend-config` passes it as a text.
+    #[must_use]
+    pub fn is_on(&self, name: &str) -> bool {
+        self.config.get(name).is_some_and(|flag| flag == true || flag == "true" || flag == "1")
     }
 
     /// Gives a setting another value, or an unknown one.

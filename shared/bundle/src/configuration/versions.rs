@@ -1,7 +1,7 @@
 //! Constraints on the version of an engine, as in `required_version`.
 
 /// The oldest engine that plangate runs.
-const OLDEST: Version = [1, 10, 0];
+const OLDEST: Version = [1, 9, 0];
 
 type Version = [u64; 3];
 

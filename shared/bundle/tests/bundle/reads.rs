@@ -323,7 +323,8 @@ fn each_obstacle_is_named() {
         ),
         ("variable \"a\" {}", "values"),
         ("variable \"a\" { default = null }", ""),
-        ("terraform { required_version = \"~> 1.9.0\" }", "old-engine"),
+        ("terraform { required_version = \"~> 1.8.0\" }", "old-engine"),
+        ("terraform { required_version = \"~> 1.9.0\" }", ""),
         ("terraform { required_version = \"~> 1.9, >= 0.13, < 2\" }", ""),
     ] {
         let found = examine_plain(&Source::alone(folder(&[("main.tf", text)]).path()), &Limits::default());

@@ -29,5 +29,5 @@ fn constraints_allow_the_versions_that_the_engine_accepts() {
             assert_eq!(engine_fits(version, &required), is_accepted, "{version} and {required}");
         }
     }
-    assert!(!engine_fits("1.9.8", ""), "plangate runs no such engine");
+    assert!(!engine_fits("1.8.5", ""), "plangate runs no such engine");
 }

@@ -49,7 +49,7 @@ fn a_directory_and_a_unit_with_the_same_module_get_the_same_verdict() {
         ("module \"a\" { source = \"../vendor/a\" }".to_owned(), "module-not-captured!"),
         ("module \"a\" { source = \"../gone\" }".to_owned(), "module-not-captured!*"),
         (
-            "module \"a\" { source = \"../vendor/a\" }\nterraform { required_version = \"< 1.10\" }".to_owned(),
+            "module \"a\" { source = \"../vendor/a\" }\nterraform { required_version = \"< 1.9\" }".to_owned(),
             "module-not-captured! old-engine!*",
         ),
     ] {
