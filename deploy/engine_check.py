@@ -34,6 +34,8 @@ END_SECONDS = 60
 PROVIDER = "example.com/plangate/none"
 # From this version on, the engine has ephemeral variables.
 EPHEMERAL = {"opentofu": (1, 11), "terraform": (1, 10)}
+# From this version on, it can lock with a file. An older one can only apply in a team's backend, with the lock in its table.
+LOCK_FILE = (1, 10)
 
 MAIN = """
 variable "password" {
@@ -86,8 +88,8 @@ def reported(printed: str) -> str:
 class Bench:
     """A folder with a configuration, and the engine in it as the runner starts it."""
 
-    def __init__(self, program: pathlib.Path, folder: pathlib.Path, store: StateStore) -> None:
-        self.program, self.folder, self.store = program, folder, store
+    def __init__(self, program: pathlib.Path, folder: pathlib.Path, store: StateStore, has_lock_file: bool) -> None:
+        self.program, self.folder, self.store, self.has_lock_file = program, folder, store, has_lock_file
         self.source, self.data = folder / "source", folder / "data"
         self.source.mkdir()
         mirror = folder / "mirror"
@@ -128,7 +130,8 @@ class Bench:
 
     def init(self) -> tuple[int, str]:
         """Runs `init` as the runner does."""
-        settings = {"bucket": BUCKET, "key": KEY, "region": "eu-central-1", "use_lockfile": "true", "encrypt": "true"}
+        settings = {"bucket": BUCKET, "key": KEY, "region": "eu-central-1", "encrypt": "true"}
+        settings |= {"use_lockfile": "true"} if self.has_lock_file else {"dynamodb_table": "arn:aws:dynamodb:eu-central-1:111122223333:table/locks"}
         arguments = [f"-backend-config={name}={value}" for name, value in settings.items()]
         return self.run("init", "-input=false", "-json", "-get=false", *arguments)
 
@@ -140,6 +143,11 @@ class Bench:
         """The state in the store."""
         with self.store.lock:
             return json.loads(self.store.objects.get(STATE, b"{}"))
+
+    def held_lock(self) -> Any:
+        """What the engine has written into the state's lock. Empty if nobody holds it."""
+        with self.store.lock:
+            return json.loads(self.store.objects.get(LOCK) or self.store.items.get(f"{BUCKET}/{KEY}", {}).get("Info", {}).get("S", "{}"))
 
     def hold_apply(self) -> subprocess.Popen[str]:
         """Applies the plan until the resource `held` is being created."""
@@ -232,8 +240,7 @@ def signals_and_lock(bench: Bench) -> None:
     bench.configure(MAIN, HELD)
     expect(bench.plan() == 2, "`plan` does not see a new resource")
     applying = bench.hold_apply()
-    with bench.store.lock:
-        lock = json.loads(bench.store.objects.get(LOCK, b"{}"))
+    lock = bench.held_lock()
     applying.send_signal(signal.SIGTERM)
     try:
         applying.communicate(timeout=END_SECONDS)
@@ -244,7 +251,7 @@ def signals_and_lock(bench: Bench) -> None:
         (bench.folder / "goes").touch()  # for the provisioner, if it is still there
     expect(lock.get("Operation") == "OperationTypeApply" and bool(lock.get("ID")), "the lock object has no `ID` and `Operation`")
     expect(any(each["name"] == "first" for each in bench.state()["resources"]), "the state is missing what was applied before SIGTERM")
-    expect(LOCK not in bench.store.objects, "the state is still locked after SIGTERM")
+    expect(not bench.held_lock(), "the state is still locked after SIGTERM")
 
 
 def unsaved_state(bench: Bench) -> None:
@@ -271,7 +278,7 @@ def check(program: str | pathlib.Path, name: str, number: str) -> int:
     release = tuple(int(part) for part in re.findall(r"\d+", number)[:2])
     checks = [each for each in CHECKS if each is not ephemeral_value or release >= EPHEMERAL[name]]
     with StateStore() as store, tempfile.TemporaryDirectory(prefix="plangate-engine-") as folder:
-        bench = Bench(path, pathlib.Path(folder), store)
+        bench = Bench(path, pathlib.Path(folder), store, release >= LOCK_FILE)
         for each in checks:
             try:
                 each(bench)

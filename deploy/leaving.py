@@ -45,7 +45,8 @@ class States:
     def steps(self, identity: str) -> str:
         """The commands that download a state, if they are still known."""
         if identity in self.stacks:
-            return reading_steps(self.journal.account, self.stacks[identity][1])
+            account = self.journal.account
+            return reading_steps(account, self.stacks[identity][1], migrated_states.unsaved_key(account, self.journal.stack, identity))
         return str(self.journal.entries.get(migrated_states.ENTRY + identity, {}).get("steps", ""))
 
     def describe(self, identity: str) -> str:

@@ -16,6 +16,7 @@ from .journal import Journal
 from .settings import Settings
 
 LEAVING = "Give the states back first with `plangate repo leave` (docs/guides/migrating.md#leave-plangate)"
+RECOVERING = "Recover it first (docs/operate/recovery.md#recover-a-state-that-was-not-saved)"
 GUIDE = "docs/operate/install.md#if-plangate-is-broken-or-gone"
 # Begins the entries of the journal, which end with the id of a workspace.
 ENTRY = "migration/"
@@ -31,13 +32,16 @@ class Holder:
     has_only_copy: bool
     # It has no state, awaits none, and was not started empty.
     is_undecided: bool
+    # It applies in the team's own backend.
+    keeps_state: bool = False
 
 
 def ask(caller: onboard.Administrator) -> dict[str, Holder]:
     """Asks about each workspace. The keys are their ids."""
     def holder(document: dict[str, Any]) -> Holder:
         answer = caller.ask("state", "leave", document["id"], "--dry-run")
-        return Holder(document["spec"]["name"], answer["migration"], answer["only_copy"], answer.get("undecided", False))
+        return Holder(document["spec"]["name"], answer["migration"], answer["only_copy"], answer.get("undecided", False),
+                      bool(document["spec"].get("backend")))
 
     documents = caller.ask("workspace", "list")["documents"]
     with concurrent.futures.ThreadPoolExecutor(AT_A_TIME) as pool:
@@ -67,7 +71,9 @@ def keep_reading_steps(journal: Journal, steps: dict[str, str]) -> None:
 
 
 def refuse_only_copies(holders: dict[str, Holder]) -> None:
-    """Ends the command while `plangate repo leave` has something to give back."""
+    """Ends the command while `plangate repo leave` has something to give back, or a state has to be recovered."""
+    if names := [f"`{each.name}`" for each in holders.values() if each.has_only_copy and each.keeps_state]:
+        raise DeployError(f"nothing was deleted, because only plangate may have the state after the last apply of {', '.join(names)}. {RECOVERING}")
     if names := [f"`{each.name}`" for each in holders.values() if each.has_only_copy]:
         raise DeployError(f"nothing was deleted, because plangate may hold the only current copy of the migrated state of {', '.join(names)}. {LEAVING}")
 
@@ -85,11 +91,22 @@ def not_given_back(account: Account, journal: Journal, gate: dict[str, Any] | No
             migration = _item(account, journal.stack, identity, "MIGRATION")
             if migration is None:
                 migration = entry.get("migration") or ({"status": "verified"} if known.get("adopted") else {})
-            if may_be_only_copy(migration) and not _is_back(account, migration, known):
+            if unsaved := known.get("unsaved"):
+                found[identity] = f"the apply of {unsaved['run']} may have failed to save its state in your backend"
+            elif may_be_only_copy(migration) and not _is_back(account, migration, known):
                 found[identity] = f"its state was migrated from {migration.get('source', 'another backend')}, and has not been given back"
         except (*errors.AWS, KeyError, ValueError) as error:
             found[identity] = f"the record of its migration cannot be read ({errors.code(error)})"
     return found
+
+
+def unsaved_key(account: Account, table: str, identity: str) -> str | None:
+    """Where the workspace's own bucket has the state that an apply could not save in the team's backend."""
+    try:
+        unsaved = (_item(account, table, identity, "KNOWN") or {}).get("unsaved")
+    except (*errors.AWS, KeyError, ValueError):
+        return None
+    return f"sealed/{unsaved['run']}/errored.tfstate" if unsaved else None
 
 
 def may_be_only_copy(migration: dict[str, Any]) -> bool:

@@ -5,7 +5,7 @@ import re
 from collections.abc import Sequence
 from typing import Any
 
-from . import DeployError, beside, changes, control_planes, template, workspace_fields
+from . import DeployError, beside, changes, control_planes, kept_states, template, workspace_fields
 from .account import Account, say
 from .control_planes import ControlPlane
 from .release import Release
@@ -52,8 +52,9 @@ def credentials(spec: dict[str, Any]) -> dict[str, str]:
 def for_counting(spec: dict[str, Any], told: dict[str, Any]) -> dict[str, str]:
     """Parameters with which the template has the resources that `derived` will give it. They need no control plane."""
     estate = spec.get("estate") or {}
-    return {**credentials(spec), "EstatePlanRoleArn": estate.get("plan_role", ""), "EstateApplyRoleArn": estate.get("apply_role", ""),
-            "BesideStateArns": "some" if spec.get("beside") else "", "SignReceipts": "ENABLED" if "approvers" in told else "DISABLED",
+    return {**credentials(spec), **kept_states.parameters(spec),
+            "EstatePlanRoleArn": estate.get("plan_role", ""), "EstateApplyRoleArn": estate.get("apply_role", ""),
+            "BesideStateArns": "some" if beside.shared_state(spec) else "", "SignReceipts": "ENABLED" if "approvers" in told else "DISABLED",
             "ReviewerCodePrefix": "some" if spec.get("reviewer", {}).get("binding") in OWN_FUNCTION else "", **told.get("parameters", {})}
 
 
@@ -67,8 +68,11 @@ def derived(account: Account, release: Release, gate: dict[str, str], planes: li
         found |= state_key(spec, told)
     # Once there is a document, the roles follow it, so a change of the settings reaches them only after a second person has accepted it.
     spec = spec or workspace_fields.given(told)
+    kept = kept_states.parameters(spec)
+    if kept_states.STATE in declared:
+        found |= kept
     if "BesideStateArns" in declared:
-        found |= beside.parameters(account.partition, list(live_states))
+        found |= beside.parameters(account.partition, list(live_states), kept_states.taken_characters(kept))
     if estate := spec.get("estate"):
         found = {"EstatePlanRoleArn": estate["plan_role"], "EstateApplyRoleArn": estate["apply_role"]} | found
     if "GateSecretArns" in declared:

@@ -1,7 +1,8 @@
-"""A small S3 on this machine, for the state of an engine that is checked (engine_check.py)."""
+"""A small S3 and lock table on this machine, for the state of an engine that is checked (engine_check.py)."""
 
 import contextlib
 import http.server
+import json
 import pathlib
 import threading
 from typing import Any
@@ -14,9 +15,10 @@ CALLER = (
 
 
 class StateStore:
-    """Objects by their path, `/BUCKET/KEY`. Writes to the paths in `closed` are refused."""
+    """Objects by their path, `/BUCKET/KEY`. Writes to the paths in `closed` are refused. `items` are those of the table, by their `LockID`."""
 
     def __init__(self) -> None:
+        self.items: dict[str, dict[str, Any]] = {}
         self.objects: dict[str, bytes] = {}
         self.closed: set[str] = set()
         self.lock = threading.Lock()
@@ -115,6 +117,24 @@ class _Handler(http.server.BaseHTTPRequestHandler):
         self.answer(204)
 
     def do_POST(self) -> None:
-        """The engine's question who it is."""
-        self.body()
-        self.answer(200, CALLER.encode())
+        """The engine's question who it is, or a request to the table."""
+        content, operation = self.body(), self.headers.get("X-Amz-Target", "").rpartition(".")[2]
+        if operation:
+            status, answer = self.use_table(operation, json.loads(content))
+            self.answer(status, json.dumps(answer).encode())
+        else:
+            self.answer(200, CALLER.encode())
+
+    def use_table(self, operation: str, request: dict[str, Any]) -> tuple[int, dict[str, Any]]:
+        """The only condition of an engine is that its lock does not exist yet."""
+        name, items = request.get("Item", request.get("Key"))["LockID"]["S"], self.store.items
+        with self.store.lock:
+            if operation == "GetItem":
+                return 200, {"Item": items[name]} if name in items else {}
+            if operation == "DeleteItem":
+                items.pop(name, None)
+            elif "ConditionExpression" in request and name in items:
+                return 400, {"__type": "com.amazonaws.dynamodb.v20120810#ConditionalCheckFailedException"}
+            else:
+                items[name] = request["Item"]
+        return 200, {}

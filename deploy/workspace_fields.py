@@ -7,10 +7,10 @@ from typing import Any
 OWNED = {"engine": dict, "policy": str, "plan_expiry_seconds": int, "secrets": list, "slack": dict, "reads": list, "output_readers": list,
          "pull_requests": dict, "automatic_approval": bool, "reviewer": dict}
 # These stay as they are while the settings omit them.
-OPTIONAL = {"apply_ahead_minutes": int, "apply_minutes": int, "automatic_approval_budget": dict, "aws_roles": list, "beside": dict, "confirm_applies": bool,
-            "default_region": str, "distinct_approver": bool, "drift_hours": int, "environment": list, "estate": dict, "known_proposer": bool,
-            "manages_gate": bool, "old_state": str, "parallelism": int, "plan_minutes": int, "providers": dict, "review_policy": str, "shadow_review": bool,
-            "state": dict, "task_size": dict, "top_folder": str, "var_files": list, "variables": dict, "variants": str}
+OPTIONAL = {"apply_ahead_minutes": int, "apply_minutes": int, "automatic_approval_budget": dict, "aws_roles": list, "backend": dict, "beside": dict,
+            "confirm_applies": bool, "default_region": str, "distinct_approver": bool, "drift_hours": int, "environment": list, "estate": dict,
+            "known_proposer": bool, "manages_gate": bool, "old_state": str, "parallelism": int, "plan_minutes": int, "providers": dict, "review_policy": str,
+            "shadow_review": bool, "state": dict, "task_size": dict, "top_folder": str, "var_files": list, "variables": dict, "variants": str}
 # A state does not move, so only the first document gets this.
 INITIAL = {"engine_workspace": str}
 FIELDS = OWNED | OPTIONAL | INITIAL

@@ -68,9 +68,13 @@ def _workspace_fields(described: dict[str, Schema]) -> dict[str, Schema]:
     # These become part of an IAM policy before the API checks them.
     beside = text("(?!plangate-ws-)[^*?,$]*", "must specify one object in your own bucket, and cannot contain `*`, `?`, `,` or `$`")
     keys = {**several(STRING), "minItems": 1, "errorMessage": "needs a list of SSH public keys"}
+    location = {"bucket": beside, "key": text("[^*?,$]*", beside["errorMessage"]), "region": STRING}
+    kept = dict.fromkeys(("kms_key_id", "kms_alias", "acl", "dynamodb_table"), STRING)
+    kept |= {name: {"type": "boolean"} for name in ("encrypt", "use_lockfile", "no_lock")}
     details = {
         "aws_roles": several(by_name(STRING)),
-        "beside": record({"bucket": beside, "key": text("[^*?,$]*", beside["errorMessage"]), "region": STRING}, "bucket", "key", "region"),
+        "backend": record(location | kept, *location),
+        "beside": record(location, *location),
         "engine": record({"name": STRING, "version": STRING}, "name", "version"),
         "engine_workspace": text("(?!default$)[A-Za-z0-9_-]{1,90}", "must consist of up to 90 letters, digits, `-` and `_`. For `default`, leave it out"),
         "environment": several(by_name(STRING)),

@@ -1165,6 +1165,7 @@ Resources:
           - !Sub ${ExchangeBucket.Arn}/logs/${!aws:PrincipalTag/plangate-workspace}/*
           - !Sub ${ExchangeBucket.Arn}/waiting/${!aws:PrincipalTag/plangate-workspace}/*
           - !Sub ${ExchangeBucket.Arn}/outputs/${!aws:PrincipalTag/plangate-workspace}/*
+          - !Sub ${ExchangeBucket.Arn}/outputs/states/*/head.json # names the workspace that applies a state in a team's own backend
           Condition: {ArnLike: {aws:PrincipalArn: [!Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:role/plangate/plan/*", !Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:role/plangate/apply/*", !Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:role/plangate/break-glass/*"]}}
         # The review function of a workspace reads the projections of that workspace.
         - Sid: ReviewersKeepToTheirOwnProjections

@@ -128,15 +128,33 @@ Parameters:
     Type: CommaDelimitedList
     Default: ""
     Description: >-
-      For side-by-side mode, the S3 objects with the states that your current tool manages, which the plan role can read. While this is set, the apply role, the
-      break-glass role and the role for migrating state are denied everything. `plangate-install` sets this from the workspace settings `beside` and `reads`.
+      The states in your own buckets that the plan role can read. Without BackendState, this is side-by-side mode, in which the apply role, the break-glass
+      role and the role for migrating state are denied everything. `plangate-install` sets this from the workspace settings `beside`, `backend` and `reads`.
       See docs/guides/migrating.md#side-by-side-mode.
   BesideBucketArns:
     Type: CommaDelimitedList
     Default: ""
     Description: >-
-      For side-by-side mode, the buckets that contain BesideStateArns, each listed both with and without `/*`. The plan role can list these buckets, but cannot
-      write to them. `plangate-install` sets this.
+      The buckets that contain BesideStateArns, each listed both with and without `/*`. The plan role can list these buckets, but cannot write to them.
+      `plangate-install` sets this.
+  BackendState:
+    Type: String
+    Default: ""
+    AllowedPattern: "|[^*?$/]+/[^*?$]+"
+    Description: >-
+      `BUCKET/KEY` of the state in your own S3 backend, which the apply role and the break-glass role can write and lock, but not delete. It must be among
+      BesideStateArns. `plangate-install` sets this from the workspace setting `backend`. See docs/guides/keeping-state.md.
+  BackendTableArn:
+    Type: String
+    Default: ""
+    AllowedPattern: "|arn:[a-z-]+:dynamodb:[a-z0-9-]+:[0-9]{12}:table/[A-Za-z0-9_.-]+"
+    Description: DynamoDB table with the lock and the checksum of BackendState. `plangate-install` sets this.
+  BackendKeyArn:
+    Type: String
+    Default: ""
+    AllowedPattern: "|arn:[a-z-]+:kms:[a-z0-9-]+:[0-9]{12}:key/[A-Za-z0-9-]+"
+    Description: KMS key that encrypts BackendState. `plangate-install` sets this.
+  BackendAcl: {Type: String, Default: "", Description: "Canned ACL with which BackendState is written. `plangate-install` sets this."}
   StateReaderArns:
     Type: CommaDelimitedList
     Default: ""
@@ -170,7 +188,12 @@ Conditions:
   HasBreakGlassPrincipals: !Not [!Equals [!Join ["", !Ref BreakGlassPrincipalArns], ""]]
   HasBreakGlassPermissionSet: !Not [!Equals [!Ref BreakGlassPermissionSet, ""]]
   HasAdopters: !Not [!Equals [!Join ["", !Ref AdoptPrincipalArns], ""]]
-  OnlyObserves: !Not [!Equals [!Join ["", !Ref BesideStateArns], ""]]
+  ReadsLiveStates: !Not [!Equals [!Join ["", !Ref BesideStateArns], ""]]
+  KeepsBackend: !Not [!Equals [!Ref BackendState, ""]]
+  OnlyObserves: !And [!Condition ReadsLiveStates, !Not [!Condition KeepsBackend]]
+  HasBackendTable: !Not [!Equals [!Ref BackendTableArn, ""]]
+  HasBackendKey: !Not [!Equals [!Ref BackendKeyArn, ""]]
+  HasBackendAcl: !Not [!Equals [!Ref BackendAcl, ""]]
   HasStateReaders: !Not [!Equals [!Join ["", !Ref StateReaderArns], ""]]
   HasEstatePlan: !Not [!Equals [!Ref EstatePlanRoleArn, ""]]
   HasEstateApply: !Not [!Equals [!Ref EstateApplyRoleArn, ""]]
@@ -903,10 +926,10 @@ Resources:
             ForAllValues:StringEquals: {sts:IdentityTokenAudience: !Ref IdentityTokenAudiences}
             "Null": {sts:IdentityTokenAudience: "false"}
 
-  # While another tool applies, plans read its states where they are, and no role of the workspace can lock or write them.
+  # Plans read the team's own states where they are, and cannot lock or write them.
   BesidePlanPolicy:
     Type: AWS::IAM::ManagedPolicy
-    Condition: OnlyObserves
+    Condition: ReadsLiveStates
     Properties:
       ManagedPolicyName: !Sub ${WorkspaceId}-beside-plan
       Path: /plangate/plan/
@@ -927,6 +950,39 @@ Resources:
           Action: kms:Decrypt
           Resource: !Sub arn:${AWS::Partition}:kms:*:*:key/*
           Condition: {StringEquals: {kms:EncryptionContext:aws:s3:arn: !Ref BesideStateArns}}
+        - !If
+          - KeepsBackend
+          - Sid: ReadLockFile # for `plangate state unlock`
+            Effect: Allow
+            Action: s3:GetObject
+            Resource: !Sub arn:${AWS::Partition}:s3:::${BackendState}.tflock
+          - !Ref AWS::NoValue
+        - !If
+          - HasBackendKey
+          - Sid: OpenLockFile
+            Effect: Allow
+            Action: kms:Decrypt
+            Resource: !Ref BackendKeyArn
+            Condition: {StringEquals: {kms:EncryptionContext:aws:s3:arn: !Sub "arn:${AWS::Partition}:s3:::${BackendState}.tflock"}}
+          - !Ref AWS::NoValue
+        - !If
+          - HasBackendTable
+          - Sid: ReadLockAndChecksum
+            Effect: Allow
+            Action: dynamodb:GetItem
+            Resource: !Ref BackendTableArn
+            Condition: {ForAllValues:StringEquals: {dynamodb:LeadingKeys: [!Ref BackendState, !Sub "${BackendState}-md5"]}}
+          - !Ref AWS::NoValue
+        - !If
+          - HasBackendTable
+          - Sid: OpenLockTable # if it has a customer managed key
+            Effect: Allow
+            Action: kms:Decrypt
+            Resource: !Sub arn:${AWS::Partition}:kms:*:*:key/*
+            Condition:
+              StringLike: {kms:ViaService: dynamodb.*.amazonaws.com}
+              StringEquals: {kms:EncryptionContext:aws:dynamodb:tableName: !Select [1, !Split ["/", !Ref BackendTableArn]]}
+          - !Ref AWS::NoValue
         - Sid: NeverWriteLiveStates
           Effect: Deny
           NotAction: [s3:Get*, s3:List*]
@@ -936,6 +992,8 @@ Resources:
           Action: [dynamodb:PutItem, dynamodb:UpdateItem, dynamodb:DeleteItem, dynamodb:BatchWriteItem, dynamodb:PartiQLInsert, dynamodb:PartiQLUpdate,
             dynamodb:PartiQLDelete]
           Resource: !Sub arn:${AWS::Partition}:dynamodb:*:*:table/*
+
+  # While another tool applies, no other role of the workspace can do anything.
   BesideApplyPolicy:
     Type: AWS::IAM::Policy
     Condition: OnlyObserves
@@ -949,6 +1007,78 @@ Resources:
           Effect: Deny
           Action: "*"
           Resource: "*"
+
+  # In the team's own backend, an apply gets one state, its locks and its key, and reads the states of the workspaces whose outputs it uses.
+  BackendApplyPolicy:
+    Type: AWS::IAM::ManagedPolicy
+    Condition: KeepsBackend
+    Properties:
+      ManagedPolicyName: !Sub ${WorkspaceId}-backend-apply
+      Path: /plangate/apply/
+      Roles: [!Ref ApplyRole, !If [HasBreakGlass, !Ref BreakGlassRole, !Ref AWS::NoValue]]
+      PolicyDocument:
+        Version: "2012-10-17"
+        Statement:
+        - Sid: FindLiveStates
+          Effect: Allow
+          Action: s3:ListBucket
+          Resource: !Ref BesideBucketArns
+        - Sid: ReadLiveStates
+          Effect: Allow
+          Action: s3:GetObject
+          Resource: !Ref BesideStateArns
+        - Sid: OpenLiveStates
+          Effect: Allow
+          Action: kms:Decrypt
+          Resource: !Sub arn:${AWS::Partition}:kms:*:*:key/*
+          Condition: {StringEquals: {kms:EncryptionContext:aws:s3:arn: !Ref BesideStateArns}}
+        - Sid: KeepStateAndLockFile
+          Effect: Allow
+          Action: [s3:GetObject, s3:PutObject, !If [HasBackendAcl, s3:PutObjectAcl, !Ref AWS::NoValue]]
+          Resource: [!Sub "arn:${AWS::Partition}:s3:::${BackendState}", !Sub "arn:${AWS::Partition}:s3:::${BackendState}.tflock"]
+        - Sid: ReleaseLockFile
+          Effect: Allow
+          Action: s3:DeleteObject
+          Resource: !Sub arn:${AWS::Partition}:s3:::${BackendState}.tflock
+        - !If
+          - HasBackendKey
+          - Sid: UseStateKey # with an S3 Bucket Key, the context is the bucket
+            Effect: Allow
+            Action: [kms:Decrypt, kms:GenerateDataKey]
+            Resource: !Ref BackendKeyArn
+            Condition:
+              StringEquals:
+                kms:EncryptionContext:aws:s3:arn:
+                - !Sub arn:${AWS::Partition}:s3:::${BackendState}
+                - !Sub arn:${AWS::Partition}:s3:::${BackendState}.tflock
+                - !Sub ["arn:${AWS::Partition}:s3:::${Bucket}", {Bucket: !Select [0, !Split ["/", !Ref BackendState]]}]
+          - !Ref AWS::NoValue
+        - !If
+          - HasBackendTable
+          - Sid: KeepLockAndChecksum
+            Effect: Allow
+            Action: [dynamodb:GetItem, dynamodb:PutItem, dynamodb:DeleteItem]
+            Resource: !Ref BackendTableArn
+            Condition: {ForAllValues:StringEquals: {dynamodb:LeadingKeys: [!Ref BackendState, !Sub "${BackendState}-md5"]}}
+          - !Ref AWS::NoValue
+        - !If
+          - HasBackendTable
+          - Sid: OpenLockTable # if it has a customer managed key
+            Effect: Allow
+            Action: kms:Decrypt
+            Resource: !Sub arn:${AWS::Partition}:kms:*:*:key/*
+            Condition:
+              StringLike: {kms:ViaService: dynamodb.*.amazonaws.com}
+              StringEquals: {kms:EncryptionContext:aws:dynamodb:tableName: !Select [1, !Split ["/", !Ref BackendTableArn]]}
+          - !Ref AWS::NoValue
+        - Sid: NameOwnState # so that plans which read it directly use this workspace's redaction
+          Effect: Allow
+          Action: s3:PutObject
+          Resource: !Sub arn:${AWS::Partition}:s3:::${ExchangeBucket}/outputs/states/${BackendState}/head.json
+        - Sid: NeverDeleteState # whatever other policies allow
+          Effect: Deny
+          Action: [s3:DeleteObject, s3:DeleteObjectVersion]
+          Resource: !Ref BesideStateArns
 
   # A state that is kept in the estate's account: the bucket's policy there says the same.
   EstateStatePlanPolicy:

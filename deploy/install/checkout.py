@@ -16,11 +16,14 @@ from ci.install import DEFAULT_ENGINE
 
 from .. import DeployError, dist
 from ..account import say
+from .answers import Ask
 
 # `https://user@host:port/path` or `user@host:path`. The user can contain a token, so it is not kept.
 REMOTE = re.compile(r"(?:(?P<scheme>\w+)://)?(?:[^/]*@)?(?P<host>[\w.-]+)(?(scheme)(?P<port>:\d+)?/|:/?)(?P<path>[\w.-]+(?:/[\w.-]+?)+)(?:\.git)?/?", re.ASCII)
 # The public servers, by the names under which they take SSH connections. Two of these are for port 443.
 PUBLIC_HOSTS = {"github.com": "github.com", "ssh.github.com": "github.com", "gitlab.com": "gitlab.com", "altssh.gitlab.com": "gitlab.com"}
+# The options of `plangate repo init` for the answers that have one.
+MODES = {"beside": ("--beside",), "keep": ("--keep-state",)}
 
 
 @dataclasses.dataclass(frozen=True)
@@ -61,9 +64,14 @@ class Checkout:
         """Also those that the settings have."""
         return list(self._init(settings, "--dry-run")[0]["workspaces"])
 
-    def add_workspaces(self, settings: dict[str, Any], is_beside: bool) -> dict[str, Any]:
-        """Adds the root modules to `plangate.yaml`. Returns the settings with their workspaces."""
-        report, written = self._init(settings, *["--beside"] * is_beside)
+    def add_workspaces(self, settings: dict[str, Any], mode: str, ask: Ask) -> dict[str, Any]:
+        """Adds the root modules to `plangate.yaml`. Returns the settings with their workspaces. `mode` is the answer to the installer's question."""
+        options = list(MODES.get(mode, ()))
+        if mode == "keep" and (unlocked := self._init(settings, *options, "--dry-run")[0]["without_lock"]):
+            say(printable(f"These backends have no lock: {', '.join(unlocked)}"))
+            say("If your pipeline passes one with `-backend-config`, plangate must take it too, or both can write at once.")
+            options += ["--no-lock"] * ask("Your own runs take no lock, yes or no", "yes|no|y|n", "enter yes or no", "no").startswith("y")
+        report, written = self._init(settings, *options)
         for title, notes in (("note", report["notes"]), ("left out", report["left_out"])):
             for note in notes:
                 say(printable(f"  {title}: {note['place']}: {note['message']}"))
@@ -131,7 +139,7 @@ def _output(*command: str, folder: pathlib.Path | None = None) -> str:
 
 
 def has_s3_states(root_modules: list[dict[str, Any]]) -> bool:
-    """Whether side-by-side mode is possible."""
+    """Whether states can be read side by side, or kept where they are."""
     return any((each["state"] or "").startswith("s3://") for each in root_modules)
 
 

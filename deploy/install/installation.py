@@ -11,6 +11,7 @@ from typing import Any
 
 from .. import (
     DeployError,
+    beside,
     changes,
     control_planes,
     costs,
@@ -65,6 +66,8 @@ class Installation:
     held_changes: list[str] = dataclasses.field(default_factory=list)
     # What the steps have left for a person.
     to_do: list[ToDo] = dataclasses.field(default_factory=list)
+    # The names of the workspaces whose roles have followed a changed field.
+    with_new_roles: list[str] = dataclasses.field(default_factory=list)
     # The runs in flight that the person was told about.
     named_runs: list[str] = dataclasses.field(default_factory=list)
     # The settings from before Slack was left out of them.
@@ -328,13 +331,14 @@ class Installation:
         if outdated := [each for each in workspaces.reload(caller, self.workspaces) if self.only in (None, each.name)]:
             say(f"updating the IAM roles of {', '.join(each.name for each in outdated)}")
             workspaces.each_of(outdated, deploy)
+            self.with_new_roles += [each.name for each in outdated]
 
     def notes(self, stack: dict[str, str]) -> Iterator[str]:
         """What works, and is easily overlooked."""
         for each in self.workspaces:
             if each.has_stack and not each.document and (each.identity in self.journal.entries or each.name not in self.settings.workspaces):
                 yield f"the workspace `{each.name}` no longer exists, but its IAM roles do. To remove them: plangate-install remove-workspace {each.name}"
-        applying = [each for each in map(self.settings.workspace, self.settings.workspaces) if not each.get("beside")]
+        applying = [each for each in map(self.settings.workspace, self.settings.workspaces) if not beside.shared_state(each)]
         if any(not workspace_access.decides_break_glass(each.get("parameters", {})) for each in applying):
             yield ("some workspaces have no break-glass access, so nobody can apply them manually if plangate is unavailable "
                    "(docs/operate/recovery.md#apply-manually-in-an-emergency)")

@@ -19,7 +19,7 @@ STARTS_EMPTY = "starts_empty"
 def find(root_modules: list[dict[str, Any]], workspaces: dict[str, Any], defaults: dict[str, Any]) -> list[str]:
     """The names of those about whose state the settings say nothing. `root_modules` are from the report of `plangate repo init`."""
     def is_open(entry: dict[str, Any]) -> bool:
-        return not any((defaults | entry).get(field) for field in ("beside", "old_state", STARTS_EMPTY))
+        return not any((defaults | entry).get(field) for field in ("backend", "beside", "old_state", STARTS_EMPTY))
 
     return [each["name"] for each in root_modules if each.get("without_state") and each["name"] in workspaces and is_open(workspaces[each["name"]])]
 

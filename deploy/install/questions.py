@@ -37,7 +37,7 @@ def settings(ask: Ask, written: dict[str, Any], here: Checkout | None = None) ->
     if here and (mode := _offer(ask, here, written)):
         here, kind = _server(ask, here)
         parameters |= forges.parameters(kind, here.origin)
-        written = here.add_workspaces(written, mode == "beside") | {"repositories": {here.repository: {}}, "bots": bots.ask_for(ask, here, kind)}
+        written = here.add_workspaces(written, mode, ask) | {"repositories": {here.repository: {}}, "bots": bots.ask_for(ask, here, kind)}
 
     begun = {"region": account.region, "stack": stack, "trial": trial, "parameters": parameters} | written
     begun["workspaces"] = parse(begun).workspaces or _first_workspace(ask)
@@ -64,13 +64,13 @@ def repository(ask: Ask, here: Checkout, written: dict[str, Any]) -> dict[str, A
     """Offers to connect a repository on a server that the settings know. Returns the settings with its workspaces, or None."""
     if not (mode := _offer(ask, here, written)):
         return None
-    extended = here.add_workspaces(written, mode == "beside")
+    extended = here.add_workspaces(written, mode, ask)
     _reviews(ask, extended, written.get("workspaces", {}))
     return extended
 
 
 def _offer(ask: Ask, here: Checkout, written: dict[str, Any]) -> str | None:
-    """`beside` or a yes, if the repository is to be connected."""
+    """`beside`, `keep` or a yes, if the repository is to be connected."""
     found = here.root_modules(written)
     if not found and not written.get("workspaces"):
         say(f"{here.repository} is not connected now, because none of its directories has a backend, a provider block or a state, and so is known to be a "
@@ -82,8 +82,9 @@ def _offer(ask: Ask, here: Checkout, written: dict[str, Any]) -> str | None:
 
     if checkout.has_s3_states(found):
         say("  beside  plans read these states, and your current tool keeps applying (docs/guides/migrating.md#side-by-side-mode)")
+        say("  keep    plangate applies, and these states stay where they are (docs/guides/keeping-state.md)")
         say("  yes     plangate applies, once you have copied these states into it (docs/guides/migrating.md)")
-        answer = ask("Connect this repository: beside, yes or no", "beside|yes|no|y|n", "enter beside, yes or no", "beside")
+        answer = ask("Connect this repository: beside, keep, yes or no", "beside|keep|yes|no|y|n", "enter beside, keep, yes or no", "beside")
     else:
         say("  If a root module has a backend or a state, plangate applies once you have copied that state (docs/guides/migrating.md).")
         answer = ask("Connect this repository, yes or no", "yes|no|y|n", "enter yes or no", "yes")
@@ -214,7 +215,7 @@ def _reviews(ask: Ask, told: dict[str, Any], existing: Container[str] = ()) -> N
 def _roles(account: Account, ask: Ask, trial: bool, workspaces: list[dict[str, Any]]) -> dict[str, str]:
     """The parameters that one of the workspaces lacks. Only a trial gets wide permissions by pressing Enter."""
     def is_missing(name: str) -> bool:
-        # In side-by-side mode nothing is applied. `repo init --end-beside` takes the policy.
+        # In side-by-side mode nothing is applied. `repo init --keep-state` takes the policy.
         return any(name not in each.get("parameters", {}) for each in workspaces if not (name == "ApplyPolicyArns" and each.get("beside")))
 
     policy = _policy(account, ask, workspace_access.SUGGESTED_POLICY if trial else "") if is_missing("ApplyPolicyArns") else ""

@@ -25,8 +25,8 @@ def uninstall(account: Account, settings: Settings, confirm: str | None) -> None
     states = States.read(account, settings, gate, _removed_workspaces(account, Journal(account, settings.stack)))
     states.require_all_safe()
     lines = _still_managed(migrated_states.caller_of(account, settings, gate), states.holders) if gate and states.holders else []
-    say(f"This permanently deletes the installation `{settings.stack}` in the account {account.number}, including its audit log, its secrets and the state of "
-        "every workspace.\nThe infrastructure that the workspaces manage is not deleted.")
+    say(f"This permanently deletes the installation `{settings.stack}` in the account {account.number}, including its audit log, its secrets and every state "
+        "in its own buckets.\nThe infrastructure that the workspaces manage is not deleted, nor are the states in your backends.")
     for line in lines:
         say(f"  {line}")
     if not (confirm == settings.stack if confirm else agreed("Delete everything?", settings.stack)):
@@ -65,8 +65,8 @@ def _workspace_of(bucket: str) -> str:
 
 def _still_managed(caller: onboard.Administrator, holders: dict[str, migrated_states.Holder]) -> list[str]:
     """A line for each workspace that has resources, or of which that is not known."""
-    # The resources of a workspace with a migration status belong to the previous tool.
-    own = {identity: holder.name for identity, holder in holders.items() if not holder.migration.get("status")}
+    # The resources of a workspace with a migration status, or with its state in the team's backend, belong to the previous tool.
+    own = {identity: holder.name for identity, holder in holders.items() if not holder.migration.get("status") and not holder.keeps_state}
     return [line for identity, name in own.items() if (line := _resources(caller, identity, name))]
 
 

@@ -6,12 +6,12 @@ import shlex
 from collections.abc import Iterator
 from typing import Any
 
-from .. import errors, onboard, workspace_access
+from .. import beside, errors, kept_states, onboard, workspace_access
 from ..account import Account, say
 from ..new_installation import REVIEW_LINKS
 from ..places import ENVIRONMENT
 from ..try_out.steps import NAME as SAMPLE_WORKSPACE
-from . import administrator, checkout, missing_values, people, repositories, to_do, workspaces
+from . import administrator, checkout, in_place, missing_values, people, repositories, to_do, workspaces
 from .approval_places import Access, Survey
 from .checkout import Checkout
 from .installation import Installation
@@ -42,6 +42,8 @@ class Summary:
     is_new: bool
     # The names of the workspaces that await a state which their bucket does not have.
     without_old_state: frozenset[str] = frozenset()
+    # The names of the workspaces that have not applied in their `backend` yet.
+    unproven: frozenset[str] = frozenset()
 
     @classmethod
     def read(cls, one: Installation, stack: dict[str, str], is_new: bool) -> "Summary":
@@ -55,14 +57,24 @@ class Summary:
         except onboard.CommandFailed:  # the identity that deploys need not be allowed to call the API
             reader = None
 
-        def read_stage(workspace: Workspace) -> None:
-            migrations[workspace.name] = caller.ask("workspace", "get", workspace.identity)["document"].get("migration")
+        awaiting, unproven = set(), set()
 
-        workspaces.each_of([each for each in listed if not each.spec.get("beside") and _may_migrate(each)], read_stage)
-        missing = frozenset(each.name for each in listed if migrations.get(each.name) == "awaiting-state" and _lacks_old_state(one.account, each))
+        def read_stage(workspace: Workspace) -> None:
+            document = caller.ask("workspace", "get", workspace.identity)["document"]
+            migrations[workspace.name] = document.get("migration")
+            if document.get("migration") == "awaiting-state":
+                awaiting.add(workspace.name)
+            elif workspace.spec.get("backend") and not (document.get("known") or {}).get("current"):
+                unproven.add(workspace.name)
+                if caller.ask("state", "leave", workspace.identity, "--dry-run").get("undecided"):
+                    awaiting.add(workspace.name)
+
+        workspaces.each_of([each for each in listed if each.spec.get("backend") or (not each.spec.get("beside") and _may_migrate(each))], read_stage)
+        missing = frozenset(each.name for each in listed if each.name in awaiting and _lacks_old_state(one.account, each))
         here = checkout.find(one.settings.repositories) if one.settings.repositories else None
         is_connected = here and here.repository.lower() in map(str.lower, one.settings.repositories)
-        return cls(one, stack, Access.read(one.account, caller, stack, documents), listed, reader, here if is_connected else None, migrations, is_new, missing)
+        return cls(one, stack, Access.read(one.account, caller, stack, documents), listed, reader, here if is_connected else None, migrations, is_new, missing,
+                   frozenset(unproven))
 
     def survey(self) -> Survey:
         """Who can approve where."""
@@ -71,7 +83,7 @@ class Summary:
     def to_do(self, survey: Survey) -> list[ToDo]:
         """What is left, in the order in which to do it."""
         # The files are committed after the values are stored, or the first plan would fail.
-        items = [*self._unfinished(), *self._approvers(survey), *self._values(), *self._migration(), *self.one.to_do, *self._first_use()]
+        items = [*self._unfinished(), *self._approvers(survey), *self._values(), *self._grants(), *self._migration(), *self.one.to_do, *self._first_use()]
         return [*self._load_cli(items), *items]
 
     def _command(self, command: str = "plangate-install", *arguments: str) -> str:
@@ -135,6 +147,11 @@ class Summary:
         if report.get("problems"):
             yield ToDo("fix-configuration", "Fix the problems that keep root modules from being planned. This command lists them", ("plangate repo check",))
 
+    def _grants(self) -> Iterator[ToDo]:
+        """What other accounts have to allow. Only an apply shows that they have."""
+        kept = [each for each in self.workspaces if each.spec.get("backend") and (each.name in self.unproven or each.name in self.one.with_new_roles)]
+        return in_place.grants(self.one.account, [(each.document, workspaces.live_states(each, self.workspaces)) for each in kept])
+
     def _migration(self) -> Iterator[ToDo]:
         """The next step of the workspaces that await a state, or have copied one."""
         def at(*stages: str) -> list[Workspace]:
@@ -152,7 +169,7 @@ class Summary:
         place = "" if self.here else ", in the checkout of their repository"
         if empty := [each for each in self.workspaces if each.name in self.without_old_state]:
             who = "let" if self._may({"administer", "read"}, empty) else "ask an administrator to let"
-            yield ToDo("start-empty", f"There is no state at the `old_state` of {names(empty)}. If that is the wrong location, correct it "
+            yield ToDo("start-empty", f"There is no state at the location of {names(empty)}. If that is the wrong location, correct it "
                        f"({MIGRATING}#correct-a-location). If they were never applied, {who} them start empty{place}", ("plangate repo adopt --empty",))
         if unprotected := [each for each in self.workspaces if self._awaits_unrecorded_state(each)]:
             yield ToDo("migrate-states", f"Migrate the states of {names(unprotected)} before you approve a run ({MIGRATING}#migrate-your-states). Until the "
@@ -175,19 +192,19 @@ class Summary:
 
     def _first_use(self) -> Iterator[ToDo]:
         """How the installation gets to its first apply."""
-        beside = [each for each in self.workspaces if each.spec.get("beside")]
+        observing = [each for each in self.workspaces if each.spec.get("beside")]
         connected = [each for name in self.one.settings.repositories for each in repositories.workspaces_of(name, self.workspaces)]
-        if beside and self.here:
-            arguments = ["--end-beside", "--adopter", administrator.deployer(self.one.account)]
-            if not all(each.told.get("parameters", {}).get("ApplyPolicyArns") for each in beside):
+        if observing and self.here:
+            arguments = ["--keep-state"]
+            if not all(each.told.get("parameters", {}).get("ApplyPolicyArns") for each in observing):
                 suggested = workspace_access.aws_policy(self.one.account.partition, workspace_access.SUGGESTED_POLICY)
                 arguments += ["--apply-policy", suggested if self.one.settings.trial else "POLICY-ARN"]
-            yield ToDo("end-side-by-side", f"Later, when plangate is to apply, end side-by-side mode ({MIGRATING}#migrate-your-states)",
+            yield ToDo("end-side-by-side", f"Later, when plangate is to apply, end side-by-side mode. The states stay where they are ({kept_states.GUIDE})",
                        (self._command("plangate repo init", *arguments), self._command()))
         if not self.is_new:
             return
 
-        usable = [each for each in self.workspaces if each not in (*beside, *connected) and not self.migrations.get(each.name)
+        usable = [each for each in self.workspaces if each not in (*observing, *connected) and not self.migrations.get(each.name)
                   and not (each.spec.get("pull_requests") or {}).get("only") and self._may({"propose"}, [each])]
         if usable:
             yield ToDo("propose", "Propose a first change, with the directory of a root module",
@@ -206,7 +223,8 @@ def _may_migrate(workspace: Workspace) -> bool:
 
 def _lacks_old_state(account: Account, workspace: Workspace) -> bool:
     """Only an answer of S3 counts. This chooses the advice, and the advised command checks again."""
-    scheme, _, path = workspace.spec.get("old_state", "").partition("://")
+    state = beside.shared_state(workspace.spec)
+    scheme, _, path = (f"s3://{kept_states.path(state)}" if state else workspace.spec.get("old_state", "")).partition("://")
     bucket, _, key = path.partition("/")
     if scheme != "s3":
         return False

@@ -3,7 +3,7 @@
 import argparse
 from typing import Any
 
-from .. import DeployError, changes, destroy, dist, onboard
+from .. import DeployError, changes, destroy, dist, kept_states, onboard
 from ..account import Account, agreed, say
 from ..journal import Journal
 from ..kept import kept
@@ -32,7 +32,9 @@ def remove_workspace(account: Account, settings: Settings, name: str, confirm: s
         "which costs 1 US dollar a month:")
     say("\n".join(f"  {kind} {physical}" for kind, physical in stays))
     # Before the deletion, so that an interruption cannot lose them.
-    if values := changes.outputs(stack):
+    if kept_state := changes.parameters(stack).get(kept_states.STATE):
+        say(f"\nThe workspace's live state stays at s3://{kept_state}.")
+    elif values := changes.outputs(stack):
         say("\nAfterwards, no role can read the workspace's state. Save these commands, which you need to read it later:\n")
         say(reading_steps(account, changes.parameters(stack) | values))
     if not (confirm == name if confirm else agreed("\nDelete this stack?", name)):

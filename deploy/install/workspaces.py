@@ -11,10 +11,11 @@ from ..account import Account, say
 from ..journal import Journal
 from ..release import Release
 from ..settings import Settings
+from . import in_place
 
 AT_A_TIME = 8
 # The fields of a document from which parameters of its stack follow.
-STACK_FIELDS = ("aws_roles", "environment", "estate", "manages_gate", "reviewer")
+STACK_FIELDS = ("aws_roles", "backend", "environment", "estate", "manages_gate", "reviewer")
 
 
 @dataclasses.dataclass
@@ -83,8 +84,8 @@ def of_settings(settings: Settings) -> list[Workspace]:
 
 
 def live_states(workspace: Workspace, workspaces: list[Workspace]) -> list[dict[str, str]]:
-    """The states of another tool that its plans read."""
-    others = {alias: each.spec for each in workspaces for alias in each.aliases} if workspace.spec.get("beside") else {}
+    """The states in the team's own buckets that its plans read."""
+    others = {alias: each.spec for each in workspaces for alias in each.aliases} if beside.shared_state(workspace.spec) else {}
     return beside.live_states(workspace.aliases, workspace.spec, others)
 
 
@@ -165,16 +166,34 @@ def _is_unknown(journal: Journal, workspace: Workspace) -> bool:
     return "engine" in workspace.told and not workspace.document and workspace.identity not in journal.entries
 
 
-def _changed_field(field: str, value: Any) -> str:
-    if field == "beside" and not value:
-        return "  ~ side-by-side mode ends: plangate can apply once you have copied the state"
-    return f"  ~ {field}: {'(default)' if value is None else json.dumps(value)}"
+def _changed_fields(spec: dict[str, Any], fields: dict[str, Any]) -> list[str]:
+    lines = in_place.preview(fields["backend"], is_new=not spec.get("backend")) if "backend" in fields else []
+    for field, value in fields.items():
+        if field == "beside" and not value:
+            lines.append("  ~ side-by-side mode ends" + ("" if fields.get("backend") else ": plangate can apply once you have copied the state"))
+        elif field != "backend":
+            lines.append(f"  ~ {field}: {'(default)' if value is None else json.dumps(value)}")
+    return lines
+
+
+def _new_live_sources(workspaces: list[Workspace], fields: list[dict[str, Any]]) -> list[list[str]]:
+    """For each workspace with a `backend`, the names of those whose states its apply role is about to read. `fields` are their changes."""
+    names = {alias: each.name for each in workspaces for alias in each.aliases}
+
+    def sources(specs: list[dict[str, Any]]) -> list[list[str]]:
+        others = {alias: spec for each, spec in zip(workspaces, specs, strict=True) for alias in each.aliases}
+        return [beside.live_sources(each.aliases, spec, others) if spec.get("backend") else [] for each, spec in zip(workspaces, specs, strict=True)]
+
+    before = sources([each.document.get("spec", {}) for each in workspaces])
+    after = sources([each.spec | {field: value or [] for field, value in own.items()} for each, own in zip(workspaces, fields, strict=True)])
+    return [[names[each] for each in new if each not in old] for old, new in zip(before, after, strict=True)]
 
 
 def show(settings: Settings, journal: Journal, workspaces: list[Workspace]) -> list[str]:
     """What changes, with equal changes once."""
     concerned: dict[str, list[str]] = {}
-    for each in workspaces:
+    changed = [new_fields(settings, journal, each) for each in workspaces]
+    for each, fields, sources in zip(workspaces, changed, _new_live_sources(workspaces, changed), strict=True):
         if each.change_set:
             lines = changes.show(each.change_set) if each.change_set.pending else []
         else:
@@ -184,7 +203,9 @@ def show(settings: Settings, journal: Journal, workspaces: list[Workspace]) -> l
             lines.append("  + the workspace settings")
             lines += ["  side-by-side mode: plans read your existing state, and the workspace cannot apply"] if each.told.get("beside") else []
             lines += ["  no run can be applied until the old state is copied, or the workspace is started empty"] if each.told.get("old_state") else []
-        lines += [_changed_field(field, value) for field, value in new_fields(settings, journal, each).items()]
+            lines += in_place.preview(each.told["backend"], is_new=True) if each.told.get("backend") else []
+        lines += _changed_fields(each.spec, fields)
+        lines += [in_place.reader_note(sources)] if sources else []
         if each.is_being_renamed:
             lines.append(f"  renamed from `{each.told['renamed_from']}`: it keeps its ID and its state. Use the new name in plangate.yaml too")
         for line in lines:

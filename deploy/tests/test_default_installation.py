@@ -1,6 +1,6 @@
 """From release files and the default answers to an applied merge of 200 resources, which somebody with only Slack and a browser approves before it.
 
-Alice types only commands that plangate has advised, and at the end no advised command is left.
+Apart from her choice of sealed states, alice types only commands that plangate has advised, and at the end no advised command is left.
 """
 
 import hashlib
@@ -31,6 +31,7 @@ pytestmark = [pytest.mark.stack, pytest.mark.skipif(not shutil.which("gpg"), rea
               pytest.mark.skipif(not chromium.PROGRAM, reason=chromium.MISSING)]
 PASSWORD, TOKEN = (f"sesame-{secrets.token_hex(12)}" for _ in range(2))
 PERMISSION_SET = "Admins"
+ALICES_ROLE = f"AWSReservedSSO_{PERMISSION_SET}_{'0' * 16}"
 # The provider copies the input to `output`, without its mark.
 SECRET = 'variable "{0}" {{\n  sensitive = true\n}}\n\nresource "terraform_data" "{0}" {{\n  input = {{ value = var.{0} }}\n}}\n'
 CONFIGURATIONS = {"app": SECRET.format("password"), "network": RESOURCE % "small"}
@@ -54,7 +55,7 @@ def start_team(stack, folder, url, github, slack):
 
     # Alice signs in through IAM Identity Center.
     trust = stack.client("iam").get_role(RoleName="alice")["Role"]["AssumeRolePolicyDocument"]
-    role = stack.client("iam").create_role(RoleName=f"AWSReservedSSO_{PERMISSION_SET}_{'0' * 16}", Path="/aws-reserved/sso.amazonaws.com/",
+    role = stack.client("iam").create_role(RoleName=ALICES_ROLE, Path="/aws-reserved/sso.amazonaws.com/",
                                            AssumeRolePolicyDocument=json.dumps(trust))["Role"]
     stack.client("iam").attach_role_policy(RoleName=role["RoleName"], PolicyArn="arn:aws:iam::aws:policy/AdministratorAccess")
     clone.identities = {"alice": stack.environment(stack.session_for_role(role["Arn"], "alice@example.com"))}
@@ -97,13 +98,17 @@ def look_around(team):
         team.follows(f"{re.escape(advised[0])}$", [("Which run?", "1")] if advised[0] in ("plangate log", "plangate show") else [])
 
 
+def first_answers(team):
+    """Enter wherever the installer has a default."""
+    return [("AWS region", ""), ("trial or production", ""), ("Connect this repository", ""), ("Dependency bots", ""), ("approver's review as", ""),
+            ("Where do people approve", ""), ("Slack channel", ""), ("logins of", "alice bob"), ("address of alice", "alice@example.com"),
+            ("address of bob", "bob@example.com"), AGREES, ("Signing Secret", team.slack.secret), ("Bot User OAuth Token", team.slack.token),
+            ("press Enter.", click_through)]
+
+
 def install(team):
     program, release = check_out(team.clone, team.repository)
-    screen = team.types(f"{program} --release {release}", [
-        ("AWS region", ""), ("trial or production", ""), ("Connect this repository", ""), ("Dependency bots", ""), ("approver's review as", ""),
-        ("Where do people approve", ""), ("Slack channel", ""), ("logins of", "alice bob"), ("address of alice", "alice@example.com"),
-        ("address of bob", "bob@example.com"), AGREES, ("Signing Secret", team.slack.secret), ("Bot User OAuth Token", team.slack.token),
-        ("press Enter.", click_through)])
+    screen = team.types(f"{program} --release {release}", first_answers(team))
     assert "Not complete" not in screen and "warning" not in screen
     team.advice.take("plangate-install github-app")  # instead of the browser, which alice has used
 
@@ -138,8 +143,9 @@ def plan_side_by_side(team, browser):
 
 
 def end_side_by_side_mode(team):
-    """Carol joins, to be removed later."""
-    team.follows("plangate repo init --end-beside")
+    """This team wants sealed states, so alice takes the options of the migration guide. Carol joins, to be removed later."""
+    adopter = team.clone.stack.client("iam").get_role(RoleName=ALICES_ROLE)["Role"]["Arn"]
+    team.types(team.advice.take("plangate repo init --keep-state").replace("--keep-state", f"--end-beside --adopter {adopter}"))
     team.follows("plangate repo check")
     assert "BreakGlassPermissionSet" in team.follows("plangate-install --settings", [AGREES]).partition("Left to do")[2]
 

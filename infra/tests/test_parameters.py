@@ -103,6 +103,9 @@ def choices(found):
         {"MappedPlanRoleArns": f"{ELSEWHERE}/plan/p", "MappedApplyRoleArns": f"{ELSEWHERE}/apply/a", "IdentityTokenAudiences": "vault"},
         {"PlanSecretArns": "arn:aws:secretsmanager:*:111122223333:secret:shop/*"},
         {"BesideStateArns": "arn:aws:s3:::states/shop", "BesideBucketArns": "arn:aws:s3:::states,arn:aws:s3:::states/*"},
+        {"BesideStateArns": "arn:aws:s3:::states/shop", "BesideBucketArns": "arn:aws:s3:::states,arn:aws:s3:::states/*", "BackendState": "states/shop"},
+        {"BesideStateArns": "arn:aws:s3:::states/shop", "BesideBucketArns": "arn:aws:s3:::states,arn:aws:s3:::states/*", "BackendState": "states/shop", "BackendKeyArn": KEY,
+         "BackendTableArn": "arn:aws:dynamodb:eu-central-1:111122223333:table/locks", "BackendAcl": "private"},
     ]
     estate = [
         {}, {"GateName": "plangate"}, {"PlanPolicyArns": "arn:aws:iam::aws:policy/ReadOnlyAccess"}, {"ApplyPolicyArns": "arn:aws:iam::aws:policy/PowerUserAccess"},

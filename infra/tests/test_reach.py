@@ -12,7 +12,7 @@ import types
 
 import pytest
 
-from deploy import control_planes, release_bucket, workspace_access
+from deploy import DeployError, beside, control_planes, kept_states, release_bucket, workspace_access
 from evaluated import ACCOUNT, REGION, Evaluated, Resource, Role, arn
 from tests import npm
 
@@ -216,6 +216,24 @@ def test_the_fullest_lists_fit_into_the_inline_policies_of_each_role():
     for role in ("PlanRole", "ApplyRole", "BreakGlassRole"):
         inline = [*(each["PolicyDocument"] for each in stack.property(role, "Policies")), stack.property("IsolationPolicy", "PolicyDocument")]
         assert len(json.dumps(inline, separators=(",", ":")).replace("arn:aws:", "arn:aws-us-gov:")) <= 10_240
+
+
+@pytest.mark.parametrize(("length", "fewest"), [(12, 18), (200, 6)])
+def test_the_most_live_states_that_the_installer_accepts_fit_into_the_managed_policies(length, fewest):
+    name = "arn:aws-us-gov:%s:us-gov-west-1:111122223333:%s"
+    backend = {"bucket": "acme-states", "key": "k" * length, "acl": "private", "kms_key_id": name % ("kms", f"key/{'0' * 36}"),
+               "dynamodb_table": name % ("dynamodb", "table/terraform-state-locks")}
+    kept, states, accepted = kept_states.parameters({"backend": backend}), [backend], {}
+    with pytest.raises(DeployError):
+        while True:
+            accepted = beside.parameters("aws", states, kept_states.taken_characters(kept))
+            states.append(backend | {"key": f"source-{len(states)}/terraform.tfstate"})
+    assert len(states) > fewest
+
+    stack = workspace("ws-aaaaaaaaaaaaaaaa", gate("a" * 16), [], **kept, **accepted)
+    for policy in ("BesidePlanPolicy", "BackendApplyPolicy"):
+        written = json.dumps(stack.property(policy, "PolicyDocument"), separators=(",", ":"))
+        assert "source-1/" in written and len(written) <= 6144
 
 
 def test_control_planes_that_do_not_fit_are_named_in_a_warning_and_trials_yield_first(monkeypatch, capsys):
