@@ -5,6 +5,7 @@
     python3 -m local.tools catalog      the further providers of `make test-catalog`, as the mirror target/tools/catalog
     python3 -m local.tools terragrunt   Terragrunt, as target/tools/terragrunt/terragrunt
     python3 -m local.tools terraform    a current Terraform, as target/tools/terraform/terraform
+    python3 -m local.tools oldest       the oldest Terraform and OpenTofu that plangate runs, in target/tools/oldest-*
     python3 -m local.tools conftest     Conftest, as target/tools/conftest/conftest
     python3 -m local.tools judges       gitlab-ci-local, zizmor, openapi-python-client and Helm, in target/tools/judges/bin
     python3 -m local.tools descriptions GitHub's descriptions of its API and webhooks, and the SARIF schema, in target/tools/github
@@ -36,6 +37,7 @@ from collections.abc import Iterator
 FOLDER = pathlib.Path(__file__).resolve().parents[1] / "target/tools"
 ENGINE, MIRROR, TERRAGRUNT = FOLDER / "bin/tofu", FOLDER / "mirror", FOLDER / "terragrunt/terragrunt"
 TERRAFORM = FOLDER / "terraform/terraform"
+OLDEST_ENGINES = (FOLDER / "oldest-terraform/terraform", FOLDER / "oldest-opentofu/tofu")
 SHELLCHECK = FOLDER / "shellcheck/shellcheck"
 CONFTEST = FOLDER / "conftest/conftest"
 KUBERNETES = FOLDER / "kubernetes"
@@ -85,6 +87,8 @@ CONFTEST_BUILD = ("0.66.0", "hfc2019e_0", "210a4e708a3f4cc0761b0bbe707b50ab50f93
 MDBOOK_BUILD = ("0.5.2", "hb17b654_0", "524ba84a7efd4b54e59e9fb46758b1ef92494e2ac4f8c8de5ba31188492363bf")
 SHELLCHECK_BUILD = ("0.11.0", "ha770c72_1", "4da528ddb3a4d1b7b24a59d4e16eb2f5fd960f4bd9a3708a15baddbdf1d5a55b")
 TERRAFORM_BUILD = ("1.15.5", "h76a2195_0", "04860f1c428f0e9fd6003ff2d8393532051eaa3e8c5ae89e1000c7df9ca0b320")
+OLDEST_TERRAFORM_BUILD = ("1.9.8", "h76a2195_0", "5a0db6878f0db5ee1bb364279e0e2cf6072f9e05c5a64a1600c7a0e27fa7e121")
+OLDEST_OPENTOFU_BUILD = ("1.9.1", "ha770c72_0", "d499fad1bd87ceb153436930d9424dd7a8da19db8849a3910530906a9898932a")
 TERRAGRUNT_BUILD = ("1.0.6", "ha8f183a_0", "0cce1ec2f4041c776642fe7aa273541627a949e24465e97de4a7a924d9b8f05d")
 
 DESCRIPTIONS, NPM = FOLDER / "github", "https://registry.npmjs.org"
@@ -197,6 +201,12 @@ def install_terraform() -> None:
     _install_program(TERRAFORM, *TERRAFORM_BUILD)
 
 
+def install_oldest_engines() -> None:
+    """Installs OLDEST_ENGINES, unless they are there."""
+    _install_program(OLDEST_ENGINES[0], *OLDEST_TERRAFORM_BUILD)
+    _install_program(OLDEST_ENGINES[1], *OLDEST_OPENTOFU_BUILD, package="opentofu")
+
+
 def install_conftest() -> None:
     """Installs CONFTEST, unless it is there."""
     _install_program(CONFTEST, *CONFTEST_BUILD)
@@ -236,14 +246,14 @@ def install_shellcheck() -> None:
     _install_program(SHELLCHECK, *SHELLCHECK_BUILD)
 
 
-def _install_program(path: pathlib.Path, version: str, build: str, digest: str) -> None:
+def _install_program(path: pathlib.Path, version: str, build: str, digest: str, package: str = "") -> None:
     if _has(path.parent, version):
         return
     if not _has_conda_forge():
         raise ToolError("only the build of conda-forge for x86_64 is pinned, and it needs micromamba or conda")
     print(f"installing {path.name} {version} as {path}", file=sys.stderr)
     with _replacing(path.parent, version) as (work, new):
-        program = _from_conda_forge(work, ["--no-deps", f"{path.name}={version}={build}"]) / "bin" / path.name
+        program = _from_conda_forge(work, ["--no-deps", f"{package or path.name}={version}={build}"]) / "bin" / path.name
         shutil.copy(_verified(program, digest), new / path.name)
 
 
@@ -344,6 +354,7 @@ def main() -> None:
         "kubernetes": (install_kubernetes, "Install micromamba or conda"),
         "terragrunt": (install_terragrunt, "Install it yourself (https://terragrunt.gruntwork.io), and set PLANGATE_TERRAGRUNT to its path"),
         "terraform": (install_terraform, "Install Terraform 1.15 yourself, and set PLANGATE_TERRAFORM to its path"),
+        "oldest": (install_oldest_engines, "Install micromamba or conda"),
         "conftest": (install_conftest, f"Install Conftest {CONFTEST_BUILD[0]} yourself, and set PLANGATE_CONFTEST to its path"),
         "descriptions": (install_descriptions, "Install npm, and give it a registry that this machine reaches"),
         "mdbook": (install_mdbook, f"Install it yourself (cargo install mdbook --version {MDBOOK_BUILD[0]}), and set PLANGATE_MDBOOK to its path"),

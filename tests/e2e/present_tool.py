@@ -1,11 +1,14 @@
 """A team that applies its repository with the plain engine, and tries plangate beside it."""
 
+import concurrent.futures
+import contextlib
 import json
 import os
 import pathlib
 import shutil
 import subprocess
 import time
+from collections.abc import Iterator
 
 from local import otp
 from local.stack import ACCOUNT, MAY_ASSUME_ROLES, REGION
@@ -67,6 +70,11 @@ class Team(Move):
                        **self.world.stack.environment(), **variables}
         return subprocess.run(f"{{ [ -d .terraform ] || $ENGINE init >&2; }} && $ENGINE {command}", shell=True, cwd=self.folder / "before" / folder,
                               env=environment, capture_output=True, text=True, timeout=120)
+
+    @contextlib.contextmanager
+    def engine_in_background(self, folder: str, command: str) -> Iterator[concurrent.futures.Future[subprocess.CompletedProcess[str]]]:
+        with concurrent.futures.ThreadPoolExecutor(1) as pool:
+            yield pool.submit(self.engine, folder, command)
 
     def applies(self, folder: str, **variables: str) -> None:
         done = self.engine(folder, "apply -auto-approve", **variables)

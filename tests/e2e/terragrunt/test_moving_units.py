@@ -6,6 +6,7 @@ import os
 import pytest
 
 from gate import gate_of_its_own
+from in_place import KeepingTeam
 from local.stack import ACCOUNT, REGION
 from moving_in import Move
 
@@ -91,3 +92,32 @@ def test_a_trial_locates_a_state_whose_bucket_depends_on_the_account(world, tmp_
     move.types(f"{init} --end-beside")
     move.installs()
     assert "once for each account's directory" in move.types("plangate repo adopt", expect=1).err
+
+
+def test_units_keep_their_states_and_terragrunt_goes_on_working(world, tmp_path, monkeypatch):
+    team = KeepingTeam(world, tmp_path, monkeypatch)
+    team.variables["PLANGATE_TERRAGRUNT"] = TERRAGRUNT
+    settings = f'encrypt = true\n    kms_key_id = "{team.key}"\n    dynamodb_table = run_cmd("echo", "{team.table}")\n    use_path_style'
+    reader = NETWORK.replace('inputs = { below = "vpc" }', 'dependency "base" { config_path = "../base" }\ninputs = { below = dependency.base.outputs.value }')
+    files = {"root.hcl": ROOT.replace("use_path_style", settings), "base/terragrunt.hcl": NETWORK, "top/terragrunt.hcl": reader,
+             "modules/layer/main.tf": LAYER + 'output "value" { value = terraform_data.one.output }\n'}
+    team.write({name: text.replace("BUCKET", team.bucket).replace("REGION", REGION) for name, text in files.items()})
+
+    def terragrunt(unit, command):
+        team.before(unit, f"cp {team.top}/{unit}/terragrunt.hcl . && TG_TF_PATH=$ENGINE {TERRAGRUNT} run --non-interactive -- {command}")
+
+    for unit in ("base", "top"):
+        terragrunt(unit, "apply -auto-approve")
+    team.keeps_states()
+    assert team.kept("base")["dynamodb_table"].endswith(f":table/{team.table}")
+
+    team.edit("base/terragrunt.hcl", '"vpc"', '"by-terragrunt"')
+    terragrunt("base", "apply -auto-approve")
+    team.plangate_applies("top")
+    terragrunt("top", "plan -detailed-exitcode")
+
+    team.edit("base/terragrunt.hcl", '"by-terragrunt"', '"by-plangate"')
+    for unit in ("base", "top"):
+        team.plangate_applies(unit)
+        terragrunt(unit, "plan -detailed-exitcode")
+        assert team.has_right_checksum(f"{unit}/terraform.tfstate") and team.object(f"{unit}/terraform.tfstate")[1] == team.key

@@ -1,0 +1,291 @@
+"""plangate applies in the team's own backend, and the team's own engine judges what it leaves there."""
+
+import json
+import re
+import secrets
+
+import pytest
+from botocore.exceptions import ClientError
+
+from attackers import stolen
+from gate import gate_of_its_own, wait_until
+from in_place import LOCK, ONE, KeepingTeam, findings
+from local.stack import ACCOUNT, REGION
+from present_tool import ADMINISTRATOR
+from test_break_glass import Engineer
+from test_side_by_side import APP, LEAK, NETWORK
+
+pytestmark = pytest.mark.xdist_group("in-place")
+OUTSIDE = "state-written-outside"
+
+
+@pytest.fixture(scope="module")
+def world():
+    """The names of workspaces come from the directories, so each test has its own."""
+    with gate_of_its_own("in-place") as world:
+        yield world
+        world.scan_for_secrets()
+
+
+@pytest.fixture
+def team(world, tmp_path, monkeypatch):
+    return KeepingTeam(world, tmp_path, monkeypatch)
+
+
+def held(world, name):
+    """A resource whose apply lasts until the returned file exists."""
+    gate = world.stack.directory / f"go-on-{name}-{secrets.token_hex(4)}"
+    command = f"until [ -e {gate} ]; do sleep 0.2; done"
+    return f'resource "terraform_data" "{name}" {{\n  provisioner "local-exec" {{ command = "{command}" }}\n}}\n', gate
+
+
+def waits_for_locks(world):
+    """How many applies have said that they wait."""
+    pages = world.stack.client("logs").get_paginator("filter_log_events").paginate(logGroupName=world.outputs["LogGroup"])
+    return sum("waiting for the state's lock" in each["message"] for page in pages for each in page["events"])
+
+
+def assert_locks_exclude_each_other(world, team, name, locks):
+    key = f"{name}.tfstate"
+    text, gate = held(world, "ours")
+    team.write({f"{name}/ours.tf": text})
+    run = team.proposes(name)
+    team.types(f"plangate approve {run['id']} --yes", by="bob")
+    wait_until(lambda: team.locks() == locks, "plangate's apply")
+    before = team.object(key)
+    assert "Error acquiring the state lock" in team.engine(name, "apply -auto-approve -no-color").stderr and team.object(key) == before
+    gate.touch()
+    wait_until(lambda: team.record(run)["status"] == "applied", "its end")
+
+    text, gate = held(world, "theirs")
+    team.write({f"{name}/theirs.tf": text})
+    run, before, earlier = team.proposes(name), team.object(key), waits_for_locks(world)
+    with team.engine_in_background(name, "apply -auto-approve") as theirs:
+        wait_until(lambda: team.locks() == locks, "the team's apply")
+        team.types(f"plangate approve {run['id']} --yes", by="bob")
+        wait_until(lambda: waits_for_locks(world) > earlier, "the wait")
+        assert team.object(key) == before
+        gate.touch()
+        assert theirs.result().returncode == 0
+    wait_until(lambda: team.record(run)["status"] == "failed", "its end")
+    assert team.record(run)["failure"]["reason"] == "state-identity-mismatch" and team.engine_plan(name) == {}
+
+
+@pytest.mark.parametrize(("name", "chosen"), [("file", slice(1)), ("table", slice(1, 2)), ("both", slice(2))], ids=["file", "table", "both"])
+def test_the_team_and_plangate_take_turns_under_the_same_locks(world, team, name, chosen):
+    key = f"{name}.tfstate"
+    kinds = {f"{key}.tflock": "use_lockfile = true", f"{team.bucket}/{key}": f'dynamodb_table = "{team.table}"'}
+    kinds = dict([*kinds.items()][chosen])
+    team.write({f"{name}/main.tf": team.backend(name, "\n".join(kinds.values())) + ONE})
+    team.applies(name)
+    team.keeps_states()
+    assert team.kept(name).get("dynamodb_table") == (None if name == "file" else f"arn:aws:dynamodb:{REGION}:{ACCOUNT}:table/{team.table}")
+
+    team.takes_turns(name, key)
+    assert_locks_exclude_each_other(world, team, name, list(kinds))
+    assert team.object(key)[1] == team.key and (name == "file" or team.has_right_checksum(key))
+
+
+def test_an_alias_a_prefix_and_an_acl_are_kept_and_a_missing_lock_is_confirmed_once(world, team):
+    alias = f"alias/{team.bucket}"
+    world.stack.client("kms").create_alias(AliasName=alias, TargetKeyId=team.key)
+    backend = team.backend("lax", 'acl = "bucket-owner-full-control"\nworkspace_key_prefix = "stages"').replace(team.key, alias)
+    team.write({"lax/main.tf": backend + ONE})
+    assert team.engine("lax", "workspace new live").returncode == 0
+    team.applies("lax")
+    # The emulator reports the alias, where S3 reports the key's ARN.
+    key = "stages/live/lax.tfstate"
+    team.s3.put_object(Bucket=team.bucket, Key=key, Body=team.object(key)[0], ServerSideEncryption="aws:kms", SSEKMSKeyId=team.key)
+
+    assert "--no-lock" in team.init("--keep-state --engine-workspace live", expect=3).out and "workspaces" not in json.loads(team.settings.read_text())
+    team.keeps_states("--engine-workspace live --no-lock")
+    assert team.kept("lax-live") == {"bucket": team.bucket, "key": key, "region": REGION, "encrypt": True, "kms_key_id": team.key, "kms_alias": alias,
+                                     "acl": "bucket-owner-full-control", "no_lock": True}
+    team.init("lax")
+
+    team.edit("lax/main.tf", "first", "second")
+    assert "use_lockfile" in team.types("plangate propose lax --plan-only", by="alice").err
+    team.plangate_applies("lax")
+    assert team.engine_plan("lax") == {} and team.object(key)[1] == team.key
+    assert f"{key}.tflock" in {name for name, _ in team.stored()[0]}, "plangate has taken a lock file"
+
+    team.edit("lax/main.tf", "encrypt = true", "encrypt = true\nuse_lockfile = true")
+    assert "use_lockfile" not in team.types("plangate propose lax --plan-only", by="alice").err
+
+
+def test_nothing_is_assumed_about_the_state(world, team):
+    team.write({"strict/main.tf": team.backend("strict") + ONE})
+    assert "repo adopt strict --empty" in team.init("--keep-state --apply-policy", ADMINISTRATOR).out
+    team.install_workspaces()
+    assert team.plans("strict", expect=4)["failure"]["reason"] == "state-missing"
+    team.types("plangate repo adopt --empty", by="carol")
+    assert OUTSIDE in findings(team.plangate_applies("strict")) and team.object("strict.tfstate")[1] == team.key
+
+    other_key = world.stack.client("kms").create_key()["KeyMetadata"]["Arn"]
+    table = f'dynamodb_table = "{team.table}"'
+    for old, new in (("strict.tfstate", "moved.tfstate"), (team.key, other_key), ("use_lockfile = true", table), ("use_lockfile = true", "#")):
+        team.edit("strict/main.tf", old, new)
+        assert "plangate repo init DIRECTORY" in team.types("plangate propose strict", by="alice", expect=3).err
+        team.edit("strict/main.tf", new, old)
+
+    # The advised commands take in a second lock.
+    team.edit("strict/main.tf", "use_lockfile = true", f"use_lockfile = true\n{table}")
+    team.init("strict")
+    team.install_workspaces()
+    team.edit("strict/main.tf", "first", "second")
+    team.plangate_applies("strict")
+    assert team.has_right_checksum("strict.tfstate")
+
+    state = team.object("strict.tfstate")[0]
+    team.s3.put_object(Bucket=team.bucket, Key="strict.tfstate", Body=state, ServerSideEncryption="aws:kms", SSEKMSKeyId=other_key)
+    assert "would change the state's key" in team.proposes("strict", expect=4)["failure"]["detail"]
+    assert "would change the state's key" in team.init("strict", expect=3).out
+
+    team.s3.delete_object(Bucket=team.bucket, Key="strict.tfstate")
+    team.dynamodb.delete_item(TableName=team.table, Key={"LockID": {"S": f"{team.bucket}/strict.tfstate-md5"}})
+    assert team.plans("strict", expect=4)["failure"]["reason"] == "state-missing"
+
+
+def test_a_reader_gets_the_published_outputs_or_else_the_live_ones_and_a_person(world, team):
+    ids = {}
+    team.write({"network/main.tf": team.backend("network") + NETWORK, "app/main.tf": team.backend("app") + team.reader("network") + APP})
+    team.applies("network", TF_VAR_password=team.plant(ids, "network", "app"))
+    team.applies("app")
+    ids |= team.keeps_states()
+
+    def change(value):
+        text = (team.top / "network/main.tf").read_text()
+        team.write({"network/main.tf": re.sub(r"vpc-\w+", value, text)})
+
+    def input_of_app():
+        return json.loads(team.object("app.tfstate")[0])["resources"][-1]["instances"][0]["attributes"]["input"]["value"]
+
+    # The source has never published.
+    change("vpc-second")
+    team.applies("network")
+    assert team.plangate_applies("app")["plan"]["reads"][0]["live"] and input_of_app() == "vpc-second"
+    team.write({"app/leak.tf": LEAK % "network"})
+    assert team.plans("app", expect=4)["failure"]["reason"] == "output-withheld"
+    (team.top / "app/leak.tf").unlink()
+
+    change("vpc-third")
+    team.plangate_applies("network")
+    published = team.proposes("app")
+    assert OUTSIDE not in findings(published) and "live" not in published["plan"]["reads"][0]
+
+    # Nothing in plangate has noticed this write when the apply begins.
+    change("vpc-fourth")
+    team.applies("network")
+    assert team.approves(published)["failure"]["reason"] == "outputs-changed" and input_of_app() == "vpc-second"
+    live = team.proposes("app")
+    assert OUTSIDE in findings(live)
+    change("vpc-fifth")
+    team.applies("network")
+    assert team.approves(live)["failure"]["reason"] == "outputs-changed"
+    team.plangate_applies("app")
+    assert input_of_app() == "vpc-fifth" and team.engine_plan("app") == {}
+
+
+def test_plans_cannot_write_and_applies_get_one_state(world, team):
+    team.write({f"{name}/main.tf": team.backend(name, f'dynamodb_table = "{team.table}"') + ONE for name in ("narrow", "other")})
+    for name in ("narrow", "other"):
+        team.applies(name)
+    team.init("--keep-state narrow")
+    spec = world.admin.cli("workspace", "get", team.install_workspaces()["narrow"]).json["document"]["spec"]
+    team.edit("narrow/main.tf", "first", "second")
+    team.plangate_applies("narrow")
+
+    def assert_denied(role, calls):
+        for service, operation, arguments in calls:
+            with pytest.raises(ClientError, match="AccessDenied"):
+                getattr(stolen(world, role).client(service), operation)(**arguments)
+
+    def writes(name):
+        return [("s3", "put_object", {"Bucket": team.bucket, "Key": f"{name}.tfstate{end}", "Body": b""}) for end in ("", ".tflock")]
+
+    delete = ("s3", "delete_object", {"Bucket": team.bucket, "Key": "narrow.tfstate"})
+    assert_denied(spec["apply_role"], [*writes("other"), delete, ("s3", "get_object", {"Bucket": team.bucket, "Key": "other.tfstate"})])
+    for role in (spec["plan_role"], spec["apply_role"]):
+        world.stack.client("iam").attach_role_policy(RoleName=role.rpartition("/")[2], PolicyArn=ADMINISTRATOR)
+    lock = ("dynamodb", "put_item", {"TableName": team.table, "Item": {"LockID": {"S": f"{team.bucket}/narrow.tfstate"}}})
+    assert_denied(spec["plan_role"], [*writes("narrow"), delete, lock])
+    assert_denied(spec["apply_role"], [delete])
+
+
+def test_a_lock_is_removed_drift_is_found_and_the_glass_is_broken(world, team):
+    engineer = Engineer(world, "olga")
+    team.configure(workspace_defaults={"parameters": {"BreakGlassPrincipalArns": engineer.arn}})
+    team.write({"ops/main.tf": team.backend("ops", f'use_lockfile = true\ndynamodb_table = "{team.table}"') + ONE})
+    team.applies("ops")
+    workspace = team.keeps_states()["ops"]
+    team.edit("ops/main.tf", "first", "second")
+    team.plangate_applies("ops")
+
+    team.s3.put_object(Bucket=team.bucket, Key="ops.tfstate.tflock", Body=LOCK, ServerSideEncryption="aws:kms", SSEKMSKeyId=team.key)
+    team.dynamodb.put_item(TableName=team.table, Item={"LockID": {"S": f"{team.bucket}/ops.tfstate"}, "Info": {"S": LOCK}})
+    unlocking = team.types("plangate --json state unlock ops 0b7f --watch --interval 0.2", by="carol", expect=8).json["run"]
+    assert team.approves(unlocking)["status"] == "applied" and team.locks() == []
+
+    check = "plangate --json drift check ops --watch --interval 0.2"
+    assert team.types(check, by="carol").json["run"]["status"] == "no_changes"
+    assert team.engine("ops", "state rm terraform_data.one").returncode == 0
+    assert team.types(check, by="carol", expect=None).json["run"]["drift"] == {"word": "found"}
+    assert "changed-outside-gate" in [event["what"]["type"] for event in world.chain(f"ws/{workspace}")]
+
+    script = engineer.prints(workspace, "--account", ACCOUNT, "--region", REGION, "--mfa-serial", engineer.device.serial)
+    code, said = engineer.runs(script, engineer.code(), "", workspace)
+    assert code == 0, said
+    assert team.engine_plan("ops") == {} and team.has_right_checksum("ops.tfstate") and team.object("ops.tfstate")[1] == team.key
+
+
+def test_a_state_that_an_apply_could_not_save_is_the_only_copy_until_it_is_pushed(world, team):
+    team.write({"unsaved/main.tf": team.backend("unsaved") + ONE})
+    team.applies("unsaved")
+    workspace = team.keeps_states()["unsaved"]
+    team.edit("unsaved/main.tf", "first", "second")
+    denial = {"Effect": "Deny", "Principal": "*", "Action": "s3:PutObject", "Resource": f"arn:aws:s3:::{team.bucket}/unsaved.tfstate"}
+    team.s3.put_bucket_policy(Bucket=team.bucket, Policy=json.dumps({"Version": "2012-10-17", "Statement": [denial]}))
+    run = team.approves(team.proposes("unsaved"))
+    team.s3.delete_bucket_policy(Bucket=team.bucket)
+    assert run["failure"]["reason"] == "apply-outcome-unknown"
+
+    def has_only_copy():
+        return team.types("plangate --json state leave unsaved --dry-run", by="carol").json["only_copy"]
+
+    assert has_only_copy() and "recover-a-state" in team.types("plangate workspace delete unsaved --yes", by="carol", expect=3).err
+    bucket, key = re.search(r"get-object --bucket (\S+) --key (\S+) errored", team.types("plangate workspace get unsaved", by="carol").out).groups()
+    role = f"arn:aws:iam::{ACCOUNT}:role/plangate/break-glass/{workspace}-break-glass"
+    (team.folder / "errored.tfstate").write_bytes(stolen(world, role).client("s3").get_object(Bucket=bucket, Key=key)["Body"].read())
+    assert team.engine("unsaved", f"state push {team.folder}/errored.tfstate").returncode == 0
+
+    look = team.plans("unsaved")
+    team.types(f"plangate workspace acknowledge unsaved --run {look['id']} --note pushed", by="carol")
+    assert look["status"] == "no_changes" and not has_only_copy()
+    before = team.stored()
+    team.types("plangate workspace delete unsaved --yes", by="carol")
+    assert team.stored() == before
+
+
+def test_only_retiring_after_an_adoption_replaces_the_state(world, team):
+    team.write({"later/main.tf": team.backend("later") + ONE})
+    team.applies("later")
+    team.keeps_states()
+    team.edit("later/main.tf", "first", "second")
+    team.plangate_applies("later")
+
+    before = team.stored()
+    for command in ("adopt", "retire --yes", "leave --yes"):
+        assert "keeps its state" in team.types(f"plangate repo {command}", by="carol").err
+    team.init("--seal-state --adopter", world.person("carol").arn)
+    team.install_workspaces()
+    verify = "plangate repo adopt --verify --interval 0.2"
+    team.types(re.findall(r"plangate approve run-.*", team.types(f"{verify} --no-wait", by="carol", expect=8).err)[-1] + " --yes", by="bob")
+    assert "1 verified" in team.types(verify, by="carol").out and team.stored() == before
+    assert "1 retired" in team.types("plangate repo retire --yes", by="carol").out
+    assert "is retired" in team.init("--keep-state later", expect=3).out
+
+    team.types(team.with_mfa("plangate repo leave --yes"), by="carol")
+    team.keeps_states("later")
+    team.edit("later/main.tf", "second", "third")
+    team.plangate_applies("later")
+    assert team.engine_plan("later") == {}
