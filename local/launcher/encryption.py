@@ -2,7 +2,10 @@
 
 AWS: writing an object under a KMS key needs kms:GenerateDataKey on it, reading kms:Decrypt, by way of S3 and bound to the object;
 a SecureString needs kms:Encrypt and kms:Decrypt, by way of SSM. The key's policy counts too. The emulator asks for neither.
+S3 reports the ARN of an object's key, where the emulator repeats the alias or the id that the writer has sent.
 """
+
+from typing import Any
 
 from ministack.core.responses import get_account_id, get_region
 from ministack.services import kms, s3, ssm
@@ -10,6 +13,20 @@ from ministack.services import kms, s3, ssm
 KEY_ID = "x-amz-server-side-encryption-aws-kms-key-id"
 # The default key of Parameter Store. Its policy admits everyone in the account, so only an explicit denial counts.
 MANAGED = "key/managed-by-aws"
+_resolve_sse_write_headers = s3._resolve_sse_write_headers
+
+
+def install() -> None:
+    """Puts the supplement in place."""
+    s3._resolve_sse_write_headers = resolve_sse_write_headers
+
+
+def resolve_sse_write_headers(headers: dict[str, str], bucket: str) -> tuple[Any, Any]:
+    """The encryption of a new object, or the error."""
+    stored, error = _resolve_sse_write_headers(headers, bucket)
+    if key := kms._resolve_key((stored or {}).get(KEY_ID)):
+        stored[KEY_ID] = key["Arn"]
+    return stored, error
 
 
 def permissions(action, resource, request):

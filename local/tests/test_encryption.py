@@ -41,6 +41,15 @@ def test_an_object_needs_its_key_to_be_written_and_read(lab, key):
     assert other in denied(lambda: writer.client("s3").put_object(**here, Body=b"x", **named))
 
 
+def test_an_object_has_the_arn_of_the_key_that_an_alias_or_an_id_names(lab, key):
+    s3, here = lab.stack.client("s3"), {"Bucket": f"named-{lab.id}", "Key": "state"}
+    s3.create_bucket(Bucket=here["Bucket"], CreateBucketConfiguration={"LocationConstraint": REGION})
+    lab.stack.client("kms").create_alias(AliasName=f"alias/{lab.id}", TargetKeyId=key)
+    for name in (f"alias/{lab.id}", key.rpartition("/")[2]):
+        s3.put_object(**here, Body=b"x", ServerSideEncryption="aws:kms", SSEKMSKeyId=name)
+        assert s3.get_object(**here)["SSEKMSKeyId"] == key
+
+
 def test_the_keys_policy_decides_too(lab):
     administration = {"Effect": "Allow", "Principal": {"AWS": f"arn:aws:iam::{ACCOUNT}:root"}, "Action": ["kms:Encrypt", "kms:PutKeyPolicy"], "Resource": "*"}
     key = lab.stack.client("kms").create_key(Policy=json.dumps({"Version": "2012-10-17", "Statement": [administration]}))["KeyMetadata"]["Arn"]
