@@ -22,8 +22,8 @@ def parameters(spec: dict[str, Any]) -> dict[str, str]:
 
 
 def taken_characters(kept: dict[str, str]) -> int:
-    """How much less room these `parameters` leave for the ARNs of states. The policy has those three times, and the own state eight times."""
-    return 600 + (8 * len(kept[STATE]) + len(kept["BackendTableArn"])) // 3 if kept[STATE] else 0
+    """How much less room these `parameters` leave for the ARNs of states. The policy has those three times, and the own state ten times."""
+    return 700 + (10 * len(kept[STATE]) + len(kept["BackendTableArn"])) // 3 if kept[STATE] else 0
 
 
 def statements(spec: dict[str, Any], identity: str, states: list[dict[str, Any]]) -> dict[str, list[Statement]]:
@@ -54,7 +54,7 @@ def statements(spec: dict[str, Any], identity: str, states: list[dict[str, Any]]
     if key := backend.get("kms_key_id"):
         allow(key, writers, ["kms:GenerateDataKey"], ["*"])
     if table := backend.get("dynamodb_table"):
-        items = {"ForAllValues:StringEquals": {"dynamodb:LeadingKeys": [own, f"{own}-md5"]}}
+        items = {"ForAllValues:StringEquals": {"dynamodb:LeadingKeys": [own, f"{own}-md5"]}, "Null": {"dynamodb:LeadingKeys": "false"}}
         allow(table, readers, ["dynamodb:GetItem"], [table], **items)
         allow(table, writers, ["dynamodb:PutItem", "dynamodb:DeleteItem"], [table], **items)
     return found

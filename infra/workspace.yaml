@@ -971,7 +971,9 @@ Resources:
             Effect: Allow
             Action: dynamodb:GetItem
             Resource: !Ref BackendTableArn
-            Condition: {ForAllValues:StringEquals: {dynamodb:LeadingKeys: [!Ref BackendState, !Sub "${BackendState}-md5"]}}
+            Condition:
+              ForAllValues:StringEquals: {dynamodb:LeadingKeys: [!Ref BackendState, !Sub "${BackendState}-md5"]}
+              "Null": {dynamodb:LeadingKeys: "false"}
           - !Ref AWS::NoValue
         - !If
           - HasBackendTable
@@ -1034,8 +1036,16 @@ Resources:
           Condition: {StringEquals: {kms:EncryptionContext:aws:s3:arn: !Ref BesideStateArns}}
         - Sid: KeepStateAndLockFile
           Effect: Allow
-          Action: [s3:GetObject, s3:PutObject, !If [HasBackendAcl, s3:PutObjectAcl, !Ref AWS::NoValue]]
+          Action: [s3:GetObject, s3:PutObject]
           Resource: [!Sub "arn:${AWS::Partition}:s3:::${BackendState}", !Sub "arn:${AWS::Partition}:s3:::${BackendState}.tflock"]
+        - !If
+          - HasBackendAcl
+          - Sid: SetTheirAcl
+            Effect: Allow
+            Action: s3:PutObjectAcl
+            Resource: [!Sub "arn:${AWS::Partition}:s3:::${BackendState}", !Sub "arn:${AWS::Partition}:s3:::${BackendState}.tflock"]
+            Condition: {StringEquals: {s3:x-amz-acl: !Ref BackendAcl}}
+          - !Ref AWS::NoValue
         - Sid: ReleaseLockFile
           Effect: Allow
           Action: s3:DeleteObject
@@ -1059,7 +1069,9 @@ Resources:
             Effect: Allow
             Action: [dynamodb:GetItem, dynamodb:PutItem, dynamodb:DeleteItem]
             Resource: !Ref BackendTableArn
-            Condition: {ForAllValues:StringEquals: {dynamodb:LeadingKeys: [!Ref BackendState, !Sub "${BackendState}-md5"]}}
+            Condition:
+              ForAllValues:StringEquals: {dynamodb:LeadingKeys: [!Ref BackendState, !Sub "${BackendState}-md5"]}
+              "Null": {dynamodb:LeadingKeys: "false"}
           - !Ref AWS::NoValue
         - !If
           - HasBackendTable
