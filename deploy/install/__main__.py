@@ -97,7 +97,7 @@ def _add_workspaces(arguments: argparse.Namespace) -> None:
         written = questions.repository(answers.ask, here, written)
         answers.forget()
     else:
-        written = here.add_workspaces(written, checkout.has_s3_states(here.root_modules(written)))
+        written = here.add_workspaces(written, "beside" if checkout.has_s3_states(here.root_modules(written)) else "yes")
     if written is None:
         raise DeployError(f"nothing was changed. Remove {here.repository} from `repositories` in {arguments.settings}, or give it a workspace")
     save(parse(written, str(arguments.settings)), arguments.settings)

@@ -64,10 +64,10 @@ class Checkout:
         """Also those that the settings have."""
         return list(self._init(settings, "--dry-run")[0]["workspaces"])
 
-    def add_workspaces(self, settings: dict[str, Any], mode: str, ask: Ask) -> dict[str, Any]:
+    def add_workspaces(self, settings: dict[str, Any], mode: str, ask: Ask | None = None) -> dict[str, Any]:
         """Adds the root modules to `plangate.yaml`. Returns the settings with their workspaces. `mode` is the answer to the installer's question."""
         options = list(MODES.get(mode, ()))
-        if mode == "keep" and (unlocked := self._init(settings, *options, "--dry-run")[0]["without_lock"]):
+        if mode == "keep" and ask and (unlocked := self._init(settings, *options, "--dry-run")[0]["without_lock"]):
             say(printable(f"These backends have no lock: {', '.join(unlocked)}"))
             say("If your pipeline passes one with `-backend-config`, plangate must take it too, or both can write at once.")
             options += ["--no-lock"] * ask("Your own runs take no lock, yes or no", "yes|no|y|n", "enter yes or no", "no").startswith("y")

@@ -167,7 +167,7 @@ def test_one_answer_keeps_the_states_and_the_installer_asks_about_a_missing_lock
     answers = [region, kind, ("Connect this repository", "keep"), ("take no lock", "yes"), bots, ("IAM policy for", ""), *rest]
     screen = team.types(f"{program} --release {release}", answers)
 
-    kept = {each["spec"]["name"]: each["spec"]["backend"] for each in team.clone.plangate("workspace list")["documents"]}
+    kept = {name: team.clone.plangate(f"workspace get {name}")["document"]["spec"]["backend"] for name in ("app", "fresh", "network")}
     assert {name: each.get("no_lock", False) for name, each in kept.items()} == {"app": False, "fresh": True, "network": False}
     assert "stop the applies of your old tool" in screen and "add `use_lockfile = true`" in screen
     team.follows(r"\. \./")

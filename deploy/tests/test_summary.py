@@ -138,7 +138,7 @@ def test_propose_is_advised_only_where_it_works(ending, spec, reader, codes):
     (True, {"parameters": {"ApplyPolicyArns": "own"}}, "")])
 def test_only_a_trial_is_advised_a_wide_policy_for_the_end_of_side_by_side_mode(ending, trial, told, policy):
     commands = ending([workspace(told=told, **BESIDE)], trial=trial)["to_do"]["end-side-by-side"]
-    assert commands == [f"plangate repo init --end-beside --adopter arn:alice{policy}", "plangate-install"]
+    assert commands == [f"plangate repo init --keep-state{policy}", "plangate-install"]
 
 
 @pytest.mark.parametrize(("stage", "adopter", "commands"), [

@@ -8,6 +8,8 @@ import pytest
 from botocore.exceptions import ClientError
 
 from attackers import stolen
+from deploy.account import Account
+from deploy.install.in_place import grants
 from gate import gate_of_its_own, wait_until
 from in_place import LOCK, ONE, KeepingTeam, findings
 from local.stack import ACCOUNT, REGION
@@ -93,9 +95,7 @@ def test_an_alias_a_prefix_and_an_acl_are_kept_and_a_missing_lock_is_confirmed_o
     team.write({"lax/main.tf": backend + ONE})
     assert team.engine("lax", "workspace new live").returncode == 0
     team.applies("lax")
-    # The emulator reports the alias, where S3 reports the key's ARN.
     key = "stages/live/lax.tfstate"
-    team.s3.put_object(Bucket=team.bucket, Key=key, Body=team.object(key)[0], ServerSideEncryption="aws:kms", SSEKMSKeyId=team.key)
 
     assert "--no-lock" in team.init("--keep-state --engine-workspace live", expect=3).out and "workspaces" not in json.loads(team.settings.read_text())
     team.keeps_states("--engine-workspace live --no-lock")
@@ -111,6 +111,37 @@ def test_an_alias_a_prefix_and_an_acl_are_kept_and_a_missing_lock_is_confirmed_o
 
     team.edit("lax/main.tf", "encrypt = true", "encrypt = true\nuse_lockfile = true")
     assert "use_lockfile" not in team.types("plangate propose lax --plan-only", by="alice").err
+
+
+def test_the_buckets_own_key_stays_and_a_bucket_without_versions_works_with_a_warning(world, team):
+    team.bucket += "-plain"
+    team.s3.create_bucket(Bucket=team.bucket, CreateBucketConfiguration={"LocationConstraint": REGION})
+    default = {"ApplyServerSideEncryptionByDefault": {"SSEAlgorithm": "aws:kms", "KMSMasterKeyID": team.key}}
+    team.s3.put_bucket_encryption(Bucket=team.bucket, ServerSideEncryptionConfiguration={"Rules": [default]})
+    team.write({"plain/main.tf": f'terraform {{\n  backend "s3" {{\n{team.location("plain")}use_lockfile = true\n  }}\n}}\n' + ONE})
+    team.applies("plain")
+
+    assert "keeps no versions" in team.init("--keep-state --dry-run").out
+    team.keeps_states()
+    assert team.kept("plain")["kms_key_id"] == team.key
+    team.takes_turns("plain", "plain.tfstate")
+
+
+def test_the_printed_statements_open_a_bucket_of_another_account(world, team):
+    other = world.stack.second_account()
+    credentials, team.s3, team.bucket = world.stack.environment(other), other.client("s3"), f"{team.bucket}-far"
+    team.s3.create_bucket(Bucket=team.bucket, CreateBucketConfiguration={"LocationConstraint": REGION})
+    team.write({"far/main.tf": f'terraform {{\n  backend "s3" {{\n{team.location("far")}use_lockfile = true\n  }}\n}}\n' + ONE})
+    team.applies("far", **credentials)
+    team.types(f"plangate repo init --settings {team.settings} --keep-state", by="carol", **credentials)
+    document = world.admin.cli("workspace", "get", team.install_workspaces()["far"]).json["document"]
+    assert team.plans("far", expect=4)["failure"]["reason"] == "init-failed"
+
+    grant, = grants(Account.of(REGION), [(document, [document["spec"]["backend"]])])
+    team.s3.put_bucket_policy(Bucket=team.bucket, Policy=f'{{"Version": "2012-10-17", "Statement": [{grant.commands[0]}]}}')
+    team.edit("far/main.tf", "first", "second")
+    team.plangate_applies("far")
+    assert team.engine("far", "plan -detailed-exitcode", **credentials).returncode == 0
 
 
 def test_nothing_is_assumed_about_the_state(world, team):

@@ -8,7 +8,6 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-use crate::config::workspace::{Engine, StateLocation};
 use crate::config::{SpecError, plain, require};
 
 /// The canned ACLs that give nobody but the bucket's owner access to a state.
@@ -56,12 +55,6 @@ pub struct KeptBackend {
 }
 
 impl KeptBackend {
-    /// Where the state is.
-    #[must_use]
-    pub fn location(&self) -> StateLocation {
-        StateLocation { bucket: self.bucket.clone(), key: self.key.clone(), region: self.region.clone() }
-    }
-
     /// Whether applies take the lock file beside the state.
     #[must_use]
     pub const fn takes_lock_file(&self) -> bool {
@@ -72,7 +65,7 @@ impl KeptBackend {
     pub(crate) fn summary(&self) -> String {
         let file = self.takes_lock_file().then(|| ", lock file".to_owned());
         let table = self.dynamodb_table.as_deref().and_then(|arn| arn.rsplit('/').next());
-        self.location().url()
+        format!("s3://{}/{}", self.bucket, self.key)
             + &String::from_iter(file.into_iter().chain(table.map(|name| format!(", lock table {name}"))))
     }
 
@@ -89,20 +82,6 @@ impl KeptBackend {
             settings.extend(value.as_deref().map(|value| (name, Value::from(value))));
         }
         settings
-    }
-
-    /// Checks the settings, and that `engine` can take their locks.
-    ///
-    /// # Errors
-    /// The first invalid field.
-    pub fn validate(&self, engine: &Engine) -> Result<(), SpecError> {
-        self.validate_settings()?;
-        let is_able = if self.takes_lock_file() { engine.has_lock_file() } else { engine.release() >= (1, 9) };
-        require(
-            "engine.version",
-            is_able,
-            "must be 1.10 or later, or 1.9 if `backend` locks only with `dynamodb_table`",
-        )
     }
 
     /// Checks the settings, which become part of IAM policies.
@@ -162,4 +141,47 @@ impl KeptBackend {
 /// Whether `text` means only itself in an IAM policy, and in a list parameter of CloudFormation.
 pub(super) fn is_literal(text: &str, limit: usize) -> bool {
     plain(text, limit) && !text.contains(['*', '?', ',', '$'])
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    fn is_valid(field: &str, value: Value) -> bool {
+        let mut backend =
+            json!({ "bucket": "states", "key": "env:/live/shop", "region": "eu-central-1", "use_lockfile": true });
+        backend[field] = value;
+        serde_json::from_value::<KeptBackend>(backend).unwrap().validate_settings().is_ok()
+    }
+
+    #[test]
+    fn a_setting_names_exactly_one_thing_in_a_policy() {
+        let arn = |rest: &str| json!(format!("arn:aws:{rest}"));
+        for (field, value) in [
+            ("kms_key_id", arn("kms:eu-central-1:111122223333:key/1234")),
+            ("dynamodb_table", arn("dynamodb:eu-central-1:999988887777:table/locks")),
+            ("acl", json!("bucket-owner-full-control")),
+        ] {
+            assert!(is_valid(field, value), "{field}");
+        }
+        for (field, value) in [
+            ("bucket", json!("plangate-ws-0000000000000001-111122223333")),
+            ("bucket", json!("states*")),
+            ("key", json!("${aws:username}")),
+            ("key", json!("a,b")),
+            ("key", json!("../other/shop")),
+            ("kms_key_id", arn("kms:eu-central-1:111122223333:alias/states")),
+            ("kms_key_id", arn("kms:us-east-1:111122223333:key/1234")),
+            ("kms_alias", json!("alias/without-key")),
+            ("dynamodb_table", json!("locks")),
+            ("dynamodb_table", arn("dynamodb:eu-central-1:111122223333:table/*")),
+            ("acl", json!("public-read")),
+            ("use_lockfile", json!(false)),
+            ("no_lock", json!(true)),
+        ] {
+            assert!(!is_valid(field, value.clone()), "{field}: {value}");
+        }
+    }
 }

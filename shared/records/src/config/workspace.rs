@@ -478,6 +478,28 @@ impl Engine {
     }
 }
 
+impl KeptBackend {
+    /// Where the state is.
+    #[must_use]
+    pub fn location(&self) -> StateLocation {
+        StateLocation { bucket: self.bucket.clone(), key: self.key.clone(), region: self.region.clone() }
+    }
+
+    /// Checks the settings, and that `engine` can take their locks.
+    ///
+    /// # Errors
+    /// The first invalid field.
+    pub fn validate(&self, engine: &Engine) -> Result<(), SpecError> {
+        self.validate_settings()?;
+        let is_able = if self.takes_lock_file() { engine.has_lock_file() } else { engine.release() >= (1, 9) };
+        require(
+            "engine.version",
+            is_able,
+            "must be 1.10 or later, or 1.9 if `backend` locks only with `dynamodb_table`",
+        )
+    }
+}
+
 impl WorkspaceSpec {
     /// Whether runs of this workspace may be approved automatically (`R34`, `R35`).
     #[must_use]

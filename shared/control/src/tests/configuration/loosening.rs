@@ -195,6 +195,18 @@ async fn a_deleted_workspace_still_needs_a_second_person() {
 }
 
 #[tokio::test]
+async fn a_backend_waits_when_it_begins_changes_or_ends_also_before_any_run() {
+    let backend =
+        |key: &str| json!({"bucket": "acme-states", "key": key, "region": "eu-central-1", "use_lockfile": true});
+    for (before, after) in [(Value::Null, backend("a")), (backend("a"), backend("b")), (backend("a"), Value::Null)] {
+        let world = World::with(|spec| spec["backend"] = before).await;
+        let id = world.workspace.to_string();
+        let seen = world.waits(Workspace, &id, world.spec_of(Workspace, &id, json!({ "backend": after })).await).await;
+        assert!(seen.contains("backend"), "{seen}");
+    }
+}
+
+#[tokio::test]
 async fn a_policy_is_not_exchanged_in_two_steps() {
     let world = World::new().await;
     world.applied_run(1).await;
