@@ -8,7 +8,7 @@ use plangate_records::failure::FailureReason;
 use plangate_records::protocol::keys::state_owner_key;
 use plangate_records::protocol::order::{ApprovedPlan, WorkOrder};
 
-use crate::cloud::{Place, overwrite};
+use crate::cloud::{LockItem, Place, overwrite};
 use crate::engine::Ended;
 use crate::engine::output::Refusal;
 use crate::error::{Result, RunnerError};
@@ -16,7 +16,7 @@ use crate::folder::Folder;
 use crate::phase_context::PhaseContext;
 use crate::phases::interruption::Interruption;
 use crate::plan_file;
-use crate::state::locks;
+use crate::state::{fetch_foreign, locks};
 
 /// The name of the backend and the live outputs in a plan file.
 const MEMBER: &str = "plangate/backend.json";
@@ -53,6 +53,33 @@ fn content(order: &WorkOrder, live_outputs: &BTreeMap<WorkspaceId, Digest>) -> O
 
 fn damaged<E>(_: E) -> RunnerError {
     RunnerError::gate(format!("cannot read or write `{MEMBER}` inside the plan file"))
+}
+
+/// Fails where the engine could not plan without a state, and would not say that it is missing. In all other cases, the control
+/// plane decides whether the workspace may start empty.
+pub(super) fn check_missing_state(context: &PhaseContext<'_>) -> Result<()> {
+    let order = context.order;
+    let Some(backend) = &order.backend else { return Ok(()) };
+    let place = Place { bucket: &backend.bucket, key: &backend.key };
+    let can_start_empty = order.engine_workspace.is_none() && backend.dynamodb_table.is_none();
+    if can_start_empty || fetch_foreign(context.cloud, place, context.config.limits.document_bytes)?.is_some() {
+        return Ok(());
+    }
+
+    let missing = |more: String| {
+        let detail = format!("there is no state at `{}`. {more}", order.state.url());
+        Err(RunnerError::failed(FailureReason::StateMissing, detail))
+    };
+    let id = format!("{}-md5", order.state.lock_item());
+    if let Some(table) = &backend.dynamodb_table
+        && context.cloud.lock_item(LockItem { table, region: &backend.region, id: &id })?.is_some()
+    {
+        return missing(format!("The lock table still has its checksum. To start empty, first delete the item `{id}`"));
+    }
+    match &order.engine_workspace {
+        Some(name) => missing(format!("Only `tofu workspace new {name}` can start this workspace empty")),
+        None => Ok(()),
+    }
 }
 
 /// Waits until the team's run has released the state. The state is compared only afterwards, because that run may write it.

@@ -66,6 +66,7 @@ fn plan_with_outputs(context: &mut PhaseContext<'_>) -> Result<Planned> {
     let may_name_approvers = context.invocation.record_format.allows(Feature::SignedApprovals);
     let approvers = if may_name_approvers { approvers::read(context)? } else { None };
     check_lock_file(context.order)?;
+    kept_backend::check_missing_state(context)?;
     check_engine_workspace(context)?;
     let secrets = secrets::resolve(context.cloud, &context.order.secrets, context.log)?;
     let mut prepared = Prepared::unpack(context, &secrets)?;
@@ -305,17 +306,16 @@ fn check_lock_file(order: &WorkOrder) -> Result<()> {
 /// Checks that the engine's own workspace has a state. An engine creates the state of a new one before it plans, and the role of a
 /// plan cannot write it.
 fn check_engine_workspace(context: &PhaseContext<'_>) -> Result<()> {
-    let Some(name) = &context.order.engine_workspace else { return Ok(()) };
+    let Some(name) = context.order.engine_workspace.as_ref().filter(|_| context.order.backend.is_none()) else {
+        return Ok(());
+    };
     let limit = context.config.limits.document_bytes;
     if state::read(context.cloud, context.order, limit)?.0 != StateIdentity::None {
         return Ok(());
     }
-    let remedy = match context.order.backend {
-        Some(_) => "restore the state, or create it with `workspace new` of OpenTofu or Terraform",
-        None => "migrate its state first (docs/guides/migrating.md)",
-    };
     let detail = format!(
-        "the OpenTofu/Terraform workspace `{name}` (`engine_workspace`) has no state yet, and a plan cannot create one: {remedy}"
+        "the OpenTofu/Terraform workspace `{name}` (`engine_workspace`) has no state yet, and a plan cannot create \
+         one: migrate its state first (docs/guides/migrating.md)"
     );
     Err(RunnerError::failed(FailureReason::InitFailed, detail))
 }

@@ -168,3 +168,11 @@ fn an_engine_without_lock_files_gets_no_sealed_state() {
     let (_, detail) = stage.fails();
     assert!(detail.contains("1.10") && stage.calls().is_empty(), "{detail}");
 }
+
+#[test]
+fn a_missing_state_is_named_where_the_engine_would_only_miss_its_checksum() {
+    let stage = planning();
+    stage.memory.delete(BUCKET, KEY);
+    stage.memory.put(TABLE, &format!("{}-md5", LOCK_ITEM.1), b"", None);
+    assert_eq!((stage.fails().0, stage.calls()), (FailureReason::StateMissing, String::new()));
+}

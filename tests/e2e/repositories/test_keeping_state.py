@@ -173,6 +173,7 @@ def test_nothing_is_assumed_about_the_state(world, team):
     assert "would change the state's key" in team.init("strict", expect=3).out
 
     team.s3.delete_object(Bucket=team.bucket, Key="strict.tfstate")
+    assert team.plans("strict", expect=4)["failure"]["reason"] == "state-missing"
     team.dynamodb.delete_item(TableName=team.table, Key={"LockID": {"S": f"{team.bucket}/strict.tfstate-md5"}})
     assert team.plans("strict", expect=4)["failure"]["reason"] == "state-missing"
 

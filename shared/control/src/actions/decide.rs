@@ -122,9 +122,9 @@ pub(crate) async fn decide_with(
                 .await?
                 .map(|ended| Taken::Decided(ended.run, token)));
         }
-        if row.run.pinned.as_ref().is_some_and(|pinned| pinned.spec.applied_state() != spec.applied_state()) {
+        if row.run.pinned.as_ref().is_some_and(|pinned| pinned.spec.state != spec.state) {
             // Rights in the workspace are rights over its present infrastructure.
-            let message = "the workspace's `state` or `backend` setting has changed since this plan was made";
+            let message = "the workspace's `state` setting has changed since this plan was made";
             let refusal = Refusal::new(Reason::PlanExpired, message);
             record_without_effect(&store, &row.run, &decision, refusal.reason, now).await?;
             return Err(refusal.into());
