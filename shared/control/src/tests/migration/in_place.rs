@@ -162,7 +162,7 @@ async fn a_plan_is_not_applied_after_the_locks_have_changed_and_they_do_not_chan
     let run = world.propose(Kind::Applicable, 1).await;
     world.to_approval(&run).await;
     assert_eq!(world.sets_at(FORMAT, OWN, other.clone()).await, None);
-    let _ = world.decide("bob", &run, Choice::Approve, at(7)).await;
+    world.decide("bob", &run, Choice::Approve, at(7)).await.unwrap();
     world.authorize(&run, at(7)).await.unwrap_err();
     assert_eq!(world.run(&run).await.failure.unwrap().reason, FailureReason::ApplyNotStarted);
 
