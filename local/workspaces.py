@@ -15,7 +15,7 @@ from typing import Any
 
 from deploy import DeployError, dist, errors, secret, settings, template, workspace_fields
 from deploy.account import Account
-from deploy.install import renames, workspaces
+from deploy.install import in_place, renames, to_do, workspaces
 from deploy.install.installation import Installation
 from deploy.journal import Journal
 from deploy.release import Release
@@ -51,6 +51,9 @@ def install(told: settings.Settings, path: pathlib.Path, asks: bool = False) -> 
             print(f"renaming `{each.told['renamed_from']}` to `{each.name}`. Use the new name in plangate.yaml too")
         one.all_workspaces()
         renames.remember(told, one.journal)
+        kept = [(each.document, workspaces.live_states(each, one.workspaces)) for each in one.workspaces if each.document.get("spec", {}).get("backend")]
+        for line in to_do.show(list(in_place.grants(account, kept))):
+            print(line)
     return {each.name: each.identity for each in one.workspaces}
 
 

@@ -176,6 +176,15 @@ impl Engines {
         };
         match (&pin.version, pin.name, root.engine) {
             (Some(version), ..) if *version == engine.version => format!("pinned in `{}`", pin.source()),
+            (Some(version), ..)
+                if Needs { root, lock_file: false }
+                    .allow_version_of(&Engine { name: engine.name, version: version.clone() }) =>
+            {
+                format!(
+                    "{origin}, because {version} in `{}` can only apply in a kept backend with `dynamodb_table`",
+                    pin.source()
+                )
+            }
             (Some(version), ..) => {
                 format!("{origin}, because {version} in `{}` is too old or not allowed", pin.source())
             }

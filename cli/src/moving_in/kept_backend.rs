@@ -94,7 +94,7 @@ fn key_of(
     match present {
         Some(present) if present != wanted => Err(format!(
             "an apply would change the state's key from {} to {}. Apply a change with your own tool first, or add your pipeline's \
-             `encrypt` and `kms_key_id` as `backend_config` in `plangate.yaml`",
+             `encrypt` and `kms_key_id` with `--backend-config`, or for an existing workspace in `plangate.yaml`",
             name(&present),
             name(&wanted)
         )),

@@ -29,7 +29,7 @@ pub(super) fn start(
     };
     let (awaiting, others): (Vec<_>, Vec<_>) = migration.chosen().into_iter().partition(is_open);
     let proofs = in_parallel(&awaiting, |workspace| require_no_state(migration, workspace));
-    let is_failure = are_named || proofs.iter().all(Result::is_err);
+    let is_none_empty = proofs.iter().all(Result::is_err);
 
     let mut outcomes = migration.failures.clone();
     for (workspace, proof) in awaiting.iter().zip(proofs) {
@@ -48,7 +48,12 @@ pub(super) fn start(
             Err(cause) => {
                 let is =
                     if workspace.kept_state().is_some() { "does not start empty" } else { "still awaits its state" };
-                if is_failure { Err(format!("{is}: {cause}")) } else { Ok((Status::Skipped, format!("{is}: {cause}"))) }
+                // The other workspaces of a named directory can have their states.
+                if is_none_empty || (are_named && workspace.kept_state().is_none()) {
+                    Err(format!("{is}: {cause}"))
+                } else {
+                    Ok((Status::Skipped, format!("{is}: {cause}")))
+                }
             }
         };
         outcomes.push(workspace.report(console, result));
@@ -91,6 +96,9 @@ fn require_no_state(migration: &Migration, workspace: &Workspace) -> Result<(), 
     let state = backend.read().map_err(unproven)?;
     if kept.is_some() && state.is_some() {
         return Err(format!("`{}` exists, and plans use it", backend.url()));
+    }
+    if let Some(name) = local.engine_workspace.as_ref().filter(|_| kept.is_some()) {
+        return Err(format!("create its empty state with `tofu workspace new {name}`"));
     }
     if state.is_some_and(|object| !is_empty(object.bytes)) {
         return Err(format!(

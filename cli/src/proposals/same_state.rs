@@ -5,6 +5,7 @@ use plangate_records::config::backend::KeptBackend;
 use plangate_records::config::workspace::StateLocation;
 use plangate_terragrunt::TerragruntUnit;
 use plangate_wire::Reason;
+use serde_json::Value;
 
 use crate::api::configuration::ProposedWorkspace;
 use crate::error::CliError;
@@ -44,7 +45,7 @@ pub(super) fn require(console: &Console, source: &Source, workspace: &ProposedWo
                 }
                 return Ok(());
             };
-            format!("the configuration's backend has another `{setting}` than the workspace. If that is right")
+            format!("{setting}. If the configuration is right")
         }
         (None, None) => return Ok(()),
     };
@@ -56,8 +57,8 @@ pub(super) fn require(console: &Console, source: &Source, workspace: &ProposedWo
     Err(CliError::refused(Reason::WrongMigrationStatus, inert(&message)))
 }
 
-/// The first known setting for the region, the key, the ACL or the locks in which `backend` differs from `kept`.
-pub(crate) fn other_setting(backend: &Backend, kept: &KeptBackend) -> Option<&'static str> {
+/// Describes the first known setting for the region, the key, the ACL or the locks in which `backend` differs from `kept`.
+pub(crate) fn other_setting(backend: &Backend, kept: &KeptBackend) -> Option<String> {
     let key = backend.text("kms_key_id");
     let has_same_key = match backend.is_on("encrypt") {
         true => is_named(kept.kms_key_id.as_deref(), key) || (key.is_some() && key == kept.kms_alias.as_deref()),
@@ -72,7 +73,15 @@ pub(crate) fn other_setting(backend: &Backend, kept: &KeptBackend) -> Option<&'s
         // A team without a lock has been asked to add this one.
         ("use_lockfile", kept.no_lock || backend.is_on("use_lockfile") == kept.use_lockfile),
     ];
-    same.into_iter().find(|(name, is_same)| !is_same && !backend.unknown.contains(*name)).map(|(name, _)| name)
+    let (name, _) = same.into_iter().find(|(name, is_same)| !is_same && !backend.unknown.contains(*name))?;
+
+    let is_ignored = name == "kms_key_id" && !backend.is_on("encrypt");
+    let shown = |value: Option<&Value>| value.map_or("not set".to_owned(), Value::to_string);
+    Some(format!(
+        "the backend's `{name}` is {} in the configuration, and {} in the workspace",
+        if is_ignored { "without `encrypt`".to_owned() } else { shown(backend.config.get(name)) },
+        shown(serde_json::json!(kept).get(name))
+    ))
 }
 
 /// Whether `name` is that ARN or its last part, or neither is there.

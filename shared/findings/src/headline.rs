@@ -84,7 +84,7 @@ fn from_detail(finding: &Finding, general: Headline) -> Option<Headline> {
         (_, Detail::UsedBy(users)) => general.saying(format!("It is still used by {}", inert(users))),
         (_, Detail::UsedElsewhere(count)) => general.saying(format!("{} it", other_workspaces_use(*count))),
         (_, Detail::UnknownStateOrigin) => {
-            general.saying("plangate has not fully applied to this state yet, or its last result is unknown")
+            general.saying("This is plangate's first full apply here, or the first after an unknown result")
         }
         (_, Detail::OutsideOutputs(workspace)) => {
             general.saying(format!("The outputs of {} come from a state that plangate did not write", code(workspace)))

@@ -14,8 +14,8 @@ use crate::moving_in::local_workspace::{LocalWorkspace, listed};
 use crate::proposals::same_state::other_setting;
 use crate::repository::shown;
 
-const UNCONFIRMED: &str = "its backend has no lock. If your pipeline passes one, add it as `backend_config` in `plangate.yaml`. If \
-     your runs really take none, confirm that with `--no-lock`";
+const UNCONFIRMED: &str = "its backend has no lock. If your pipeline passes one, add it with `--backend-config`, or for an existing \
+     workspace as `backend_config` in `plangate.yaml`. If your runs really take none, confirm that with `--no-lock`";
 
 impl Survey {
     /// Whether new workspaces keep their states: the command line says so, or the repository's others do.
@@ -64,7 +64,7 @@ impl Survey {
             });
             match result {
                 Ok(resolved) => {
-                    self.notes.extend(notes(&place, &resolved).map(|note| (place.clone(), note)));
+                    self.notes.extend(notes(inputs, workspace, &resolved).map(|note| (place.clone(), note)));
                     workspace.kept = Some(resolved.backend);
                 }
                 Err(cause) => {
@@ -95,9 +95,8 @@ impl Survey {
             }
             let next = "run the command with this directory";
             match inputs.deployment.backend(one.name()) {
-                Some(kept) => other_setting(&one.root.backend, kept).map(|name| {
-                    format!("the configuration has another `{name}` than the workspace. If it is right, {next}")
-                }),
+                Some(kept) => other_setting(&one.root.backend, kept)
+                    .map(|other| format!("{other}. If the configuration is right, {next}")),
                 None => (inputs.args.keep_state && one.has_s3_backend()).then(|| {
                     format!("the workspace has or awaits a sealed state. To use this backend instead, {next}")
                 }),
@@ -122,17 +121,27 @@ fn check_against_settings(inputs: &Inputs<'_>, workspace: &LocalWorkspace, resol
     resolved.backend.validate(engine).map_err(|error| error.to_string())
 }
 
-fn notes(place: &str, resolved: &Resolved) -> impl Iterator<Item = String> {
-    let missing = format!(
-        "there is no state at `{}`, so plans fail. If the root module is new, run `plangate repo adopt {} --empty` after the installer",
-        resolved.backend.location().url(),
-        shell_word(place)
-    );
+fn notes(inputs: &Inputs<'_>, workspace: &LocalWorkspace, resolved: &Resolved) -> impl Iterator<Item = String> + use<> {
+    let url = resolved.backend.location().url();
+    let former = inputs.deployment.backend(workspace.name()).map(|backend| backend.location().url());
+    let remedy = match (former.as_ref().filter(|former| **former != url), &workspace.engine_workspace) {
+        (Some(former), _) => format!("Move it there from `{former}` with `tofu init -migrate-state`"),
+        (None, Some(name)) => format!("If that workspace is new, run `tofu workspace new {name}`"),
+        (None, None) => format!(
+            "If the root module is new, run `plangate repo adopt {} --empty` after the installer",
+            shell_word(shown(&workspace.folder))
+        ),
+    };
+    let missing = format!("there is no state at `{url}`, so plans fail. {remedy}");
+    let leaves_sealed = inputs.deployment.can_apply(workspace.name()) && former.is_none();
+    let sealed =
+        "if plangate has applied to its sealed state, give that back with `plangate repo leave` before the installer";
     let unlocked =
         "plangate's applies take a lock file. Add `use_lockfile = true` to the backend, so that your own runs see it";
     let unversioned = "the bucket keeps no versions, so an overwritten state cannot be restored: turn on versioning";
     [
         (!resolved.has_state).then_some(missing),
+        leaves_sealed.then(|| sealed.to_owned()),
         resolved.backend.no_lock.then(|| unlocked.to_owned()),
         (resolved.has_versions == Some(false)).then(|| unversioned.to_owned()),
     ]
