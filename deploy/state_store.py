@@ -127,7 +127,7 @@ class _Handler(http.server.BaseHTTPRequestHandler):
 
     def use_table(self, operation: str, request: dict[str, Any]) -> tuple[int, dict[str, Any]]:
         """The only condition of an engine is that its lock does not exist yet."""
-        name, items = request.get("Item", request.get("Key"))["LockID"]["S"], self.store.items
+        name, items = (request.get("Item") or request["Key"])["LockID"]["S"], self.store.items
         with self.store.lock:
             if operation == "GetItem":
                 return 200, {"Item": items[name]} if name in items else {}

@@ -189,7 +189,7 @@ Conditions:
   HasBreakGlassPermissionSet: !Not [!Equals [!Ref BreakGlassPermissionSet, ""]]
   HasAdopters: !Not [!Equals [!Join ["", !Ref AdoptPrincipalArns], ""]]
   ReadsLiveStates: !Not [!Equals [!Join ["", !Ref BesideStateArns], ""]]
-  KeepsBackend: !Not [!Equals [!Ref BackendState, ""]]
+  KeepsBackend: !And [!Condition ReadsLiveStates, !Not [!Equals [!Ref BackendState, ""]]]
   OnlyObserves: !And [!Condition ReadsLiveStates, !Not [!Condition KeepsBackend]]
   HasBackendTable: !Not [!Equals [!Ref BackendTableArn, ""]]
   HasBackendKey: !Not [!Equals [!Ref BackendKeyArn, ""]]
