@@ -91,7 +91,8 @@ class Move:
         def may_hold(place: str) -> bool:
             sealed = [f"s3://plangate-{ids[name]}-{ACCOUNT}/{prefix}/" for name in names for prefix in ("state", "artifacts")]
             documents = [f"s3://{self.world.outputs['ExchangeBucket']}/documents/{ids[name]}/" for name in names]
-            return place.startswith((f"s3://{self.bucket}/", *sealed, *documents))
+            parameters = [f"ssm:///plangate/{ids[name]}/" for name in names]
+            return place.startswith((f"s3://{self.bucket}/", *sealed, *documents, *parameters))
 
         return str(self.world.plant(types.SimpleNamespace(id=names[0], made_by=__name__, may_hold_secrets=may_hold)))
 

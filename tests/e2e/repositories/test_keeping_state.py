@@ -218,6 +218,29 @@ def test_a_reader_gets_the_published_outputs_or_else_the_live_ones_and_a_person(
     assert input_of_app() == "vpc-fifth" and team.engine_plan("app") == {}
 
 
+def test_a_secret_that_an_apply_leaves_unmarked_in_the_teams_bucket_is_not_shown_to_its_readers(world, team):
+    ids, unencrypted = {}, 'terraform {\n  backend "s3" {\n%suse_lockfile = true\n  }\n}\n'
+    source = 'variable "token" { default = "" }\nresource "terraform_data" "one" { input = var.token }\noutput "plain" { value = terraform_data.one.output }\n'
+    team.write({"issuer/main.tf": unencrypted % team.location("issuer") + source, "user/main.tf": unencrypted % team.location("user") + ONE})
+    for name in ("issuer", "user"):
+        team.applies(name)
+    team.init("--keep-state --apply-policy", ADMINISTRATOR)
+    settings = json.loads(team.settings.read_text())
+    settings["workspaces"]["issuer"]["secrets"] = [{"variable": "token", "parameter": "token"}]
+    team.configure(**settings)
+    ids |= team.install_workspaces()
+    secret = team.plant(ids, "issuer", "user")
+    world.stack.client("ssm").put_parameter(Name=f"/plangate/{ids['issuer']}/token", Value=secret, Type="SecureString", KeyId=f"alias/plangate/{ids['issuer']}")
+    team.plangate_applies("issuer")
+    assert json.loads(team.object("issuer.tfstate")[0])["outputs"]["plain"] == {"value": secret, "type": "string"}
+
+    # No entry in `reads` maps the block, so the plan role reads the state itself.
+    team.write({"user/copy.tf": team.reader("issuer") + 'resource "terraform_data" "copy" { input = data.terraform_remote_state.issuer.outputs.plain }\n'})
+    shown = team.types(f"plangate show {team.plans('user')['id']}", by="alice").out
+    assert "terraform_data.copy" in shown
+    world.scan_for_secrets()
+
+
 def test_plans_cannot_write_and_applies_get_one_state(world, team):
     team.write({f"{name}/main.tf": team.backend(name, f'dynamodb_table = "{team.table}"') + ONE for name in ("narrow", "other")})
     for name in ("narrow", "other"):
