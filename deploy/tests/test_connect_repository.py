@@ -180,7 +180,8 @@ def test_gitlab_and_single_sign_on_are_connected_across_an_interruption(clone, t
             ("approver's review as", ""), ("Where do people approve", "sso"), ("issuer", "https://id.example/realms/acme"), ("logins of", "alice bob"), AGREES,
             ("GitLab access token:", gitlab.token), ("Token of a maintainer:", "\x04")], expect=130)
         screen += clone.types(f"{program} --without-sample", [
-            AGREES, ("Token of a maintainer:", gitlab.maintainer_token), ("Client ID:", "console"), ("Client secret", "sesame-for-the-console")])
+            AGREES, ("Token of a maintainer:", gitlab.maintainer_token), ("Client ID:", "console"), ("Client secret", "sesame-for-the-console"),
+            ("Are all of them new", "yes")])
         gate, stored = clone.stacks()["plangatetrial"], clone.stack.client("ssm").get_parameters_by_path(Path="/", Recursive=True, WithDecryption=True)
         assert (gate["ConsoleIssuer"], gate["ConsoleClientId"]) == ("https://id.example/realms/acme", "console")
         assert "Not complete yet: .gitlab-ci.yml." in screen, "only the pipeline's own file is left to edit"

@@ -59,7 +59,7 @@ class Layers(TeamRepository):
         keys = [f"{layer}-{environment}" for layer in LAYERS for environment in ENVIRONMENTS]
         change = self.opens(AUTHOR, "layers", too_large)
         self.has_status(change, **dict.fromkeys(keys, "waiting"))
-        self.comment(change, f"planned once the outputs of `{self.name}-cluster-production` are applied", "To apply: `/plangate apply`.")
+        self.comment(change, f"planned after applying `{self.name}-cluster-production`", "comment `/plangate apply`")
 
         network, live_network, cluster, live_cluster, app, live_app = self.applies(change, *keys)
         passes(network, meanwhile=[live_network, cluster, live_cluster, app, live_app])
