@@ -3,7 +3,7 @@
 
 use aws_sdk_s3::types::{BucketVersioningStatus, ServerSideEncryption};
 use plangate_aws::{KMS, Service, key_arn};
-use plangate_records::config::backend::KeptBackend;
+use plangate_records::config::backend::{KeptBackend, key_change};
 
 use super::local_workspace::LocalWorkspace;
 use super::marker::RetirementMarker;
@@ -90,13 +90,11 @@ fn key_of(
         (None, None) => default_key(s3)?,
     };
 
-    let name = |key: &Option<String>| key.as_ref().map_or("S3's own encryption".to_owned(), |arn| format!("`{arn}`"));
     match present {
         Some(present) if present != wanted => Err(format!(
-            "an apply would change the state's key from {} to {}. Apply a change with your own tool first, or add your pipeline's \
-             `encrypt` and `kms_key_id` with `--backend-config`, or for an existing workspace in `plangate.yaml`",
-            name(&present),
-            name(&wanted)
+            "{}. Apply a change with your own tool first, or add your pipeline's `encrypt` and `kms_key_id` with \
+             `--backend-config`, or for an existing workspace in `plangate.yaml`",
+            key_change(present.as_deref(), wanted.as_deref())
         )),
         _ => Ok(wanted),
     }

@@ -1,6 +1,7 @@
 //! Refuses an apply that would encrypt the state under another key, which its other users may be unable to use.
 
 use plangate_base::types::Kind;
+use plangate_records::config::backend::key_change;
 
 use crate::cloud::Place;
 use crate::error::{Result, RunnerError};
@@ -55,11 +56,8 @@ pub(super) fn check_backend(context: &PhaseContext<'_>) -> Result<()> {
         return Ok(());
     }
 
-    let named = |key: &Option<String>| key.as_ref().map_or("S3's own encryption".to_owned(), |arn| format!("`{arn}`"));
     Err(RunnerError::refused(format!(
-        "an apply would change the state's key from {} to {}. To update the workspace, run `plangate repo init DIRECTORY` and \
-         `plangate-install`",
-        named(&state.kms_key),
-        named(&backend.kms_key_id)
+        "{}. To update the workspace, run `plangate repo init DIRECTORY` and `plangate-install`",
+        key_change(state.kms_key.as_deref(), backend.kms_key_id.as_deref())
     )))
 }

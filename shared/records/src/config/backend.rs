@@ -138,6 +138,13 @@ impl KeptBackend {
     }
 }
 
+/// Says that an apply would give a state another key. `None` stands for S3's own encryption.
+#[must_use]
+pub fn key_change(present: Option<&str>, wanted: Option<&str>) -> String {
+    let name = |key: Option<&str>| key.map_or("S3's own encryption".to_owned(), |arn| format!("`{arn}`"));
+    format!("an apply would change the state's key from {} to {}", name(present), name(wanted))
+}
+
 /// Whether `text` means only itself in an IAM policy, and in a list parameter of CloudFormation.
 pub(super) fn is_literal(text: &str, limit: usize) -> bool {
     plain(text, limit) && !text.contains(['*', '?', ',', '$'])
