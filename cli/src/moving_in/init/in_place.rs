@@ -47,6 +47,7 @@ impl Survey {
         chosen.retain(|one| one.has_s3_backend() || !inputs.lacks(one));
         let mut failed = BTreeSet::from_iter(self.left_out.keys().cloned());
         chosen.retain(|one| !failed.contains(&one.folder));
+        let recorded = inputs.deployment.locations();
         let results = in_parallel(&chosen, |workspace| resolve(workspace));
 
         let is_open = |workspace: &LocalWorkspace, resolved: &Resolved| {
@@ -60,7 +61,8 @@ impl Survey {
             let place = shown(&workspace.folder).to_owned();
             let result = result.and_then(|resolved| match is_open(workspace, &resolved) && !is_confirmed {
                 true => Err(UNCONFIRMED.to_owned()),
-                false => check_against_settings(inputs, workspace, &resolved).map(|()| resolved),
+                false => check_against_settings(inputs, workspace, recorded.get(workspace.name()), &resolved)
+                    .map(|()| resolved),
             });
             match result {
                 Ok(resolved) => {
@@ -108,12 +110,17 @@ impl Survey {
 }
 
 /// A workspace that exists keeps its engine, and its location unless its directory is named.
-fn check_against_settings(inputs: &Inputs<'_>, workspace: &LocalWorkspace, resolved: &Resolved) -> Result<(), String> {
+fn check_against_settings(
+    inputs: &Inputs<'_>,
+    workspace: &LocalWorkspace,
+    recorded: Option<&RecordedLocation>,
+    resolved: &Resolved,
+) -> Result<(), String> {
     let Some(engine) = inputs.deployment.engine(workspace.name()) else {
         return resolved.backend.validate_settings().map_err(|error| error.to_string());
     };
     let url = resolved.backend.location().url();
-    let recorded = inputs.deployment.locations().get(workspace.name()).map(RecordedLocation::url);
+    let recorded = recorded.map(RecordedLocation::url);
     if let Some(recorded) = recorded.filter(|old| *old != url && is_unique_location(old) && !inputs.corrects(workspace))
     {
         return Err(format!("the workspace has the state `{recorded}`, not `{url}`"));
