@@ -142,7 +142,6 @@ impl TerragruntUnit {
             // Terragrunt passes this old name on as `dynamodb_table`.
             if backend.unknown.contains("lock_table") || backend.text("lock_table").is_some() {
                 backend.set("dynamodb_table", backend.config.get("lock_table").cloned());
-                backend.set("lock_table", Some(Json::Null));
             }
             if matches!(backend.kind.as_str(), "s3" | "gcs") {
                 backend.config.retain(|name, _| !is_own(name));
