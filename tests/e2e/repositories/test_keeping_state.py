@@ -8,8 +8,11 @@ import pytest
 from botocore.exceptions import ClientError
 
 from attackers import stolen
+from deploy import DeployError, migrated_states
 from deploy.account import Account
 from deploy.install.in_place import grants
+from deploy.journal import Journal
+from deploy.onboard import Administrator
 from gate import gate_of_its_own, wait_until
 from in_place import LOCK, ONE, KeepingTeam, findings
 from local.stack import ACCOUNT, REGION
@@ -308,7 +311,14 @@ def test_a_state_that_an_apply_could_not_save_is_the_only_copy_until_it_is_pushe
         return team.types("plangate --json state leave unsaved --dry-run", by="carol").json["only_copy"]
 
     assert has_only_copy() and "recover-a-state" in team.types("plangate workspace delete unsaved --yes", by="carol", expect=3).err
+    # What `uninstall` finds, with a control plane that responds and without one.
+    account = Account.of(REGION)
+    with pytest.raises(DeployError, match="recover-a-state"):
+        migrated_states.refuse_only_copies(migrated_states.ask(Administrator(account, world.gate.administrator, world.gate.api, team.program)))
+    assert list(migrated_states.not_given_back(account, Journal(account, world.gate.name), None, [workspace])) == [workspace]
+
     bucket, key = re.search(r"get-object --bucket (\S+) --key (\S+) errored", team.types("plangate workspace get unsaved", by="carol").out).groups()
+    assert migrated_states.unsaved_key(account, world.gate.name, workspace) == key
     role = f"arn:aws:iam::{ACCOUNT}:role/plangate/break-glass/{workspace}-break-glass"
     (team.folder / "errored.tfstate").write_bytes(stolen(world, role).client("s3").get_object(Bucket=bucket, Key=key)["Body"].read())
     assert team.engine("unsaved", f"state push {team.folder}/errored.tfstate").returncode == 0
