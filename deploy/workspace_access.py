@@ -15,7 +15,7 @@ WRITES = re.compile("full_?access|administrator|power_?user|write|datascientist"
 _ARNS = r"arn:[a-z-]+:iam::\d{12}:(user|role)/[^\s,]+"
 
 # What the sandbox gives a workspace. The installer suggests the policy for a trial.
-SUGGESTED_POLICY, ALL_SECRETS = "AdministratorAccess", "*"
+SUGGESTED_POLICY = "AdministratorAccess"
 
 
 def aws_policy(partition: str, name: str) -> str:
@@ -29,11 +29,6 @@ def role_parameters(partition: str, account: str, apply_policy_arn: str, secrets
     arns = [f"arn:{partition}:secretsmanager:*:{account}:secret:{name}{'' if name.endswith('*') else '-??????'}" for name in secrets]
     policies = {"PlanPolicyArns": aws_policy(partition, "ReadOnlyAccess"), "ApplyPolicyArns": apply_policy_arn}
     return policies | ({"PlanSecretArns": ",".join(arns)} if arns else {})
-
-
-def suggested(partition: str, account: str) -> dict[str, str]:
-    """The parameters for the suggested answers."""
-    return role_parameters(partition, account, aws_policy(partition, SUGGESTED_POLICY), [ALL_SECRETS])
 
 
 def reads_all_secrets(parameters: dict[str, str]) -> bool:

@@ -19,19 +19,16 @@ import subprocess
 import sys
 import types
 
-from deploy import workspace_access
-
 from . import defaults, deploy, github_beside, profiles, recorded, sample, shop, tools
 from .stack import ACCOUNT, ROOT, Stack, StackError
 
 # Tests start theirs under another name, beside that of a developer.
 NAME = os.environ.get("PLANGATE_STACK", "play")
 READ_ONLY, ADMINISTRATOR = "arn:aws:iam::aws:policy/ReadOnlyAccess", "arn:aws:iam::aws:policy/AdministratorAccess"
-# Those of the workspaces that people add: without all secrets, a configuration that manages one could be applied only once.
-ROLES = workspace_access.suggested("aws", ACCOUNT)
+# Those of the workspaces that people add. With more than the installer grants, a trial would hide what plans lack.
+ROLES = defaults.ROLES
 ADDITIONS = defaults.announcement(
-    "in workspaces that you add, plans can read all of Secrets Manager (`PlanSecretArns`)",
-    "there, the administrator can migrate states, and move them back (`AdoptPrincipalArns`, `BreakGlassPermissionSet`)")
+    "in workspaces that you add, the administrator can migrate states, and move them back (`AdoptPrincipalArns`, `BreakGlassPermissionSet`)")
 
 # The emulator asks for this besides the trust of the role.
 ADOPT = {"Version": "2012-10-17", "Statement": [{"Effect": "Allow", "Action": "sts:AssumeRole", "Resource": "arn:aws:iam::*:role/plangate/adopt/*"}]}

@@ -169,7 +169,8 @@ def workspace(world, folder, text, mirror=None):
     (folder / "main.tf").write_text(text)
     if mirror:
         newcomer.engine(folder, "providers", "lock", f"-fs-mirror={mirror}")
-    return world.workspace(folder, spec={"secrets": []}, template=workspace_access.suggested("aws", ACCOUNT))
+    return world.workspace(folder, spec={"secrets": []}, template=workspace_access.role_parameters(
+        "aws", ACCOUNT, workspace_access.aws_policy("aws", workspace_access.SUGGESTED_POLICY), ["*"]))
 
 
 def provisioner(command):
