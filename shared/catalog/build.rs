@@ -11,6 +11,8 @@ use std::{env, fs};
 
 use granit_parser::{Event, Parser, ScalarStyle};
 
+const PLAN_NEEDS: &str = "plan_needs.yaml";
+
 type Result<T> = std::result::Result<T, Box<dyn Error>>;
 
 enum Node {
@@ -27,6 +29,7 @@ struct Field {
 
 fn main() -> ExitCode {
     println!("cargo::rerun-if-changed=types");
+    println!("cargo::rerun-if-changed={PLAN_NEEDS}");
     let Err(error) = build() else { return ExitCode::SUCCESS };
     println!("cargo::error={error}");
     ExitCode::FAILURE
@@ -69,6 +72,7 @@ fn write_index(
         (text.len() - json.len(), text.len())
     };
     let shared = Vec::from_iter(shared.iter().map(|(provider, json)| (provider, append(provider, json))));
+    let plan_needs = append(PLAN_NEEDS, &json(&Node::Map(read(Path::new(PLAN_NEEDS))?)));
     let positions: BTreeMap<&String, usize> = types.keys().zip(0..).collect();
     let mut all_names = String::new();
     let spans = BTreeMap::from_iter(names.keys().map(|name| {
@@ -82,6 +86,7 @@ fn write_index(
     let mut index = String::new();
     writeln!(index, "const SHARED_COUNT: usize = {};\nconst TYPE_COUNT: usize = {};", shared.len(), types.len())?;
     writeln!(index, "static SHARED: [(&str, Span); SHARED_COUNT] = {shared:?};")?;
+    writeln!(index, "const PLAN_NEEDS: Span = {plan_needs:?};")?;
     writeln!(index, "static ALL_NAMES: &str = {all_names:?};")?;
     writeln!(index, "static TYPES: [(Span, Span); TYPE_COUNT] = {types:?};")?;
     writeln!(index, "static NAMES: [(Span, usize); {}] = {names:?};", names.len())?;

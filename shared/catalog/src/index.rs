@@ -8,6 +8,7 @@ use std::sync::{LazyLock, OnceLock};
 use plangate_base::digest::Digest;
 
 use crate::entry::{ResourceType, SharedRules};
+use crate::plan_needs::PlanNeeds;
 
 /// A start and an end in [`TEXT`], or for the name of a type in `ALL_NAMES`. Thousands of `&str` would be relocated at each start of a program.
 type Span = (usize, usize);
@@ -47,6 +48,16 @@ pub fn provider_of(kind: &str) -> Option<&'static SharedRules> {
 pub fn common() -> Option<&'static SharedRules> {
     static RULES: LazyLock<Option<&SharedRules>> = LazyLock::new(|| shared_rules(""));
     *RULES
+}
+
+/// What plans need.
+#[must_use]
+pub fn plan_needs() -> &'static PlanNeeds {
+    static PARSED: LazyLock<PlanNeeds> = LazyLock::new(|| {
+        let (start, end) = PLAN_NEEDS;
+        TEXT.get(start..end).and_then(|text| serde_json::from_str(text).ok()).unwrap_or_default()
+    });
+    &PARSED
 }
 
 /// The digest of all facts. Comments, layout, and the file in which an entry stands are no part of it.

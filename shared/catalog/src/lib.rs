@@ -18,12 +18,13 @@ mod index;
 pub mod name;
 pub mod need;
 mod noun;
+pub mod plan_needs;
 mod secret_arguments;
 pub mod summary;
 pub mod terms;
 
 pub use entry::{ResourceType, SharedRules};
-pub use index::{canonical, common, digest, find, provider_of, types};
+pub use index::{canonical, common, digest, find, plan_needs, provider_of, types};
 pub use noun::noun;
 pub use secret_arguments::secret_arguments;
 

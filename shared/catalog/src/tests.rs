@@ -190,3 +190,19 @@ fn the_rules_of_a_type_come_before_those_of_its_provider_and_of_all() {
     assert_eq!(subjects("aws_cloudwatch_log_group", "retention_in_days"), [&Direction::Sooner, &Direction::Lower]);
     assert_eq!(subjects("app_thing", "retention_in_days"), [&Direction::Lower]);
 }
+
+#[test]
+fn the_needs_of_plans_are_valid_and_agree_with_the_index() {
+    let file = Path::new("plan_needs.yaml");
+    let needs: plan_needs::PlanNeeds = read(file, &fs::read_to_string(file).unwrap()).unwrap();
+    assert_eq!(&needs, plan_needs());
+    for need in &needs.needs {
+        assert!(is_id(&need.code) && !need.advice.is_empty(), "{need:?}");
+        assert_ne!(need.types.is_empty(), need.providers.is_empty(), "{need:?}");
+        assert!(need.action.is_none() || need.setting.is_some(), "{need:?}");
+        assert!(need.setting.iter().all(|setting| need.advice.contains(setting)), "{need:?}");
+    }
+    for entry in &needs.frozen {
+        assert_eq!(entry.instead.is_empty(), entry.kind == plan_needs::FrozenKind::Harmless, "{entry:?}");
+    }
+}

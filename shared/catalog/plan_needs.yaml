@@ -1,0 +1,135 @@
+# What a plan needs besides ReadOnlyAccess and port 443, and what it freezes into the plan file. src/plan_needs.rs explains the fields.
+# Model-labelled from the providers' documentation.
+
+self_sufficient: [archive, aws, awscc, cloudinit, dns, external, http, local, "null", random, template, terraform, time, tls]
+reports_denials: [archive, aws, awscc, azurerm, cloudinit, kubernetes, local, "null", random, terraform, time, tls]
+public_registries: [registry.opentofu.org, registry.terraform.io, terraform.io]
+
+needs:
+  # Secrets and permissions.
+  - code: plan-secrets
+    types: [aws_secretsmanager_secret_version]
+    action: secretsmanager:GetSecretValue
+    setting: PlanSecretArns
+    advice: "plans read this secret: add it to the parameter `PlanSecretArns`. Every proposer can then read it
+      (docs/guides/workspaces.md#give-plans-more-permissions)"
+  - code: plan-permissions
+    providers: [sops]
+    action: kms:Decrypt
+    setting: PlanPolicyArns
+    replaces_credentials: true
+    explains: [Error getting data key]
+    advice: "plans decrypt the file: allow `kms:Decrypt` on the key that it names, by a policy in `PlanPolicyArns`. For an age key, set
+      `SOPS_AGE_KEY` in `environment`. Every proposer can then read the file (docs/guides/workspaces.md#give-plans-more-permissions)"
+  - code: plan-permissions
+    types: [aws_kms_secrets]
+    action: kms:Decrypt
+    setting: PlanPolicyArns
+    advice: "plans decrypt this: allow `kms:Decrypt` on its key, by a policy in `PlanPolicyArns`. Every proposer can then read it
+      (docs/guides/workspaces.md#give-plans-more-permissions)"
+  - code: plan-permissions
+    blocks: [resource]
+    types: [aws_ssm_parameter]
+    with: [key_id]
+    action: kms:Decrypt
+    setting: PlanPolicyArns
+    advice: "plans decrypt this value: for a key of your own, allow `kms:Decrypt` by a policy in `PlanPolicyArns`. Every proposer can then
+      read it (docs/guides/workspaces.md#give-plans-more-permissions)"
+  - code: plan-permissions
+    blocks: [data, ephemeral]
+    types: [aws_lambda_invocation]
+    action: lambda:InvokeFunction
+    setting: PlanPolicyArns
+    advice: "plans call this function: allow `lambda:InvokeFunction` by a policy in `PlanPolicyArns`, but only if the function changes
+      nothing (docs/guides/workspaces.md#give-plans-more-permissions)"
+  - code: plan-permissions
+    types: [aws_ecrpublic_authorization_token, aws_codeartifact_authorization_token]
+    action: sts:GetServiceBearerToken
+    setting: PlanPolicyArns
+    advice: "plans fetch this token: allow `sts:GetServiceBearerToken` by a policy in `PlanPolicyArns`
+      (docs/guides/workspaces.md#give-plans-more-permissions)"
+
+  # Clusters.
+  - code: kubeconfig
+    blocks: [provider]
+    providers: [helm, kubectl, kubernetes]
+    with: [config_path, config_paths]
+    edit: true
+    explains: [invalid configuration, "'config_path' refers to an invalid path"]
+    advice: "the runner has no kubeconfig: set `host` and a token instead (docs/guides/clusters.md#connect-a-cluster)"
+  - code: provider-credentials
+    providers: [helm, kubectl, kubernetes]
+    replaces_credentials: true
+    explains: [is forbidden, Unauthorized, asked for the client to provide credentials]
+    advice: "let the plan role read the cluster, and only the apply role change it (docs/guides/clusters.md#connect-a-cluster)"
+  - code: cluster-secrets
+    blocks: [resource]
+    types: [helm_release]
+    if_denied: Helm keeps releases in Secrets, and finds none if plans cannot list those
+    advice: "plans must be able to list Secrets, or they take a release for deleted. On EKS, give the plan role `AmazonEKSAdminViewPolicy`.
+      Every proposer can then read those Secrets (docs/guides/clusters.md#connect-a-cluster)"
+  - code: cluster-secrets
+    types: [kubernetes_secret, kubernetes_secret_v1, kubernetes_secret_v1_data]
+    advice: "plans must be able to read Secrets. On EKS, give the plan role `AmazonEKSAdminViewPolicy`. Every proposer can then read those
+      Secrets (docs/guides/clusters.md#connect-a-cluster)"
+
+  # The network.
+  - code: network
+    providers: [cassandra, clickhouse, consul, kafka, ldap, mongodb, mssql, mysql, nomad, postgresql, rabbitmq, redis, redshift, vault]
+    setting: SecurityGroups
+    explains: [i/o timeout, connection timed out, no route to host, no such host, network is unreachable]
+    advice: "runs can connect only to port 443. For a private server or another port, set `Subnets` with a route to it, and add a group to
+      `SecurityGroups` (docs/guides/clusters.md#connect-a-database)"
+
+  # Programs and services that the runner does not have.
+  - code: docker
+    blocks: [resource]
+    types: [docker_image, docker_tag, docker_container]
+    edit: true
+    advice: "this needs a Docker daemon, which the runner does not have: build the image or the package in the pipeline, and pass its name
+      as a variable"
+  - code: tfe-outputs
+    types: [tfe_outputs]
+    edit: true
+    advice: "this would keep reading HCP Terraform, where the outputs are not updated after a migration: use `terraform_remote_state`,
+      which `plangate repo init` maps to the new workspace"
+
+# The first entry that fits a data source and the argument that it reaches decides.
+frozen:
+  - types: [aws_eks_cluster_auth]
+    is: identity
+    into: [token, kubernetes]
+    code: eks-token
+    instead: use the ephemeral resource `aws_eks_cluster_auth`, or an `exec` block
+    ephemeral_seconds: 900
+  - types: [google_client_config]
+    is: identity
+    into: [token, access_token, kubernetes]
+    instead: use the ephemeral resource `google_client_config`, or an `exec` block
+  - types: [aws_redshiftserverless_credentials]
+    is: identity
+    into: [password]
+    instead: let the provider sign in by itself, or give each phase its own user in `environment`
+  # Providers only download with these.
+  - types: [aws_ecr_authorization_token, aws_ecrpublic_authorization_token, aws_codeartifact_authorization_token]
+    is: harmless
+  - types: ["*_token", "*_credentials", "*_auth", "*_token_*", "*_credentials_*", "*_auth_*"]
+    is: credential
+    into: [access_key, access_token, api_key, api_token, client_key, client_secret, password, secret_key, token]
+    instead: use an ephemeral resource, or give each phase its own credential in `environment`
+  - types: [awsssmtunnels_remote_tunnel, ssh_tunnel, "tunnel_*"]
+    is: tunnel
+    instead: use an ephemeral tunnel, or give runs a route with `Subnets` and `SecurityGroups`
+  - types: [external]
+    is: possible-tunnel
+    into: [address, endpoint, host, hostname, port, proxy_url, server]
+    instead: give runs a route with `Subnets` and `SecurityGroups`
+  - types: [external]
+    is: credential
+    into: [access_token, token]
+    instead: use an `exec` block or an ephemeral resource, or give each phase its own credential in `environment`
+
+# Tokens that do not state their end. The apply has to start a minute before it.
+token_lifetimes:
+  - {prefix: k8s-aws-v1., seconds: 840}
+  - {prefix: ya29., seconds: 3540}
