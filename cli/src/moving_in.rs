@@ -36,4 +36,3 @@ pub(crate) mod single_state;
 mod start_empty;
 pub(crate) mod trial_report;
 mod verify;
-mod version_files;

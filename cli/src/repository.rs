@@ -7,6 +7,7 @@ pub(crate) mod git;
 pub(crate) mod roots;
 pub(crate) mod scripts;
 pub(crate) mod settings;
+pub(crate) mod version_files;
 
 use std::path::{Path, PathBuf};
 

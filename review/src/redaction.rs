@@ -1,6 +1,6 @@
 //! Adds to a plan what a runner learns from the configuration, and finds its secrets.
 
-use plangate_bundle::WorkingDirectory;
+use plangate_bundle::{FlowGraph, WorkingDirectory};
 use plangate_completion::{Sources, omit_constants, predict};
 use plangate_guardrails::completion::is_judged;
 use plangate_plan::document::PlanDocument;
@@ -94,6 +94,7 @@ fn complete(
 ) {
     let files = directory.to_configuration(policy.secret_variables.clone());
     let declared = DeclaredSecrets::from_plan(&files, policy, plan, secrets);
+    plan.set_flows(FlowGraph::from_files(&files.modules).to_flows(&|_| true));
     let mut proofs = directory.proofs(plan, &policy.secret_variables);
     omit_constants(&mut proofs, plan, &declared);
     plan.set_proofs(proofs);

@@ -6,7 +6,9 @@ pub(crate) mod leftovers;
 pub(crate) mod lines;
 mod missing;
 pub(crate) mod output;
+mod refreshes;
 
+use std::collections::BTreeSet;
 use std::ffi::{OsStr, OsString};
 use std::io::Read;
 use std::os::unix::process::{CommandExt, ExitStatusExt};
@@ -108,6 +110,8 @@ pub struct Ended {
     pub remote_state_denied: bool,
     /// What its errors have missed.
     pub missing: Missing,
+    /// The blocks whose refresh has begun and not ended.
+    pub unrefreshed: BTreeSet<String>,
     /// Whether AWS refused a provider for want of a permission.
     pub provider_denied: bool,
     /// The action that AWS denied, if it named one.
@@ -286,6 +290,7 @@ impl Engine {
             refusal: heard.renderer.refusal.filter(|_| code == 1 && !heard.renderer.has_begun),
             remote_state_denied: heard.renderer.saw_remote_state_denied(),
             missing: heard.renderer.missing.clone(),
+            unrefreshed: heard.renderer.refreshes.blocks(),
             provider_denied: heard.renderer.saw_provider_denied(),
             denied_action: heard.renderer.denied_action().map(str::to_owned),
             state_dumped: heard.renderer.saw_state_dump(),

@@ -154,7 +154,7 @@ pub fn run(task: Task<'_>) -> Result<Option<Receipt>> {
             .filter(|_| failure.is_some() && invocation.record_format.allows(Feature::FailedPlan)),
         failure: failure.map(|failure| PhaseFailure {
             file: failure.file.filter(|_| invocation.record_format.allows(Feature::ErrorFiles)),
-            cause: failure.cause.filter(|_| invocation.record_format.allows(Feature::FailureCauses)),
+            cause: failure.cause.filter(|cause| invocation.record_format.allows(cause.feature())),
             progress: evidence.progress.filter(|_| invocation.record_format.allows(Feature::FailureProgress)),
             ..failure
         }),

@@ -8,10 +8,10 @@ use plangate_bundle::{RootModule, engine_fits};
 use plangate_records::config::workspace::{Engine, EngineName};
 
 use super::local_workspace::{LocalWorkspace, listed};
-use super::version_files::{PinnedEngine, is_in, pinned_engines};
 use crate::error::CliError;
 use crate::files::state_file::StateFile;
 use crate::proposals::engine::local_engine;
+use crate::repository::version_files::{PinnedEngine, is_in, pinned_engines};
 
 /// What replaces a pinned Terraform that is too old, if no other is at hand. The tests run with this version.
 const NEWER_TERRAFORM: &str = "1.15.5";

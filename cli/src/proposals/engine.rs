@@ -4,7 +4,8 @@ use std::ffi::OsStr;
 use std::path::{Path, PathBuf};
 
 use plangate_bundle::{
-    Bundle, BundleError, CapturedModules, Dialect, Fetcher, Limits, Locker, Source, capture_modules, this_platform,
+    Bundle, BundleError, CapturedModules, Dialect, Fetcher, Limits, Locker, Obstacle, Source, capture_modules,
+    this_platform,
 };
 use plangate_files::{is_executable, locate_engine};
 use plangate_plan::setup::CheckoutPaths;
@@ -15,6 +16,7 @@ use crate::error::CliError;
 use crate::format::inert;
 use crate::output::console::Console;
 use crate::proposals::environment;
+use crate::repository::version_files::requested_engines;
 
 /// The program to use: that of PLANGATE_ENGINE, otherwise the first on the search path. The workspace's engine is
 /// preferred.
@@ -52,7 +54,7 @@ pub(crate) fn build_bundle(
     paths: impl FnOnce(&Bundle) -> Result<Option<CheckoutPaths>, CliError>,
 ) -> Result<Bundle, CliError> {
     let (limits, own) = (Limits::default(), source.own_top_folder());
-    let mut source = source.with_top_folder(Some(own.clone()));
+    let mut source = source.with_top_folder(Some(own.clone())).with_requested_engines(requested_engines);
     if let Some(workspace) = workspace {
         source =
             source.with_variable_files(workspace.var_files.clone()).with_workspace_values(workspace.variables.clone());
@@ -100,7 +102,13 @@ pub(crate) fn build_bundle(
     environment::check_engine_workspace(&source, &bundle, workspace)?;
     let is_default = workspace.is_none_or(|workspace| workspace.engine_workspace.is_none());
     let concerns_the_run = |code: &str| code == "eks-token" || code == "engine-workspace" && is_default;
-    let obstacles = bundle.obstacles().iter().filter(|one| one.blocks || concerns_the_run(one.code));
+    // `repo check` may not have had the remote modules. A proposal has a workspace, and its plan names what that lacks.
+    let is_remote_need = |one: &Obstacle| {
+        let is_need = one.code == "program" || one.setting.is_some();
+        workspace.is_none() && is_need && one.place.starts_with(".terraform/modules/")
+    };
+    let obstacles =
+        bundle.obstacles().iter().filter(|one| one.blocks || concerns_the_run(one.code) || is_remote_need(one));
     for remark in obstacles.map(|one| format!("{}: {}", one.place, one.message)).chain(bundle.remarks().iter().cloned())
     {
         console.note(&format!("note: {}", inert(&remark)));

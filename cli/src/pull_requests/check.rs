@@ -287,7 +287,7 @@ fn text(explanation: &Explanation, console: &Console) -> String {
     let blocked = explanation.roots.iter().filter(|root| root.is_blocked()).count();
     let ready = explanation.roots.iter().filter(|root| !root.needs_edit).count();
     text += &format!(
-        "\n{}, {blocked} with errors. No code changes are needed for {ready}. Remote modules and workspace settings were not read.\n",
+        "\n{}, {blocked} with errors. No code changes are needed for {ready}. Workspace settings were not read, nor remote modules that `tofu get` has not downloaded.\n",
         count(explanation.roots.len() as u64, "root module")
     );
     if !explanation.problems.is_empty() {

@@ -343,6 +343,14 @@ impl Results<'_> {
                 &table(&["WORKSPACE", "DIRECTORY", "RUN", "RESULT"], &rows, cell, |name| paint.tone(Tone::Dim, name));
         }
 
+        // A plan with changes says so in its summary.
+        for planned in &self.planned {
+            let run = planned.run.as_ref().ok().map(|view| &view.run).filter(|run| run.status == Status::NoChanges);
+            if let Some(notice) = run.and_then(Run::engine_notice) {
+                text += &format!("\n{}: {notice}.\n", inert(planned.workspace.name()));
+            }
+        }
+
         let planned = self.planned.iter().zip(changes);
         let summaries = Vec::from_iter(planned.filter_map(|(planned, change)| {
             let view = planned.run.as_ref().ok()?;

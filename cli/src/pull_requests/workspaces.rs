@@ -20,6 +20,7 @@ use crate::api::configuration;
 use crate::error::CliError;
 use crate::format::inert;
 use crate::repository::settings::SettingsFile;
+use crate::repository::version_files::requested_engines;
 use crate::repository::{assigned_values, included};
 
 /// Whether a file makes its directory a module or a unit.
@@ -275,8 +276,21 @@ fn mark_affected(workspaces: &mut [RepositoryWorkspace], top: &Path, change: &Ch
         workspace.is_affected |=
             is_included_anew || is_assigned_anew || is_touched || workspace.former_folder.is_some();
         workspace.is_affected |= workspace.shares_state() && changes_backend(folder, change, &former, &settings);
+        workspace.is_affected |= asks_for_other_engine(workspace, top, change);
         workspace.is_in_doubt = !workspace.is_affected && !workspace.built_inputs.is_empty();
         workspace.is_affected |= workspace.is_in_doubt;
     }
     Ok(())
+}
+
+/// Whether the change edits a version file, which then asks for another engine than the workspace's. Only a plan can say so.
+fn asks_for_other_engine(workspace: &RepositoryWorkspace, top: &Path, change: &Changeset) -> bool {
+    let Some(engine) = workspace.document.as_ref().and_then(|document| document.spec.get("engine")) else {
+        return false;
+    };
+    let [name, version] =
+        ["name", "version"].map(|field| engine.get(field).and_then(|one| one.as_str()).unwrap_or_default());
+    let requested = requested_engines(top, &workspace.folder);
+    requested.iter().any(|one| change.paths.contains(&one.file))
+        && !requested.iter().any(|one| one.is_met_by(name, version))
 }

@@ -211,6 +211,9 @@ pub(crate) fn print_outcome(api: &Api<'_>, console: &Console, view: &RunView) ->
             if let Some(warnings) = run.engine_warnings.as_ref().filter(|_| run.status == Status::NoChanges) {
                 console.note(&format!("warnings: {}", inert(&warnings.to_string())));
             }
+            if let Some(notice) = run.engine_notice().filter(|_| run.status == Status::NoChanges) {
+                console.out(&format!("{notice}\n"))?;
+            }
             if run.status == Status::NoChanges && run.is_proposed_as_rollback() {
                 console.note("nothing was rolled back; to return to another configuration, pass its run to `plangate rollback --to`");
             } else if can_become_current(run) && is_not_current(api, run) {

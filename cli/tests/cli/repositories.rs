@@ -426,7 +426,7 @@ environments/test        shop-test     plangate.yaml:2 environments/*
 
 2 modules called from other directories
 
-3 root modules, 0 with errors. No code changes are needed for 3. Remote modules and workspace settings were not read.
+3 root modules, 0 with errors. No code changes are needed for 3. Workspace settings were not read, nor remote modules that `tofu get` has not downloaded.
 ";
     assert_eq!((good.code, good.out.as_str()), (0, expected), "{good:?}");
 

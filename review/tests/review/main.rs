@@ -12,6 +12,7 @@ mod evidence;
 mod exit_codes;
 mod false_highs;
 mod formats;
+mod frozen_values;
 mod hidden_values;
 mod inputs;
 mod markdown_layouts;

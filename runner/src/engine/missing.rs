@@ -2,6 +2,8 @@
 
 use std::collections::BTreeSet;
 
+use plangate_catalog::plan_needs;
+use plangate_plan::address::type_of_address;
 use plangate_records::failure::FailureCause;
 use serde_json::Value;
 
@@ -45,6 +47,12 @@ pub struct Missing {
     pub identity: bool,
     /// Whether a `count` or a `for_each` needs a value that only an apply gives.
     pub instances: bool,
+    /// What `required_version` asks for, if that excludes the engine.
+    pub engine: Option<String>,
+    /// The types of the resources that errors name.
+    pub kinds: BTreeSet<String>,
+    /// The texts in errors that a need of the catalog explains.
+    pub signs: BTreeSet<&'static String>,
     /// What to do about the first error that has a known remedy.
     pub remedy: Option<&'static str>,
     /// The cause of the first error that has a known one.
@@ -70,7 +78,16 @@ impl Missing {
             self.remedy.or_else(|| REMEDIES.iter().find(|(text, _)| line.contains(text)).map(|(_, remedy)| *remedy));
         self.cause =
             self.cause.or_else(|| CAUSES.iter().find(|(text, _)| line.contains(text)).map(|(_, cause)| *cause));
+        let signs = plan_needs().needs.iter().flat_map(|need| &need.explains);
+        self.signs.extend(signs.filter(|sign| line.contains(sign.as_str())));
+        self.kinds.extend(
+            type_of_address(part("/diagnostic/address")).filter(|_| self.kinds.len() < FIELDS).map(str::to_owned),
+        );
         let named = match part("/diagnostic/summary") {
+            "Unsupported OpenTofu Core version" | "Unsupported Terraform Core version" | "Incompatible module" => {
+                self.engine.get_or_insert_with(|| required_version(part("/diagnostic/snippet/code")));
+                return;
+            }
             "Unable to find remote state" => {
                 self.state = true;
                 return;
@@ -94,4 +111,12 @@ impl Missing {
         let name = named.rsplit('"').nth(1).filter(|_| self.fields.len() < FIELDS);
         self.fields.extend(name.map(str::to_owned));
     }
+}
+
+/// The constraints in a line with `required_version`, in backticks. Any other text of a file stays out.
+fn required_version(code: &str) -> String {
+    let is_constraint = |text: &&str| {
+        text.len() <= 64 && text.contains('.') && text.chars().all(|c| c.is_ascii_digit() || " .,<>=!~".contains(c))
+    };
+    code.split('"').find(is_constraint).map_or_else(|| "another version".to_owned(), |text| format!("`{text}`"))
 }

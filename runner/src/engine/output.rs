@@ -7,6 +7,7 @@ use serde_json::Value;
 
 use crate::engine::lines::Piece;
 use crate::engine::missing::Missing;
+use crate::engine::refreshes::OpenRefreshes;
 use crate::log::Log;
 
 /// The words in every error of Terraform and OpenTofu about that file.
@@ -67,6 +68,7 @@ pub(crate) struct Renderer {
     first_error: Option<ErrorPlace>,
     pub(super) warnings: EngineWarnings,
     pub(super) missing: Missing,
+    pub(super) refreshes: OpenRefreshes,
 }
 
 /// Where an error is. It has none of the error's text, which can contain values.
@@ -134,6 +136,7 @@ impl Renderer {
                 self.lock_inconsistent |= text.contains(LOCK_INCONSISTENT);
                 self.state_dumped |= text.contains(STATE_DUMP);
                 self.has_begun |= text.contains(HOOK);
+                self.refreshes.learn(&text);
                 let refusal = REFUSALS.iter().find(|(summary, _)| text.contains(summary) && is_error(&text));
                 self.refusal = self.refusal.or(refusal.map(|(_, refusal)| *refusal));
                 self.remote_state_denied |= is_remote_state_denied(&text);

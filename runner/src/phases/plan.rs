@@ -1,13 +1,15 @@
 //! The plan phase (`R8`): one plan, its document, and the identity of the state that it was made against.
 
+use std::collections::BTreeSet;
 use std::ffi::OsString;
+use std::path::Path;
 
 use plangate_approval::Approvers;
 use plangate_base::record_format::Feature;
 use plangate_base::time::Timestamp;
 use plangate_base::types::{PlanExit, PlanOptions};
-use plangate_bundle::Dialect;
-use plangate_plan::address::is_data_source;
+use plangate_bundle::{Dialect, FlowGraph};
+use plangate_plan::address::{block_of_address, is_data_source};
 use plangate_plan::drift::StoredAttributes;
 use plangate_plan::state::State;
 use plangate_records::failure::FailureReason;
@@ -19,8 +21,8 @@ use plangate_secrets::{RedactionPolicy, RemoteOutputRule};
 use serde::Deserialize;
 
 use crate::cloud::{Place, Protection, store};
-use crate::engine::Output;
 use crate::engine::output::print_held;
+use crate::engine::{Ended, Output};
 use crate::error::{Result, RunnerError};
 use crate::folder::read_plain;
 use crate::phase_context::PhaseContext;
@@ -33,25 +35,13 @@ use crate::phases::remote_states::RemoteStates;
 use crate::phases::show::GivenPlan;
 use crate::phases::written_files::Snapshots;
 use crate::phases::{
-    approvers, hidden_places, kept_backend, live_outputs, local_exec, new_attributes, partial, redaction, revocation,
-    secrets, sections, show, state_key, tokens,
+    approvers, hidden_places, kept_backend, live_outputs, local_exec, new_attributes, partial, plan_failure, redaction,
+    refresh, revocation, secrets, sections, show, state_key, tokens,
 };
 use crate::providers::Package;
 use crate::providers::new_packages::NewPackages;
 use crate::schemas::{Recordings, Schemas};
 use crate::state::{self, NO_VERSION};
-
-/// What to do if the configuration reads the state of another workspace without permission.
-const REMOTE_STATE_DENIED: &str = "; S3 denied access to the state that `terraform_remote_state` reads: list its workspace under `reads` \
-    (docs/guides/workspaces.md#let-one-workspace-read-anothers-outputs), read the value from Parameter Store, or allow reading the whole state \
-    with the parameter StateReaderArns";
-
-/// What to do if the plan role lacks a permission.
-const PROVIDER_DENIED: &str = "if plans should be able to make this call, add an IAM policy that allows it to the parameter \
-    PlanPolicyArns (docs/guides/workspaces.md#rights-of-the-plan-role)";
-
-const SECRET_DENIED: &str = "if plans should read this secret, add it to the parameter PlanSecretArns, or a policy to PlanPolicyArns \
-     (docs/guides/workspaces.md#rights-of-the-plan-role)";
 
 /// Plans. The order has been checked.
 ///
@@ -96,7 +86,7 @@ fn plan_initialised(
         );
     }
     let copies = Copies::of_state(context)?;
-    let (mut former, stored, former_outputs, mut remote) = {
+    let (mut former, stored, former_outputs, mut remote, stored_blocks) = {
         let bytes = prepared.decrypt(context, state)?;
         let mut state = State::parse(&bytes);
         let former = hidden_places::of_state(context, &state)?;
@@ -106,12 +96,13 @@ fn plan_initialised(
             StoredAttributes::from_state(&state),
             FormerOutputs::from_state(&bytes),
             RemoteStates::new(context, &state),
+            BTreeSet::from_iter(state.objects.iter().map(|object| block_of_address(&object.address))),
         )
     };
     let file = prepared.folder.out().join("plan.tfplan");
     let files = Snapshots::take(context.config, &prepared.folder)?;
     let started = crate::now()?;
-    let (exit_code, artifact) = run(context, prepared, &file, &mut remote)?;
+    let PlanFile { exit_code, artifact, refresh_skipped } = run(context, prepared, &file, &mut remote, &stored_blocks)?;
 
     let after = match context.order.beside {
         // The other tool may apply at any time, and this plan never is.
@@ -134,6 +125,9 @@ fn plan_initialised(
     former.secrets.remote_outputs = remote.outputs;
     let plan_format = plan_format(&document)?;
     check_replaced(&document, &context.order.options)?;
+    if refresh_skipped {
+        refresh::check_only_forgets(&document)?;
+    }
     local_exec::check(prepared.configuration.local_execs(), &document)?;
     local_exec::check_providers(prepared.configuration.provider_commands(), &document)?;
     prepared.reads.learn(context.order, &document)?;
@@ -187,6 +181,7 @@ fn plan_initialised(
         reads,
         live_outputs,
         token,
+        refresh_skipped,
     })
 }
 
@@ -208,13 +203,71 @@ fn short_lived_token(
     Ok(if context.invocation.record_format.allows(Feature::TokenExpiry) { Some(token) } else { None })
 }
 
-/// The engine's plan file, with its three kinds of exit told apart.
+/// What the engine has planned.
+struct PlanFile {
+    exit_code: PlanExit,
+    artifact: Vec<u8>,
+    refresh_skipped: bool,
+}
+
+/// Plans, and once more without a refresh if only the refreshes of removed resources have failed. `stored` are the blocks in the state.
 fn run(
     context: &mut PhaseContext<'_>,
     prepared: &mut Prepared,
-    file: &std::path::Path,
+    file: &Path,
     remote: &mut RemoteStates,
-) -> Result<(PlanExit, Vec<u8>)> {
+    stored: &BTreeSet<String>,
+) -> Result<PlanFile> {
+    let mut refresh_skipped = context.order.skip_refresh;
+    loop {
+        let (ended, artifact) = run_once(context, prepared, file, remote, refresh_skipped)?;
+        // An import refreshes too. An instance can be moved to the address that is removed.
+        let removed = match ended.unrefreshed.is_empty() {
+            true => Vec::new(),
+            false => FlowGraph::from_files(&prepared.modules.modules).removed_addresses(),
+        };
+        let mut failed = ended.unrefreshed.clone();
+        failed.retain(|block| stored.contains(block) || removed.contains(block));
+        let all_failed = Vec::from_iter(failed.iter().map(String::as_str));
+        check_stopped(&ended, context)
+            .map_err(|error| plan_failure::with_open_refreshes(context, error, &all_failed))?;
+
+        if let Some(exit_code) = u8::try_from(ended.code).ok().and_then(|code| PlanExit::try_from(code).ok()) {
+            let missing =
+                || RunnerError::failed(FailureReason::PlanErrored, "OpenTofu/Terraform did not write a plan file");
+            return Ok(PlanFile { exit_code, artifact: artifact?.ok_or_else(missing)?, refresh_skipped });
+        }
+        if ended.code == 1 {
+            // `init` has not compared the versions of kept providers with the constraints.
+            if ended.lock_inconsistent {
+                return Err(prepared.lock_rejected("plan"));
+            }
+            prepared.reads.explain(context.order, &ended)?;
+        }
+
+        let managed = refresh::still_managed(&failed, &removed);
+        let can_retry = ended.code == 1 && !refresh_skipped && refresh::suits(&context.order.options);
+        if failed.is_empty() || !managed.is_empty() || !can_retry {
+            return Err(plan_failure::of_plan(context, &ended, if can_retry { &managed } else { &all_failed }));
+        }
+        if !context.invocation.record_format.allows(Feature::Refreshes) {
+            return Err(plan_failure::of_old_format(context, &all_failed));
+        }
+        context
+            .log
+            .text("plangate: only the refreshes of removed resources failed, so planning again without a refresh");
+        refresh_skipped = true;
+    }
+}
+
+/// Runs `plan`, and prints its errors. Also returns the plan file, if it has written one.
+fn run_once(
+    context: &mut PhaseContext<'_>,
+    prepared: &mut Prepared,
+    file: &Path,
+    remote: &mut RemoteStates,
+    skips_refresh: bool,
+) -> Result<(Ended, Result<Option<Vec<u8>>>)> {
     let mut out = OsString::from("-out=");
     out.push(file);
     let mut arguments: Vec<OsString> =
@@ -222,6 +275,7 @@ fn run(
         // after, tells what a lock would have prevented.
         ["plan", "-input=false", "-json", "-lock=false", "-detailed-exitcode"].map(OsString::from).into();
     arguments.extend(option_arguments(&context.order.options));
+    arguments.extend(skips_refresh.then(|| "-refresh=false".into()));
     arguments.extend(prepared.parallelism_argument());
     arguments.extend(prepared.variable_arguments());
     arguments.push(out);
@@ -256,40 +310,7 @@ fn run(
         }
     }
     print_held(context.log, knows_values);
-    check_stopped(&ended, context)?;
-    if ended.code == 1 {
-        // `init` has not compared the versions of kept providers with the constraints.
-        if ended.lock_inconsistent {
-            return Err(prepared.lock_rejected("plan"));
-        }
-        prepared.reads.explain(context.order, &ended)?;
-    }
-    let exit_code = u8::try_from(ended.code).ok().and_then(|code| PlanExit::try_from(code).ok()).ok_or_else(|| {
-        let hint = if ended.remote_state_denied {
-            REMOTE_STATE_DENIED.to_owned()
-        } else if ended.missing.state && !context.order.sources.is_empty() {
-            "; a `terraform_remote_state` block matches no entry in the workspace's `reads` (docs/guides/workspaces.md#let-one-workspace-read-anothers-outputs)".to_owned()
-        } else if ended.missing.identity {
-            "; the configuration uses an AWS profile or role that the workspace does not have: map it in the \
-             workspace's `aws_roles`, or for a `terraform_remote_state` in `reads` (docs/guides/permissions.md#provider-credentials)"
-                .to_owned()
-        } else if ended.provider_denied {
-            // The secrets of the state are known only now.
-            let action = ended.denied_action.as_deref().unwrap_or("a request");
-            let remedy = if action.ends_with("GetSecretValue") { SECRET_DENIED } else { PROVIDER_DENIED };
-            format!("; AWS denied {}: {remedy}", context.log.masker().mask(action))
-        } else if ended.missing.instances {
-            "; a `count` or `for_each` is known only after an apply: first propose what it depends on, alone or with `--target` \
-             (docs/guides/drift.md#partial-plans)"
-                .to_owned()
-        } else {
-            String::new()
-        };
-        let detail = format!("`plan` ended with {}{hint}", ended.describe());
-        RunnerError::failed_in(ended.error_file(), FailureReason::PlanErrored, detail).caused_by(ended.cause())
-    })?;
-    let missing = || RunnerError::failed(FailureReason::PlanErrored, "OpenTofu/Terraform did not write a plan file");
-    Ok((exit_code, artifact?.ok_or_else(missing)?))
+    Ok((ended, artifact))
 }
 
 /// Checks that the engine can lock a sealed state.

@@ -1,12 +1,13 @@
-//! Reads the policies of the roles that the apply will use, for the permission preflight. No failure here fails the plan.
+//! Reads the policies of the roles that the apply and later plans will use, for the permission preflight. No failure here fails the plan.
 
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
 use plangate_base::types::Phase;
-use plangate_guardrails::permissions::roles_to_check;
-use plangate_plan::document::{PlanDocument, RolePolicies, WORKSPACE_ROLE};
+use plangate_guardrails::permissions::{plan_roles_to_check, roles_to_check};
+use plangate_plan::document::{PLAN_ROLE_PREFIX, PlanDocument, RolePolicies, WORKSPACE_ROLE};
 use plangate_plan::provider_target::account_of;
+use plangate_records::protocol::order::WorkOrder;
 
 use crate::error::{Result, RunnerError};
 use crate::phase_context::PhaseContext;
@@ -20,16 +21,16 @@ pub(super) fn read_roles(
     plan: &PlanDocument<'_>,
 ) -> BTreeMap<String, Option<RolePolicies>> {
     let order = context.order;
-    let default_role = order.estate.as_ref().map_or(order.roles.apply.as_str(), |estate| estate.role(Phase::Apply));
     let started = Instant::now();
 
     let mut roles = BTreeMap::new();
-    for name in roles_to_check(plan) {
+    let plan_roles = plan_roles_to_check(plan);
+    for name in roles_to_check(plan).into_iter().chain(plan_roles.iter().map(|name| Some(name.as_str()))) {
         let Some(name) = name else {
             context.log.text("plangate: permissions not checked for resources whose provider has an unknown role");
             continue;
         };
-        let arn = if name == WORKSPACE_ROLE { default_role } else { name };
+        let arn = role_arn(order, name);
         let policies = read(context, arn, TIME_LIMIT.saturating_sub(started.elapsed()));
         context.log.text(&match &policies {
             Ok(_) => format!("plangate: read the permissions of {arn}"),
@@ -38,6 +39,17 @@ pub(super) fn read_roles(
         roles.insert(name.to_owned(), policies.ok());
     }
     roles
+}
+
+/// The role behind a key of the section.
+fn role_arn<'o>(order: &'o WorkOrder, key: &'o str) -> &'o str {
+    let (phase, name) = key.strip_prefix(PLAN_ROLE_PREFIX).map_or((Phase::Apply, key), |name| (Phase::Plan, name));
+    if name == WORKSPACE_ROLE {
+        let own = if phase == Phase::Plan { &order.roles.plan } else { &order.roles.apply };
+        return order.estate.as_ref().map_or(own, |estate| estate.role(phase));
+    }
+    let mapped = order.aws_roles.iter().find(|entry| entry.assumed(Phase::Apply) == Some(name));
+    mapped.and_then(|entry| entry.assumed(phase)).unwrap_or(name)
 }
 
 /// IAM answers only about the caller's own account.

@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 
 use plangate_base::types::LockFile;
 use plangate_bundle::{Dialect, Limits, unpack_verified};
-use plangate_plan::setup::EngineWarnings;
+use plangate_plan::setup::{EngineWarnings, RequestedEngine};
 use plangate_plan::source_lines::SourceLines;
 use plangate_plan::state::State;
 use plangate_records::failure::FailureReason;
@@ -26,7 +26,7 @@ use crate::phases::pinned_providers::PinnedProviders;
 use crate::phases::reads::Reads;
 use crate::phases::secrets::Secrets;
 use crate::phases::variables::{Values, Variables};
-use crate::phases::{backend, cli_config, inputs, redaction};
+use crate::phases::{backend, cli_config, inputs, plan_failure, redaction};
 use crate::providers;
 use crate::providers::kept_packages::{KeptPackages, label};
 use crate::providers::package_hash::file_digest;
@@ -62,6 +62,8 @@ pub(crate) struct Prepared {
     /// Where their blocks are written. Only a plan has it.
     pub(crate) source_lines: SourceLines,
     pub(crate) directory: Option<String>,
+    /// Present if a version file asks for another engine.
+    pub(crate) requested_engine: Option<RequestedEngine>,
     /// The AWS account of a Terragrunt unit's `iam_role`.
     pub(crate) role_account: Option<String>,
     /// The providers that the workspace's bucket had.
@@ -166,6 +168,7 @@ impl Prepared {
             warnings: EngineWarnings::default(),
             parallelism: source.parallelism(order)?,
             role_account: source.role_account()?,
+            requested_engine: source.unmet_engine_request(&order.engine),
         };
         prepared.platform = prepared.check_version(context, &binary)?;
         let lock = prepared.pinned.lock();
@@ -228,12 +231,7 @@ impl Prepared {
             if ended.lock_error {
                 return Err(self.lock_rejected("init"));
             }
-            return Err(RunnerError::failed_in(
-                ended.error_file(),
-                FailureReason::InitFailed,
-                format!("`init` ended with {}", ended.describe()),
-            )
-            .caused_by(ended.cause()));
+            return Err(plan_failure::of_init(context, &ended));
         }
         self.pinned.settle(&self.configuration, self.dialect, &self.folder)?;
         for entry in self.pinned.of_last_apply().providers() {

@@ -1,12 +1,13 @@
 //! The sections that the runner adds to the engine's plan document. They contain what the engine does not mention.
 
 use plangate_base::types::Phase;
-use plangate_bundle::Dialect;
+use plangate_bundle::{Dialect, FlowGraph};
 use plangate_completion::{Sources, omit_constants, predict};
 use plangate_guardrails::completion::is_judged;
 use plangate_plan::document::{
-    FORMER_SECTION, NEW_ATTRIBUTES_SECTION, NewAttributes, ORIGIN_SECTION, PERMISSIONS_SECTION, PREDICTIONS_SECTION,
-    PROGRAMS_SECTION, PROOFS_SECTION, PROVIDERS_SECTION, PlanDocument, PlanOrigin, REFERENCES_SECTION, is_aws_provider,
+    FLOWS_SECTION, FORMER_SECTION, NEW_ATTRIBUTES_SECTION, NewAttributes, ORIGIN_SECTION, PERMISSIONS_SECTION,
+    PREDICTIONS_SECTION, PROGRAMS_SECTION, PROOFS_SECTION, PROVIDERS_SECTION, PlanDocument, PlanOrigin,
+    REFERENCES_SECTION, is_aws_provider,
 };
 use plangate_plan::setup::{PlanSetup, SETUP_SECTION};
 use plangate_records::failure::FailureReason;
@@ -58,6 +59,7 @@ pub(crate) fn add(
         apply_seconds,
         source_lines,
         directory: prepared.directory.clone(),
+        requested_engine: prepared.requested_engine.clone(),
         ..setup
     };
     sections.extend(section(SETUP_SECTION, &setup)?);
@@ -119,6 +121,8 @@ pub(crate) fn add(
         let (modules, files) = (configuration.definitions(), &prepared.modules);
         let sources = Sources { plan: &plan, modules, files, secrets: &secrets, declared: &declared };
         of_plan.extend(section(PREDICTIONS_SECTION, &predict(sources, is_judged))?);
+        let is_file = |word: &str| !word.starts_with('/') && prepared.engine.directory.join(word).is_file();
+        of_plan.extend(section(FLOWS_SECTION, &FlowGraph::from_files(&files.modules).to_flows(&is_file))?);
     }
     // While plangate only observes, its apply role is denied everything.
     if order.phase == Phase::Plan && order.beside.is_none() {

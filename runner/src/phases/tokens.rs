@@ -3,19 +3,13 @@
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use plangate_base::time::Timestamp;
+use plangate_catalog::plan_needs;
 use plangate_records::protocol::receipt::ShortLivedToken;
 use serde::Deserialize;
 use serde_json::Value;
 
 use crate::error::Result;
 use crate::phases::plan_document;
-
-/// Tokens that do not state their end, by their beginning, with the seconds that they last. That of EKS lasts 15 minutes, and the
-/// apply has to reach the cluster within them.
-const LIFETIMES: [(&str, u32); 2] = [("k8s-aws-v1.", 14 * 60), ("ya29.", 59 * 60)];
-
-/// Words in the types of data sources that issue credentials. The expiry of another data source, such as a certificate, does not count.
-const ISSUERS: [&str; 3] = ["token", "credentials", "auth"];
 
 #[derive(Deserialize)]
 struct Document {
@@ -66,7 +60,8 @@ pub(crate) fn first_to_expire(document: &[u8], started: Timestamp) -> Result<Opt
             let values = resource.values.and_then(|values| serde_json::from_str(values.get()).ok()).unwrap_or_default();
             let mut ends = Vec::new();
             ends_by_form(&values, started, &mut ends);
-            if resource.kind.split('_').any(|word| ISSUERS.contains(&word)) {
+            // The expiry of another data source, such as a certificate, does not count.
+            if plan_needs().frozen_by(&resource.kind).next().is_some() {
                 ends.extend(stated_ends(&values, started));
             }
             // A token that had ended before, such as an old one in a parameter, does not work by hand either.
@@ -80,8 +75,8 @@ pub(crate) fn first_to_expire(document: &[u8], started: Timestamp) -> Result<Opt
 fn ends_by_form(value: &Value, started: Timestamp, ends: &mut Vec<Timestamp>) {
     match value {
         Value::String(text) => {
-            let lifetime = LIFETIMES.iter().find(|(start, _)| text.starts_with(start));
-            ends.extend(lifetime.map(|(_, seconds)| started.plus_seconds(*seconds)));
+            let lifetime = plan_needs().token_lifetimes.iter().find(|one| text.starts_with(&one.prefix));
+            ends.extend(lifetime.map(|one| started.plus_seconds(one.seconds)));
             ends.extend(end_of_web_token(text));
         }
         Value::Array(items) => items.iter().for_each(|item| ends_by_form(item, started, ends)),

@@ -57,6 +57,7 @@ pub(crate) fn plan(context: &mut PhaseContext<'_>, id: &str) -> Result<Planned> 
         approvers: approvers.as_ref().map(Approvers::summary),
         reads: Vec::new(),
         live_outputs: BTreeMap::new(),
+        refresh_skipped: false,
         token: None,
     })
 }

@@ -99,6 +99,9 @@ pub enum Feature {
     ExpectedMerges,
     FirstApplies,
     BreakageFindings,
+    Refreshes,
+    ConfigurationNotes,
+    CommentOptions,
 }
 
 impl Feature {
@@ -181,6 +184,11 @@ impl Feature {
             Self::BreakageFindings => {
                 (RecordFormat::V8, "a finding about missing access or a setting that cannot work")
             }
+            Self::Refreshes => (RecordFormat::V8, "a plan without a refresh, or a finding about a refresh"),
+            Self::ConfigurationNotes => {
+                (RecordFormat::V8, "recording the engine that files ask for, and what recurs in every plan")
+            }
+            Self::CommentOptions => (RecordFormat::V8, "`--replace`, `--destroy` or `--refresh-only` in a comment"),
             Self::Readers => (RecordFormat::V4, "recording which workspaces read changed outputs"),
             Self::Layers => (RecordFormat::V3, "sharing outputs between workspaces, or a dependency order"),
             Self::Targets => (RecordFormat::V4, "recording the target branch of a pull request's plans"),

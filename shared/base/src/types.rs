@@ -208,6 +208,12 @@ impl PlanOptions {
         !self.target.is_empty() || !self.exclude.is_empty()
     }
 
+    /// Whether the plan brings the infrastructure to the whole configuration. Replacing a resource on the way does.
+    #[must_use]
+    pub const fn applies_configuration(&self) -> bool {
+        !self.is_partial() && !self.destroy && !self.refresh_only && self.unlock.is_none()
+    }
+
     /// The addresses that are targeted or excluded.
     pub fn parts(&self) -> impl Iterator<Item = &str> {
         self.target.iter().chain(&self.exclude).map(String::as_str)

@@ -31,6 +31,7 @@ pub use configuration::backend::{Backend, DEFAULT_WORKSPACE, Unlocated};
 pub use configuration::check::CheckedConfiguration;
 pub use configuration::config::{Dialect, check_configuration_file};
 pub use configuration::ephemeral_blocks::EphemeralBlock;
+pub use configuration::flows::FlowGraph;
 pub use configuration::lock::{LOCK_FILE_NAME, LockFile, LockedProvider};
 pub use configuration::output_uses::OutputUses;
 pub use configuration::programs::{LocalExec, ProviderCommand};

@@ -80,6 +80,8 @@ details! {
     MinorLoss = "a minor loss" for AccessLost,
     /// No outside write of the state was noticed, but none can be ruled out.
     UnknownStateOrigin = "no full run has been applied to this state yet" for StateWrittenOutside,
+    /// The provider's `exec` block has the same text as in the last applied run.
+    UnchangedExec = "exec, as in the last apply" for ProgramExecution,
     ---
     /// The resource had this address.
     MovedFrom(String) = "moved from " for MovedOrImported,
@@ -99,6 +101,11 @@ details! {
     FreedBy(String) = "freed by " for SameObject,
     /// The alarm at this address reads the metric, unless a name is unknown or redacted.
     WritesMetricOf(String) = "may write the metric of " for MonitoringReduced,
+    /// The provider has a credential or an address from a data source, which the apply does not read again. The text is the
+    /// provider's argument, a space, and the address of the data source's block.
+    Frozen(String) = "frozen " for ApplyMayFail,
+    /// The plan role cannot call this action.
+    PlanLacks(String) = "plans lack " for NextPlanFails,
     /// The role of the apply cannot call an action.
     MissingPermission(MissingPermission) = "" for ApplyMayFail,
     /// Like [`Self::MinorLoss`], for one attribute.

@@ -69,7 +69,10 @@ impl Finding {
     pub fn without_stand_in(self) -> Self {
         match self.detail {
             Some(Detail::StandsFor(reason, detail))
-                if reason.is_outage() || reason.is_breakage() || reason == Reason::StateMayExist =>
+                if reason.is_outage()
+                    || reason.is_breakage()
+                    || reason.is_about_reading()
+                    || reason == Reason::StateMayExist =>
             {
                 Self { reason, detail: detail.map(|detail| *detail), ..self }
             }

@@ -73,6 +73,10 @@ fn from_detail(finding: &Finding, general: Headline) -> Option<Headline> {
                 format!("This corrects {}. The values of that stopped change are not applied again", inert(change));
             Headline { severity: Severity::Low, ..general.saying(text) }
         }
+        (_, Detail::UnchangedExec) => Headline {
+            severity: Severity::Low,
+            ..general.saying("A provider signs in with the same `exec` block as in the last apply")
+        },
         (_, Detail::UnknownName) => Headline {
             severity: Severity::Medium,
             ..general.saying("This may overwrite an existing object, because a name is unknown or redacted")
@@ -179,6 +183,10 @@ fn from_reason(reason: Reason) -> Headline {
             .with_remedy("It has no backend. If a pipeline adds one, migrate that state before you approve (docs/guides/migrating.md#start-empty)"),
         Reason::ReplacementRequested => medium("The proposer requested a replacement"),
         Reason::RefreshOnly => medium("The state will accept changes that were made outside the configuration"),
+        Reason::RefreshSkipped => medium("Nothing was refreshed, because this plan only forgets what cannot be read")
+            .with_remedy("Check that those objects are gone, or managed elsewhere"),
+        Reason::ResourceNotFound => medium("The plan did not find a resource that the state has"),
+        Reason::NextPlanFails => high("Plans cannot read a resource that this apply creates, so the next one will fail"),
         Reason::PartialPlan => medium("This partial plan applies only a part of the configuration"),
         Reason::UnlockRequested => high("The state lock will be removed"),
         Reason::CheckFailed => medium("A check of the configuration failed"),

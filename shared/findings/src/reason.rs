@@ -117,6 +117,15 @@ coded_enum! {
         /// The run is refresh-only: its apply updates the state to accept changes that were made outside the
         /// configuration.
         RefreshOnly = "refresh-only" => None,
+        /// The plan was made without a refresh, and only forgets resources whose refresh fails. See
+        /// docs/guides/drift.md#forget-a-resource-that-cannot-be-refreshed.
+        RefreshSkipped = "refresh-skipped" => None,
+        /// The refresh did not find a resource, which can also mean that the plan role may not read it. See
+        /// docs/guides/drift.md#when-a-resource-is-not-found.
+        ResourceNotFound = "resource-not-found" => None,
+        /// The plan role cannot read a resource that this apply creates, so later plans will fail. See
+        /// docs/guides/workspaces.md#give-plans-more-permissions.
+        NextPlanFails = "next-plan-fails" => None,
         /// The plan uses `--target` or `--exclude`, so it covers only a part of the configuration. See
         /// docs/guides/drift.md#partial-plans.
         PartialPlan = "partial-plan" => None,
@@ -193,8 +202,15 @@ impl Reason {
             Self::ProviderChanged => (Feature::ProviderTargets, Self::ProviderNotAllowed),
             Self::OutputRemoved => (Feature::Readers, Self::OutputChanged),
             Self::StateMayExist => (Feature::FirstApplies, Self::DriftPresent),
+            Self::ResourceNotFound => (Feature::Refreshes, Self::DriftPresent),
+            Self::NextPlanFails => (Feature::Refreshes, Self::ProtectedChanged),
             _ => return None,
         })
+    }
+
+    /// Whether it is about what the plan role can read.
+    pub const fn is_about_reading(self) -> bool {
+        matches!(self, Self::ResourceNotFound | Self::NextPlanFails)
     }
 
     /// Whether `deny_harm` decides on it.
@@ -278,6 +294,8 @@ impl Reason {
             | Self::SettingInvalid
             | Self::SameObject
             | Self::ApplyMayFail
+            | Self::ResourceNotFound
+            | Self::NextPlanFails
             | Self::CustomRuleDenied => true,
             Self::PlanUnparseable
             | Self::PlanFormatUnsupported
@@ -301,6 +319,7 @@ impl Reason {
             | Self::EngineChanged
             | Self::StateMayExist
             | Self::RefreshOnly
+            | Self::RefreshSkipped
             | Self::PartialPlan
             | Self::UnlockRequested => false,
         }

@@ -4,6 +4,7 @@
 
 mod consequence;
 mod deletions;
+mod not_found;
 mod reverted_drift;
 pub(crate) mod staying_drift;
 

@@ -13,7 +13,7 @@ use crate::object_name::ObjectName;
 use crate::objects::Sentences;
 use crate::revisions::reads_as_revision;
 use crate::sentence::{Sentence, say};
-use crate::{access, breakage, harm, permissions, sides};
+use crate::{access, breakage, frozen_values, harm, permissions, sides};
 
 const PLAN_ROLE_REMEDY: &str = "Name the apply role or your administrators instead of `aws_caller_identity`";
 const EKS: &str = " (EKS module: `enable_cluster_creator_admin_permissions = false`, `access_entries`, \
@@ -153,7 +153,7 @@ pub fn describe<'f>(
             let text = say!("new-revision", "A new revision of {OBJECT} requires manual approval", OBJECT);
             Some(Description::graded(text, []).with_severity(Severity::Low))
         } else {
-            permissions::describe(finding).or_else(|| description(finding))
+            permissions::describe(finding).or_else(|| frozen_values::describe(finding)).or_else(|| description(finding))
         };
 
         let is_about_itself = Reason::of_code(&finding.reason).is_some_and(Reason::is_about_objects)

@@ -18,6 +18,7 @@ mod describe;
 mod description;
 mod empty_blocks;
 pub mod forbid;
+mod frozen_values;
 mod harm;
 mod hidden_values;
 pub mod index;
@@ -31,6 +32,7 @@ pub mod policy_documents;
 pub mod policy_preview;
 pub mod providers;
 mod ranking;
+pub mod recurring;
 mod reference_types;
 mod resolved_policies;
 pub mod revisions;
@@ -72,6 +74,7 @@ pub use describe::{Described, describe};
 pub use description::{ANY_HOLDER, Description};
 pub use hidden_values::HiddenValues;
 pub use object_name::ObjectName;
+pub use plan_rules::option_findings;
 pub use plangate_resources::{GuardContext, Installation};
 pub use sentence::Sentence;
 pub use subject::{SubjectKey, subject_key};
@@ -220,7 +223,7 @@ impl Guardrails {
         }
         match document {
             Ok(document) => {
-                plan_rules::check(document, policy, &mut findings);
+                plan_rules::check(document, policy, context.applied_exec_blocks, &mut findings);
                 plangate_resources::check(document, policy, context, &mut findings);
                 let mut policies = ResolvedPolicies::of(document, projection);
                 if policy.allow_release_replacements {
@@ -232,6 +235,7 @@ impl Guardrails {
                 default_region::check(document, &mut findings);
                 terragrunt_role::check(document, context.workspace_account.as_deref(), &mut findings);
                 permissions::check(document, &mut findings);
+                frozen_values::check(document, &mut findings);
                 let redactions = policy.withhold().unwrap_or_default();
                 if let Some(projection) = projection {
                     objects::check(

@@ -2,6 +2,7 @@
 //!
 //! The plan phase records the policies of the roles in the plan document, so this needs no network (`R30`).
 
+mod later_plans;
 mod needs;
 #[cfg(test)]
 mod tests;
@@ -17,6 +18,7 @@ use crate::access::{AllowedActions, StepBudget};
 use crate::description::Description;
 use crate::sentence::{Sentence, say};
 
+pub use later_plans::plan_roles_to_check;
 pub(crate) use needs::digest_lines;
 
 /// Lists the roles whose policies the preflight needs: ARNs, [`WORKSPACE_ROLE`], and `None` if a change has an unknown role.
@@ -61,6 +63,7 @@ pub(crate) fn check(document: &PlanDocument<'_>, findings: &mut Vec<Finding>) {
     if roles.is_empty() {
         return;
     }
+    later_plans::check(document, findings);
 
     let mut obstacles = BTreeMap::new();
     for row in &document.planned().rows {
@@ -121,7 +124,9 @@ impl Role {
 
 /// Describes a finding of the preflight. That needs no plan.
 pub(crate) fn describe(finding: &FindingRecord) -> Option<Description> {
-    let Detail::MissingPermission(MissingPermission { actions, obstacle }) = finding.detail()? else { return None };
+    let Detail::MissingPermission(MissingPermission { actions, obstacle }) = finding.detail()? else {
+        return later_plans::describe(finding);
+    };
     let remedy = match obstacle {
         PermissionObstacle::NotInApplyPolicies => {
             "Add a policy that allows it to the workspace's parameter `ApplyPolicyArns`"

@@ -3,7 +3,10 @@
 use std::borrow::Cow;
 use std::collections::BTreeSet;
 
+use plangate_base::digest::Digest;
 use plangate_base::pattern::Pattern;
+use plangate_base::types::PlanOptions;
+use plangate_catalog::plan_needs;
 use plangate_findings::{Detail, Finding, Reason};
 use plangate_plan::actions::Actions;
 use plangate_plan::address::block_of_address;
@@ -21,11 +24,17 @@ pub(super) const PROGRAM_TYPES: [&str; 6] =
     ["external", "terraform_remote_state", "shell_script", "local_command", "local_exec", "aws_lambda_invocation"];
 
 /// Adds the findings of these rules.
-pub(super) fn check(document: &PlanDocument<'_>, policy: &Policy, findings: &mut Vec<Finding>) {
+pub(super) fn check(
+    document: &PlanDocument<'_>,
+    policy: &Policy,
+    applied_exec: Option<Digest>,
+    findings: &mut Vec<Finding>,
+) {
     if document.errored() {
         findings.push(Finding::plan(Reason::PlanErrored));
     }
-    check_options(document, findings);
+    findings.extend(document.options().into_iter().flat_map(option_findings));
+    check_not_found(document, findings);
     if destroys_everything(document) {
         findings.push(Finding::plan(Reason::DestroyRequested));
     }
@@ -33,7 +42,7 @@ pub(super) fn check(document: &PlanDocument<'_>, policy: &Policy, findings: &mut
     if ExceededLimit::in_plan(document, policy.limits()).is_some() {
         findings.push(Finding::plan(Reason::ChangeCountExceeded));
     }
-    check_facts(document, policy, findings);
+    check_facts(document, policy, applied_exec, findings);
     if policy.deny_output_changes {
         let changed = document.planned().outputs.iter().filter(|output| !output.actions.is_no_op());
         findings.extend(changed.map(|output| Finding::at(Reason::OutputChanged, output.name.as_ref())));
@@ -43,8 +52,9 @@ pub(super) fn check(document: &PlanDocument<'_>, policy: &Policy, findings: &mut
 }
 
 /// What a proposal asks for, besides its configuration, always needs a person.
-fn check_options(document: &PlanDocument<'_>, findings: &mut Vec<Finding>) {
-    let Some(options) = document.options() else { return };
+#[must_use]
+pub fn option_findings(options: &PlanOptions) -> Vec<Finding> {
+    let mut findings = Vec::new();
     if options.unlock.is_some() {
         findings.push(Finding::plan(Reason::UnlockRequested));
     }
@@ -58,6 +68,15 @@ fn check_options(document: &PlanDocument<'_>, findings: &mut Vec<Finding>) {
         findings.push(Finding::plan(Reason::PartialPlan));
     }
     findings.extend(options.replace.iter().map(|address| Finding::at(Reason::ReplacementRequested, address)));
+    findings
+}
+
+/// An object that was not found needs a person if it leaves the state, or if its type is known to look deleted to a reader.
+fn check_not_found(document: &PlanDocument<'_>, findings: &mut Vec<Finding>) {
+    let missing = document.additions().drift.iter().filter(|row| row.actions == Actions::Delete);
+    let doubtful = missing.filter(|row| plan_needs().to_find(&row.kind).is_some());
+    let rows = drift::vanished(document).into_iter().chain(doubtful);
+    findings.extend(rows.map(|row| Finding::about(Reason::ResourceNotFound, row.object())));
 }
 
 /// Whether no resource of the state is left, whatever the plan creates instead. An excerpt of a plan, which has no state, cannot tell.
@@ -174,7 +193,12 @@ fn is_allowed(patterns: Option<&[Pattern]>, name: Option<&str>) -> bool {
     patterns.is_none_or(|patterns| name.is_some_and(|name| patterns.iter().any(|pattern| pattern.matches(name))))
 }
 
-fn check_facts(document: &PlanDocument<'_>, policy: &Policy, findings: &mut Vec<Finding>) {
+fn check_facts(
+    document: &PlanDocument<'_>,
+    policy: &Policy,
+    applied_exec: Option<Digest>,
+    findings: &mut Vec<Finding>,
+) {
     let (facts, additions) = (document.facts(), document.additions());
     if let Some(section) = facts.not_understood {
         findings.push(Finding::plan(Reason::GuardrailError).attribute(section));
@@ -195,11 +219,17 @@ fn check_facts(document: &PlanDocument<'_>, policy: &Policy, findings: &mut Vec<
         let sources = sources.filter(|block| !is_replaced(block) && !empty.contains(block));
         findings.extend(sources.map(|address| Finding::at(Reason::ProgramExecution, address)));
         let owned = |text: &Option<Cow<'_, str>>| text.as_deref().map(str::to_owned);
+        // The finding stays, because the digest covers neither the program nor the values of variables.
+        let has_same_exec =
+            applied_exec.is_some() && facts.flows.as_ref().and_then(|flows| flows.exec_blocks) == applied_exec;
+        let detail = |path: String| {
+            if has_same_exec && path == "exec" { Detail::UnchangedExec } else { Detail::Attribute(path) }
+        };
         findings.extend(facts.programs.iter().map(|[address, path]| Finding {
             reason: Reason::ProgramExecution,
             address: owned(address),
             deposed: None,
-            detail: owned(path).map(Detail::Attribute),
+            detail: owned(path).map(detail),
         }));
     }
     if policy.deny_program_execution || !has_changes(document) {

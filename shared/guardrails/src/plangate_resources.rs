@@ -1,6 +1,7 @@
 //! Finds changes of resources that plangate itself depends on: those of its installation, and the roles, state and keys of
 //! the workspaces (`R35`).
 
+use plangate_base::digest::Digest;
 use plangate_base::ids::WorkspaceId;
 use plangate_base::pattern::Pattern;
 use plangate_base::record_format::RecordFormat;
@@ -34,6 +35,8 @@ pub struct GuardContext {
     pub provider_findings: Vec<Finding>,
     /// The findings that follow from what the workspace runs at present.
     pub history_findings: Vec<Finding>,
+    /// The digest of the providers' `exec` blocks in the last applied run.
+    pub applied_exec_blocks: Option<Digest>,
 }
 
 /// How the guardrails recognize the resources of a plangate installation.

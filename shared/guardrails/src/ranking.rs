@@ -27,7 +27,8 @@ pub(crate) fn ranks(
         let own = (if hidden.is_guessed_credential(one.finding) { Severity::Medium } else { severity }, position);
         let Some(subject) = one.finding.object() else { return own };
 
-        let is_drift = one.finding.reason == Reason::DriftPresent.code();
+        let is_drift =
+            matches!(Reason::of_code(&one.finding.reason), Some(Reason::DriftPresent | Reason::ResourceNotFound));
         // One finding is enough to show a consequence.
         let effect = effects.remove(&(subject, is_drift)).filter(|_| one.finding.detail() != Some(Detail::AccessStays));
         let of_hidden = hidden.severity_of_drift(subject.0).filter(|_| is_drift);

@@ -537,7 +537,7 @@ fn a_changed_table_changes_the_digest_of_the_rule_set() {
     let in_code = Guardrails::rules_in_code();
     assert_eq!(
         Digest::of(in_code.as_bytes()).to_string(),
-        "sha256:9bbe55f338e7411ab9dc05a148c1a6e2f762824ea60ed3f9a7aa8115e793b9fa"
+        "sha256:cbb6e2fb4f3c6fa342722d1c3c50fa410da7754e663177e76017b50214181e2e"
     );
 
     let rules = Guardrails::rule_set();

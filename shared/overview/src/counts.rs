@@ -61,6 +61,7 @@ impl Overview {
         for (count, words) in [
             (self.imports, tense.choose("to import", "imported")),
             (self.resources(Effect::Forget).count(), tense.choose("to forget", "forgotten")),
+            (self.vanished, "not found"),
             (self.resources(Effect::Unknown).count(), "with unknown actions"),
             (self.moves, tense.choose("only to move", "only moved")),
         ] {
@@ -98,6 +99,7 @@ pub fn summary(view: &ProjectionView<'_>) -> String {
     let plan = &view.plan;
     let nothing_else = plan.invocations.is_empty()
         && plan.deferred.is_empty()
+        && view.vanished_count() == 0
         && (plan.drift.is_empty() || !plan.options.refresh_only);
     if view.resources.is_empty() && !outputs && nothing_else && !plan.errored {
         return "No changes.".to_owned();
@@ -111,6 +113,7 @@ pub fn summary(view: &ProjectionView<'_>) -> String {
     let invocations = plan.invocations.len();
     for (count, what) in [
         (count(|r| r.actions.forgets()), "to forget"),
+        (view.vanished_count(), "not found"),
         (count(|r| r.details.previous_address.is_some()), "to move"),
         (count(|r| matches!(r.actions, Actions::Unknown(_))), "with unknown actions"),
         (invocations, if invocations == 1 { "provider action to run" } else { "provider actions to run" }),

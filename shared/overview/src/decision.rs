@@ -19,6 +19,7 @@ use plangate_records::run::provenance::PullRequestSource;
 use plangate_records::run::rollback::UNREVIEWED;
 use plangate_records::run::{CancelRecord, Run};
 
+use crate::configuration_notes;
 use crate::coverage::NOT_COMPARED;
 use crate::fact::{Fact, FactKind, Weight};
 use crate::findings::to_facts;
@@ -54,6 +55,7 @@ pub fn facts(run: &Run, overview: Option<&Overview>, judgement: &Judgement, wait
     facts.extend(run.urgent().map(urgent));
     facts.extend(dangers(run, judgement));
     facts.extend(apply_warnings::facts(run));
+    facts.extend(configuration_notes::facts(run));
     facts.extend(run.guardrails.iter().flat_map(|outcome| Fact::from_rule_warnings(&outcome.rule_warnings)));
     facts.extend(run.cancel.as_ref().filter(|_| run.outdated().is_none()).map(canceled));
     facts.extend(interruption(run));

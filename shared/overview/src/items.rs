@@ -47,6 +47,7 @@ pub(crate) fn from_plan(plan: &ProjectionView<'_>, overview: &Overview, findings
         unchecked: _,
         imports: _,
         moves: _,
+        vanished: _,
     } = overview;
 
     let mut items = Vec::from_iter(notes.iter().cloned().map(Item::Note));

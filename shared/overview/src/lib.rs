@@ -17,6 +17,7 @@
 
 mod apply_warnings;
 mod compare;
+mod configuration_notes;
 mod counts;
 mod coverage;
 mod decision;
@@ -135,6 +136,7 @@ impl Overview {
             counts: counts::change_counts(view),
             imports: view.resources.iter().filter(|one| one.details.import.is_some()).count(),
             moves: view.resources.iter().filter(|one| one.actions.is_no_op() && one.details.import.is_none()).count(),
+            vanished: view.vanished_count(),
             notes: notes::before(plan),
             invocations: plan.invocations.iter().map(notes::invocation).collect(),
             groups,

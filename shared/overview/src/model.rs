@@ -246,6 +246,8 @@ pub struct Overview {
     pub imports: usize,
     /// The number of resources that are only moved.
     pub moves: usize,
+    /// The number of resources that leave the state only because the refresh did not find them.
+    pub vanished: usize,
     /// What a reader must know before the changes, one sentence or two each.
     pub notes: Vec<String>,
     /// Actions of providers.

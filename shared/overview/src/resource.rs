@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet, HashSet};
 
 use plangate_base::display::inert;
 use plangate_base::parallel;
+use plangate_catalog::plan_needs;
 use plangate_findings::FindingRecord;
 use plangate_guardrails::policy_preview::PolicyPreview;
 use plangate_guardrails::revisions::reads_as_revision;
@@ -101,7 +102,11 @@ fn old_id(resource: &Resource) -> Option<Line> {
 
 /// A resource that was changed outside. The projection has only its changed parts, which make no whole elements.
 pub(super) fn drifted(resource: &ResourceChange<'_, Value<'_>>) -> Resource {
-    read(resource, &resource.with_placeholders().attributes, by_path)
+    let mut drifted = read(resource, &resource.with_placeholders().attributes, by_path);
+    if resource.actions == Actions::Delete && plan_needs().may_hide_denial(&resource.kind) {
+        drifted.heading.reason = Some("not found: it was deleted, or plans are not allowed to read it".to_owned());
+    }
+    drifted
 }
 
 /// The heading of a replacement that is a new revision. No attribute of it can change in place, so that is no reason to give.

@@ -134,7 +134,8 @@ impl Writer<'_> {
             self.out.push_str("Changed outside of the configuration:\n");
             for group in &overview.drift {
                 let addresses = addresses(&group.members).join(", ");
-                let _ = writeln!(self.out, "  {addresses}");
+                let doubt = group.reason.as_ref().map(|reason| format!(" ({reason})")).unwrap_or_default();
+                let _ = writeln!(self.out, "  {addresses}{doubt}");
                 self.lines(&group.lines, 7);
             }
             self.out.push('\n');

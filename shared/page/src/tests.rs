@@ -93,6 +93,7 @@ fn hostile() -> Overview {
         unchanged: 1,
     };
     Overview {
+        vanished: 0,
         summary: text(),
         notes: vec![text()],
         invocations: vec![Invocation { title: text(), lines: lines.clone() }],

@@ -4,9 +4,9 @@ use std::cell::LazyCell;
 use std::collections::BTreeMap;
 
 use crate::document::{OutputRow, PlanDocument, Row};
-use crate::drift::is_reading;
 use crate::drift::notation::normalized;
 use crate::drift::siblings::Siblings;
+use crate::drift::{is_reading, vanished};
 use crate::value::Value;
 
 /// Whether `other` has each change of `plan`. It can have more.
@@ -64,7 +64,7 @@ pub fn unmatched_changes(
 /// The objects whose entries in the state the apply changes, by address and deposed key.
 fn changed_rows<'p, 'd>(plan: &'p PlanDocument<'d>) -> BTreeMap<(&'p str, Option<&'p str>), &'p Row<'d>> {
     let only_refreshes = plan.options().is_some_and(|options| options.refresh_only);
-    let refreshed = plan.additions().drift.iter().filter(|_| only_refreshes);
+    let refreshed = if only_refreshes { plan.additions().drift.iter().collect() } else { vanished(plan) };
     let rows = plan.planned().rows.iter().chain(refreshed);
     rows.filter(|row| !row.is_unchanged() && !row.actions.only_reads()).map(|row| (row.object(), row)).collect()
 }

@@ -10,6 +10,8 @@ mod completing;
 mod configuration;
 mod details;
 mod facts;
+mod flows;
+pub mod forgetting;
 mod former_secrets;
 mod marking;
 mod new_attributes;
@@ -24,11 +26,13 @@ mod sources;
 use std::collections::{BTreeSet, HashSet};
 use std::fmt;
 
+use plangate_base::digest::Digest;
 use plangate_base::types::{PlanExit, PlanOptions};
 use serde::Serialize;
 
 use crate::actions::Actions;
 use crate::address::is_managed;
+use crate::drift;
 use crate::json::{JsonKind, ReadError, ReadResult, Reader};
 use crate::provider_target::account_of;
 use crate::setup::PlanSetup;
@@ -39,11 +43,12 @@ pub use additions::{Additions, Invocation};
 pub use details::{Import, RowDetails};
 pub(crate) use facts::GuardFacts;
 pub use facts::PROGRAMS_SECTION;
+pub use flows::{FLOWS_SECTION, Flows, ProviderInput, VolatileArgument};
 pub use former_secrets::{FORMER_SECTION, FormerSecrets, RemoteOutputs};
 pub use new_attributes::{NEW_ATTRIBUTES_SECTION, NewAttributes};
 pub use origin::{ORIGIN_SECTION, PlanOrigin};
 pub use origin::{ReadOrigin, Variable};
-pub use permissions::{PERMISSIONS_SECTION, RolePolicies, WORKSPACE_ROLE};
+pub use permissions::{PERMISSIONS_SECTION, PLAN_ROLE_PREFIX, RolePolicies, WORKSPACE_ROLE};
 pub use predictions::{
     CompletedObjects, HOLE_BRACKETS, OWN_ACCOUNT, OWN_ACCOUNT_HOLE, PREDICTIONS_SECTION, Prediction, PredictionLimit,
     Predictions, REGION_HOLE, Secrecy,
@@ -330,6 +335,11 @@ impl<'a> PlanDocument<'a> {
         self.facts.programs.extend(programs.into_iter().map(|one| [Some(one.address.into()), Some(one.path.into())]));
     }
 
+    /// Sets what the files of the configuration tell about the sources of values.
+    pub fn set_flows(&mut self, flows: Flows) {
+        self.facts.flows = Some(flows);
+    }
+
     /// The attributes that the stored state lacks, if the runner recorded them.
     pub const fn new_attributes(&self) -> Option<&NewAttributes> {
         self.new_attributes.as_ref()
@@ -408,10 +418,13 @@ impl<'a> PlanDocument<'a> {
             return Err(DocumentError::Errored);
         }
         let only_reads = || self.planned.rows.iter().any(|row| row.actions.only_reads());
+        // An object that was not found may only be unreadable, so a person has to see that it leaves the state.
+        let without_changes =
+            || Ok(if drift::vanished(self).is_empty() { PlanOutcome::NoChanges } else { PlanOutcome::Changes });
         match (self.has_changes(), exit) {
             (true, PlanExit::Changes) => Ok(PlanOutcome::Changes),
-            (false, PlanExit::NoChanges) => Ok(PlanOutcome::NoChanges),
-            (false, PlanExit::Changes) if only_reads() || self.only_refreshes() => Ok(PlanOutcome::NoChanges),
+            (false, PlanExit::NoChanges) => without_changes(),
+            (false, PlanExit::Changes) if only_reads() || self.only_refreshes() => without_changes(),
             _ => Err(DocumentError::Inconsistent),
         }
     }
@@ -431,6 +444,12 @@ impl<'a> PlanDocument<'a> {
     #[must_use]
     pub fn is_partial(&self) -> bool {
         self.options().is_some_and(PlanOptions::is_partial)
+    }
+
+    /// The digest of the providers' `exec` blocks, if there are any.
+    #[must_use]
+    pub fn exec_blocks(&self) -> Option<Digest> {
+        self.facts.flows.as_ref()?.exec_blocks
     }
 
     /// Whether the state has a managed resource for which the plan has no row.

@@ -42,10 +42,36 @@ pub struct Drifted<'m, 'd> {
 
 /// The drift of a plan, in the order of its document.
 pub fn of<'m, 'd>(document: &'m PlanDocument<'d>) -> Vec<Drifted<'m, 'd>> {
-    // Each run starts without the files that an earlier apply wrote.
-    let is_missing_file =
-        |row: &Row<'_>| row.actions == Actions::Delete && matches!(&*row.kind, "local_file" | "local_sensitive_file");
     with_missing_files(document).into_iter().filter(|one| !is_missing_file(one.row)).collect()
+}
+
+/// The objects that leave the state only because the refresh did not find them. The engines count that as no change.
+pub fn vanished<'m, 'd>(document: &'m PlanDocument<'d>) -> Vec<&'m Row<'d>> {
+    let drift = document.additions().drift.iter();
+    let mut missing = Vec::from_iter(drift.filter(|row| row.actions == Actions::Delete && !is_missing_file(row)));
+    if !missing.is_empty() {
+        let changed = document.planned().rows.iter().filter(|row| !row.actions.is_no_op());
+        let changed = BTreeSet::from_iter(changed.map(Row::object));
+        missing.retain(|row| !changed.contains(&row.object()));
+    }
+    missing
+}
+
+/// Each run starts without the files that an earlier apply wrote.
+fn is_missing_file(row: &Row<'_>) -> bool {
+    row.actions == Actions::Delete && is_local_file(&row.kind)
+}
+
+/// Whether objects of this type are files on the runner.
+#[must_use]
+pub fn is_local_file(kind: &str) -> bool {
+    matches!(kind, "local_file" | "local_sensitive_file")
+}
+
+/// Whether two values differ at most in their notation, such as null and an empty list.
+#[must_use]
+pub fn is_same_value(one: &Value<'_>, other: &Value<'_>) -> bool {
+    normalized(one) == normalized(other)
 }
 
 /// The drift by rules 4, in which a missing local file counts.

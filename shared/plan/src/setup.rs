@@ -41,6 +41,9 @@ pub struct PlanSetup {
     /// Whether the root module has neither a `backend` nor a `cloud` block.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub lacks_backend: bool,
+    /// Present if a version file asks for another engine than the one that planned.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub requested_engine: Option<RequestedEngine>,
     /// Present if the configuration can read any file of its repository.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub repository_files: Option<RepositoryFiles>,
@@ -74,6 +77,35 @@ impl RepositoryFiles {
             Self::Included { configuration } => Some(configuration),
             Self::Omitted => None,
         }
+    }
+}
+
+/// The engine in a file of a version manager, such as `.opentofu-version`. It is the proposer's claim, and selects nothing.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+#[schemars(inline)]
+pub struct RequestedEngine {
+    /// `opentofu` or `terraform`.
+    pub name: String,
+    /// An exact version, or its beginning, such as `1.12`.
+    pub version: String,
+    /// The path of the file in the repository.
+    pub file: String,
+}
+
+impl RequestedEngine {
+    /// Whether the engine with this name and version is the requested one.
+    #[must_use]
+    pub fn is_met_by(&self, name: &str, version: &str) -> bool {
+        let rest = version.strip_prefix(self.version.as_str());
+        self.name == name && rest.is_some_and(|rest| rest.is_empty() || rest.starts_with('.'))
+    }
+
+    /// Whether it is small, and has only what such a file can say.
+    #[must_use]
+    pub fn is_valid(&self) -> bool {
+        let is_version = self.version.len() <= 32 && self.version.split('.').all(|part| part.parse::<u32>().is_ok());
+        is_version && matches!(self.name.as_str(), "opentofu" | "terraform") && self.file.len() <= 512
     }
 }
 
@@ -128,6 +160,7 @@ impl PlanSetup {
         self.providers.len() <= 100
             && self.warnings.places.len() <= EngineWarnings::PLACES
             && texts.map(String::len).sum::<usize>() <= 16 * 1024
+            && self.requested_engine.as_ref().is_none_or(RequestedEngine::is_valid)
             && self.top_folder.as_deref().is_none_or(is_folder_name)
     }
 

@@ -78,6 +78,7 @@ const fn is_about_the_plan(reason: Reason) -> bool {
                 | Reason::EngineChanged
                 | Reason::StateMayExist
                 | Reason::RefreshOnly
+                | Reason::RefreshSkipped
                 | Reason::PartialPlan
                 | Reason::CheckFailed
                 | Reason::UnlockRequested

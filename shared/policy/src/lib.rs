@@ -2,6 +2,7 @@
 //!
 //! This crate reads no plan's values. `guardrails` compares a plan with a [`Policy`].
 
+mod address_patterns;
 pub mod apply_hours;
 mod approval_rules;
 mod dead_entries;
@@ -15,6 +16,7 @@ mod toggles;
 mod trial;
 mod type_patterns;
 
+pub use address_patterns::useless_address;
 pub use approval_rules::ApprovalRule;
 pub use dead_entries::never_applies;
 pub use forbid_entry::{ForbidEntry, ForbidMode};

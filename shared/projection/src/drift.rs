@@ -12,7 +12,7 @@ use plangate_secrets::change::is_leaf;
 use plangate_secrets::change::outline::{Outline, owned};
 use plangate_secrets::free_text::{TextOmitter, has_omission};
 
-use crate::changes::{Attribute, ResourceChange, Shown};
+use crate::changes::{Attribute, OutputChange, ResourceChange, Shown};
 
 /// A value, and the same with placeholders.
 type Side<'m, 'o, 'd> = Option<(&'m Value<'d>, &'o Value<'d>)>;
@@ -40,6 +40,29 @@ pub(super) fn omit_free_text<'m, 'd>(
     }
     out.sort_unstable_by(|one, other| key_order(&one.path, &other.path));
     out
+}
+
+/// Puts placeholders in place of the free text of a plan that has shown all its drift.
+pub(super) fn keep_public_forms<'a>(
+    drift: &mut [ResourceChange<'a, Value<'a>>],
+    outputs: &mut [OutputChange<'a, Value<'a>>],
+) {
+    let mut omitter = TextOmitter::default();
+    let mut values = Vec::new();
+    for attribute in drift.iter_mut().flat_map(|resource| &mut resource.attributes) {
+        if let Some(Outline { before, after }) = attribute.outline.as_deref_mut() {
+            [before, after].into_iter().flatten().for_each(|side| *side = omitter.omit(side));
+        }
+        values.extend(attribute.before.iter_mut().chain(&mut attribute.after));
+    }
+    for output in outputs {
+        values.extend(output.before.iter_mut().chain([&mut output.after]));
+    }
+    for shown in values {
+        if let Shown::Known(value) = shown {
+            *value = omitter.omit(value);
+        }
+    }
 }
 
 /// Descends to the omitted texts, so that all that stands beside them stays known.

@@ -1,9 +1,11 @@
 //! Reads a projection back from its bytes, strictly. The command line, the chat and the reviewer use it.
 
 use std::borrow::Cow;
+use std::collections::BTreeSet;
 
 use plangate_base::types::{Counts, PlanOptions};
 use plangate_plan::actions::Actions;
+use plangate_plan::drift::is_local_file;
 use plangate_plan::json::{ReadError, ReadResult, Reader};
 use plangate_plan::value::Value;
 use plangate_secrets::change::outline::{self, Outline, SUFFIX};
@@ -14,7 +16,7 @@ use crate::changes::{
     Shown, VariableValue, count,
 };
 use crate::redacted_changes::RedactedChanges;
-use crate::{origins, users, write};
+use crate::{drift, origins, users, write};
 
 /// The bytes are not a projection.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -161,6 +163,16 @@ impl<'a> ProjectionView<'a> {
         }
     }
 
+    /// The view for places without sign-in. A refresh-only plan has all drift, also text that the engine has never had a reason
+    /// to mark, so only its public forms stay.
+    #[must_use]
+    pub fn for_public(mut self) -> Self {
+        if self.plan.options.refresh_only {
+            drift::keep_public_forms(&mut self.plan.drift, &mut self.outputs);
+        }
+        self
+    }
+
     fn to_bytes(
         &self,
         plan: &PlanWide<'a, Value<'a>>,
@@ -201,6 +213,20 @@ impl<'a> ProjectionView<'a> {
         out
     }
 
+    /// The number of objects that leave the state only because the refresh did not find them.
+    #[must_use]
+    pub fn vanished_count(&self) -> usize {
+        let missing = self.plan.drift.iter().filter(|one| one.actions == Actions::Delete && !is_local_file(&one.kind));
+        let mut addresses = BTreeSet::from_iter(missing.map(|one| one.address.as_ref()));
+        if !addresses.is_empty() {
+            for changed in self.resources.iter().filter(|one| !one.actions.is_no_op() && one.details.deposed.is_none())
+            {
+                addresses.remove(changed.address.as_ref());
+            }
+        }
+        addresses.len()
+    }
+
     /// Whether the apply does something that format 1 leaves out.
     #[must_use]
     pub fn exceeds_format_1(&self) -> bool {
@@ -208,7 +234,7 @@ impl<'a> ProjectionView<'a> {
             resource.details.import.is_some() || resource.details.previous_address.is_some()
         };
 
-        let writes_drift = self.plan.options.refresh_only && !self.plan.drift.is_empty();
+        let writes_drift = (self.plan.options.refresh_only && !self.plan.drift.is_empty()) || self.vanished_count() > 0;
         // The outlines of a deleted object add nothing to its deletion.
         let kept = self.resources.iter().filter(|resource| resource.actions != Actions::Delete);
         let mut outlines = kept.flat_map(|resource| &resource.attributes).filter_map(|one| one.outline.as_deref());

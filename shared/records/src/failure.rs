@@ -1,6 +1,7 @@
 //! The reasons for which a run can fail, with stable codes.
 
 use plangate_base::coded_enum;
+use plangate_base::record_format::Feature;
 use schemars::JsonSchema;
 
 /// How the detail of a failure says that somebody has stopped the task. This is a part of the protocol with runners of every release,
@@ -38,6 +39,14 @@ coded_enum! {
         ProviderTooOld = "provider-too-old" =>
             "use the newer provider version in the configuration and its lock file. To roll back, revert the commit but \
              keep the newer provider, and propose that",
+        /// A resource could not be refreshed.
+        RefreshFailed = "refresh-failed" =>
+            "let plans reach the resource again, or forget it if it is gone for good. To forget it, replace its block with a \
+             `removed` block, and change nothing else (docs/guides/drift.md#forget-a-resource-that-cannot-be-refreshed)",
+        /// The configuration's `required_version` excludes the workspace's engine.
+        EngineExcluded = "engine-excluded" =>
+            "have an administrator add that version to `image.engines` in `deploy.json`, and set it as the workspace's \
+             `engine`. Then run `plangate-install`, and plan again (docs/guides/workspaces.md#upgrade-opentofu-or-terraform)",
         /// The runner refused the plan, or the plan exceeds one of its limits.
         Refused = "refused" => "plangate's runner refused this plan: change what the message names, and propose the result",
     }
@@ -48,6 +57,16 @@ impl FailureCause {
     #[must_use]
     pub const fn next_step(self) -> &'static str {
         self.value()
+    }
+
+    /// What a record format must allow to store it.
+    #[must_use]
+    pub const fn feature(self) -> Feature {
+        match self {
+            Self::RefreshFailed => Feature::Refreshes,
+            Self::EngineExcluded => Feature::ConfigurationNotes,
+            _ => Feature::FailureCauses,
+        }
     }
 
     /// Whether proposing the same files again can help. After the time limit, it would destroy what was half created.

@@ -6,6 +6,7 @@ pub mod approval_rights;
 pub mod approvers;
 pub mod batch;
 pub mod change_counts;
+pub mod configuration_notes;
 pub mod confirmation;
 mod decision;
 pub mod drift;
@@ -51,6 +52,7 @@ use crate::protocol::approvers::ApproversSummary;
 use crate::protocol::receipt::{Isolation, PhaseFailure, StateLockEvidence};
 use crate::review::ReviewRecord;
 use crate::run::apply_warnings::ApplyWarnings;
+use crate::run::configuration_notes::ConfigurationNotes;
 pub use crate::run::decision::{Actor, Agreement, Choice, DecisionRecord, Surface};
 use crate::run::drift::DriftStatus;
 use crate::run::lifecycle::{Status, TransitionError};
@@ -251,6 +253,9 @@ pub struct PlanRecord {
     /// would.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub expires_with: Option<String>,
+    /// Whether the plan was made without a refresh. It then only forgets resources whose refresh fails.
+    #[serde(skip_serializing_if = "std::ops::Not::not", default)]
+    pub refresh_skipped: bool,
 }
 
 /// What is known of a plan phase that failed, from its receipt.
@@ -414,6 +419,9 @@ pub struct Run {
     /// What could interrupt the apply, besides the findings. Absent before record format 6.
     #[serde(skip_serializing_if = "ApplyWarnings::is_empty", default)]
     pub apply_warnings: Box<ApplyWarnings>,
+    /// What the files of the configuration tell besides the plan. Absent before record format 8.
+    #[serde(skip_serializing_if = "ConfigurationNotes::is_empty", default)]
+    pub configuration_notes: Box<ConfigurationNotes>,
     /// Where the resources of the findings are written. Absent before record format 6.
     #[serde(skip_serializing_if = "SourceLines::is_empty", default)]
     pub source_lines: SourceLines,
@@ -609,10 +617,22 @@ impl Run {
         matches!(self.status, Status::Applied | Status::NoChanges) && !self.options.is_partial()
     }
 
+    /// Whether the run has succeeded, and was neither a refresh nor the end of everything.
+    #[must_use]
+    pub const fn has_delivered(&self) -> bool {
+        self.has_succeeded() && self.options.applies_configuration()
+    }
+
     /// Whether the run was applied, and its plan was not partial.
     #[must_use]
     pub fn was_fully_applied(&self) -> bool {
         self.status == Status::Applied && !self.options.is_partial()
+    }
+
+    /// Whether its plan was made without a refresh. Such a run says nothing about the infrastructure.
+    #[must_use]
+    pub fn has_skipped_refresh(&self) -> bool {
+        self.plan.as_ref().is_some_and(|plan| plan.refresh_skipped)
     }
 
     /// The recorded findings of the guardrails.

@@ -57,6 +57,8 @@ pub(crate) struct Analysis {
     pub(crate) programs: BTreeMap<Option<String>, Place>,
     /// Whether a program or a provider can read files that the configuration does not name.
     pub(crate) has_unpredictable_reads: bool,
+    /// The blocks with `count = 0`, by the number of their module and their address.
+    switched_off: BTreeSet<(usize, String)>,
     /// Why a module could not be read. It counts as empty.
     pub(crate) error: Option<BundleError>,
 }
@@ -118,9 +120,11 @@ impl Analysis {
         let renders = |part: &Expression| matches!(part, Expression::Call(call) if call.name == "templatestring");
         let renders_strings = by_folder.values().any(|definition| definition.find(renders).is_some());
         for (number, instance) in modules.instances.iter().enumerate() {
-            for (address, blocks) in
-                instance.definition.blocks.iter().filter(|(address, _)| !modules.is_switched_off(number, address))
-            {
+            for (address, blocks) in &instance.definition.blocks {
+                if modules.is_switched_off(number, address) {
+                    found.switched_off.insert((number, address.clone()));
+                    continue;
+                }
                 let Some(scope) = modules.scope(number, address) else { continue };
                 let is_absent = address.strip_prefix("module.").is_some_and(|name| !instance.called.contains_key(name));
                 for (file, block) in blocks {
@@ -158,6 +162,31 @@ impl Analysis {
             }
         }
         Self { modules: modules.instances, ..found }
+    }
+
+    /// The blocks that are not known to have no instance, each with the prefix of its address and its file.
+    pub(crate) fn active_blocks(&self) -> Vec<(String, &str, &Block)> {
+        let is_on = |number: usize, address: &String| !self.switched_off.contains(&(number, address.clone()));
+        // A module comes after its caller, and has no prefix if its call is switched off.
+        let mut prefixes: Vec<Option<String>> = Vec::new();
+        let mut active = Vec::new();
+        for (number, module) in self.modules.iter().enumerate() {
+            let prefix = match &module.caller {
+                None => Some(String::new()),
+                Some((caller, call)) if is_on(*caller, call) => {
+                    prefixes.get(*caller).cloned().flatten().map(|outer| format!("{outer}{call}."))
+                }
+                Some(_) => None,
+            };
+            if let Some(prefix) = &prefix {
+                let blocks = module.definition.blocks.iter().filter(|(address, _)| is_on(number, address));
+                active.extend(
+                    blocks.flat_map(|(_, all)| all).map(|(file, block)| (prefix.clone(), file.as_str(), block)),
+                );
+            }
+            prefixes.push(prefix);
+        }
+        active
     }
 }
 

@@ -9,11 +9,12 @@ use crate::analysis::listings::Listings;
 use crate::analysis::reads::{Access, Analysis};
 use crate::building::dialects::dialects;
 use crate::building::ignore::IgnoreFile;
-use crate::building::obstacles::{Obstacle, Remedy, obstacles, provider_of, with_further_files};
+use crate::building::obstacles::{Obstacle, Remedy, obstacles, provider_of, with_downloaded, with_further_files};
 use crate::building::placeholders::require_read_files;
 use crate::building::repository::{Gathered, gather, missing_module};
 use crate::building::scan::{Rules, scan};
-use crate::configuration::check::walk;
+use crate::configuration::check::{join, walk};
+use crate::configuration::manifest::{CAPTURED_MANIFEST, Captured, EngineManifest, Installed, package};
 use crate::configuration::values;
 use crate::content::tree::Layout;
 use crate::{BundleError, CapturedModules, Dialect, LOCK_FILE_NAME, Limits, Source, Value};
@@ -37,11 +38,15 @@ pub struct UnitSummary<'a> {
     pub secret_reason: &'a dyn Fn(&str, &Block) -> Option<String>,
 }
 
-/// The obstacles of a folder and its local modules, those that block first. For a folder that can be a Terragrunt
+/// The obstacles of a folder, its local modules and those that the engine has downloaded there, those that block first. For a folder that can be a Terragrunt
 /// unit, call `plangate_terragrunt::examine`.
 #[must_use]
 pub fn examine_plain(source: &Source, limits: &Limits) -> Vec<Obstacle> {
     let mut found = examine_folder(source, limits);
+    let downloaded = downloaded_modules(source);
+    if !downloaded.is_empty() {
+        found = with_downloaded(found, &analyse_with(&downloaded, source, &given_values(source, limits), limits));
+    }
     found.sort_by_key(|obstacle| !obstacle.blocks);
     found
 }
@@ -232,7 +237,29 @@ fn given_values(source: &Source, limits: &Limits) -> BTreeMap<String, Expression
 }
 
 fn analyse(source: &Source, given: &BTreeMap<String, Expression>, limits: &Limits) -> Analysis {
+    analyse_with(&BTreeMap::new(), source, given, limits)
+}
+
+fn analyse_with(
+    remote: &BTreeMap<String, Captured>,
+    source: &Source,
+    given: &BTreeMap<String, Expression>,
+    limits: &Limits,
+) -> Analysis {
     let tree = source.tree();
     let files = Files { tree: &tree, dialect: Dialect::OpenTofu, is_excluded: &|_| false, limits };
-    Analysis::of(files, &mut Definitions::default(), &BTreeMap::new(), given, true)
+    Analysis::of(files, &mut Definitions::default(), remote, given, true)
+}
+
+/// The remote modules that `init` or `get` has left in the folder, by their keys.
+fn downloaded_modules(source: &Source) -> BTreeMap<String, Captured> {
+    let manifest = std::fs::read(source.planned().join(CAPTURED_MANIFEST)).unwrap_or_default();
+    let installed = serde_json::from_slice::<EngineManifest>(&manifest).unwrap_or_default().modules;
+    let remote = installed.into_iter().filter(|module| package(&module.dir).is_some());
+    let remote = remote.filter_map(|Installed { key, source: written, version, dir }| {
+        let dir = join(source.folder(), &dir)?;
+        let source = written.clone();
+        Some((key.clone(), Captured { key, source, version, dir, written, written_version: None, own_copy: false }))
+    });
+    remote.collect()
 }

@@ -1,5 +1,6 @@
 //! What in a configuration works otherwise in plangate than in a checkout, and what to do about it.
 
+use plangate_catalog::plan_needs::provider_name;
 use plangate_hcl::{Block, Body, Expression};
 use serde::Serialize;
 
@@ -8,6 +9,7 @@ use crate::analysis::definitions::Definition;
 use crate::analysis::modules::Instance;
 use crate::analysis::programs;
 use crate::analysis::reads::{Access, Analysis};
+use crate::building::plan_needs;
 use crate::configuration::check::is_local;
 use crate::configuration::config::reads_own_path;
 use crate::configuration::versions::is_too_old;
@@ -27,6 +29,9 @@ pub struct Obstacle {
     /// The variables that need a value from the workspace. The installer lists those that it does not set.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub variables: Vec<String>,
+    /// The setting that provides what is needed. The installer lists those that a workspace lacks.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub setting: Option<&'static str>,
     #[serde(skip)]
     remedy: Remedy,
 }
@@ -44,7 +49,7 @@ impl Obstacle {
     /// Something to set up. The folder can be proposed without it.
     pub fn note(code: &'static str, place: &str, message: impl Into<String>) -> Self {
         let (place, message) = (place.to_owned(), message.into());
-        Self { code, blocks: false, place, message, variables: Vec::new(), remedy: Remedy::Setting }
+        Self { code, blocks: false, place, message, variables: Vec::new(), setting: None, remedy: Remedy::Setting }
     }
 
     /// Variables to set in the workspace.
@@ -61,6 +66,10 @@ impl Obstacle {
     /// Something that keeps the folder from running.
     pub fn refusal(code: &'static str, remedy: Remedy, place: &str, message: impl Into<String>) -> Self {
         Self { blocks: true, remedy, ..Self::note(code, place, message) }
+    }
+
+    pub(super) fn with_setting(self, setting: Option<&'static str>) -> Self {
+        Self { setting, ..self }
     }
 
     /// The refusal of a bundle.
@@ -111,11 +120,6 @@ const NO_REGION: Kind = setting(
     "the AWS provider has no region, and the runner does not inherit one from your pipeline or profile: set \
      `region`, or `default_region` on the workspace (docs/guides/permissions.md#default-region)",
 );
-const TFE_OUTPUTS: Kind = edit(
-    "tfe-outputs",
-    "`tfe_outputs` would keep reading HCP Terraform, where the outputs are not updated after a migration: use \
-     `terraform_remote_state`, which `plangate repo init` maps to the new workspace",
-);
 const ACCESS_KEY: Kind = edit(
     "aws-credentials",
     "the provider has static access keys, which `aws_roles` cannot replace and which plans would get too: \
@@ -143,16 +147,6 @@ const PROGRAM: Kind = setting(
 pub(super) const PROGRAM_FILES: &str = "scripts on the runner get the repository's tracked files, but no git history. To plan a pull request that \
     changes only a file that a script reads, list that file under `include` in `plangate.yaml`";
 const SCRIPTS: Kind = setting("files", PROGRAM_FILES);
-const EKS_TOKEN: Kind = setting(
-    "eks-token",
-    "a plan expires together with its `aws_eks_cluster_auth` token, which lasts 15 minutes. For more time to \
-     approve, use the ephemeral resource `aws_eks_cluster_auth` instead of the data source",
-);
-const CREDENTIALS: Kind = setting(
-    "provider-credentials",
-    "if this provider needs credentials, set them in the workspace's `environment` \
-     (docs/guides/permissions.md#environment-variables)",
-);
 const LAMBDA_SOURCE: Kind = setting(
     "program",
     "with `source_path`, this module runs `python3`: add Python and the module's build tools to the runner's \
@@ -192,24 +186,6 @@ const OWN_PATH: Kind = setting(
      repository's directory name onward (docs/guides/workspaces.md#use-absolute-paths)",
 );
 
-/// Providers that need no credentials but those of AWS.
-const SELF_SUFFICIENT: [&str; 14] = [
-    "archive",
-    "aws",
-    "awscc",
-    "cloudinit",
-    "dns",
-    "external",
-    "http",
-    "local",
-    "null",
-    "random",
-    "template",
-    "terraform",
-    "time",
-    "tls",
-];
-
 /// The first use of each kind.
 pub(crate) fn obstacles(analyses: &[Analysis]) -> Vec<Obstacle> {
     with_further_files(analyses, &[])
@@ -244,10 +220,23 @@ pub(super) fn with_further_files(analyses: &[Analysis], further: &[(String, Body
             }
         }
     }
+    let first_needs = plan_needs::find(analyses.first(), further);
+    let other_needs = analyses.iter().skip(1).flat_map(|analysis| plan_needs::find(Some(analysis), &[]));
+    first_needs.into_iter().chain(other_needs).for_each(|obstacle| found.push(obstacle));
     if let Some((file, block)) = without_region(analyses.first(), further) {
         found.add(NO_REGION, None, file, block.line);
     }
     found.0.sort_by_key(|obstacle| !obstacle.blocks);
+    found.0
+}
+
+/// Adds what the modules in `analysis` need. It has the downloaded ones, whose files are not for this repository to edit.
+pub(super) fn with_downloaded(known: Vec<Obstacle>, analysis: &Analysis) -> Vec<Obstacle> {
+    let mut found = Found(known);
+    for (name, (file, line)) in &analysis.programs {
+        found.add_program(name.as_deref(), file, *line);
+    }
+    plan_needs::find(Some(analysis), &[]).into_iter().for_each(|obstacle| found.push(obstacle));
     found.0
 }
 
@@ -258,8 +247,12 @@ impl Found {
     fn add(&mut self, kind: Kind, subject: Option<&str>, file: &str, line: usize) {
         let Kind { code, blocks, remedy, message } = kind;
         let message = subject.map_or_else(|| message.to_owned(), |subject| format!("`{subject}`: {message}"));
-        if self.0.iter().all(|known| known.message != message) {
-            self.0.push(Obstacle { blocks, remedy, ..Obstacle::note(code, &format!("{file}:{line}"), message) });
+        self.push(Obstacle { blocks, remedy, ..Obstacle::note(code, &format!("{file}:{line}"), message) });
+    }
+
+    fn push(&mut self, obstacle: Obstacle) {
+        if self.0.iter().all(|known| known.message != obstacle.message) {
+            self.0.push(obstacle);
         }
     }
 
@@ -290,9 +283,6 @@ impl Found {
             for name in analysis.identities.get(&((file.to_owned(), block.line), argument)).into_iter().flatten() {
                 self.add(kind, name.as_deref(), file, line);
             }
-        }
-        if let Some(name) = provider_of(block).filter(|name| !SELF_SUFFICIENT.contains(name)) {
-            self.add(CREDENTIALS, Some(name), file, block.line);
         }
     }
 }
@@ -353,7 +343,7 @@ fn is_file_for_others(block: &Block, module: &Definition) -> bool {
 /// The provider that a block configures or uses.
 pub(super) fn provider_of(block: &Block) -> Option<&str> {
     match block.kind.as_str() {
-        "provider" | "resource" | "data" | "ephemeral" => block.label()?.split('_').next(),
+        "provider" | "resource" | "data" | "ephemeral" => block.label().map(provider_name),
         _ => None,
     }
 }
@@ -382,8 +372,6 @@ fn of_block(block: &Block) -> Vec<Option<(Kind, usize)>> {
             ]
         }
         ("data", "terraform_remote_state") => vec![Some((REMOTE_STATE, block.line))],
-        ("data" | "ephemeral", "tfe_outputs") => vec![Some((TFE_OUTPUTS, block.line))],
-        ("data", "aws_eks_cluster_auth") => vec![Some((EKS_TOKEN, block.line))],
         ("module", _) if text("source").is_some_and(|source| source.contains("terraform-aws-modules/")) => {
             let builds_image = text("source").is_some_and(|source| source.contains("/modules/docker-build"));
             if builds_image || block.body.value("build_in_docker") == Some(&Expression::Bool(true)) {
@@ -391,7 +379,6 @@ fn of_block(block: &Block) -> Vec<Option<(Kind, usize)>> {
             }
             vec![has("source_path", LAMBDA_SOURCE)]
         }
-        ("resource", "docker_image" | "docker_tag" | "docker_container") => vec![Some((DOCKER, block.line))],
         ("terraform", _) => vec![
             has("required_version", OLD_ENGINE).filter(|_| text("required_version").is_some_and(is_too_old)),
             block.body.blocks_of("encryption").find_map(|inner| Some((PLAN_ENCRYPTION, line_of(inner, "plan")?))),

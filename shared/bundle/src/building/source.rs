@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 use std::sync::{Arc, OnceLock};
 use std::{fs, io};
 
-use plangate_plan::setup::is_folder_name;
+use plangate_plan::setup::{RequestedEngine, is_folder_name};
 use plangate_records::config::repository::RepositorySettings;
 use tempfile::TempDir;
 
@@ -44,6 +44,8 @@ pub struct Source {
     /// The values in the workspace's document.
     fixed: BTreeMap<String, serde_json::Value>,
     pub(super) top_folder: Option<String>,
+    /// The engines that its version files ask for.
+    pub(super) requested_engines: Vec<RequestedEngine>,
     checkout: Arc<OnceLock<Checkout>>,
     settings: Arc<RepositorySettings>,
     environment: Environment,
@@ -92,6 +94,7 @@ impl Source {
             changed: BTreeMap::new(),
             fixed: BTreeMap::new(),
             top_folder: None,
+            requested_engines: Vec::new(),
             checkout: Arc::default(),
             settings: Arc::default(),
             environment: Environment::default(),
@@ -190,6 +193,13 @@ impl Source {
     /// Returns the path of `name` in the folder to plan, relative to the top.
     pub fn in_folder(&self, name: &str) -> String {
         self.tree().in_planned(name)
+    }
+
+    /// The same folder, with the engines that `read` finds for it. That gets the top and the folder in the checkout.
+    #[must_use]
+    pub fn with_requested_engines(self, read: impl FnOnce(&Path, &str) -> Vec<RequestedEngine>) -> Self {
+        let requested_engines = read(&self.unrendered().top, &self.unrendered().folder);
+        Self { requested_engines, ..self }
     }
 
     /// Another folder of the same repository.

@@ -7,6 +7,10 @@ use std::os::unix::ffi::OsStrExt as _;
 use std::os::unix::fs::{DirBuilderExt as _, OpenOptionsExt as _};
 use std::path::Path;
 
+use plangate_plan::setup::RequestedEngine;
+use plangate_records::config::workspace::Engine;
+
+use crate::configuration::engine_request;
 use crate::content::names::{UNIT_NOTES, printable};
 use crate::{BundleError, CheckedConfiguration, Dialect, VerifiedBundle};
 
@@ -36,6 +40,12 @@ impl VerifiedBundle {
         DirBuilder::new().mode(0o700).create(&modules).map_err(BundleError::io("create", &modules))?;
         write_new(&modules.join("modules.json"), configuration.module_manifest())?;
         Ok(configuration)
+    }
+
+    /// What the version files of the repository ask for, unless `engine` is that.
+    #[must_use]
+    pub fn unmet_engine_request(&self, engine: &Engine) -> Option<RequestedEngine> {
+        engine_request::unmet(engine_request::read(&self.tree, &self.limits), engine)
     }
 }
 

@@ -19,8 +19,13 @@ pub(super) fn write(sections: &[Section<'_>], room: usize) -> String {
     let notes = sections
         .iter()
         .flat_map(|section| section.notes.iter().map(|note| ("⚠️ ", sentences(&truncate(note, TEXT)), section.name)));
+    // Any other run has this among its facts.
+    let without_changes = sections.iter().filter_map(|section| {
+        let run = Some(&section.view()?.run).filter(|run| run.status == Status::NoChanges)?;
+        Some(("⚠️ ", format!("{}.", sentences(&run.engine_notice()?)), section.name))
+    });
     let results = sections.iter().filter_map(|section| Some(("", result(section)?, section.name)));
-    for (sign, text, name) in errors.chain(notes).chain(results) {
+    for (sign, text, name) in errors.chain(notes).chain(without_changes).chain(results) {
         match lines.iter_mut().find(|(_, known, _)| *known == text) {
             Some((.., names)) => names.push(name),
             None => lines.push((sign, text, vec![name])),

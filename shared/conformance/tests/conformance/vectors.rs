@@ -46,7 +46,7 @@ fn every_reason_has_a_case_that_gives_it() {
     for reason in Reason::ALL.iter().filter(|reason| {
         !reason.is_broken_condition()
             && !matches!(reason, Reason::Rollback | Reason::StoppedChange | Reason::MadeCurrent | Reason::OutputRemoved)
-            && !matches!(reason, Reason::EngineChanged | Reason::StateMayExist)
+            && !matches!(reason, Reason::EngineChanged | Reason::StateMayExist | Reason::RefreshSkipped)
     }) {
         let gives = |case: &serde_json::Value| {
             case["expected"]["findings"]

@@ -58,12 +58,13 @@ pub async fn acknowledge(
         let checked = shown.workspace == *workspace
             && shown.kind == Kind::PlanOnly
             && !shown.options.is_partial()
+            && !shown.has_skipped_refresh()
             && matches!(shown.status, Status::Planned | Status::NoChanges)
             && shown.proposed_at >= since
             && shown.plan.is_some();
         if !checked {
             return Err(refuse(
-                "the run must be a successful plan-only run of this workspace that covers the whole configuration \
+                "the run must be a successful plan-only run of this workspace that refreshes the whole configuration \
                  and was proposed after the quarantine started",
             ));
         }

@@ -184,7 +184,8 @@ pub fn require_allowed(
     if let Some(rules) = spec.pull_requests.as_ref().filter(|rules| rules.only) {
         let message = format!(
             "this workspace accepts applies only from pull requests of `{}`: open a pull request, or propose a \
-             plan-only run. For an urgent change, comment `/plangate apply --urgent REASON` in the pull request",
+             plan-only run. There, `/plangate apply WORKSPACE` takes `--replace`, `--destroy`, `--refresh-only` and \
+             `--urgent REASON`",
             rules.repository
         );
         let steps = [Adviser::of(workspace, spec).open_pull_request()];

@@ -58,6 +58,6 @@ pub async fn for_list(objects: &dyn Objects, view: &RunView) -> Judgement {
             .map(|object| object.bytes)
             .filter(|bytes| Some(Digest::of(bytes)) == view.projection_digest());
     }
-    let plan = bytes.as_deref().and_then(|bytes| ProjectionView::parse(bytes).ok());
+    let plan = bytes.as_deref().and_then(|bytes| ProjectionView::parse(bytes).ok()).map(ProjectionView::for_public);
     Judgement::of_run(run, plan.as_ref(), view.context())
 }

@@ -114,6 +114,7 @@ impl<'a> Proposal<'a> {
             provider_versions: Vec::new(),
             paths: None,
             engine_warnings: None,
+            configuration_notes: Box::default(),
             apply_warnings: Box::default(),
             source_lines: SourceLines::default(),
             readers: None,

@@ -126,6 +126,7 @@ fn without_outputs(
         variables: spec.variables.clone(),
         var_files: spec.var_files.clone(),
         options: run.options.clone(),
+        skip_refresh: false,
         providers: spec.providers.clone(),
         sources: run.sources.iter().map(|offer| source(offer, spec)).collect(),
         sealed: Sealed { bucket: spec.sealed_bucket.clone(), key_arn: spec.sealed_key.clone() },

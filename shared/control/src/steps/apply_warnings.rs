@@ -1,9 +1,11 @@
 //! Finds what could interrupt an apply, for the people who decide on it.
 
 use std::cmp::Reverse;
+use std::collections::BTreeSet;
 
 use plangate_base::display::truncate;
 use plangate_base::types::Phase;
+use plangate_catalog::plan_needs;
 use plangate_guardrails::{permissions, timeouts};
 use plangate_plan::document::PlanDocument;
 use plangate_projection::ProjectionView;
@@ -17,8 +19,6 @@ use plangate_records::run::apply_warnings::{ApplyWarnings, LongTimeout};
 const DEFAULT_LIMIT_SECONDS: u32 = 3000;
 /// A process keeps its environment, so a token in a variable cannot be renewed.
 const IDENTITY_TOKEN_SECONDS: u32 = 3600;
-/// The ephemeral resource that issues a token once, and how long that lasts.
-const EKS_TOKEN: (&str, u32) = ("aws_eks_cluster_auth", 15 * 60);
 const MAX_ADDRESS_CHARS: usize = 200;
 
 fn limit_seconds(spec: &WorkspaceSpec, of_image: Option<u32>) -> u32 {
@@ -47,9 +47,11 @@ pub(super) fn of_plan(run: &Run, document: &PlanDocument<'_>, view: Option<&Proj
     let variables = environment::of_phase(&pinned.spec.environment, Phase::Apply);
     let tokens = variables.filter(|(_, origin)| matches!(origin, Origin::Token(_)) && limit > IDENTITY_TOKEN_SECONDS);
     expiring_tokens.extend(tokens.map(|(name, _)| name.to_owned()));
-    let (eks_type, eks_seconds) = EKS_TOKEN;
-    let opens_eks_token = view.is_some_and(|view| view.resources.iter().any(|one| one.kind == eks_type));
-    expiring_tokens.extend((opens_eks_token && limit > eks_seconds).then(|| eks_type.to_owned()));
+    let is_short_lived = |kind: &&str| {
+        plan_needs().frozen_by(kind).any(|entry| entry.ephemeral_seconds.is_some_and(|seconds| limit > seconds))
+    };
+    let kinds = BTreeSet::from_iter(view.iter().flat_map(|view| &view.resources).map(|one| one.kind.as_ref()));
+    expiring_tokens.extend(kinds.into_iter().filter(is_short_lived).map(str::to_owned));
     expiring_tokens.sort();
     expiring_tokens.dedup();
 

@@ -105,6 +105,7 @@ pub async fn guard(
         approvals,
         setup,
         paths,
+        notes,
         targets,
         readers,
         matches,
@@ -141,6 +142,9 @@ pub async fn guard(
             row.run.provider_versions = setup.providers.clone();
             row.run.engine_warnings = Some(setup.warnings.clone()).filter(|warnings| warnings.count > 0);
             row.run.paths = paths.clone();
+        }
+        if context.format.allows(Feature::ConfigurationNotes) {
+            *row.run.configuration_notes = notes.clone();
         }
         if context.format.allows(Feature::SourceLines) {
             row.run.source_lines =

@@ -128,6 +128,7 @@ fn plan_of(
         received_at: now,
         expires_at,
         expires_with,
+        refresh_skipped: planned.refresh_skipped,
     };
     Ok((plan, planned.token))
 }

@@ -13,12 +13,12 @@ use plangate_records::run::{Actor, PinnedWorkspace, Run};
 use crate::context::StepContext;
 use crate::documents;
 use crate::error::Error;
-use crate::ports::objects::Objects;
 use crate::runs::orders::{self, TaskParameters};
 use crate::table::keys::{config_key, global_freeze_key, lock_key, state_tracker_key};
 use crate::table::prefetch::PrefetchedStore;
 use crate::table::retry::{Attempt, commit};
 use crate::table::rows::LockRow;
+use crate::table::rows::RunRow;
 use crate::waiting::apply_hours;
 use crate::waiting::freeze_state::active_freeze;
 use crate::workspaces::outputs;
@@ -70,7 +70,7 @@ pub async fn prepare(context: &StepContext<'_>, run: &RunId) -> Result<TaskParam
         let pinned = PinnedWorkspace { etag: etag.clone(), spec, policy };
         row.run.updated_at = now;
         row.run.sources = outputs::offers(&store, objects, &workspace, &pinned.spec).await?;
-        let order = Digest::of(&plan_order(objects, &row.run, &pinned, now).await?);
+        let order = Digest::of(&plan_order(context, &row.run, &pinned, now).await?);
         let roles = Roles { plan: pinned.spec.plan_role.clone(), apply: pinned.spec.apply_role.clone() };
         row.run.pinned = Some(pinned);
         row.run.plan_order = Some(order);
@@ -85,26 +85,29 @@ pub async fn prepare(context: &StepContext<'_>, run: &RunId) -> Result<TaskParam
         Ok(Attempt::Write(writes, row.run))
     })
     .await?;
-    put_plan_order(objects, &ordered).await
+    put_plan_order(context, &ordered).await
 }
 
 /// Writes the plan order of a run. A repeated call writes the same bytes.
-async fn put_plan_order(objects: &dyn Objects, run: &Run) -> Result<TaskParameters, Error> {
+async fn put_plan_order(context: &StepContext<'_>, run: &Run) -> Result<TaskParameters, Error> {
     let invalid = |error: &str| Error::RecordInvalid { what: "a work order for a plan", error: error.to_owned() };
     let (Some(pinned), Some(digest), Some(at)) = (&run.pinned, run.plan_order, run.plan_ordered_at) else {
         return Err(invalid("part of it is missing from the run's record"));
     };
-    orders::put(objects, run, Phase::Plan, &digest, &plan_order(objects, run, pinned, at).await?).await?;
+    orders::put(context.objects, run, Phase::Plan, &digest, &plan_order(context, run, pinned, at).await?).await?;
     Ok(TaskParameters::of(run, &pinned.spec, Phase::Plan))
 }
 
 async fn plan_order(
-    objects: &dyn Objects,
+    context: &StepContext<'_>,
     run: &Run,
     pinned: &PinnedWorkspace,
     at: Timestamp,
 ) -> Result<Vec<u8>, Error> {
-    orders::bytes(
-        &orders::unapproved(objects, run, pinned, Phase::Plan, at, at.plus_seconds(PLAN_ORDER_SECONDS)).await?,
-    )
+    let expires_at = at.plus_seconds(PLAN_ORDER_SECONDS);
+    let mut order = orders::unapproved(context.objects, run, pinned, Phase::Plan, at, expires_at).await?;
+    if let Some(approved) = run.checked_run() {
+        order.skip_refresh = RunRow::load(context.store, approved).await?.run.has_skipped_refresh();
+    }
+    orders::bytes(&order)
 }

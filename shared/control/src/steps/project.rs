@@ -9,6 +9,7 @@ use plangate_findings::GuardrailRecord;
 use plangate_guardrails::{GuardContext, Guardrails, Outcome, shared_objects};
 use plangate_overview::redaction_notes;
 use plangate_plan::document::{DocumentError, PlanDocument, PlanOutcome};
+use plangate_plan::drift;
 use plangate_plan::setup::PlanSetup;
 use plangate_policy::Policy;
 use plangate_projection::{FORMAT, PlanDifference, Projection, ProjectionView};
@@ -82,7 +83,9 @@ pub async fn project(context: &StepContext<'_>, run: &RunId) -> Result<Projected
         Some(first) => Some(RunRow::load(&store, first).await?.run),
         None => None,
     };
-    if has_to_be_applied(&StepContext { store: &store, ..*context }, &row.run).await? {
+    if has_to_be_applied(&StepContext { store: &store, ..*context }, &row.run).await?
+        && !has_vanished_resource(objects, &row.run).await?
+    {
         row.run.provenance.get_or_insert_default().makes_current = true;
     }
     let makes_current = row.run.makes_current();
@@ -147,6 +150,9 @@ pub async fn project(context: &StepContext<'_>, run: &RunId) -> Result<Projected
                     // A rollback can return to this configuration.
                     row.run.provider_versions.clone_from(&setup.providers);
                 }
+                if context.format.allows(Feature::ConfigurationNotes) {
+                    row.run.configuration_notes.requested_engine.clone_from(&setup.requested_engine);
+                }
                 let termination = Termination::new(Status::NoChanges, actor.clone());
                 Ok(terminate(&store, row, termination, context).await?.map(|_| Some(Projected::NoChanges)))
             }
@@ -177,6 +183,12 @@ async fn has_to_be_applied(context: &StepContext<'_>, run: &Run) -> Result<bool,
         Some(pinned) => outputs::are_awaited(context.store, context.objects, &run.workspace, &pinned.spec).await,
         None => Ok(false),
     }
+}
+
+/// Whether a resource leaves the state, although the engine has reported no changes.
+async fn has_vanished_resource(objects: &dyn Objects, run: &Run) -> Result<bool, Error> {
+    let bytes = intact_document(objects, run).await?.unwrap_or_default();
+    Ok(PlanDocument::parse_untrusted(&bytes).is_ok_and(|document| !drift::vanished(&document).is_empty()))
 }
 
 /// The end of a run that was to make a configuration current.

@@ -59,6 +59,8 @@ impl StoredSummary {
         let Some((plan, view)) = plan.and_then(|plan| plan.projection.view().ok().map(|view| (plan, view))) else {
             return Ok(Self::default());
         };
+        // Comments and cards show the judgement.
+        let view = view.for_public();
         // The object comes before the record, so that whoever sees the findings there finds it.
         let (mut judgement, verdicts) = plan.judge(engine, run, &view);
         if judgement.findings().any(|finding| finding.subjects.iter().any(|subject| subject.source.is_some())) {

@@ -30,6 +30,7 @@ mod queue;
 mod races;
 mod readers;
 mod redaction_notes;
+mod refreshes;
 mod refused_callers;
 mod renewals;
 mod reviews;

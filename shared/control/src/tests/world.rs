@@ -132,6 +132,8 @@ pub(crate) struct World {
     pub(crate) approvers: Mutex<Option<ApproversSummary>>,
     /// The token that the runner finds in a plan.
     pub(crate) token: Mutex<Option<ShortLivedToken>>,
+    /// Whether the runner plans without a refresh.
+    pub(crate) skips_refresh: Mutex<bool>,
 }
 
 #[async_trait]
@@ -236,6 +238,7 @@ impl World {
             told: Mutex::default(),
             approvers: Mutex::default(),
             token: Mutex::default(),
+            skips_refresh: Mutex::default(),
         };
         let id = world.workspace.to_string();
         world.put(DocumentKind::Policy, "default", json!({ "schema": "plangate.policy.v1" })).await;
@@ -435,6 +438,7 @@ impl World {
         let mut receipt = self.receipt(run, Phase::Plan);
         receipt.planned = Some(Planned {
             live_outputs: BTreeMap::new(),
+            refresh_skipped: *self.skips_refresh.lock().unwrap(),
             exit_code,
             artifact: object(&order.sealed.bucket, artifact_key(run), b"artifact"),
             document: object(BUCKET, key, document.as_bytes()),

@@ -224,7 +224,7 @@ impl ApplyHistory {
 pub(crate) fn recorded_findings(run: &Run) -> Vec<Finding> {
     let is_ours = |Finding { reason, detail, .. }: &Finding| {
         matches!(reason, Reason::Rollback | Reason::MadeCurrent | Reason::StoppedChange | Reason::OutputRemoved)
-            || matches!(reason, Reason::EngineChanged | Reason::StateMayExist)
+            || matches!(reason, Reason::EngineChanged | Reason::StateMayExist | Reason::RefreshSkipped)
             || matches!(detail, Some(Detail::StandsFor(Reason::StateMayExist, _)))
             || reason.is_broken_condition()
             || matches!(detail, Some(Detail::InOtherWorkspace | Detail::UsedElsewhere(_)))

@@ -71,7 +71,7 @@ pub(crate) struct DriftResult {
 /// run that is no drift check or ended too early, and for the check of an apply that has destroyed everything, changed only the state,
 /// or was partial.
 pub(crate) async fn record_result(store: &dyn Store, run: &mut Run, now: Timestamp) -> Result<DriftResult, Error> {
-    let looks = run.looks_for_drift() && run.options.is_default();
+    let looks = run.looks_for_drift() && run.options.is_default() && !run.has_skipped_refresh();
     if !looks || !matches!(run.status, Status::Planned | Status::NoChanges | Status::Failed) {
         return Ok(DriftResult::default());
     }
@@ -107,7 +107,8 @@ pub(crate) async fn record_result(store: &dyn Store, run: &mut Run, now: Timesta
         run.drift = Some(DriftStatus::Unclear);
         return Ok(DriftResult::default());
     }
-    let projection = run.projection.as_ref().filter(|_| run.status == Status::Planned);
+    let has_drift = run.status == Status::Planned && !run.configuration_notes.only_recurring_changes;
+    let projection = run.projection.as_ref().filter(|_| has_drift);
     let (after, status) = Drift::after(before.as_ref(), &run.workspace, &run.id, projection, now);
     let event = match (&status, &after.finding) {
         (DriftStatus::Found { previous }, Some(finding)) => {

@@ -173,7 +173,7 @@ pub(super) fn finished_apply(run: &Run, is_unknown: bool) -> Option<FinishedAppl
         before: run.plan.as_ref().and_then(|plan| plan.state.digest()),
         after: apply.state_after.as_ref().and_then(|state| state.digest()).filter(|_| !is_unknown),
         has_changes: !run.makes_current(),
-        is_complete: run.was_fully_applied() && !run.options.refresh_only,
+        is_complete: run.was_fully_applied() && !run.options.refresh_only && !run.has_skipped_refresh(),
     })
 }
 

@@ -68,7 +68,7 @@ async fn latest_applies(store: &dyn Store, history: &ApplyHistory) -> Result<(Ve
     let mut incomplete = Vec::new();
     for id in history.newest_first().chain(&history.current) {
         let Some(RunRow { run: apply, .. }) = RunRow::find(store, id).await? else { continue };
-        if apply.was_fully_applied() {
+        if apply.was_fully_applied() && !apply.has_skipped_refresh() {
             return Ok((incomplete, Some(apply)));
         }
         incomplete.push(apply);

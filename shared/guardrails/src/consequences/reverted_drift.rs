@@ -9,6 +9,7 @@ use plangate_plan::value::Value;
 use plangate_secrets::free_text::is_public;
 
 use super::consequence::{Consequence, ConsequenceKind};
+use super::not_found;
 use crate::description::{Description, OBJECT};
 use crate::index::WorkspaceIndex;
 use crate::object_name::ObjectName;
@@ -22,10 +23,14 @@ const MAX_VALUE_BYTES: usize = 60;
 
 pub(super) fn describe<'v>(index: &WorkspaceIndex<'v, '_>) -> Vec<Consequence<'v>> {
     let consequences = index.plan.plan.drift.iter().filter_map(|drift| {
-        let resource = index.resource(subject_key(drift))?;
-        let object = ObjectName::from_resource(resource);
-        let description =
-            revert(&drift.with_placeholders(), resource)?.with_severity(Severity::Medium).name_object(&object);
+        let planned = index.resource(subject_key(drift)).filter(|one| !one.actions.is_no_op());
+        let description = match (&drift.actions, planned) {
+            (Actions::Delete, None) => not_found::describe(&drift.kind, false),
+            (Actions::Delete, Some(one)) if one.actions == Actions::Create => not_found::describe(&drift.kind, true),
+            _ => revert(&drift.with_placeholders(), planned?)?.with_severity(Severity::Medium),
+        };
+        let object = ObjectName::from_resource(planned.unwrap_or(drift));
+        let description = description.name_object(&object);
         Some(Consequence {
             address: &drift.address,
             deposed: subject_key(drift).1,
@@ -39,12 +44,7 @@ pub(super) fn describe<'v>(index: &WorkspaceIndex<'v, '_>) -> Vec<Consequence<'v
 }
 
 fn revert(drift: &Resource<'_>, planned: &Resource<'_>) -> Option<Description> {
-    if drift.actions == Actions::Delete {
-        let text =
-            say!("recreates", "This apply recreates {OBJECT}, which was deleted outside the configuration", OBJECT);
-        return (planned.actions == Actions::Create).then(|| Description::graded(text, []));
-    }
-    if planned.actions != Actions::Update && !planned.actions.replaces() {
+    if drift.actions == Actions::Delete || (planned.actions != Actions::Update && !planned.actions.replaces()) {
         return None;
     }
 

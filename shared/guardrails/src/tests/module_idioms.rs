@@ -61,7 +61,10 @@ fn a_missing_local_file_is_no_drift() {
     let missing = r#""actions":["delete"],"before":{"content":"a"}"#;
 
     assert!(drift("local_file", missing).is_empty() && drift("local_sensitive_file", missing).is_empty());
-    assert_eq!(drift("aws_s3_object", missing), ["drift-present aws_s3_object.x"]);
+    assert_eq!(
+        drift("aws_s3_object", missing),
+        ["drift-present aws_s3_object.x", "resource-not-found aws_s3_object.x"]
+    );
     assert_eq!(drift("local_file", super::UPDATE), ["drift-present local_file.x"]);
 }
 

@@ -232,7 +232,8 @@ impl<'a> Effects<'a> {
             // A deleted bucket does not become public by losing its public access block.
             _ => is_about_settings && (is_minor || actions == Some(&Actions::Delete)) && self.owner(subject) != subject,
         };
-        let is_described_drift = reason == Some(Reason::DriftPresent) && self.drifted.contains(&subject);
+        let is_described_drift =
+            matches!(reason, Some(Reason::DriftPresent | Reason::ResourceNotFound)) && self.drifted.contains(&subject);
         let is_implied = is_part_of_removal || is_described_drift || is_minor || finding.is_vague;
         if is_implied || unset.is_some() || description.as_ref().is_some_and(|description| description.is_certain) {
             finding.resources = vec![label(subject)];
@@ -241,7 +242,7 @@ impl<'a> Effects<'a> {
         let path = attribute.or(record.path.clone());
         let cause = match actions {
             // What will break must not end as a detail of what changes.
-            _ if reason.is_some_and(Reason::is_breakage) => None,
+            _ if reason.is_some_and(|reason| reason.is_breakage() || reason == Reason::NextPlanFails) => None,
             _ if is_part_of_removal => Some((self.owner(subject), None)),
             None => is_described_drift.then_some((subject, None)),
             Some(Actions::Update) => Some((subject, path)),

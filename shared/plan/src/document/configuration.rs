@@ -3,7 +3,9 @@
 
 use std::borrow::Cow;
 
+use crate::address::block_of_address;
 use crate::document::facts::GuardFacts;
+use crate::document::flows::ProviderInput;
 use crate::document::providers::is_aws_provider;
 use crate::json::{JsonKind, ReadResult, Reader};
 
@@ -59,8 +61,37 @@ impl<'a> GuardFacts<'a> {
         if address.as_deref().is_some_and(is_aws_provider) {
             self.aws.add(key, expressions);
         }
+        // Hardly any provider has a data source, so most are not parsed.
+        if let Some(expressions) = expressions.filter(|text| text.contains("\"data.")) {
+            self.add_inputs(key, "", &serde_json::from_str(expressions).unwrap_or_default());
+        }
+        self.provider_names.extend(address.clone().map(|address| (key.to_owned(), address)));
         self.providers.extend(address);
         Ok(())
+    }
+
+    /// Adds the data sources in the `expressions` of a provider. `argument` is the name above them.
+    fn add_inputs(&mut self, provider: &str, argument: &str, expressions: &serde_json::Value) {
+        for block in expressions.as_array().into_iter().flatten() {
+            self.add_inputs(provider, argument, block);
+        }
+        for (name, inner) in expressions.as_object().into_iter().flatten() {
+            match name.as_str() {
+                "constant_value" => {}
+                "references" => {
+                    let prefix = provider.rsplit_once(':').map(|(module, _)| format!("{module}.")).unwrap_or_default();
+                    let references = inner.as_array().into_iter().flatten().filter_map(serde_json::Value::as_str);
+                    let blocks = references.map(block_of_address);
+                    let sources = blocks.filter(|block| block.starts_with("data.") && block.split('.').count() == 3);
+                    self.direct_provider_inputs.extend(sources.map(|source| ProviderInput {
+                        provider: provider.to_owned(),
+                        argument: argument.to_owned(),
+                        source: format!("{prefix}{source}"),
+                    }));
+                }
+                _ => self.add_inputs(provider, name, inner),
+            }
+        }
     }
 
     fn read_module(&mut self, reader: &mut Reader<'a>, prefix: &str, depth: usize) -> ReadResult<()> {
@@ -139,9 +170,8 @@ impl<'a> GuardFacts<'a> {
         }
         match (mode.as_deref(), kind) {
             (Some("managed"), Some(kind)) => {
-                if let Some(provider) = provider.filter(|_| kind.starts_with("aws_")) {
-                    self.aws.of_blocks.insert(address(), provider.into_owned());
-                }
+                let keys = if kind.starts_with("aws_") { &mut self.aws.of_blocks } else { &mut self.provider_keys };
+                keys.extend(provider.map(|provider| (address(), provider.into_owned())));
             }
             (Some("data" | "ephemeral"), Some(kind)) => {
                 self.sources.entry(kind).or_default().push(address());

@@ -6,6 +6,7 @@
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 
+use crate::document::flows::{FLOWS_SECTION, Flows, ProviderInput};
 use crate::document::permissions::{PERMISSIONS_SECTION, RolePolicies};
 use crate::document::providers::{AwsProviders, PROVIDERS_SECTION};
 use crate::json::{JsonKind, ReadResult, Reader};
@@ -34,6 +35,14 @@ pub struct GuardFacts<'a> {
     pub apply_roles: BTreeMap<String, Option<RolePolicies>>,
     /// Full names of the providers in the configuration.
     pub providers: Vec<Cow<'a, str>>,
+    /// The full name of each provider configuration, by its key.
+    pub provider_names: BTreeMap<String, Cow<'a, str>>,
+    /// The data sources that their arguments refer to directly. [`Flows`] has the indirect ones too.
+    pub direct_provider_inputs: BTreeSet<ProviderInput>,
+    /// The key of the configuration that each block of a resource uses, except for those in [`AwsProviders::of_blocks`].
+    pub provider_keys: BTreeMap<String, String>,
+    /// The content of [`FLOWS_SECTION`].
+    pub flows: Option<Flows>,
     /// Where the AWS providers among them act.
     pub aws: AwsProviders,
     /// The content of [`SETUP_SECTION`].
@@ -84,6 +93,10 @@ impl<'a> GuardFacts<'a> {
             }
             PERMISSIONS_SECTION => {
                 self.apply_roles = serde_json::from_str(reader.source_of(Reader::skip)?).unwrap_or_default();
+                Ok(())
+            }
+            FLOWS_SECTION => {
+                self.flows = serde_json::from_str(reader.source_of(Reader::skip)?).ok();
                 Ok(())
             }
             PROVIDERS_SECTION => self.aws.read_section(reader),

@@ -140,6 +140,9 @@ pub struct WorkOrder {
     /// The options of the plan.
     #[serde(skip_serializing_if = "PlanOptions::is_default", default)]
     pub options: PlanOptions,
+    /// Whether the plan must not refresh, because it checks an approved plan that did not.
+    #[serde(skip_serializing_if = "std::ops::Not::not", default)]
+    pub skip_refresh: bool,
     /// The settings for private registries and mirrors of providers.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub providers: Option<ProviderSources>,

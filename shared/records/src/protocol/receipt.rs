@@ -94,6 +94,9 @@ pub struct PhaseFailure {
 /// What to do about a runner's image that is too old.
 pub const NEW_IMAGE: &str = "an administrator has to run `plangate-install`; then propose again";
 
+/// What to do about a record format that is too old.
+pub const RAISE_FORMAT: &str = "an administrator has to run `plangate-install --raise-format`";
+
 /// Turns `resource "terraform_data" "a"` into `terraform_data.a`. The engine names a block where it has no address.
 fn block_as_address(text: &str) -> String {
     match Vec::from_iter(text.splitn(5, '"')).as_slice() {
@@ -198,6 +201,9 @@ pub struct Planned {
     /// The short-lived token in the plan that expires first.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub token: Option<ShortLivedToken>,
+    /// Whether the plan was made without a refresh. It then only forgets resources.
+    #[serde(skip_serializing_if = "std::ops::Not::not", default)]
+    pub refresh_skipped: bool,
 }
 
 /// A token that a data source has put into a plan. The apply uses the same one.

@@ -195,8 +195,8 @@ impl Run {
             || self.is_proposed_as_rollback()
             || self.undoes_drift()
             || self.renewal().is_some()
-            || self.options.is_partial()
-            || self.unlocks()
+            || !self.options.is_default()
+            || self.has_skipped_refresh()
     }
 
     /// Whether the whole configuration of the run was applied, and a person who is not behind it has approved that.
@@ -210,7 +210,7 @@ impl Run {
                 [] => approvers.clone().any(|one| !self.proposer.includes(one)),
                 merges => merges.iter().all(|merge| approvers.clone().any(|one| !merge.people.contains(one))),
             };
-        self.was_fully_applied() && !self.options.destroy && !self.options.refresh_only && has_second_person
+        self.has_set_configuration() && has_second_person
     }
 
     /// Whether its plan is ordered and not recorded yet. A merged plan has the status `planning` a second time, without a task.

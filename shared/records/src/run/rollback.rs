@@ -111,7 +111,7 @@ impl Run {
     /// Whether the run's apply has made its configuration the current one.
     #[must_use]
     pub fn has_set_configuration(&self) -> bool {
-        self.was_fully_applied() && !self.options.destroy && !self.options.refresh_only && !self.unlocks()
+        self.status == Status::Applied && self.options.applies_configuration()
     }
 
     /// Whether a person or a pipeline proposed the configuration, and its whole plan had no changes.

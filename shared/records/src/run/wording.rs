@@ -111,6 +111,9 @@ impl Run {
             Status::Planned if matches!(self.drift, Some(DriftStatus::Found { .. } | DriftStatus::Standing { .. })) => {
                 "drift found".to_owned()
             }
+            Status::Planned if self.drift.is_some() && self.configuration_notes.only_recurring_changes => {
+                "no drift".to_owned()
+            }
             Status::Approved if self.on_merge.as_ref().is_some_and(|on_merge| on_merge.recheck.is_some()) => {
                 "approved, being checked".to_owned()
             }

@@ -30,7 +30,7 @@ fn a_directory_and_a_unit_with_the_same_module_get_the_same_verdict() {
     };
     for (text, expected) in [
         ("variable \"a\" {}\nresource \"random_pet\" \"a\" {}".to_owned(), "no-lock-file values"),
-        ("data \"aws_eks_cluster_auth\" \"a\" {}".to_owned(), "eks-token aws-region no-lock-file"),
+        ("data \"aws_eks_cluster_auth\" \"a\" {}".to_owned(), "eks-token* aws-region no-lock-file"),
         ("resource \"local_file\" \"a\" {}".to_owned(), "local-file* no-lock-file"),
         ("resource \"local_file\" \"a\" {}\nlocals { b = local_file.a.filename }".to_owned(), "no-lock-file"),
         (

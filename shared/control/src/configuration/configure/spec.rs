@@ -2,7 +2,7 @@
 
 use plangate_base::ids::{DocumentId, WorkspaceId};
 use plangate_base::untrusted;
-use plangate_policy::{Policy, never_applies, useless_patterns};
+use plangate_policy::{Policy, never_applies, useless_address, useless_patterns};
 use plangate_records::config::grant::GrantSpec;
 use plangate_records::config::group::GroupSpec;
 use plangate_records::config::principal::PrincipalSpec;
@@ -51,7 +51,7 @@ pub(super) fn checked(document: &StoredDocument) -> Result<Spec, Error> {
             if let Some(pattern) = useless_patterns(&policy).first() {
                 return Err(refuse(pattern.to_string()));
             }
-            if let Some(problem) = never_applies(&policy) {
+            if let Some(problem) = never_applies(&policy).or_else(|| useless_address(&policy)) {
                 return Err(refuse(problem));
             }
             Spec::Policy(Box::new(policy))

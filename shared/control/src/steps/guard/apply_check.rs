@@ -42,12 +42,14 @@ pub(super) async fn record(
     let known = known.unwrap_or_else(|| shown_findings::from_records(approved.findings()));
     let policy = pinned_policy(store, &pinned.policy).await?;
     let is_forbidden = outcome.forbid.iter().any(|one| one.is_blocking() && !is_only_for_drift(one, &policy, findings));
+    // People approved a plan that had looked at the infrastructure.
+    let is_blind = check.has_skipped_refresh() && !approved.has_skipped_refresh();
 
     stored.result = Some(if !unmatched.is_empty() {
         let total = unmatched.len() as u64;
         let addresses = unmatched.iter().take(MAX_STORED_ADDRESSES).map(|one| truncate(one, MAX_ADDRESS_CHARS));
         CheckResult::OtherChanges { addresses: addresses.collect(), total }
-    } else if is_forbidden || findings.findings.iter().any(|finding| is_new_and_severe(finding, &known)) {
+    } else if is_forbidden || is_blind || findings.findings.iter().any(|finding| is_new_and_severe(finding, &known)) {
         CheckResult::NewFinding
     } else {
         CheckResult::Passed { at: now }

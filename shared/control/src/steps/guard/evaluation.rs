@@ -1,20 +1,25 @@
 //! Computes the findings of a plan: those of the guardrails, and those about history and other workspaces.
 
 use plangate_auto_approval::rules::Engines;
+use plangate_base::display::truncate;
 use plangate_base::outputs::Readers;
 use plangate_base::record_format::Feature;
 use plangate_base::time::Timestamp;
 use plangate_base::types::Kind;
 use plangate_findings::{Finding, GuardrailRecord, Reason, RequiredApproval};
-use plangate_guardrails::{GuardContext, Guardrails, Installation, Outcome, objects, providers, shared_objects};
+use plangate_guardrails::recurring::{self, Recurring};
+use plangate_guardrails::{
+    GuardContext, Guardrails, Installation, Outcome, objects, option_findings, providers, shared_objects,
+};
 use plangate_plan::document::PlanDocument;
 use plangate_plan::provider_target::{ProviderTarget, common_account};
 use plangate_plan::setup::{CheckoutPaths, PlanSetup};
-use plangate_policy::{CustomRules, Policy};
+use plangate_policy::{CustomRules, Policy, useless_address};
 use plangate_projection::Projection;
 use plangate_records::config::grant::Action;
 use plangate_records::failure::FailureReason;
 use plangate_records::protocol::receipt::PhaseFailure;
+use plangate_records::run::configuration_notes::ConfigurationNotes;
 use plangate_records::run::{PinnedWorkspace, Run, failure};
 
 use crate::access::person_may;
@@ -42,6 +47,7 @@ pub(super) struct Evaluation {
     pub(super) targets: Vec<ProviderTarget>,
     pub(super) setup: PlanSetup,
     pub(super) paths: Option<CheckoutPaths>,
+    pub(super) notes: ConfigurationNotes,
     pub(super) readers: Option<Readers>,
     pub(super) matches: Vec<Match>,
     pub(super) users: Vec<Match>,
@@ -118,9 +124,8 @@ pub(super) async fn evaluate(
     }
     history_findings.extend(impact.findings);
     // The code of a plan can write its document, so this does not depend on the options that the runner has put there.
-    if run.options.is_partial() {
-        history_findings.push(Finding::plan(Reason::PartialPlan));
-    }
+    history_findings.extend(option_findings(&run.options));
+    history_findings.extend(run.has_skipped_refresh().then(|| Finding::plan(Reason::RefreshSkipped)));
     let (mut matches, mut users) = (Vec::new(), Vec::new());
     if let (Ok(document), Some(projection), Ok(withhold)) = (&parsed, &projection, redactions(pinned, &policy))
         && context.format.allows(Feature::Objects)
@@ -148,6 +153,7 @@ pub(super) async fn evaluate(
         account: Some(common_account(&targets, run.account()).to_owned()),
         workspace_account: run.account().map(str::to_owned),
         format: Some(context.format),
+        applied_exec_blocks: applied.as_ref().and_then(|run| run.configuration_notes.exec_blocks),
         ..guard_context(pinned)
     };
     let outcome = Guardrails::evaluate_with(engine, parsed.as_ref(), projection.as_ref(), &policy, &judged);
@@ -171,6 +177,7 @@ pub(super) async fn evaluate(
         outcome: record,
         approvals: outcome.approvals().to_vec(),
         paths: setup.paths(offered),
+        notes: parsed.as_ref().map(|document| configuration_notes(document, &policy)).unwrap_or_default(),
         setup,
         targets,
         readers: impact.readers,
@@ -182,6 +189,22 @@ pub(super) async fn evaluate(
     })
 }
 
+fn configuration_notes(document: &PlanDocument<'_>, policy: &Policy) -> ConfigurationNotes {
+    const MAX_RECURRING_CHANGES: usize = 10;
+    const MAX_NAME_CHARS: usize = 200;
+    let Recurring { blocks, is_whole_plan } = recurring::find(document);
+    let blocks = blocks.iter().take(MAX_RECURRING_CHANGES);
+    ConfigurationNotes {
+        requested_engine: document.setup().and_then(|setup| setup.requested_engine.clone()),
+        recurring_changes: blocks
+            .map(|(block, function)| (truncate(block, MAX_NAME_CHARS), truncate(function, MAX_NAME_CHARS)))
+            .collect(),
+        only_recurring_changes: is_whole_plan,
+        policy_warning: useless_address(policy),
+        exec_blocks: document.exec_blocks(),
+    }
+}
+
 /// The outcome if the guardrails could not be evaluated: ineligible (`R32`).
 fn not_evaluated(pinned: &PinnedWorkspace, policy: Option<&Policy>, paths: Option<CheckoutPaths>) -> Evaluation {
     let outcome = Outcome::not_judged(policy);
@@ -191,6 +214,7 @@ fn not_evaluated(pinned: &PinnedWorkspace, policy: Option<&Policy>, paths: Optio
         targets: Vec::new(),
         setup: PlanSetup::default(),
         paths,
+        notes: ConfigurationNotes::default(),
         readers: None,
         matches: Vec::new(),
         users: Vec::new(),

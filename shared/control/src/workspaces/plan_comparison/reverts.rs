@@ -37,7 +37,7 @@ pub async fn revert(objects: &dyn Objects, plan: &Run, later: &Run) -> Option<Re
 
 /// Whether a run brings the whole configuration.
 pub(crate) fn is_full(run: &Run) -> bool {
-    !run.options.refresh_only && !run.options.destroy && !run.options.is_partial()
+    !run.options.refresh_only && !run.options.destroy && !run.options.is_partial() && !run.has_skipped_refresh()
 }
 
 fn has_same_inputs(one: &Run, other: &Run) -> bool {

@@ -13,6 +13,8 @@ const READ_VERBS: [&str; 9] = ["batchget", "describe", "get", "list", "lookup", 
 #[derive(Default)]
 pub(crate) struct AllowedActions {
     allowed: Vec<NameSet<Glob>>,
+    /// The patterns under `Resource` of each of those statements. Empty if it has `NotResource`.
+    resources: Vec<Vec<Glob>>,
     /// The patterns under `Action` that may allow a write, each with its service.
     writes: Vec<(Glob, Glob)>,
     /// What is denied on every resource and without a condition.
@@ -57,6 +59,7 @@ impl AllowedActions {
         match statement.get("Effect").text()? {
             "Allow" => {
                 self.allowed.push(actions);
+                self.resources.push(statement.get("Resource").texts().map(|arn| Glob::pattern(arn, true)).collect());
                 for action in statement.get("Action").texts().map(str::to_ascii_lowercase) {
                     let (service, name) = action.split_once(':').unwrap_or(("*", ""));
                     if !READ_VERBS.iter().any(|verb| name.starts_with(verb)) {
@@ -73,6 +76,25 @@ impl AllowedActions {
     /// Whether `action` is denied unconditionally. It may be `SERVICE:*`.
     pub(crate) fn denies(&self, action: &str, budget: &StepBudget) -> bool {
         any_covers(&self.denied, &glob(action), budget)
+    }
+
+    /// Whether a statement may allow `action` on a resource that matches the pattern `arn`.
+    pub(crate) fn may_allow_on(&self, action: &str, arn: &str, budget: &StepBudget) -> bool {
+        const ARN_PARTS: usize = 6;
+        let (action, arn) = (glob(action), Glob::pattern(arn, false));
+        // Part by part, or a `*` for the region could stand for the name of another resource.
+        let wanted = arn.split_parts(ARN_PARTS);
+        let may_match = |resource: &Glob| match resource.split_parts(ARN_PARTS) {
+            parts if parts.len() == wanted.len() => {
+                parts.iter().zip(&wanted).all(|(one, other)| one.overlaps(other, budget))
+            }
+            _ => resource.overlaps(&arn, budget),
+        };
+        let may_allow = self.allowed.iter().zip(&self.resources).any(|(actions, resources)| {
+            any_covers(std::slice::from_ref(actions), &action, budget)
+                && (resources.is_empty() || resources.iter().any(may_match))
+        });
+        may_allow || budget.is_spent()
     }
 
     /// Whether a statement may allow `action`. `SERVICE:*` asks for any write action of the service.

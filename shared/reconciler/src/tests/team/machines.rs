@@ -526,6 +526,7 @@ impl Team {
             };
             planned = Some(Planned {
                 live_outputs: BTreeMap::new(),
+                refresh_skipped: false,
                 exit_code: if wanted == *estate { PlanExit::NoChanges } else { PlanExit::Changes },
                 artifact: object(&order.sealed.bucket, artifact_key(id)),
                 document: object("exchange", document_key(workspace, id)),

@@ -5,6 +5,7 @@ mod mise;
 use std::ops::RangeInclusive;
 use std::path::Path;
 
+use plangate_plan::setup::RequestedEngine;
 use plangate_records::config::workspace::EngineName;
 
 use crate::files::text_file::read_text;
@@ -14,20 +15,28 @@ const TOOL_VERSIONS: &str = ".tool-versions";
 
 /// An engine in a version file.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(super) struct PinnedEngine {
-    pub(super) name: EngineName,
+pub(crate) struct PinnedEngine {
+    pub(crate) name: EngineName,
     /// `None` unless it is exact. A file can also say `latest`, or have a pattern.
-    pub(super) version: Option<String>,
+    pub(crate) version: Option<String>,
     /// The beginning of the version, such as `1.12`, if the file has only that.
-    pub(super) series: Option<String>,
+    pub(crate) series: Option<String>,
     /// Relative to the top.
-    pub(super) file: String,
+    pub(crate) file: String,
 }
 
 /// Returns the engines in the nearest directory that pins any, OpenTofu first. `folder` is relative to `top`.
-pub(super) fn pinned_engines(top: &Path, folder: &str) -> Vec<PinnedEngine> {
+pub(crate) fn pinned_engines(top: &Path, folder: &str) -> Vec<PinnedEngine> {
     let mut levels = Path::new(folder).ancestors().map(|level| in_directory(top, level));
     levels.find(|found| !found.is_empty()).unwrap_or_default()
+}
+
+/// Those of them with a version or a series, for the bundle.
+pub(crate) fn requested_engines(top: &Path, folder: &str) -> Vec<RequestedEngine> {
+    let to_request = |PinnedEngine { name, version, series, file }| {
+        Some(RequestedEngine { name: name.as_str().to_owned(), version: version.or(series)?, file })
+    };
+    pinned_engines(top, folder).into_iter().filter_map(to_request).collect()
 }
 
 fn in_directory(top: &Path, directory: &Path) -> Vec<PinnedEngine> {
@@ -69,7 +78,7 @@ fn in_directory(top: &Path, directory: &Path) -> Vec<PinnedEngine> {
 }
 
 /// Whether `version` begins with the numbers of `series`.
-pub(super) fn is_in(version: &str, series: &str) -> bool {
+pub(crate) fn is_in(version: &str, series: &str) -> bool {
     version.strip_prefix(series).is_some_and(|rest| rest.starts_with('.'))
 }
 

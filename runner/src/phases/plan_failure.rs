@@ -1,0 +1,122 @@
+//! Says why `init` or `plan` has failed, and what to do. It has names, and nothing of the engine's text.
+
+use plangate_base::display::list_some;
+use plangate_base::record_format::Feature;
+use plangate_catalog::plan_needs;
+use plangate_catalog::plan_needs::PlanNeed;
+use plangate_plan::address::type_of_address;
+use plangate_records::failure::{FailureCause, FailureReason};
+use plangate_records::protocol::receipt::RAISE_FORMAT;
+
+use crate::engine::Ended;
+use crate::error::RunnerError;
+use crate::phase_context::PhaseContext;
+use crate::phases::refresh::RECIPE;
+
+const REMOTE_STATE_DENIED: &str = "S3 denied access to the state that `terraform_remote_state` reads: list its workspace under `reads` \
+    (docs/guides/workspaces.md#let-one-workspace-read-anothers-outputs), read the value from Parameter Store, or allow reading the whole state \
+    with the parameter StateReaderArns";
+const REMOTE_STATE_UNMAPPED: &str = "a `terraform_remote_state` block matches no entry in the workspace's `reads` \
+    (docs/guides/workspaces.md#let-one-workspace-read-anothers-outputs)";
+const IDENTITY_MISSING: &str = "the configuration uses an AWS profile or role that the workspace does not have: map it in the \
+    workspace's `aws_roles`, or for a `terraform_remote_state` in `reads` (docs/guides/permissions.md#provider-credentials)";
+const PROVIDER_DENIED: &str = "if plans should be able to make this call, add an IAM policy that allows it to the parameter \
+    PlanPolicyArns (docs/guides/workspaces.md#rights-of-the-plan-role)";
+const INSTANCES_UNKNOWN: &str = "a `count` or `for_each` is known only after an apply: first propose what it depends on, alone or with \
+    `--target` (docs/guides/drift.md#partial-plans)";
+
+const MAX_NAMED_BLOCKS: usize = 3;
+
+/// The failure of `init`.
+pub(super) fn of_init(context: &PhaseContext<'_>, ended: &Ended) -> RunnerError {
+    let mut detail = format!("`init` ended with {}", ended.describe());
+    let mut cause = ended.cause();
+    if let Some(required) = &ended.missing.engine {
+        let engine = &context.order.engine;
+        detail += &format!(
+            "; the workspace has {} {}, but the files require {required}",
+            engine.name.product(),
+            engine.version
+        );
+        cause = Some(FailureCause::EngineExcluded);
+        if !context.invocation.record_format.allows(FailureCause::EngineExcluded.feature()) {
+            detail += &format!(": {}", FailureCause::EngineExcluded.next_step());
+        }
+    }
+    RunnerError::failed_in(ended.error_file(), FailureReason::InitFailed, detail).caused_by(cause)
+}
+
+/// The failure of `plan`. `unrefreshed` are the blocks in the state whose refresh has failed.
+pub(super) fn of_plan(context: &PhaseContext<'_>, ended: &Ended, unrefreshed: &[&str]) -> RunnerError {
+    let mut parts = vec![format!("`plan` ended with {}", ended.describe())];
+    let cause = ended.cause().or((!unrefreshed.is_empty()).then_some(FailureCause::RefreshFailed));
+    parts.extend(name_blocks(context, unrefreshed));
+    parts.extend(hint(context, ended, unrefreshed));
+
+    let is_advised =
+        cause == Some(FailureCause::RefreshFailed) && context.invocation.record_format.allows(Feature::Refreshes);
+    if !unrefreshed.is_empty() && !is_advised {
+        parts.push(format!("if it is gone for good, see {RECIPE}"));
+    }
+    RunnerError::failed_in(ended.error_file(), FailureReason::PlanErrored, parts.join("; ")).caused_by(cause)
+}
+
+/// The failure of a plan that could only forget, if the record format had a place for that.
+pub(super) fn of_old_format(context: &PhaseContext<'_>, unrefreshed: &[&str]) -> RunnerError {
+    let blocks = name_blocks(context, unrefreshed).unwrap_or_default();
+    RunnerError::refused(format!("{blocks}, and forgetting without a refresh needs record format 8: {RAISE_FORMAT}"))
+}
+
+/// Adds to the failure of a plan that ran out of time which refreshes it was waiting for.
+pub(super) fn with_open_refreshes(context: &PhaseContext<'_>, mut error: RunnerError, open: &[&str]) -> RunnerError {
+    if let (RunnerError::Failed { reason: FailureReason::PlanTimedOut, detail, .. }, Some(blocks)) =
+        (&mut error, name_blocks(context, open))
+    {
+        *detail += &format!("; {blocks} in time; if it is gone for good, see {RECIPE}");
+    }
+    error
+}
+
+fn name_blocks(context: &PhaseContext<'_>, blocks: &[&str]) -> Option<String> {
+    let names = blocks.iter().map(|block| format!("`{:.100}`", context.log.masker().mask(block)));
+    (!blocks.is_empty()).then(|| format!("cannot refresh {}", list_some(names, MAX_NAMED_BLOCKS)))
+}
+
+fn hint(context: &PhaseContext<'_>, ended: &Ended, unrefreshed: &[&str]) -> Option<String> {
+    if ended.remote_state_denied {
+        Some(REMOTE_STATE_DENIED.to_owned())
+    } else if ended.missing.state && !context.order.sources.is_empty() {
+        Some(REMOTE_STATE_UNMAPPED.to_owned())
+    } else if ended.missing.identity {
+        Some(IDENTITY_MISSING.to_owned())
+    } else if ended.provider_denied {
+        let action = ended.denied_action.as_deref().unwrap_or("a request");
+        let remedy = need_of_action(ended, unrefreshed, action).map_or(PROVIDER_DENIED, |need| &need.advice);
+        // The secrets of the state are known only now.
+        Some(format!("AWS denied {}: {remedy}", context.log.masker().mask(action)))
+    } else if ended.missing.instances {
+        Some(INSTANCES_UNKNOWN.to_owned())
+    } else {
+        let mut needs = needs_of_failed(ended, unrefreshed).into_iter();
+        needs
+            .find(|need| need.explains.iter().any(|sign| ended.missing.signs.contains(sign)))
+            .map(|need| need.advice.clone())
+    }
+}
+
+/// The SDK of a provider can name an action as `Secrets Manager: GetSecretValue`.
+fn need_of_action(ended: &Ended, unrefreshed: &[&str], action: &str) -> Option<&'static PlanNeed> {
+    let name = |action: &str| action.rsplit([':', ' ']).next().unwrap_or_default().to_owned();
+    needs_of_failed(ended, unrefreshed).into_iter().find(|need| need.action.as_deref().map(name) == Some(name(action)))
+}
+
+/// The needs of the types that the errors or the failed refreshes name.
+fn needs_of_failed(ended: &Ended, unrefreshed: &[&str]) -> Vec<&'static PlanNeed> {
+    let kinds = unrefreshed.iter().filter_map(|block| type_of_address(block));
+    let kinds = kinds.chain(ended.missing.kinds.iter().map(String::as_str));
+    kinds
+        .flat_map(|kind| {
+            ["provider", "resource", "data"].into_iter().flat_map(move |block| plan_needs().of_block(block, kind))
+        })
+        .collect()
+}

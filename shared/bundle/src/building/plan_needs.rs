@@ -1,0 +1,121 @@
+//! Compares a configuration with the catalog's table of what plans need, and of what they freeze into the plan file.
+
+use std::collections::BTreeMap;
+
+use plangate_catalog::plan_needs;
+use plangate_catalog::plan_needs::{FrozenKind, FrozenValue, PlanNeed};
+use plangate_hcl::{Block, Body, Expression};
+use plangate_plan::address::type_of_address;
+
+use crate::analysis::reads::Analysis;
+use crate::building::obstacles::{Obstacle, provider_of};
+use crate::configuration::flows::FlowGraph;
+
+const CREDENTIALS: &str = "if this provider needs credentials, set them in the workspace's `environment` \
+    (docs/guides/permissions.md#environment-variables)";
+const PRIVATE_REGISTRY: &str = "if this registry needs a token, add it to the workspace's `providers.credentials` \
+    (docs/guides/workspaces.md#use-private-registries-and-mirrors)";
+
+/// The needs of all blocks that are not switched off. `further` are the files that Terragrunt adds to the root module.
+pub(super) fn find(analysis: Option<&Analysis>, further: &[(String, Body)]) -> Vec<Obstacle> {
+    let mut blocks = analysis.map(Analysis::active_blocks).unwrap_or_default();
+    for (file, body) in further {
+        blocks.extend(body.blocks.iter().map(|block| (String::new(), file.as_str(), block)));
+    }
+
+    let mut found = Vec::new();
+    let mut graph = FlowGraph::default();
+    let mut data_sources = BTreeMap::new();
+    for (prefix, file, block) in blocks {
+        found.extend(of_block(file, block));
+        if block.kind == "data" {
+            data_sources.insert(format!("{prefix}data.{}", block.labels.join(".")), format!("{file}:{}", block.line));
+        }
+        graph.add(prefix, [block].into_iter());
+    }
+
+    // The code of its own is for a source that is a mistake wherever it leads, also into a module that was not read.
+    for (address, place) in &data_sources {
+        let kind = type_of_address(address).unwrap_or_default();
+        found.extend(
+            plan_needs().frozen_by(kind).find(|entry| entry.code.is_some()).map(|entry| frozen(entry, kind, place)),
+        );
+    }
+    for input in graph.provider_inputs() {
+        let kind = type_of_address(&input.source).unwrap_or_default();
+        let entry = plan_needs().frozen_value(kind, &input.argument);
+        found.extend(entry.zip(data_sources.get(&input.source)).map(|(entry, place)| frozen(entry, kind, place)));
+    }
+    found
+}
+
+fn of_block(file: &str, block: &Block) -> Vec<Obstacle> {
+    if block.kind == "terraform" {
+        return private_registries(file, block);
+    }
+    let (Some(provider), Some(label)) = (provider_of(block), block.label()) else { return Vec::new() };
+    let place = |line| format!("{file}:{line}");
+
+    let mut found = Vec::new();
+    let mut needs_credentials = !plan_needs().self_sufficient.iter().any(|name| name == provider);
+    for need in plan_needs().of_block(&block.kind, label) {
+        let subject = if need.types.is_empty() { provider } else { label };
+        let line = if need.with.is_empty() { Some(block.line) } else { line_of_any(&block.body, &need.with) };
+        found.extend(line.map(|line| to_obstacle(need, subject, &place(line))));
+        needs_credentials &= !need.replaces_credentials;
+    }
+    if needs_credentials {
+        found.push(Obstacle::note("provider-credentials", &place(block.line), format!("`{provider}`: {CREDENTIALS}")));
+    }
+    found
+}
+
+fn to_obstacle(need: &'static PlanNeed, subject: &str, place: &str) -> Obstacle {
+    let new = if need.edit { Obstacle::edit } else { Obstacle::note };
+    new(&need.code, place, format!("`{subject}`: {}", need.advice)).with_setting(need.setting.as_deref())
+}
+
+fn frozen(entry: &'static FrozenValue, kind: &str, place: &str) -> Obstacle {
+    let (code, is_certain, effect) = match entry.kind {
+        FrozenKind::Identity => {
+            ("frozen-credential", true, "this is the plan role's credential, and the apply would use it too")
+        }
+        FrozenKind::Credential | FrozenKind::Harmless => (
+            "frozen-credential",
+            false,
+            "the apply would use the plan's credential, and so can do only what every plan can",
+        ),
+        FrozenKind::Tunnel => ("tunnel", true, "this tunnel ends with the plan, so the apply would find none"),
+        FrozenKind::PossibleTunnel => {
+            ("tunnel", false, "if this opens a tunnel, that ends with the plan, and the apply finds none")
+        }
+    };
+    let message = format!("`data.{kind}`: {effect}: {} (docs/guides/clusters.md#tokens-and-tunnels)", entry.instead);
+    let new = if is_certain { Obstacle::edit } else { Obstacle::note };
+    new(entry.code.as_deref().unwrap_or(code), place, message)
+}
+
+fn private_registries(file: &str, block: &Block) -> Vec<Obstacle> {
+    let required = block.body.blocks_of("required_providers").flat_map(|inner| &inner.body.attributes);
+    let private = required.filter_map(|provider| {
+        let source = provider.value.field("source")?.as_str()?.to_ascii_lowercase();
+        let [host, _, _] = *Vec::from_iter(source.split('/')) else { return None };
+        let is_public = plan_needs().public_registries.iter().any(|public| public == host);
+        let note = Obstacle::note(
+            "private-registry",
+            &format!("{file}:{}", provider.line),
+            format!("`{host}`: {PRIVATE_REGISTRY}"),
+        );
+        (!is_public).then(|| note.with_setting(Some("providers.credentials")))
+    });
+    private.collect()
+}
+
+/// The line of an argument or a field with one of these names, unless it is unset.
+fn line_of_any(body: &Body, names: &[String]) -> Option<usize> {
+    let is_set = |value: &Expression| *value != Expression::Null && value.as_str() != Some("");
+    let own = body.attributes.iter().find(|one| {
+        names.iter().any(|name| (one.key == *name && is_set(&one.value)) || one.value.field(name).is_some_and(is_set))
+    });
+    own.map(|one| one.line).or_else(|| body.blocks.iter().find_map(|block| line_of_any(&block.body, names)))
+}
