@@ -112,7 +112,7 @@ async fn page(sources: &Sources<'_>, run: &Run, console: Option<&str>) -> Result
         return Ok(None);
     }
     let bytes = projections::read(sources.objects, stored, PROJECTION_LIMIT).await?;
-    let change = ProjectionView::parse(&bytes).map_err(projections::invalid)?;
+    let change = ProjectionView::parse(&bytes).map_err(projections::invalid)?.for_public();
     let limits = judged_limits(sources.store, run).await;
     let judgement = judgements::find(sources.objects, run).await;
     let waiting = waiting(sources.store, run, sources.now).await?;

@@ -27,7 +27,8 @@ fn marker(run: &Run) -> String {
 /// The comment about one run. `change` is the verified projection, if there is one.
 #[must_use]
 pub fn of_run(view: &RunView, change: Option<&ProjectionView<'_>>) -> String {
-    let summary = summarize(view, change, None);
+    let change = change.cloned().map(ProjectionView::for_public);
+    let summary = summarize(view, change.as_ref(), None);
     let context = summary.facts.iter().filter(|fact| !is_unfolded(fact) && fact.kind != FactKind::Summary);
     let context: Vec<&Fact> = context.collect();
     let FirstScreen { rows, details: folded_facts, is_whole: has_all_facts } =

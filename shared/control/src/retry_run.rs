@@ -62,8 +62,8 @@ pub async fn retry(
                     id.number
                 )));
             }
-            if run.options.is_partial() {
-                return Err(invalid("this run is a partial plan. To retry it, repeat its command in the pull request"));
+            if !run.options.is_default() {
+                return Err(invalid("this run has plan options. To retry it, repeat its command in the pull request"));
             }
             retries::put(context.store, &id, request).await?;
             return Ok(Retried::Requested);

@@ -149,8 +149,13 @@ impl Lister<'_> {
         if let Some(checklist) = self.of_withdrawn() {
             return checklist;
         }
-        if situation.has_partial_plan(workspace) {
-            let step = self.plan_again().with_detail("This plan is partial, and a full one is still required.");
+        if let Some(plan) = situation.newest_run(workspace).filter(|_| situation.has_plan_with_options(workspace)) {
+            let step = self.plan_again().with_detail(match plan.options.is_partial() {
+                true => "This plan is partial, and a full one is still required.",
+                false => {
+                    "Neither a merge nor a review applies this plan. To apply it, repeat its command with `apply`."
+                }
+            });
             return Checklist { state: ChangeState::NotApplied, steps: vec![step] };
         }
         if situation.awaits_merge(workspace) {
@@ -201,7 +206,7 @@ impl Lister<'_> {
         let Self { situation, workspace, .. } = *self;
         let (command, words) = self.apply_comment()?;
         let (aim, why) = match situation.newest_run(workspace) {
-            Some(run) if run.options.is_partial() => ("apply the whole change", None),
+            Some(run) if !run.options.is_default() => ("apply the whole change", None),
             Some(run) if !run.is_preview() => ("try again", None),
             _ if situation.survey.overtaken.contains(workspace) => {
                 ("apply", Some("An earlier merge was applied after this plan."))

@@ -35,6 +35,9 @@ pub(crate) const FORK: &str = "Pull requests from forks are not planned, because
 
 const MERGE_PROPOSES: &str = "This workspace can only be applied after the merge, which proposes the apply.";
 
+const OPTIONS_AFTER_MERGE: &str =
+    "This workspace can only be applied after the merge, and a merge applies no options. Repeat this command then.";
+
 const NEEDS_REASON: &str =
     "This plan has critical findings. Post the command again, and say after the digest why you accept them.";
 
@@ -42,7 +45,7 @@ const HELP: &str = "`/plangate plan` makes a new plan, `/plangate apply` propose
                     cancels that, and withdraws its merge. `/plangate apply --urgent REASON` moves to the front of the queue, and `/plangate renew` plans an expired \
                     apply again. `/plangate accept` proposes to make a commit without changes the current configuration, and \
                     `/plangate unlock` frees workspaces that are reserved for this pull request. \
-                    `plan` and `apply` take `--target ADDRESS` or `--exclude ADDRESS` for a partial plan of one workspace. \
+                    For one workspace, `plan` and `apply` take `--replace ADDRESS`, `--destroy`, `--refresh-only`, `--target ADDRESS` and `--exclude ADDRESS`. \
                     Commands run in all affected workspaces unless you name some: `/plangate plan WORKSPACE`.";
 
 /// A comment or a pressed button that is a command.
@@ -184,6 +187,9 @@ impl CommandInterpreter<'_> {
         if command.options.is_partial() {
             self.format.require(Feature::PartialPlans).map_err(|error| sentence(&error.to_string()))?;
         }
+        if command.options.destroy || command.options.refresh_only || !command.options.replace.is_empty() {
+            self.format.require(Feature::CommentOptions).map_err(|error| sentence(&error.to_string()))?;
+        }
         let known = self.known();
         let one = |workspace: &Named<'_>, action: Action| CommandResponse::Accept {
             actions: BTreeMap::from([(workspace.id.clone(), action)]),
@@ -245,8 +251,11 @@ impl CommandInterpreter<'_> {
         let is_affected = |one: &&Named<'_>| self.situation.is_affected(one.id) || self.situation.holds(one.id);
         let meant: Vec<&Named<'_>> =
             if named.is_empty() { known.iter().filter(is_affected).collect() } else { named.iter().collect() };
-        if command.options.is_partial() && meant.len() > 1 {
-            return CommandResponse::refuse("A partial plan needs a single workspace. Name it before the options.");
+        if !command.options.is_default() && meant.len() > 1 {
+            return CommandResponse::refuse("A plan with options needs a single workspace. Name it before them.");
+        }
+        if command.options.destroy && named.is_empty() {
+            return CommandResponse::refuse("Name the workspace to destroy: `/plangate plan WORKSPACE --destroy`.");
         }
         let mut actions = BTreeMap::new();
         let (mut refused, mut done) = (BTreeMap::<String, Vec<String>>::new(), BTreeMap::new());
@@ -323,6 +332,9 @@ impl CommandInterpreter<'_> {
         if verb != Verb::Plan
             && let Some(text) = wrong_time(rules.apply, self.situation.stage())
         {
+            if !command.options.is_default() && self.situation.awaits_merge(workspace) {
+                return Err(OPTIONS_AFTER_MERGE.into());
+            }
             let proposes = rules.apply == ApplyTime::AfterMerge
                 && self.situation.awaits_merge(workspace)
                 && self.situation.merge_effect(workspace) == MergeEffect::Proposes;
@@ -341,15 +353,20 @@ impl CommandInterpreter<'_> {
         }
         let kind = if newest.is_preview() { Kind::PlanOnly } else { Kind::Applicable };
         let bundle_of = match (kind, newest.status) {
-            _ if command.options.is_partial() => &planned.id,
+            _ if !command.options.is_default() => &planned.id,
             // In other programs, `apply` applies the last plan. So its author may not mean the whole change.
-            (Kind::PlanOnly, _) if newest.options.is_partial() => {
+            (Kind::PlanOnly, _) if !newest.options.is_default() => {
                 return Err(
-                    "The latest plan is partial. Repeat its options, or run a full plan with `/plangate plan`.".into(),
+                    "The latest plan has options. Repeat them, or make an ordinary plan with `/plangate plan`.".into(),
                 );
             }
-            _ if verb == Verb::Apply && newest.options.is_partial() => match planned.status {
+            _ if verb == Verb::Apply && newest.has_set_configuration() && !self.situation.is_unapplied(workspace) => {
+                return Err(nothing_to_do("This change is already applied."));
+            }
+            _ if verb == Verb::Apply && !newest.options.is_default() => match planned.status {
                 Status::Planned | Status::NoChanges => &planned.id,
+                // The merge has proposed its apply without a plan-only run.
+                _ if !planned.is_preview() => &planned.id,
                 _ => return Err("There is no successful full plan. To plan again: `/plangate plan`.".into()),
             },
             (Kind::PlanOnly, Status::NoChanges) if verb == Verb::Accept => &newest.id,
@@ -358,9 +375,6 @@ impl CommandInterpreter<'_> {
             }
             (Kind::PlanOnly, Status::NoChanges) if self.situation.is_unapplied(workspace) => &newest.id,
             (_, Status::NoChanges) => return Err(nothing_to_do("The plan has no changes.")),
-            (_, Status::Applied) if !self.situation.is_unapplied(workspace) => {
-                return Err(nothing_to_do("This change is already applied."));
-            }
             _ if newest.lacks_outputs() && self.situation.is_unapplied(workspace) => &newest.id,
             _ if newest.has_preview() => &newest.id,
             (Kind::PlanOnly, _) => return Err("There is no successful plan. To plan again: `/plangate plan`.".into()),

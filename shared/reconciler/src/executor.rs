@@ -324,15 +324,14 @@ impl CommandExecutor<'_> {
         Ok(ApplyRequest { basis, changed_by, has_unknown_person, request, provenance, after, merged_plan })
     }
 
-    /// A plan with the addresses of the command, and with this pull request in its purpose. The job of a merge does not know it.
+    /// A plan with the options of the command, and with this pull request in its purpose. The job of a merge does not know it.
     async fn plan(&self, run: &RunId, command: &AcceptedCommand, situation: &Situation) -> Result<Run, Error> {
         let mut plan = RunRow::load(self.context.store, run).await?.run;
-        if command.source != (Source::Merge {}) {
-            let invalid = |error| Error::RecordInvalid { what: "a command", error };
-            let options = Command::parse(&command.command).map_err(invalid)?.options;
-            plan.options.target = options.target;
-            plan.options.exclude = options.exclude;
-        }
+        let invalid = |error| Error::RecordInvalid { what: "a command", error };
+        plan.options = match command.source {
+            Source::Merge {} => PlanOptions::default(),
+            _ => Command::parse(&command.command).map_err(invalid)?.options,
+        };
         if let Some(address) = situation.facts.address.as_ref().and_then(|address| address.parse().ok()) {
             plan.purpose.get_or_insert_default().pull_request = Some(address);
         }

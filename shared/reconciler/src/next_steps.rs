@@ -73,7 +73,7 @@ impl Situation {
             let can_renew =
                 self.is_renewable(workspace) || !is_alone && self.workspaces.keys().any(|one| self.is_renewable(one));
             let step = match can_renew {
-                _ if self.has_partial_plan(workspace) => Some(adviser.plan_in(id)),
+                _ if self.has_plan_with_options(workspace) => Some(adviser.plan_in(id)),
                 _ if self.is_blocked(workspace) || !is_alone && is_any_blocked => None,
                 true => Some(adviser.renewable_in(id)),
                 false => adviser.spare(self.survey.last_approver.get(workspace), adviser.unapplied(id, is_alone)).pop(),
@@ -84,7 +84,7 @@ impl Situation {
         // Without a name, the command applies every workspace that can be applied.
         if steps.len() > 1
             && steps.keys().all(|workspace| {
-                self.newest_run(workspace).is_none_or(|run| run.is_preview() && !run.options.is_partial())
+                self.newest_run(workspace).is_none_or(|run| run.is_preview() && run.options.is_default())
             })
         {
             for (workspace, step) in &mut steps {
@@ -117,7 +117,7 @@ impl Situation {
                 _ if !self.is_unapplied(workspace) => continue,
                 _ if self.awaited_in_batch(workspace).is_some() => Unapplied::InProgress {},
                 None if self.misses_requirement(workspace) => Unapplied::MissesRequirement {},
-                None if self.is_blocked(workspace) || self.has_partial_plan(workspace) => Unapplied::HeldBack {},
+                None if self.is_blocked(workspace) || self.has_plan_with_options(workspace) => Unapplied::HeldBack {},
                 // The command for a later workspace is that for all.
                 None if later.contains(workspace) && is_any_stuck => Unapplied::HeldBack {},
                 None => Unapplied::Ready {
@@ -147,8 +147,8 @@ impl Situation {
         matches!(self.outcome(workspace), Outcome::Run(run) if run.is_preview() && run.status == Status::Failed)
     }
 
-    pub(crate) fn has_partial_plan(&self, workspace: &WorkspaceId) -> bool {
-        self.newest_run(workspace).is_some_and(|run| run.is_preview() && run.options.is_partial())
+    pub(crate) fn has_plan_with_options(&self, workspace: &WorkspaceId) -> bool {
+        self.newest_run(workspace).is_some_and(|run| run.is_preview() && !run.options.is_default())
     }
 
     fn is_time_for(&self, workspace: &WorkspaceId) -> bool {

@@ -68,7 +68,10 @@ impl Situation {
     fn is_settled(&self, workspace: &WorkspaceId) -> bool {
         match self.outcome(workspace) {
             Outcome::Unaffected | Outcome::Unassigned | Outcome::AppliedWith(_) | Outcome::Reverted(_) => true,
-            Outcome::Run(run) => run.has_succeeded() && !self.is_unapplied(workspace),
+            Outcome::Run(run) => {
+                (run.has_succeeded() || self.survey.delivered.contains(workspace) && !run.options.is_default())
+                    && !self.is_unapplied(workspace)
+            }
             _ => !self.workspaces.contains_key(workspace),
         }
     }
@@ -117,7 +120,7 @@ impl Situation {
 
         let runs = before.into_iter().filter(|one| *one != workspace).filter_map(|one| self.newest_run(one));
         let gaps = runs.filter_map(|run| {
-            let has_failed = !run.is_preview() && !is_open(run) && !run.has_succeeded();
+            let has_failed = !run.is_preview() && !is_open(run) && !run.has_delivered();
             let was_rolled_back = self.survey.undone_by.contains_key(&run.workspace);
             let name = self.name(&run.workspace).to_owned();
             (has_failed || was_rolled_back).then(|| UpstreamGap { name, run: Some(run.id.clone()), was_rolled_back })
@@ -129,7 +132,7 @@ impl Situation {
     pub(crate) fn awaitable(&self, workspace: &WorkspaceId) -> Option<&Run> {
         let is_newest = |run: &Run| run.commit().is_some_and(|one| [&self.facts.head, self.commit()].contains(&one));
         let run = self.newest_run(workspace).filter(|run| !run.is_preview() && is_newest(run));
-        run.filter(|run| is_open(run) && !run.options.is_partial() || run.has_succeeded())
+        run.filter(|run| (is_open(run) && run.options.applies_configuration()) || run.has_delivered())
     }
 
     /// The successful applies in the workspaces directly before one, other than those that it waits for.

@@ -64,7 +64,7 @@ struct RunDetails {
 
 impl RunDetails {
     fn change(&self) -> Option<ProjectionView<'_>> {
-        ProjectionView::parse(self.change.as_ref()?).ok()
+        ProjectionView::parse(self.change.as_ref()?).ok().map(ProjectionView::for_public)
     }
 }
 

@@ -586,7 +586,7 @@ impl<'a> Reconciler<'a> {
         for workspace in situation.newest.keys().filter(|workspace| !record.proposed.contains(workspace)) {
             if let Some(plan) = plan(workspace)
                 && self.merge_proposes(workspace)
-                && !plan.options.is_partial()
+                && plan.options.is_default()
                 && situation.proposes_on_merge(workspace)
                 && situation.is_unapplied(workspace)
                 && situation.obstacles(workspace).is_empty()

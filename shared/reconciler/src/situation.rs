@@ -62,6 +62,8 @@ pub(crate) struct Survey {
     pub(crate) reviewed: BTreeMap<WorkspaceId, RunId>,
     /// The current runs whose commits contain the pull request.
     pub(crate) applied_with: BTreeMap<WorkspaceId, Run>,
+    /// Where the current configuration is that of the pull request's newest commit.
+    pub(crate) delivered: BTreeSet<WorkspaceId>,
     /// The runs that have applied something else after the pull request.
     pub(crate) undone_by: BTreeMap<WorkspaceId, Run>,
     /// Where a merge had no changes, and an earlier one was applied after its plan.
@@ -253,6 +255,11 @@ impl Situation {
         match self.outcome(workspace) {
             _ if self.is_beside(workspace) => false,
             Outcome::Run(run) if run.options.is_partial() => run.status.is_terminal(),
+            // What a comment asks for besides the change neither brings the change nor takes it back.
+            Outcome::Run(run) if !run.options.is_default() && !run.has_set_configuration() => {
+                let is_retired = run.options.destroy && run.was_fully_applied() && self.stage() == Stage::Merged;
+                run.status.is_terminal() && !is_retired && !self.survey.delivered.contains(workspace)
+            }
             Outcome::Run(run) if run.is_preview() => {
                 run.has_preview()
                     || run.status == Status::NoChanges
@@ -367,7 +374,7 @@ impl Situation {
             // Within a second, ids have no order. The recorded run is then the newer one, because a command follows the report.
             let is_newer = |known: &&Run| {
                 // What was applied, and who approved it, says more than that nothing is left.
-                let only_confirms = known.was_fully_applied() && !run.has_preview();
+                let only_confirms = known.has_set_configuration() && !run.has_preview();
                 known.proposed_at < run.proposed_at && !only_confirms && !is_open_apply(known)
             };
             if newest.get(workspace).is_none_or(is_newer) {
@@ -397,7 +404,7 @@ impl Situation {
         if let Some(other) = self.survey.undone_by.get(workspace) {
             return Outcome::Undone(other);
         }
-        if let Some(run) = run.filter(|run| run.was_fully_applied() && self.stage() == Stage::Merged) {
+        if let Some(run) = run.filter(|run| run.has_set_configuration() && self.stage() == Stage::Merged) {
             return Outcome::Run(run);
         }
         if let Some(by) = self.survey.reverted.get(workspace) {

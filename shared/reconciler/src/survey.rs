@@ -224,16 +224,20 @@ impl<'a> Surveyor<'a> {
         let Some(mut current) = self.run(history.current.as_ref().or(history.latest())).await? else { return Ok(()) };
         // A run without a commit is taken to build on the one before it, so it does not bring back what that has undone.
         let mut earlier = own.map(|own| history.applied_after(&own.id)).unwrap_or_default();
-        while own.is_some_and(Run::was_fully_applied) && !has_known_content(&current) {
+        while own.is_some_and(Run::has_set_configuration) && !has_known_content(&current) {
             let Some(run) = self.run(earlier.pop()).await? else { break };
             if run.was_fully_applied() {
                 current = run;
             }
         }
+        if self.is_own(&current) && current.has_set_configuration() && current.commit() == Some(situation.commit()) {
+            situation.survey.delivered.insert(workspace.clone());
+            return Ok(());
+        }
         if !current.was_fully_applied() || self.is_own(&current) {
             return Ok(());
         }
-        let (applied, facts) = (own.filter(|run| run.was_fully_applied()), &situation.facts);
+        let (applied, facts) = (own.filter(|run| run.has_set_configuration()), &situation.facts);
         let commit = applied_commit(&current);
         let is_included = self.has_applied(Some(&current), facts).await?;
         if applied.is_some() {
@@ -266,7 +270,7 @@ impl<'a> Surveyor<'a> {
         workspace: &WorkspaceId,
     ) -> Result<(), ReconcileError> {
         let own = situation.newest_run(workspace);
-        let is_settled = situation.survey.applied_with.contains_key(workspace) || own.is_some_and(Run::has_succeeded);
+        let is_settled = situation.survey.applied_with.contains_key(workspace) || own.is_some_and(Run::has_delivered);
         if situation.stage() != Stage::Merged || is_settled || own.is_some_and(is_open_apply) {
             return Ok(());
         }
@@ -406,7 +410,7 @@ impl<'a> Surveyor<'a> {
 /// The commit whose files a run has applied. A pipeline adds built files to those of a pull request.
 pub(crate) fn applied_commit(run: &Run) -> Option<&CommitId> {
     let is_committed = run.is_from_forge() || run.purpose.as_ref().is_none_or(|purpose| !purpose.uncommitted);
-    run.commit().filter(|_| is_committed && !run.options.destroy)
+    if is_committed && !run.options.destroy && !run.options.refresh_only { run.commit() } else { None }
 }
 
 /// Whether it is known which merges a run has applied.
@@ -418,12 +422,12 @@ fn has_known_content(run: &Run) -> bool {
 fn is_overtaken(plan: &Run, applied: &Run) -> bool {
     let after = applied.apply.as_ref().and_then(|apply| apply.state_after.as_ref());
     plan.status == Status::NoChanges
-        && !plan.options.is_partial()
+        && plan.options.is_default()
         && applied.ended_at >= Some(plan.proposed_at)
         && plan.plan.as_ref().map(|plan| &plan.state) != after
 }
 
 /// Whether a full plan has no changes.
 fn has_no_changes(run: &Run) -> bool {
-    run.status == Status::NoChanges && run.has_succeeded()
+    run.status == Status::NoChanges && run.has_delivered()
 }

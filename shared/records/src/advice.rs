@@ -403,8 +403,8 @@ impl<'a> Adviser<'a> {
     /// Proposes the bundle of a run again, on the way that it came.
     fn again(&self, run: &Run, is_alone: bool) -> Vec<NextStep> {
         match (run.pull_request_id().filter(|_| self.rules.is_some()), run.kind_to_repeat()) {
-            // The command would lack the addresses, and bring the whole change.
-            (Some(_), _) if run.is_from_forge() && run.options.is_partial() => Vec::new(),
+            // The command would lack the options, and bring the whole change.
+            (Some(_), _) if run.is_from_forge() && !run.options.is_default() => Vec::new(),
             (Some(id), Kind::Applicable) if run.is_from_forge() => self.unapplied(&id, is_alone),
             (Some(id), Kind::PlanOnly) => self.proposing([self.comment(&id, Verb::Plan, true)]),
             (_, Kind::Applicable) if self.takes_only_pull_requests() => vec![self.open_pull_request()],

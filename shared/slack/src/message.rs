@@ -158,7 +158,7 @@ pub(crate) fn view<'a>(subject: &Subject<'a>) -> Option<ProjectionView<'a>> {
     if subject.run.projection.as_ref()?.object.digest != Digest::of(bytes) {
         return None;
     }
-    ProjectionView::parse(bytes).ok()
+    ProjectionView::parse(bytes).ok().map(ProjectionView::for_public)
 }
 
 /// Summarizes a run for a channel, with what its automated reviewer has decided.

@@ -14,6 +14,7 @@ import test_on_merge as shared
 from gate import Run, wait_until
 from local import own_tmp, play
 from local.deploy import confined_engine
+from local.slack import CHANNEL
 from local.stack import ACCOUNT, REGION
 from mischief import nothing_applied, untouched
 from pull_requests import TeamRepository
@@ -188,3 +189,26 @@ def test_a_merge_undoes_no_change_of_the_cloud_that_nobody_has_seen(world: Any, 
         assert (record["decision"]["by"]["person"], record["on_merge"]["recheck"], shop.runs("test")[-1].id) == (REVIEWER, check.id, check.id)
     group, = logs.describe_log_groups(logGroupNamePrefix="/acme/web")["logGroups"]
     assert (group["retentionInDays"], newest_task()) == (14, (3, "acme/web:1.0.1", 2048))
+
+
+def test_a_refresh_from_a_comment_shows_its_free_text_only_to_people_who_have_signed_in(world: Any, mirror: pathlib.Path, tmp_path: pathlib.Path) -> None:
+    group = f'provider "aws" {{ region = "{REGION}" }}\nresource "aws_cloudwatch_log_group" "jobs" {{ name = "jobs" }}\n'
+    text, logs = "quince pudding 41x7", world.stack.client("logs")
+    with with_real_providers(world, mirror, tmp_path, group) as (shop, lock_file):
+        shop.workspaces["test"].change(slack={"channel": CHANNEL})
+        change, run = opens(shop, "jobs", {"environments/test/jobs.tf": group} | lock_file, is_reviewed=True)
+        approves(run)
+        merges_the_reviewed_plan(shop, change, run, APPROVER)
+        shop.shows(change, run)
+        logs.tag_log_group(logGroupName="jobs", tags={"Note": text})
+        logs.put_retention_policy(logGroupName="jobs", retentionInDays=731)
+
+        count = len(shop.runs("test"))
+        shop.forge.comment(change, AUTHOR, f"/plangate apply {shop.name}-test --refresh-only")
+        refresh = shop.newest("test", count + 1).wait("awaiting_approval")
+        assert text.encode() in world.object(refresh.record["projection"]["object"]["key"])
+        comment = shop.comment(change, refresh.id, "731")
+        cards = str(wait_until(lambda: world.slack.about(refresh.id), "the card"))
+        assert "quince" not in comment + cards
+        refresh.approve(APPROVER)
+        refresh.ended_well("applied")

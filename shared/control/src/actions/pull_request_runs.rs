@@ -86,8 +86,8 @@ impl Basis {
     pub fn to_apply(run: &Run) -> Result<Self, Refusal> {
         let is_finished = run.has_preview() || run.status == Status::NoChanges || run.lacks_outputs();
         let is_usable = match run.is_preview() {
-            // A partial apply is the way out if the full plan fails.
-            true => is_finished || run.options.is_partial(),
+            // An option is the way out if the ordinary plan fails.
+            true => is_finished || !run.options.is_default(),
             false => run.is_from_forge() && (run.status.is_terminal() || run.cancel.is_some()),
         };
         if is_usable {

@@ -256,8 +256,10 @@ async fn require_runs(store: &dyn Store, caller: &Caller, report: &PullRequestRe
             else {
                 return Err(invalid(format!("`{run}` is not a plan-only run of the workspace `{workspace}`")).into());
             };
-            if record.options.is_partial() {
-                return Err(invalid(format!("`{run}` is a partial plan, and a report requires a full plan")).into());
+            if !record.options.is_default() {
+                return Err(
+                    invalid(format!("`{run}` has options, and a report requires a full plan without any")).into()
+                );
             }
             let planner = &record.proposer.person;
             if report.push.is_some()

@@ -337,7 +337,7 @@ impl Surveyor<'_> {
             };
 
             let mut was_rolled_back = false;
-            if let Some(applied) = self.run(run.as_ref()).await?.filter(Run::has_succeeded) {
+            if let Some(applied) = self.run(run.as_ref()).await?.filter(Run::has_delivered) {
                 match Box::pin(upstream_state(self.store, self.objects, &applied.id)).await? {
                     UpstreamState::Applied => continue,
                     state => was_rolled_back = matches!(state, UpstreamState::RolledBack(_)),

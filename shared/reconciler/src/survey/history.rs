@@ -193,7 +193,7 @@ impl Surveyor<'_> {
             if run.options.destroy || tried.len() == MAX_BASELINES {
                 break;
             }
-            if let Some(base) = applied_commit(&run).filter(|_| !run.options.refresh_only)
+            if let Some(base) = applied_commit(&run)
                 && tried.insert(base.clone())
                 && let Some(range) = self.range(Some(base), head).await?
             {

@@ -189,7 +189,7 @@ impl Surveyor<'_> {
         }
 
         let Some(on_merge) = &run.on_merge else {
-            return match run.is_from_forge() && !run.options.is_partial() {
+            return match run.is_from_forge() && run.options.is_default() {
                 // The command would give the same again.
                 true => afterwards("this plan was not made for the merge"),
                 false => out_of_date(StepCode::PlanAgain, "this plan was not made for the merge"),

@@ -8,6 +8,7 @@ mod cases;
 mod checklists;
 mod checks;
 mod coding_bots;
+mod comment_options;
 mod dead_ends;
 mod early_cancels;
 mod ending_stops;

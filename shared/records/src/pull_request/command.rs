@@ -70,7 +70,7 @@ pub struct Command {
     pub verb: Verb,
     /// What `--urgent` asks for.
     pub urgency: Option<Urgency>,
-    /// What `--target` and `--exclude` ask for.
+    /// The options of the plan, such as `--replace`.
     pub options: PlanOptions,
     /// Everything after the verb, up to the options.
     rest: String,
@@ -85,26 +85,37 @@ pub struct Urgency {
     pub cancels_waiting: bool,
 }
 
-/// Phones turn two hyphens into a dash.
+/// What an option begins with. Phones turn two hyphens into a dash.
+const DASHES: [char; 3] = ['-', '–', '—'];
+
 fn is_option(word: &str, name: &str) -> bool {
-    let plain = word.trim_start_matches(['-', '–', '—']);
+    let plain = word.trim_start_matches(DASHES);
     plain.len() < word.len() && plain.eq_ignore_ascii_case(name)
 }
 
-/// Takes `--target ADDRESS` and `--exclude ADDRESS` out of what follows the verb. They also count behind the reason of `--urgent`,
-/// because otherwise everything would be applied.
-fn partial_plan(mut text: &str) -> Result<(String, PlanOptions), String> {
+/// Takes the options of the plan out of what follows the verb. They also count behind the reason of `--urgent`, because otherwise
+/// everything would be applied.
+fn plan_options(mut text: &str) -> Result<(String, PlanOptions), String> {
     let mut options = PlanOptions::default();
     let mut others = Vec::new();
     while !text.is_empty() {
         let (name, operand) = text.split_once([' ', '=']).unwrap_or((text, ""));
+        let (word, after) = text.split_once(' ').unwrap_or((text, ""));
         if is_option(name, "target") {
             text = take_address(operand, &mut options.target);
         } else if is_option(name, "exclude") {
             text = take_address(operand, &mut options.exclude);
+        } else if is_option(name, "replace") {
+            text = take_address(operand, &mut options.replace);
         } else {
-            let (word, after) = text.split_once(' ').unwrap_or((text, ""));
-            others.push(word);
+            // As whole words, so that `--destroy=false` is no request.
+            if is_option(word, "destroy") {
+                options.destroy = true;
+            } else if is_option(word, "refresh-only") {
+                options.refresh_only = true;
+            } else {
+                others.push(word);
+            }
             text = after;
         }
     }
@@ -167,12 +178,16 @@ impl Command {
         let plain = word.trim_matches(|c: char| !c.is_alphanumeric()).to_lowercase();
         if let Some(verb) = Verb::of_code(&plain) {
             let plans = matches!(verb, Verb::Plan | Verb::Apply);
-            let (rest, options) = if plans { partial_plan(&rest)? } else { (rest, PlanOptions::default()) };
-            if options.is_partial() && line.chars().count() >= LONGEST {
+            let (rest, options) = if plans { plan_options(&rest)? } else { (rest, PlanOptions::default()) };
+            if !options.is_default() && line.chars().count() >= LONGEST {
                 // The line may have been cut, and `a.bc` would be `a.b`.
-                return Err(format!("A command with resource addresses must have fewer than {LONGEST} characters."));
+                return Err(format!("A command with options must have fewer than {LONGEST} characters."));
             }
             let (rest, urgency) = if verb == Verb::Apply { urgency(&rest)? } else { (rest, None) };
+            // Whoever writes of destroying something in a reason does not ask for that.
+            if urgency.is_some() && (options.destroy || options.refresh_only) {
+                return Err("`--urgent` cannot be combined with `--destroy` or `--refresh-only`.".to_owned());
+            }
             return Ok(Self { verb, urgency, options, rest });
         }
         let other = OTHER_WORDS.iter().find(|(other, _)| *other == plain).map(|(_, verb)| verb.code());
@@ -306,6 +321,14 @@ fn find<'a>(name: &str, known: &[Named<'a>]) -> Result<Option<Named<'a>>, String
 }
 
 fn unknown(name: &str, known: &[Named<'_>]) -> String {
+    if name.starts_with(DASHES) {
+        return format!(
+            "This command has no option {}. `plan` and `apply` take `--replace ADDRESS`, `--destroy`, `--refresh-only`, \
+             `--target ADDRESS` and `--exclude ADDRESS`.",
+            // The value of `-var` can be a secret.
+            code(&name.split_once('=').map_or_else(|| name.to_owned(), |(option, _)| format!("{option}=…")))
+        );
+    }
     let names: Vec<&str> = known.iter().map(|one| one.name).collect();
     let hint = match nearest(name, names.iter().copied()) {
         Some(nearest) => format!("Did you mean {}?", code(nearest)),
@@ -363,6 +386,31 @@ mod tests {
             (&command_line(&long).unwrap(), "fewer than 2000"),
         ] {
             assert!(Command::parse(line).unwrap_err().contains(hint), "{line}");
+        }
+    }
+
+    #[test]
+    fn a_plan_or_an_apply_can_replace_destroy_or_refresh() {
+        let replace = |addresses: &[&str]| PlanOptions {
+            replace: addresses.iter().map(ToString::to_string).collect(),
+            ..PlanOptions::default()
+        };
+        for (line, options) in [
+            ("/plangate plan shop --replace a.b", replace(&["a.b"])),
+            (r#"/plangate apply -replace=a.b["x y"] shop —replace `c.d`"#, replace(&[r#"a.b["x y"]"#, "c.d"])),
+            ("/plangate apply shop --DESTROY", PlanOptions { destroy: true, ..PlanOptions::default() }),
+            ("/plangate plan -refresh-only shop", PlanOptions { refresh_only: true, ..PlanOptions::default() }),
+        ] {
+            let command = Command::parse(line).unwrap();
+            assert_eq!((command.rest.as_str(), &command.options), ("shop", &options), "{line}");
+        }
+        for line in [
+            "/plangate plan shop --replace",
+            "/plangate plan shop --destroy --refresh-only",
+            "/plangate apply shop --destroy --target a.b",
+            "/plangate apply shop --urgent somebody ran tofu apply -destroy",
+        ] {
+            assert!(Command::parse(line).is_err(), "{line}");
         }
     }
 
@@ -453,7 +501,13 @@ mod tests {
             ("/plangate xyz", "`/plangate help` lists the commands."),
             ("/plangate apply prodcution", "no workspace `prodcution`. Did you mean `production`?"),
             ("/plangate apply shop prodution", "no workspace `prodution`. Did you mean `production`?"),
-            ("/plangate apply -w", "Its workspaces are `production`, `shop`"),
+            ("/plangate apply xyz", "Its workspaces are `production`, `shop`"),
+            ("/plangate apply -w", "no option `-w`"),
+            ("/plangate plan shop --refresh=false", "no option `--refresh=…`"),
+            ("/plangate plan shop --destroy=false", "no option `--destroy=…`"),
+            ("/plangate plan shop -var=password=hunter2", "no option `-var=…`"),
+            ("/plangate plan shop --unlock 1234", "no option `--unlock`"),
+            ("/plangate cancel shop --destroy", "no option `--destroy`"),
         ] {
             let answer = read(comment).unwrap_err();
             assert!(answer.contains(hint), "{comment}: {answer}");

@@ -98,8 +98,10 @@ pub fn state_of(outcome: Outcome<'_>, apply: ApplyTime, stage: Stage) -> State {
         Status::Planned => of_plan,
         status => status.state(),
     };
-    // A partial run shows nothing about the rest.
-    if run.options.is_partial() && state == State::Passed { State::Waiting } else { state }
+    // A partial run shows nothing about the rest, and no plan with options shows what the merge will do.
+    let stands_for_change = run.options.is_default() || run.has_set_configuration();
+    let is_lacking = run.options.is_partial() || (!stands_for_change && stage == Stage::Open);
+    if is_lacking && state == State::Passed { State::Waiting } else { state }
 }
 
 /// Returns the sentence of a comment about the workspaces that another tool applies, if there are any.

@@ -44,8 +44,8 @@ pub(crate) async fn record_end(
     let compared = &compared.stops;
 
     if run.has_succeeded() {
-        let is_merged = run.pull_request().is_some_and(|source| source.merged);
-        stops.end(|stop| stop.is_renewed_by(run) || is_merged && contains_fix(run, stop));
+        let brings_merge = run.has_delivered() && run.pull_request().is_some_and(|source| source.merged);
+        stops.end(|stop| stop.is_renewed_by(run) || (brings_merge && contains_fix(run, stop)));
     }
 
     let mut approved_head = None;

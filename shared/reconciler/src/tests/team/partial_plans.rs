@@ -62,7 +62,7 @@ async fn a_plain_apply_does_not_follow_a_partial_plan() {
     has(&team.host.get().status(1), "Not applied: partial: 1 to add");
     shows(&team, 1, "comment `/plangate plan`. This plan is partial");
     team.says(1, ANA, "apply").await;
-    shows(&team, 1, "The latest plan is partial.");
+    shows(&team, 1, "The latest plan has options.");
     assert!(team.world.applies().is_empty());
     team.says(1, ANA, "plan").await;
     team.says(1, ANA, "apply").await;
@@ -89,7 +89,7 @@ async fn a_later_workspace_waits_for_a_full_apply() {
     team.adds_staging(json!({})).await;
     team.lands(ANA, BOB).await;
     team.says(1, ANA, &format!("apply {TARGET}")).await;
-    shows(&team, 1, "A partial plan needs a single workspace.");
+    shows(&team, 1, "A plan with options needs a single workspace.");
     team.says(1, ANA, &format!("apply {} {TARGET}", workspace(STAGING))).await;
     for status in [Status::AwaitingApproval, Status::Applied] {
         team.says(1, ANA, &format!("apply {}", workspace(1))).await;
@@ -155,7 +155,7 @@ async fn a_pipeline_cannot_report_a_partial_plan() {
         caveats: Vec::new(),
     };
     let refusal = put_report(&team.world.context(), &team.world.pipeline().await, &report).await.unwrap_err();
-    has(&refusal.to_string(), "is a partial plan");
+    has(&refusal.to_string(), "has options");
 }
 
 #[tokio::test]
