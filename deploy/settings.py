@@ -82,6 +82,8 @@ def read(path: pathlib.Path) -> Any:
     except UnicodeError:
         raise DeployError(f"{path} is not JSON in UTF-8: save it with that encoding") from None
     except ValueError as error:
+        if isinstance(error, json.JSONDecodeError) and error.doc.startswith(("//", "/*", "#"), error.pos):
+            raise DeployError(f"{path} has a comment in line {error.lineno}, and JSON allows none: remove it") from None
         raise DeployError(f"{path} is not valid JSON: {error}") from None
 
 

@@ -43,7 +43,10 @@ const COMMANDS: &[(&[&str], &str)] = &[
         &["state mv"],
         "propose a `moved` block, or for another workspace a `removed` and an `import` block, as in docs/guides/drift.md#change-the-state",
     ),
-    (&["state rm"], "propose a `removed` block with `destroy = false`, as in docs/guides/drift.md#change-the-state"),
+    (
+        &["state rm"],
+        "propose a `removed` block with `destroy = false`, also if the resource can no longer be read, as in docs/guides/drift.md#change-the-state",
+    ),
     (
         &["state pull", "state push", "state replace-provider"],
         "only runs can read or change a workspace's state; see docs/guides/drift.md#change-the-state",
@@ -82,7 +85,10 @@ const OPTIONS: &[(&[&str], &str)] = &[
     (&["chdir"], "pass the directory as an argument: `plangate propose DIRECTORY`"),
     (&["lock", "lock-timeout"], "plangate handles locking itself, by queuing the runs of each workspace"),
     (&["state", "state-out", "backend-config", "backend"], "plangate manages the backend and state of each workspace"),
-    (&["refresh"], "plangate always refreshes the state, because findings depend on what really exists"),
+    (
+        &["refresh"],
+        "plangate always refreshes the state, because findings depend on what really exists. To forget a resource whose refresh fails, see docs/guides/drift.md#forget-a-resource-that-cannot-be-refreshed",
+    ),
     (&["no-color"], "set NO_COLOR=1"),
     (&["parallelism"], "set `parallelism` in the workspace's settings"),
     (&["input", "compact-warnings"], "plangate sets this option itself when it runs OpenTofu or Terraform"),

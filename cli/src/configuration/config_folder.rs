@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
-use plangate_files::document_file::{DocumentFile, documents};
+use plangate_files::document_file::{DocumentFile, documents, parse_kind};
 use plangate_files::yaml::{Written, utf8};
 use plangate_records::config::DocumentKind;
 use plangate_wire::{DocumentProblem, FolderDocument};
@@ -247,11 +247,7 @@ fn kind(written: &mut Written) -> Result<DocumentKind, String> {
     let Some(named) = written.value.get_mut("kind") else {
         return Err(format!("a document needs `kind`, which is one of {}", names()));
     };
-    let text = named.as_str().unwrap_or_default().trim();
-    let found = DocumentKind::ALL.into_iter().find(|kind| kind.as_str().eq_ignore_ascii_case(text));
-    let kind = found.ok_or_else(|| {
-        format!("`{}` is not a kind of configuration document; expected one of {}", inert(text), names())
-    })?;
+    let kind = parse_kind(named.as_str().unwrap_or_default())?;
     *named = Value::from(kind.as_str());
     Ok(kind)
 }

@@ -94,6 +94,15 @@ fn mistakes_in_a_policy_have_their_lines() {
             ),
             "line 9: the policy's `protect[0].types[1]` is \"aws_db_instance, aws_sqs_queue\", which no resource type can match",
         ),
+        (
+            format!("{policy}  forbid:\n  - name: keep\n    addresses: [ledger]\n    message: Keep it\n"),
+            "line 7: the policy's `forbid[0].addresses[0]` is \"ledger\", which no address can match",
+        ),
+        (
+            format!("{policy}  protect:\n  - on: [destroy]\n    types: [aws_vpc]\n"),
+            "line 6: the policy does not follow its schema: unknown variant (expected one of `delete`, `replace`,",
+        ),
+        ("kind: polcy\nid: a\n".to_owned(), "line 1: `polcy` is not a kind of configuration document"),
         (format!("{policy}---\n{policy}"), "this file has more than one policy"),
         ("kind: group\nid: a\n".to_owned(), "this file has no policy"),
     ] {

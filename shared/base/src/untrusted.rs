@@ -73,7 +73,11 @@ fn describe(error: &serde_json::Error) -> String {
             // The name comes from the schema or from the sender. Only a short, well-formed name is repeated.
             let name = rest.split('`').nth(1)?;
             let plain = name.len() <= 40 && name.bytes().all(|b| b.is_ascii_alphanumeric() || b == b'_');
-            Some(if plain && kind != "unknown variant" { format!("{kind} `{name}`") } else { kind.to_owned() })
+            Some(match kind {
+                "unknown variant" => format!("{kind}{}", valid_words(rest)),
+                _ if plain => format!("{kind} `{name}`"),
+                _ => kind.to_owned(),
+            })
         })
         .or_else(|| own_words(&text))
         .unwrap_or_else(|| match error.classify() {
@@ -82,6 +86,14 @@ fn describe(error: &serde_json::Error) -> String {
             _ => "a value has the wrong type or format".to_owned(),
         });
     format!("{kind} at line {} column {}", error.line(), error.column())
+}
+
+/// The end of serde's message about a variant, which lists those of the type. The sender's text stands before it.
+fn valid_words(message: &str) -> String {
+    let message = message.rsplit_once(" at line ").map_or(message, |(words, _)| words);
+    let listed = message.rsplit_once("`, expected ").map(|(_, listed)| listed);
+    // A long list would hide the rest of the message.
+    listed.filter(|listed| listed.len() <= 200).map(|listed| format!(" (expected {listed})")).unwrap_or_default()
 }
 
 /// The expected form, if a type of this crate has refused the text. Such errors have no values in them.

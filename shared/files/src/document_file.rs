@@ -74,6 +74,12 @@ impl DocumentFile {
     pub fn parse_spec(text: &str, kind: DocumentKind) -> Result<Self, YamlError> {
         let is_kind = |named: &Value| named.as_str().is_some_and(|named| is_named(kind, named));
         let mut documents = documents(text)?;
+        for written in &documents {
+            let named = written.value.get("kind").map(|named| named.as_str().unwrap_or_default());
+            if let Some(Err(problem)) = named.map(parse_kind) {
+                return Err(YamlError::new(written.lines.get("/kind").copied(), problem));
+            }
+        }
         documents.retain(|written| written.value.get("kind").is_none_or(is_kind));
         let (Some(mut written), true) = (documents.pop(), documents.is_empty()) else {
             let number = if documents.is_empty() { "no" } else { "more than one" };
@@ -279,6 +285,17 @@ fn in_spec<T>(places: BTreeMap<String, T>) -> BTreeMap<String, T> {
 /// Whether `name` is the name of this kind, in any letter case.
 fn is_named(kind: DocumentKind, name: &str) -> bool {
     name.trim().eq_ignore_ascii_case(kind.as_str())
+}
+
+/// The kind of document with this name.
+///
+/// # Errors
+/// There is none.
+pub fn parse_kind(name: &str) -> Result<DocumentKind, String> {
+    DocumentKind::ALL.into_iter().find(|kind| is_named(*kind, name)).ok_or_else(|| {
+        let names = DocumentKind::ALL.map(|kind| format!("`{}`", kind.as_str())).join(", ");
+        format!("`{}` is not a kind of configuration document; expected one of {names}", inert(name.trim()))
+    })
 }
 
 /// The truth value of a word that YAML 1.1 has for it.

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
-use plangate_policy::{CUSTOM_RULES_LIMIT, CustomRules, Policy, useless_patterns};
+use plangate_policy::{CUSTOM_RULES_LIMIT, CustomRules, Policy, useless_address, useless_patterns};
 use plangate_records::config::DocumentKind;
 
 use crate::document_file::{DocumentFile, FILE_LIMIT};
@@ -41,6 +41,9 @@ impl PolicyFile {
             Policy::parse_untrusted(file.spec.to_string().as_bytes()).map_err(|error| with_line(error.to_string()))?;
         if let Some(pattern) = useless_patterns(&policy).first() {
             return Err(with_line(pattern.to_string()));
+        }
+        if let Some(problem) = useless_address(&policy) {
+            return Err(with_line(problem));
         }
         Ok(Self { id: Some(file.id).filter(|id| !id.is_empty()), policy })
     }
