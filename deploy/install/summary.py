@@ -11,7 +11,7 @@ from ..account import Account, say
 from ..new_installation import REVIEW_LINKS
 from ..places import ENVIRONMENT
 from ..try_out.steps import NAME as SAMPLE_WORKSPACE
-from . import administrator, checkout, in_place, missing_values, people, repositories, to_do, workspaces
+from . import administrator, checkout, in_place, missing_settings, missing_values, people, repositories, to_do, workspaces
 from .approval_places import Access, Survey
 from .checkout import Checkout
 from .installation import Installation
@@ -144,6 +144,7 @@ class Summary:
         if missing:
             yield ToDo("store-secrets", "Store the variables without which plans fail. If one is not a secret, set it in the workspace's `variables` instead",
                        tuple(self._command("plangate-install secret", *map(checkout.printable, each)) for each in missing))
+        yield from missing_settings.to_do(report, self.one.settings, self.workspaces)
         if report.get("problems"):
             yield ToDo("fix-configuration", "Fix the problems that keep root modules from being planned. This command lists them", ("plangate repo check",))
 

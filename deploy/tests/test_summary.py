@@ -9,7 +9,7 @@ from unittest import mock
 
 import pytest
 
-from deploy.install import approval_places, missing_values, roles, summary
+from deploy.install import approval_places, missing_settings, missing_values, roles, summary
 from deploy.install.approval_places import Access, Survey
 from deploy.install.installation import Installation
 from deploy.install.workspaces import Workspace
@@ -191,3 +191,18 @@ def test_with_json_standard_output_has_only_the_result():
               "command.main(parser_for_make('deploy.install'))")
     done = subprocess.run([sys.executable, "-c", script, "deploy.json", "--json"], cwd=ROOT, capture_output=True, text=True, check=True)
     assert json.loads(done.stdout) == {"complete": True} and done.stderr == "a step\na program\n"
+
+
+def test_a_setting_that_plans_need_is_listed_until_somebody_sets_it():
+    settings = ("PlanSecretArns", "PlanPolicyArns", "SecurityGroups", "providers.credentials")
+    report = {"roots": [{"folder": "app", "obstacles": [{"code": "no-lock-file"}, *({"setting": each, "message": each} for each in settings)]}],
+              "folders": [{"folder": "app", "workspaces": [{"workspace": "shop"}]}]}
+
+    def lacking(installation, parameters, **spec):
+        shop = Workspace("shop", {"parameters": parameters}, document={"spec": {"name": "shop", **spec}})
+        return [each.text.split()[-1] for each in missing_settings.to_do(report, SimpleNamespace(parameters=installation), [shop])]
+
+    read_only = "arn:aws:iam::aws:policy/ReadOnlyAccess"
+    assert lacking({}, {"PlanPolicyArns": read_only, "PlanSecretArns": ""}) == list(settings)
+    given = {"PlanPolicyArns": f"{read_only},arn:aws:iam::111122223333:policy/keys", "PlanSecretArns": "*"}
+    assert lacking({"SecurityGroups": "sg-1"}, given, providers={"credentials": [{"host": "a"}]}) == []
