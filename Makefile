@@ -166,7 +166,7 @@ test-real: setup build real-tools descriptions ## run the tests that need OpenTo
 	@$(if $(PLANGATE_CONFTEST),,$(if $(call selected,policies),$(PYTHON) -m local.tools conftest))
 	@$(if $(call selected,policies),$(PYTHON) -m local.tools catalog)
 	@$(if $(call selected,api installer pull-requests review),$(PYTHON) -m local.tools judges)
-	@$(if $(call selected,engines),$(PYTHON) -m local.tools kubernetes && $(PYTHON) -m local.tools oldest)
+	@$(if $(call selected,engines),$(PYTHON) -m local.tools kubernetes && $(PYTHON) -m local.tools postgresql && $(PYTHON) -m local.tools oldest)
 	@$(call for_groups,real,USUAL_ENGINE="$(USUAL_ENGINE)" $(REAL) $(PYTHON) -m pytest -n $(REAL_WORKERS) --dist loadfile)
 ifneq ($(call selected,engines),)
 	@$(if $(filter %tofu,$(REAL_ENGINE)),PLANGATE_ENGINE="$(REAL_ENGINE)" $(IGNORED_RUNNER_TEST) a_state_can_be_encrypted,$(call skip,only OpenTofu encrypts a state))

@@ -3,6 +3,7 @@
     python3 -m local.tools engine       OpenTofu, as target/tools/bin/tofu
     python3 -m local.tools providers    the providers of `make test-real`, as the mirror target/tools/mirror
     python3 -m local.tools catalog      the further providers of `make test-catalog`, as the mirror target/tools/catalog
+    python3 -m local.tools postgresql   a PostgreSQL server, in target/tools/postgresql
     python3 -m local.tools terragrunt   Terragrunt, as target/tools/terragrunt/terragrunt
     python3 -m local.tools terraform    a current Terraform, as target/tools/terraform/terraform
     python3 -m local.tools oldest       the oldest Terraform and OpenTofu that plangate runs, in target/tools/oldest-*
@@ -42,6 +43,7 @@ SHELLCHECK = FOLDER / "shellcheck/shellcheck"
 CONFTEST = FOLDER / "conftest/conftest"
 KUBERNETES = FOLDER / "kubernetes"
 CATALOG_MIRROR = FOLDER / "catalog"
+POSTGRESQL, POSTGRESQL_PACKAGE = FOLDER / "postgresql", "postgresql=18.6"
 JUDGES = FOLDER / "judges"
 MDBOOK, MERMAID = FOLDER / "mdbook/mdbook", FOLDER / "mermaid"
 
@@ -189,6 +191,19 @@ def install_kubernetes() -> None:
         prefix = _from_conda_forge(work / "cluster", ["--no-deps", *(package for package, _ in CLUSTER_PROGRAMS.values())])
         for name, (_, digest) in CLUSTER_PROGRAMS.items():
             (new / name).hardlink_to(_verified(prefix / "bin" / name, digest))
+
+
+def install_postgresql() -> None:
+    """Fills POSTGRESQL with a database server, and the mirror CATALOG_MIRROR with its provider, unless that is done."""
+    install_catalog_providers()
+    pins = json.dumps([str(POSTGRESQL), POSTGRESQL_PACKAGE])
+    if _has(POSTGRESQL, pins):
+        return
+    print(f"installing PostgreSQL into {POSTGRESQL}", file=sys.stderr)
+    # In place, because the environment cannot be moved.
+    shutil.rmtree(POSTGRESQL, ignore_errors=True)
+    _from_conda_forge(POSTGRESQL, [POSTGRESQL_PACKAGE])
+    (POSTGRESQL / ".pins").write_text(pins)
 
 
 def install_terragrunt() -> None:
@@ -352,6 +367,7 @@ def main() -> None:
         "catalog": (install_catalog_providers, "Install micromamba or conda"),
         "judges": (install_judges, "It needs Python 3.11 or later, and micromamba or conda"),
         "kubernetes": (install_kubernetes, "Install micromamba or conda"),
+        "postgresql": (install_postgresql, "Install micromamba or conda"),
         "terragrunt": (install_terragrunt, "Install it yourself (https://terragrunt.gruntwork.io), and set PLANGATE_TERRAGRUNT to its path"),
         "terraform": (install_terraform, "Install Terraform 1.15 yourself, and set PLANGATE_TERRAFORM to its path"),
         "oldest": (install_oldest_engines, "Install micromamba or conda"),

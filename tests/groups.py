@@ -92,7 +92,7 @@ SLOW_RUST_TESTS = {
 
 NEEDS_REAL_TOOLS = (
     "tests/e2e/engines/test_both_engines.py", "tests/e2e/engines/test_helm.py", "tests/e2e/engines/test_providers.py",
-    "tests/e2e/engines/test_oldest_engines.py",
+    "tests/e2e/engines/test_oldest_engines.py", "tests/e2e/engines/test_servers.py",
     "tests/e2e/engines/test_target_account_module.py", "tests/e2e/engines/test_terraform.py", "tests/e2e/terragrunt/",
     "tests/e2e/pull-requests/test_real_provider.py", "tests/manual/test_terragrunt_guide.py", "tests/real/",
     "tests/e2e/pull-requests/test_gitlab_jobs.py", "tests/e2e/api/test_generated_client.py", "deploy/tests/test_connect_repository.py",

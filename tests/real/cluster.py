@@ -32,6 +32,13 @@ def running(directory, name, options):
 @contextlib.contextmanager
 def cluster(directory):
     """Yields the arguments of a provider block that reach it."""
+    with api_server(directory) as (host, token):
+        yield f'host = "{host}"\ntoken = "{token}"\ninsecure = true'
+
+
+@contextlib.contextmanager
+def api_server(directory, options=None):
+    """Yields its address, and the token of an administrator."""
     token = secrets.token_hex(16)
     client, peer, port = free_ports(3)
     (directory / "tokens.csv").write_text(f"{token},admin,admin,system:masters\n")
@@ -41,7 +48,7 @@ def cluster(directory):
     etcd = {"listen-client-urls": store, "advertise-client-urls": store, "listen-peer-urls": f"http://127.0.0.1:{peer}"}
     server = {"etcd-servers": store, "bind-address": "127.0.0.1", "advertise-address": "127.0.0.1", "secure-port": port, "cert-dir": ".",
               "endpoint-reconciler-type": "none", "token-auth-file": "tokens.csv", "service-account-issuer": "https://kubernetes.invalid",
-              "service-account-key-file": "key", "service-account-signing-key-file": "key"}
+              "service-account-key-file": "key", "service-account-signing-key-file": "key", **(options or {})}
     with running(directory, "etcd", etcd), running(directory, "kube-apiserver", server) as process:
         request = urllib.request.Request(f"https://127.0.0.1:{port}/api/v1/namespaces/default", headers={"Authorization": f"Bearer {token}"})
         opener = urllib.request.build_opener(urllib.request.ProxyHandler({}), urllib.request.HTTPSHandler(context=ssl._create_unverified_context()))
@@ -51,4 +58,4 @@ def cluster(directory):
                 break
             assert process.poll() is None and time.monotonic() < deadline, (directory / "kube-apiserver.log").read_text()[-2000:]
             time.sleep(0.5)
-        yield f'host = "https://127.0.0.1:{port}"\ntoken = "{token}"\ninsecure = true'
+        yield f"https://127.0.0.1:{port}", token
