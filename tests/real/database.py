@@ -23,7 +23,7 @@ class Database:
         self.directory, self.port = directory, port
 
     def run(self, statement: str) -> str:
-        command = [PROGRAMS / "psql", "--host", self.directory, "--port", str(self.port), "--username", "owner", "--dbname", "postgres", "-qAt", "-v", "ON_ERROR_STOP=1"]
+        command = [PROGRAMS / "psql", "-h", self.directory, "-p", str(self.port), "-U", "owner", "-d", "postgres", "-qAt", "-v", "ON_ERROR_STOP=1"]
         return subprocess.run(command, input=statement, env={}, capture_output=True, text=True, check=True).stdout.strip()
 
 

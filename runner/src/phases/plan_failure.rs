@@ -11,7 +11,7 @@ use plangate_records::protocol::receipt::RAISE_FORMAT;
 use crate::engine::Ended;
 use crate::error::RunnerError;
 use crate::phase_context::PhaseContext;
-use crate::phases::refresh::RECIPE;
+use crate::phases::refresh::{self, RECIPE};
 
 const REMOTE_STATE_DENIED: &str = "S3 denied access to the state that `terraform_remote_state` reads: list its workspace under `reads` \
     (docs/guides/workspaces.md#let-one-workspace-read-anothers-outputs), read the value from Parameter Store, or allow reading the whole state \
@@ -52,6 +52,10 @@ pub(super) fn of_plan(context: &PhaseContext<'_>, ended: &Ended, unrefreshed: &[
     let cause = ended.cause().or((!unrefreshed.is_empty()).then_some(FailureCause::RefreshFailed));
     parts.extend(name_blocks(context, unrefreshed));
     parts.extend(hint(context, ended, unrefreshed));
+
+    if !unrefreshed.is_empty() && !refresh::suits(&context.order.options) {
+        parts.push("with `--destroy`, `--replace` or `--refresh-only`, no plan can go without a refresh".to_owned());
+    }
 
     let is_advised =
         cause == Some(FailureCause::RefreshFailed) && context.invocation.record_format.allows(Feature::Refreshes);
