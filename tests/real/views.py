@@ -37,7 +37,8 @@ def engine_changes(text):
 def our_blocks(text):
     """The lines of each resource or group of resources, and of the outputs: a heading and what is indented below it."""
     blocks, depth = [], None
-    for line in filter(str.strip, text.splitlines()):
+    # A long comment continues in the next line.
+    for line in filter(str.strip, re.sub(r"\n +#   ", " ", text).splitlines()):
         indent = len(line) - len(line.lstrip())
         if (ACTION.search(line) and not FINDING.match(line)) or line.lower().startswith("changes to outputs"):
             blocks.append([line])
