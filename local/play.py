@@ -19,6 +19,8 @@ import subprocess
 import sys
 import types
 
+from deploy import workspace_access
+
 from . import defaults, deploy, github_beside, profiles, recorded, sample, shop, tools
 from .stack import ACCOUNT, ROOT, Stack, StackError
 
@@ -164,15 +166,21 @@ def running() -> deploy.Gate:
     return deploy.Gate(stack, "plangate", known["outputs"], deploy.Engine(**known["engine"]), known["administrator"])
 
 
-def add_workspace(name: str, pull_requests: bool = False) -> None:
+def add_workspace(name: str, pull_requests: bool = False, plan_secrets: tuple[str, ...] = ()) -> None:
     """Adds a workspace without secrets, in which alice and bob may do the same as in `shop`. It may manage everything in the emulator."""
     gate = running()
     documents = plangate(gate, "workspace", "list")["documents"]
-    if name in [document["spec"]["name"] for document in documents]:
+    existing = next((document["id"] for document in documents if document["spec"]["name"] == name), None)
+    parameters = workspace_access.role_parameters("aws", ACCOUNT, ADMINISTRATOR, list(plan_secrets)) | {"AdoptPrincipalArns": gate.administrator}
+    if existing and plan_secrets:
+        gate.workspace(existing, **parameters)
+        print(f"The plans of `{name}` can now read these secrets: {', '.join(plan_secrets)}")
+        return
+    if existing:
         raise StackError(f"a workspace `{name}` already exists; choose another NAME")
     workspace = plangate(gate, "workspace", "new-id")["id"]
     say(f"deploying infra/workspace.yaml for the workspace {workspace}")
-    outputs = gate.workspace(workspace, **ROLES, AdoptPrincipalArns=gate.administrator)
+    outputs = gate.workspace(workspace, **parameters)
     gate.stack.client("iam").put_role_policy(RoleName="administrator", PolicyName="adopt", PolicyDocument=json.dumps(ADOPT))
     for kind, identity, spec in shop.documents(gate, workspace, outputs, name=name, secrets=[], **(PULL_REQUESTS if pull_requests else {})):
         if kind == "workspace":
@@ -240,6 +248,7 @@ def main():
     parser = argparse.ArgumentParser(prog="python -m local.play", description=__doc__.splitlines()[0])
     parser.add_argument("command", choices=("up", "workspace", "review", "as", "down"))
     parser.add_argument("name", nargs="?", help="a person, or the name of the new workspace")
+    parser.add_argument("--secrets", default="", help="the names in Secrets Manager that the plans of the workspace can read, separated by commas")
     parser.add_argument("--pull-requests", action="store_true", help="change the new workspace through pull requests on the fake GitHub")
     parser.add_argument("--sample", action="store_true", help="start with further workspaces and runs")
     arguments = parser.parse_args()
@@ -249,7 +258,7 @@ def main():
         elif arguments.command == "workspace":
             if not arguments.name:
                 raise StackError("specify the workspace's name, for example: make workspace NAME=network")
-            add_workspace(arguments.name, arguments.pull_requests)
+            add_workspace(arguments.name, arguments.pull_requests, tuple(arguments.secrets.replace(",", " ").split()))
         elif arguments.command == "review":
             require_review()
         elif arguments.command == "as":

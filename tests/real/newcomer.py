@@ -42,9 +42,9 @@ class Newcomer:
         assert done.returncode == expect, f"exit code {done.returncode}\n{done.stdout}{done.stderr}"
         return done.stdout
 
-    def add(self, folder):
-        """Adds a workspace with the name of the folder."""
-        play.add_workspace(folder.name)
+    def add(self, folder, *secrets):
+        """Adds a workspace with the name of the folder. Its plans can read these secrets."""
+        play.add_workspace(folder.name, plan_secrets=secrets)
 
     def propose(self, folder, *options, expect=WAITS):
         """Gives the id of the run."""

@@ -30,6 +30,6 @@ def test_a_function_with_a_role_and_a_secret_is_applied_or_the_failure_names_the
     run = newcomer.propose(folder, "--plan-only", expect=FAILED)
     assert "add it to the parameter `PlanSecretArns`" in newcomer.record(run)["failure"]["detail"]
 
-    answer(workspace_access.SUGGESTED_POLICY, [samples.worker("first")])
+    newcomer.add(folder, samples.worker("first"))
     newcomer.approve(newcomer.propose(folder))
     assert newcomer.record(newcomer.propose(folder, "--plan-only", expect=0))["status"] == "no_changes"

@@ -28,7 +28,7 @@ class Story:
         self.views = {}
         self.aws("ssm").put_parameter(Name="/mail/token", Type="SecureString", Value=self.secrets[0])
         shutil.copytree(pathlib.Path(__file__).with_name("orders"), folder)
-        newcomer.add(folder)
+        newcomer.add(folder, "orders/payments")
         # The engine needs its providers to show a plan, and the proposed folder has no lock file.
         self.initialised = shutil.copytree(folder, folder.with_name("initialised"))
         engine(self.initialised, "init", "-backend=false", f"-plugin-dir={newcomer.mirror}")
