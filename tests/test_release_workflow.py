@@ -16,14 +16,17 @@ JOBS = WORKFLOW["jobs"]
 def test_no_job_waits_for_a_mac():
     on_a_mac = {name for name, job in JOBS.items() if "macos" in f"{job['runs-on']} {job.get('strategy')}"}
     assert {JOBS[name]["env"]["TARGET"] for name in on_a_mac} == {"aarch64-apple-darwin"}
-    assert {needed for job in JOBS.values() for needed in job.get("needs", [])} == JOBS.keys() - on_a_mac - {"publish"}
+    assert {needed for job in JOBS.values() for needed in job.get("needs", [])} == JOBS.keys() - on_a_mac - {"files", "publish"}
 
 
 def test_a_manual_start_builds_everything_and_publishes_nothing():
     # YAML 1.1 reads the key `on` as true.
-    assert "workflow_dispatch" in WORKFLOW[True] and not any("if" in job for job in JOBS.values())
+    assert "workflow_dispatch" in WORKFLOW[True] and {name: job["if"] for name, job in JOBS.items() if "if" in job} == {
+        "files": "github.event_name != 'push'", "publish": "github.event_name == 'push'"}
+    assert JOBS["files"]["needs"] == ["linux"] and "needs" not in JOBS["linux"] and "test" in JOBS["publish"]["needs"]
+    assert JOBS["files"]["steps"][:-1] == JOBS["publish"]["steps"][:-2]
     steps = [step for job in JOBS.values() for step in job["steps"]]
-    assert [step.get("if") for step in steps if "make dist" in step.get("run", "")] == [None] * 3
+    assert [step.get("if") for step in steps if "make dist" in step.get("run", "")] == [None] * 4
     for_a_tag = [step for step in steps if re.search("GITHUB_REF_NAME|github.token|attest", str(step))]
     assert {step.get("if", "").split(" && ")[0] for step in for_a_tag} == {"github.event_name == 'push'"}
 

@@ -1,4 +1,4 @@
-# A tag makes a draft release. A manual start does the same work, and keeps the files as the artifact `release` instead.
+# A tag makes a draft release. A manual start keeps the same files as the artifact `release`, without waiting for the tests.
 name: Release
 
 on:
@@ -73,7 +73,33 @@ jobs:
       TARGET: aarch64-apple-darwin
     steps: *build
 
+  # The Mac may finish later, so only `publish` is sure to have its files.
+  files:
+    if: github.event_name != 'push'
+    needs: [linux]
+    runs-on: ubuntu-24.04
+    timeout-minutes: 15
+    steps:
+      - *checkout
+      - *python
+      - &binaries
+        uses: actions/download-artifact@d3f86a106a0bac45b974a628896c90dbdf5c8093    # v4.3.0
+        with:
+          pattern: binaries-*
+          path: target/dist
+          merge-multiple: true
+      - &mac
+        run: ls target/dist/*-darwin.tar.gz || echo "::warning::This release has no files for macOS"
+      - &complete
+        name: Add the site, the installer and the checksums
+        run: make dist CHECKSUMS=1
+      - uses: actions/upload-artifact@ea165f8d65b6e75b540449e92b4886f43607fa02    # v4.6.2
+        with:
+          name: release
+          path: target/dist
+
   publish:
+    if: github.event_name == 'push'
     needs: [test, linux]
     runs-on: ubuntu-24.04
     timeout-minutes: 15
@@ -84,19 +110,9 @@ jobs:
     steps:
       - *checkout
       - *python
-      - uses: actions/download-artifact@d3f86a106a0bac45b974a628896c90dbdf5c8093    # v4.3.0
-        with:
-          pattern: binaries-*
-          path: target/dist
-          merge-multiple: true
-      - run: ls target/dist/*-darwin.tar.gz || echo "::warning::This release has no files for macOS"
-      - name: Add the site, the installer and the checksums
-        run: make dist CHECKSUMS=1
-      - if: github.event_name != 'push'
-        uses: actions/upload-artifact@ea165f8d65b6e75b540449e92b4886f43607fa02    # v4.6.2
-        with:
-          name: release
-          path: target/dist
+      - *binaries
+      - *mac
+      - *complete
       # GitHub attests the files of a private repository only on Enterprise Cloud.
       - if: github.event_name == 'push' && !github.event.repository.private
         uses: actions/attest-build-provenance@977bb373ede98d70efdf65b84cb5f73e068dcc2a    # v3.0.0
