@@ -15,10 +15,12 @@ import json
 import pathlib
 import uuid
 from collections.abc import Mapping, Sequence
+from typing import Any
 
 from . import github_forms as forms
 from . import traffic
 from .branch_history import record_update
+from .forge_server import Answer, Request
 from .git_repository import MAIN, GitRepository, MergeConflict
 from .github_data import JSON, Account, CheckRun, Comment, PullRequest, Push, Repository, Review, now
 from .github_setup import GitHubSetup
@@ -59,6 +61,24 @@ class GitHub(GitHubSetup):
     def app_created(self, manifest: JSON) -> None:
         """Sends the webhooks to the manifest's URL."""
         self.webhooks.url = manifest["hook_attributes"]["url"]
+        content = json.dumps({"zen": "Say what failed.", "hook_id": 1}).encode()
+        self.webhooks.send("ping", content, self.sign("ping", content))
+
+    def _routes(self) -> list[Any]:
+        return [("GET", "/app/hook/deliveries", None, self._deliveries), ("POST", r"/app/hook/deliveries/(\d+)/attempts", None, self._redeliver),
+                *super()._routes()]
+
+    def _deliveries(self, _: Request) -> Answer:
+        told = [{"id": number, "guid": each.headers["X-GitHub-Delivery"], "delivered_at": now(), "redelivery": False, "duration": each.seconds,
+                 "status": "OK" if each.status == 200 else "Invalid HTTP Response", "status_code": each.status or 0, "event": each.event.partition(".")[0],
+                 "action": each.event.partition(".")[2] or None, "installation_id": None, "repository_id": None}
+                for number, each in enumerate(self.webhooks.deliveries, 1)]
+        return Answer(200, told[::-1][:30])
+
+    def _redeliver(self, _: Request, number: str) -> Answer:
+        first = self.webhooks.deliveries[int(number) - 1]
+        self.webhooks.send(first.event, first.body, first.headers)
+        return Answer(202, {})
 
     # -- what people do -------------------------------------------------------------------------------------------
 

@@ -270,17 +270,18 @@ class Repository:
     updates: list[BranchUpdate] = field(default_factory=list)
     protected: set[str] = field(default_factory=set)  # branches
     claim_keys: list[str] | None = None  # if the subject of its jobs' tokens is customized
+    has_ids_in_subject: bool = True  # an older repository has to opt in
 
     @property
     def subject(self) -> str:
         """How the subject of its jobs' tokens begins."""
-        return f"repo:{self.owner}@{OWNER}/{self.name}@{self.id}"
+        return f"repo:{self.owner}@{OWNER}/{self.name}@{self.id}" if self.has_ids_in_subject else f"repo:{self.full_name}"
 
     @property
     def subject_claim(self) -> JSON:
         """As GitHub tells it."""
         keys = {} if self.claim_keys is None else {"include_claim_keys": self.claim_keys}
-        return {"use_default": not keys, **keys, "use_immutable_subject": True, "sub_claim_prefix": self.subject}
+        return {"use_default": not keys, **keys, "use_immutable_subject": self.has_ids_in_subject, "sub_claim_prefix": self.subject}
 
     @property
     def full_name(self) -> str:

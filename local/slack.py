@@ -88,7 +88,7 @@ class Slack:
     def __init__(self):
         self.token, self.secret = f"xoxb-{secrets.token_hex(12)}", secrets.token_hex(16)
         self.previous, self.retry_seconds, self.page = None, 4, None
-        self.channels = {CHANNEL}
+        self.channels, self.outsiders = {CHANNEL}, set()  # users who only preview them
         self.answered = lambda answer: None  # for who wants to see each of the gate's answers
         self.messages, self.told, self.views, self.calls, self.refusals = [], [], {}, [], []
         self.ephemeral = []  # what `told` has, as a Message whose channel is the user
@@ -206,7 +206,7 @@ class Slack:
     def _tell(self, request):
         channel = self._channel(request)
         check_message(request)
-        if not re.fullmatch("[UW][A-Z0-9]{2,}", request.get("user", "")):
+        if not re.fullmatch("[UW][A-Z0-9]{2,}", request.get("user", "")) or request["user"] in self.outsiders:
             raise Refused("user_not_in_channel")
         self.told.append((request["user"], "\n".join(text for _, text in texts(request["blocks"]))))
         self.ephemeral.append(Message(request["user"], "", [request]))

@@ -8,6 +8,7 @@ refuses with one word. The emulator: knows a part of the keys and one permission
 import contextvars
 import json
 import os
+import uuid
 
 from ministack.core import iam_actions, iam_evaluator
 
@@ -41,7 +42,8 @@ def enforce(access_key, action, service, region, resource_arn="*", service_conte
         context["dynamodb:EnclosingOperation"] = operation[0]  # AWS: one string
     denied = _enforce(access_key, action, service, region, resource_arn=resource_arn, service_context=context)
     caller = decisions.of_key(access_key)
-    denied = denied or organization.denial(caller, action, resource_arn, region, context)
+    if not denied and (denied := organization.denial(caller, action, resource_arn, region, context)):
+        _missing.set((action, f"{resource_arn} with an explicit deny in a service control policy"))
     decisions.note(caller, action, resource_arn, denied is None)
     if denied is not None:
         return denied
@@ -65,4 +67,5 @@ def access_denied_response(service, action, *rest, **named):
     if (missing := _missing.get()) is not None and not named.get("error_code"):
         action, named = missing[0], {**named, "resource_arn": missing[1]}
         named["message"] = f"User: {rest[0]} is not authorized to perform: {missing[0]} on resource: {missing[1]}"
-    return _access_denied_response(service, action, *rest, **named)
+    status, headers, body = _access_denied_response(service, action, *rest, **named)
+    return status, {**headers, "x-amz-request-id" if service == "s3" else "x-amzn-RequestId": str(uuid.uuid4())}, body  # AWS names every request
