@@ -11,6 +11,7 @@ pub(crate) mod random_ids;
 pub(crate) mod s3_object;
 mod sdk_connector;
 pub(crate) mod signer;
+pub(crate) mod verbose;
 
 use std::collections::BTreeSet;
 use std::sync::{Mutex, OnceLock, PoisonError};
@@ -19,6 +20,7 @@ use std::time::{Duration, SystemTime};
 use http::{Method, Uri};
 use plangate_base::digest::Digest;
 use plangate_base::ids::RunId;
+use plangate_base::outside_call::OutsideCall;
 use plangate_http::SendErrorKind;
 use plangate_http::address::loopback_addresses;
 use plangate_records::protocol::receipt::PhaseFailure;
@@ -30,7 +32,7 @@ use serde::de::DeserializeOwned;
 use self::address::BaseAddress;
 use self::http_client::{HttpClient, Response, SendError};
 use self::signer::Signer;
-use crate::error::CliError;
+use crate::error::{CHECK_NETWORK, CliError};
 use crate::format::inert;
 use crate::output::console::Console;
 
@@ -183,7 +185,10 @@ impl<'a> Api<'a> {
         match response.status {
             // 412: the same bundle was uploaded meanwhile. The control plane verifies its digest before it uses it.
             200..300 | 412 => Ok(()),
-            status => Err(CliError::Upload { status, message: s3_error_code(&response.body) }),
+            status => Err(CliError::Upload {
+                status,
+                message: response.call.map(|call| call.to_string()).unwrap_or_default(),
+            }),
         }
     }
 
@@ -196,7 +201,7 @@ impl<'a> Api<'a> {
         let response = self.retry(&origin(&uri), RetryPolicy::Idempotent, || self.client.download(&uri, length))?;
         if !(200..300).contains(&response.status) {
             let detail = format!("status {}", response.status);
-            return Err(CliError::NoResponse { place: origin(&uri), detail });
+            return Err(CliError::NoResponse { place: origin(&uri), detail, next: CHECK_NETWORK });
         }
         let found = Digest::of(&response.body);
         if found == digest {
@@ -272,7 +277,7 @@ impl<'a> Api<'a> {
             Ok(outcome) => outcome,
             Err(error) => {
                 failure = Some(error);
-                Ok(Response { status: 0, release: None, body: Vec::new() })
+                Ok(Response { status: 0, release: None, body: Vec::new(), call: None })
             }
         })?;
         if let Some(error) = failure {
@@ -311,9 +316,7 @@ impl<'a> Api<'a> {
             if !temporary || !repeatable || attempt == ATTEMPTS {
                 return match outcome {
                     Ok(response) if repeatable || !temporary => Ok(response),
-                    Err(error) if repeatable => {
-                        Err(CliError::NoResponse { place: place.to_owned(), detail: error.detail })
-                    }
+                    Err(error) if repeatable => Err(CliError::no_response(place, &error)),
                     _ => Err(CliError::ResponseLost { detail }),
                 };
             }
@@ -373,7 +376,7 @@ fn refusal(response: &Response) -> CliError {
     if let (Some(reason), Some(message)) = (text("/error/reason"), text("/error/message")) {
         return CliError::UnknownRefusal { status, reason, message };
     }
-    let message = gateway_message(&response.body);
+    let message = gateway_cause(response);
     let next = match status {
         401 | 403 => {
             "check your AWS credentials, your execute-api:Invoke permission, the region and this machine's clock"
@@ -382,6 +385,7 @@ fn refusal(response: &Response) -> CliError {
         429 | 500..600 => "try again",
         _ => "check PLANGATE_API and the version of this CLI",
     };
+    let next = response.call.as_ref().and_then(OutsideCall::advice).unwrap_or(next);
     CliError::RequestRefused { status, message, next }
 }
 
@@ -401,18 +405,13 @@ fn origin(uri: &Uri) -> String {
     format!("{}://{}", uri.scheme_str().unwrap_or_default(), uri.authority().map_or("", |authority| authority.as_str()))
 }
 
-/// The message of a refusal by API Gateway, shortened and with control characters escaped.
-fn gateway_message(body: &[u8]) -> String {
-    let value: serde_json::Value = serde_json::from_slice(body).unwrap_or_default();
-    let message = value.get("message").or_else(|| value.get("Message")).and_then(|message| message.as_str());
-    inert(&message.unwrap_or_default().chars().take(200).collect::<String>())
-}
-
-/// The code of an error of S3. The rest of the body may quote credentials.
-fn s3_error_code(body: &[u8]) -> String {
-    let text = String::from_utf8_lossy(body);
-    let code = text.split("<Code>").nth(1).and_then(|rest| rest.split("</Code>").next()).unwrap_or_default();
-    code.chars().filter(char::is_ascii_alphanumeric).take(60).collect()
+/// What can be told of a refusal by API Gateway: its cause, or else the name of its status.
+fn gateway_cause(response: &Response) -> String {
+    if let Some(call) = response.call.as_ref().filter(|call| call.denial.is_some() || call.advice().is_some()) {
+        return call.to_string();
+    }
+    let name = http::StatusCode::from_u16(response.status).ok().and_then(|status| status.canonical_reason());
+    http_client::gateway_message(&response.body).filter(|message| Some(message.as_str()) == name).unwrap_or_default()
 }
 
 #[cfg(test)]
@@ -423,16 +422,6 @@ mod tests {
     fn origin_of_a_presigned_address_has_no_signature() {
         let uri = presigned("https://bucket.s3.amazonaws.com/key?X-Amz-Signature=abc").unwrap();
         assert_eq!(origin(&uri), "https://bucket.s3.amazonaws.com");
-    }
-
-    #[test]
-    fn messages_of_aws_are_escaped_and_short() {
-        assert_eq!(gateway_message(b"{\"message\":\"Forbid\\u001bden\"}"), "Forbid\\u{1b}den");
-        assert_eq!(gateway_message(b"<html>"), "");
-        assert_eq!(
-            s3_error_code(b"<Error><Code>AccessDenied</Code><AWSAccessKeyId>AKIA</AWSAccessKeyId>"),
-            "AccessDenied"
-        );
     }
 
     #[test]

@@ -63,6 +63,9 @@ pub(crate) struct Cli {
     /// Print machine-readable JSON on standard output
     #[arg(long, global = true)]
     pub(crate) json: bool,
+    /// Print each outside call, with its result and time
+    #[arg(long, global = true)]
+    pub(crate) verbose: bool,
     #[command(subcommand)]
     pub(crate) command: Command,
 }

@@ -3,10 +3,13 @@
 use std::io;
 
 use aws_sdk_s3::error::{ProvideErrorMetadata, SdkError};
+use plangate_aws::failed_call;
 use plangate_base::digest::Digest;
+use plangate_base::outside_call::{ConnectionFault, OutsideCall};
 use plangate_bundle::BundleError;
 use plangate_files::FileError;
 use plangate_files::document_file::DocumentFile;
+use plangate_http::SendError;
 use plangate_records::audit::ChainError;
 use plangate_wire::{ApiErrorBody, Reason};
 
@@ -39,7 +42,7 @@ pub(crate) enum CliError {
     RequestRefused {
         /// The HTTP status.
         status: u16,
-        /// The message of AWS, with control characters escaped.
+        /// The cause, if AWS names one.
         message: String,
         /// What to do next.
         next: &'static str,
@@ -53,20 +56,26 @@ pub(crate) enum CliError {
         detail: String,
     },
     /// There was no response, and the request changed nothing.
-    #[error("no response from `{place}`: {detail}; check PLANGATE_API, the network and any proxy in HTTPS_PROXY")]
+    #[error("no response from `{place}`: {detail}; {next}")]
     NoResponse {
         /// The address.
         place: String,
         /// How it failed.
         detail: String,
+        /// What to do next.
+        next: &'static str,
     },
     /// A store of the audit does not respond, or refuses.
-    #[error("cannot read `{place}`: {detail}; check the name, the region, and that you are using the auditor role")]
+    #[error("cannot read `{place}`: {detail}; {next}")]
     Store {
         /// The table or bucket.
         place: String,
+        /// The service's code of the error, if it has named one.
+        code: Option<String>,
         /// How it failed.
         detail: String,
+        /// What to do next.
+        next: &'static str,
     },
     /// IAM Identity Center or Slack does not respond, or refuses.
     #[error("{0}")]
@@ -208,12 +217,13 @@ fn with_reason(error: &BundleError) -> String {
     format!("{error} ({})", error.reason())
 }
 
-fn after_refused_upload(code: &str) -> &'static str {
-    match code {
-        "AccessDenied" => {
-            "if this repeats, a policy of your organization may deny presigned uploads (docs/guides/permissions.md#organization-policies)"
-        }
-        _ => "run the command again",
+pub(crate) const CHECK_NETWORK: &str = "check PLANGATE_API, the network and any proxy in HTTPS_PROXY";
+
+fn after_refused_upload(cause: &str) -> &'static str {
+    if cause.contains("AccessDenied") {
+        "if this repeats, a policy of your organization may deny presigned uploads (docs/guides/permissions.md#organization-policies)"
+    } else {
+        "run the command again"
     }
 }
 
@@ -237,18 +247,34 @@ impl CliError {
         Self::Refused(Box::new(ApiErrorBody { reason, message, details: serde_json::Value::Null }))
     }
 
-    /// The error for a failed request to a store. It contains only the error code of AWS.
-    pub(crate) fn store<E, R>(place: &str, error: &SdkError<E, R>) -> Self
-    where
-        E: ProvideErrorMetadata,
-    {
-        let detail = match error {
-            SdkError::ServiceError(service) => service.err().code().unwrap_or("an error without a code"),
-            SdkError::TimeoutError(_) => "the request timed out",
-            SdkError::DispatchFailure(_) => "no connection, or no credentials",
-            _ => "an unreadable response",
+    /// The error for a request that has got no response.
+    pub(crate) fn no_response(place: &str, error: &SendError) -> Self {
+        let (detail, next) = match error.fault {
+            ConnectionFault::Tls | ConnectionFault::Proxy => {
+                (format!("{} ({})", error.detail, error.fault), error.fault.advice())
+            }
+            _ => (error.detail.clone(), CHECK_NETWORK),
         };
-        Self::Store { place: place.to_owned(), detail: detail.to_owned() }
+        Self::NoResponse { place: place.to_owned(), detail, next }
+    }
+
+    /// The error for a response of a store that cannot be used.
+    pub(crate) fn unusable_response(place: &str, detail: &str) -> Self {
+        Self::Store { place: place.to_owned(), code: None, detail: detail.to_owned(), next: "try again" }
+    }
+
+    /// The error for a failed request to a store.
+    pub(crate) fn store<E: ProvideErrorMetadata>(place: &str, error: &SdkError<E>) -> Self {
+        let call = failed_call(error);
+        let advice = call.as_ref().and_then(OutsideCall::advice);
+        let advice = advice.unwrap_or("check the name, the region, and that you are using the auditor role");
+        let detail = match (call, error) {
+            (Some(call), _) => call.to_string(),
+            (None, SdkError::TimeoutError(_)) => "the request timed out".to_owned(),
+            (None, SdkError::DispatchFailure(_)) => "no AWS credentials, or a role that you cannot assume".to_owned(),
+            (None, _) => "an unreadable response".to_owned(),
+        };
+        Self::Store { place: place.to_owned(), code: error.code().map(str::to_owned), detail, next: advice }
     }
 
     /// Adds the line to the API's refusal of a document.

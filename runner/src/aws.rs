@@ -34,6 +34,7 @@ use crate::cloud::{Cloud, Fetched, LockItem, Place, Protection, Put, Secret, Ses
 use crate::config::Config;
 use crate::environment::Invocation;
 use crate::error::{Result, RunnerError};
+use crate::failed_calls;
 
 /// Requests of one call, the first included.
 const ATTEMPTS: u32 = 5;
@@ -103,6 +104,7 @@ impl Aws {
             .build_https();
         plangate_faults::invocation(&invocation.run);
         let clients = plangate_faults::wrap(http.clone(), &format!("runner-{}", invocation.phase.as_str()));
+        let clients = plangate_aws::observed(clients, |_| {});
         let mut builder = SdkConfig::builder()
             .behavior_version(BehaviorVersion::latest())
             .region(Region::new(config.region.clone()))
@@ -302,8 +304,10 @@ fn may_have_been_done<E: ProvideErrorMetadata>(error: &SdkError<E>) -> bool {
     }
 }
 
-/// A failed call by its name, its object, and the service's own code: never a message, which may repeat input.
+/// A failed call by its name, its object, and the service's own code: never a message, which may repeat input. Everybody who can
+/// read the run sees that, so the cause goes only to the log.
 fn failed<E: ProvideErrorMetadata>(call: &str, of: &dyn std::fmt::Display, error: &SdkError<E>) -> RunnerError {
+    plangate_aws::failed_call(error).iter().for_each(failed_calls::note);
     let code = error.as_service_error().and_then(ProvideErrorMetadata::code).unwrap_or(match error {
         SdkError::TimeoutError(_) => "timeout",
         SdkError::DispatchFailure(_) => "no connection or no credentials",

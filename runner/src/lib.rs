@@ -13,6 +13,7 @@ pub mod stop;
 pub mod task;
 
 mod credentials;
+mod failed_calls;
 mod folder;
 mod image;
 mod order;
@@ -99,7 +100,10 @@ fn task() -> Result<ExitCode> {
         end_leftovers: true,
         retry_pause: Duration::from_secs(2),
         out: Box::new(printed()),
-    })?;
+    });
+    // What has failed after the log was stored, or before it began.
+    let _ = failed_calls::take().iter().try_for_each(|line| writeln!(printed(), "{line}"));
+    let receipt = receipt?;
     let is_awaited = invocation.task_token.is_some() || invocation.ahead.is_some();
     let waits_for_end = is_awaited && receipt.is_some_and(|receipt| !receipt.resumes_run());
     Ok(if waits_for_end { ExitCode::FAILURE } else { ExitCode::SUCCESS })

@@ -26,6 +26,7 @@ use crate::config::{Config, EngineUser};
 use crate::engine::output::print_held;
 use crate::environment::Invocation;
 use crate::error::{Result, RunnerError};
+use crate::failed_calls;
 use crate::folder::Folder;
 use crate::log::Log;
 use crate::order::{check, find};
@@ -107,7 +108,10 @@ pub fn run(task: Task<'_>) -> Result<Option<Receipt>> {
     };
     // Those of an engine that could not be watched until its end.
     print_held(&mut log, false);
+    // A call that has failed without ending the phase would only alarm.
+    let failed_calls = failed_calls::take();
     if let Some(error) = &result.failure {
+        failed_calls.iter().for_each(|line| log.text(line));
         log.text(&format!("plangate: failed: {error}"));
     }
     let failure = result.failure.as_ref().map(|error| {

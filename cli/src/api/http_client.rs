@@ -1,13 +1,15 @@
 //! The limits of time and size for calls of the API, uploads and downloads.
 
 use std::io::Read;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use http::{Method, Request, Uri};
+use plangate_base::outside_call::OutsideCall;
 pub(crate) use plangate_http::SendError;
 use plangate_http::{SendBody, WorkstationClient};
-use plangate_wire::{RELEASE_HEADER, Release};
+use plangate_wire::{ApiError, RELEASE_HEADER, Release};
 
+use super::verbose;
 use crate::format::inert;
 
 /// The maximum size of a response of the API, in bytes: a projection of five million bytes and the fields around it.
@@ -28,6 +30,8 @@ pub(crate) struct Response {
     pub(crate) release: Option<Release>,
     /// The body.
     pub(crate) body: Vec<u8>,
+    /// What can be told of the request, if it was sent.
+    pub(crate) call: Option<OutsideCall>,
 }
 
 #[derive(Debug, Default)]
@@ -130,10 +134,50 @@ impl HttpClient {
             request = request.header(http::header::CONTENT_LENGTH, length);
         }
         let printable = |error: SendError| SendError { detail: inert(&error.detail), ..error };
-        let response = self.0.send(request, body, within).map_err(printable)?;
-        let (status, release) = (response.status(), response.header(RELEASE_HEADER).and_then(Release::parse));
-        Ok(Response { status, release, body: response.read(limit).map_err(printable)? })
+        let began = Instant::now();
+        let sent = self.0.send(request, body, within);
+        let mut call = plangate_http::to_call(&operation(method, uri), sent.as_ref(), began.elapsed());
+        let received = sent.and_then(|response| {
+            let (status, release) = (response.status(), response.header(RELEASE_HEADER).and_then(Release::parse));
+            Ok((status, release, response.read(limit)?))
+        });
+        if let Ok((400.., _, body)) = &received {
+            call = match serde_json::from_slice::<ApiError>(body) {
+                Ok(refusal) => OutsideCall { code: refusal.error.reason.code().to_owned(), ..call },
+                Err(_) if is_presigned(uri) => plangate_aws::with_s3_error(call, body),
+                Err(_) => with_gateway_error(call, body),
+            };
+        }
+        verbose::report(&call);
+        let (status, release, body) = received.map_err(printable)?;
+        Ok(Response { status, release, body, call: Some(call) })
     }
+}
+
+/// API Gateway's bare `Forbidden` does not say that IAM has denied the request.
+fn with_gateway_error(call: OutsideCall, body: &[u8]) -> OutsideCall {
+    let Some(message) = gateway_message(body) else { return call };
+    let told = call.clone().with_error(None, &message);
+    if told.denial.as_ref().is_some_and(|denial| denial.action == call.operation) { call } else { told }
+}
+
+/// The message of a refusal by API Gateway. It can quote the request with its session token, so it is not for showing.
+pub(super) fn gateway_message(body: &[u8]) -> Option<String> {
+    let value: serde_json::Value = serde_json::from_slice(body).ok()?;
+    Some(value.get("message").or_else(|| value.get("Message"))?.as_str()?.to_owned())
+}
+
+fn is_presigned(uri: &Uri) -> bool {
+    uri.query().is_some_and(|query| query.contains("X-Amz-Signature="))
+}
+
+/// Of a path it takes only the kind of resource, such as `runs`.
+fn operation(method: &Method, uri: &Uri) -> String {
+    if is_presigned(uri) {
+        return if method == Method::PUT { "s3:PutObject" } else { "s3:GetObject" }.to_owned();
+    }
+    let kind = uri.path().split('/').skip_while(|part| *part != "v1").nth(1).unwrap_or_default();
+    format!("plangate:{method}:{kind}")
 }
 
 fn transfer_time(bytes: u64) -> Duration {

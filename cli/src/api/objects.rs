@@ -26,7 +26,7 @@ pub(crate) async fn get_with_metadata(
     let mut answer = request.bucket(bucket).send().await.map_err(|error| CliError::store(bucket, &error))?;
     let mut bytes = Vec::new();
     while let Some(piece) = answer.body.next().await {
-        let cut_off = |_| CliError::Store { place: bucket.to_owned(), detail: "the response was truncated".to_owned() };
+        let cut_off = |_| CliError::unusable_response(bucket, "the response was truncated");
         bytes.extend_from_slice(&piece.map_err(cut_off)?);
         if bytes.len() as u64 > limit {
             break;

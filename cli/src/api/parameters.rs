@@ -17,7 +17,7 @@ pub(crate) async fn read(ssm: &aws_sdk_ssm::Client, names: &[String]) -> Result<
 
 /// The error for a response without what was requested.
 pub(crate) fn incomplete(names: &[String]) -> CliError {
-    CliError::Store { place: place(names), detail: "an incomplete response".to_owned() }
+    CliError::unusable_response(&place(names), "an incomplete response")
 }
 
 fn place(names: &[String]) -> String {

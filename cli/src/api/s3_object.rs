@@ -4,6 +4,8 @@ use aws_sdk_s3::Client;
 use aws_sdk_s3::error::{ProvideErrorMetadata, SdkError};
 use aws_sdk_s3::primitives::ByteStream;
 use aws_sdk_s3::types::{ObjectCannedAcl, ServerSideEncryption};
+use plangate_aws::failed_call;
+use plangate_base::outside_call::OutsideCall;
 use tokio::runtime::Runtime;
 
 use super::sdk_connector::network_cause;
@@ -56,7 +58,7 @@ impl Bucket {
         self.runtime.block_on(async {
             let found = match self.client.get_object().bucket(&self.name).key(key).send().await {
                 Err(error) if error.code() == Some("NoSuchKey") => return Ok(None),
-                found => found.map_err(|error| failed(error_code(&error)))?,
+                found => found.map_err(|error| failed(cause(&error)))?,
             };
             Ok(Some(S3Object {
                 bytes: found.body.collect().await.map_err(|_| failed("the download is corrupt".to_owned()))?.to_vec(),
@@ -90,7 +92,7 @@ impl Bucket {
             Err(error) if matches!(error.code(), Some("PreconditionFailed" | "NoSuchKey")) => {
                 Ok(PutOutcome::ConditionFailed)
             }
-            Err(error) => Err(format!("cannot write `{}` ({})", self.url(key), error_code(&error))),
+            Err(error) => Err(format!("cannot write `{}` ({})", self.url(key), cause(&error))),
         }
     }
 
@@ -98,18 +100,23 @@ impl Bucket {
     pub(crate) fn list(&self, prefix: &str) -> Result<Vec<String>, String> {
         let pages = self.client.list_objects_v2().bucket(&self.name).prefix(prefix).into_paginator().send();
         let pages = self.runtime.block_on(pages.try_collect());
-        let pages = pages.map_err(|error| format!("cannot list `{}` ({})", self.url(prefix), error_code(&error)))?;
+        let pages = pages.map_err(|error| format!("cannot list `{}` ({})", self.url(prefix), cause(&error)))?;
         Ok(pages.into_iter().flat_map(|page| page.contents).flatten().filter_map(|object| object.key).collect())
     }
 
     pub(crate) fn delete(&self, key: &str) -> Result<(), String> {
         let deleted = self.runtime.block_on(self.client.delete_object().bucket(&self.name).key(key).send());
-        deleted.map(drop).map_err(|error| format!("cannot delete `{}` ({})", self.url(key), error_code(&error)))
+        deleted.map(drop).map_err(|error| format!("cannot delete `{}` ({})", self.url(key), cause(&error)))
     }
 }
 
-/// Returns the service's error code, or why there was no response. A service's message can repeat the request.
-pub(crate) fn error_code<E: ProvideErrorMetadata + std::error::Error + 'static>(error: &SdkError<E>) -> String {
-    let known = error.code().map(str::to_owned).or_else(|| network_cause(error));
+/// Says why a call has failed, and what to do if the cause tells. A service's message can repeat the request, and stays out.
+pub(crate) fn cause<E: std::error::Error + 'static>(error: &SdkError<E>) -> String {
+    let of_call =
+        |call: OutsideCall| call.advice().map_or_else(|| call.to_string(), |advice| format!("{call}: {advice}"));
+    let known = match (failed_call(error), network_cause(error)) {
+        (Some(call), Some(network)) => Some(format!("{call}: {network}")),
+        (call, network) => call.map(of_call).or(network),
+    };
     known.unwrap_or_else(|| "no AWS credentials, or a role that you cannot assume".to_owned())
 }

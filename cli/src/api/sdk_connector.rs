@@ -11,6 +11,7 @@ use aws_smithy_runtime_api::client::result::ConnectorError;
 use aws_smithy_types::body::SdkBody;
 use aws_smithy_types::byte_stream::ByteStream;
 use http::{Method, Request, Response};
+use plangate_base::outside_call::ConnectionFault;
 use plangate_http::{SendError, SendErrorKind, WorkstationClient};
 
 /// Enough for the largest state on a slow connection.
@@ -25,13 +26,15 @@ static CLIENT: LazyLock<WorkstationClient> = LazyLock::new(WorkstationClient::de
 struct Unreachable {
     host: String,
     detail: String,
+    source: ConnectionFault,
 }
 
 pub(super) fn http_client() -> SharedHttpClient {
-    http_client_fn(|settings, _| {
+    let client = http_client_fn(|settings, _| {
         let timeout = settings.read_timeout().unwrap_or(DEFAULT_TIMEOUT);
         SharedHttpConnector::new(Connector { connect_timeout: settings.connect_timeout(), timeout })
-    })
+    });
+    plangate_aws::observed(client, super::verbose::report)
 }
 
 /// Returns the network problem behind an error of the SDK, if there is one.
@@ -58,8 +61,8 @@ impl HttpConnector for Connector {
 
             match tokio::task::spawn_blocking(move || connector.send(request)).await.map_err(unexpected)? {
                 Ok(response) => HttpResponse::try_from(response).map_err(unexpected),
-                Err(SendError { kind, detail, .. }) => {
-                    let cause = Box::new(Unreachable { host, detail });
+                Err(SendError { kind, detail, fault, .. }) => {
+                    let cause = Box::new(Unreachable { host, detail, source: fault });
                     Err(match kind {
                         SendErrorKind::Timeout => ConnectorError::timeout(cause),
                         SendErrorKind::Connection => ConnectorError::io(cause),

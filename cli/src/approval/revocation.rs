@@ -111,8 +111,8 @@ impl RunToRevoke<'_> {
 
 fn explain(error: &CliError) -> String {
     match error {
-        CliError::Store { place, detail } => format!(
-            "`{place}` responded with {detail}. Check that the run is in that installation and workspace, and that your IAM role \
+        CliError::Store { place, detail, .. } => format!(
+            "`{place}`: {detail}. Check that the run is in that installation and workspace, and that your IAM role \
              has the policy in the stack output SignerPolicyArn (docs/guides/administration.md#revoke-a-signed-approval)"
         ),
         CliError::NotSigned(why) => why.clone(),

@@ -30,7 +30,7 @@ pub(super) fn report_missing(
     console: &Console,
 ) -> Result<(), CliError> {
     match &exported {
-        Err(CliError::Store { place, detail }) if refusals.contains(&detail.as_str()) => {
+        Err(CliError::Store { place, code: Some(code), .. }) if refusals.contains(&code.as_str()) => {
             let reason = "In an installation of release 0.1, the auditor role is not allowed to read it";
             console.note(&format!("{part} are not exported: access to `{place}` was denied. {reason}"));
             Ok(())

@@ -125,10 +125,10 @@ impl Bucket {
         for (key, place, download) in downloads {
             match self.runtime.block_on(download).map_err(|error| CliError::Machine(error.to_string()))? {
                 Ok(text) => *place = Some(text.into_bytes()),
-                Err(CliError::Store { detail, .. }) if detail == "NoSuchKey" => {}
+                Err(CliError::Store { code: Some(code), .. }) if code == "NoSuchKey" => {}
                 // S3 may also refuse a missing object, because auditors can list only parts of the bucket.
-                Err(CliError::Store { place, detail }) => {
-                    return Err(CliError::Store { place: format!("{place}/{key}"), detail });
+                Err(CliError::Store { place, code, detail, next }) => {
+                    return Err(CliError::Store { place: format!("{place}/{key}"), code, detail, next });
                 }
                 Err(error) => return Err(error),
             }

@@ -1,6 +1,7 @@
 //! Turns the `s3` backend of a root module into the workspace setting `backend`. Names of tables and keys mean something only in
 //! the team's account, so they are resolved with the team's credentials.
 
+use aws_sdk_s3::error::ProvideErrorMetadata as _;
 use aws_sdk_s3::types::{BucketVersioningStatus, ServerSideEncryption};
 use plangate_aws::{KMS, Service, key_arn};
 use plangate_records::config::backend::{KeptBackend, key_change};
@@ -8,7 +9,7 @@ use plangate_records::config::backend::{KeptBackend, key_change};
 use super::local_workspace::LocalWorkspace;
 use super::marker::RetirementMarker;
 use super::s3_backend::S3Backend;
-use crate::api::s3_object::{Encryption, S3Object, error_code};
+use crate::api::s3_object::{Encryption, S3Object, cause};
 
 /// The key that S3 uses for `aws:kms` without a key.
 const KEY_OF_S3: &str = "alias/aws/s3";
@@ -113,12 +114,9 @@ fn single_key(encryption: &Encryption) -> Result<Option<String>, String> {
 fn default_key(s3: &S3Backend) -> Result<Option<String>, String> {
     let bucket = &s3.bucket;
     let answer = match bucket.runtime.block_on(bucket.client.get_bucket_encryption().bucket(&bucket.name).send()) {
-        Err(error) if error_code(&error) == "ServerSideEncryptionConfigurationNotFoundError" => return Ok(None),
+        Err(error) if error.code() == Some("ServerSideEncryptionConfigurationNotFoundError") => return Ok(None),
         answer => answer.map_err(|error| {
-            format!(
-                "cannot read the bucket's default encryption ({}): set `encrypt` in the backend",
-                error_code(&error)
-            )
+            format!("cannot read the bucket's default encryption ({}): set `encrypt` in the backend", cause(&error))
         })?,
     };
 
@@ -137,7 +135,7 @@ fn arn_of(s3: &S3Backend, key: &str) -> Result<String, String> {
         return s3.own_arn("kms", "key", key);
     }
     let found = s3.bucket.runtime.block_on(key_arn(&Service::new(&s3.config, KMS), key));
-    found.map_err(|error| format!("cannot look up the key `{key}` with kms:DescribeKey ({})", error_code(&error)))
+    found.map_err(|error| format!("cannot look up the key `{key}` with kms:DescribeKey ({})", cause(&error)))
 }
 
 fn has_versions(s3: &S3Backend) -> Option<bool> {

@@ -14,7 +14,7 @@ use tokio::runtime::Runtime;
 
 use super::local_workspace::{LocalWorkspace, listed};
 use crate::api::credentials;
-use crate::api::s3_object::{Bucket, Encryption, PutOutcome, S3Object, error_code};
+use crate::api::s3_object::{Bucket, Encryption, PutOutcome, S3Object, cause};
 use crate::clock;
 
 /// The settings that this client follows or can ignore, besides those that begin with `skip_`.
@@ -146,7 +146,7 @@ impl S3Backend {
         let Some((client, table)) = &self.table else { return Ok(false) };
         let request = client.get_item().table_name(table).key("LockID", AttributeValue::S(self.lock_path()));
         let found = self.bucket.runtime.block_on(request.consistent_read(true).send());
-        let found = found.map_err(|error| format!("cannot read the table `{table}` ({})", error_code(&error)))?;
+        let found = found.map_err(|error| format!("cannot read the table `{table}` ({})", cause(&error)))?;
         Ok(found.item.is_some_and(|item| {
             item.get("Info").and_then(|info| info.as_s().ok()).is_none_or(|info| is_foreign(info.as_bytes()))
         }))
@@ -171,7 +171,7 @@ impl S3Backend {
         let request = request.item("Digest", AttributeValue::S(hex::encode(Md5::digest(bytes))));
         let written = self.bucket.runtime.block_on(request.send());
         written.map(drop).map_err(|error| {
-            format!("cannot update the state's digest in the table `{table}` ({}), so OpenTofu/Terraform may reject the state that was written: fix the cause, and run the command again", error_code(&error))
+            format!("cannot update the state's digest in the table `{table}` ({}), so OpenTofu/Terraform may reject the state that was written: fix the cause, and run the command again", cause(&error))
         })
     }
 
@@ -210,7 +210,7 @@ impl S3Backend {
         .expression_attribute_values(":own", own.clone());
         self.bucket.runtime.block_on(lock.send()).map_err(|error| match error.code() {
             Some(CONDITION_FAILED) => self.locked(),
-            _ => format!("cannot lock the state in the table `{table}` ({})", error_code(&error)),
+            _ => format!("cannot lock the state in the table `{table}` ({})", cause(&error)),
         })?;
 
         let result = work();
@@ -219,7 +219,7 @@ impl S3Backend {
         match self.bucket.runtime.block_on(unlock.expression_attribute_values(":own", own).send()) {
             Err(error) if error.code() != Some(CONDITION_FAILED) => Err(format!(
                 "cannot release the lock in the table `{table}` ({}), so the state may still be locked: remove the lock with `force-unlock` of OpenTofu or Terraform",
-                error_code(&error)
+                cause(&error)
             )),
             _ => result,
         }
@@ -254,7 +254,7 @@ impl Settings {
             sts = sts.endpoint_url(with_scheme(url));
         }
         let caller = runtime.block_on(aws_sdk_sts::Client::from_conf(sts.build()).get_caller_identity().send());
-        let caller = caller.map_err(|error| format!("cannot find out your AWS account ({})", error_code(&error)))?;
+        let caller = caller.map_err(|error| format!("cannot find out your AWS account ({})", cause(&error)))?;
         let partition = caller.arn().and_then(|arn| arn.split(':').nth(1)).unwrap_or("aws");
         Ok((partition.to_owned(), caller.account().unwrap_or_default().to_owned()))
     }

@@ -10,7 +10,7 @@ use plangate_records::config::workspace::{StateLocation, WorkspaceSpec};
 use tokio::runtime::Runtime;
 
 use crate::api::credentials;
-use crate::api::s3_object::{Bucket, error_code};
+use crate::api::s3_object::{Bucket, cause};
 use crate::args::break_glass::BreakGlassLogin;
 use crate::error::CliError;
 use crate::output::console::Console;
@@ -34,7 +34,7 @@ impl BreakGlassUser {
         let session = runtime.block_on(request.duration_seconds(3600).send()).map_err(|error| {
             let remedy =
                 "check the device and the code, and that `--break-glass-profile` has the access key of your IAM user";
-            CliError::Machine(format!("AWS refused the MFA sign-in ({}): {remedy}", error_code(&error)))
+            CliError::Machine(format!("AWS refused the MFA sign-in ({}): {remedy}", cause(&error)))
         })?;
         Ok(Self { profile, mfa_session: session.credentials.map(to_credentials) })
     }
@@ -77,9 +77,8 @@ fn open_as(
     state: &StateLocation,
 ) -> Result<Bucket, String> {
     let request = aws_sdk_sts::Client::new(&config).assume_role().role_arn(role).role_session_name(session_name);
-    let assumed = runtime
-        .block_on(request.send())
-        .map_err(|error| format!("you cannot assume `{role}` ({})", error_code(&error)))?;
+    let assumed =
+        runtime.block_on(request.send()).map_err(|error| format!("you cannot assume `{role}` ({})", cause(&error)))?;
     let session = assumed.credentials.ok_or("STS returned no session")?;
 
     let config = aws_sdk_s3::config::Builder::from(&config).credentials_provider(to_credentials(session)).build();

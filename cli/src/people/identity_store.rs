@@ -9,6 +9,7 @@ use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
 
 use crate::api::signer::Signer;
+use crate::api::verbose::observe;
 use crate::api::{ATTEMPTS, pause};
 use crate::error::CliError;
 use crate::format::inert;
@@ -121,9 +122,7 @@ impl<'a> IdentityStore<'a> {
                 self.signer.headers(&Method::POST, &self.address, &headers, body.as_bytes(), SystemTime::now())?;
             let all = signed.iter().map(|(name, value)| (name.as_str(), value.as_str())).chain(headers);
             let head = all.fold(Request::post(&self.address), |head, (name, value)| head.header(name, value));
-            let answer = self
-                .client
-                .send(head, body.as_bytes(), TIMEOUT)
+            let answer = observe("identitystore:POST", || self.client.send(head, body.as_bytes(), TIMEOUT))
                 .and_then(|response| Ok((response.status(), response.read(PAGE_BYTES)?)));
             let (status, answer): (u16, Value) = match answer {
                 Ok((status, bytes)) => (status, serde_json::from_slice(&bytes).unwrap_or_default()),

@@ -7,6 +7,7 @@ use plangate_http::{Token, WorkstationClient, address};
 use plangate_records::config::principal::SlackMatch;
 use serde_json::Value;
 
+use crate::api::verbose::observe;
 use crate::api::{ATTEMPTS, pause};
 use crate::error::CliError;
 use crate::format::inert;
@@ -61,7 +62,7 @@ impl SlackUsers {
             let head = Request::post(&self.address)
                 .header("authorization", self.token.bearer())
                 .header("content-type", "application/x-www-form-urlencoded");
-            problem = match self.client.send(head, form.as_bytes(), TIMEOUT) {
+            problem = match observe("slack:POST", || self.client.send(head, form.as_bytes(), TIMEOUT)) {
                 Ok(response) if response.status() == 200 => match response.read(ANSWER_BYTES) {
                     Ok(bytes) => return Ok(serde_json::from_slice(&bytes).unwrap_or_default()),
                     Err(error) => error.detail,

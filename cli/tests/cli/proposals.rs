@@ -215,7 +215,7 @@ fn a_store_that_refuses_the_upload_is_told_without_the_signature() {
     let folder = folder();
     let said = gate.run(&["propose", folder.path().to_str().unwrap(), "-w", workspace_id().as_str()]);
     assert_eq!(said.code, 1, "{said:?}");
-    assert!(said.err.contains("status 403 (`SignatureDoesNotMatch`)") && !said.err.contains("s3cret"), "{said:?}");
+    assert!(said.err.contains("SignatureDoesNotMatch") && !said.err.contains("s3cret"), "{said:?}");
     assert!(gate.seen_at("POST", "/v1/runs").is_empty());
 }
 

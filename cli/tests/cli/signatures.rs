@@ -115,3 +115,24 @@ fn no_credential_is_ever_printed() {
         assert!(!said.out.contains(secret) && !said.err.contains(secret), "{said:?}");
     }
 }
+
+#[test]
+fn a_refusal_of_the_gateway_keeps_its_cause_and_no_other_text() {
+    let denial = format!(
+        "User: {} is not authorized to perform: execute-api:Invoke on resource: arn:aws:execute-api:::a with an explicit deny in a service control policy",
+        "hunter2".repeat(30)
+    );
+    let cases = [
+        (denial.as_str(), "action=execute-api:Invoke", "service control policy"),
+        ("Signature expired: hunter2", "code=RequestTimeTooSkewed", "clock"),
+        ("The request signature we calculated does not match: hunter2", "code=SignatureDoesNotMatch", "credentials"),
+        ("Value hunter2 is invalid", "code=403", "403"),
+    ];
+    for (message, in_call, in_error) in cases {
+        let body = serde_json::json!({ "message": message }).to_string();
+        let gate = Gate::answering(move |_, _| Reply::new(403, body.clone()));
+        let said = run(Some(&gate.address()), &["runs", "--verbose"], &[]);
+        let (calls, error) = said.err.split_once("error: ").unwrap();
+        assert!(calls.contains(in_call) && error.contains(in_error) && !said.err.contains("hunter2"), "{said:?}");
+    }
+}

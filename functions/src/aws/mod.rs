@@ -47,7 +47,7 @@ pub async fn configuration(process: &str) -> SdkConfig {
     let http = aws_smithy_http_client::Builder::new().tls_provider(provider).build_https();
     // To check its configuration, each client of a service would parse all root certificates. A client from a function is not checked.
     let http = http_client_fn(move |settings, components| http.http_connector(settings, components));
-    let http = plangate_faults::wrap(http, process);
+    let http = plangate_aws::observed(plangate_faults::wrap(http, process), plangate_http::log_call);
     // Lambda gives functions their credentials in the environment. They need no other source.
     let credentials = EnvironmentVariableCredentialsProvider::new();
     aws_config::defaults(BehaviorVersion::latest())

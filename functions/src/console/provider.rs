@@ -313,7 +313,12 @@ fn send(request: http::Request<Vec<u8>>) -> Result<http::Response<Vec<u8>>, Prov
         ),
         false => ProviderError::new("the identity provider does not respond"),
     };
-    let answer = if body.is_empty() { client.send(copy, ()) } else { client.send(copy, body) }.map_err(silent)?;
+    let answer = if body.is_empty() {
+        client.send("identity-provider", copy, ())
+    } else {
+        client.send("identity-provider", copy, body)
+    }
+    .map_err(silent)?;
     let mut response = http::Response::builder().status(answer.status());
     for (name, value) in answer.headers() {
         response = response.header(name, value);

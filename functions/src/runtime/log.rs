@@ -4,13 +4,14 @@
 use std::io::Write as _;
 use std::time::{SystemTime, UNIX_EPOCH};
 
+use plangate_base::outside_call::LOG_TARGET;
 use plangate_control::table::metered::MEASURED;
 use plangate_records::audit::measure::Measurement;
 use serde_json::{Map, Value};
 use tracing::field::{Field, Visit};
 use tracing::span::{Attributes, Id, Record};
 use tracing::{Event, Subscriber};
-use tracing_subscriber::filter::LevelFilter;
+use tracing_subscriber::filter::{LevelFilter, Targets};
 use tracing_subscriber::layer::{Context, Layer, SubscriberExt as _};
 use tracing_subscriber::registry::{LookupSpan, Registry};
 use tracing_subscriber::util::SubscriberInitExt as _;
@@ -33,7 +34,11 @@ pub(crate) fn installation_and_function() -> (String, String) {
 }
 
 fn subscriber<W: Fn(&str) + Send + Sync + 'static>(lines: Lines<W>) -> impl Subscriber + Send + Sync {
-    Registry::default().with(LevelFilter::INFO).with(lines)
+    // Only our own lines about calls: at that level, libraries print requests.
+    let of_calls = if optional_env("PLANGATE_LOG_LEVEL") == "DEBUG" { LevelFilter::DEBUG } else { LevelFilter::INFO };
+    Registry::default()
+        .with(Targets::new().with_default(LevelFilter::INFO).with_target(LOG_TARGET, of_calls))
+        .with(lines)
 }
 
 fn print(line: &str) {

@@ -1,5 +1,6 @@
 //! AWS calls that the control plane, the runner and the CLI share, and a client for services without an SDK crate.
 
+mod calls;
 mod endpoint;
 mod iam;
 mod kms;
@@ -7,6 +8,7 @@ mod parameters;
 mod service;
 mod xml;
 
+pub use calls::{failed_call, observed, with_s3_error};
 pub use endpoint::ServiceEndpoint;
 pub use iam::Iam;
 pub use kms::{KMS, key_arn, sign};

@@ -179,8 +179,12 @@ fn unsigned(request: Post) -> Result<HttpRequest, BoxError> {
     Ok(http)
 }
 
-/// The error that a service names, in a header or in its answer: `namespace#Code:address` at its longest.
 fn error(answer: &HttpResponse) -> ErrorMetadata {
+    error_code(answer).map_or_else(ErrorMetadata::default, |code| ErrorMetadata::builder().code(code).build())
+}
+
+/// The error that a service names, in a header or in its answer: `namespace#Code:address` at its longest.
+pub(crate) fn error_code(answer: &HttpResponse) -> Option<String> {
     let body: Value = answer.body().bytes().and_then(|body| serde_json::from_slice(body).ok()).unwrap_or_default();
     let in_xml = answer.body().bytes().and_then(|body| xml::text(str::from_utf8(body).ok()?, "Code"));
     let named = answer
@@ -188,6 +192,5 @@ fn error(answer: &HttpResponse) -> ErrorMetadata {
         .get("x-amzn-errortype")
         .or_else(|| ["code", "__type"].iter().find_map(|name| body.get(name)?.as_str()))
         .or(in_xml.as_deref());
-    let code = named.and_then(|named| named.split(':').next()?.rsplit('#').next());
-    code.map_or_else(ErrorMetadata::default, |code| ErrorMetadata::builder().code(code).build())
+    named?.split(':').next()?.rsplit('#').next().map(str::to_owned)
 }

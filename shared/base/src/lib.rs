@@ -11,6 +11,7 @@ pub mod display;
 pub mod ids;
 pub mod ordering;
 pub mod outputs;
+pub mod outside_call;
 pub mod parallel;
 pub mod part_address;
 pub mod pattern;

@@ -55,6 +55,10 @@ impl Request {
         Self::new(Method::POST, path, Some(body))
     }
 
+    pub(crate) fn empty_post(path: impl Into<String>) -> Self {
+        Self::new(Method::POST, path, None)
+    }
+
     pub(crate) fn patch(path: impl Into<String>, body: Value) -> Self {
         Self::new(Method::PATCH, path, Some(body))
     }
@@ -143,8 +147,8 @@ impl Api {
             head = head.header(IF_NONE_MATCH, tag);
         }
         let sent = match &request.body {
-            None => self.client.send(head, ()),
-            Some(body) => self.client.send(head.header(CONTENT_TYPE, "application/json"), body.to_string()),
+            None => self.client.send("forge", head, ()),
+            Some(body) => self.client.send("forge", head.header(CONTENT_TYPE, "application/json"), body.to_string()),
         };
         let response = sent.map_err(unanswered)?;
         let (status, headers) = (response.status(), response.headers().clone());

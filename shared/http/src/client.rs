@@ -2,7 +2,7 @@
 
 use std::net::IpAddr;
 use std::sync::OnceLock;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use http::request::Builder;
 use http::{HeaderMap, Uri};
@@ -13,6 +13,7 @@ use ureq::unversioned::resolver::DefaultResolver;
 use ureq::unversioned::transport::DefaultConnector;
 use ureq::{Agent, AsSendBody, Body, Error};
 
+use crate::calls::{log_call, to_call};
 use crate::error::SendError;
 use crate::resolver::CheckedResolver;
 
@@ -65,9 +66,13 @@ impl Client {
         Self(Agent::with_parts(config, DefaultConnector::default(), resolver))
     }
 
-    /// Sends a request and waits for the head of the response.
-    pub fn send(&self, head: Builder, body: impl AsSendBody) -> Result<Response, SendError> {
-        Ok(Response(self.0.run(head.body(body).map_err(Error::Http)?)?))
+    /// Sends a request and waits for the head of the response. `service` names the other side in the log.
+    pub fn send(&self, service: &str, head: Builder, body: impl AsSendBody) -> Result<Response, SendError> {
+        let request = head.body(body).map_err(Error::Http)?;
+        let (operation, began) = (format!("{service}:{}", request.method()), Instant::now());
+        let result = self.0.run(request).map(Response).map_err(SendError::from);
+        log_call(&to_call(&operation, result.as_ref(), began.elapsed()));
+        result
     }
 }
 

@@ -2,6 +2,7 @@
 
 use std::io::ErrorKind;
 
+use plangate_base::outside_call::ConnectionFault;
 use ureq::{Error, Timeout};
 
 /// A request has no complete response.
@@ -9,6 +10,8 @@ use ureq::{Error, Timeout};
 pub struct SendError {
     /// The cause, for programs.
     pub kind: SendErrorKind,
+    /// Which part of the connection has failed.
+    pub fault: ConnectionFault,
     /// Whether the server may have received the request.
     pub reached: bool,
     /// The cause, for people. It can contain text of the server.
@@ -43,7 +46,7 @@ impl SendError {
     }
 
     pub(crate) fn unsent(kind: SendErrorKind, detail: impl ToString) -> Self {
-        Self { kind, reached: false, detail: detail.to_string() }
+        Self { kind, fault: ConnectionFault::Other, reached: false, detail: detail.to_string() }
     }
 }
 
@@ -80,7 +83,14 @@ impl From<Error> for SendError {
             Error::BodyExceedsLimit(limit) => format!("the response has more than {limit} bytes"),
             other => other.to_string(),
         };
-        Self { kind, reached: !unsent, detail }
+        let fault = match &error {
+            Error::HostNotFound | Error::Timeout(Timeout::Resolve) => ConnectionFault::Dns,
+            Error::ConnectProxyFailed(_) | Error::InvalidProxyUrl => ConnectionFault::Proxy,
+            Error::Tls(_) | Error::Rustls(_) => ConnectionFault::Tls,
+            _ if kind == SendErrorKind::Timeout => ConnectionFault::Timeout,
+            _ => ConnectionFault::of(&error),
+        };
+        Self { kind, fault, reached: !unsent, detail }
     }
 }
 

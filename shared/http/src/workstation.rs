@@ -7,6 +7,7 @@ use std::time::Duration;
 
 use http::request::Builder;
 use http::{Request, Uri};
+use plangate_base::outside_call::ConnectionFault;
 use rustls_native_certs::{load_certs_from_paths, load_native_certs};
 use ureq::tls::{Certificate, RootCerts, TlsConfig};
 use ureq::unversioned::transport::DefaultConnector;
@@ -58,8 +59,14 @@ impl WorkstationClient {
         let proxy = proxy.map_err(|_| invalid("HTTPS_PROXY is not a URL like http://proxy.example.com:3128"))?;
 
         let connect_within = connect_within.filter(|_| proxy.is_none()).unwrap_or(CONNECT_TIMEOUT);
+        let has_proxy = proxy.is_some();
         let request = agent.configure_request(request).proxy(proxy).timeout_connect(Some(connect_within));
-        agent.run(request.timeout_global(Some(within)).build()).map(Response).map_err(|error| explain(error.into()))
+        agent.run(request.timeout_global(Some(within)).build()).map(Response).map_err(|error| {
+            let error = explain(error.into());
+            // The only host to which the client connects is the proxy.
+            let is_of_proxy = has_proxy && !error.reached && error.fault != ConnectionFault::Tls;
+            if is_of_proxy { SendError { fault: ConnectionFault::Proxy, ..error } } else { error }
+        })
     }
 }
 
@@ -106,10 +113,8 @@ fn explain(error: SendError) -> SendError {
         "behind a proxy that inspects TLS, add the proxy's certificate authority to the system, or set AWS_CA_BUNDLE \
          to its PEM file",
     );
-    SendError::unsent(
-        SendErrorKind::Forbidden,
-        format!("the server's certificate is from an unknown authority ({advice})"),
-    )
+    let detail = format!("the server's certificate is from an unknown authority ({advice})");
+    SendError { fault: ConnectionFault::Tls, ..SendError::unsent(SendErrorKind::Forbidden, detail) }
 }
 
 /// ureq's own reading of `NO_PROXY` misses subdomains and entries after a space, unlike curl's and the AWS CLI's.

@@ -42,7 +42,7 @@ fn send(
     for (name, value) in headers {
         request = request.header(name, value);
     }
-    let response = client.send(request, body).map_err(failed)?;
+    let response = client.send("model", request, body).map_err(failed)?;
     let status = response.status();
     let cause = match status {
         200 => return response.read(ANSWER_LIMIT).map_err(failed),

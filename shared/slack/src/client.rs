@@ -43,6 +43,12 @@ pub fn is_message_refused(error: &CallError) -> bool {
     matches!(error.code(), "msg_blocks_too_long" | "msg_too_long" | "invalid_blocks" | "invalid_blocks_format")
 }
 
+/// Whether the user has not joined the channel. People can press buttons in a public one that they only preview.
+#[must_use]
+pub fn is_outside_channel(error: &CallError) -> bool {
+    error.code() == "user_not_in_channel"
+}
+
 /// Calls Slack with a bot's token.
 #[derive(Debug, Clone)]
 pub struct Client {
@@ -107,13 +113,17 @@ impl Client {
         self.call("chat.update", &body).await.map(drop)
     }
 
-    /// Tells one user something in a channel, which nobody else sees.
+    /// Tells one user something, which nobody else sees: in the channel, or in a direct message if they have not joined it.
     ///
     /// # Errors
     /// Slack did not, or nobody knows whether it did.
     pub async fn tell(&self, channel: &str, user: &str, text: &str) -> Result<(), CallError> {
         let shown: String = if length(text) > TEXT_LIMIT { text.chars().take(1000).collect() } else { text.to_owned() };
-        self.post_privately(channel, user, &Message { text: escaped(&shown), blocks: vec![section(&shown)] }).await
+        let message = Message { text: escaped(&shown), blocks: vec![section(&shown)] };
+        match self.post_privately(channel, user, &message).await {
+            Err(error) if is_outside_channel(&error) => self.post(user, &message).await.map(drop),
+            result => result,
+        }
     }
 
     /// Shows a message in a channel to one user alone.
@@ -148,7 +158,7 @@ impl Client {
         let head = http::Request::post(address)
             .header("authorization", self.token.bearer())
             .header("content-type", "application/json; charset=utf-8");
-        let response = self.http.send(head, bytes)?;
+        let response = self.http.send("slack", head, bytes)?;
         let status = response.status();
         if status == 429 {
             let after = response.header("retry-after").and_then(|value| value.parse().ok());
