@@ -91,6 +91,8 @@ impl Interactions<'_> {
 
     async fn pressed(&self, pressed: &Pressed) -> Result<HttpAnswer, Error> {
         let about = &pressed.about;
+        // The installer waits for this line.
+        tracing::info!(on = %about.target, button = ?pressed.button, "a button was pressed");
         let reply = match (self.identify(&pressed.sender).await?, pressed.button) {
             (None, _) => Some(replies::unknown(&pressed.sender)),
             (Some(caller), Button::Approve) if pressed.confirmation.is_some() => {

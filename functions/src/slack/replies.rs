@@ -25,6 +25,9 @@ pub(crate) const NO_MODAL: &str = "Slack did not open the form. Press the button
 
 pub(crate) const LINK_NOT_SENT: &str = "Slack did not confirm that it has sent you the link. Press the button again.";
 
+pub(crate) const JOIN_CHANNEL: &str =
+    "Slack shows the link only to members of the channel. Join the channel, and press the button again.";
+
 /// The reply if a message still has a button whose links were turned off.
 pub(crate) const fn links_are_off(kind: LinkKind) -> &'static str {
     match kind {

@@ -10,7 +10,7 @@ use plangate_control::table::rows::RunRow;
 use plangate_control::{Error, Refusal, StepContext};
 use plangate_records::audit::measure::Measurement;
 use plangate_records::run::batch::MAX_BATCH_RUNS;
-use plangate_slack::{About, Message, Pressed, Target};
+use plangate_slack::{About, Message, Pressed, Target, is_outside_channel};
 use plangate_wire::Reason;
 
 use crate::review_decisions::{ReviewDecision, ShownRun};
@@ -68,7 +68,9 @@ impl Interactions<'_> {
         };
         let sent = self.web_api.post_privately(&pressed.channel, &pressed.sender.user, &message).await;
         tracing::info!(on = %pressed.about.target, person = %caller.person(), ?kind, sent = sent.is_ok(), "review link");
-        Ok(sent.err().map(|_| replies::LINK_NOT_SENT.to_owned()))
+        // A direct message would keep the link, so it only says what to do.
+        let reply = |error| if is_outside_channel(&error) { replies::JOIN_CHANNEL } else { replies::LINK_NOT_SENT };
+        Ok(sent.err().map(reply).map(str::to_owned))
     }
 
     /// Decides on each run for the person behind a link. Only the two secrets are believed, and nothing that the console has checked.

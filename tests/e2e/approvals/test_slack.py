@@ -311,6 +311,19 @@ def test_the_proposer_does_not_approve_in_slack_either_and_is_told_who_may(world
     run.ended_well("rejected")
 
 
+def test_somebody_who_has_not_joined_the_channel_is_answered_in_a_direct_message(world, slack, waits):
+    run, message = waits
+    alice = user(world, "alice")
+    slack.outsiders.add(alice)
+    try:
+        press(run, message, "alice")
+        answer = slack.wait(lambda: next((each for each in slack.private if each.channel == alice and "approver" in each.text), None), "the direct message")
+    finally:
+        slack.outsiders.clear()
+    assert (slack.told, slack.refusals) == ([], [("chat.postEphemeral", "user_not_in_channel")]) and answer.text not in message.text
+    slack.refusals.clear()
+
+
 # -- while Slack does not answer -----------------------------------------------------------------------------------
 
 
