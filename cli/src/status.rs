@@ -2,6 +2,7 @@
 //! with each workspace.
 
 mod bots;
+mod ci_jobs;
 mod entries;
 mod order;
 
@@ -51,6 +52,9 @@ struct Overview {
     /// Those that hold nothing back.
     #[serde(skip)]
     notes: Vec<Entry>,
+    /// The repositories of which no CI job has signed in. People read them among the notes.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    untried: Vec<Entry>,
     open: Vec<Entry>,
     /// Whether `open` has all runs in progress.
     complete: bool,
@@ -96,12 +100,14 @@ pub(crate) fn status(api: &Api<'_>, console: &Console, html: Option<&Path>) -> R
     let problems = reader.problems(&workspaces, &listed);
     let (incidents, notes): (Vec<_>, Vec<_>) =
         group_incidents(&problems).into_iter().partition(Incident::needs_attention);
+    let untried = || ci_jobs::untried(api, &me, &workspaces);
     let overview = Overview {
         workspaces: workspaces.len(),
         waiting,
         problems: problems.iter().map(|one| reader.problem(one)).collect(),
         incidents: incidents.iter().map(|one| reader.incident(one)).collect(),
-        notes: notes.iter().map(|one| reader.incident(one)).collect(),
+        notes: notes.iter().map(|one| reader.incident(one)).chain(untried()).collect(),
+        untried: untried(),
         old_record_format: me.old_record_format,
         open,
         complete: moving.cursor.is_none(),

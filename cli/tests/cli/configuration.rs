@@ -21,6 +21,7 @@ fn workspace() -> Document {
         source: None,
         profile: None,
         status: Some(WorkspaceStatus {
+            has_ci_job: false,
             refused_credentials: Vec::new(),
             rate_limited: None,
             paused: Vec::new(),

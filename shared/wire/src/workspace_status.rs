@@ -91,6 +91,9 @@ pub struct WorkspaceStatus {
     /// Whether the last apply has destroyed everything.
     #[serde(skip_serializing_if = "std::ops::Not::not", default)]
     pub destroyed: bool,
+    /// Whether a CI job has signed in and reported on the workspace. Releases before 0.8 have not noted that.
+    #[serde(skip_serializing_if = "std::ops::Not::not", default)]
+    pub has_ci_job: bool,
 }
 
 /// A merged pull request that is not applied in a workspace.

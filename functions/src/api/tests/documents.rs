@@ -45,6 +45,7 @@ async fn a_list_shows_lock_freezes_and_last_run() {
         page.documents.remove(0).status.unwrap()
     };
     let quiet = WorkspaceStatus {
+        has_ci_job: false,
         refused_credentials: Vec::new(),
         rate_limited: None,
         paused: Vec::new(),

@@ -20,6 +20,7 @@ use crate::context::StepContext;
 use crate::documents::{of_workspaces, workspace_spec};
 use crate::error::{Error, Refusal};
 use crate::ports::store::{Item, MOST_KEYS, Store, Write};
+use crate::pull_requests::ci_jobs;
 use crate::pull_requests::{KEPT_SECONDS, records};
 use crate::table::keys::{push_report_key, report_key, run_key};
 use crate::table::reports::{PREVIEW_ATTRIBUTE, REPORTER_ATTRIBUTE};
@@ -70,6 +71,11 @@ pub async fn put_report(context: &StepContext<'_>, caller: &Caller, report: &Pul
     };
     let body = fitted(&mut report)?;
     dependency_order::update(store, &report, caller.is_bot()).await?;
+    if caller.is_bot()
+        && let Err(error) = ci_jobs::note(store, &report).await
+    {
+        tracing::warn!(%error, "the CI job was not noted");
+    }
     let mut bodies = BTreeMap::new();
     if let Some(Push { repository, branch, earlier }) = &report.push {
         let key = |commit| push_report_key(repository, branch.as_str(), commit);

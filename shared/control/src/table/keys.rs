@@ -566,6 +566,11 @@ pub(crate) fn report_key(id: &PullRequestId, commit: &CommitId) -> Key {
     Key::new(pull_request_partition(REPORTS, id), commit.as_str())
 }
 
+/// The key of the workspaces for which CI jobs have reported.
+pub(crate) fn ci_jobs_key() -> Key {
+    Key::new(format!("{REPORTS}jobs"), "WORKSPACES")
+}
+
 /// The key of the report about the push that has brought a commit to a branch.
 pub(crate) fn push_report_key(repository: &RepositoryName, branch: &str, commit: &CommitId) -> Key {
     Key::new(format!("{REPORTS}{}@{}", repository.as_str().to_ascii_lowercase(), commit.as_str()), branch)

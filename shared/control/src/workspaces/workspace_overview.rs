@@ -22,6 +22,7 @@ use crate::credentials::RefusedCredentials;
 use crate::documents::each_of_workspaces;
 use crate::error::Error;
 use crate::ports::store::{Item, Key, MOST_KEYS, Store};
+use crate::pull_requests::ci_jobs;
 use crate::rate_limits::RateLimits;
 use crate::table::keys::{
     apply_history_key, chain_head_key, drift_key, lock_key, migration_key, pause_key, run_key, state_tracker_key,
@@ -72,6 +73,7 @@ pub(crate) async fn statuses(
     let mut problems = problems(store, workspaces).await?;
     let credentials = RefusedCredentials::load(store).await?;
     let (rate_limits, _) = RateLimits::load(store).await?;
+    let with_jobs = ci_jobs::load(store).await?;
     let mut found = BTreeMap::new();
     for workspace in workspaces {
         let Problems {
@@ -129,6 +131,7 @@ pub(crate) async fn statuses(
             cannot_roll_back,
             migration,
             destroyed,
+            has_ci_job: with_jobs.contains(workspace),
         };
         found.insert(workspace.clone(), status);
     }
