@@ -74,6 +74,12 @@ impl ConfiguredForges {
         repository.host().eq_ignore_ascii_case(&self.github_host)
     }
 
+    /// A client without a token of earlier calls.
+    pub(super) fn new_github(&self, repository: &RepositoryName) -> Result<GitHub, CallError> {
+        let app = self.github.as_ref().filter(|_| self.is_on_github(repository));
+        GitHub::new(app.ok_or_else(|| CallError::never("not_connected"))?, repository).map_err(unusable)
+    }
+
     fn on_github(&self, app: &GitHubApp, repository: &RepositoryName) -> Result<Arc<dyn Forge>, CallError> {
         let mut repositories = self.repositories.lock().unwrap_or_else(PoisonError::into_inner);
         if let Some(known) = repositories.get(repository) {

@@ -7,13 +7,16 @@ use plangate_base::time::Timestamp;
 use plangate_control::console_urls::ConsoleUrls;
 use plangate_control::runs::page_links::PageLinks;
 use plangate_reconciler::{Condensing, LastReadings, RepositoryWorkspaces, Worker};
+use serde::{Deserialize, Serialize};
 
 use crate::events::dynamodb_stream::{StreamAnswer, StreamEvent};
 use crate::runtime::{Clients, FunctionError, decision_settings, optional_env, random, run_on_events};
 
 mod forges;
+mod probe;
 
 use forges::ConfiguredForges;
+use probe::{Probe, ProbeAnswer};
 
 const REQUIRED_ENV: &[&str] = &[
     "PLANGATE_MACHINE_PLAN_ONLY",
@@ -42,8 +45,21 @@ pub async fn serve() -> Result<(), lambda_runtime::Error> {
     run_on_events(REQUIRED_ENV, handle).await
 }
 
-async fn handle(clients: &'static Clients, event: StreamEvent, now: Timestamp) -> Result<StreamAnswer, FunctionError> {
-    let Clients { store, objects, workflow, format, .. } = clients;
+#[derive(Debug, Deserialize)]
+#[serde(untagged)]
+enum Event {
+    Probe(Probe),
+    Stream(StreamEvent),
+}
+
+#[derive(Debug, Serialize)]
+#[serde(untagged)]
+enum Answer {
+    Probe(ProbeAnswer),
+    Stream(StreamAnswer),
+}
+
+async fn handle(clients: &'static Clients, event: Event, now: Timestamp) -> Result<Answer, FunctionError> {
     let forges = match FORGES.get() {
         Some(forges) => forges,
         None => {
@@ -52,6 +68,19 @@ async fn handle(clients: &'static Clients, event: StreamEvent, now: Timestamp) -
             FORGES.get_or_init(|| forges)
         }
     };
+    Ok(match event {
+        Event::Probe(probe) => Answer::Probe(probe.answer(forges).await),
+        Event::Stream(event) => Answer::Stream(reconcile(clients, forges, event, now).await?),
+    })
+}
+
+async fn reconcile(
+    clients: &'static Clients,
+    forges: &'static ConfiguredForges,
+    event: StreamEvent,
+    now: Timestamp,
+) -> Result<StreamAnswer, FunctionError> {
+    let Clients { store, objects, workflow, format, .. } = clients;
     let process = hex::encode(random().ok_or(FunctionError::Clock)?);
     let (key, pages) = (clients.page_key(optional_env("PLANGATE_LINK_KEY")), optional_env("PLANGATE_PAGES"));
     let console = optional_env("PLANGATE_CONSOLE");

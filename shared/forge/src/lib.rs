@@ -17,7 +17,7 @@ pub mod webhook;
 pub use checks::{Check, CheckState, Checks};
 pub use error::{CallError, ClientError, is_credential_refused};
 pub use facts::{Account, Comment, LastEdit, Pipeline, PullRequestFacts, Readiness, TargetChange, WrittenComment};
-pub use github::{AppSigner, GitHub, GitHubApp};
+pub use github::{AppSigner, GitHub, GitHubApp, RepositoryIdentity};
 pub use gitlab::{GitLab, GitLabServer};
 pub use history::{BranchUpdate, CommitNode, Contributors, MAX_COMMITS};
 pub use plangate_http::Token;

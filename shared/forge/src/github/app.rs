@@ -124,7 +124,7 @@ impl GitHubApp {
     }
 
     /// The App's own token, a JSON Web Token.
-    async fn own_token(&self) -> Result<Token, CallError> {
+    pub(super) async fn own_token(&self) -> Result<Token, CallError> {
         let now = now();
         let claims = json!({
             "iat": now.saturating_sub(BACKDATED_SECONDS), "exp": now + VALID_SECONDS, "iss": self.id.to_string()
