@@ -124,7 +124,7 @@ def _person() -> Schema:
 
 def _repositories() -> Schema:
     repository = record({
-        "subject": about("How the identity tokens of the repository's CI jobs begin. The installer looks it up once.",
+        "subject": about("How the identity tokens of the repository's CI jobs begin. The installer looks it up, and on GitHub keeps it current.",
                          text("(repo|project_path):[A-Za-z0-9_./@-]+", "must name one repository, without wildcards")),
         "branch": about("The default branch. The installer looks it up once.", STRING)})
     return by_name(repository, text("[a-z0-9][a-z0-9.-]*(/[A-Za-z0-9_.-]+){2,}", "must be a host and a path, such as github.com/acme/infrastructure"))

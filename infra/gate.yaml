@@ -359,6 +359,28 @@ Parameters:
       Whether runs can use workspace roles directly under the IAM paths /plangate/plan/ and /plangate/apply/. Every plangate installation in the account can use
       roles in these shared paths. Workspaces from earlier releases can have such roles (docs/operate/upgrade.md). `plangate-install` disables this for a new
       installation.
+  OlderWorkspaceStacks:
+    Type: String
+    Default: ENABLED
+    AllowedValues: [ENABLED, DISABLED]
+    Description: >-
+      Whether the exchange bucket lets apply roles look for revocations. Workspace stacks from before 0.8 need that to apply, and later ones grant it
+      themselves. `plangate-install` disables this for a new installation.
+  AthenaQueries:
+    Type: String
+    Default: ENABLED
+    AllowedValues: [ENABLED, DISABLED]
+    Description: Whether the stack has an Athena workgroup and Glue tables for queries of the audit log. The log itself does not depend on them.
+  CloudWatchDashboard:
+    Type: String
+    Default: ENABLED
+    AllowedValues: [ENABLED, DISABLED]
+    Description: Whether the stack has a dashboard. Metrics and alarms do not depend on it.
+  LogLevel:
+    Type: String
+    Default: INFO
+    AllowedValues: [INFO, DEBUG]
+    Description: With DEBUG, the functions log each call of another service, with its result and time. They always log denials and failed connections.
   LongestPlanExpirySeconds:
     Type: Number
     Default: 604800
@@ -445,6 +467,9 @@ Conditions:
   HasRecordFormat2: !Not [!Equals [!Ref RecordFormat, "1"]]
   ReservesSweep: !Not [!Equals [!Ref SweepConcurrency, 0]]
   ReservesSlack: !Not [!Equals [!Ref SlackConcurrency, 0]]
+  HasOlderWorkspaceStacks: !Equals [!Ref OlderWorkspaceStacks, ENABLED]
+  HasAthenaQueries: !Equals [!Ref AthenaQueries, ENABLED]
+  HasDashboard: !Equals [!Ref CloudWatchDashboard, ENABLED]
   UsesSharedRolePaths: !Equals [!Ref SharedRolePaths, ENABLED]
   ChecksWholeTransactions: !Equals [!Ref TransactionKeys, TABLE]
   ChecksIndexKeys: !Equals [!Ref IndexKeys, CHECKED]
@@ -1038,16 +1063,19 @@ Resources:
           Action: s3:PutObject
           Resource: !Sub "${ExchangeBucket.Arn}/orders/*/apply.revocation.json"
           Condition: {ArnLike: {aws:PrincipalArn: !Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:role/plangate/*"}}
-        # A runner that cannot look refuses to apply. So the grant is here, where it also reaches workspace stacks of earlier releases.
-        - Sid: ApplyRolesFindRevocations
-          Effect: Allow
-          Principal: {AWS: "*"}
-          Action: s3:ListBucket
-          Resource: !GetAtt ExchangeBucket.Arn
-          Condition:
-            StringEquals: {aws:PrincipalAccount: !Ref AWS::AccountId}
-            ArnLike: {aws:PrincipalArn: !Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:role/plangate/apply/*"}
-            StringLike: {s3:prefix: "orders/${aws:PrincipalTag/plangate-workspace}/*/apply.revocation.json"}
+        # A runner that cannot look refuses to apply. This is the bucket's only Allow, so a new installation does not depend on how Block Public Access reads it.
+        - !If
+          - HasOlderWorkspaceStacks
+          - Sid: ApplyRolesFindRevocations
+            Effect: Allow
+            Principal: {AWS: "*"}
+            Action: s3:ListBucket
+            Resource: !GetAtt ExchangeBucket.Arn
+            Condition:
+              StringEquals: {aws:PrincipalAccount: !Ref AWS::AccountId}
+              ArnLike: {aws:PrincipalArn: !Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:role/plangate/apply/*"}
+              StringLike: {s3:prefix: "orders/${aws:PrincipalTag/plangate-workspace}/*/apply.revocation.json"}
+          - !Ref AWS::NoValue
         - Sid: ProjectAloneProjects
           Effect: Deny
           Principal: "*"
@@ -1505,6 +1533,7 @@ Resources:
           PLANGATE_BUCKET: !Ref ExchangeBucket
           PLANGATE_GATE_KEY: !If [MakesGateKey, !GetAtt GateKey.Arn, !Ref ExistingGateKeyArn]
           PLANGATE_RECORD_FORMAT: !Ref RecordFormat
+          PLANGATE_LOG_LEVEL: !Ref LogLevel
 
   # prepare: writes the plan's work order.
   PrepareRole:
@@ -1573,6 +1602,7 @@ Resources:
           PLANGATE_BUCKET: !Ref ExchangeBucket
           PLANGATE_GATE_KEY: !If [MakesGateKey, !GetAtt GateKey.Arn, !Ref ExistingGateKeyArn]
           PLANGATE_RECORD_FORMAT: !Ref RecordFormat
+          PLANGATE_LOG_LEVEL: !Ref LogLevel
 
   # intake: verifies and records the plan's receipt.
   IntakeRole:
@@ -1614,6 +1644,7 @@ Resources:
           PLANGATE_BUCKET: !Ref ExchangeBucket
           PLANGATE_GATE_KEY: !If [MakesGateKey, !GetAtt GateKey.Arn, !Ref ExistingGateKeyArn]
           PLANGATE_RECORD_FORMAT: !Ref RecordFormat
+          PLANGATE_LOG_LEVEL: !Ref LogLevel
           PLANGATE_LONGEST_PLAN_EXPIRY: !Ref LongestPlanExpirySeconds
 
   # project: makes the projection of a plan document. Only project and guard read plan documents.
@@ -1668,6 +1699,7 @@ Resources:
           PLANGATE_BUCKET: !Ref ExchangeBucket
           PLANGATE_GATE_KEY: !If [MakesGateKey, !GetAtt GateKey.Arn, !Ref ExistingGateKeyArn]
           PLANGATE_RECORD_FORMAT: !Ref RecordFormat
+          PLANGATE_LOG_LEVEL: !Ref LogLevel
 
   # guard: applies the guardrails to the plan document. It makes the projection again and does not trust the stored one. For api, it tries a
   # policy on a past run, and records nothing.
@@ -1737,6 +1769,7 @@ Resources:
           PLANGATE_BUCKET: !Ref ExchangeBucket
           PLANGATE_GATE_KEY: !If [MakesGateKey, !GetAtt GateKey.Arn, !Ref ExistingGateKeyArn]
           PLANGATE_RECORD_FORMAT: !Ref RecordFormat
+          PLANGATE_LOG_LEVEL: !Ref LogLevel
           PLANGATE_RESOURCES: !Join [",", [!Sub "arn:${AWS::Partition}:ecr:${AWS::Region}:${AWS::AccountId}:repository/${RunnerRepository}", !Sub "arn:${AWS::Partition}:apigateway:${AWS::Region}::/apis/${Api}", !If [HasConsole, !Sub "arn:${AWS::Partition}:apigateway:${AWS::Region}::/apis/${ConsoleApi}", !Ref AWS::NoValue], !If [MakesGateKey, !GetAtt GateKey.Arn, !Ref ExistingGateKeyArn], !If [MakesDocumentKey, !GetAtt DocumentKey.Arn, !Ref ExistingDocumentKeyArn], !If [FirstOrderKey, !GetAtt OrderKey.Arn, ""], !If [SecondOrderKey, !GetAtt SecondOrderKey.Arn, ""], !If [HasPages, !GetAtt PageKey.Arn, ""], !If [FirstGitHubKey, !GetAtt GitHubKey.Arn, !Ref AWS::NoValue], !If [SecondGitHubKey, !GetAtt SecondGitHubKey.Arn, !Ref AWS::NoValue]]]
 
   # review: sends the projection to the workspace's reviewer, and records automatic approvals.
@@ -1814,6 +1847,7 @@ Resources:
           PLANGATE_BUCKET: !Ref ExchangeBucket
           PLANGATE_GATE_KEY: !If [MakesGateKey, !GetAtt GateKey.Arn, !Ref ExistingGateKeyArn]
           PLANGATE_RECORD_FORMAT: !Ref RecordFormat
+          PLANGATE_LOG_LEVEL: !Ref LogLevel
           PLANGATE_AUTOMATIC_APPROVALS: !Ref AutomaticApprovalsPerDay
 
   # request-approval: records the task token of a run that waits for approval, and resumes the run if it was decided meanwhile.
@@ -1865,6 +1899,7 @@ Resources:
           PLANGATE_BUCKET: !Ref ExchangeBucket
           PLANGATE_GATE_KEY: !If [MakesGateKey, !GetAtt GateKey.Arn, !Ref ExistingGateKeyArn]
           PLANGATE_RECORD_FORMAT: !Ref RecordFormat
+          PLANGATE_LOG_LEVEL: !Ref LogLevel
 
   # authorize: writes and signs the apply order. No other role can sign with its key.
   AuthorizeRole:
@@ -1938,6 +1973,7 @@ Resources:
           PLANGATE_BUCKET: !Ref ExchangeBucket
           PLANGATE_GATE_KEY: !If [MakesGateKey, !GetAtt GateKey.Arn, !Ref ExistingGateKeyArn]
           PLANGATE_RECORD_FORMAT: !Ref RecordFormat
+          PLANGATE_LOG_LEVEL: !Ref LogLevel
           PLANGATE_ORDER_KEY: !If [FirstSigns, !GetAtt OrderKey.Arn, !GetAtt SecondOrderKey.Arn]
 
   # conclude: determines the final status of a run from its record and the exchange.
@@ -1971,6 +2007,7 @@ Resources:
           PLANGATE_BUCKET: !Ref ExchangeBucket
           PLANGATE_GATE_KEY: !If [MakesGateKey, !GetAtt GateKey.Arn, !Ref ExistingGateKeyArn]
           PLANGATE_RECORD_FORMAT: !Ref RecordFormat
+          PLANGATE_LOG_LEVEL: !Ref LogLevel
           PLANGATE_CLUSTER: !Ref Cluster
           PLANGATE_LOG_GROUP: !Ref RunnerLogGroup
 
@@ -2106,6 +2143,7 @@ Resources:
           PLANGATE_BUCKET: !Ref ExchangeBucket
           PLANGATE_GATE_KEY: !If [MakesGateKey, !GetAtt GateKey.Arn, !Ref ExistingGateKeyArn]
           PLANGATE_RECORD_FORMAT: !Ref RecordFormat
+          PLANGATE_LOG_LEVEL: !Ref LogLevel
           PLANGATE_MACHINE_PLAN_ONLY: !Sub arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:stateMachine:${GateName}-plan-only
           PLANGATE_MACHINE_APPLICABLE: !Sub arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:stateMachine:${GateName}-applicable
           PLANGATE_CLUSTER: !Ref Cluster
@@ -2339,6 +2377,7 @@ Resources:
           PLANGATE_BUCKET: !Ref ExchangeBucket
           PLANGATE_GATE_KEY: !If [MakesGateKey, !GetAtt GateKey.Arn, !Ref ExistingGateKeyArn]
           PLANGATE_RECORD_FORMAT: !Ref RecordFormat
+          PLANGATE_LOG_LEVEL: !Ref LogLevel
           PLANGATE_AUTHORITIES: !Ref TrustedAuthoritiesParameter
           PLANGATE_CONSOLE: !GetAtt ConsoleApi.ApiEndpoint
           PLANGATE_CONSOLE_ACTIONS: !Ref ConsoleActions
@@ -2412,6 +2451,7 @@ Resources:
           PLANGATE_BUCKET: !Ref ExchangeBucket
           PLANGATE_GATE_KEY: !If [MakesGateKey, !GetAtt GateKey.Arn, !Ref ExistingGateKeyArn]
           PLANGATE_RECORD_FORMAT: !Ref RecordFormat
+          PLANGATE_LOG_LEVEL: !Ref LogLevel
           PLANGATE_PAGE_KEY: !GetAtt PageKey.Arn
           PLANGATE_CONSOLE: !If [HasConsole, !GetAtt ConsoleApi.ApiEndpoint, ""]
 
@@ -2497,6 +2537,7 @@ Resources:
           PLANGATE_BUCKET: !Ref ExchangeBucket
           PLANGATE_GATE_KEY: !If [MakesGateKey, !GetAtt GateKey.Arn, !Ref ExistingGateKeyArn]
           PLANGATE_RECORD_FORMAT: !Ref RecordFormat
+          PLANGATE_LOG_LEVEL: !Ref LogLevel
           PLANGATE_ADMINISTRATOR: !Ref AdministratorRoleArn
 
   # test-reviewer: asks the reviewer of a workspace once about a made-up plan, for an administrator. It changes nothing.
@@ -2563,6 +2604,7 @@ Resources:
           PLANGATE_BUCKET: !Ref ExchangeBucket
           PLANGATE_GATE_KEY: !If [MakesGateKey, !GetAtt GateKey.Arn, !Ref ExistingGateKeyArn]
           PLANGATE_RECORD_FORMAT: !Ref RecordFormat
+          PLANGATE_LOG_LEVEL: !Ref LogLevel
           PLANGATE_ADMINISTRATOR: !Ref AdministratorRoleArn
 
   # slack: handles interactions in Slack, and the decisions of people who have opened a review link. The role reads the signing secrets, and
@@ -2714,6 +2756,7 @@ Resources:
           PLANGATE_BUCKET: !Ref ExchangeBucket
           PLANGATE_GATE_KEY: !If [MakesGateKey, !GetAtt GateKey.Arn, !Ref ExistingGateKeyArn]
           PLANGATE_RECORD_FORMAT: !Ref RecordFormat
+          PLANGATE_LOG_LEVEL: !Ref LogLevel
           PLANGATE_AUTHORITIES: !Ref TrustedAuthoritiesParameter
           PLANGATE_MACHINE_APPLICABLE: !Sub arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:stateMachine:${GateName}-applicable
           PLANGATE_SLACK_SIGNING_SECRET: !Ref SlackSigningSecretParameter
@@ -2792,6 +2835,7 @@ Resources:
           PLANGATE_BUCKET: !Ref ExchangeBucket
           PLANGATE_GATE_KEY: !If [MakesGateKey, !GetAtt GateKey.Arn, !Ref ExistingGateKeyArn]
           PLANGATE_RECORD_FORMAT: !Ref RecordFormat
+          PLANGATE_LOG_LEVEL: !Ref LogLevel
           PLANGATE_GITHUB_HOST: !Ref GitHubHost
           PLANGATE_GITHUB_SECRET: !If [HasGitHub, !Ref GitHubWebhookSecretParameter, ""]
           PLANGATE_GITLAB_URL: !Ref GitLabUrl
@@ -2884,6 +2928,7 @@ Resources:
           PLANGATE_BUCKET: !Ref ExchangeBucket
           PLANGATE_GATE_KEY: !If [MakesGateKey, !GetAtt GateKey.Arn, !Ref ExistingGateKeyArn]
           PLANGATE_RECORD_FORMAT: !Ref RecordFormat
+          PLANGATE_LOG_LEVEL: !Ref LogLevel
           PLANGATE_MACHINE_PLAN_ONLY: !Sub arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:stateMachine:${GateName}-plan-only
           PLANGATE_MACHINE_APPLICABLE: !Sub arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:stateMachine:${GateName}-applicable
           PLANGATE_CLUSTER: !Ref Cluster
@@ -2977,6 +3022,7 @@ Resources:
           PLANGATE_BUCKET: !Ref ExchangeBucket
           PLANGATE_GATE_KEY: !If [MakesGateKey, !GetAtt GateKey.Arn, !Ref ExistingGateKeyArn]
           PLANGATE_RECORD_FORMAT: !Ref RecordFormat
+          PLANGATE_LOG_LEVEL: !Ref LogLevel
           PLANGATE_MACHINE_PLAN_ONLY: !Sub arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:stateMachine:${GateName}-plan-only
 
   # configure: carries out the changes of the configuration that a second person has accepted, and ends those that were rejected or have
@@ -3067,6 +3113,7 @@ Resources:
           PLANGATE_BUCKET: !Ref ExchangeBucket
           PLANGATE_GATE_KEY: !If [MakesGateKey, !GetAtt GateKey.Arn, !Ref ExistingGateKeyArn]
           PLANGATE_RECORD_FORMAT: !Ref RecordFormat
+          PLANGATE_LOG_LEVEL: !Ref LogLevel
           PLANGATE_MACHINE_PLAN_ONLY: !Sub arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:stateMachine:${GateName}-plan-only
           PLANGATE_MACHINE_APPLICABLE: !Sub arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:stateMachine:${GateName}-applicable
           PLANGATE_CONFIGURATION_REVIEW: !Ref ConfigurationReview
@@ -3137,6 +3184,7 @@ Resources:
           PLANGATE_BUCKET: !Ref ExchangeBucket
           PLANGATE_GATE_KEY: !If [MakesGateKey, !GetAtt GateKey.Arn, !Ref ExistingGateKeyArn]
           PLANGATE_RECORD_FORMAT: !Ref RecordFormat
+          PLANGATE_LOG_LEVEL: !Ref LogLevel
           PLANGATE_ARCHIVE: !Ref ArchiveBucket
 
   # witness: records on a schedule, in the locked bucket, where the audit chains end, and copies these records to another account if there is
@@ -3200,6 +3248,7 @@ Resources:
           PLANGATE_BUCKET: !Ref ExchangeBucket
           PLANGATE_GATE_KEY: !If [MakesGateKey, !GetAtt GateKey.Arn, !Ref ExistingGateKeyArn]
           PLANGATE_RECORD_FORMAT: !Ref RecordFormat
+          PLANGATE_LOG_LEVEL: !Ref LogLevel
           PLANGATE_ARCHIVE: !Ref ArchiveBucket
           PLANGATE_WITNESSES: !Ref WitnessCopyBucket
 
@@ -3259,6 +3308,7 @@ Resources:
           PLANGATE_BUCKET: !Ref ExchangeBucket
           PLANGATE_GATE_KEY: !If [MakesGateKey, !GetAtt GateKey.Arn, !Ref ExistingGateKeyArn]
           PLANGATE_RECORD_FORMAT: !Ref RecordFormat
+          PLANGATE_LOG_LEVEL: !Ref LogLevel
           PLANGATE_EVENT_BUS: !Ref EventBusName
 
   # notify: sends messages to Slack. It follows the main table's stream; nothing waits for it, and it changes no run.
@@ -3382,6 +3432,7 @@ Resources:
           PLANGATE_BUCKET: !Ref ExchangeBucket
           PLANGATE_GATE_KEY: !If [MakesGateKey, !GetAtt GateKey.Arn, !Ref ExistingGateKeyArn]
           PLANGATE_RECORD_FORMAT: !Ref RecordFormat
+          PLANGATE_LOG_LEVEL: !Ref LogLevel
           PLANGATE_AUTHORITIES: !Ref TrustedAuthoritiesParameter
           PLANGATE_SLACK_BOT_TOKEN: !Ref SlackBotTokenParameter
           PLANGATE_SLACK_API: !Ref SlackApiUrl
@@ -3561,6 +3612,7 @@ Resources:
           PLANGATE_BUCKET: !Ref ExchangeBucket
           PLANGATE_GATE_KEY: !If [MakesGateKey, !GetAtt GateKey.Arn, !Ref ExistingGateKeyArn]
           PLANGATE_RECORD_FORMAT: !Ref RecordFormat
+          PLANGATE_LOG_LEVEL: !Ref LogLevel
           PLANGATE_AUTHORITIES: !Ref TrustedAuthoritiesParameter
           PLANGATE_MACHINE_PLAN_ONLY: !Sub arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:stateMachine:${GateName}-plan-only
           PLANGATE_MACHINE_APPLICABLE: !Sub arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:stateMachine:${GateName}-applicable
@@ -4335,7 +4387,7 @@ Resources:
           Effect: Allow
           Action: [athena:GetWorkGroup, athena:StartQueryExecution, athena:StopQueryExecution, athena:GetQueryExecution, athena:BatchGetQueryExecution,
             athena:ListQueryExecutions, athena:GetQueryResults, athena:GetQueryResultsStream]
-          Resource: !Sub arn:${AWS::Partition}:athena:${AWS::Region}:${AWS::AccountId}:workgroup/${AuditWorkGroup}
+          Resource: !Sub arn:${AWS::Partition}:athena:${AWS::Region}:${AWS::AccountId}:workgroup/${GateName}-audit
         - Sid: FindTablesInTheConsole # with the rights on the Glue catalogue below
           Effect: Allow
           Action: [athena:GetDataCatalog, athena:GetDatabase, athena:ListDatabases, athena:GetTableMetadata, athena:ListTableMetadata]
@@ -4350,8 +4402,8 @@ Resources:
           Resource:
           - !Sub arn:${AWS::Partition}:glue:${AWS::Region}:${AWS::AccountId}:catalog
           - !Sub arn:${AWS::Partition}:glue:${AWS::Region}:${AWS::AccountId}:database/default # Athena looks at it too
-          - !Sub arn:${AWS::Partition}:glue:${AWS::Region}:${AWS::AccountId}:database/${AuditDatabase}
-          - !Sub arn:${AWS::Partition}:glue:${AWS::Region}:${AWS::AccountId}:table/${AuditDatabase}/*
+          - !Sub arn:${AWS::Partition}:glue:${AWS::Region}:${AWS::AccountId}:database/${GateName}_audit
+          - !Sub arn:${AWS::Partition}:glue:${AWS::Region}:${AWS::AccountId}:table/${GateName}_audit/*
         - Sid: KeepResults # Athena reads and writes with the rights of the person who asks
           Effect: Allow
           Action: [s3:PutObject, s3:GetObject, s3:AbortMultipartUpload, s3:ListMultipartUploadParts]
@@ -4390,6 +4442,7 @@ Resources:
 
   AuditWorkGroup:
     Type: AWS::Athena::WorkGroup
+    Condition: HasAthenaQueries
     Properties:
       Tags: [{Key: "plangate:gate", Value: !Ref GateName}]
       Name: !Sub ${GateName}-audit
@@ -4404,11 +4457,13 @@ Resources:
   # Tables for Athena; docs/operate/audit.md has queries. Partitions are computed from the object keys, so no crawler is needed.
   AuditDatabase:
     Type: AWS::Glue::Database
+    Condition: HasAthenaQueries
     Properties:
       CatalogId: !Ref AWS::AccountId
       DatabaseInput: {Name: !Sub "${GateName}_audit", Description: The audit of plangate as it stands in its locked archive.}
   AuditOfRuns:
     Type: AWS::Glue::Table
+    Condition: HasAthenaQueries
     Properties:
       CatalogId: !Ref AWS::AccountId
       DatabaseName: !Ref AuditDatabase
@@ -4440,6 +4495,7 @@ Resources:
           - {Name: what, Type: string}
   AuditOfLedgers:
     Type: AWS::Glue::Table
+    Condition: HasAthenaQueries
     Properties:
       CatalogId: !Ref AWS::AccountId
       DatabaseName: !Ref AuditDatabase
@@ -5290,6 +5346,7 @@ Resources:
 
   Dashboard:
     Type: AWS::CloudWatch::Dashboard
+    Condition: HasDashboard
     Properties:
       Tags: [{Key: "plangate:gate", Value: !Ref GateName}]
       DashboardName: !Ref GateName
@@ -5323,7 +5380,7 @@ Outputs:
   ApiUrl: {Value: !GetAtt Api.ApiEndpoint}
   ApiId: {Value: !Ref Api}
   ConsoleUrl: {Condition: HasConsole, Value: !GetAtt ConsoleApi.ApiEndpoint}
-  DashboardName: {Value: !Ref Dashboard}
+  DashboardName: {Condition: HasDashboard, Value: !Ref Dashboard}
   Table: {Value: !Ref MainTable}
   AuditTable: {Value: !Ref AuditTable}
   ExchangeBucket: {Value: !Ref ExchangeBucket}

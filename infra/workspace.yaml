@@ -1264,6 +1264,11 @@ Resources:
           Resource:
           - !Sub arn:${AWS::Partition}:s3:::${ExchangeBucket}/bundles/${WorkspaceId}/*
           - !Sub arn:${AWS::Partition}:s3:::${ExchangeBucket}/orders/${WorkspaceId}/*/apply*.json
+        - Sid: FindRevocations # a runner that cannot look refuses to apply
+          Effect: Allow
+          Action: s3:ListBucket
+          Resource: !Sub arn:${AWS::Partition}:s3:::${ExchangeBucket}
+          Condition: {StringLike: {s3:prefix: !Sub "orders/${WorkspaceId}/*/apply.revocation.json"}}
         - Sid: ClaimAndTellTheOutcome
           Effect: Allow
           Action: s3:PutObject

@@ -46,7 +46,7 @@ AuditorPolicy:
         Effect: Allow
         Action: [athena:GetWorkGroup, athena:StartQueryExecution, athena:StopQueryExecution, athena:GetQueryExecution, athena:BatchGetQueryExecution,
           athena:ListQueryExecutions, athena:GetQueryResults, athena:GetQueryResultsStream]
-        Resource: !Sub arn:${AWS::Partition}:athena:${AWS::Region}:${AWS::AccountId}:workgroup/${AuditWorkGroup}
+        Resource: !Sub arn:${AWS::Partition}:athena:${AWS::Region}:${AWS::AccountId}:workgroup/${GateName}-audit
       - Sid: FindTablesInTheConsole # with the rights on the Glue catalogue below
         Effect: Allow
         Action: [athena:GetDataCatalog, athena:GetDatabase, athena:ListDatabases, athena:GetTableMetadata, athena:ListTableMetadata]
@@ -61,8 +61,8 @@ AuditorPolicy:
         Resource:
         - !Sub arn:${AWS::Partition}:glue:${AWS::Region}:${AWS::AccountId}:catalog
         - !Sub arn:${AWS::Partition}:glue:${AWS::Region}:${AWS::AccountId}:database/default # Athena looks at it too
-        - !Sub arn:${AWS::Partition}:glue:${AWS::Region}:${AWS::AccountId}:database/${AuditDatabase}
-        - !Sub arn:${AWS::Partition}:glue:${AWS::Region}:${AWS::AccountId}:table/${AuditDatabase}/*
+        - !Sub arn:${AWS::Partition}:glue:${AWS::Region}:${AWS::AccountId}:database/${GateName}_audit
+        - !Sub arn:${AWS::Partition}:glue:${AWS::Region}:${AWS::AccountId}:table/${GateName}_audit/*
       - Sid: KeepResults # Athena reads and writes with the rights of the person who asks
         Effect: Allow
         Action: [s3:PutObject, s3:GetObject, s3:AbortMultipartUpload, s3:ListMultipartUploadParts]
@@ -100,6 +100,7 @@ AuditorRole:
 
 AuditWorkGroup:
   Type: AWS::Athena::WorkGroup
+  Condition: HasAthenaQueries
   Properties:
     Name: !Sub ${GateName}-audit
     Description: Queries of the audit of plangate. The results are deleted after a week.
@@ -113,11 +114,13 @@ AuditWorkGroup:
 # Tables for Athena; docs/operate/audit.md has queries. Partitions are computed from the object keys, so no crawler is needed.
 AuditDatabase:
   Type: AWS::Glue::Database
+  Condition: HasAthenaQueries
   Properties:
     CatalogId: !Ref AWS::AccountId
     DatabaseInput: {Name: !Sub "${GateName}_audit", Description: The audit of plangate as it stands in its locked archive.}
 AuditOfRuns:
   Type: AWS::Glue::Table
+  Condition: HasAthenaQueries
   Properties:
     CatalogId: !Ref AWS::AccountId
     DatabaseName: !Ref AuditDatabase
@@ -149,6 +152,7 @@ AuditOfRuns:
         - {Name: what, Type: string}
 AuditOfLedgers:
   Type: AWS::Glue::Table
+  Condition: HasAthenaQueries
   Properties:
     CatalogId: !Ref AWS::AccountId
     DatabaseName: !Ref AuditDatabase

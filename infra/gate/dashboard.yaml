@@ -1,5 +1,6 @@
 Dashboard:
   Type: AWS::CloudWatch::Dashboard
+  Condition: HasDashboard
   Properties:
     DashboardName: !Ref GateName
     DashboardBody: !Sub |

@@ -338,6 +338,28 @@ SharedRolePaths:
     Whether runs can use workspace roles directly under the IAM paths /plangate/plan/ and /plangate/apply/. Every plangate installation in the account can use
     roles in these shared paths. Workspaces from earlier releases can have such roles (docs/operate/upgrade.md). `plangate-install` disables this for a new
     installation.
+OlderWorkspaceStacks:
+  Type: String
+  Default: ENABLED
+  AllowedValues: [ENABLED, DISABLED]
+  Description: >-
+    Whether the exchange bucket lets apply roles look for revocations. Workspace stacks from before 0.8 need that to apply, and later ones grant it
+    themselves. `plangate-install` disables this for a new installation.
+AthenaQueries:
+  Type: String
+  Default: ENABLED
+  AllowedValues: [ENABLED, DISABLED]
+  Description: Whether the stack has an Athena workgroup and Glue tables for queries of the audit log. The log itself does not depend on them.
+CloudWatchDashboard:
+  Type: String
+  Default: ENABLED
+  AllowedValues: [ENABLED, DISABLED]
+  Description: Whether the stack has a dashboard. Metrics and alarms do not depend on it.
+LogLevel:
+  Type: String
+  Default: INFO
+  AllowedValues: [INFO, DEBUG]
+  Description: With DEBUG, the functions log each call of another service, with its result and time. They always log denials and failed connections.
 LongestPlanExpirySeconds:
   Type: Number
   Default: 604800
