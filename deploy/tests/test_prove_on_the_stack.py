@@ -96,7 +96,7 @@ def test_broken_assumptions_are_not_held_and_the_trial_is_removed(stack, tmp_pat
     assert (found["index-keys"]["code"], found["audit"]["detail"]) == ("AccessDeniedException", "depends on `schedules`, which was not confirmed")
     assert (found["alarm"]["detail"], found["page"]["detail"]) == ("the emulator does not support alarms", "not requested")
     assert "the apply role can write the policy of PageKeyArn" in found["denied-keys"]["detail"]
-    assert found["index-keys"]["detail"] == "witness: the table is unavailable: AccessDeniedException"
+    assert found["index-keys"]["detail"].startswith("witness: dynamodb:Query failed with AccessDeniedException; dynamodb:Query")
     assert "=> If this assumption really does not hold: Set IndexKeys to UNCHECKED" in screen and "It takes about" in screen
     private = (ACCOUNT, trial.secret, "alice", identity["AWS_ACCESS_KEY_ID"], identity["AWS_SECRET_ACCESS_KEY"], "://", str(tmp_path))
     assert [each for each in private if each in text] == []

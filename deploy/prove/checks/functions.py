@@ -8,7 +8,8 @@ from ..results import HELD, NotHeld, NotTried
 from ..trial import Trial
 
 DENIED = "AccessDenied|not authorized to perform"
-TABLE_DENIED = "the table is unavailable.*AccessDenied"
+# Only by the function's own policy: the workarounds weaken isolation, and help against no other denial.
+TABLE_DENIED = r"; dynamodb:\w+(?: on \S+)? is denied(?! by the (?!identity))"
 # Lambda's own lines.
 EXHAUSTED = r"Task timed out|Status: timeout|Runtime\.OutOfMemory|Runtime\.ExitError"
 # How long a line may take to reach its log group.
