@@ -347,7 +347,7 @@ install uninstall secret dist image deploy-check deploy onboard try-out prove gi
 .PHONY: install
 install: setup ## install plangate in an AWS account, or upgrade it; asks for the settings if the file SETTINGS does not exist. RELEASE is the URL of a prebuilt release
 	@$(PYTHON) -m deploy.install $(settings) $(if $(RELEASE),--release "$(RELEASE)") $(if $(call on,YES),--yes) $(if $(call on,RAISE_FORMAT),--raise-format) \
-		$(if $(call on,UNCHECKED),--unchecked) $(if $(PAUSE),--pause $(PAUSE))
+		$(if $(call on,UNCHECKED),--unchecked) $(if $(call on,VERBOSE),--verbose) $(if $(PAUSE),--pause $(PAUSE))
 
 .PHONY: secret
 secret: setup ## store the value of VARIABLE for the workspace NAME, from the terminal or standard input; with PHASE (plan, apply or both), as an environment variable

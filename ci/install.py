@@ -16,6 +16,7 @@ Downloads honor HTTPS_PROXY, NO_PROXY, SSL_CERT_FILE and AWS_CA_BUNDLE.
 """
 
 import base64
+import contextlib
 import dataclasses
 import hashlib
 import http.client
@@ -35,6 +36,7 @@ import urllib.error
 import urllib.parse
 import urllib.request
 import zipfile
+from typing import Any
 
 DEFAULT_ENGINE = "opentofu 1.12.6"
 VERSION = r"\d+\.\d+\.\d+(-[a-z0-9.]+)?"
@@ -104,6 +106,10 @@ def certificate_advice() -> str:
     return "Behind a proxy that inspects TLS, set AWS_CA_BUNDLE to the PEM file of its certificate authority"
 
 
+# The installer puts its own in place, to note each download.
+observed: Any = contextlib.nullcontext
+
+
 def fetch(url: str, sha256: str | None = None, token: str = "", accept: str = "*/*") -> bytes:
     """The content of an address, which has to have this digest. The token does not follow a redirect."""
     parts = urllib.parse.urlsplit(url)
@@ -113,7 +119,7 @@ def fetch(url: str, sha256: str | None = None, token: str = "", accept: str = "*
     if token:
         request.add_unredirected_header("Authorization", f"Bearer {token}")
     try:
-        with urllib.request.urlopen(request, timeout=60, context=tls() if parts.scheme == "https" else None) as answer:
+        with observed("download:GET"), urllib.request.urlopen(request, timeout=60, context=tls() if parts.scheme == "https" else None) as answer:
             content: bytes = answer.read(LARGEST)
     except (OSError, http.client.HTTPException) as error:
         advice = "Check the version and the connection"

@@ -25,6 +25,7 @@ On GitHub the outputs are `run` and `status`, for a repository also `runs`. Exit
 run, is a success. A comment that cannot be written is a warning.
 """
 
+import base64
 import json
 import os
 import pathlib
@@ -447,7 +448,12 @@ def propose(job):
         def gate(*arguments, folder=None):
             # GitHub's token is valid for minutes, and a plan may take longer.
             token.write_text(job.identity())
-            return plangate(arguments, variables, folder)
+            code, answer = plangate(arguments, variables, folder)
+            if code and re.search(r'"reason": ?"credentials"', answer):
+                claims = json.loads(base64.urlsafe_b64decode(token.read_text().split(".")[1] + "=="))
+                print(f"plangate: the subject of this job is {json.dumps(claims['sub'])}. The trust policy of {variables['AWS_ROLE_ARN']} must list it "
+                      "(docs/guides/troubleshooting.md#a-ci-job-cannot-sign-in)", file=sys.stderr)
+            return code, answer
 
         return propose_folder(job, gate) if one else plan_repository(job, gate)
 

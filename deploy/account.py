@@ -7,7 +7,7 @@ import hashlib
 import sys
 import time
 
-from . import DeployError, citations, release_bucket
+from . import DeployError, citations, errors, release_bucket
 
 
 @dataclasses.dataclass
@@ -83,7 +83,7 @@ class Account:
             s3.head_bucket(Bucket=name, ExpectedBucketOwner=self.number)
         except s3.exceptions.ClientError as error:
             if error.response["Error"]["Code"] not in ("404", "NoSuchBucket", "NotFound"):
-                raise DeployError(f"the bucket {name} cannot be used: {error}") from None
+                raise DeployError(f"the bucket {name} cannot be used, or belongs to another account: {errors.message(error)}") from None
             where = {} if self.region == "us-east-1" else {"CreateBucketConfiguration": {"LocationConstraint": self.region}}
             s3.create_bucket(Bucket=name, **where)
         release_bucket.secure(s3, name, stack, self.partition, self.number)

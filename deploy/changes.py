@@ -5,7 +5,7 @@ import time
 import uuid
 from typing import Any
 
-from . import DeployError
+from . import DeployError, calls, causes
 from .kept import kept, removal
 
 SECONDS, PAUSE = 3600, 5
@@ -233,6 +233,8 @@ def failures(cloudformation, stack):
             break
         if "FAILED" in event["ResourceStatus"] and event.get("ResourceStatusReason"):
             lines.insert(0, f"{event['LogicalResourceId']}: {event['ResourceStatusReason']}")
+            if event["ResourceType"] != "AWS::CloudFormation::Stack" and "cancelled" not in event["ResourceStatusReason"]:
+                calls.note(causes.of_resource(event["ResourceType"], event["ResourceStatusReason"]))
         # The resource says only that a hook, such as one of Control Tower, has failed.
         if "FAILED" in event.get("HookStatus", "") and event.get("HookStatusReason"):
             lines.insert(0, f"{event['LogicalResourceId']}: {event.get('HookType')}: {event['HookStatusReason']}")

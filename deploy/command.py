@@ -4,7 +4,7 @@ import argparse
 import pathlib
 import sys
 
-from . import destroy, dist, errors, github_app, secret
+from . import calls, destroy, dist, errors, github_app, secret
 from .install import __main__ as install
 from .install import removal, workspace_removal
 from .prove import __main__ as prove
@@ -35,4 +35,5 @@ def main() -> None:
                                          epilog=f"other commands, given as the first argument:{steps}", formatter_class=argparse.RawDescriptionHelpFormatter)
         parser.add_argument("--version", action="version", version=f"plangate-install {dist.installer_version()}")
     parser.add_argument("--settings", type=pathlib.Path, default="deploy.json", metavar="FILE", help="the settings file (default: deploy.json)")
+    calls.add_option(parser)
     errors.reported(lambda: run(parser))

@@ -20,7 +20,7 @@ def clear(account: Account, stack: str) -> None:
             _clear(account.client("ec2"), vpc, account.pause)
         except errors.AWS as error:
             say(f"note: GuardDuty's resources in {vpc} could not be removed. If it has a VPC endpoint and a security group there, delete them yourself: "
-                f"{error}")
+                f"{errors.told(error)}")
 
 
 def _clear(ec2: Any, vpc: str, pause: float) -> None:

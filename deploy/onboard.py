@@ -10,9 +10,24 @@ import os
 import re
 import runpy
 import subprocess
+import time
 from typing import Any
 
-from . import DeployError, approvers, changes, control_planes, errors, new_installation, receipt_keys, record_format, stack_parameters, template, workspace_fields
+from . import (
+    DeployError,
+    approvers,
+    calls,
+    causes,
+    changes,
+    control_planes,
+    errors,
+    new_installation,
+    receipt_keys,
+    record_format,
+    stack_parameters,
+    template,
+    workspace_fields,
+)
 from .account import Account, say
 from .release import Release
 from .settings import Settings
@@ -92,8 +107,10 @@ class Administrator:
             try:
                 assumed = sts.assume_role(RoleArn=role, RoleSessionName="plangate-onboard")
             except sts.exceptions.ClientError as error:
-                raise DeployError(f"{account.caller['Arn']} is not allowed to assume plangate's administrator role {role}: {error}. In that role's trust "
-                                  "policy, allow your role or user sts:AssumeRole and sts:SetSourceIdentity "
+                if causes.of_error(error).policy not in (None, "role trust policy", "identity-based policy"):
+                    raise
+                raise DeployError(f"{account.caller['Arn']} is not allowed to assume plangate's administrator role {role}: {errors.told(error)}. In that "
+                                  "role's trust policy, allow your role or user sts:AssumeRole and sts:SetSourceIdentity "
                                   "(docs/operate/install.md#administrator-role)") from None
             self.arn = assumed["AssumedRoleUser"]["Arn"]
             _use_session(self.environment, assumed)
@@ -112,11 +129,13 @@ class Administrator:
     def ask(self, *arguments, stdin=None, missing=False, as_deployer=False):
         """What a command answers; None, if `missing` says so, where the gate knows nothing of that name."""
         environment = self.own if as_deployer else self.environment
+        began = time.monotonic()
         done = subprocess.run([self.program, "--json", *arguments], env=environment, input=stdin, capture_output=True, text=True, check=False)
         if done.returncode and arguments[1:2] in (("put",), ("delete",)) and f'"{ELSEWHERE[0]}"' in done.stdout:
             # Only a person can ask for a change that a second one has to accept. Whoever deploys is often one of the administrators.
             asked = subprocess.run(done.args, env=self.own, input=stdin, capture_output=True, text=True, check=False)
             done = asked if asked.returncode in (0, WAITS) else done
+        calls.note_command(arguments[0], done, time.monotonic() - began)
         if done.returncode == 0:
             return json.loads(done.stdout)
         if missing and '"not-found"' in done.stdout:

@@ -7,7 +7,7 @@ import pathlib
 import re
 from typing import Any
 
-from . import DeployError, readers, settings_schema, workspace_fields
+from . import DeployError, calls, readers, settings_schema, workspace_fields
 
 LIMIT = 4 * 1024 * 1024
 
@@ -59,6 +59,7 @@ def parser_for_make(module: str) -> argparse.ArgumentParser:
     """The make targets name the settings as the first argument."""
     parser = argparse.ArgumentParser(prog=f"python -m {module}")
     parser.add_argument("settings", type=pathlib.Path)
+    calls.add_option(parser)
     return parser
 
 

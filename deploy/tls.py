@@ -13,7 +13,7 @@ import boto3
 import botocore.httpsession
 import botocore.session
 
-from . import DeployError
+from . import DeployError, calls
 
 _CERTIFICATE = re.compile(rb"-----BEGIN (?:TRUSTED )?CERTIFICATE-----[^-]+-----END (?:TRUSTED )?CERTIFICATE-----")
 _bundles: list[pathlib.Path] = []
@@ -22,6 +22,7 @@ _bundles: list[pathlib.Path] = []
 def aws_session(region: str | None, **credentials: str) -> boto3.Session:
     """A session that trusts the system's store, or SSL_CERT_FILE, in addition to botocore's own choice of CA bundle."""
     core = botocore.session.get_session()
+    calls.watch(core)
     configured = core.get_config_variable("ca_bundle") or os.environ.get("REQUESTS_CA_BUNDLE")
     bundle = configured or botocore.httpsession.get_cert_path(True)
     if not (certificates := _read_certificates(pathlib.Path(bundle))):

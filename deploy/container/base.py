@@ -31,7 +31,7 @@ class Repository:
         request = urllib.request.Request(f"{self.url}/{path}", headers={"Accept": ", ".join(ACCEPTED)})
         if self.authorization:  # registries redirect to a store, which must not get it
             request.add_unredirected_header("Authorization", self.authorization)
-        with urllib.request.urlopen(request, timeout=60, context=downloads.tls()) as answer:
+        with downloads.observed("registry:GET"), urllib.request.urlopen(request, timeout=60, context=downloads.tls()) as answer:
             return bytes(answer.read())
 
     def get(self, kind: str, digest: str) -> bytes:
@@ -46,7 +46,8 @@ class Repository:
             asked = {"scope": f"repository:{self.path}:pull", **dict(re.findall(r'(\w+)="([^"]*)"', challenge))}
             if not (realm := asked.pop("realm")).startswith(("https://", self.url.partition("v2/")[0])):
                 raise
-            with urllib.request.urlopen(f"{realm}?{urllib.parse.urlencode(asked)}", timeout=60, context=downloads.tls()) as answer:
+            address = f"{realm}?{urllib.parse.urlencode(asked)}"
+            with downloads.observed("registry:GET"), urllib.request.urlopen(address, timeout=60, context=downloads.tls()) as answer:
                 given = json.load(answer)
             self.authorization = f"Bearer {given.get('token') or given['access_token']}"
             content = self._read(f"{kind}/{digest}")

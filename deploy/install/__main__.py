@@ -13,7 +13,7 @@ from .. import DeployError, dist, errors
 from ..account import Account, say
 from ..places import WORK
 from ..settings import are_begun, load, parse, parser_for_make, read, save
-from . import checkout, processors, questions, repositories, workspaces
+from . import checkout, processors, questions, report, repositories, workspaces
 from .answers import Answers
 from .steps import Options, install
 
@@ -29,7 +29,8 @@ def main(parser: argparse.ArgumentParser) -> None:
     parser.add_argument("--without-sample", action="store_true", help=argparse.SUPPRESS)  # for `prove`, which plays its own runs
     parser.add_argument("--pause", type=float, default=5, help=argparse.SUPPRESS)
     arguments = parser.parse_args()
-    with _output_on_stderr() if arguments.json else contextlib.nullcontext():
+    _lock_folder()
+    with _output_on_stderr() if arguments.json else contextlib.nullcontext(), report.written():
         result = _install(arguments)
     if arguments.json:
         print(json.dumps(result, indent=2))
@@ -49,17 +50,21 @@ def _output_on_stderr() -> Iterator[None]:
         os.close(original)
 
 
-def _install(arguments: argparse.Namespace) -> dict[str, Any]:
+def _lock_folder() -> None:
     WORK.mkdir(parents=True, exist_ok=True)
     try:  # until the process ends: the release and the command line there are those of one installation
         fcntl.flock(os.open(WORK, os.O_RDONLY), fcntl.LOCK_EX | fcntl.LOCK_NB)
     except BlockingIOError:
         raise DeployError("another `plangate-install` is running in this directory: wait for it to finish") from None
+
+
+def _install(arguments: argparse.Namespace) -> dict[str, Any]:
     if not arguments.settings.exists() or are_begun(arguments.settings):
         _write_settings(arguments)
     else:
         _add_workspaces(arguments)
     settings = load(arguments.settings)
+    report.about["region"] = settings.region
     options = Options(arguments.settings, arguments.release, arguments.yes, arguments.raise_format, arguments.unchecked, arguments.retire_runners,
                       sample=not arguments.without_sample)
     return install(Account.of(settings.region, arguments.pause), settings, options)

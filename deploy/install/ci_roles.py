@@ -10,9 +10,11 @@ import json
 import re
 from typing import Any
 
-from .. import DeployError
+from .. import DeployError, causes, errors
 from ..account import Account
+from ..causes import Cause
 from ..onboard import Administrator, CommandFailed
+from ..preflight import access
 from ..settings import Settings
 from . import documents, roles
 from .forges import Forge
@@ -46,17 +48,21 @@ class Job:
         return f"arn:{account.partition}:iam::{account.number}:role/{self.role(settings)}"
 
 
-def trust_policy(account: Account, forge: Forge, job: Job, subject: str, branches: list[str]) -> str:
-    """`subject` is how the subjects of the repository begin. The jobs of all `branches` download the CLI with the role for pull requests."""
-    of_branch = f"{subject}:ref_type:branch:ref:" if forge.kind == "gitlab" else f"{subject}:ref:refs/heads/"
-    condition: dict[str, dict[str, Any]] = {"StringEquals": {f"{forge.issuer}:aud": AUDIENCE}}
-    claim = f"{forge.issuer}:sub"
-    if job.branch is not None:
-        condition["StringEquals"][claim] = of_branch + job.branch
-    elif forge.kind == "gitlab":  # a merge request's job names its source branch
-        condition["StringLike"] = {claim: f"{of_branch}*"}
+def subjects_of(kind: str, job: Job, beginnings: list[str], branches: list[str]) -> list[str]:
+    """The subjects that a role trusts. The jobs of all `branches` download the CLI with the role for pull requests."""
+    if kind == "gitlab":  # a merge request's job names its source branch
+        ends = [f"ref_type:branch:ref:{'*' if job.branch is None else job.branch}"]
     else:
-        condition["StringEquals"][claim] = [f"{subject}:pull_request", *(of_branch + branch for branch in branches)]
+        ends = ["pull_request", *(f"ref:refs/heads/{each}" for each in branches)] if job.branch is None else [f"ref:refs/heads/{job.branch}"]
+    return [f"{beginning}:{end}" for beginning in beginnings for end in ends]
+
+
+def trust_policy(account: Account, forge: Forge, job: Job, beginnings: list[str], branches: list[str]) -> str:
+    """`beginnings` are those of the repository's subjects."""
+    subjects = subjects_of(forge.kind, job, beginnings, branches)
+    condition: dict[str, dict[str, Any]] = {"StringEquals": {f"{forge.issuer}:aud": AUDIENCE}}
+    operator = "StringLike" if forge.kind == "gitlab" and job.branch is None else "StringEquals"
+    condition.setdefault(operator, {})[f"{forge.issuer}:sub"] = subjects if len(subjects) > 1 else subjects[0]
     return roles.allow(Principal={"Federated": _provider(account, forge.issuer)}, Action="sts:AssumeRoleWithWebIdentity", Condition=condition)
 
 
@@ -67,6 +73,31 @@ def audiences(account: Account, issuer: str) -> list[str] | None:
         return list(iam.get_open_id_connect_provider(OpenIDConnectProviderArn=_provider(account, issuer))["ClientIDList"])
     except iam.exceptions.NoSuchEntityException:
         return None
+
+
+def refusal(account: Account, issuer: str) -> Cause | None:
+    """Why the account will probably not give the issuer an OIDC provider. It creates nothing."""
+    try:
+        known = audiences(account, issuer)
+    except errors.AWS as error:
+        if not (cause := causes.of_error(error)).action:
+            raise
+        return cause
+    if AUDIENCE in (known or []):
+        return None
+    with contextlib.suppress(*errors.AWS):  # the creation itself will tell
+        action = "iam:CreateOpenIDConnectProvider" if known is None else "iam:AddClientIDToOpenIDConnectProvider"
+        if source := access.deployer(account, None):
+            return next(map(access.simulated, access.denied(account, source, [action], _provider(account, issuer))), None)
+    return None
+
+
+def way_out(cause: Cause) -> str:
+    """What to do about a denied OIDC provider."""
+    if cause.policy not in causes.OF_ORGANIZATION:
+        return errors.advice(cause)
+    return (f"Your AWS organization denies {cause.action} to every identity in the account. In an account from AWS's new sign-up, its owner can activate "
+            "advanced features. Otherwise ask the organization's administrators to allow it")
 
 
 def provide_issuer(account: Account, settings: Settings, issuer: str) -> bool:

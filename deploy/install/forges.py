@@ -17,7 +17,7 @@ from typing import Any
 
 from ci import install as downloads
 
-from .. import DeployError
+from .. import DeployError, calls, causes
 from ..settings import Settings
 
 KINDS = {"github": "GitHub", "gitlab": "GitLab"}
@@ -99,13 +99,14 @@ class Forge:
         if token:
             request.add_unredirected_header("Authorization", f"Bearer {token}")
         try:
-            with urllib.request.urlopen(request, timeout=30, context=downloads.tls() if is_https else None) as response:
+            with calls.timed(f"{self.kind}:{method}"), urllib.request.urlopen(request, timeout=30, context=downloads.tls() if is_https else None) as response:
                 return json.load(response)
         except urllib.error.HTTPError as error:
             raise ForgeError(f"{place} failed with the status {error.code}", error.code) from None
         except (OSError, ValueError, http.client.HTTPException) as error:
             is_untrusted = isinstance(getattr(error, "reason", None), ssl.SSLCertVerificationError)
-            raise ForgeError(f"{place} got no valid response ({type(error).__name__})" + f". {downloads.certificate_advice()}" * is_untrusted) from None
+            why = causes.fault(error) or type(error).__name__
+            raise ForgeError(f"{place} got no valid response ({why})" + f". {downloads.certificate_advice()}" * is_untrusted) from None
 
 
 def of_kind(settings: Settings, kind: str) -> Forge:

@@ -19,7 +19,7 @@ from cryptography.hazmat.primitives.asymmetric import padding
 from .. import DeployError, errors, github_app, private_key, secret
 from ..account import Account, say
 from ..settings import Settings
-from . import forges, manifest_flow
+from . import forges, manifest_flow, subjects
 from .forges import Forge, ForgeError
 
 APP, WEBHOOK_SECRET = "GitHubAppId", "GitHubWebhookSecretParameter"
@@ -76,14 +76,22 @@ def describe(forge: Forge, name: str, token: str) -> dict[str, str]:
     """The default branch of a repository, and how the subjects of its jobs' tokens begin."""
     path = forge.path_of(name)
     repository = forge.call(f"/repos/{path}", token)
-    if repository["full_name"].lower() != path.lower():
-        raise ForgeError(f"{name} has moved: correct its name in the settings file")
+    _require_name(forge, name, repository)
+    return of_answers(forge, name, repository, forge.call(f"/repos/{path}/actions/oidc/customization/sub", token))
 
-    claim = forge.call(f"/repos/{path}/actions/oidc/customization/sub", token)
+
+def of_answers(forge: Forge, name: str, repository: dict[str, Any], claim: dict[str, Any]) -> dict[str, str]:
+    """The same from what GitHub has told."""
+    _require_name(forge, name, repository)
     if not claim["use_default"] and claim.get("include_claim_keys") != ["repo", "context"]:
         raise ForgeError(f"{name} customizes the subject of its OIDC tokens. Remove it from `repositories`, and create its CI role by hand "
                          "(docs/reference/custom-ci-jobs.md#create-the-iam-role-for-the-job)")
-    return {"subject": claim.get("sub_claim_prefix") or f"repo:{repository['full_name']}", "branch": repository["default_branch"]}
+    return {"subject": subjects.of_repository(repository, claim)["subject"], "branch": repository["default_branch"]}
+
+
+def _require_name(forge: Forge, name: str, repository: dict[str, Any]) -> None:
+    if repository["full_name"].lower() != forge.path_of(name).lower():
+        raise ForgeError(f"{name} has moved: correct its name in the settings file")
 
 
 def reading_token(forge: Forge, name: str) -> str:

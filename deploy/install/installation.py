@@ -12,6 +12,7 @@ from typing import Any
 from .. import (
     DeployError,
     beside,
+    calls,
     changes,
     control_planes,
     costs,
@@ -19,6 +20,7 @@ from .. import (
     gate,
     image,
     onboard,
+    optional_parts,
     record_format,
     stack_parameters,
     workspace_access,
@@ -217,14 +219,20 @@ class Installation:
         return [f"cost: about {costs.keys(added):.0f} USD more a month, for the KMS keys of new workspaces ({COSTS})"] if added else []
 
     def create(self) -> dict[str, str]:
-        """Creates the stack, with less memory for functions if the account demands it. Returns the outputs."""
+        """Creates the stack, without the optional parts that the account refuses, and with less memory if it demands that. Returns the outputs."""
         try:
             # Slack's secrets need the key of this stack.
             return gate.carry_out(self.account, self.change_set({slack.SIGNING: "", slack.TOKEN: ""}))
         except DeployError as error:
-            limit = memory.limit(error)
-            if limit in (None, self.settings.parameters.get(memory.PARAMETER)):
+            refused, limit = optional_parts.refused(str(error), self.settings.parameters), memory.limit(error)
+            if not refused and limit in (None, self.settings.parameters.get(memory.PARAMETER)):
                 raise
+        if refused:
+            self.settings.parameters.update(dict.fromkeys(refused, "DISABLED"))
+            save(self.settings, self.path)
+            for name in refused:
+                say(f"warning: the account refuses {optional_parts.PARTS[name][0]}, so that part is left out. To add it, remove {name} from {self.path}")
+            return self.create()
         self.settings.parameters[memory.PARAMETER] = str(limit)
         save(self.settings, self.path)
         say(f"warning: Lambda limits function memory in this account, so plangate's functions get at most {limit} MB. Large plans can fail. Ask AWS Support to "
@@ -242,11 +250,13 @@ class Installation:
             outputs = self.create()
             administrator.permit(account, settings, outputs["ApiId"])
         if slack.show(account, settings, key := self.stack()["GateKeyArn"]):
+            calls.begin("slack")
             step("connecting Slack")
             if not slack.connect(account, settings, self.administrator(), key):
                 self.postpone_slack()
             self.save()
         self.connect_services()
+        calls.begin("image-and-update")
         keys = None
         while keys != (keys := self.stack()["OrderKeys"]):
             if (change_set := self.change_set(self.runner_image(push=True))).pending:
@@ -265,6 +275,7 @@ class Installation:
                     ("single sign-on", sign_in.show(settings), lambda: sign_in.connect(account, settings, stack))]
         for name, changes_to_make, connect in services:
             if changes_to_make:
+                calls.begin(name.lower().replace(" ", "-"))
                 step(f"connecting {name}")
                 self.waiting += [] if connect() else [name]
                 self.save()

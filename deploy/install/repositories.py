@@ -4,19 +4,22 @@ import dataclasses
 import json
 import pathlib
 import tempfile
+from collections.abc import Callable
 from typing import Any
 
-from .. import archives, release_bucket
+from .. import archives, calls, causes, errors, release_bucket
 from ..account import Account, say
 from ..journal import Journal
 from ..onboard import Administrator, CommandFailed
 from ..places import ROOT
+from ..prove.results import NOT_HELD
 from ..release import Release
 from ..settings import Settings
-from . import ci_roles, forges, github, gitlab
+from . import ci_roles, forges, github, gitlab, subjects
 from .ci_roles import AUDIENCE, TOOLS_KEY, Job
 from .forges import Forge, ForgeError
 from .progress import step
+from .to_do import ToDo
 from .workspaces import Workspace
 
 JOURNAL_PREFIX, TOOLS_ENTRY, ROLES_ENTRY = "repository/", "ci-release", "ci-branch-roles"
@@ -55,7 +58,10 @@ def show(account: Account, settings: Settings, journal: Journal, workspaces: lis
         forge = forges.of_repository(settings, name)
         issuer, own, sign = forge.issuer, workspaces_of(name, workspaces), "~" if before else "+"
         lines.append(f"repository {name}:")
-        if not before and AUDIENCE not in (audiences := ci_roles.audiences(account, issuer) or []):
+        if not before and (refused := ci_roles.refusal(account, issuer)):
+            lines.append(f"  ! the account seems to forbid the OIDC provider {issuer}. Then these roles and the CI job are left out, and the rest is "
+                         f"installed. {ci_roles.way_out(refused)}")
+        elif not before and AUDIENCE not in (audiences := ci_roles.audiences(account, issuer) or []):
             lines.append(f"  + the audience {AUDIENCE} in the OIDC provider {issuer}" if audiences else f"  + the OIDC provider {issuer}")
             if not audiences and forge.is_private():
                 lines.append(f"  ! {forge.host} has a private address. Unless AWS can reach it, no CI job can sign in with OIDC, and these roles are left out. "
@@ -89,6 +95,10 @@ class Connector:
     api: str
     record_format: int
     workspaces: list[Workspace]
+    # What GitHub tells the App of a repository, if it can be asked.
+    read_as_app: Callable[[str], dict[str, Any] | None] = lambda _: None
+    agrees: Callable[[str], bool] = lambda _: False
+    to_do: list[ToDo] = dataclasses.field(default_factory=list)
 
     def connect_all(self) -> list[str]:
         """Returns the repositories that are not complete yet. A failure of one does not stop the others."""
@@ -108,14 +118,37 @@ class Connector:
         """Returns whether the repository is complete."""
         account, settings, journal = self.account, self.settings, self.journal
         forge, before = forges.of_repository(settings, name), connection(journal, name)
+        told = self.read_as_app(name) if forge.kind == "github" else None
         if not {"subject", "branch"} <= (before | settings.repositories[name]).keys():
-            settings.repositories[name] = _describe(account, settings, forge, name) | settings.repositories[name]
-        wanted = _wanted(settings, journal, name, self.workspaces, self.record_format)
-        if wanted == before:
-            return True
+            described = github.of_answers(forge, name, **told) if told else _describe(account, settings, forge, name)
+            settings.repositories[name] = described | settings.repositories[name]
+        wanted, is_same_repository = _wanted(settings, journal, name, self.workspaces, self.record_format), True
+        if told and told["repository"]["full_name"].lower() == forge.path_of(name).lower():
+            now, is_same_repository = subjects.settle(name, wanted, subjects.of_repository(**told), self.agrees)
+            wanted = {field: value for field, value in wanted.items() if field != subjects.WITH_IDS} | now
+            if now["subject"] != (before | settings.repositories[name])["subject"]:
+                settings.repositories[name]["subject"] = now["subject"]
+        if not is_same_repository:
+            self.to_do.append(ToDo("confirm-repository", f"The jobs of {name} cannot sign in. If it is the right repository, confirm that in a terminal",
+                                   ("plangate-install",)))
+        return (wanted == before or self._write(forge, name, before, wanted)) and is_same_repository
 
-        step(f"IAM roles for the CI jobs of {name}, which trust {wanted['subject']}")
-        if not ci_roles.provide_issuer(account, settings, forge.issuer):
+    def _write(self, forge: Forge, name: str, before: dict[str, Any], wanted: dict[str, Any]) -> bool:
+        account, settings, journal = self.account, self.settings, self.journal
+        step(f"IAM roles for the CI jobs of {name}, which trust {' and '.join(subjects.trusted(wanted))}")
+        try:
+            is_reached = ci_roles.provide_issuer(account, settings, forge.issuer)
+        except errors.AWS as error:
+            if not (cause := causes.of_error(error)).action:
+                raise
+            # Roles that exist had their provider, and must still follow the settings.
+            if not (is_reached := bool(before)):
+                say(f"  {name}: {cause}")
+                calls.steps[-1].shortfall = (NOT_HELD, "The CI roles are left out.")
+                self.to_do.append(ToDo("allow-oidc-provider", f"The CI roles of {name} need an OIDC provider. {ci_roles.way_out(cause)}. Then run the "
+                                                              f"installer again. Or do without one. {OWN_RUNNERS}"))
+                return False
+        if not is_reached:
             say(f"  {name}: AWS cannot reach {forge.issuer}, so there are no roles and no job. Is the server private? {OWN_RUNNERS}")
             # For a public server, another attempt can succeed.
             return forge.is_private()
@@ -134,7 +167,7 @@ class Connector:
         account, settings, administrator, pull_requests = self.account, self.settings, self.administrator, Job(name)
 
         def provide(job: Job) -> bool:
-            trust = ci_roles.trust_policy(account, forge, job, wanted["subject"], wanted["branches"])
+            trust = ci_roles.trust_policy(account, forge, job, subjects.trusted(wanted), wanted["branches"])
             return ci_roles.provide(account, settings, administrator, job, trust, self.api)
 
         # An administrator may have added to what the job can read, as Terragrunt's dependencies need.
@@ -195,6 +228,10 @@ def _branch_of(workspace: Workspace, repository: dict[str, Any]) -> str:
 def _wanted(settings: Settings, journal: Journal, name: str, workspaces: list[Workspace], record_format: int) -> dict[str, Any]:
     """What was looked up once stays, so that a role never follows a name to another repository."""
     known = {field: value for field, value in (connection(journal, name) | settings.repositories[name]).items() if field in ("subject", "branch")}
+    # It belongs to the stored subject, and not to one that somebody has written since.
+    stored = connection(journal, name)
+    if subjects.WITH_IDS in stored and known.get("subject") in subjects.trusted(stored):
+        known[subjects.WITH_IDS] = stored[subjects.WITH_IDS]
     own = workspaces_of(name, workspaces)
     branches = sorted({_branch_of(each, known) for each in own} or {known.get("branch", "")})
     wanted = known | {"branches": branches, "workspaces": sorted(each.identity for each in own)}

@@ -11,7 +11,7 @@ from typing import Any
 
 from ci import install as downloads
 
-from .. import DeployError, secret
+from .. import DeployError, calls, causes, secret
 from ..account import Account, say
 from ..onboard import Administrator
 from ..settings import Settings
@@ -73,11 +73,12 @@ def _call(settings: Settings, token: str, method: str, **arguments: str) -> Any:
     url = f"{settings.parameters.get('SlackApiUrl', 'https://slack.com/api')}/{method}"
     request = urllib.request.Request(url, urllib.parse.urlencode(arguments).encode(), {"Authorization": f"Bearer {token}"})
     try:
-        with urllib.request.urlopen(request, timeout=30, context=downloads.tls()) as response:
+        with calls.timed(f"slack:{method}"), urllib.request.urlopen(request, timeout=30, context=downloads.tls()) as response:
             answer = json.load(response)
     except (OSError, ValueError) as error:
-        raise DeployError(f"{url} did not respond ({type(error).__name__}). Run the command again to resume") from None
+        raise DeployError(f"{url} did not respond ({causes.fault(error) or type(error).__name__}). Run the command again to resume") from None
     if not answer.get("ok"):
+        calls.note(causes.of_answer(f"slack:{method}", str(answer.get("error")), "", None))
         about, advice = next(iter(arguments.values()), "the token"), ADVICE.get(answer.get("error"), "See docs/guides/approving.md#in-slack")
         raise Refused(f"Slack returned the error `{answer.get('error')}` for {about}", advice, answer.get("error"))
     return answer

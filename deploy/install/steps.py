@@ -6,28 +6,32 @@ import sys
 import time
 from typing import Any
 
-from .. import DeployError, changes, citations, control_planes, dist, gate, image, migrated_states, onboard, record_format, workspace_fields
+from .. import DeployError, calls, changes, citations, control_planes, dist, gate, image, migrated_states, onboard, record_format, workspace_fields
 from ..account import Account, agreed, say
 from ..container import engines
 from ..journal import Journal
 from ..preflight import checks, uploads
+from ..prove.results import NOT_TRIED
 from ..settings import Settings, read, save
 from ..try_out import controls
 from ..try_out.steps import NAME as SAMPLE_WORKSPACE
 from ..try_out.steps import NeedsSecondPerson, try_out
 from . import (
     administrator,
+    app_probe,
     bots,
     checkout,
     ci_warnings,
     environment,
     github,
+    github_trial,
     logins,
     mistakes,
     new_roots,
     people,
     processors,
     renames,
+    report,
     repositories,
     sign_in,
     signer_roles,
@@ -69,10 +73,11 @@ def _name_mistakes(one: Installation, unchecked: bool) -> None:
     _report(dict(mistakes.find(one.account, one.settings, one.journal, one.workspaces, policies)), one.path, unchecked)
 
 
-def _sample_run(one: Installation) -> None:
+def _sample_run(one: Installation, options: Options) -> None:
     """It stays due after a fault. One that needs a second person does not, or it would stop every later installation."""
     try:
-        faults = try_out(one.account, one.settings, one.release, dist.PROGRAM, None, one.settings.slack.get("channel"), yes=True, in_installer=True)
+        faults = try_out(one.account, one.settings, one.release, dist.PROGRAM, None, one.settings.slack.get("channel"), yes=True, in_installer=True,
+                         awaits_press=not options.yes and sys.stdin.isatty())
     except NeedsSecondPerson as error:
         say(f"note: the sample run was skipped, because {error}")
     else:
@@ -88,14 +93,27 @@ def _restore_sample_control(one: Installation) -> None:
             say(f"restored `distinct_approver` in the workspace `{SAMPLE_WORKSPACE}`, which a sample run had turned off")
 
 
-def _connect_repositories(one: Installation) -> None:
+def _connect_repositories(one: Installation, options: Options) -> None:
     names = [*one.settings.repositories, *repositories.removed(one.settings, one.journal)]
     if not names:
         return
+    calls.begin("ci-roles")
     stack = one.stack()
+
+    def read_as_app(name: str) -> dict[str, Any] | None:
+        """The trial of GitHub has said why this fails."""
+        try:
+            return app_probe.repository(one.account, one.settings.stack, name) if stack.get(github.APP) else None
+        except app_probe.ProbeError:
+            return None
+
+    def agrees(question: str) -> bool:
+        return not options.yes and sys.stdin.isatty() and agreed(question, "yes")
+
     connector = repositories.Connector(one.account, one.settings, one.administrator(), one.journal, one.release, stack["ApiId"], record_format.of_stack(stack),
-                                       one.workspaces)
+                                       one.workspaces, read_as_app, agrees)
     one.waiting = [each for each in one.waiting if each not in names] + connector.connect_all()
+    one.to_do += [each for each in connector.to_do if each not in one.to_do]
     one.save()
 
 
@@ -111,7 +129,7 @@ def _record_format(one: Installation, options: Options) -> None:
     if options.raise_format or (not options.yes and sys.stdin.isatty() and agreed("Upgrade the record format?", "yes")):
         gate.carry_out(one.account, one.change_set({}, keep_format=False))
         if lines:
-            _connect_repositories(one)
+            _connect_repositories(one, options)
     else:
         say("The record format is unchanged, so you can still downgrade. To upgrade the format later: plangate-install --raise-format")
 
@@ -131,6 +149,7 @@ def wait_for_stacks(account: Account, name: str) -> None:
 
 def _begin(account: Account, settings: Settings, options: Options) -> Installation:
     """Checks the account, and gets release and engines."""
+    calls.begin("account")
     step(f"checking the account {account.number}, {account.region}, as {administrator.deployer(account)}")
     if not settings.image.get("engines") and "RunnerImage" not in settings.parameters:
         raise DeployError("the settings file lists no OpenTofu or Terraform version: add one to `image.engines`")
@@ -151,6 +170,7 @@ def _begin(account: Account, settings: Settings, options: Options) -> Installati
 
     def check(template: pathlib.Path, definition: pathlib.Path, processor: str) -> list[dict[str, Any]]:
         """Everything that can be refused without the programs of the release. Returns the engines."""
+        calls.begin("checks")
         if not options.unchecked:
             provided = ["the Slack secrets", *(["the administrator role"] if administrator.is_missing(account, settings) else [])]
             checks.require(account, sign_in.as_checked(settings, before), template, definition, provided, processor)
@@ -158,6 +178,7 @@ def _begin(account: Account, settings: Settings, options: Options) -> Installati
             new = [] if before else workspaces.of_settings(settings)
             _report({text: True for text, stops in mistakes.find(account, settings, journal, new, []) if stops}, options.path, False)
             citations.forget()  # those of notes
+        calls.begin("engines")
         found = engines.provide(settings.image.get("engines", []), processor, in_use)
         if found:
             image.certificates()
@@ -166,9 +187,11 @@ def _begin(account: Account, settings: Settings, options: Options) -> Installati
 
     if root := dist.checkout(source):
         programs = check(root / "infra/gate.yaml", root / "statemachine/run.asl.json", processor)
+        calls.begin("release")
         step("building the release")
         release, source = dist.take(source, processor)
     else:
+        calls.begin("release")
         step(f"fetching the release {source}")
         release, source = dist.take(source, processor)
         dist.require_known(release.manifest["version"])
@@ -176,6 +199,8 @@ def _begin(account: Account, settings: Settings, options: Options) -> Installati
     if programs:
         image.require_runner(release.folder / "plangate-runner", release.manifest["architecture"], settings.image.get("programs", []),
                              settings.image_has_libraries)
+    report.about |= {"release": release.prefix.removeprefix("releases/"), "architecture": release.manifest["architecture"],
+                     "engine": next(({name: each[name] for name in ("name", "version")} for each in settings.image.get("engines", [])), None)}
     pinned = dataclasses.replace(settings, release=source or "")
     save(settings if before else pinned, options.path)  # an upgrade can still be declined
     return Installation(account, pinned, release, programs, journal, options.path, retire_runners=options.retire_runners)
@@ -184,6 +209,7 @@ def _begin(account: Account, settings: Settings, options: Options) -> Installati
 def install(account: Account, settings: Settings, options: Options) -> dict[str, Any]:
     """The whole of `plangate-install`. Returns the result for `--json`."""
     one = _begin(account, settings, options)
+    calls.begin("preview")
     step(f"changes to be made by plangate {one.release.told}")
     try:
         accounts = logins.resolve(one.settings, one.journal)
@@ -195,11 +221,13 @@ def install(account: Account, settings: Settings, options: Options) -> dict[str,
             checks.require_room(account, one.new_templates(is_new))
         confirm(options.yes or not lines)
         save(one.settings, options.path)
+        calls.begin("control-plane")
         if is_new and not options.unchecked:
             uploads.require(account, settings.stack)
         logins.remember(one.settings, one.journal)
         if lines:
             one.control_plane()
+        calls.begin("workspaces")
         step(f"workspaces: {some_of([each.name for each in one.workspaces]) or 'none'}")
         one.all_workspaces()
     except DeployError:
@@ -208,15 +236,22 @@ def install(account: Account, settings: Settings, options: Options) -> dict[str,
     renames.remember(one.settings, one.journal)
     stack = one.stack()
     environment.write(account.region, stack)
+    calls.begin("people")
     _write_people(one, stack)
-    _connect_repositories(one)
+    github_trial.try_github(one)
+    _connect_repositories(one, options)
+    calls.begin("sample-run")
     _restore_sample_control(one)
     # It stays due until the first installation has got here, however often that was interrupted.
     is_new = is_new or (options.sample and SAMPLE in one.journal.entries)
     if options.sample and SAMPLE in one.journal.entries:
         step("sample run, which takes about ten minutes")
-        _sample_run(one)
+        _sample_run(one, options)
+    else:
+        calls.steps[-1].shortfall = (NOT_TRIED, "Only a first installation plays it.")
+    calls.begin("record-format")
     _record_format(one, options)
+    calls.begin("summary")
     _answer_for_bots(one, options)
     _settle_states(one, options)
     return _conclude(one, is_new)

@@ -6,10 +6,11 @@ import shlex
 from collections.abc import Iterator
 from typing import Any
 
-from .. import beside, errors, kept_states, onboard, workspace_access
+from .. import beside, calls, errors, kept_states, onboard, workspace_access
 from ..account import Account, say
 from ..new_installation import REVIEW_LINKS
 from ..places import ENVIRONMENT
+from ..prove.results import NOT_TRIED
 from ..try_out.steps import NAME as SAMPLE_WORKSPACE
 from . import administrator, checkout, in_place, missing_settings, missing_values, people, repositories, to_do, workspaces
 from .approval_places import Access, Survey
@@ -44,6 +45,8 @@ class Summary:
     without_old_state: frozenset[str] = frozenset()
     # The names of the workspaces that have not applied in their `backend` yet.
     unproven: frozenset[str] = frozenset()
+    # The connected repositories of which no CI job has signed in.
+    untried: tuple[str, ...] = ()
 
     @classmethod
     def read(cls, one: Installation, stack: dict[str, str], is_new: bool) -> "Summary":
@@ -74,7 +77,7 @@ class Summary:
         here = checkout.find(one.settings.repositories) if one.settings.repositories else None
         is_connected = here and here.repository.lower() in map(str.lower, one.settings.repositories)
         return cls(one, stack, Access.read(one.account, caller, stack, documents), listed, reader, here if is_connected else None, migrations, is_new, missing,
-                   frozenset(unproven))
+                   frozenset(unproven), _untried(one, caller))
 
     def survey(self) -> Survey:
         """Who can approve where."""
@@ -213,9 +216,24 @@ class Summary:
 
     def notes(self, survey: Survey) -> Iterator[str]:
         """What could be better, and what is not in the list because nothing depends on it."""
+        for name in self.untried:
+            yield f"no CI job of {name} has signed in yet, so that is untried. `plangate status` says so until one has"
         if any("slack-card" in each.places for each in survey.approvers) and REVIEW_LINKS in self.stack and REVIEW_LINKS not in self.one.settings.parameters:
             needed = REVIEW_LINKS if self.access.is_enabled("Console") else f"Console and {REVIEW_LINKS}"
             yield f"to approve plans of any size from Slack, set {needed} to ENABLED under `parameters` (docs/guides/approving.md#in-slack)"
+
+
+def _untried(one: Installation, caller: onboard.Administrator) -> tuple[str, ...]:
+    """As `plangate status` finds them. The report has a step for that."""
+    connected = [name for name in one.settings.repositories if repositories.connection(one.journal, name)]
+    if not connected:
+        return ()
+    texts = [each["text"] for each in caller.ask("status").get("untried", [])]
+    untried = tuple(name for name in connected if any(name.lower() in text.split() for text in texts))
+    calls.begin("ci-job")
+    calls.steps[-1].shortfall = (NOT_TRIED, "No CI job has signed in yet.") if untried else None
+    calls.begin("summary")
+    return untried
 
 
 def _may_migrate(workspace: Workspace) -> bool:

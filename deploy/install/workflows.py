@@ -16,7 +16,7 @@ from ..account import Account, say
 from ..journal import Journal
 from ..release import Release
 from ..settings import Settings
-from . import checkout, ci_roles, forges, gitlab_pipeline, repositories
+from . import checkout, ci_roles, forges, gitlab_pipeline, repositories, subjects
 from .progress import step
 from .to_do import ToDo
 from .workspaces import Workspace
@@ -98,7 +98,14 @@ DOWNLOAD = """\
 # The CLI comes from the installation, so it always has the same version. Any other AWS credentials would win over the job's role.
 env -u AWS_ACCESS_KEY_ID -u AWS_SECRET_ACCESS_KEY -u AWS_PROFILE -u AWS_DEFAULT_PROFILE AWS_CONFIG_FILE=/dev/null AWS_SHARED_CREDENTIALS_FILE=/dev/null \\
   AWS_ROLE_ARN="$PLANGATE_ROLE" AWS_WEB_IDENTITY_TOKEN_FILE="$tools/token" aws s3api get-object --region "$AWS_REGION" \\
-  --bucket %bucket --expected-bucket-owner %account --key %key "$tools/plangate.tar.gz" > /dev/null
+  --bucket %bucket --expected-bucket-owner %account --key %key "$tools/plangate.tar.gz" > /dev/null || {
+  python3 -c 'import base64, json, sys
+claims = json.loads(base64.urlsafe_b64decode(open(sys.argv[1]).read().split(".")[1] + "=="))
+print("plangate: the subject of this job is", json.dumps(claims["sub"]), "and its role expects one of", sys.argv[2:])
+print("If the subject is not among them, run plangate-install (docs/guides/troubleshooting.md#a-ci-job-cannot-sign-in)")' \\
+    "$tools/token" %subjects >&2
+  exit 1
+}
 rm "$tools/token"
 tar -xzf "$tools/plangate.tar.gz" -C "$tools" --strip-components 1
 PLANGATE_CLI="$tools/plangate" python3 "$tools/install.py" python3 "$tools/propose.py"
@@ -139,8 +146,9 @@ def write(account: Account, settings: Settings, journal: Journal, release: Relea
 
         role = ci_roles.Job(name).arn(account, settings)
         values = {"api": stack["ApiUrl"], "role": role, "region": account.region, "engine": "{name} {version}".format(**own[0].told["engine"])}
-        download = Text(DOWNLOAD).substitute(bucket=journal.bucket, account=account.number, key=ci_roles.TOOLS_KEY)
         kind = forges.of_repository(settings, name).kind
+        expected = ci_roles.subjects_of(kind, ci_roles.Job(name), subjects.trusted(repositories.connection(journal, name)), branches)
+        download = Text(DOWNLOAD).substitute(bucket=journal.bucket, account=account.number, key=ci_roles.TOOLS_KEY, subjects=shlex.join(expected))
         if kind == "gitlab":
             pipeline = gitlab_pipeline.read(here.top, GITLAB_FILE)
             values["stage"] = pipeline.stage

@@ -1,11 +1,13 @@
 """Checks credentials, the region, what the deployer may do, and the administrator role."""
 
 import contextlib
+import dataclasses
 from collections.abc import Iterator
 from typing import Any
 
 import botocore.exceptions
 
+from .. import calls, causes, errors, optional_parts
 from ..account import Account
 from .findings import ERRORS, Finding, Target, note
 
@@ -17,6 +19,7 @@ RIGHTS = (
     ("Athena", "athena:{region}:{account}:workgroup/{gate}-audit", "CreateWorkGroup"),
     ("ApiGatewayV2", "apigateway:{region}::/apis", "POST"),
     ("CloudWatch", "cloudwatch:{region}:{account}:alarm:{gate}-errors-api", "PutMetricAlarm"),
+    ("Dashboard", "cloudwatch::{account}:dashboard/{gate}", "PutDashboard"),
     ("DynamoDB", "dynamodb:{region}:{account}:table/{gate}", "CreateTable UpdateContinuousBackups UpdateTimeToLive"),
     ("EC2", "ec2:{region}:{account}:security-group/*", "CreateSecurityGroup"),
     ("ECS", "ecs:{region}:{account}:cluster/{gate}", "CreateCluster"),
@@ -32,6 +35,13 @@ RIGHTS = (
     ("SQS", "sqs:{region}:{account}:{gate}-archive-failures", "CreateQueue"),
     ("StepFunctions", "states:{region}:{account}:stateMachine:{gate}-applicable", "CreateStateMachine"),
 )
+# The same for what the first installation does outside of CloudFormation. An OIDC provider can be left out, so it is checked with its repository.
+OUTSIDE = (
+    ("", "s3:::{gate}-code-{account}-{region}", "CreateBucket ListBucket PutBucketPolicy PutBucketVersioning PutBucketPublicAccessBlock"),
+    ("", "s3:::{gate}-code-{account}-{region}/releases/*", "GetObject PutObject"),
+    ("", "iam::{account}:role/{gate}-administrator", "CreateRole TagRole GetRole PutRolePolicy ListRolePolicies"),
+    ("", "ssm:{region}:{account}:parameter/plangate/ws-0000000000000000/sample", "PutParameter DeleteParameter"),
+)
 # What deploy/container/ecr.py calls.
 PUSH = "CreateRepository TagResource BatchCheckLayerAvailability InitiateLayerUpload UploadLayerPart CompleteLayerUpload PutImage"
 
@@ -42,7 +52,9 @@ def credentials(account: Account) -> Finding | None:
         account.caller  # noqa: B018 (asks AWS)
         return None
     except ERRORS as error:
-        reason = error
+        reason, cause = errors.told(error), causes.of_error(error)
+    if cause.code in (causes.TLS, causes.PROXY):
+        return Finding(f"AWS cannot be reached: {reason}", errors.advice(cause))
     session: Any = account.session
     with contextlib.suppress(*ERRORS):
         session.client("sts", region_name=HOME).get_caller_identity()
@@ -75,23 +87,35 @@ def denied(account: Account, source: str, actions: list[str], arn: str) -> list[
     return [result for result in told if result["EvalDecision"] != "allowed" and not result.get("MissingContextValues")]
 
 
+def simulated(result: dict[str, Any]) -> causes.Cause:
+    """The denial in a result of IAM's simulator."""
+    is_of_organization = not result.get("OrganizationsDecisionDetail", {}).get("AllowedByOrganizations", True)
+    policy = causes.OF_ORGANIZATION[0] if is_of_organization else None
+    return causes.Cause("iam:SimulatePrincipalPolicy", result["EvalDecision"], result["EvalActionName"], policy=policy)
+
+
 def deployer_rights(target: Target) -> Iterator[Finding]:
     """Asks IAM whether the caller may create the resources that are missing."""
     account, source = target.account, deployer(target.account, target.stack)
     if source is None:
         return
-    needed = {"CloudFormation", *(kind.split("::")[1] for kind in target.new.values())}
+    needed = {"CloudFormation", *(part for kind in target.new.values() for part in kind.split("::")[1:]), *([] if target.stack else [""])}
     missing: list[str] = []
     doubtful: list[str] = []
-    for service, resource, actions in RIGHTS:
+    optional: dict[str, list[str]] = {}
+    for service, resource, actions in (*RIGHTS, *OUTSIDE):
         if service not in needed:
             continue
         place = resource.format(region=account.region, account=account.number, gate=target.gate)
         arn = place if place == "*" else f"arn:{account.partition}:{place}"
         prefix = "kms" if resource == "*" else resource.split(":")[0]
         for result in denied(account, source, [f"{prefix}:{action}" for action in actions.split()], arn):
-            organization = result.get("OrganizationsDecisionDetail", {}).get("AllowedByOrganizations", True)
-            (missing if organization else doubtful).append(f"{result['EvalActionName']} on {arn}")
+            action, part = result["EvalActionName"], None if target.stack else optional_parts.of_service(service, target.settings.parameters)
+            cause = simulated(result)
+            (optional.setdefault(part, []) if part else doubtful if cause.policy else missing).append(f"{action} on {arn}")
+            calls.note(cause if part or cause.policy else dataclasses.replace(cause, operation="check:deployer_rights"))
+    for part, actions_of_part in optional.items():
+        yield note("\n  ".join([f"The account may refuse {part}:", *actions_of_part]), "If it does, the installer leaves that part out")
     # IAM evaluates the conditions of an organization's policies without saying which values it lacked.
     if doubtful:
         yield note("\n  ".join(["A service control policy of your AWS organization may deny these actions:", *doubtful]),
@@ -144,5 +168,5 @@ def administrator(target: Target) -> Iterator[Finding]:
     try:
         account.client("sts").assume_role(RoleArn=arn, RoleSessionName="plangate-check", DurationSeconds=900)
     except botocore.exceptions.ClientError as error:
-        yield note(f"You cannot assume the administrator role: {error}",
+        yield note(f"You cannot assume the administrator role: {errors.told(error)}",
                    f"Trust {account.caller['Arn']} in the role's trust policy, or have someone who can assume the role run `plangate-install` ({documented})")

@@ -4,8 +4,9 @@ import pathlib
 import textwrap
 from collections.abc import Callable, Container, Iterator
 
-from .. import DeployError, changes
+from .. import DeployError, calls, changes
 from ..account import Account, say
+from ..causes import Cause
 from ..settings import Settings
 from ..template import Template
 from . import access, console, forges, names, network, quotas, release
@@ -57,7 +58,11 @@ def check(account: Account, settings: Settings, template: pathlib.Path, definiti
                     changes.describe(account.client("cloudformation"), settings.stack), architecture)
     for name, one in CHECKS.items():
         try:
-            found += [] if name in without else one(target)
+            own = [] if name in without else list(one(target))
+            found += own
+            # That check has named its actions.
+            if any(each.stops for each in own) and one is not access.deployer_rights:
+                calls.note(Cause(f"check:{one.__name__}", "Problem"))
         except ERRORS as error:
             found.append(unchecked(name, error))
     return found

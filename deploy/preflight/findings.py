@@ -6,6 +6,7 @@ from typing import Any
 
 import botocore.exceptions
 
+from .. import causes, errors
 from ..account import Account
 from ..settings import Settings
 from ..template import Template
@@ -31,7 +32,7 @@ def note(what: str, advice: str) -> Finding:
 
 def unchecked(what: str, error: Exception) -> Finding:
     """A note that a check was not possible, for example because the caller may not read something."""
-    return note(f"Not checked: {what}. {error}", "Give your AWS identity the permission that this check needs, or deploy without the check")
+    return note(f"Not checked: {what}. {errors.told(error)}", f"{errors.advice(causes.of_error(error))}. You can also deploy without the check")
 
 
 @dataclasses.dataclass

@@ -44,8 +44,8 @@ def concurrency(target: Target) -> Iterator[Finding]:
         yield Finding(f"{functions} reserve {wanted} concurrent Lambda executions, but the account has {free} and must keep {UNRESERVED} unreserved.",
                       f"Set ApiConcurrency, SweepConcurrency and SlackConcurrency to 0 in `parameters`. Or: {advice}")
     elif total < UNRESERVED:
-        yield note(f"The account allows only {total} concurrent Lambda executions. Under load, requests to plangate's API are throttled and runs take "
-                   "longer.", advice)
+        yield note(f"The account allows only {total} concurrent Lambda executions. plangate's stream readers alone can take 12. Under load, runs take "
+                   "longer, and presses in Slack and GitHub are lost, because neither repeats a refused call.", advice)
 
 
 def runners(target: Target) -> Iterator[Finding]:

@@ -5,7 +5,7 @@ from typing import Any
 
 import botocore.exceptions
 
-from .. import DeployError, release_bucket
+from .. import DeployError, errors, release_bucket
 from ..account import Account
 from .findings import ERRORS
 
@@ -23,8 +23,8 @@ def require(account: Account, gate: str) -> None:
         if error.response["Error"]["Code"] != "AccessDenied":
             raise
         raise DeployError(f"S3 denies an upload to {bucket} with the encryption {upload.get('ServerSideEncryption', 'of the bucket')}, so the release cannot "
-                          f"be installed: {error}\nIf your organization allows only SSE-KMS, make a KMS key the default encryption of that bucket. Otherwise "
-                          f"your role needs s3:PutObject there, or an exemption from the policy ({PAGE}). No stack was created") from None
+                          f"be installed: {errors.told(error)}\nIf your organization allows only SSE-KMS, make a KMS key the default encryption of that "
+                          f"bucket. Otherwise your role needs s3:PutObject there, or an exemption from the policy ({PAGE}). No stack was created") from None
 
 
 def _delete(s3: Any, bucket: str, version: str | None) -> None:

@@ -6,10 +6,9 @@ import pathlib
 import re
 
 from . import trial_settings
-from .results import HELD, Result
+from .results import HELD, SCHEMA, Result
 from .trial import Trial
 
-SCHEMA = "plangate.prove.v1"
 LONGEST = 800
 # In this order: a pattern, and what stands in its place. ARNs come before them.
 HIDDEN = (

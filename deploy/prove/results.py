@@ -2,6 +2,7 @@
 
 import dataclasses
 
+SCHEMA = "plangate.prove.v1"
 HELD, NOT_HELD, NOT_TRIED = "held", "not held", "not tried"
 
 

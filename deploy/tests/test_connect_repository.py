@@ -114,15 +114,20 @@ def test_five_commands_lead_to_a_plan_comment_on_github(clone, tmp_path):
             clone.types(command)
         github.pushed(repository, "alice", "main")
 
+        assert "no CI job of github.com/acme/infrastructure has signed in yet" in screen.replace(github.host, "github.com")
+        assert [each["state"] for each in clone.plangate("status")["untried"]] == ["ci-untried"]
+
         pull = github.open(repository, "bob", "larger", {"app/main.tf": BACKEND % "app" + RESOURCE % "large"})
         done = run_on_github(clone, pull, f"{repository.subject}:pull_request", tmp_path / "job")
         assert done.returncode == 0, done.stdout + done.stderr
         comment = comment_with(github, pull, "large")
         assert "small" in comment and "workspaces" not in comment
+        assert "untried" not in clone.plangate("status")
 
         for number, subject in enumerate([f"{other.subject}:pull_request", "repo:acme/infrastructure:pull_request", f"{repository.subject}:ref:refs/heads/x"]):
             refused = run_on_github(clone, pull, subject, tmp_path / f"stranger-{number}")
             assert refused.returncode and "AssumeRoleWithWebIdentity" in refused.stderr
+            assert f'"{subject}"' in refused.stderr and f"'{repository.subject}:pull_request'" in refused.stderr
 
         assert "is not protected" in screen
         github.merge(pull, "bob")
@@ -149,8 +154,11 @@ def test_five_commands_lead_to_a_plan_comment_on_github(clone, tmp_path):
         repository.id += 5
         path.write_text(json.dumps(settings))
         workflow.write_text(edited)
-        assert re.search(r"changes to be made by .+\nnothing\n", clone.types(program))
+        screen = clone.types(program, [("now has this name sign in?", "no")])
+        assert re.search(r"changes to be made by .+\nnothing\n", screen) and repository.subject in screen
         assert (workflow.read_text(), len(github.registered)) == (edited, 1)
+        assert repository.subject not in str(iam.list_roles()["Roles"])
+        repository.id -= 5
 
         settings = json.loads(path.read_text())
         settings["workspaces"]["storage"] = settings["workspaces"].pop("data")
@@ -166,6 +174,46 @@ def test_five_commands_lead_to_a_plan_comment_on_github(clone, tmp_path):
         assert re.search(r"changes to be made by .+\nnothing\n", clone.types(program))
         assert not [each for each in iam.list_roles()["Roles"] if "-ci-" in each["RoleName"]]
         assert [each["id"] for each in clone.plangate("principal list")["documents"]] == ["alice", "bob"]
+
+
+def test_an_account_without_oidc_providers_gets_the_rest_and_later_jobs_survive_a_change_of_their_subject(clone, tmp_path):
+    def forbid(*actions):
+        statements = [{"Effect": "Deny", "Action": action, "Resource": "*"} for action in actions]
+        (clone.stack.directory / "organization-policy").write_text(json.dumps({"Version": "2012-10-17", "Statement": statements}))
+
+    def install_again():
+        return clone.types(f"{program} --yes --json", [("Signing Secret", "")])
+
+    def trusted():
+        return json.dumps([each["AssumeRolePolicyDocument"] for each in clone.stack.client("iam").list_roles()["Roles"] if "-ci-" in each["RoleName"]])
+
+    with GitHub(tmp_path / "github") as github:
+        github.remove_app()
+        repository = github.create("acme/infrastructure", {"app/main.tf": BACKEND % "app" + RESOURCE % "small"})
+        for login in ("alice", "bob"):
+            github.account(login)
+        with_ids, repository.has_ids_in_subject = repository.subject, False
+        program, address = check_out(clone, repository)
+        clone.variables["GITHUB_API_URL"] = github.api
+
+        forbid("iam:*Provider*")
+        screen = clone.types(f"{program} --release {address}", [
+            ("AWS region", ""), ("trial or production", ""), ("Connect this repository", ""), ("Dependency bots", ""), ("approver's review as", "no"),
+            ("Where do people approve", ""), ("Slack channel", ""), ("logins of", "alice bob"), ("address of alice", "alice@example.com"),
+            ("address of bob", "bob@example.com"), AGREES, ("Signing Secret", ""), ("press Enter.", click_through)])
+        assert "advanced features" in screen.partition(AGREES[0])[0] and "sample run, which" in screen and "deployment permissions" not in screen
+
+        forbid("iam:CreateOpenIDConnectProvider")
+        screen = install_again()
+        assert "advanced features" in screen.partition("IAM roles for the CI jobs")[0] and '"allow-oidc-provider"' in screen and trusted() == "[]"
+
+        forbid()
+        assert '"allow-oidc-provider"' not in install_again()
+        assert f"{repository.subject}:pull_request" in trusted() and f"{with_ids}:pull_request" in trusted()
+
+        repository.has_ids_in_subject = True
+        install_again()
+        assert "repo:acme/infrastructure" not in trusted() and f"{with_ids}:ref:refs/heads/main" in trusted()
 
 
 def test_gitlab_and_single_sign_on_are_connected_across_an_interruption(clone, tmp_path):

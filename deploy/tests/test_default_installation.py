@@ -103,13 +103,27 @@ def first_answers(team):
     return [("AWS region", ""), ("trial or production", ""), ("Connect this repository", ""), ("Dependency bots", ""), ("approver's review as", ""),
             ("Where do people approve", ""), ("Slack channel", ""), ("logins of", "alice bob"), ("address of alice", "alice@example.com"),
             ("address of bob", "bob@example.com"), AGREES, ("Signing Secret", team.slack.secret), ("Bot User OAuth Token", team.slack.token),
-            ("press Enter.", click_through)]
+            ("press Enter.", click_through), ("press Review on the card", lambda _: presses_review(team))]
+
+
+def presses_review(team):
+    """Bob has not joined the channel yet."""
+    bob, api = team.slack.user("bob"), next(each["ApiUrl"] for each in team.clone.stacks().values() if "ApiUrl" in each)
+    team.slack.outsiders.add(bob)
+    team.slack.press(api, team.slack.about("Test of the installation"), "plangate.review", bob)
+    answer = team.slack.wait(lambda: next((each for each in team.slack.private if each.channel == bob), None), "the answer to bob")
+    assert "http" not in json.dumps(answer.versions), "a direct message is stored"
+    team.slack.outsiders.clear()
+    team.slack.refusals.clear()
 
 
 def install(team):
     program, release = check_out(team.clone, team.repository)
     screen = team.types(f"{program} --release {release}", first_answers(team))
     assert "Not complete" not in screen and "warning" not in screen
+    report = json.loads(next(team.clone.folder.parent.glob(".local/share/plangate-install/*/install-report.json")).read_text())
+    results = {each["name"]: each["result"] for each in report["assumptions"]}
+    assert [results[name] for name in ("github-app", "github-webhook", "slack-button", "ci-job")] == ["held", "held", "held", "not tried"]
     team.advice.take("plangate-install github-app")  # instead of the browser, which alice has used
 
     team.follows(r"\. \./")

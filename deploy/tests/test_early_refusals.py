@@ -23,7 +23,8 @@ def begin(tmp_path, monkeypatch):
         assert root == checkout
         shutil.copy(linked.with_loader(tmp_path), tmp_path / "plangate-runner")
         shutil.copy(linked.static(tmp_path), tmp_path / "plangate")
-        return Release(tmp_path, {"architecture": architecture()})
+        (tmp_path / "manifest.json").touch()
+        return Release(tmp_path, {"architecture": architecture(), "version": "0.8.0"})
 
     def run(image=None, **more):
         engine = {**ENGINE, "file": linked.static(tmp_path)}
@@ -65,5 +66,6 @@ def test_missing_rust_is_named_before_the_first_question(tmp_path, monkeypatch):
     monkeypatch.setenv("PATH", str(tmp_path))
     monkeypatch.setattr("sys.argv", ["install", str(tmp_path / "deploy.json")])
     monkeypatch.setattr(command, "WORK", tmp_path)
+    monkeypatch.setattr(command.report, "PATH", tmp_path / "report.json")
     with pytest.raises(DeployError, match="needs Linux and Rust"):
         command.main(parser_for_make("deploy.install"))

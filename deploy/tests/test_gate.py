@@ -40,7 +40,7 @@ def test_an_installation_with_slack_keeps_its_limit(token, expected):
 
 @pytest.mark.parametrize(("error", "advice"), [
     *((botocore.exceptions.ClientError({"Error": {"Code": code}}, "Call"), advice) for code, advice in (
-        ("ExpiredToken", "Sign in"), ("AccessDenied", "Use an AWS identity"), ("Throttling", "Wait"), ("LimitExceeded", "Ask for"), ("New", "Fix"))),
+        ("ExpiredToken", "Sign in"), ("AccessDenied", "Allow Call"), ("Throttling", "Wait"), ("LimitExceeded", "Ask for"), ("New", "Look"))),
     (botocore.exceptions.NoCredentialsError(), "Sign in"), (botocore.exceptions.ReadTimeoutError(endpoint_url="x"), "Check your network")])
 def test_an_error_of_aws_is_a_message_with_a_next_step(error, advice):
     with pytest.raises(SystemExit, match=f"error: .*\n=> {advice}"):

@@ -257,6 +257,6 @@ def test_one_command_upgrades_all_workspaces(clone, count, interrupted):
     assert gate["RunnerImage"] in clone.types("make image PUSH=1")
     screen = clone.types("make deploy YES=1")
     assert set(re.findall(r"  parameter (\w+):", screen)) <= {"EarlierTaskDefinitions"}, "it only retires the runner of the upgrade"
-    assert "=> Use an AWS identity with deployment permissions" in clone.types("make onboard NAME=team-02", by="bob", expect=2)
+    assert "use an AWS identity with deployment permissions" in clone.types("make onboard NAME=team-02", by="bob", expect=2)
     assert "stored" in clone.types("make secret NAME=team-02 VARIABLE=password", [("Value of", "open-sesame-42")])
     assert "is not a trial" in clone.types("make uninstall", expect=2)

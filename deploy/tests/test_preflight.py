@@ -305,7 +305,7 @@ def test_an_engine_that_needs_a_loader_is_noted_until_the_settings_have_it(tmp_p
 
 def test_every_kind_of_resource_has_its_permission_and_every_fixed_name_its_check() -> None:
     resources = read(TEMPLATE.read_text())["Resources"].values()
-    assert {each["Type"].split("::")[1] for each in resources} | {"CloudFormation"} == {service for service, _, _ in access.RIGHTS}
+    assert {each["Type"].split("::")[1] for each in resources} | {"CloudFormation"} == {service for service, _, _ in access.RIGHTS} - {"Dashboard"}
     for kind, (field, _) in NAMED.items():
         assert any(each["Type"] == kind and field in each["Properties"] for each in resources), kind
     retained = {each["Type"] for each in resources if each.get("DeletionPolicy") == "Retain"}

@@ -160,7 +160,7 @@ def test_a_sample_run_that_needs_a_second_person_does_not_stop_the_installation(
     due = {install.SAMPLE: True}
     installation = SimpleNamespace(account=None, settings=Settings(REGION, "plangate", {}, {}, {}, {}), release=None, journal=SimpleNamespace(write=due.update))
     with contextlib.nullcontext() if advice else pytest.raises(CommandFailed):
-        install._sample_run(installation)
+        install._sample_run(installation, SimpleNamespace(yes=True))
     assert due == {install.SAMPLE: None if advice else True}
     assert advice is None or advice in capsys.readouterr().out
 

@@ -9,14 +9,15 @@ import tempfile
 import time
 from typing import Any
 
-from .. import DeployError, changes
+from .. import DeployError, calls, changes, errors
 from ..account import Account, say
+from ..causes import Cause
 from ..install.workspace_only import take_in
 from ..onboard import ELSEWHERE, Administrator, CommandFailed, complete
 from ..preflight.findings import ERRORS
 from ..release import Release
 from ..settings import Settings
-from . import controls, diagnosis, sample
+from . import controls, diagnosis, logs, sample
 from .diagnosis import Fault
 
 NAME = "try-out"
@@ -56,6 +57,9 @@ class TryOut:
     as_caller: bool = False
     # Whether it prints only what does not work.
     is_quiet: bool = False
+    # Whether a person is there to press a button in Slack.
+    awaits_press: bool = False
+    began: float = dataclasses.field(default_factory=time.time)
 
     def works(self, part: str, what: str) -> None:
         """Reports a part that works."""
@@ -65,6 +69,11 @@ class TryOut:
     def fails(self, fault: Fault) -> None:
         """Reports a part that does not work."""
         self.faults += 1
+        calls.note(Cause(f"run:{fault.part}", "Failed"))
+        for cause in logs.failed_calls(self.account, self.outputs["GateName"], self.began):
+            calls.note(cause)
+            # The run knows only that a step has failed. Its own advice would be a guess.
+            fault = Fault(fault.part, f"{fault.what}\n          {cause}", errors.advice(cause) if cause.policy in errors.DENIALS else fault.advice)
         say(f"  FAILED  {fault.part}: {fault.what}\n          => {fault.advice}")
 
     # -- runs -----------------------------------------------------------------------------------------------------
@@ -100,6 +109,7 @@ class TryOut:
     def expect(self, found: dict[str, Any], status: str) -> dict[str, Any]:
         """Stops with the part that is at fault if a run does not have this status."""
         if found["status"] != status:
+            calls.note(Cause("run:status", (found.get("failure") or {}).get("reason") or found["status"]))
             raise Stopped(diagnosis.find(found, self.log(found["id"], "apply") or self.log(found["id"], "plan")))
         return found
 
@@ -194,14 +204,16 @@ class TryOut:
         while not notice.get("posted") and time.monotonic() < deadline:
             try:
                 found = self.account.client("dynamodb").get_item(TableName=self.outputs["Table"], Key=key).get("Item")
-            except ERRORS:
-                say(f"  -       Slack: not verified, because you cannot read plangate's DynamoDB table. Look for the run {run} in the channel {channel} "
-                    "yourself")
+            except ERRORS as error:
+                say(f"  -       Slack: not verified, because you cannot read plangate's DynamoDB table ({errors.told(error)}). Look for the run {run} in "
+                    f"the channel {channel} yourself")
                 return
             notice = json.loads(found["body"]["S"])["notice"] if found else {}
             time.sleep(self.account.pause / 5)
         if notice.get("posted"):
             self.works("Slack", f"the approval request is in the channel {channel}")
+            if self.awaits_press and self.outputs.get("SlackReviewLinks") == "ENABLED":
+                logs.await_press(self.account, self.outputs["GateName"], run)
         else:
             self.fails(Fault("Slack", f"no message about the run {run} is in the channel {channel} after {SLACK_SECONDS} seconds",
                              "Invite the app to the channel, and check the bot token. The log of the function `notify` has the reason "
@@ -241,7 +253,7 @@ class TryOut:
 
 
 def try_out(account: Account, settings: Settings, release: Release, program: pathlib.Path | str, api: str | None = None, channel: str | None = None,
-            yes: bool = False, in_installer: bool = False) -> list[Fault]:
+            yes: bool = False, in_installer: bool = False, awaits_press: bool = False) -> list[Fault]:
     """The whole of `plangate-install try-out`. Raises a DeployError if a part does not work.
 
     In the installer, it prints only failures, and returns that of the registry: an installation can have a mirror instead.
@@ -266,7 +278,7 @@ def try_out(account: Account, settings: Settings, release: Release, program: pat
         say("\nthe sample run takes about ten minutes in AWS:")
     tolerated = []
     with tempfile.TemporaryDirectory(prefix="plangate-try-out-") as folder, contextlib.ExitStack() as cleanup:
-        one = TryOut(account, parameters | outputs, engine, administrator, identity, pathlib.Path(folder), is_quiet=in_installer)
+        one = TryOut(account, parameters | outputs, engine, administrator, identity, pathlib.Path(folder), is_quiet=in_installer, awaits_press=awaits_press)
         one.permit()
         one.configure(channel)
         cleanup.callback(controls.restore, administrator, identity)

@@ -3,7 +3,7 @@
 import datetime
 from typing import Any
 
-from ..results import NotHeld
+from ..results import NotHeld, NotTried
 from ..trial import Trial
 
 
@@ -24,6 +24,8 @@ def metrics(trial: Trial) -> str:
 
 def dashboard(trial: Trial) -> str:
     """CloudWatch names the faults of a dashboard only to whoever writes it."""
+    if "DashboardName" not in trial.gate:
+        raise NotTried("the installation has no dashboard")
     cloudwatch, name = trial.client("cloudwatch"), trial.gate["DashboardName"]
     body = cloudwatch.get_dashboard(DashboardName=name)["DashboardBody"]
     if faults := cloudwatch.put_dashboard(DashboardName=name, DashboardBody=body).get("DashboardValidationMessages"):
