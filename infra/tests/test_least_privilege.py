@@ -36,6 +36,8 @@ NOT_THE_GATES = {
     f"arn:aws:ssm:eu-central-1:{ACCOUNT}:parameter/plangate/ws-*/approvers/*": "the lists of approvers of workspaces, for auditors",
     f"arn:aws:events:eu-central-1:{ACCOUNT}:event-bus/${{EventBusName}}": "the one bus that changes of runs are announced on, by a parameter",
     f"arn:aws:glue:eu-central-1:{ACCOUNT}:catalog": "the one catalogue of the account: Glue asks for it beside the database",
+    **{f"arn:aws:glue:eu-central-1:{ACCOUNT}:{place}": "the gate's own, by name, because the stack can leave it out"
+       for place in ("database/${GateName}_audit", "table/${GateName}_audit/*")},
     f"arn:aws:glue:eu-central-1:{ACCOUNT}:database/default": "Athena looks at it before each query",
     f"arn:aws:athena:eu-central-1:{ACCOUNT}:datacatalog/AwsDataCatalog": "how Athena names that catalogue",
     **{f"arn:aws:s3:::${{WitnessCopyBucket}}{objects}": "the bucket in another account with copies of the witnesses, by a parameter" for objects in ("", "/*", "/witnesses/*")},
@@ -54,7 +56,7 @@ WILDCARDS = {
     r"arn:aws:ecs:\S+:task/\$\{Cluster\}/\*": "tasks of the one cluster: ECS names them",
     r"arn:aws:states:\S+:execution:\$\{GateName\}-(plan-only|applicable):\*": "executions of one machine: named by runs",
     r"arn:aws:ecr:\S+:\*:repository/aws-guardduty-agent-fargate": "AWS has another account for it in each region",
-    r"arn:aws:glue:\S+:table/\$\{AuditDatabase\}/\*": "the tables of the one database of the audit",
+    r"arn:aws:glue:\S+:table/\$\{GateName\}_audit/\*": "the tables of the one database of the audit",
     r"\$\{MainTable\.Arn\}/stream/\*": "the table's stream: AWS names it by the time of its making",
     r"arn:aws:iam::\d+:role/plangate/(plan|apply)/(\$\{GateName\}/|ws-)\*": "roles of workspaces (R20)",
     r"arn:aws:lambda:\S+:function:plangate-review-ws-\*": "review functions of workspaces",

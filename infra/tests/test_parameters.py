@@ -72,7 +72,8 @@ def references_are_there(found):
 def choices(found):
     """Parameters that bring each condition about both ways, beginning with the defaults."""
     gate = [
-        {}, {"VpcId": "vpc-1", "Subnets": "subnet-1"}, {"AuditorPrincipalArns": "arn:aws:iam::111122223333:role/auditor"},
+        {}, {"AthenaQueries": "DISABLED", "CloudWatchDashboard": "DISABLED", "OlderWorkspaceStacks": "DISABLED"},
+        {"VpcId": "vpc-1", "Subnets": "subnet-1"}, {"AuditorPrincipalArns": "arn:aws:iam::111122223333:role/auditor"},
         {"AlarmTopicArn": "arn:aws:sns:eu-central-1:111122223333:told"}, {"AlarmEmail": "platform@example.com"},
         {"Architecture": "x86_64"}, {"FunctionMemoryLimit": 512}, {"EarlierTaskDefinitions": "arn:aws:ecs:eu-central-1:111122223333:task-definition/plangate-runner:1"},
         {"OrderKeys": "first-second"}, {"OrderKeys": "second-first"}, {"OrderKeys": "second"},

@@ -275,7 +275,8 @@ def records_are_create_only(found):
     once = {"Null": {"s3:if-none-match": "true"}, "Bool": {"s3:ObjectCreationOperation": "true"}}
     for policy in of_type(found, "AWS::S3::BucketPolicy").values():
         bucket = texts(policy["Bucket"])[0].strip("${}")
-        denied = [each for each in policy["PolicyDocument"]["Statement"] if each["Effect"] == "Deny" and each["Principal"] == "*"]
+        # A statement behind a condition of the template does not count.
+        denied = [each for each in policy["PolicyDocument"]["Statement"] if each.get("Effect") == "Deny" and each["Principal"] == "*"]
         for resource in (f"${{{bucket}.Arn}}/{prefix}/*" for prefix in prefixes[bucket]):
             here = [each for each in denied if resource in texts(each.get("Resource", []))]
             if not any(each["Action"] == "s3:PutObject" and each.get("Condition") == once for each in here):
