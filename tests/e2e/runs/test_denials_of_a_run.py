@@ -58,3 +58,20 @@ def test_verbose_lists_each_call_of_the_cli_with_the_listed_fields_only(world, w
     assert shop.id not in str(calls) and "http" not in str(calls)
     shop.run(answer.json["run"]["id"]).end()
     assert "call: " not in world.person("alice").cli("whoami").err
+
+
+def test_the_functions_log_each_call_only_at_the_level_debug(world):
+    def lines_of_a_request():
+        since = time.time()
+        world.person("alice").cli("whoami")
+        wait_until(lambda: [line for line in logged.lines(world, since) if line.get("function") == "api" and "milliseconds" in line], "an answer of the API")
+        return logged.lines(world, since)
+
+    assert not [line for line in lines_of_a_request() if line.get("level") == "DEBUG"]
+    world.gate.update(LogLevel="DEBUG")
+    try:
+        details = [line for line in lines_of_a_request() if line.get("level") == "DEBUG"]
+    finally:
+        world.gate.update(LogLevel="INFO")
+    assert {line["target"] for line in details} == {"plangate::calls"} and "://" not in json.dumps(details)
+    assert any(line["operation"].startswith("dynamodb:") and line["code"] == "OK" and "milliseconds" in line for line in details)
