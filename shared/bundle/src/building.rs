@@ -18,7 +18,6 @@ pub(crate) mod outline;
 pub(crate) mod pack;
 mod packages;
 mod placeholders;
-mod plan_needs;
 pub(crate) mod plan_options;
 pub(crate) mod questions;
 mod read_files;

@@ -2,7 +2,6 @@
 
 pub mod cancels;
 pub mod checklists;
-pub(crate) mod ci_jobs;
 pub mod events;
 pub mod memos;
 pub mod merge_status;

@@ -3,6 +3,7 @@
 pub mod apply_history;
 pub mod branch_facts;
 pub mod catalog;
+pub(crate) mod ci_jobs;
 pub mod creation;
 pub(crate) mod dependency_order;
 pub mod dismissal;

@@ -7,7 +7,7 @@ mod check_runs;
 mod comments;
 mod history;
 mod known_answers;
-mod probe;
+pub(crate) mod probe;
 mod pull_requests;
 mod reviews;
 mod trees;
@@ -26,7 +26,6 @@ use serde_json::json;
 use app::RepositoryToken;
 pub use app::{AppSigner, GitHubApp};
 pub(crate) use buttons::is_button;
-pub use probe::RepositoryIdentity;
 
 use crate::Forge;
 use crate::checks::Check;

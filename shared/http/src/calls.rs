@@ -1,20 +1,6 @@
 //! Tells of a request and its result, without its address or its content.
 
-use std::time::Duration;
-
 use plangate_base::outside_call::{LOG_TARGET, OutsideCall};
-
-use crate::client::Response;
-use crate::error::SendError;
-
-/// The call that has led to this result.
-#[must_use]
-pub fn to_call(operation: &str, result: Result<&Response, &SendError>, time: Duration) -> OutsideCall {
-    match result {
-        Ok(response) => OutsideCall::answered(operation, response.status(), |name| response.header(name), time),
-        Err(error) => OutsideCall::unanswered(operation, error.fault, time),
-    }
-}
 
 /// Writes a call of a function to its log: a denial or a failed connection always, and any other at the level `DEBUG`.
 pub fn log_call(call: &OutsideCall) {

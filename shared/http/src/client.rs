@@ -6,6 +6,7 @@ use std::time::{Duration, Instant};
 
 use http::request::Builder;
 use http::{HeaderMap, Uri};
+use plangate_base::outside_call::OutsideCall;
 use ureq::config::ConfigBuilder;
 use ureq::tls::{Certificate, PemItem, RootCerts, TlsConfig, parse_pem};
 use ureq::typestate::AgentScope;
@@ -13,7 +14,7 @@ use ureq::unversioned::resolver::DefaultResolver;
 use ureq::unversioned::transport::DefaultConnector;
 use ureq::{Agent, AsSendBody, Body, Error};
 
-use crate::calls::{log_call, to_call};
+use crate::calls::log_call;
 use crate::error::SendError;
 use crate::resolver::CheckedResolver;
 
@@ -109,5 +110,14 @@ impl Response {
         let body = self.0.body_mut().with_config().limit(limit).read_to_vec();
         let body = body.map_err(|error| SendError { reached: true, ..error.into() })?;
         Ok(self.0.map(|_| body))
+    }
+}
+
+/// The call that has led to this result.
+#[must_use]
+pub fn to_call(operation: &str, result: Result<&Response, &SendError>, time: Duration) -> OutsideCall {
+    match result {
+        Ok(response) => OutsideCall::answered(operation, response.status(), |name| response.header(name), time),
+        Err(error) => OutsideCall::unanswered(operation, error.fault, time),
     }
 }

@@ -8,8 +8,8 @@ mod resolver;
 mod token;
 mod workstation;
 
-pub use calls::{log_call, to_call};
-pub use client::{Client, Response, trust_authorities};
+pub use calls::log_call;
+pub use client::{Client, Response, to_call, trust_authorities};
 pub use error::{CallError, SendError, SendErrorKind};
 pub use token::Token;
 pub use ureq::SendBody;

@@ -32,7 +32,6 @@ use serde::Serialize;
 
 use crate::actions::Actions;
 use crate::address::is_managed;
-use crate::drift;
 use crate::json::{JsonKind, ReadError, ReadResult, Reader};
 use crate::provider_target::account_of;
 use crate::setup::PlanSetup;
@@ -420,7 +419,7 @@ impl<'a> PlanDocument<'a> {
         let only_reads = || self.planned.rows.iter().any(|row| row.actions.only_reads());
         // An object that was not found may only be unreadable, so a person has to see that it leaves the state.
         let without_changes =
-            || Ok(if drift::vanished(self).is_empty() { PlanOutcome::NoChanges } else { PlanOutcome::Changes });
+            || Ok(if vanished(self).is_empty() { PlanOutcome::NoChanges } else { PlanOutcome::Changes });
         match (self.has_changes(), exit) {
             (true, PlanExit::Changes) => Ok(PlanOutcome::Changes),
             (false, PlanExit::NoChanges) => without_changes(),
@@ -505,6 +504,29 @@ fn check_format_version(reader: &mut Reader<'_>) -> ReadResult<()> {
     let minor = version.strip_prefix("1.").unwrap_or_default();
     let supported = !minor.is_empty() && minor.len() <= 6 && minor.bytes().all(|b| b.is_ascii_digit());
     if supported { Ok(()) } else { Err(unsupported) }
+}
+
+/// The objects that leave the state only because the refresh did not find them. The engines count that as no change.
+pub fn vanished<'m, 'd>(document: &'m PlanDocument<'d>) -> Vec<&'m Row<'d>> {
+    let drift = document.additions().drift.iter();
+    let mut missing = Vec::from_iter(drift.filter(|row| row.actions == Actions::Delete && !is_missing_file(row)));
+    if !missing.is_empty() {
+        let changed = document.planned().rows.iter().filter(|row| !row.actions.is_no_op());
+        let changed = BTreeSet::from_iter(changed.map(Row::object));
+        missing.retain(|row| !changed.contains(&row.object()));
+    }
+    missing
+}
+
+/// Each run starts without the files that an earlier apply wrote.
+pub(crate) fn is_missing_file(row: &Row<'_>) -> bool {
+    row.actions == Actions::Delete && is_local_file(&row.kind)
+}
+
+/// Whether objects of this type are files on the runner.
+#[must_use]
+pub fn is_local_file(kind: &str) -> bool {
+    matches!(kind, "local_file" | "local_sensitive_file")
 }
 
 #[cfg(test)]

@@ -13,12 +13,13 @@ use std::cell::LazyCell;
 use std::collections::BTreeSet;
 
 use crate::actions::Actions;
-use crate::document::{PlanDocument, Row};
+use crate::document::{PlanDocument, Row, is_missing_file};
 use crate::drift::notation::normalized;
 use crate::drift::siblings::Siblings;
 use crate::drift::upgrades::Upgrades;
 use crate::value::Value;
 
+pub use crate::document::{is_local_file, vanished};
 pub use upgrades::StoredAttributes;
 
 /// Attributes that nobody can set: AWS measures them, or derives them from others that are compared.
@@ -43,29 +44,6 @@ pub struct Drifted<'m, 'd> {
 /// The drift of a plan, in the order of its document.
 pub fn of<'m, 'd>(document: &'m PlanDocument<'d>) -> Vec<Drifted<'m, 'd>> {
     with_missing_files(document).into_iter().filter(|one| !is_missing_file(one.row)).collect()
-}
-
-/// The objects that leave the state only because the refresh did not find them. The engines count that as no change.
-pub fn vanished<'m, 'd>(document: &'m PlanDocument<'d>) -> Vec<&'m Row<'d>> {
-    let drift = document.additions().drift.iter();
-    let mut missing = Vec::from_iter(drift.filter(|row| row.actions == Actions::Delete && !is_missing_file(row)));
-    if !missing.is_empty() {
-        let changed = document.planned().rows.iter().filter(|row| !row.actions.is_no_op());
-        let changed = BTreeSet::from_iter(changed.map(Row::object));
-        missing.retain(|row| !changed.contains(&row.object()));
-    }
-    missing
-}
-
-/// Each run starts without the files that an earlier apply wrote.
-fn is_missing_file(row: &Row<'_>) -> bool {
-    row.actions == Actions::Delete && is_local_file(&row.kind)
-}
-
-/// Whether objects of this type are files on the runner.
-#[must_use]
-pub fn is_local_file(kind: &str) -> bool {
-    matches!(kind, "local_file" | "local_sensitive_file")
 }
 
 /// Whether two values differ at most in their notation, such as null and an empty list.

@@ -11,6 +11,7 @@ pub mod confirmation;
 mod decision;
 pub mod drift;
 pub mod engine_log;
+mod engine_notice;
 pub mod freeze;
 pub mod instance_keys;
 pub mod lifecycle;

@@ -1,5 +1,7 @@
 //! What in a configuration works otherwise in plangate than in a checkout, and what to do about it.
 
+mod plan_needs;
+
 use plangate_catalog::plan_needs::provider_name;
 use plangate_hcl::{Block, Body, Expression};
 use serde::Serialize;
@@ -9,7 +11,6 @@ use crate::analysis::definitions::Definition;
 use crate::analysis::modules::Instance;
 use crate::analysis::programs;
 use crate::analysis::reads::{Access, Analysis};
-use crate::building::plan_needs;
 use crate::configuration::check::is_local;
 use crate::configuration::config::reads_own_path;
 use crate::configuration::versions::is_too_old;

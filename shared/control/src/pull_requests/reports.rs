@@ -20,13 +20,13 @@ use crate::context::StepContext;
 use crate::documents::{of_workspaces, workspace_spec};
 use crate::error::{Error, Refusal};
 use crate::ports::store::{Item, MOST_KEYS, Store, Write};
-use crate::pull_requests::ci_jobs;
 use crate::pull_requests::{KEPT_SECONDS, records};
 use crate::table::keys::{push_report_key, report_key, run_key};
 use crate::table::reports::{PREVIEW_ATTRIBUTE, REPORTER_ATTRIBUTE};
 use crate::table::retry::{Attempt, commit};
 use crate::table::rows::{self, RunRow};
 use crate::workspaces::apply_history::ApplyHistory;
+use crate::workspaces::ci_jobs;
 use crate::workspaces::dependency_order;
 
 /// The most characters of the path of a folder.

@@ -22,7 +22,6 @@ use crate::credentials::RefusedCredentials;
 use crate::documents::each_of_workspaces;
 use crate::error::Error;
 use crate::ports::store::{Item, Key, MOST_KEYS, Store};
-use crate::pull_requests::ci_jobs;
 use crate::rate_limits::RateLimits;
 use crate::table::keys::{
     apply_history_key, chain_head_key, drift_key, lock_key, migration_key, pause_key, run_key, state_tracker_key,
@@ -32,6 +31,7 @@ use crate::table::rows;
 use crate::table::rows::{ChainRow, RunRow};
 use crate::waiting::freeze_state::GlobalFreezeRow;
 use crate::workspaces::apply_history::ApplyHistory;
+use crate::workspaces::ci_jobs;
 use crate::workspaces::dismissal::Dismissed;
 use crate::workspaces::migration::{MigrationRow, has_leave_freeze};
 use crate::workspaces::pauses::WorkspacePause;

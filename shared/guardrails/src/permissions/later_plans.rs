@@ -10,7 +10,7 @@ use plangate_plan::actions::Actions;
 use plangate_plan::address::type_of_address;
 use plangate_plan::document::{PLAN_ROLE_PREFIX, PlanDocument, Referred, Row};
 
-use super::{readable_roles, role_of};
+use super::roles::{readable_roles, role_of};
 use crate::access::StepBudget;
 use crate::description::Description;
 use crate::sentence::{Sentence, say};

@@ -20,7 +20,7 @@ pub(crate) async fn load(store: &dyn Store) -> Result<BTreeSet<WorkspaceId>, Err
 }
 
 /// Adds the workspaces of a job's report.
-pub(super) async fn note(store: &dyn Store, report: &PullRequestReport) -> Result<(), Error> {
+pub(crate) async fn note(store: &dyn Store, report: &PullRequestReport) -> Result<(), Error> {
     let key = ci_jobs_key();
     commit(store, &key.pk, async || {
         let stored = store.get(&key).await?;
