@@ -61,14 +61,15 @@ def test_a_file_that_is_included_only_sometimes_gives_no_stage(tmp_path):
 def test_a_private_server_is_named_before_anything_is_created_and_gets_no_roles(monkeypatch, address, is_private):
     monkeypatch.setattr(socket, "getaddrinfo", lambda *_: [(0, 0, 0, "", (address, 0))])
     iam = boto3.client("iam", region_name="eu-central-1", aws_access_key_id="a", aws_secret_access_key="b", endpoint_url="http://127.0.0.1:1")
-    account = types.SimpleNamespace(client=lambda _: iam, partition="aws", number="111122223333")
+    account = types.SimpleNamespace(client=lambda _: iam, partition="aws", number="111122223333", caller={"Arn": "arn:aws:iam::111122223333:root"})
     settings = types.SimpleNamespace(stack="plangate", tags={}, parameters={"GitLabUrl": "https://gitlab.acme.example"},
                                      repositories={NAME: {"subject": "project_path:acme/infrastructure", "branch": "main"}})
     # Neither it nor the missing administrator can be written to.
     journal = types.SimpleNamespace(entries={})
 
     with Stubber(iam) as stub:
-        stub.add_client_error("get_open_id_connect_provider", "NoSuchEntity")
+        for _ in ("refusal", "audience"):
+            stub.add_client_error("get_open_id_connect_provider", "NoSuchEntity")
         lines = repositories.show(account, settings, journal, [], 7)
         assert any(repositories.OWN_RUNNERS in line for line in lines) == is_private
 

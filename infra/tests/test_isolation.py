@@ -25,7 +25,7 @@ def wide(gate):
     for workspace, policy in OFFERED.items():
         manages = "ENABLED" if workspace == MANAGER else "DISABLED"
         gate._workspace(workspace, GateName="plangate", ManagesGate=manages, **control_planes.denials(account, [found], manages == "ENABLED"),
-                        **workspace_access.role_parameters("aws", ACCOUNT, workspace_access.aws_policy("aws", policy), [workspace_access.ALL_SECRETS]))
+                        **workspace_access.role_parameters("aws", ACCOUNT, workspace_access.aws_policy("aws", policy), ["*"]))
     ssm = gate.stack.client("ssm")
     for name in (SECRET, "/shop/setting", f"/plangate/{OURS}/default-key"):
         ssm.put_parameter(Name=name, Value="x", Type="SecureString")
