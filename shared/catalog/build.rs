@@ -11,7 +11,8 @@ use std::{env, fs};
 
 use granit_parser::{Event, Parser, ScalarStyle};
 
-const PLAN_NEEDS: &str = "plan_needs.yaml";
+/// The files that are parsed as a whole.
+const FILES: [&str; 3] = ["plan_needs.yaml", "costs.yaml", "price_keys.yaml"];
 
 type Result<T> = std::result::Result<T, Box<dyn Error>>;
 
@@ -29,7 +30,9 @@ struct Field {
 
 fn main() -> ExitCode {
     println!("cargo::rerun-if-changed=types");
-    println!("cargo::rerun-if-changed={PLAN_NEEDS}");
+    for file in FILES {
+        println!("cargo::rerun-if-changed={file}");
+    }
     let Err(error) = build() else { return ExitCode::SUCCESS };
     println!("cargo::error={error}");
     ExitCode::FAILURE
@@ -72,7 +75,11 @@ fn write_index(
         (text.len() - json.len(), text.len())
     };
     let shared = Vec::from_iter(shared.iter().map(|(provider, json)| (provider, append(provider, json))));
-    let plan_needs = append(PLAN_NEEDS, &json(&Node::Map(read(Path::new(PLAN_NEEDS))?)));
+    let mut index = String::new();
+    for file in FILES {
+        let span = append(file, &json(&Node::Map(read(Path::new(file))?)));
+        writeln!(index, "const {}: Span = {span:?};", file.trim_end_matches(".yaml").to_uppercase())?;
+    }
     let positions: BTreeMap<&String, usize> = types.keys().zip(0..).collect();
     let mut all_names = String::new();
     let spans = BTreeMap::from_iter(names.keys().map(|name| {
@@ -83,10 +90,8 @@ fn write_index(
     let types = Vec::from_iter(types.iter().map(|(kind, json)| (span(kind), append(kind, json))));
     let names = Vec::from_iter(names.iter().filter_map(|(name, kind)| Some((span(name), positions.get(kind)?))));
 
-    let mut index = String::new();
     writeln!(index, "const SHARED_COUNT: usize = {};\nconst TYPE_COUNT: usize = {};", shared.len(), types.len())?;
     writeln!(index, "static SHARED: [(&str, Span); SHARED_COUNT] = {shared:?};")?;
-    writeln!(index, "const PLAN_NEEDS: Span = {plan_needs:?};")?;
     writeln!(index, "static ALL_NAMES: &str = {all_names:?};")?;
     writeln!(index, "static TYPES: [(Span, Span); TYPE_COUNT] = {types:?};")?;
     writeln!(index, "static NAMES: [(Span, usize); {}] = {names:?};", names.len())?;

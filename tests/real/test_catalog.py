@@ -9,7 +9,7 @@ from collections.abc import Iterator
 import pytest
 
 from local.tools import CATALOG_MIRROR, CATALOG_PROVIDERS, PROVIDERS, source_of
-from tests import catalog, catalog_secrets
+from tests import catalog, catalog_costs, catalog_secrets
 from tests.catalog import Catalog, Json
 from tests.catalog_schemas import Judge, Schemas
 from tests.real.newcomer import engine
@@ -54,6 +54,12 @@ def known() -> Catalog:
 def test_every_type_and_attribute_exists(judge: Judge, known: Catalog) -> None:
     problems = judge.problems(known)
     assert not problems, "\n".join(["", *problems])
+
+
+def test_every_attribute_of_a_price_rule_exists(judge: Judge) -> None:
+    missing = {(kind, path) for kind, path in catalog_costs.attributes() if path not in judge.paths[kind]}
+    # The blocks that are priced like a volume call them so.
+    assert missing == {("aws_ebs_volume", ".volume_size"), ("aws_ebs_volume", ".volume_type")}
 
 
 def test_no_other_provider_goes_unjudged(judge: Judge, known: Catalog) -> None:

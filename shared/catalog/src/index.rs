@@ -3,10 +3,13 @@
 //! An entry that cannot be parsed counts as missing. The tests parse them all.
 
 use std::cell::Cell;
+use std::collections::BTreeMap;
 use std::sync::{LazyLock, OnceLock};
 
 use plangate_base::digest::Digest;
+use serde::de::DeserializeOwned;
 
+use crate::cost::{Costs, PriceKey};
 use crate::entry::{ResourceType, SharedRules};
 use crate::plan_needs::PlanNeeds;
 
@@ -53,11 +56,24 @@ pub fn common() -> Option<&'static SharedRules> {
 /// What plans need.
 #[must_use]
 pub fn plan_needs() -> &'static PlanNeeds {
-    static PARSED: LazyLock<PlanNeeds> = LazyLock::new(|| {
-        let (start, end) = PLAN_NEEDS;
-        TEXT.get(start..end).and_then(|text| serde_json::from_str(text).ok()).unwrap_or_default()
-    });
+    static PARSED: LazyLock<PlanNeeds> = LazyLock::new(|| parse_file(PLAN_NEEDS));
     &PARSED
+}
+
+/// How types are priced.
+pub fn costs() -> &'static Costs {
+    static PARSED: LazyLock<Costs> = LazyLock::new(|| parse_file(COSTS));
+    &PARSED
+}
+
+/// The products behind the price keys, by the first part of the key.
+pub fn price_keys() -> &'static BTreeMap<String, PriceKey> {
+    static PARSED: LazyLock<BTreeMap<String, PriceKey>> = LazyLock::new(|| parse_file(PRICE_KEYS));
+    &PARSED
+}
+
+fn parse_file<T: DeserializeOwned + Default>((start, end): Span) -> T {
+    TEXT.get(start..end).and_then(|text| serde_json::from_str(text).ok()).unwrap_or_default()
 }
 
 /// The digest of all facts. Comments, layout, and the file in which an entry stands are no part of it.

@@ -11,6 +11,7 @@
 pub mod access;
 pub mod conditions;
 pub mod constraint;
+pub mod cost;
 pub mod deletion;
 mod entry;
 pub mod harm;
@@ -24,7 +25,7 @@ pub mod summary;
 pub mod terms;
 
 pub use entry::{ResourceType, SharedRules};
-pub use index::{canonical, common, digest, find, plan_needs, provider_of, types};
+pub use index::{canonical, common, costs, digest, find, plan_needs, price_keys, provider_of, types};
 pub use noun::noun;
 pub use secret_arguments::secret_arguments;
 

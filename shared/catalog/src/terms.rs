@@ -117,7 +117,7 @@ impl Term {
         }
     }
 
-    fn parse(text: &str) -> Self {
+    pub fn parse(text: &str) -> Self {
         let argument = |function: &str| Some(text.strip_prefix(function)?.strip_suffix(')')?.to_owned().into());
         if text.contains(" * ") {
             return Self::Product(text.split(" * ").map(Self::parse).collect());

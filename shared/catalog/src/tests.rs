@@ -206,3 +206,31 @@ fn the_needs_of_plans_are_valid_and_agree_with_the_index() {
         assert_eq!(entry.instead.is_empty(), entry.kind == plan_needs::FrozenKind::Harmless, "{entry:?}");
     }
 }
+
+#[test]
+fn the_costs_are_valid_and_name_only_known_types_and_price_keys() {
+    fn whole<T: DeserializeOwned>(name: &str) -> T {
+        read(Path::new(name), &fs::read_to_string(name).unwrap()).unwrap()
+    }
+    assert_eq!(&whole::<cost::Costs>("costs.yaml"), costs());
+    assert_eq!(&whole::<BTreeMap<String, cost::PriceKey>>("price_keys.yaml"), price_keys());
+
+    let text = fs::read_to_string("costs.yaml").unwrap();
+    for (name, key) in price_keys() {
+        assert!(!key.service.is_empty() && !key.unit.is_empty() && !key.source.is_empty(), "{name}");
+        assert!(key.usage.iter().all(|usage| regex_lite::Regex::new(usage).is_ok()), "{name}");
+        assert!(name.split('-').all(|word| text.contains(word)), "no line uses {name}");
+    }
+    for (kind, rule) in &costs().priced {
+        assert!(kind.contains(' ') || find(kind).is_some_and(|entry| entry.kind == kind), "{kind}");
+        for line in &rule.lines {
+            let name = line.price.as_ref().and_then(|price| price.split('/').next()).filter(|name| !name.contains('{'));
+            assert!(name.is_none_or(|name| price_keys().contains_key(name)), "{kind}: {line:?}");
+            assert_eq!(line.each.is_some(), line.like.as_ref().is_some_and(|like| costs().priced.contains_key(like)));
+        }
+    }
+    let patterns = [&costs().costly, &costs().by_use, &costs().free].into_iter().flatten();
+    let of_aws = patterns.filter(|pattern| pattern.as_str().starts_with("aws_"));
+    let useless: Vec<_> = of_aws.filter(|pattern| !types().any(|entry| pattern.matches(entry.kind))).collect();
+    assert!(useless.is_empty(), "{useless:?}");
+}
