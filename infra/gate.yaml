@@ -1057,6 +1057,12 @@ Resources:
               aws:PrincipalArn:
               - !Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:role/plangate/control/${GateName}-api"
               - !If [ActsInConsole, !Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:role/plangate/control/${GateName}-console", !Ref AWS::NoValue]
+        - Sid: PeopleAloneSetPrices # a lower price would pass a policy's cost limit
+          Effect: Deny
+          Principal: "*"
+          Action: [s3:PutObject, s3:DeleteObject, s3:DeleteObjectVersion]
+          Resource: !Sub "${ExchangeBucket.Arn}/prices/*"
+          Condition: {ArnLike: {aws:PrincipalArn: !Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:role/plangate/*"}}
         - Sid: PeopleAloneRevoke
           Effect: Deny
           Principal: "*"
@@ -1736,6 +1742,10 @@ Resources:
             Effect: Allow
             Action: s3:GetObject
             Resource: !Sub "${ExchangeBucket.Arn}/projections/*"
+          - Sid: ReadPrices
+            Effect: Allow
+            Action: s3:GetObject
+            Resource: !Sub "${ExchangeBucket.Arn}/prices/current.json"
           - Sid: StoreJudgements
             Effect: Allow
             Action: s3:PutObject

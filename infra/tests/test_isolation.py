@@ -2,7 +2,7 @@
 
 import pytest
 
-from deploy import control_planes, workspace_access
+from deploy import control_planes, prices, workspace_access
 from deploy.account import Account
 from deployed import ACCOUNT, OURS, REGION, ROOT
 from local.stack import refused
@@ -42,6 +42,7 @@ def test_no_policy_opens_the_data_of_the_control_plane_or_of_another_workspace(w
     assert ssm.get_parameters_by_path(Path="/shop", WithDecryption=True)["Parameters"]
     assert refused(s3.get_object, Bucket=wide.outputs["ArchiveBucket"], Key=EVENT)
     assert refused(s3.delete_object, Bucket=wide.ours["StateBucket"], Key="state/other")
+    assert refused(s3.put_object, Bucket=wide.outputs["ExchangeBucket"], Key=prices.KEY, Body=b"{}")
     for table in (wide.outputs["Table"], wide.outputs["AuditTable"]):
         assert refused(dynamodb.scan, TableName=table)
         assert refused(dynamodb.get_item, TableName=table, Key={"pk": {"S": "x"}, "sk": {"S": "x"}})

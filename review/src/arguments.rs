@@ -38,6 +38,9 @@ pub struct ReviewArguments {
     /// Policy file in YAML or JSON, or a `.rego` file with custom rules
     #[arg(long, value_name = "FILE")]
     pub(crate) policy: Option<PathBuf>,
+    /// Price file from `plangate prices`, to estimate how the monthly cost changes
+    #[arg(long, value_name = "FILE")]
+    pub(crate) prices: Option<PathBuf>,
     /// Built-in rule set that decides which changes are routine. Can be repeated [default: module-defaults]
     #[arg(long = "set", value_name = "NAME", value_parser = named_set())]
     pub(crate) sets: Vec<NamedSet>,

@@ -4,12 +4,17 @@ use std::collections::{BTreeSet, HashMap};
 use std::io::{IsTerminal as _, Write as _};
 use std::mem::ManuallyDrop;
 use std::path::Path;
+use std::sync::Arc;
+use std::time::SystemTime;
 
 use plangate_base::display::{inert, inert_json};
+use plangate_base::time::Timestamp;
 use plangate_files::FileError;
 use plangate_files::policy_file::read_policy;
+use plangate_files::text_file::read_text;
 use plangate_findings::{FindingRecord, Reason};
 use plangate_guardrails::forbid::recorded_matches;
+use plangate_guardrails::prices::{MAX_PRICE_FILE_BYTES, Prices};
 use plangate_guardrails::users::in_other_plans;
 use plangate_overview::{Judged, PlanSummary, ReviewSummary};
 use plangate_policy::never_applies;
@@ -140,12 +145,20 @@ fn new_judge(arguments: &ReviewArguments) -> Result<Judge, FileError> {
     Ok(Judge {
         redactions: policy.withhold().map_err(|error| invalid(error.to_string()))?,
         policy,
+        prices: arguments.prices.as_deref().map(read_prices).transpose()?.map(Arc::new),
         has_own_policy: path.is_some(),
         has_configuration_flag: arguments.configuration.is_some(),
         has_several_plans: false,
         outputs: SharedOutputs::default(),
         routine_sets: arguments.sets.clone(),
     })
+}
+
+fn read_prices(path: &Path) -> Result<Prices, FileError> {
+    let seconds = SystemTime::UNIX_EPOCH.elapsed().unwrap_or_default().as_secs();
+    let now = Timestamp::from_unix_seconds(seconds.try_into().unwrap_or_default()).unwrap_or(Timestamp::EPOCH);
+    Prices::parse_untrusted(&read_text(path, MAX_PRICE_FILE_BYTES as u64)?, now)
+        .map_err(|error| FileError::invalid(path, format!("{error}; `plangate prices` writes such a file")))
 }
 
 /// A plan file and its JSON count once. As two plans, each would overwrite the other's objects.
@@ -188,6 +201,7 @@ fn summarize<'a>(judge: &Judge, plan: &'a JudgedPlan, view: &'a ProjectionView<'
 
     let rules = || if plan.has_ignored_files { Vec::new() } else { judge.accepted(plan, view) };
     let mut summary = PlanSummary::new(name, view, &plan.records, &plan.redactions, judged, &plan.severities, rules);
+    summary.judgement.cost.clone_from(&plan.cost);
     summary.is_routine &= !plan.has_ignored_files;
     summary.locate(|address, path| plan.sources.locate(address, path), source_map::files_url().as_deref());
     for finding in summary.findings_mut() {

@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
+use std::sync::Arc;
 
 use plangate_auto_approval::routine;
 use plangate_auto_approval::rules::Acceptance;
@@ -9,7 +10,9 @@ use plangate_bundle::WorkingDirectory;
 use plangate_files::FileError;
 use plangate_findings::{Detail, Finding, FindingRecord, ForbidMatch, Reason, filter_path};
 use plangate_guardrails::completion::{Completion, EvaluatedPlan};
+use plangate_guardrails::cost::{self, CostEstimate};
 use plangate_guardrails::index::IndexSupplement;
+use plangate_guardrails::prices::Prices;
 use plangate_guardrails::unset_values::ConfigurationGaps;
 use plangate_guardrails::users::PlanUsage;
 use plangate_guardrails::{GuardContext, Guardrails, HiddenValues, providers};
@@ -38,6 +41,7 @@ const MAX_REDACTION_NOTES: usize = 50;
 pub(crate) struct Judge {
     pub(crate) policy: Policy,
     pub(crate) redactions: RedactionPolicy,
+    pub(crate) prices: Option<Arc<Prices>>,
     /// Whether the policy is the user's own. Only then does its size budget apply.
     pub(crate) has_own_policy: bool,
     pub(crate) has_configuration_flag: bool,
@@ -65,6 +69,7 @@ pub(crate) struct JudgedPlan {
     pub(crate) gaps: ConfigurationGaps,
     pub(crate) hidden: HiddenValues,
     pub(crate) completion: Completion,
+    pub(crate) cost: Option<CostEstimate>,
     pub(crate) supplement: IndexSupplement,
     /// For the unreviewable values whose sources are known, by their addresses and attributes.
     pub(crate) fingerprints: Fingerprints,
@@ -139,7 +144,12 @@ impl Judge {
         });
 
         let account = account.or_else(|| only_account(&targets));
-        let context = GuardContext { account: account.clone(), is_standalone: true, ..GuardContext::default() };
+        let context = GuardContext {
+            account: account.clone(),
+            is_standalone: true,
+            prices: self.prices.clone(),
+            ..GuardContext::default()
+        };
         let engine = ExplainingEngine::default();
         let outcome = Guardrails::evaluate_with(&engine, Ok(&plan), Some(&projection), &self.policy, &context);
 
@@ -191,6 +201,7 @@ impl Judge {
             has_ignored_files: why_ignored.is_some(),
             gaps,
             completion,
+            cost: self.prices.as_ref().map(|prices| cost::estimate(&plan, &projection, &self.redactions, prices)),
             supplement: IndexSupplement::new(&plan, &projection, &self.redactions),
             fingerprints: fingerprints.unwrap_or_default(),
             hidden: HiddenValues::new(&plan, &projection, &self.redactions, outcome.findings(), account.as_deref()),
@@ -232,7 +243,7 @@ impl Judge {
         )
     }
 
-    /// Judges the plan with only its known secrets redacted. Custom rules do not run, because their findings can repeat a value.
+    /// Judges the plan with only its known secrets redacted. Custom rules and the cost limit are left out, because their findings can reveal a value.
     fn judge_unguessed(
         &self,
         json: &PlanJson,
@@ -246,7 +257,7 @@ impl Judge {
         let redaction = redaction::like_a_run(&mut plan, &self.redactions, directory, is_outdated, &outline, false);
         let projection = Projection::new(&redaction.secrets.search, FORMAT, &plan, &self.redactions);
 
-        let policy = Policy { own_rules: None, ..self.policy.clone() };
+        let policy = Policy { own_rules: None, max_monthly_increase: None, ..self.policy.clone() };
         let outcome = Guardrails::evaluate(Ok(&plan), Some(&projection), &policy, context);
         let records = Vec::from_iter(outcome.findings().iter().map(FindingRecord::with_whole_address));
 

@@ -17,6 +17,10 @@
   Effect: Allow
   Action: s3:GetObject
   Resource: !Sub "${ExchangeBucket.Arn}/projections/*"
+- Sid: ReadPrices
+  Effect: Allow
+  Action: s3:GetObject
+  Resource: !Sub "${ExchangeBucket.Arn}/prices/current.json"
 - Sid: StoreJudgements
   Effect: Allow
   Action: s3:PutObject

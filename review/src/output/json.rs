@@ -2,6 +2,7 @@
 
 use plangate_files::FileError;
 use plangate_findings::{FindingRecord, ForbidMatch};
+use plangate_guardrails::cost::CostEstimate;
 use plangate_overview::{Finding, PlanSummary, ReviewSummary, SeverityCounts, SharedFinding};
 use plangate_projection::Shown;
 use serde::Serialize;
@@ -48,6 +49,9 @@ struct JsonPlan<'a> {
     changes: Value,
     /// What changes, in at most three lines.
     summary: Vec<&'a String>,
+    /// Only with `--prices`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    cost: Option<&'a CostEstimate>,
     /// Also true for what `changes` does not count, such as outputs, moves and imports.
     has_changes: bool,
     unreviewable: bool,
@@ -111,6 +115,7 @@ fn to_plan<'a>(summary: &'a PlanSummary<'_>, plan: &'a JudgedPlan) -> JsonPlan<'
         },
         changes: json!({ "add": counts.add, "change": counts.change, "destroy": counts.destroy }),
         summary: summary.judgement.what_changes.lines().collect(),
+        cost: plan.cost.as_ref(),
         has_changes: line.resources.is_none_or(|resources| (resources + line.outputs + line.others).total() > 0),
         unreviewable: !summary.unreviewable.is_empty(),
         unreviewable_changes: Vec::from_iter(summary.unreviewable.iter().map(|(address, change)| {

@@ -6,6 +6,7 @@ mod acceptance;
 mod breakage;
 mod catalog;
 mod completion;
+mod costs;
 mod custom_rules;
 mod drift;
 mod evidence;

@@ -102,6 +102,7 @@ pub enum Feature {
     Refreshes,
     ConfigurationNotes,
     CommentOptions,
+    Prices,
 }
 
 impl Feature {
@@ -189,6 +190,7 @@ impl Feature {
                 (RecordFormat::V8, "recording the engine that files ask for, and what recurs in every plan")
             }
             Self::CommentOptions => (RecordFormat::V8, "`--replace`, `--destroy` or `--refresh-only` in a comment"),
+            Self::Prices => (RecordFormat::V8, "recording the price file of a cost estimate"),
             Self::Readers => (RecordFormat::V4, "recording which workspaces read changed outputs"),
             Self::Layers => (RecordFormat::V3, "sharing outputs between workspaces, or a dependency order"),
             Self::Targets => (RecordFormat::V4, "recording the target branch of a pull request's plans"),

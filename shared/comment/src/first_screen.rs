@@ -72,6 +72,9 @@ pub(crate) fn alerts<'f>(
         let brief = (!is_folded).then(|| fact.to_brief());
         match &brief {
             Some(brief) if brief == fact => {}
+            Some(_) if fact.kind == FactKind::Cost => {
+                folded.push(Fact { text: fact.detail.clone(), detail: String::new(), ..fact.clone() });
+            }
             Some(brief) => {
                 let detail = fact.detail.strip_prefix(&brief.detail).unwrap_or(&fact.detail).trim_start().to_owned();
                 folded.push(Fact { label: "", detail, finding_count: 0, weight: Weight::Plain, ..fact.clone() });

@@ -80,13 +80,16 @@ fn push_word(out: &mut String, word: &str) {
     out.push_str(rest.strip_prefix(core).unwrap_or_default());
 }
 
-/// Whether no forge gives a word a meaning: it has only letters, or is a term of AWS, a short number, a date or a time.
+/// Whether no forge gives a word a meaning: it has only letters, or is a term of AWS, a short number, an amount, a date or a time.
 fn is_plain(word: &str) -> bool {
     let digits = |part: &str, most| part.len() <= most && part.bytes().all(|byte| byte.is_ascii_digit());
     word.chars().all(|c| c.is_alphabetic() || "-/'→…".contains(c))
         || ["EC2", "ICMPv6", "IMDSv2", "IPv6", "S3"].contains(&word)
         || word.split('-').all(|part| digits(part, 4))
         || word.split(':').all(|part| digits(part, 2))
+        || word
+            .strip_prefix(['+', '-'])
+            .is_some_and(|amount| amount.splitn(2, '.').all(|part| !part.is_empty() && digits(part, 6)))
 }
 
 /// Joins the first lines that fit into `room`, and counts the others.

@@ -32,6 +32,8 @@ pub fn run(engine: &dyn RuleEngine, policy: &Policy, case: &TestCase) -> Result<
     let withhold = policy.withhold().map_err(|error| failed(format!("cannot be run: {error}")))?;
     let projection = document.as_ref().ok().map(|document| Projection::from_plan(document, &withhold));
     let context = GuardContext::default();
+    // A case has no prices, so the limit would be a finding in each.
+    let policy = &Policy { max_monthly_increase: None, ..policy.clone() };
     let outcome = Guardrails::evaluate_with(engine, document.as_ref(), projection.as_ref(), policy, &context);
     let forbidding = BTreeSet::from_iter(outcome.forbid().iter().filter(|one| one.is_blocking()).map(|one| &one.name));
     if let Some(expected) = case.forbidden_by.as_ref().filter(|names| BTreeSet::from_iter(*names) != forbidding) {

@@ -82,7 +82,11 @@ details! {
     UnknownStateOrigin = "no full run has been applied to this state yet" for StateWrittenOutside,
     /// The provider's `exec` block has the same text as in the last applied run.
     UnchangedExec = "exec, as in the last apply" for ProgramExecution,
+    /// There is no price file.
+    NoPrices = "no price file" for CostUnknown,
     ---
+    /// The increase and the limit, in words for people.
+    CostIncrease(String) = "" for CostExceeded,
     /// The resource had this address.
     MovedFrom(String) = "moved from " for MovedOrImported,
     /// New resources go to this region, because their provider sets none.

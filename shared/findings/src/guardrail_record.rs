@@ -61,6 +61,9 @@ pub struct GuardrailRecord {
     /// The digest of the custom Rego rules, if the policy contains any.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub own_rules: Option<Digest>,
+    /// The digest of the price file with which the cost was estimated.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub prices: Option<Digest>,
     /// Whether the policy checks allow the run to be auto-approved.
     pub eligible: bool,
     /// The first 100 findings.
@@ -140,6 +143,7 @@ impl GuardrailRecord {
             rule_set,
             policy,
             own_rules,
+            prices: None,
             eligible,
             findings: recorded.into_values().collect(),
             findings_total: findings.len() as u64,
@@ -165,6 +169,7 @@ impl GuardrailRecord {
         // A cut can hide the new ones.
         self.findings_total = self.findings_total.max(later.findings_total);
         self.eligible &= later.eligible;
+        self.prices = later.prices.or(self.prices);
         self.forbid.retain(|old| later.forbid.iter().all(|new| new.name != old.name));
         self.forbid.splice(..0, later.forbid.iter().cloned());
     }

@@ -57,6 +57,10 @@ fn from_detail(finding: &Finding, general: Headline) -> Option<Headline> {
         (_, Detail::UnusableRule(why)) => {
             Headline { cause: Some(inert(why)), ..general.saying("A custom rule cannot check this plan") }
         }
+        (_, Detail::CostIncrease(amounts)) => general.saying(format!("The monthly cost changes by {}", inert(amounts))),
+        (_, Detail::NoPrices) => general
+            .saying("The policy limits the cost, but there is no price file")
+            .with_remedy("For `plangate review`, pass `--prices`. In an installation, run `plangate-install` again"),
         (_, Detail::Undoes(run)) => general.saying(format!("This is a rollback, which can undo {}", inert(run))),
         (_, Detail::MayUndo(run)) => Headline {
             cause: Some(
@@ -158,6 +162,8 @@ fn from_reason(reason: Reason) -> Headline {
         Reason::ProtectedChanged => medium("The policy requires manual approval for this change"),
         Reason::ChangeCountExceeded => low("The number of changes is over the policy's threshold"),
         Reason::ProjectionOverBudget => low("The plan's size is over the policy's threshold"),
+        Reason::CostExceeded => medium("The monthly cost rises by more than the policy's limit"),
+        Reason::CostUnknown => medium("This is not priced, so it may exceed the policy's cost limit").with_remedy("Look up its price before you approve"),
         Reason::TypeNotAllowed => medium("This resource type is not among those that the policy expects"),
         Reason::ProviderNotAllowed => medium("This provider is not among those that the policy expects"),
         Reason::OutputChanged => medium("An output will change"),

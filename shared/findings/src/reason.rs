@@ -59,6 +59,11 @@ coded_enum! {
         ChangeCountExceeded = "change-count-exceeded" => Some("max_changes"),
         /// The redacted plan is larger than the policy's size limit for auto-approval.
         ProjectionOverBudget = "projection-over-budget" => Some("projection_budget_bytes"),
+        /// The fixed monthly cost rises by more than the policy's `max_monthly_increase`. See docs/guides/policies.md#limit-the-cost.
+        CostExceeded = "cost-exceeded" => Some("max_monthly_increase"),
+        /// The policy has `max_monthly_increase`, but there is no price file, or a new or resized resource is not priced. See
+        /// docs/guides/policies.md#limit-the-cost.
+        CostUnknown = "cost-unknown" => Some("max_monthly_increase"),
         /// The plan changes a resource whose type is not in the policy's `allowed_types`.
         TypeNotAllowed = "type-not-allowed" => Some("allowed_types"),
         /// A resource's provider is not in the policy's `allowed_providers`, or the plan does not say which provider it
@@ -268,6 +273,8 @@ impl Reason {
             | Self::ProtectedChanged
             | Self::ChangeCountExceeded
             | Self::ProjectionOverBudget
+            | Self::CostExceeded
+            | Self::CostUnknown
             | Self::TypeNotAllowed
             | Self::ProviderNotAllowed
             | Self::OutputChanged

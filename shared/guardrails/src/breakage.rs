@@ -9,7 +9,7 @@
 //! Nothing here sees a redacted value, so no finding can reveal one. Whatever is not known leads to no finding: the other checks
 //! report such values.
 
-mod clauses;
+pub(crate) mod clauses;
 mod constraints;
 mod inline_rules;
 mod needs;
@@ -17,8 +17,8 @@ mod record;
 mod rule_lists;
 mod schedules;
 mod sentences;
-mod values;
-mod workspace;
+pub(crate) mod values;
+pub(crate) mod workspace;
 
 use plangate_findings::{Finding, Reason};
 use plangate_plan::document::PlanDocument;

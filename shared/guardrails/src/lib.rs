@@ -12,6 +12,7 @@ mod breakage;
 mod change_limits;
 pub mod completion;
 pub mod consequences;
+pub mod cost;
 mod custom_rules;
 mod default_region;
 mod describe;
@@ -30,6 +31,7 @@ mod plan_rules;
 mod plangate_resources;
 pub mod policy_documents;
 pub mod policy_preview;
+pub mod prices;
 pub mod providers;
 mod ranking;
 pub mod recurring;
@@ -147,7 +149,7 @@ impl Eligible {
 #[derive(Clone, Copy)]
 enum Checks<'e> {
     All(&'e dyn RuleEngine),
-    /// For a plan with hidden values. Needs, constraints and custom rules are left out, because their results would reveal them.
+    /// For a plan with hidden values. Needs, constraints, costs and custom rules are left out, because their results would reveal them.
     OfSeverities,
 }
 
@@ -255,6 +257,10 @@ impl Guardrails {
                     }
                     if let Checks::All(_) = checks {
                         breakage::check(document, projection, &excerpts, &redactions, policy, &mut findings);
+                        if let Some(limit) = policy.max_monthly_increase {
+                            let prices = context.prices.as_deref();
+                            cost::check(document, projection, &redactions, prices, limit, &mut findings);
+                        }
                     }
                 }
                 findings.extend(plain_credentials(document, &redactions).into_iter().map(hidden_values::to_finding));

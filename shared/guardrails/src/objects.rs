@@ -7,7 +7,7 @@
 mod conditions;
 mod failures;
 mod names;
-mod places;
+pub(crate) mod places;
 mod remains;
 mod same_object;
 mod sentences;

@@ -1,6 +1,8 @@
 //! Finds changes of resources that plangate itself depends on: those of its installation, and the roles, state and keys of
 //! the workspaces (`R35`).
 
+use std::sync::Arc;
+
 use plangate_base::digest::Digest;
 use plangate_base::ids::WorkspaceId;
 use plangate_base::pattern::Pattern;
@@ -9,6 +11,8 @@ use plangate_findings::{Finding, Reason};
 use plangate_plan::document::PlanDocument;
 use plangate_plan::value::Value;
 use plangate_policy::Policy;
+
+use crate::prices::Prices;
 
 /// What the guardrails need to know about a run in addition to its plan document and its policy. It comes from the
 /// records and the settings of the control plane, never from the proposer.
@@ -37,6 +41,8 @@ pub struct GuardContext {
     pub history_findings: Vec<Finding>,
     /// The digest of the providers' `exec` blocks in the last applied run.
     pub applied_exec_blocks: Option<Digest>,
+    /// The price file, if there is one.
+    pub prices: Option<Arc<Prices>>,
 }
 
 /// How the guardrails recognize the resources of a plangate installation.

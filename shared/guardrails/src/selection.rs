@@ -137,6 +137,7 @@ fn may_hide(found: Reason, missed: Reason, policy: &Policy) -> bool {
         Reason::SameObject => missed == Reason::AccessWidened || missed.is_harm(),
         // The resources that are left out are not compared, and one of them may have the same object.
         Reason::PartialPlan => missed == Reason::SameObject || may_hide(Reason::SameObject, missed, policy),
+        Reason::CostUnknown => missed == Reason::CostExceeded,
         Reason::CustomRuleError => missed == Reason::CustomRuleDenied,
         // The custom rules do not get such a projection.
         Reason::ProjectionOverBudget => missed == Reason::CustomRuleDenied && policy.own_rules.is_some(),

@@ -537,7 +537,7 @@ fn a_changed_table_changes_the_digest_of_the_rule_set() {
     let in_code = Guardrails::rules_in_code();
     assert_eq!(
         Digest::of(in_code.as_bytes()).to_string(),
-        "sha256:cbb6e2fb4f3c6fa342722d1c3c50fa410da7754e663177e76017b50214181e2e"
+        "sha256:704a5801d0544691f6de72e98268d0d7771ade73b10c6b0365b3c9aae2d127f2"
     );
 
     let rules = Guardrails::rule_set();

@@ -54,6 +54,7 @@ pub fn facts(run: &Run, overview: Option<&Overview>, judgement: &Judgement, wait
     facts.extend(partial(run));
     facts.extend(run.urgent().map(urgent));
     facts.extend(dangers(run, judgement));
+    facts.extend(judgement.cost.as_ref().and_then(|estimate| crate::cost::to_fact(&[("", estimate)])));
     facts.extend(apply_warnings::facts(run));
     facts.extend(configuration_notes::facts(run));
     facts.extend(run.guardrails.iter().flat_map(|outcome| Fact::from_rule_warnings(&outcome.rule_warnings)));

@@ -35,6 +35,8 @@ pub enum FactKind {
     Comparison,
     /// A line that says what changes. It comes before all other facts.
     Summary,
+    /// How the monthly cost changes. Its detail has the largest items.
+    Cost,
     /// The plan covers only a part of the configuration.
     Partial,
     /// Running instances are replaced.
@@ -150,6 +152,7 @@ impl Fact {
         let mut brief = self.clone();
         match self.kind {
             FactKind::Finding(_) => (brief.resources, brief.detail) = (self.place.clone(), self.open_detail.clone()),
+            FactKind::Cost => brief.detail.clear(),
             FactKind::Unreviewable if !self.place.is_empty() => {
                 (brief.text, brief.detail) = (self.place.clone(), String::new())
             }
@@ -185,6 +188,7 @@ impl Fact {
             self.kind,
             FactKind::Finding(_)
                 | FactKind::Summary
+                | FactKind::Cost
                 | FactKind::Unchecked
                 | FactKind::Forbidden
                 | FactKind::RuleWarning

@@ -26,7 +26,7 @@ use crate::judgement::Judgement;
 use crate::plan_summary::PlanSummary;
 use crate::run_summary::RunSummary;
 use crate::verdict_line::VerdictLine;
-use crate::{unchecked, what_changes};
+use crate::{cost, unchecked, what_changes};
 use input::GroupInput;
 pub use sections::{DiffSection, ValueRow, ValueTable};
 use workspace_names::WorkspaceNames;
@@ -87,6 +87,8 @@ impl GroupSummary {
         let mut facts = merged_summaries(runs, &names);
         facts.extend(to_facts(rows.into_iter().map(|merged| (merged.finding, workspaces(&merged.runs))).collect()));
         facts.extend(Judgement::omitted_facts(omitted));
+        let costs: Vec<_> = runs.iter().filter_map(|run| Some((run.workspace, run.judgement.cost.as_ref()?))).collect();
+        facts.extend(cost::to_fact(&costs));
         facts.extend(differences.facts);
         let unlisted = judgements().map(|one| one.more_unchecked).sum();
         facts.extend(unchecked::to_fact(judgements().map(|one| one.unchecked.as_slice()), unlisted));
@@ -185,8 +187,9 @@ fn merged_summaries(runs: &[GroupInput<'_>], names: &WorkspaceNames<'_>) -> Vec<
 
 fn merged_facts(runs: &[GroupInput<'_>], names: &WorkspaceNames<'_>) -> Vec<Fact> {
     let all = runs.iter().enumerate().flat_map(|(index, run)| run.facts.iter().map(move |fact| (index, fact)));
-    let all =
-        all.filter(|(_, fact)| !matches!(fact.kind, FactKind::Finding(_) | FactKind::Unchecked | FactKind::Summary));
+    let all = all.filter(|(_, fact)| {
+        !matches!(fact.kind, FactKind::Finding(_) | FactKind::Unchecked | FactKind::Summary | FactKind::Cost)
+    });
 
     let mut merged = Vec::new();
     for with_label in split(all.collect(), |(_, fact)| fact.label) {

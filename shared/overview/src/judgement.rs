@@ -19,6 +19,7 @@ use plangate_base::digest::Digest;
 use plangate_base::display::inert;
 use plangate_findings::{ChangeVerdicts, FindingRecord, SeverityCounts};
 use plangate_guardrails::completion::{Completion, MAX_EXPECTED_BYTES};
+use plangate_guardrails::cost::CostEstimate;
 use plangate_guardrails::index::WorkspaceIndex;
 use plangate_guardrails::subject_key;
 use plangate_plan::actions::Actions;
@@ -57,6 +58,9 @@ pub struct Judgement {
     /// Empty in one that release 0.7 has stored.
     #[serde(skip_serializing_if = "WhatChanges::is_empty")]
     pub what_changes: WhatChanges,
+    /// `None` without a price file.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub cost: Option<CostEstimate>,
     /// The counts.
     pub verdict: VerdictLine,
     /// The findings, and the deletions that the policy allows. The most severe comes first.

@@ -18,6 +18,7 @@
 mod apply_warnings;
 mod compare;
 mod configuration_notes;
+mod cost;
 mod counts;
 mod coverage;
 mod decision;

@@ -69,6 +69,7 @@ const fn is_about_the_plan(reason: Reason) -> bool {
                 | Reason::ProviderVersionUnlocked
                 | Reason::ChangeCountExceeded
                 | Reason::ProjectionOverBudget
+                | Reason::CostExceeded
                 | Reason::OutputChanged
                 | Reason::OutputRemoved
                 | Reason::DestroyRequested
@@ -107,6 +108,7 @@ fn is_reported(policy: &Policy, rule: Selector<'_>, reason: Reason) -> bool {
         Reason::ChangeCountExceeded => {
             [max.total, max.create, max.update, max.delete, max.replace].iter().any(Option::is_some)
         }
+        Reason::CostExceeded | Reason::CostUnknown => policy.max_monthly_increase.is_some(),
         Reason::TypeNotAllowed => policy.allowed_types.is_some(),
         Reason::ProviderNotAllowed => policy.allowed_providers.is_some(),
         Reason::OutputChanged => policy.deny_output_changes,

@@ -187,6 +187,11 @@ pub struct Policy {
     /// approval. An omitted field sets no limit, so `{}` sets none at all. See docs/guides/policies.md#write-a-policy.
     #[serde(default = "default_max_changes")]
     pub max_changes: MaxChanges,
+    /// The most US dollars by which a plan can raise the fixed monthly cost without a finding. With it, a missing price file
+    /// and a new or resized resource that is not priced are findings too. Default: no limit. See
+    /// docs/guides/policies.md#limit-the-cost.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub max_monthly_increase: Option<u32>,
     /// The maximum size of the redacted plan, in bytes of canonical JSON. A larger plan raises a finding that requires
     /// manual approval (`R27`).
     #[serde(default = "default_projection_budget")]
@@ -297,6 +302,7 @@ impl Default for Policy {
             allow_release_replacements: false,
             count_tag_updates_once: false,
             max_changes: default_max_changes(),
+            max_monthly_increase: None,
             projection_budget_bytes: DEFAULT_BUDGET,
             allowed_types: None,
             allowed_providers: None,

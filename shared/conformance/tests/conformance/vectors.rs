@@ -47,6 +47,8 @@ fn every_reason_has_a_case_that_gives_it() {
         !reason.is_broken_condition()
             && !matches!(reason, Reason::Rollback | Reason::StoppedChange | Reason::MadeCurrent | Reason::OutputRemoved)
             && !matches!(reason, Reason::EngineChanged | Reason::StateMayExist | Reason::RefreshSkipped)
+            // A case has no price file.
+            && **reason != Reason::CostExceeded
     }) {
         let gives = |case: &serde_json::Value| {
             case["expected"]["findings"]

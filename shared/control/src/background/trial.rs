@@ -54,6 +54,7 @@ pub async fn try_policy(
         account: Some(record.own_account().to_owned()),
         workspace_account: record.account().map(str::to_owned),
         format: Some(context.format),
+        prices: crate::prices::load(context).await?,
         ..guard_context(pinned)
     };
     let format = if projected.format_1.is_some() { FORMAT } else { 1 };

@@ -6,7 +6,7 @@ use plangate_base::record_format::Feature;
 use plangate_findings::{ChangeVerdicts, FindingRecord, GuardrailRecord, SeverityCounts};
 use plangate_guardrails::completion::{Completion, EvaluatedPlan};
 use plangate_guardrails::index::IndexSupplement;
-use plangate_guardrails::{GuardContext, HiddenValues, Outcome};
+use plangate_guardrails::{GuardContext, HiddenValues, Outcome, cost};
 use plangate_overview::{Judged, Judgement};
 use plangate_plan::document::PlanDocument;
 use plangate_policy::Policy;
@@ -131,6 +131,7 @@ impl JudgedPlan<'_, '_> {
         let (mut judgement, verdicts) = Judgement::new(view, &records, judged, rules);
         judgement
             .locate(view, |address, path| self.document.setup()?.source_lines.locate_argument(address, path).cloned());
+        judgement.cost = context.prices.as_ref().map(|prices| cost::estimate(document, projection, &withhold, prices));
         (judgement, verdicts)
     }
 }

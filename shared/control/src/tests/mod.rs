@@ -10,6 +10,7 @@ mod bundles;
 mod busy;
 mod capacity;
 mod configuration;
+mod costs;
 mod crashes;
 mod current_configuration;
 mod forbid;

@@ -15,27 +15,27 @@ use crate::access::IamPolicy;
 
 /// Where terms are read.
 #[derive(Clone, Copy)]
-pub(super) struct Scope<'s, 'w, 'm, 'd> {
-    pub(super) workspace: &'w Workspace<'m, 'd>,
-    pub(super) side: Side,
-    pub(super) resource: &'s Json,
+pub(crate) struct Scope<'s, 'w, 'm, 'd> {
+    pub(crate) workspace: &'w Workspace<'m, 'd>,
+    pub(crate) side: Side,
+    pub(crate) resource: &'s Json,
     /// The resource itself, unless its blocks are judged.
-    pub(super) block: &'s Json,
+    pub(crate) block: &'s Json,
     /// What `changed` compares with.
-    pub(super) former: Option<&'s Scope<'s, 'w, 'm, 'd>>,
+    pub(crate) former: Option<&'s Scope<'s, 'w, 'm, 'd>>,
     /// Collects the other resources that terms read.
-    pub(super) visited: &'s RefCell<Vec<&'w Object<'m, 'd>>>,
+    pub(crate) visited: &'s RefCell<Vec<&'w Object<'m, 'd>>>,
 }
 
 /// For each clause, the values that make it hold.
-pub(super) type Evidence = BTreeSet<(usize, String)>;
+pub(crate) type Evidence = BTreeSet<(usize, String)>;
 
 impl Scope<'_, '_, '_, '_> {
-    pub(super) fn holds(&self, clauses: &Clauses) -> Option<bool> {
+    pub(crate) fn holds(&self, clauses: &Clauses) -> Option<bool> {
         all(clauses.0.iter().map(|(term, test)| self.judge(term, &self.term(term), test)))
     }
 
-    pub(super) fn evidence(&self, clauses: &Clauses) -> Evidence {
+    pub(crate) fn evidence(&self, clauses: &Clauses) -> Evidence {
         let mut evidence = Evidence::new();
         for (position, (term, test)) in clauses.0.iter().enumerate() {
             // If the former policy seems to lock the key too, somebody can change it in a way that is not known here.
@@ -49,7 +49,7 @@ impl Scope<'_, '_, '_, '_> {
         evidence
     }
 
-    pub(super) fn values(&self, path: &ValuePath) -> Vec<Json> {
+    pub(crate) fn values(&self, path: &ValuePath) -> Vec<Json> {
         let start = values_at(self.start(path), &path.names);
         path.hops.iter().fold(start, |values, (kind, names)| {
             let follow = |value: &Json| {
@@ -99,7 +99,7 @@ impl Scope<'_, '_, '_, '_> {
     }
 
     /// Judges all `values` of a `term`.
-    fn judge(&self, term: &Term, values: &[Json], test: &Test) -> Option<bool> {
+    pub(crate) fn judge(&self, term: &Term, values: &[Json], test: &Test) -> Option<bool> {
         let any_value = |test| any(values.iter().map(|value| self.passes(value, test)));
         match test {
             Test::Unset => any_value(&Test::Set).map(|is_set| !is_set),
@@ -216,7 +216,7 @@ fn from_number(number: f64) -> Json {
     number.to_string().parse().map_or_else(|_| unknown(), Json::Number)
 }
 
-pub(super) fn any(answers: impl Iterator<Item = Option<bool>>) -> Option<bool> {
+pub(crate) fn any(answers: impl Iterator<Item = Option<bool>>) -> Option<bool> {
     let mut result = Some(false);
     for answer in answers {
         match answer {

@@ -4,7 +4,7 @@ use plangate_plan::document::HOLE_BRACKETS;
 use plangate_plan::value::Value;
 use serde_json::Value as Json;
 
-pub(super) fn to_json(value: &Value<'_>) -> Json {
+pub(crate) fn to_json(value: &Value<'_>) -> Json {
     match value {
         Value::Null => Json::Null,
         Value::Bool(flag) => Json::Bool(*flag),
@@ -15,20 +15,20 @@ pub(super) fn to_json(value: &Value<'_>) -> Json {
     }
 }
 
-pub(super) fn unknown() -> Json {
+pub(crate) fn unknown() -> Json {
     Json::from("\0")
 }
 
-pub(super) fn is_unseen(value: &Json) -> bool {
+pub(crate) fn is_unseen(value: &Json) -> bool {
     value.as_str().is_some_and(|text| text.starts_with('\0'))
 }
 
-pub(super) fn has_hidden(value: &Json) -> bool {
+pub(crate) fn has_hidden(value: &Json) -> bool {
     has_text(value, &|text| text.starts_with("\0="))
 }
 
 /// Whether a part is unknown or redacted, or has a hole.
-pub(super) fn has_gap(value: &Json) -> bool {
+pub(crate) fn has_gap(value: &Json) -> bool {
     has_text(value, &|text| text.starts_with('\0') || text.contains(HOLE_BRACKETS))
 }
 
@@ -42,23 +42,23 @@ fn has_text(value: &Json, is_wanted: &dyn Fn(&str) -> bool) -> bool {
 }
 
 /// The text of a value that is neither unknown nor redacted. Null is empty.
-pub(super) fn visible(value: &Json) -> Option<&str> {
+pub(crate) fn visible(value: &Json) -> Option<&str> {
     if value.is_null() { Some("") } else { value.as_str().filter(|_| !is_unseen(value)) }
 }
 
 /// The values below `names`. Null and an empty text are left out.
-pub(super) fn values_at(value: &Json, names: &[String]) -> Vec<Json> {
+pub(crate) fn values_at(value: &Json, names: &[String]) -> Vec<Json> {
     let mut found = Vec::new();
     collect(value, names, &mut found);
     found
 }
 
 /// Like [`values_at`], but a JSON text at the end of the path gives its elements.
-pub(super) fn blocks_at(value: &Json, names: &[String]) -> Vec<Json> {
+pub(crate) fn blocks_at(value: &Json, names: &[String]) -> Vec<Json> {
     values_at(value, names).into_iter().flat_map(entered).collect()
 }
 
-pub(super) fn entered(value: Json) -> Vec<Json> {
+pub(crate) fn entered(value: Json) -> Vec<Json> {
     document(&value).map_or_else(|| vec![value], |document| values_at(&document, &[]))
 }
 
@@ -87,7 +87,7 @@ fn document(value: &Json) -> Option<Json> {
 }
 
 /// The name by which a block is paired with its former self.
-pub(super) fn key_of(block: &Json) -> Option<String> {
+pub(crate) fn key_of(block: &Json) -> Option<String> {
     // The others are those of a firewall's rules in JSON, and of the classic firewall.
     let keys = plangate_catalog::block_keys().iter().map(String::as_str).chain(["Name", "rule_id"]);
     let key = keys.filter_map(|key| block.get(key)).find(|key| !key.is_null() && *key != "")?;
@@ -95,7 +95,7 @@ pub(super) fn key_of(block: &Json) -> Option<String> {
 }
 
 /// A text, a number or a flag as it is written.
-pub(super) fn word(value: &Json) -> Option<String> {
+pub(crate) fn word(value: &Json) -> Option<String> {
     match value {
         Json::String(text) => Some(text.clone()),
         Json::Bool(_) | Json::Number(_) => Some(value.to_string()),
@@ -103,6 +103,6 @@ pub(super) fn word(value: &Json) -> Option<String> {
     }
 }
 
-pub(super) fn number(value: &Json) -> Option<f64> {
+pub(crate) fn number(value: &Json) -> Option<f64> {
     value.as_f64().or_else(|| value.as_str()?.parse().ok())
 }

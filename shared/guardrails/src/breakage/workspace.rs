@@ -9,6 +9,7 @@ use std::rc::Rc;
 use plangate_plan::actions::Actions;
 use plangate_plan::address::is_managed;
 use plangate_plan::document::{HOLE_BRACKETS, PlanDocument, Prediction, Reference, Referred, Row, Secrecy};
+use plangate_plan::path;
 use plangate_plan::references::{Block, Unproven};
 use plangate_plan::value::Value;
 use plangate_projection::{Attribute, Excerpts, Projection};
@@ -23,12 +24,21 @@ use crate::withheld::{has_unknown_withheld, reads_withheld};
 pub(super) use identifiers::fill;
 
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
-pub(super) enum Side {
+pub(crate) enum Side {
     Before,
     After,
 }
 
-pub(super) struct Workspace<'m, 'd> {
+impl Side {
+    pub(crate) const fn other(self) -> Self {
+        match self {
+            Self::Before => Self::After,
+            Self::After => Self::Before,
+        }
+    }
+}
+
+pub(crate) struct Workspace<'m, 'd> {
     document: &'m PlanDocument<'d>,
     projection: &'m Projection,
     excerpts: &'m Excerpts<'m, 'd>,
@@ -38,18 +48,19 @@ pub(super) struct Workspace<'m, 'd> {
     /// Those without any secret, by their addresses.
     predictions: OnceCell<HashMap<&'m str, Vec<&'m Prediction>>>,
     identifiers: RefCell<HashMap<(&'m str, Side), Rc<Identifiers>>>,
+    has_defaults: bool,
 }
 
-pub(super) struct Object<'m, 'd> {
+pub(crate) struct Object<'m, 'd> {
     /// The type, or the one that it is an alias of.
-    pub(super) kind: &'m str,
-    pub(super) row: &'m Row<'d>,
+    pub(crate) kind: &'m str,
+    pub(crate) row: &'m Row<'d>,
     values: OnceCell<Box<[Rc<Json>; 2]>>,
 }
 
 /// What a text names.
 #[derive(Clone, Copy)]
-pub(super) enum Named<'w, 'm, 'd> {
+pub(crate) enum Named<'w, 'm, 'd> {
     Managed(&'w Object<'m, 'd>),
     Outside,
     /// It is unknown or redacted, or fits several.
@@ -57,28 +68,28 @@ pub(super) enum Named<'w, 'm, 'd> {
 }
 
 impl<'w, 'm, 'd> Named<'w, 'm, 'd> {
-    pub(super) const fn managed(self) -> Option<&'w Object<'m, 'd>> {
+    pub(crate) const fn managed(self) -> Option<&'w Object<'m, 'd>> {
         if let Self::Managed(object) = self { Some(object) } else { None }
     }
 }
 
 impl<'m> Object<'m, '_> {
-    pub(super) fn address(&self) -> &'m str {
+    pub(crate) fn address(&self) -> &'m str {
         &self.row.address
     }
 
     /// A forgotten object stays as it is.
-    pub(super) fn is_changed(&self) -> bool {
+    pub(crate) fn is_changed(&self) -> bool {
         !self.row.actions.is_no_op() && self.row.actions != Actions::Forget
     }
 
-    pub(super) fn exists(&self, side: Side) -> bool {
+    pub(crate) fn exists(&self, side: Side) -> bool {
         self.row.actions != if side == Side::Before { Actions::Create } else { Actions::Delete }
     }
 }
 
 impl<'m, 'd> Workspace<'m, 'd> {
-    pub(super) fn new(
+    pub(crate) fn new(
         document: &'m PlanDocument<'d>,
         projection: &'m Projection,
         excerpts: &'m Excerpts<'m, 'd>,
@@ -99,32 +110,38 @@ impl<'m, 'd> Workspace<'m, 'd> {
             by_kind,
             predictions,
             identifiers,
+            has_defaults: false,
         }
     }
 
+    /// Makes every argument null that the configuration leaves to the provider, so that a reader can put in AWS's default.
+    pub(crate) fn with_defaults(self) -> Self {
+        Self { has_defaults: true, ..self }
+    }
+
     /// Iterates over the types, each with its resources.
-    pub(super) fn kinds(&self) -> impl Iterator<Item = (&'m str, &[Object<'m, 'd>])> {
+    pub(crate) fn kinds(&self) -> impl Iterator<Item = (&'m str, &[Object<'m, 'd>])> {
         self.by_kind.iter().map(|(kind, objects)| (*kind, objects.as_slice()))
     }
 
-    pub(super) fn all(&self, kind: &str) -> &[Object<'m, 'd>] {
+    pub(crate) fn all(&self, kind: &str) -> &[Object<'m, 'd>] {
         self.by_kind.get(kind).map_or(&[], Vec::as_slice)
     }
 
-    pub(super) fn existing(&self, kind: &str, side: Side) -> impl Iterator<Item = &Object<'m, 'd>> + use<'_, 'm, 'd> {
+    pub(crate) fn existing(&self, kind: &str, side: Side) -> impl Iterator<Item = &Object<'m, 'd>> + use<'_, 'm, 'd> {
         self.all(kind).iter().filter(move |object| object.exists(side))
     }
 
-    pub(super) fn displayed(&self, object: &Object<'_, '_>) -> String {
+    pub(crate) fn displayed(&self, object: &Object<'_, '_>) -> String {
         self.projection.addresses().displayed(object.address()).to_owned()
     }
 
-    pub(super) fn configuration_of(&self, object: &Object<'_, '_>) -> Option<Block<'m, 'd>> {
+    pub(crate) fn configuration_of(&self, object: &Object<'_, '_>) -> Option<Block<'m, 'd>> {
         self.unproven.block_of(object.row)
     }
 
     /// The values of a resource without its tags, which are kept for the next question.
-    pub(super) fn values<'o>(&self, object: &'o Object<'m, 'd>, side: Side) -> &'o Json {
+    pub(crate) fn values<'o>(&self, object: &'o Object<'m, 'd>, side: Side) -> &'o Json {
         let [before, after] = &**object.values.get_or_init(|| {
             let [before, after] = self.read(object, |name| !matches!(name, "tags" | "tags_all")).map(Rc::new);
             let after = if after == before { Rc::clone(&before) } else { after };
@@ -134,16 +151,19 @@ impl<'m, 'd> Workspace<'m, 'd> {
     }
 
     /// Some attributes of both sides. An unknown value has its prediction, or is a hole with the address that it comes from.
-    pub(super) fn read(&self, object: &Object<'m, 'd>, is_wanted: impl Fn(&str) -> bool) -> [Json; 2] {
+    pub(crate) fn read(&self, object: &Object<'m, 'd>, is_wanted: impl Fn(&str) -> bool) -> [Json; 2] {
         let row = object.row;
         let excerpt = self.excerpts.row(row, &is_wanted);
         let unproven = LazyCell::new(|| self.unproven.of_row(row));
         let resolve = |attribute: &Attribute<Value<'d>>| {
-            let referred = match self.document.sole_references() {
-                Some(proven) => proven.0.get(object.address()).and_then(|all| all.get(&attribute.path)),
-                None => unproven.get(&attribute.path),
+            let references = match self.document.sole_references() {
+                Some(proven) => proven.0.get(object.address()),
+                None => Some(&*unproven),
             };
-            referred.and_then(as_holes).or_else(|| self.is_left_out(object, &attribute.path).then_some(Value::Null))
+            let path = &attribute.path;
+            let referred = references.and_then(|all| all.get(path)).and_then(as_holes);
+            let template = || references.filter(|_| self.has_defaults).and_then(|all| template_block(path, all));
+            referred.or_else(template).or_else(|| self.is_left_out(object, path).then_some(Value::Null))
         };
 
         let [before, mut after] = sides::of_projection_with(&excerpt, resolve).map(|side| to_json(&side));
@@ -160,7 +180,8 @@ impl<'m, 'd> Workspace<'m, 'd> {
     fn is_left_out(&self, object: &Object<'_, '_>, path: &str) -> bool {
         let is_listed =
             plangate_catalog::find(object.kind).is_some_and(|entry| entry.unset.iter().any(|name| name == path));
-        is_listed && object.row.actions.creates() && self.unproven.is_unset(object.row, path)
+        let is_wanted = is_listed || (self.has_defaults && !identifiers::is_result(path));
+        is_wanted && object.row.actions.creates() && self.unproven.is_unset(object.row, path)
     }
 
     fn predictions(&self, object: &Object<'_, '_>) -> &[&'m Prediction] {
@@ -183,22 +204,28 @@ impl<'m, 'd> Workspace<'m, 'd> {
     }
 
     /// Finds the resource of a type by its ARN, id, URL or name, or by a hole that stands for it.
-    pub(super) fn find(&self, kind: &str, value: &Json, side: Side) -> Named<'_, 'm, 'd> {
+    pub(crate) fn find(&self, kind: &str, value: &Json, side: Side) -> Named<'_, 'm, 'd> {
         let Some(text) = value.as_str().filter(|text| !text.starts_with('\0')) else { return Named::Unclear };
-        let Some((kind, objects)) = self.by_kind.get_key_value(kind) else { return Named::Outside };
-
-        let known = self.identifiers.borrow().get(&(*kind, side)).cloned();
-        let identifiers = known.unwrap_or_else(|| Rc::new(Identifiers::new(self, objects, side)));
-        self.identifiers.borrow_mut().insert((*kind, side), Rc::clone(&identifiers));
-        match identifiers.find(text, &self.document.predictions().holes) {
+        match self.find_all(kind, text, side)[..] {
             [] => Named::Outside,
-            [only] => objects.get(*only).map_or(Named::Unclear, Named::Managed),
+            [only] => Named::Managed(only),
             _ => Named::Unclear,
         }
     }
 
+    /// All resources of a type that `text` can name.
+    pub(crate) fn find_all(&self, kind: &str, text: &str, side: Side) -> Vec<&Object<'m, 'd>> {
+        let Some((kind, objects)) = self.by_kind.get_key_value(kind) else { return Vec::new() };
+
+        let known = self.identifiers.borrow().get(&(*kind, side)).cloned();
+        let identifiers = known.unwrap_or_else(|| Rc::new(Identifiers::new(self, objects, side)));
+        self.identifiers.borrow_mut().insert((*kind, side), Rc::clone(&identifiers));
+        let positions = identifiers.find(text, &self.document.predictions().holes);
+        positions.iter().filter_map(|position| objects.get(*position)).collect()
+    }
+
     /// The ARN, or another result of a resource. That of a new one has holes.
-    pub(super) fn expected(&self, object: &Object<'m, 'd>, attribute: &str, side: Side) -> String {
+    pub(crate) fn expected(&self, object: &Object<'m, 'd>, attribute: &str, side: Side) -> String {
         identifiers::expected(object, self.values(object, side), attribute)
     }
 }
@@ -211,4 +238,18 @@ fn as_holes<'d>(referred: &Referred) -> Option<Value<'d>> {
         Referred::List(all) if !all.is_empty() => Some(Value::Array(all.iter().map(hole).collect())),
         _ => None,
     }
+}
+
+/// A block in which the id and the version of a launch template are both unknown is one unknown value. This restores its references.
+fn template_block<'d>(block: &str, references: &BTreeMap<String, Referred>) -> Option<Value<'d>> {
+    if !block.rsplit('.').next()?.starts_with("launch_template") {
+        return None;
+    }
+    let fields = references.iter().filter_map(|(path, referred)| {
+        let name = path.strip_prefix(block)?.trim_start_matches("[0]").strip_prefix('.')?;
+        Some((name, as_holes(referred)?))
+    });
+    let fields: Vec<_> = fields.collect();
+    let has_template = fields.iter().any(|(name, _)| name.ends_with("id") || name.ends_with("name"));
+    if has_template { path::join(fields.into_iter()) } else { None }
 }

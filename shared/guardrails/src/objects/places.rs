@@ -10,7 +10,7 @@ use plangate_secrets::SecretSearch;
 use crate::providers::targets_without;
 
 /// An account or a region.
-pub(super) enum Place<'p> {
+pub(crate) enum Place<'p> {
     /// Its id or name.
     Known(&'p str),
     /// A text that is equal for the same place within this plan only.
@@ -18,7 +18,7 @@ pub(super) enum Place<'p> {
 }
 
 /// Where the providers of a plan act.
-pub(super) struct Places<'m> {
+pub(crate) struct Places<'m> {
     targets: Vec<ProviderTarget>,
     of_blocks: &'m BTreeMap<String, String>,
     /// For each type, the address of the first resource that the plan creates or imports.
@@ -28,7 +28,7 @@ pub(super) struct Places<'m> {
 
 impl<'m> Places<'m> {
     /// `account` is that of the workspace's own roles.
-    pub(super) fn of(document: &'m PlanDocument<'_>, secrets: &SecretSearch, account: Option<&'m str>) -> Self {
+    pub(crate) fn of(document: &'m PlanDocument<'_>, secrets: &SecretSearch, account: Option<&'m str>) -> Self {
         let new = document.planned().rows.iter().rev().filter(|row| row.actions.creates() || row.is_imported());
         Self {
             targets: targets_without(secrets, document, account),
@@ -39,7 +39,7 @@ impl<'m> Places<'m> {
     }
 
     /// The account of the resource at `address`, which has this `arn` if it exists.
-    pub(super) fn account<'p>(&'p self, address: &str, arn: Option<&'p str>) -> Option<Place<'p>> {
+    pub(crate) fn account<'p>(&'p self, address: &str, arn: Option<&'p str>) -> Option<Place<'p>> {
         if let (Some(account), []) = (self.account, self.targets.as_slice()) {
             return Some(Place::Known(account));
         }
@@ -47,7 +47,7 @@ impl<'m> Places<'m> {
     }
 
     /// The region of its provider.
-    pub(super) fn region<'p>(&'p self, address: &str, arn: Option<&'p str>) -> Option<Place<'p>> {
+    pub(crate) fn region<'p>(&'p self, address: &str, arn: Option<&'p str>) -> Option<Place<'p>> {
         let region = arn.and_then(|arn| arn.split(':').nth(3)).filter(|region| !region.is_empty());
         self.place(address, |target| &target.region, region)
     }

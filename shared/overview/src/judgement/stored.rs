@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use plangate_base::digest::Digest;
 use plangate_base::display::{inert, truncate};
 use plangate_findings::FindingRecord;
+use plangate_guardrails::cost::CostEstimate;
 use serde::{Deserialize, Deserializer, Serialize};
 use serde_json::Value;
 
@@ -41,6 +42,7 @@ impl Judgement {
         self.resources = resources.into_iter().collect();
 
         self.more_unchecked += cut(&mut self.unchecked, MAX_LIST_BYTES);
+        self.cost.iter_mut().for_each(keep_largest_costs);
         self.warnings.texts_mut().for_each(|text| *text = truncate(text, MAX_TEXT_CHARS));
         self
     }
@@ -72,6 +74,14 @@ impl Judgement {
         fields.filter(|(name, _)| *name != "records" && *name != "expected").for_each(|(_, field)| escape(field));
         Ok(serde_json::from_value(json).ok().map(|judgement: Self| Box::new(judgement.with_listed_texts())))
     }
+}
+
+/// The totals stay.
+fn keep_largest_costs(estimate: &mut CostEstimate) {
+    let (mut gaps, mut priced): (Vec<_>, Vec<_>) = estimate.items.drain(..).partition(|item| item.not_priced.is_some());
+    cut(&mut gaps, MAX_INNER_LIST_BYTES);
+    cut(&mut priced, MAX_INNER_LIST_BYTES);
+    estimate.items = [gaps, priced].concat();
 }
 
 fn escape(json: &mut Value) {

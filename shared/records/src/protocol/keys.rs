@@ -14,6 +14,9 @@ pub const HIDDEN_PLACES_KEY: &str = "state/plangate-hidden.json";
 /// In the sealed bucket: the lock file of the last apply. Only the apply role writes below `state/`.
 pub const APPLIED_LOCK_KEY: &str = "state/plangate-applied.lock.hcl";
 
+/// The price file. Only whoever installs plangate writes it, and its older versions stay.
+pub const PRICES_KEY: &str = "prices/current.json";
+
 /// What the keys of bundles begin with.
 pub const BUNDLES: &str = "bundles/";
 

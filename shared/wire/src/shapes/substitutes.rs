@@ -56,6 +56,8 @@ const RELATIVES: &[(&str, &str)] = &[
     ("firewall-weakened", "protected-resource-changed"),
     ("made-public", "protected-resource-changed"),
     ("setting-invalid", "protected-resource-changed"),
+    ("cost-exceeded", "change-count-exceeded"),
+    ("cost-unknown", "change-count-exceeded"),
     ("rollback", "drift-present"),
     ("made-current", "drift-present"),
     ("partial-plan", "plan-incomplete"),

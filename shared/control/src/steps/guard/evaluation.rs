@@ -29,6 +29,7 @@ use crate::context::StepContext;
 use crate::documents::pinned_policy;
 use crate::error::Error;
 use crate::ports::store::Store;
+use crate::prices;
 use crate::steps::project::{StoredDocument, guard_context, read_document, redactions};
 use crate::steps::stored_summary::{JudgedPlan, StoredSummary};
 use crate::workspaces::apply_history::ApplyHistory;
@@ -154,10 +155,14 @@ pub(super) async fn evaluate(
         workspace_account: run.account().map(str::to_owned),
         format: Some(context.format),
         applied_exec_blocks: applied.as_ref().and_then(|run| run.configuration_notes.exec_blocks),
+        prices: prices::load(context).await?,
         ..guard_context(pinned)
     };
     let outcome = Guardrails::evaluate_with(engine, parsed.as_ref(), projection.as_ref(), &policy, &judged);
-    let record = outcome.record(pinned.policy, policy.own_rules.as_ref().map(CustomRules::digest));
+    let mut record = outcome.record(pinned.policy, policy.own_rules.as_ref().map(CustomRules::digest));
+    if context.format.allows(Feature::Prices) {
+        record.prices = judged.prices.as_ref().map(|prices| prices.digest);
+    }
     let plan = parsed.as_ref().ok().zip(projection.as_ref());
     let plan = plan.map(|(document, projection)| JudgedPlan {
         document,

@@ -14,6 +14,11 @@ const RESULTS: [&str; 5] = ["arn", "id", "repository_url", "stream_arn", "url"];
 /// A secret's ARN can be followed by a key, a stage and a version.
 const MAX_SUFFIXES: usize = 3;
 
+/// Whether a path ends in an attribute that identifies an object, and so has no default.
+pub(super) fn is_result(path: &str) -> bool {
+    path.rsplit('.').next().is_some_and(|name| RESULTS.contains(&name))
+}
+
 /// Positions among the resources of the type.
 #[derive(Default)]
 pub(super) struct Identifiers {

@@ -44,6 +44,7 @@ pub(super) fn weaker_policy(before: &Policy, after: &Policy) -> Vec<&'static str
         allow_release_replacements,
         count_tag_updates_once,
         max_changes,
+        max_monthly_increase,
         projection_budget_bytes,
         allowed_types,
         allowed_providers,
@@ -71,6 +72,10 @@ pub(super) fn weaker_policy(before: &Policy, after: &Policy) -> Vec<&'static str
         ("allow_release_replacements", *allow_release_replacements || !after.allow_release_replacements),
         ("count_tag_updates_once", *count_tag_updates_once || !after.count_tag_updates_once),
         ("max_changes", keeps_limits(max_changes, &after.max_changes)),
+        (
+            "max_monthly_increase",
+            max_monthly_increase.is_none_or(|old| after.max_monthly_increase.is_some_and(|new| new <= old)),
+        ),
         ("projection_budget_bytes", after.projection_budget_bytes <= *projection_budget_bytes),
         ("allowed_types", allows_no_more(allowed_types.as_deref(), after.allowed_types.as_deref())),
         ("allowed_providers", allows_no_more(allowed_providers.as_deref(), after.allowed_providers.as_deref())),
