@@ -16,6 +16,7 @@ mod other_tools;
 pub(crate) mod people;
 pub(crate) mod plan;
 pub(crate) mod policies;
+pub(crate) mod prices;
 pub(crate) mod propose;
 pub(crate) mod reassemble;
 pub(crate) mod recovery;
@@ -42,6 +43,7 @@ use self::follow::Watch;
 use self::offline::{BundleFolder, Conformance, Guard, Project};
 use self::people::PeopleCommand;
 use self::policies::PolicyCommand;
+use self::prices::PricesArguments;
 use self::propose::Propose;
 use self::reassemble::Reassemble;
 use self::recovery::{DriftCommand, Rollback};
@@ -226,6 +228,8 @@ pub(crate) enum Command {
     /// Show the findings and redacted diff of a local plan, offline
     #[command(after_help = plangate_review::HELP)]
     Review(ReviewArguments),
+    /// Download AWS's list prices into a file, for the cost estimate of `review --prices`
+    Prices(PricesArguments),
     /// Print the changes in a plan JSON file, with secrets redacted
     Project(Project),
     /// Check a plan JSON file against a policy, and show whether the plan passes or requires manual approval

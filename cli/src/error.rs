@@ -265,9 +265,13 @@ impl CliError {
 
     /// The error for a failed request to a store.
     pub(crate) fn store<E: ProvideErrorMetadata>(place: &str, error: &SdkError<E>) -> Self {
+        Self::store_with(place, error, "check the name, the region, and that you are using the auditor role")
+    }
+
+    /// Like [`Self::store`], with the `advice` for an error whose cause has none.
+    pub(crate) fn store_with<E: ProvideErrorMetadata>(place: &str, error: &SdkError<E>, advice: &'static str) -> Self {
         let call = failed_call(error);
-        let advice = call.as_ref().and_then(OutsideCall::advice);
-        let advice = advice.unwrap_or("check the name, the region, and that you are using the auditor role");
+        let advice = call.as_ref().and_then(OutsideCall::advice).unwrap_or(advice);
         let detail = match (call, error) {
             (Some(call), _) => call.to_string(),
             (None, SdkError::TimeoutError(_)) => "the request timed out".to_owned(),

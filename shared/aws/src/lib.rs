@@ -5,6 +5,7 @@ mod endpoint;
 mod iam;
 mod kms;
 mod parameters;
+mod pricing;
 mod service;
 mod xml;
 
@@ -13,4 +14,5 @@ pub use endpoint::ServiceEndpoint;
 pub use iam::Iam;
 pub use kms::{KMS, key_arn, sign};
 pub use parameters::{PARAMETERS_AT_ONCE, get_parameters};
+pub use pricing::PriceList;
 pub use service::{CallError, Names, Post, Service};
