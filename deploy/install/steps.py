@@ -6,7 +6,7 @@ import sys
 import time
 from typing import Any
 
-from .. import DeployError, calls, changes, citations, control_planes, dist, gate, image, migrated_states, onboard, record_format, workspace_fields
+from .. import DeployError, calls, changes, citations, control_planes, dist, gate, image, migrated_states, onboard, prices, record_format, workspace_fields
 from ..account import Account, agreed, say
 from ..container import engines
 from ..journal import Journal
@@ -236,6 +236,8 @@ def install(account: Account, settings: Settings, options: Options) -> dict[str,
     renames.remember(one.settings, one.journal)
     stack = one.stack()
     environment.write(account.region, stack)
+    calls.begin("prices")
+    _store_prices(one, stack)
     calls.begin("people")
     _write_people(one, stack)
     github_trial.try_github(one)
@@ -255,6 +257,14 @@ def install(account: Account, settings: Settings, options: Options) -> dict[str,
     _answer_for_bots(one, options)
     _settle_states(one, options)
     return _conclude(one, is_new)
+
+
+def _store_prices(one: Installation, stack: dict[str, str]) -> None:
+    """Nothing else depends on them, so a failure does not stop the installation."""
+    regions = prices.regions_of(one.account, one.settings)
+    if why := prices.refresh(one.account, stack["ExchangeBucket"], one.program or dist.PROGRAM, regions):
+        say(f"note: no new prices were stored, so cost estimates are missing or old: {why}")
+        calls.steps[-1].shortfall = (NOT_TRIED, "No prices were stored. Only cost estimates need them.")
 
 
 def _write_people(one: Installation, stack: dict[str, str]) -> None:

@@ -3,7 +3,7 @@
 import dataclasses
 from collections.abc import Callable
 
-from .checks import audit, denials, functions, gateway, monitoring, providers, runs, stacks, tasks
+from .checks import audit, denials, functions, gateway, monitoring, price_keys, providers, runs, stacks, tasks
 from .trial import Trial
 
 ORGANIZATION = "Look for a permissions boundary or a service control policy that denies an AWS action which this check needs"
@@ -96,6 +96,8 @@ TABLE = (
     Assumption("metrics", "Log lines become CloudWatch metrics", monitoring.metrics, needs=("schedules",), only_aws="metrics"),
     Assumption("dashboard", "The dashboard is valid", monitoring.dashboard, only_aws="dashboards"),
     Assumption("traces", "X-Ray receives traces", monitoring.traces, "With Transaction Search, look in CloudWatch instead", only_aws="X-Ray"),
+    Assumption("prices", "Each price key finds one price in AWS's price list", price_keys.find_prices,
+               "Reviews count what needs these keys as not priced. Unless the region lacks that service, report them as a bug", 1),
     Assumption("transaction-keys", "DynamoDB checks each item of a transaction by its own key", functions.transaction_keys,
                f"Set TransactionKeys to TABLE ({REFUSALS})", after=("run", "automatic-approval")),
     Assumption("index-keys", "DynamoDB checks a query of an index by the key of the index", functions.index_keys,
