@@ -186,6 +186,11 @@ test-access-analyzer: prerequisites ## compare the access rules with AWS's sampl
 	@test -d "$(POLICY_SAMPLES)" || { echo "error: POLICY_SAMPLES must name a clone of AWS's samples: see docs/guides/findings.md" >&2; exit 2; }
 	@POLICY_SAMPLES="$(abspath $(POLICY_SAMPLES))" cargo test --locked --workspace --test guardrails -- --ignored access_analyzer_finds_new_access
 
+.PHONY: test-prices
+test-prices: setup command-line ## compare the cost estimates with Infracost's; PRICES is the directory with that data (docs/develop/testing.md)
+	@test -d "$(PRICES)" || { echo "error: PRICES must name a directory: see docs/develop/testing.md#cost-estimates" >&2; exit 2; }
+	@$(PYTHON) -m tests.prices "$(PRICES)" "$${CARGO_TARGET_DIR:-target}/debug/plangate"
+
 .PHONY: test-catalog
 test-catalog: real-tools ## check the catalog of resource types against its notation and the providers' schemas, which it installs, and run its cases
 	@cargo test --locked --package plangate-catalog

@@ -1,0 +1,1 @@
+"""The comparison of cost estimates with Infracost."""
