@@ -24,3 +24,14 @@ def test_old_documents_are_valid_under_todays_schemas(examples):
 def test_todays_readers_open_old_documents(examples):
     questions = [(name, text(document)) for name, document in examples if name not in WITHOUT_READER]
     assert [(question, why) for question, why in zip(questions, read(questions), strict=True) if why] == []
+
+
+def test_released_operation_ids_and_metrics_keep_their_names():
+    def ids(path):
+        return {(route, method, each["operationId"]) for route, methods in json.loads(path.read_text())["paths"].items() for method, each in methods.items()}
+
+    for released in RELEASES.glob("*/openapi.json"):
+        assert ids(released) <= ids(RELEASES.parent / "docs/openapi.json"), released
+
+    metrics = {metric["name"] for metric in json.loads((RELEASES.parent / "docs/metrics.json").read_text())["metrics"]}
+    assert set((RELEASES.parent / "tests/released_metrics.txt").read_text().split()) <= metrics

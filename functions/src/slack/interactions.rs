@@ -37,6 +37,16 @@ pub(super) enum Vote<'a> {
     Reject(&'a str),
 }
 
+impl Vote<'_> {
+    /// The stored digest of an action contains this text, so it never changes.
+    pub(super) fn to_key(self) -> String {
+        match self {
+            Self::Approve(reason) => format!("Approve({reason:?})"),
+            Self::Reject(reason) => format!("Reject({reason:?})"),
+        }
+    }
+}
+
 /// What a person does with each run of a batch.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum BatchAction<'a> {

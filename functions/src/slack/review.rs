@@ -116,7 +116,8 @@ impl Interactions<'_> {
         }
 
         let about = About { target: Target::Run(run.id.clone()), shown: run.shown };
-        let action = Digest::of(format!("review {} {} {about} {vote:?}", caller.identity(), run.form).as_bytes());
+        let action =
+            Digest::of(format!("review {} {} {about} {}", caller.identity(), run.form, vote.to_key()).as_bytes());
         Box::pin(self.try_decision(caller, &action, &about, vote)).await.unwrap_or_else(|error| {
             tracing::error!(run = %run.id, %error, "a run of a review was not decided");
             Some(Refusal::new(Reason::Unavailable, "plangate did not respond in time. Open the run again"))

@@ -169,7 +169,7 @@ impl<'p> Walk<'_, 'p> {
             }
             // The syntax tree does not tell `+` from `-`.
             Expression::Operation(Operator::Other, _) => return None,
-            Expression::Operation(operator, _) => format!("{operator:?}"),
+            Expression::Operation(operator, _) => operator.code().to_owned(),
         };
         let parts = expression.parts();
         self.write(&head)?;

@@ -79,6 +79,28 @@ pub enum Operator {
     Other,
 }
 
+impl Operator {
+    /// Ids for `--accept` and stored digests contain this text, so it never changes.
+    pub const fn code(self) -> &'static str {
+        match self {
+            Self::Or => "Or",
+            Self::And => "And",
+            Self::Not => "Not",
+            Self::Equal => "Equal",
+            Self::NotEqual => "NotEqual",
+            Self::Compare { ordering, or_equal } => match (ordering, or_equal) {
+                (Ordering::Less, false) => "Compare { ordering: Less, or_equal: false }",
+                (Ordering::Less, true) => "Compare { ordering: Less, or_equal: true }",
+                (Ordering::Equal, false) => "Compare { ordering: Equal, or_equal: false }",
+                (Ordering::Equal, true) => "Compare { ordering: Equal, or_equal: true }",
+                (Ordering::Greater, false) => "Compare { ordering: Greater, or_equal: false }",
+                (Ordering::Greater, true) => "Compare { ordering: Greater, or_equal: true }",
+            },
+            Self::Other => "Other",
+        }
+    }
+}
+
 #[derive(Clone, PartialEq, Eq)]
 pub struct FunctionCall {
     /// The function's name, including any namespace other than `core`.
@@ -199,5 +221,25 @@ impl Expression {
     pub fn visit<'e>(&'e self, visit: &mut dyn FnMut(&'e Self)) {
         visit(self);
         self.parts().into_iter().for_each(|part| part.visit(visit));
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_codes_of_operators_are_those_in_released_ids() {
+        let compare = |ordering, or_equal| Operator::Compare { ordering, or_equal };
+        let simple = [Operator::Or, Operator::And, Operator::Not, Operator::Equal, Operator::NotEqual, Operator::Other];
+        assert_eq!(simple.map(Operator::code), ["Or", "And", "Not", "Equal", "NotEqual", "Other"]);
+        for (ordering, name) in [(Ordering::Less, "Less"), (Ordering::Greater, "Greater")] {
+            for or_equal in [false, true] {
+                assert_eq!(
+                    compare(ordering, or_equal).code(),
+                    format!("Compare {{ ordering: {name}, or_equal: {or_equal} }}")
+                );
+            }
+        }
     }
 }

@@ -2,6 +2,7 @@
 
 mod document_kinds;
 mod openapi;
+mod operation_ids;
 
 use std::collections::BTreeMap;
 

@@ -26,7 +26,7 @@ pub const MOST_RUN_IDS: usize = 250;
 const CURSOR: &str = "The `cursor` from the previous page's response.";
 
 plangate_base::coded_enum! {
-    /// A route. Its name is the id of its operation, and the first sentence of its comment is the summary.
+    /// A route. The first sentence of its comment is the summary.
     pub enum Route => fn(DocumentKind) -> Operation {
         /// Returns a presigned URL for uploading a configuration bundle with the given digest and size, at most 100
         /// MiB.

@@ -140,3 +140,10 @@ async fn a_link_that_slack_does_not_take_is_not_sent_another_way() {
 
     assert_eq!(world.told(), [("U0BOB".to_owned(), crate::slack::replies::LINK_NOT_SENT.to_owned())]);
 }
+
+#[test]
+fn the_keys_of_votes_are_the_released_ones() {
+    use crate::slack::interactions::Vote;
+    let keys = [Vote::Approve(None), Vote::Approve(Some("ok")), Vote::Reject("no")].map(Vote::to_key);
+    assert_eq!(keys, ["Approve(None)", r#"Approve(Some("ok"))"#, r#"Reject("no")"#]);
+}

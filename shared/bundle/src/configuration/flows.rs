@@ -273,7 +273,7 @@ fn to_word(expression: &Expression) -> String {
         Expression::Bool(value) => value.to_string(),
         Expression::Number(text) | Expression::String(text) | Expression::Variable(text) => text.clone(),
         Expression::Call(call) => call.name.clone(),
-        Expression::Operation(operator, _) => format!("{operator:?}"),
+        Expression::Operation(operator, _) => operator.code().to_owned(),
         _ => String::new(),
     };
     let kind = match expression {

@@ -23,11 +23,11 @@ pub const NAMESPACE: &str = "plangate";
 pub const GATE: &str = "Gate";
 
 macro_rules! metrics {
-    ($($(#[doc = $doc:literal])+ $name:ident, $unit:ident, $by:expr, $total:literal;)*) => {
+    ($($(#[doc = $doc:literal])+ $name:ident = $text:literal, $unit:ident, $by:expr, $total:literal;)*) => {
         /// The metrics. Their names are stable, because alarms and dashboards outside plangate may use them.
         #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
         pub enum Metric {
-            $($(#[doc = $doc])+ $name,)*
+            $($(#[doc = $doc])+ #[serde(rename = $text)] $name,)*
         }
 
         impl Metric {
@@ -37,7 +37,7 @@ macro_rules! metrics {
             /// The name.
             #[must_use]
             pub const fn name(self) -> &'static str {
-                match self { $(Self::$name => stringify!($name),)* }
+                match self { $(Self::$name => $text,)* }
             }
 
             /// The unit.
@@ -69,68 +69,68 @@ macro_rules! metrics {
 
 metrics! {
     /// Runs that were proposed.
-    RunsProposed, Count, None, true;
+    RunsProposed = "RunsProposed", Count, None, true;
     /// Runs that finished, each counted once. A merged plan that was outdated and planned again counts as `canceled`, and not
     /// in `RunsFailed`, unless its failure reason is `plan-file-mismatch`.
-    RunsEnded, Count, Some(By::Status), true;
+    RunsEnded = "RunsEnded", Count, Some(By::Status), true;
     /// Runs that failed. The metric's log line has the failure reason in `code`.
-    RunsFailed, Count, Some(By::Class), false;
+    RunsFailed = "RunsFailed", Count, Some(By::Class), false;
     /// Runs that the sweeper, a scheduled cleanup function, had to finish.
-    RunsReaped, Count, None, true;
+    RunsReaped = "RunsReaped", Count, None, true;
     /// The time from a run's proposal until the run finished. The time that a pull request was open is not included.
-    TimeOfRun, Seconds, Some(By::Status), false;
+    TimeOfRun = "TimeOfRun", Seconds, Some(By::Status), false;
     /// The time that a run spent in a phase.
-    TimeInPhase, Seconds, Some(By::Phase), false;
+    TimeInPhase = "TimeInPhase", Seconds, Some(By::Phase), false;
     /// The time that a run waited in its workspace's queue (`line`), or for approval or rejection (`decision`).
-    TimeWaiting, Seconds, Some(By::Wait), false;
+    TimeWaiting = "TimeWaiting", Seconds, Some(By::Wait), false;
     /// Runs whose plan went through the policy checks. `eligible` means that the plan had no findings.
-    GuardrailOutcomes, Count, Some(By::Eligibility), false;
+    GuardrailOutcomes = "GuardrailOutcomes", Count, Some(By::Eligibility), false;
     /// Reviews by the automated reviewer. If the run requires manual approval, the metric's log line has the cause in
     /// `code`.
-    Reviews, Count, Some(By::Outcome), false;
+    Reviews = "Reviews", Count, Some(By::Outcome), false;
     /// Approvals and rejections that decided a run, including auto-approvals.
-    Decisions, Count, Some(By::Choice), false;
+    Decisions = "Decisions", Count, Some(By::Choice), false;
     /// API requests that returned an error. See docs/reference/reasons.md#refusals.
-    Refusals, Count, Some(By::Reason), true;
+    Refusals = "Refusals", Count, Some(By::Reason), true;
     /// Requests to the Slack, GitHub and GitLab endpoints that plangate refused.
-    CallbacksRefused, Count, Some(By::Doubt), true;
+    CallbacksRefused = "CallbacksRefused", Count, Some(By::Doubt), true;
     /// Messages that Slack, GitHub or GitLab did not accept.
-    NotificationsFailed, Count, None, true;
+    NotificationsFailed = "NotificationsFailed", Count, None, true;
     /// Times that a rate limit of GitHub or GitLab delayed a pull request.
-    RateLimited, Count, None, true;
+    RateLimited = "RateLimited", Count, None, true;
     /// Workspaces that were quarantined, because the result of an apply is unknown.
-    LocksClosed, Count, None, true;
+    LocksClosed = "LocksClosed", Count, None, true;
     /// Applies after which the state was still locked.
-    StatesLeftLocked, Count, None, true;
+    StatesLeftLocked = "StatesLeftLocked", Count, None, true;
     /// Lambda invocations that told the run's workflow to wait and retry (`Frozen`, `StillRunning`). These are not
     /// failures.
-    StepsPutOff, Count, Some(By::Function), false;
+    StepsPutOff = "StepsPutOff", Count, Some(By::Function), false;
     /// Lambda invocations that returned an error. Crashes are not included; Lambda's own metrics count them.
-    FunctionFailures, Count, Some(By::Function), false;
+    FunctionFailures = "FunctionFailures", Count, Some(By::Function), false;
     /// Completed passes of the sweeper, the scheduled function that cleans up stuck runs.
-    Sweeps, Count, None, true;
+    Sweeps = "Sweeps", Count, None, true;
     /// Runs that the sweeper, a scheduled cleanup function, could not process.
-    RunsNotSeenTo, Count, None, true;
+    RunsNotSeenTo = "RunsNotSeenTo", Count, None, true;
     /// Runs that the sweeper could not process because a DynamoDB item is corrupt.
-    ItemsUnreadable, Count, None, true;
+    ItemsUnreadable = "ItemsUnreadable", Count, None, true;
     /// Runs that have not finished, including those that wait for the merge of their pull request.
-    RunsOpen, Count, None, true;
+    RunsOpen = "RunsOpen", Count, None, true;
     /// Runs that are waiting in a workspace's queue.
-    RunsInLine, Count, None, true;
+    RunsInLine = "RunsInLine", Count, None, true;
     /// The number of runs in the longest workspace queue.
-    LongestLine, Count, None, true;
+    LongestLine = "LongestLine", Count, None, true;
     /// How long the oldest workspace lock has been held.
-    LockHeldLongest, Seconds, None, true;
+    LockHeldLongest = "LockHeldLongest", Seconds, None, true;
     /// The longest time by which a run that holds a workspace lock has exceeded its time limit.
-    LockOverdue, Seconds, None, true;
+    LockOverdue = "LockOverdue", Seconds, None, true;
     /// Configuration changes that are waiting for a second administrator, counted every 15 minutes.
-    ChangesWaiting, Count, None, true;
+    ChangesWaiting = "ChangesWaiting", Count, None, true;
     /// The age of audit events when they reach the S3 archive.
-    ArchiveLag, Seconds, None, true;
+    ArchiveLag = "ArchiveLag", Seconds, None, true;
     /// Audit events that the DynamoDB stream did not deliver to the archive.
-    AuditGaps, Count, None, true;
+    AuditGaps = "AuditGaps", Count, None, true;
     /// Audit events that were changed, replaced or removed.
-    AuditTampering, Count, None, true;
+    AuditTampering = "AuditTampering", Count, None, true;
 }
 
 /// A unit, with the name that CloudWatch uses.

@@ -8,6 +8,7 @@ use plangate_base::schema_type;
 use plangate_records::config::DocumentKind;
 use serde_json::{Map, Value, json};
 
+use crate::published::operation_ids::operation_id;
 use crate::reason::{ApiError, Reason};
 use crate::release::{RELEASE_HEADER, Release};
 use crate::routes::operation::{Body, JSON, LazySchema, Operation, Parameter, id_of, of, with_kind};
@@ -125,7 +126,7 @@ struct Writer<'a> {
 
 impl Writer<'_> {
     fn operation(&mut self, route: Route, operation: &Operation) -> Value {
-        let mut id = operation.id_by_kind.map_or_else(|| format!("{route:?}"), |id| with_kind(id, self.kind));
+        let mut id = operation.id_by_kind.map_or_else(|| operation_id(route).to_owned(), |id| with_kind(id, self.kind));
         if let Some(first) = id.get_mut(..1) {
             first.make_ascii_lowercase();
         }

@@ -22,6 +22,18 @@ pub(crate) enum PauseKind {
 }
 
 impl PauseKind {
+    /// Stored topics contain this text, so it never changes.
+    const fn topic_word(self) -> &'static str {
+        match self {
+            Self::Rejected => "rejected",
+            Self::Canceled => "canceled",
+            Self::RolledBack => "rolledback",
+            Self::UrgentFix => "urgentfix",
+            Self::ApplyFailed => "applyfailed",
+            Self::ApplyInterrupted => "applyinterrupted",
+        }
+    }
+
     /// Whether a person has withdrawn a merge before its apply.
     pub(crate) const fn is_withdrawal(self) -> bool {
         matches!(self, Self::Rejected | Self::Canceled)
@@ -106,7 +118,7 @@ impl PauseCause {
             (Some(id), _) if self.kind != PauseKind::RolledBack => id.to_string(),
             (_, run) => run.as_ref().map(ToString::to_string).unwrap_or_default(),
         };
-        format!("paused/{:?}/{subject}/{}", self.kind, self.at.day()).to_ascii_lowercase()
+        format!("paused/{}/{subject}/{}", self.kind.topic_word(), self.at.day()).to_ascii_lowercase()
     }
 }
 
@@ -126,5 +138,17 @@ impl fmt::Display for PauseCause {
             write!(f, " in `{name}`")?;
         }
         write!(f, " ({}{})", self.at.day(), if self.has_older { ", and older causes" } else { "" })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::PauseKind::*;
+
+    #[test]
+    fn the_words_in_topics_are_the_released_ones() {
+        let words = [Rejected, Canceled, RolledBack, UrgentFix, ApplyFailed, ApplyInterrupted]
+            .map(super::PauseKind::topic_word);
+        assert_eq!(words.join(" "), "rejected canceled rolledback urgentfix applyfailed applyinterrupted");
     }
 }
