@@ -63,6 +63,8 @@ def paths_of_entry(entry: Json) -> Iterator[tuple[Word, str]]:
     yield from from_top([word for attribute, others in entry.get("unset_with", {}).items() for word in (attribute, *others)])
     yield from from_top([word for word in (entry.get("id_repeats"), deletion.get("skipped_by")) if word])
     yield from from_top([*entry.get("results", {}), *entry.get("results_if", {}), *([deletion["revision_of"]] if "revision_of" in deletion else [])])
+    kept = entry.get("routine_replacement", {}).get("keeps")
+    yield from from_top([*entry.get("sends", {}).get("to", []), *([kept] if kept else [])])
     for template in entry.get("results", {}).values():
         yield from ((template, f".{name}") for name in re.findall(r"(\w+)\??}", template) if name not in PLACEHOLDERS)
     rules = [*entry.get("harms", []), *entry.get("access_sentences", []), *deletion.get("fails", []), *deletion.get("remains", [])]

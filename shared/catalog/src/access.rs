@@ -238,3 +238,15 @@ pub enum SizeUnit {
     /// Without the white space between tokens.
     Bytes,
 }
+
+/// The data that a type sends to the destinations in some of its attributes.
+#[derive(Debug, PartialEq, Eq, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Sends {
+    /// In words for people.
+    pub what: String,
+    pub to: Vec<String>,
+    /// Whether it is judged only if the plan's own account is known. Otherwise nearly every new alarm would be a finding.
+    #[serde(default)]
+    pub only_with_account: bool,
+}

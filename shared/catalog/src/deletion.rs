@@ -24,6 +24,25 @@ pub struct Deletion {
     pub remains: Vec<RemainsCase>,
 }
 
+/// A replacement that loses nothing.
+#[derive(Debug, PartialEq, Eq, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct RoutineReplacement {
+    pub of: Routine,
+    /// The attribute that names its series, or what it belongs to. It must stay. A type that exists only in the state has none.
+    #[serde(default)]
+    pub keeps: String,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub enum Routine {
+    /// AWS never changes such an object, and registers the next one under the same name. The policy's `allow_revisions` covers it.
+    Revision,
+    /// Each release of an application replaces it by design. The policy's `allow_release_replacements` covers it.
+    Release,
+}
+
 /// A cause for which a deletion fails.
 #[derive(Debug, PartialEq, Eq, Deserialize)]
 #[serde(deny_unknown_fields)]

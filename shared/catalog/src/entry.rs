@@ -5,10 +5,10 @@ use std::collections::BTreeMap;
 use plangate_base::pattern::Pattern;
 use serde::Deserialize;
 
-use crate::access::{AccessClass, AccessRules, PolicySize, Sentence};
+use crate::access::{AccessClass, AccessRules, PolicySize, Sends, Sentence};
 use crate::conditions::Conditions;
 use crate::constraint::Constraint;
-use crate::deletion::Deletion;
+use crate::deletion::{Deletion, RoutineReplacement};
 use crate::harm::{HarmRule, SettingOf};
 use crate::name::{NameRule, Owner};
 use crate::need::{Need, ResourcePolicy};
@@ -52,6 +52,10 @@ pub struct ResourceType {
     pub access_rules: Option<AccessRules>,
     /// What its access findings say. The first sentence that fits is used.
     pub access_sentences: Vec<Sentence>,
+    /// The data that it sends to other places.
+    pub sends: Option<Sends>,
+    /// Whether its purpose is to take requests from the internet.
+    pub is_entry_point: bool,
     /// Attributes that grant nothing unless the configuration sets them, although they are unknown in a new resource.
     pub unset: Vec<String>,
     /// The same for attributes that are harmless only if these others are unset or off too.
@@ -66,6 +70,8 @@ pub struct ResourceType {
     pub same_harms_as: Option<String>,
     /// What its deletion does.
     pub deletion: Deletion,
+    /// The replacement that a policy can treat as an update.
+    pub routine_replacement: Option<RoutineReplacement>,
     /// The settings that cannot work, and the changes that are judged by comparing values.
     pub constraints: Vec<Constraint>,
     /// The access that its references need.

@@ -178,8 +178,7 @@ impl Guardrails {
         let reasons = Reason::ALL.iter().map(|reason| reason.code());
         let mut access = access::digest_lines();
         access.push(reference_types::digest_line());
-        let replaced = revisions::TYPES.into_iter().chain(revisions::RELEASE_TYPES).map(|(kind, _)| kind);
-        let programs = plan_rules::PROGRAM_TYPES.iter().copied().chain(replaced);
+        let programs = plan_rules::PROGRAM_TYPES.iter().copied();
         let tables = access.iter().map(String::as_str).chain(programs).chain(permissions::digest_lines());
         [RULE_SET_ID, VERSION].into_iter().chain(reasons).chain(tables).flat_map(|line| [line, "\n"]).collect()
     }

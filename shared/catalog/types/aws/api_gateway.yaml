@@ -35,6 +35,7 @@ aws_api_gateway_client_certificate: {access: none}
 aws_api_gateway_deployment:
   access: none
   deletion: {disposable: true}
+  routine_replacement: {of: revision, keeps: rest_api_id}
 
 aws_api_gateway_documentation_part: {access: none, deletion: {disposable: true}}
 aws_api_gateway_documentation_version: {access: none, deletion: {disposable: true}}
@@ -84,6 +85,7 @@ aws_api_gateway_method:
     - {attribute: authorization, if: {authorization: [COGNITO_USER_POOLS, CUSTOM, AWS_IAM]}, may_be: public,
        text: "Adds an API method[ {http_method}] with authorization {authorization}"}
     - {attribute: authorizer_id, may_be: public, text: "Authorizes callers with {authorizer_id}"}
+  is_entry_point: true
 
 aws_api_gateway_method_response:
   name: {scope: region, attributes: [rest_api_id, resource_id, http_method, status_code], second_creation: either}

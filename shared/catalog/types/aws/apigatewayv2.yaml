@@ -31,6 +31,7 @@ aws_apigatewayv2_authorizer:
 aws_apigatewayv2_deployment:
   access: none
   deletion: {disposable: true}
+  routine_replacement: {of: revision, keeps: api_id}
 
 aws_apigatewayv2_domain_name:
   name: {scope: region, attributes: [domain_name], ignore_case: [domain_name], second_creation: fails}
@@ -67,6 +68,7 @@ aws_apigatewayv2_route:
     - {attribute: authorizer_id, may_be: public, text: "Authorizes callers with {authorizer_id}"}
   harms:
     - {reason: service-disrupted, subject: "{} will send its traffic elsewhere", change: {loses: []}, paths: [.target]}
+  is_entry_point: true
 
 aws_apigatewayv2_route_response: {access: none}
 aws_apigatewayv2_routing_rule: {access: grant, keeps_manual_approval: true}

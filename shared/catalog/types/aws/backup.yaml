@@ -27,6 +27,7 @@ aws_backup_plan:
       {not: {above: cold_storage_after}}]}]}}, text: "`delete_after` must be at least 90 days more than `cold_storage_after`"}
     - {id: continuous-retention, each: rule, if: {enable_continuous_backup: true, lifecycle.delete_after: {above: 35}},
       text: "a continuous backup takes a `delete_after` of at most 35 days"}
+  sends: {what: copies of backups, to: [rule]}
 
 aws_backup_region_settings:
   name: {scope: region, attributes: [], second_creation: overwrites}

@@ -14,6 +14,7 @@ aws_batch_job_definition:
     - {id: public-task-address, reason: made-public, severity: medium,
       was: {ecs_properties.taskProperties.networkConfiguration.assignPublicIp: {none: ENABLED}},
       if: {ecs_properties.taskProperties.networkConfiguration.assignPublicIp: ENABLED}, text: the tasks of its jobs get public addresses}
+  routine_replacement: {of: revision, keeps: name}
 
 aws_batch_job_queue:
   name: {scope: region, attributes: [name], second_creation: either}

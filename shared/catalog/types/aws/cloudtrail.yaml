@@ -12,6 +12,7 @@ aws_cloudtrail:
     - {id: bucket, service: cloudtrail.amazonaws.com, to: s3_bucket_name, type: aws_s3_bucket, by_name: true, below: /*, actions: [s3:PutObject],
       verb: write to}
     - {id: key, service: cloudtrail.amazonaws.com, to: kms_key_id, type: aws_kms_key, actions: [kms:GenerateDataKey], verb: encrypt with}
+  sends: {what: the audit trail, to: [cloud_watch_logs_group_arn, sns_topic_name]}
 
 aws_cloudtrail_event_data_store:
   name: {scope: region, attributes: [name], second_creation: fails}

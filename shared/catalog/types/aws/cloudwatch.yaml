@@ -7,6 +7,7 @@ aws_cloudwatch_composite_alarm:
   name: {scope: region, attributes: [alarm_name], second_creation: overwrites}
   access: none
   deletion: {disposable: true}
+  sends: {what: notifications, to: [alarm_actions, insufficient_data_actions, ok_actions], only_with_account: true}
 
 aws_cloudwatch_contributor_insight_rule:
   name: {scope: region, attributes: [rule_name], second_creation: overwrites}
@@ -47,6 +48,7 @@ aws_cloudwatch_metric_alarm:
     - {id: no-result, if: {count(metric_query): {above: 0}, metric_query.return_data: unset}, text: "one `metric_query` must have `return_data`"}
     - {id: query-id, if: {metric_query.id: {not: {matches: '^[a-z]\w*$'}}},
       text: "the `id` of a query must begin in lower case, and have only letters, digits and _"}
+  sends: {what: notifications, to: [alarm_actions, insufficient_data_actions, ok_actions], only_with_account: true}
 
 aws_cloudwatch_metric_stream:
   name: {scope: region, attributes: [name], second_creation: overwrites}

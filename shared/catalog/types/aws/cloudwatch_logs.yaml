@@ -12,10 +12,12 @@ aws_cloudwatch_log_delivery:
   access: none
   harms:
     - {reason: monitoring-reduced, subject: Logging, change: deleted}
+  sends: {what: logs, to: [delivery_destination_arn]}
 
 aws_cloudwatch_log_delivery_destination:
   name: {scope: region, attributes: [name], second_creation: either}
   access: none
+  sends: {what: logs, to: [delivery_destination_configuration]}
 
 aws_cloudwatch_log_delivery_destination_policy:
   name: {scope: region, attributes: [delivery_destination_name], second_creation: overwrites}
@@ -33,6 +35,7 @@ aws_cloudwatch_log_delivery_source:
 aws_cloudwatch_log_destination:
   name: {scope: region, attributes: [name], second_creation: overwrites}
   access: attributes
+  sends: {what: logs, to: [target_arn]}
 
 aws_cloudwatch_log_destination_policy:
   name: {scope: region, attributes: [destination_name], second_creation: overwrites}
@@ -95,6 +98,7 @@ aws_cloudwatch_log_subscription_filter:
   constraints:
     - {id: no-role, was: {role_arn: unset}, if: {role_arn: unset, destination_arn: {all: [changed, {matches: '^arn:[^:]+:(firehose|kinesis):'}]}},
       text: "a stream as `destination_arn` needs a `role_arn`"}
+  sends: {what: logs, to: [destination_arn]}
 
 aws_cloudwatch_log_transformer:
   name: {scope: global, attributes: [log_group_arn], second_creation: overwrites}

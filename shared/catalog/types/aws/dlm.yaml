@@ -7,3 +7,4 @@ aws_dlm_lifecycle_policy:
   constraints:
     - {id: schedule, if: {policy_details.schedule.create_rule.cron_expression: {all: [{fault: cron},
       {matches: '^cron[^?]+$|^cron\((\S+ ){3}[^? ]+ \S+ \*\)'}]}}, text: "`cron_expression` is no valid cron()"}
+  sends: {what: snapshots, to: [policy_details]}

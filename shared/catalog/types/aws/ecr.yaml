@@ -14,6 +14,7 @@ aws_ecr_lifecycle_policy:
     - {id: priorities, if: {policy.rules.rulePriority: repeated}, text: "two rules have the same `rulePriority`"}
     - {id: no-tags, each: policy.rules, if: {selection.tagStatus: tagged, selection.tagPrefixList: unset, selection.tagPatternList: unset},
       text: "a rule for tagged images needs a `tagPrefixList` or a `tagPatternList`"}
+  routine_replacement: {of: release, keeps: repository}
 
 aws_ecr_pull_through_cache_rule:
   name: {scope: region, attributes: [ecr_repository_prefix], second_creation: fails}

@@ -57,6 +57,7 @@ aws_ecs_service:
       deployment_maximum_percent: 100}, text: "with both percentages at 100, no task can be replaced"}
     - {id: tag-value, if: {tags_all.*: {matches: '[,;&()''"!?#%<>*]'}}, text: "the value of a tag can have only letters, digits, spaces and _.:/=+-@"}
     - {id: public-address-on-ec2, if: {launch_type: EC2, network_configuration.assign_public_ip: true}, text: "only Fargate takes `assign_public_ip`"}
+  is_entry_point: true
 
 aws_ecs_tag:
   name: {scope: global, attributes: [resource_arn, key], second_creation: overwrites}
@@ -149,6 +150,7 @@ aws_ecs_task_definition:
     - {id: fargate-privileged, if: {requires_compatibilities: FARGATE, container_definitions.privileged: true}, text: "Fargate runs no `privileged` container"}
     - {id: check-retries, if: {container_definitions.healthCheck.retries: {above: 10}}, text: "a `healthCheck` takes at most 10 `retries`"}
     - {id: check-start, if: {container_definitions.healthCheck.startPeriod: {above: 300}}, text: "a `healthCheck` takes a `startPeriod` of at most 300 seconds"}
+  routine_replacement: {of: revision, keeps: family}
 
 aws_ecs_task_set:
   access: attributes

@@ -12,6 +12,7 @@ aws_elb:
     - {reason: safeguard-removed, subject: Encryption, change: {down: [[HTTPS, TLS, SSL], [HTTP, TCP]]}, paths: [lb_protocol]}
     - {reason: safeguard-removed, subject: Redundancy, change: fewer, paths: [.availability_zones, .subnets]}
     - {reason: service-stopped, subject: Load balancing, change: fewer, paths: [.instances, .listener]}
+  is_entry_point: true
 
 aws_elb_attachment:
   name: {scope: region, attributes: [elb, instance], second_creation: overwrites}
@@ -42,6 +43,7 @@ aws_lb:
     - {id: logs-with-key, if: {load_balancer_type: application, access_logs.enabled: true,
       access_logs.bucket>aws_s3_bucket_server_side_encryption_configuration.rule.apply_server_side_encryption_by_default.sse_algorithm: "aws:kms"},
       severity: medium, text: "the bucket of `access_logs` must be encrypted with S3's own keys"}
+  is_entry_point: true
 
 aws_lb_cookie_stickiness_policy: {access: none}
 

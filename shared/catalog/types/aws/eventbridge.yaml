@@ -1,6 +1,7 @@
 aws_cloudwatch_event_api_destination:
   name: {scope: region, attributes: [name], second_creation: fails}
   access: none
+  sends: {what: events, to: [invocation_endpoint]}
 
 aws_cloudwatch_event_archive:
   name: {scope: region, attributes: [name], second_creation: fails}
@@ -95,3 +96,4 @@ aws_cloudwatch_event_target:
       text: "EventBridge cannot send to a queue with the key `alias/aws/sqs`"}
     - {id: topic-key-of-aws, if: {role_arn: unset, arn>aws_sns_topic.kms_master_key_id: alias/aws/sns},
       text: "EventBridge cannot publish to a topic with the key `alias/aws/sns`"}
+  sends: {what: events, to: [arn, dead_letter_config]}

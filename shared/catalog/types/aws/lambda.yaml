@@ -73,6 +73,7 @@ aws_lambda_function:
     - {id: code-region, if: {s3_bucket>aws_s3_bucket.region: {not: {among: region}}}, text: "the `s3_bucket` with the code must be in the function's region"}
     - {id: name-length, if: {function_name: {matches: '^[^:]{65,}$'}}, text: "`function_name` can have at most 64 characters"}
     - {id: environment-size, if: {length(environment.variables): {above: 4096}}, text: "all `variables` together can have at most 4 KB"}
+  sends: {what: failed events, to: [dead_letter_config], only_with_account: true}
 
 aws_lambda_function_event_invoke_config:
   name: {scope: region, attributes: [function_name, qualifier], defaults: {qualifier: ""}, second_creation: overwrites}
@@ -82,6 +83,8 @@ aws_lambda_function_event_invoke_config:
       who: function_name>aws_lambda_function, verb: send to}
     - {id: topic, role: function_name>aws_lambda_function.role, to: destination_config.*.destination, type: aws_sns_topic, actions: [sns:Publish],
       who: function_name>aws_lambda_function, verb: publish to}
+  sends: {what: results of calls, to: [destination_config]}
+  routine_replacement: {of: release, keeps: function_name}
 
 aws_lambda_function_recursion_config:
   name: {scope: region, attributes: [function_name], second_creation: overwrites}
@@ -105,6 +108,7 @@ aws_lambda_layer_version:
   results: {layer_arn: "arn:{partition}:lambda:{region}:{account}:layer:{layer_name}", version: "{generated}", arn: "{layer_arn}:{version}"}
   access: none
   deletion: {skipped_by: skip_destroy, disposable: true}
+  routine_replacement: {of: revision, keeps: layer_name}
 
 aws_lambda_layer_version_permission:
   name: {scope: region, attributes: [layer_name, version_number, statement_id], second_creation: fails}
@@ -122,6 +126,7 @@ aws_lambda_permission:
   constraints:
     - {id: source-of-other-service, if: {principal: {matches: '^(s3|sns|events|apigateway)\.amazonaws'},
       source_arn: {matches: '^arn:[^:]+:(lambda|apigateway|iam):'}}, severity: medium, text: "this `source_arn` never matches a call of the principal"}
+  routine_replacement: {of: release, keeps: function_name}
 
 aws_lambda_provisioned_concurrency_config:
   name: {scope: region, attributes: [function_name, qualifier], second_creation: overwrites}
@@ -132,6 +137,7 @@ aws_lambda_provisioned_concurrency_config:
     - {id: above-reserved, if: {function_name>aws_lambda_function.reserved_concurrent_executions: {above: -1},
       provisioned_concurrent_executions: {above: function_name>aws_lambda_function.reserved_concurrent_executions}},
       text: "it cannot exceed the function's `reserved_concurrent_executions`"}
+  routine_replacement: {of: release, keeps: function_name}
 
 aws_lambda_runtime_management_config:
   name: {scope: region, attributes: [function_name, qualifier], defaults: {qualifier: ""}, second_creation: overwrites}

@@ -90,6 +90,7 @@ aws_s3_bucket_intelligent_tiering_configuration:
 aws_s3_bucket_inventory:
   name: {scope: global, attributes: [bucket, name], second_creation: overwrites}
   access: none
+  sends: {what: lists of objects, to: [destination]}
 
 aws_s3_bucket_lifecycle_configuration:
   name: {scope: global, attributes: [bucket], second_creation: overwrites}
@@ -129,6 +130,7 @@ aws_s3_bucket_notification:
   constraints:
     - {id: fifo-queue, if: {queue.queue_arn: {matches: '\.fifo$'}}, text: "S3 cannot notify a FIFO `queue`"}
     - {id: key-of-aws, if: {queue.queue_arn>aws_sqs_queue.kms_master_key_id: alias/aws/sqs}, text: "S3 cannot notify a queue with the key `alias/aws/sqs`"}
+  sends: {what: events, to: [lambda_function, queue, topic]}
 
 aws_s3_bucket_object:
   same_object_as: aws_s3_object
@@ -191,6 +193,7 @@ aws_s3_bucket_replication_configuration:
   constraints:
     - {id: no-versioning, if: {bucket>aws_s3_bucket_versioning.versioning_configuration.status: [Suspended, Disabled]},
       text: "replication needs versioning on its `bucket`"}
+  sends: {what: copies of objects, to: [rule]}
 
 aws_s3_bucket_request_payment_configuration:
   name: {scope: global, attributes: [bucket], second_creation: overwrites}

@@ -16,6 +16,7 @@ aws_scheduler_schedule:
   constraints:
     - {id: schedule, if: {schedule_expression: {any: [{all: [{matches: ^cron}, {fault: cron}]}, {not: {matches: '^\s*(cron|at|rate)'}},
       {matches: '^rate.*(second|week|month)'}]}}, text: "`schedule_expression` is no valid cron(), rate() or at()"}
+  sends: {what: events, to: [target]}
 
 aws_scheduler_schedule_group:
   name: {scope: region, attributes: [name], second_creation: fails}

@@ -52,3 +52,4 @@ aws_sns_topic_subscription:
       text: "a FIFO topic needs the `protocol` sqs"}
     - {id: endpoint-no-arn, if: {protocol: [sqs, lambda, firehose], endpoint: {not: {matches: '^arn:'}}}, text: "with this protocol, `endpoint` must be an ARN"}
     - {id: key-of-aws, if: {endpoint>aws_sqs_queue.kms_master_key_id: alias/aws/sqs}, text: "SNS cannot send to a queue with the key `alias/aws/sqs`"}
+  sends: {what: messages, to: [endpoint]}

@@ -49,6 +49,7 @@ aws_flow_log:
   harms:
     - {reason: monitoring-reduced, subject: Logging, change: {down: [[ALL], [ACCEPT, REJECT]]}, paths: [.traffic_type]}
     - {reason: monitoring-reduced, subject: Logging, change: deleted}
+  sends: {what: flow logs, to: [log_destination]}
 
 aws_internet_gateway:
   access: grant

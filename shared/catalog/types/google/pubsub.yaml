@@ -15,6 +15,7 @@ google_pubsub_subscription:
   deletion:
     remains:
       - {data: unknown}
+  sends: {what: messages, to: [push_config]}
 
 google_pubsub_subscription_iam_binding: {access: grant}
 google_pubsub_subscription_iam_member: {access: grant}

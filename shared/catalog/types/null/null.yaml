@@ -1,2 +1,3 @@
 null_resource:
   deletion: {disposable: true}
+  routine_replacement: {of: release}

@@ -1,2 +1,3 @@
 terraform_data:
   deletion: {disposable: true}
+  routine_replacement: {of: release}

@@ -61,7 +61,7 @@ pub(crate) fn check(document: &PlanDocument<'_>, policy: &Policy, account: Optio
 
 /// The tables as a line of text, for the digest of the rule set.
 pub(super) fn digest_line() -> String {
-    format!("{:?} {} {:?}", containers::TYPES, containers::HARMLESS, destinations::TYPES)
+    format!("{:?} {}", containers::TYPES, containers::HARMLESS)
 }
 
 fn is_judged(row: &Row<'_>) -> bool {

@@ -5,6 +5,7 @@
 
 use std::collections::BTreeSet;
 
+use plangate_catalog::access::Sends;
 use plangate_findings::Grade;
 use plangate_plan::document::{PlanDocument, Row};
 use plangate_plan::references::Unproven;
@@ -17,55 +18,19 @@ use crate::reference_types::is_proven_to_fit;
 use crate::sentence::say;
 use crate::sides::{Change, is_hidden};
 
-const NOTIFICATIONS: &str = "notifications";
-const FAILED_EVENTS: &str = "failed events";
-const ACTIONS: &str = "alarm_actions insufficient_data_actions ok_actions";
-
-/// A type, what it sends, and the attributes with the destinations.
-pub(super) const TYPES: [(&str, &str, &str); 22] = [
-    ("aws_backup_plan", "copies of backups", "rule"),
-    ("aws_cloudtrail", "the audit trail", "cloud_watch_logs_group_arn sns_topic_name"),
-    ("aws_cloudwatch_composite_alarm", NOTIFICATIONS, ACTIONS),
-    ("aws_cloudwatch_event_api_destination", "events", "invocation_endpoint"),
-    ("aws_cloudwatch_event_target", "events", "arn dead_letter_config"),
-    ("aws_cloudwatch_log_delivery", "logs", "delivery_destination_arn"),
-    ("aws_cloudwatch_log_delivery_destination", "logs", "delivery_destination_configuration"),
-    ("aws_cloudwatch_log_destination", "logs", "target_arn"),
-    ("aws_cloudwatch_log_subscription_filter", "logs", "destination_arn"),
-    ("aws_cloudwatch_metric_alarm", NOTIFICATIONS, ACTIONS),
-    ("aws_dlm_lifecycle_policy", "snapshots", "policy_details"),
-    ("aws_flow_log", "flow logs", "log_destination"),
-    (
-        "aws_kinesis_firehose_delivery_stream",
-        "the stream",
-        "http_endpoint_configuration opensearch_configuration snowflake_configuration splunk_configuration",
-    ),
-    ("aws_lambda_function", FAILED_EVENTS, "dead_letter_config"),
-    ("aws_lambda_function_event_invoke_config", "results of calls", "destination_config"),
-    ("aws_pipes_pipe", "events", "enrichment target"),
-    ("aws_s3_bucket_inventory", "lists of objects", "destination"),
-    ("aws_s3_bucket_notification", "events", "lambda_function queue topic"),
-    ("aws_s3_bucket_replication_configuration", "copies of objects", "rule"),
-    ("aws_scheduler_schedule", "events", "target"),
-    ("aws_sns_topic_subscription", "messages", "endpoint"),
-    ("google_pubsub_subscription", "messages", "push_config"),
-];
-
 pub(super) fn has_type(kind: &str) -> bool {
-    TYPES.iter().any(|(listed, ..)| *listed == kind)
+    plangate_catalog::find(kind).is_some_and(|entry| entry.sends.is_some())
 }
 
 /// What goes to the destinations in the attribute `name`, if it has any.
-pub(super) fn sent_by(kind: &str, name: &str) -> Option<&'static str> {
-    let (_, what, attributes) = TYPES.iter().find(|(listed, ..)| *listed == kind)?;
-    attributes.split(' ').any(|one| one == name).then_some(what)
+pub(super) fn sent_by(kind: &str, name: &str) -> Option<&'static Sends> {
+    plangate_catalog::find(kind)?.sends.as_ref().filter(|sends| sends.to.iter().any(|one| one == name))
 }
 
 /// Says where the attribute `name` newly sends data.
 pub(super) fn describe(change: Change<'_>, name: &str, account: Option<&str>) -> Option<Description> {
-    let what = sent_by(change.kind, name)?;
-    // Without the own account, nearly every new alarm and function would be a finding.
-    if account.is_none() && [NOTIFICATIONS, FAILED_EVENTS].contains(&what) {
+    let Sends { what, only_with_account, .. } = sent_by(change.kind, name)?;
+    if account.is_none() && *only_with_account {
         return None;
     }
     let new = outsiders::new_in(change, name, account);

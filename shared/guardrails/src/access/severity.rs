@@ -11,9 +11,6 @@ use crate::description::Description;
 use crate::sentence::Sentence;
 use crate::sides::{Change, UNKNOWN, has_unseen, is_unseen, without_unseen};
 
-/// Types whose purpose is to take requests from the internet.
-const ENTRY_POINTS: [&str; 5] =
-    ["aws_api_gateway_method", "aws_apigatewayv2_route", "aws_ecs_service", "aws_elb", "aws_lb"];
 /// Attributes that name the object to which a new rule or route is added.
 const OWNERS: [&str; 3] = ["api_id", "rest_api_id", "security_group_id"];
 
@@ -31,7 +28,7 @@ pub(crate) fn with_context(
     let mut found = [visible, exposures::describe(change, path)].into_iter().flatten().fold(found, lead_with);
     let is_new = *change.actions == Actions::Create;
     let loses_authentication = !is_new && path.is_some_and(|name| name.starts_with("authorization"));
-    if ENTRY_POINTS.contains(&plangate_catalog::canonical(change.kind))
+    if plangate_catalog::find(change.kind).is_some_and(|entry| entry.is_entry_point)
         && found.grades.contains(&Grade::Public)
         && !loses_authentication
     {
