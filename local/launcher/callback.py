@@ -13,6 +13,8 @@ import time
 from ministack.core.responses import error_response_json, json_response
 from ministack.services import stepfunctions as sf
 
+from . import endings
+
 _condition = threading.Condition()
 _closed = set()
 
@@ -26,8 +28,6 @@ def install():
 
 def wait(attempt, call, token, seconds):
     """Makes the call that hands out the token, and waits for the token's answer; gives the answer's output."""
-    from . import workflow
-
     task = {
         "event": threading.Event(), "answer": None, "execution": attempt.execution["executionArn"], "beat": time.monotonic(), "ended": attempt.ended}
     heartbeat = attempt.state.get("HeartbeatSeconds")
@@ -49,7 +49,7 @@ def wait(attempt, call, token, seconds):
             task["ended"] = lambda: True  # also for an answer that has found the task before and waits for the lock
             _closed.add(token)
             sf._task_tokens.pop(token, None)
-    workflow.leave_if_ended(attempt)
+    endings.leave_if_ended(attempt)
     if isinstance(task["answer"], sf._ExecutionError):
         raise task["answer"]
     return task["answer"][0]

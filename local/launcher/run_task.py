@@ -14,7 +14,7 @@ import threading
 from ministack.services import ecs
 from ministack.services import stepfunctions as sf
 
-from . import definitions, pass_role, resources, tasks
+from . import definitions, endings, pass_role, resources, tasks
 
 POLL_SECONDS = 0.02
 
@@ -63,16 +63,14 @@ def authorize(attempt, request):
 
 def finish(attempt, task):
     """Waits until the task has stopped."""
-    from . import workflow
-
     pause = threading.Event()
     while task["lastStatus"] != "STOPPED":
         if attempt.ended():
             stop(attempt, task)
-            raise workflow.ExecutionEnded
+            raise endings.ExecutionEnded
         pause.wait(POLL_SECONDS)
         ecs._maybe_mark_stopped(task)
-    workflow.leave_if_ended(attempt)
+    endings.leave_if_ended(attempt)
     result = pascal(json.loads(json.dumps(ecs._sanitize(task))))
     failed = any(container.get("ExitCode") != 0 for container in result["Containers"])
     if failed or result.get("StopCode") == "TaskFailedToStart":

@@ -52,10 +52,6 @@ class Time(threading.local):
 _time = Time()
 
 
-class ExecutionEnded(SystemExit):
-    """Leaves the thread of an execution that has been stopped: no Catch and no Retry applies."""
-
-
 @dataclasses.dataclass
 class Attempt:
     """The state that a thread is working at."""
@@ -208,12 +204,6 @@ def invoke_with_callback(resource, data, token, _):
     finally:
         # Each attempt of a Retry has a token of its own.
         attempt.context["Task"]["Token"] = sf.new_uuid()
-
-
-def leave_if_ended(attempt):
-    """Leaves the thread if the execution has been stopped meanwhile."""
-    if attempt.execution["status"] != "RUNNING":
-        raise ExecutionEnded
 
 
 def run_execution(execution_arn):

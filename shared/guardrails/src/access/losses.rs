@@ -25,8 +25,8 @@ use plangate_plan::document::{PlanDocument, Row as PlanRow};
 use plangate_plan::value::Value;
 use plangate_projection::{Excerpts, Projection};
 
-use crate::access::losses::ledger::{Comparison, Place};
-use crate::access::losses::row::Row;
+use crate::access::losses::ledger::Comparison;
+use crate::access::losses::row::{Place, Row};
 use crate::access::step_budget::StepBudget;
 use crate::description::Description;
 use crate::index::{Lifetimes, WorkspaceIndex};

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use plangate_findings::Severity;
 use plangate_plan::value::Value;
 
-use crate::access::losses::row::Row;
+use crate::access::losses::row::{Place, Row};
 use crate::access::step_budget::StepBudget;
 use crate::description::{Description, OBJECT};
 use crate::sentence::say;
@@ -13,13 +13,6 @@ use crate::sides::is_unseen;
 
 /// With this, the budget covers the 1,000 rules that AWS allows in a security group.
 const STEPS_PER_PAIR: usize = 20;
-
-/// A changed resource, or one of its attributes.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) struct Place<'r> {
-    pub(super) address: &'r str,
-    pub(super) attribute: Option<&'r str>,
-}
 
 /// What one place does to one holder.
 pub(super) struct Comparison<'r> {

@@ -7,10 +7,16 @@ use plangate_plan::document::Row as PlanRow;
 use plangate_plan::value::Value;
 use plangate_projection::Excerpts;
 
-use crate::access::losses::ledger::Place;
 use crate::policy_documents::PolicyDocuments;
 use crate::sides::{self, Change};
 use crate::subject::Resource;
+
+/// A changed resource, or one of its attributes.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct Place<'r> {
+    pub(super) address: &'r str,
+    pub(super) attribute: Option<&'r str>,
+}
 
 /// One resource, with placeholders for its unknown and redacted values.
 pub(super) struct Row<'r> {

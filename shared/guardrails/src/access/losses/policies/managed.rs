@@ -6,8 +6,7 @@ use plangate_plan::actions::Actions;
 use plangate_plan::value::Value;
 
 use super::{Grant, Holder, Policies, identities, parse};
-use crate::access::losses::ledger::Place;
-use crate::access::losses::row::Row;
+use crate::access::losses::row::{Place, Row};
 use crate::sides::{UNKNOWN, has_unseen};
 
 /// Managed policies: the type, the attribute with the text, and the one by which attachments name it.
