@@ -270,7 +270,7 @@ chaos: setup build ## run random sequences of actions, failures and attacks, CHA
 .PHONY: check
 check: setup command-line ## check the format and the generated files, and run the linters of code, templates, state machine and dependencies
 	@cargo fmt --all --check
-	@$(PYTHON) -m generate --check
+	@$(PYTHON) -m local.generate --check
 	@$(PYTHON) -m local.lint.features
 	@.venv/bin/ruff check --quiet
 	@.venv/bin/mypy --no-error-summary $$(.venv/bin/ruff check --show-files | grep '\.py$$' | grep -vF "$(CURDIR)/tests/e2e/")
@@ -284,7 +284,7 @@ command-line: prerequisites
 
 .PHONY: generate
 generate: setup command-line ## write the schemas, openapi.json, docs/reference and infra/gate.yaml from their sources
-	@$(PYTHON) -m generate
+	@$(PYTHON) -m local.generate
 
 EXAMPLE_TESTS ?= tests/manual tests/e2e/repositories/test_moving_in_guide.py deploy/tests/test_tutorial_installation.py
 
@@ -292,7 +292,7 @@ EXAMPLE_TESTS ?= tests/manual tests/e2e/repositories/test_moving_in_guide.py dep
 examples: setup build real-tools ## record the output that the manual shows again, and insert it; EXAMPLE_TESTS selects tests
 	@$(if $(PLANGATE_TERRAGRUNT),,$(PYTHON) -m local.tools terragrunt)
 	@PLANGATE_RECORD=1 $(REAL) $(PYTHON) -m pytest $(EXAMPLE_TESTS)
-	@$(PYTHON) -m generate
+	@$(PYTHON) -m local.generate
 
 .PHONY: pictures
 pictures: setup build real-tools ## regenerate all screenshots of the manual, with Chromium
@@ -313,11 +313,11 @@ templates: setup ## write infra/gate.yaml from infra/gate/
 docs: ## build the manual as a site with search in target/site, and check its links
 	@$(if $(PLANGATE_MDBOOK),,$(SYSTEM_PYTHON) -m local.tools mdbook)
 	@$(SYSTEM_PYTHON) -m local.tools mermaid
-	@$(SYSTEM_PYTHON) -m website
+	@$(SYSTEM_PYTHON) -m local.website
 
 .PHONY: test-docs
 test-docs: setup docs ## build the site, and try its search, diagrams and forwarding in Chromium
-	@$(PYTHON) -m pytest website/tests
+	@$(PYTHON) -m pytest local/website/tests
 
 .PHONY: fmt
 fmt: ## format the Rust code
@@ -433,8 +433,8 @@ bench-review: setup ## compare the CPU time of the release binary `plangate-revi
 
 .PHONY: check-fuzzers
 check-fuzzers: prerequisites ## compile the fuzzers without running them
-	@cargo check --locked --manifest-path fuzz/Cargo.toml
+	@cargo check --locked --manifest-path tests/fuzz/Cargo.toml
 
 .PHONY: fuzz
 fuzz: prerequisites ## fuzz each parser of untrusted input, for FUZZ_SECONDS (60) each
-	@fuzz/run.sh $(or $(FUZZ_SECONDS),60)
+	@tests/fuzz/run.sh $(or $(FUZZ_SECONDS),60)

@@ -7,7 +7,7 @@ use std::path::Path;
 use std::{env, fs, io};
 
 /// What belongs to the manual, from the top of the repository.
-const PLACES: [&str; 6] = ["CONTRIBUTING.md", "README.md", "SECURITY.md", "docs", "releases", "review/README.md"];
+const PLACES: [&str; 6] = ["CONTRIBUTING.md", "README.md", "SECURITY.md", "docs", "releases", "cli/review/README.md"];
 
 fn main() -> Result<(), Box<dyn Error>> {
     let root = Path::new(&env::var("CARGO_MANIFEST_DIR")?).join("..");

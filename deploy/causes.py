@@ -23,7 +23,7 @@ ACTIONS = {"s3:HeadBucket": "s3:ListBucket", "s3:ListObjectsV2": "s3:ListBucket"
            "s3:PutBucketEncryption": "s3:PutEncryptionConfiguration", "s3:PutPublicAccessBlock": "s3:PutBucketPublicAccessBlock",
            "s3:GetPublicAccessBlock": "s3:GetBucketPublicAccessBlock", "s3:PutBucketLifecycleConfiguration": "s3:PutLifecycleConfiguration",
            "lambda:Invoke": "lambda:InvokeFunction"}
-# How the functions and the runner log a failed call (shared/base/src/outside_call.rs).
+# How the functions and the runner log a failed call (shared/core/base/src/outside_call.rs).
 LOGGED = re.compile(rf"(?P<operation>[\w-]+:\w+) failed with (?P<code>[\w.]+)(?:; (?P<action>[\w-]+:\w+)(?: on (?P<resource>arn:\S+))? is denied"
                     rf"(?: by the (?P<policy>{'|'.join(POLICIES)}))?)?(?:; request (?P<request>{NAME}))?")
 

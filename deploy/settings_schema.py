@@ -1,4 +1,4 @@
-"""Validates `deploy.json` with its published schema, which `generate/deploy_schema.py` writes."""
+"""Validates `deploy.json` with its published schema, which `local/generate/deploy_schema.py` writes."""
 
 import functools
 import json

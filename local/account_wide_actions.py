@@ -12,7 +12,7 @@ import re
 import sys
 from typing import Any
 
-TABLE = pathlib.Path(__file__).parents[1] / "shared/guardrails/src/access/iam/account_wide_actions.txt"
+TABLE = pathlib.Path(__file__).parents[1] / "shared/core/policy-checks/src/access/iam/account_wide_actions.txt"
 # The reference has one access level, "Read", for metadata and for data. These words mark the second.
 DATA = re.compile(
     "Auth|Certificate|Code|Content|Credential|Data|Document|Download|Event|Export|File|Image|Key|Log|Message|Object|Output|Password|Quer|Record|Report"

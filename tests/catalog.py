@@ -1,4 +1,4 @@
-"""Reads the files of shared/catalog. Every scalar is a text that knows its file and line."""
+"""Reads the files of shared/core/catalog. Every scalar is a text that knows its file and line."""
 
 import dataclasses
 import pathlib
@@ -7,7 +7,7 @@ from typing import Any
 import yaml
 
 ROOT = pathlib.Path(__file__).resolve().parents[1]
-DIRECTORY = ROOT / "shared/catalog/types"
+DIRECTORY = ROOT / "shared/core/catalog/types"
 LOADER = getattr(yaml, "CBaseLoader", yaml.BaseLoader)
 
 Json = dict[str, Any]

@@ -22,7 +22,7 @@ def _terms(rule: dict[str, Any]) -> Iterator[str]:
 
 def attributes() -> Iterator[tuple[str, str]]:
     """Each type with a path in it, such as `.scaling_config.desired_size`."""
-    rules = yaml.safe_load((ROOT / "shared/catalog/costs.yaml").read_text())["priced"]
+    rules = yaml.safe_load((ROOT / "shared/core/catalog/costs.yaml").read_text())["priced"]
     for kind, rule in rules.items():
         for term in _terms(rule) if " " not in kind else ():
             own, *hops = term.removeprefix("count(").removesuffix(")").split(">")

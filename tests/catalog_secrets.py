@@ -5,7 +5,7 @@ from collections.abc import Iterator
 
 from tests.catalog import Json
 
-FILE = pathlib.Path(__file__).parents[1] / "shared/catalog/secret_arguments.txt"
+FILE = pathlib.Path(__file__).parents[1] / "shared/core/catalog/secret_arguments.txt"
 PREFIXES = {"resource_schemas": "", "data_source_schemas": "data.", "ephemeral_resource_schemas": "ephemeral."}
 
 

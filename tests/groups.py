@@ -38,7 +38,7 @@ GROUPS: dict[str, list[str]] = {
     "tooling": ["tests/test_"],
 }
 # These need a build of their own, which the make target of that name provides.
-TARGETS = {"test-arm": ["deploy/tests/test_arm.py"], "test-docs": ["website/tests/"], "test-upgrade": ["tests/upgrade/"],
+TARGETS = {"test-arm": ["deploy/tests/test_arm.py"], "test-docs": ["local/website/tests/"], "test-upgrade": ["tests/upgrade/"],
            "test-release": ["deploy/tests/test_built_release.py", "deploy/tests/test_containers.py"]}
 
 # Tests that share fixtures with their feature's file, and are also part of the safety tier.

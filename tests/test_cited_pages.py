@@ -5,7 +5,7 @@ import subprocess
 
 import pytest
 
-from generate.__main__ import PROGRAM
+from local.generate.__main__ import PROGRAM
 from tests.test_manual import MOVED, ROOT
 
 

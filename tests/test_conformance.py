@@ -37,8 +37,8 @@ def test_the_page_has_every_requirement_and_is_up_to_date():
 
 def test_the_allow_list_has_every_section_that_the_parser_reads():
     table = (ROOT / "docs/develop/requirements.md").read_text().partition("## The allow-list")[2].partition("\n## ")[0]
-    source = "".join(path.read_text() for path in (ROOT / "shared/plan/src").rglob("*.rs"))
-    top_level = (ROOT / "shared/plan/src/document.rs").read_text().partition("#[cfg(test)]\nmod tests {")[0]
+    source = "".join(path.read_text() for path in (ROOT / "shared/core/plan/src").rglob("*.rs"))
+    top_level = (ROOT / "shared/core/plan/src/document.rs").read_text().partition("#[cfg(test)]\nmod tests {")[0]
     additions = re.search(r"const ADDITIONS[^=]*=\s*\[(.*?)\]", source, re.S)[1]
     read = {*re.findall(r'_SECTION: &str = "(\w+)"', source), *re.findall(r'^ +"(\w+)" =>', top_level, re.M), *re.findall(r'"(\w+)"', additions)}
     assert {"plangate_plan", "prior_state", "resource_drift"} <= read

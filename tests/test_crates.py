@@ -40,7 +40,7 @@ def test_the_guardrails_cannot_import_the_reviewer(imports):
         new = imports[waiting.pop()] - reached
         reached |= new
         waiting += new
-    assert (ROOT / "shared/records/src/review.rs").is_file()
+    assert (ROOT / "shared/core/records/src/review.rs").is_file()
     assert "plan" in reached and not reached & {"records", "auto-approval", "reviewer"}
 
 
@@ -57,7 +57,7 @@ def test_the_tests_of_one_package_reuse_the_dependencies_of_the_workspace(packag
         # `make test-fault-switches` compiles this package's dev-dependencies as a release, so it has few.
         if package["name"] != "plangate-faults" and any(target["test"] for target in package["targets"]):
             different = resolve_features(ROOT, ["--package", package["name"]], "normal,build,dev") - built
-            assert not different, f"{package['name']} compiles these with other features: see shared/features"
+            assert not different, f"{package['name']} compiles these with other features: see shared/support/workspace-hack"
 
 
 def rust_source(directory):
@@ -79,7 +79,7 @@ def test_cargo_runs_every_unit_test_and_doctest(packages):
 
 def test_one_helper_counts_the_omitted_items_of_a_list():
     found = subprocess.check_output(["git", "grep", "-lE", r"and \{\w*\} more", "--", "*.rs", ":!*/tests/*"], cwd=ROOT, text=True)
-    assert found.split() == ["shared/base/src/display.rs"]
+    assert found.split() == ["shared/core/base/src/display.rs"]
 
 
 def test_the_diagram_of_the_architecture_has_the_imports_of_the_crates(packages):

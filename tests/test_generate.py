@@ -4,9 +4,9 @@ import re
 import subprocess
 
 from deploy.template import read
-from generate import examples, template_pages
-from generate.__main__ import ROOT, generated, update
-from generate.markdown import page
+from local.generate import examples, template_pages
+from local.generate.__main__ import ROOT, generated, update
+from local.generate.markdown import page
 
 
 def test_the_check_names_changed_missing_and_stray_files_and_writes_nothing(tmp_path):

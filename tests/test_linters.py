@@ -58,8 +58,8 @@ def test_rustfmt_and_clippy_judge_only_the_new_fuzzer(repository, source, passes
 
 def test_new_scripts_reach_their_linter_and_its_failure_counts(repository, monkeypatch):
     write(repository, {
-        "new.sh": "", "bin/tool": "#!/usr/bin/env bash\n", "bin/other": "#!/usr/bin/env python3\n", "fuzz/run.sh": "",
-        "new.js": "", "new.mjs": "", "shared/page/src/page.js": ""})
+        "new.sh": "", "bin/tool": "#!/usr/bin/env bash\n", "bin/other": "#!/usr/bin/env python3\n", "tests/fuzz/run.sh": "",
+        "new.js": "", "new.mjs": "", "shared/interfaces/page/src/page.js": ""})
     commands = []
     monkeypatch.setattr(subprocess, "call", lambda command, cwd: commands.append(command) or 1)
 

@@ -4,7 +4,7 @@ import pathlib
 import re
 import subprocess
 
-from website import contents
+from local.website import contents
 
 ROOT = pathlib.Path(__file__).resolve().parents[1]
 

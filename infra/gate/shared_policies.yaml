@@ -56,7 +56,7 @@ MissingObjectsPolicy:
 
 # Which items each role writes.
 # All writes are transactions: an audit item is written with the change that it records, never alone. Each role has one list of the
-# partition keys (shared/control) that it writes. ForAllValues is also true for a request without a key, so Null excludes those.
+# partition keys (shared/control-plane/control) that it writes. ForAllValues is also true for a request without a key, so Null excludes those.
 # Functions that write other items have a list in their own policy.
 # ConditionCheckItem has statements of its own, without EnclosingOperation: the Service Authorization Reference does not list this key for it, and a
 # missing key would deny the whole transaction. The action exists only in transactions, and writes nothing.

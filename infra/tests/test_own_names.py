@@ -1,6 +1,6 @@
 """The guardrails recognize the resources of the control plane by their names, and those without such a name by PLANGATE_RESOURCES (R35).
 
-`shared/guardrails/src/plangate_resources.rs` has the forms of the names.
+`shared/core/policy-checks/src/plangate_resources.rs` has the forms of the names.
 """
 
 import re

@@ -60,7 +60,7 @@ def worker_env(config, code_dir, port):
 
 
 def faults():
-    """Where test builds of functions and runner look for what a test has armed (shared/faults), if a test has made the folder."""
+    """Where test builds of functions and runner look for what a test has armed (shared/support/faults), if a test has made the folder."""
     folder = os.environ["LOCAL_FAULTS"]
     return {"PLANGATE_TEST_FAULTS": folder} if os.path.isdir(folder) else {}
 

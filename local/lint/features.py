@@ -14,7 +14,7 @@ SHIPPED_BUILDS = {
 }
 # Accepted differences, as "crate/feature": why the tests still prove the shipped binary.
 EXCEPTIONS: dict[str, str] = {}
-# `plangate-review` has to build quickly, so it does without shared/features and its HTTP and TLS crates.
+# `plangate-review` has to build quickly, so it does without shared/support/workspace-hack and its HTTP and TLS crates.
 REVIEW_BUILD = {"`cargo install` of plangate-review": ["--package", "plangate-review"]}
 REVIEW_EXCEPTIONS = dict.fromkeys([
     "clap/unstable-ext", "clap_builder/unstable-ext", "crypto-common/getrandom", "crypto-common/rand_core", "digest/mac", "getrandom/std",
@@ -48,5 +48,5 @@ def find_differences(root: pathlib.Path, builds: dict[str, list[str]], exception
 
 if __name__ == "__main__":
     if found := find_differences(ROOT, SHIPPED_BUILDS, EXCEPTIONS) + find_differences(ROOT, REVIEW_BUILD, REVIEW_EXCEPTIONS):
-        advice = "Enable them in shared/features/Cargo.toml (for the AWS SDK, in Cargo.toml), or give the reason in local/lint/features.py."
+        advice = "Enable them in shared/support/workspace-hack/Cargo.toml (for the AWS SDK, in Cargo.toml), or give the reason in local/lint/features.py."
         sys.exit("\n".join([*(f"error: {problem}" for problem in found), advice]))

@@ -15,7 +15,7 @@ HERE = pathlib.Path(__file__).resolve().parent
 ROOT = HERE.parents[1]
 EXEMPT = {line for line in (HERE / "exempt.txt").read_text().splitlines() if not line.startswith("#")}
 # Cargo workspaces of their own, which `--workspace` does not reach.
-SEPARATE_PACKAGES = ("fuzz", "tests/provider/plugin")
+SEPARATE_PACKAGES = ("tests/fuzz", "tests/provider/plugin")
 
 
 def list_files(root: pathlib.Path) -> list[str]:

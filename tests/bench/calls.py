@@ -1,4 +1,4 @@
-"""The calls of AWS that were made for a run, as the layer around the SDK's connections noted them (shared/faults).
+"""The calls of AWS that were made for a run, as the layer around the SDK's connections noted them (shared/support/faults).
 
 What counts is what the gate does for a run between its proposal and its end: the functions, the archive of its events, the messages
 about it, and the runner. The engine's own calls are the engine's, and what somebody asks the API who only looks is theirs.

@@ -1,6 +1,6 @@
 """Faults on purpose in the processes of a stack: where they die, and which of their calls fails, loses its answer, is throttled or made twice.
 
-The processes of test builds look into a folder for what is armed (shared/faults tells what each fault does). A site is the name of
+The processes of test builds look into a folder for what is armed (shared/support/faults tells what each fault does). A site is the name of
 a call: `plangate-authorize dynamodb.GetItem RUN#run`, `runner-apply s3.PutObject claims/ws/run`.
 """
 

@@ -7,7 +7,7 @@ import shutil
 import textwrap
 from types import TracebackType
 
-from generate.examples import RECORDED
+from local.generate.examples import RECORDED
 from local.stack import ROOT
 from tests.manual.steady import Steady
 

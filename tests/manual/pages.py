@@ -3,7 +3,7 @@
 import re
 import textwrap
 
-from generate.examples import PLACE
+from local.generate.examples import PLACE
 from local.stack import ROOT
 
 

@@ -1,4 +1,4 @@
-"""The schemas of the pinned providers judge shared/catalog. `make test-catalog` runs only this file."""
+"""The schemas of the pinned providers judge shared/core/catalog. `make test-catalog` runs only this file."""
 
 import json
 import os

@@ -1,4 +1,4 @@
-"""The real AWS provider on the emulator judges the names and deletions in shared/catalog. foresight/README.md says what it cannot show."""
+"""The real AWS provider on the emulator judges the names and deletions in shared/core/catalog. foresight/README.md says what it cannot show."""
 
 import concurrent.futures
 import dataclasses

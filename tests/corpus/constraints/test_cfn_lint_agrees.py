@@ -14,7 +14,7 @@ Json = dict[str, Any]
 Fired = dict[tuple[str, str], set[str]]
 
 FOLDER = pathlib.Path(__file__).resolve().parent
-LINES = FOLDER.parents[2] / "shared/overview/tests/overview/outages/breakage/constraints.txt"
+LINES = FOLDER.parents[2] / "tests/plans/tests/plans/outages/breakage/constraints.txt"
 CASES: dict[str, Json] = yaml.safe_load((FOLDER / "cfn_lint.yaml").read_text())
 pytestmark = [pytest.mark.slow, pytest.mark.xdist_group("cfn-lint")]
 

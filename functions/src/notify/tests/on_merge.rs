@@ -1,4 +1,4 @@
-//! The card of a pull request whose merge applies its plans. `shared/slack` has its words.
+//! The card of a pull request whose merge applies its plans. `shared/interfaces/slack` has its words.
 
 use plangate_control::pull_requests::records;
 use plangate_control::table::keys::pull_request_key;

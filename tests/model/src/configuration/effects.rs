@@ -1,4 +1,4 @@
-//! The effects of a change, as `shared/control/src/configuration/loosening.rs` determines them, with a mistake or none.
+//! The effects of a change, as `shared/control-plane/control/src/configuration/loosening.rs` determines them, with a mistake or none.
 
 use plangate_base::ids::Person;
 use plangate_records::config::effect::Effect;

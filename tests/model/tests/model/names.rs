@@ -58,7 +58,7 @@ fn the_plan_of_a_merge_follows_the_errors_that_the_state_machine_catches() {
     }
     assert_eq!(caught, CATCHES.iter().map(|(at, error, next)| format!("{at:?} {error:?} {next:?}")).collect());
 
-    let errors = read("shared/control/src/error.rs");
+    let errors = read("shared/control-plane/control/src/error.rs");
     for error in variants(&read("tests/model/src/on_merge/execution.rs"), "StepError") {
         assert!(errors.contains(&format!("=> \"{error}\",")), "no error has the name `{error}`");
     }
@@ -125,7 +125,7 @@ fn the_steps_are_functions_of_the_code() {
         ("", "actions/pull_request_runs.rs", "verify"),
     ];
     for (_, file, function) in steps.iter().chain(&parts) {
-        let text = read(&format!("shared/control/src/{file}"));
+        let text = read(&format!("shared/control-plane/control/src/{file}"));
         assert!(text.contains(&format!("fn {function}(")), "`{file}` has no function `{function}`");
     }
 }
@@ -155,7 +155,7 @@ const MODELLED: [&str; 19] = [
 
 #[test]
 fn every_file_that_changes_the_status_of_a_run_is_modelled() {
-    let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../shared/control/src");
+    let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../shared/control-plane/control/src");
     let mut found = BTreeSet::new();
     let mut folders = vec![root.clone()];
     while let Some(folder) = folders.pop() {

@@ -1,0 +1,63 @@
+//! A review says what will break. The tests of shared/interfaces/overview have each need and constraint.
+
+use serde_json::{Value, json};
+
+use crate::project::{FORMATS, Project, SECRET, create, plan, row};
+use crate::redaction::plan_with;
+
+const GATE: &str = "- --fail-on high";
+
+fn task(memory: &str) -> Value {
+    let values = json!({ "family": "web", "requires_compatibilities": ["FARGATE"], "network_mode": "awsvpc", "cpu": "4096", "memory": memory });
+    create("aws_ecs_task_definition.web", &values)
+}
+
+#[test]
+fn a_setting_that_cannot_work_stops_the_gate_until_it_is_accepted() {
+    assert_eq!(Project::with_plan(&plan([task("8192")])).review(GATE).code, 0);
+
+    let project = Project::with_plan(&plan([task("8000")]));
+    assert_eq!(project.review(GATE).code, 3);
+    let finding = project.json("-")["plans"][0]["findings"][0].take();
+    assert_eq!(finding["reasons"], json!(["setting-invalid"]));
+    assert_eq!(project.review(&format!("{GATE} --accept {}", finding["id"].as_str().unwrap())).code, 0);
+}
+
+/// Without the files, any value may come from the template with the secret.
+#[test]
+fn a_value_that_only_a_guess_redacts_keeps_its_severity_and_shows_no_limit() {
+    for (memory, code) in [("8000", 3), ("8192", 0)] {
+        let mut plan = plan_with(SECRET);
+        plan["resource_changes"] = json!([task(memory)]);
+
+        let project = Project::with_plan(&plan);
+        assert_eq!(project.review(&format!("{GATE} --allow-unknown")).code, code);
+        for format in FORMATS {
+            let shown = project.review(&format!("- {format}")).out;
+            assert!(!shown.contains("4096") && !shown.contains("4 vCPU"), "{format}: {shown}");
+        }
+    }
+}
+
+#[test]
+fn inline_rules_conflict_with_a_separate_one_unless_their_changes_are_ignored() {
+    let rule = json!({ "from_port": 443, "to_port": 443, "protocol": "tcp", "cidr_blocks": ["10.0.0.0/16"] });
+    let group = json!({ "id": "sg-1", "ingress": [rule] });
+    let separate = json!({ "security_group_id": "sg-1", "ip_protocol": "-1", "cidr_ipv4": "10.1.0.0/16" });
+    let mut plan = plan([
+        row("aws_security_group.a", "no-op", &group, &group),
+        create("aws_vpc_security_group_ingress_rule.a", &separate),
+    ]);
+    let block = json!({ "address": "aws_security_group.a", "mode": "managed", "type": "aws_security_group", "name": "a",
+        "expressions": { "ingress": { "constant_value": [rule] } } });
+    plan["configuration"] = json!({ "root_module": { "resources": [block] } });
+
+    for (ignored, conflicts) in [("[egress]", true), ("[tags, ingress]", false), ("all", false)] {
+        let project = Project::with_plan(&plan);
+        let files = format!(
+            "resource aws_security_group a {{\n ingress {{}}\n lifecycle {{\n ignore_changes = {ignored}\n}}\n}}\n"
+        );
+        project.write("main.tf", files);
+        assert_eq!(project.review("- --configuration . --json").out.contains("rules-conflict"), conflicts, "{ignored}");
+    }
+}
