@@ -184,7 +184,7 @@ test-model: setup ## test the automated reviewer with a small real model through
 .PHONY: test-access-analyzer
 test-access-analyzer: prerequisites ## compare the access rules with AWS's samples for IAM Access Analyzer; POLICY_SAMPLES is a clone of them (docs/guides/findings.md)
 	@test -d "$(POLICY_SAMPLES)" || { echo "error: POLICY_SAMPLES must name a clone of AWS's samples: see docs/guides/findings.md" >&2; exit 2; }
-	@POLICY_SAMPLES="$(abspath $(POLICY_SAMPLES))" cargo test --locked --workspace --test guardrails -- --ignored access_analyzer_finds_new_access
+	@POLICY_SAMPLES="$(abspath $(POLICY_SAMPLES))" cargo test --locked --workspace --test policy_checks -- --ignored access_analyzer_finds_new_access
 
 .PHONY: test-prices
 test-prices: setup command-line ## compare the cost estimates with Infracost's; PRICES is the directory with that data (docs/develop/testing.md)
@@ -226,7 +226,7 @@ test-upgrade: published-release setup build provider ## build each published rel
 .PHONY: test-release
 test-release: setup build provider real-tools dist ## build a release, test its binaries, install it on the emulator, and run its images under runc; needs root
 	@$(PYTHON) -m pytest deploy/tests/test_built_release.py
-	@cargo test --locked --workspace --test rules -- --ignored ends_at_the_time_limit
+	@cargo test --locked --workspace --test rego -- --ignored ends_at_the_time_limit
 	@$(PYTHON) -m tests.corpus.everyday.other_providers kubernetes
 	@$(PYTHON) -c 'from deploy.container import tools; tools.download("amd64")'
 	@$(REAL) $(PYTHON) -m pytest deploy/tests/test_containers.py

@@ -58,7 +58,7 @@ jobs:
         run: python3 -m tests.smoke target/dist
       - name: Rules have a time limit, which is their only limit on macOS
         if: runner.os == 'macOS'
-        run: cargo test --locked --package plangate-rules --test rules -- --ignored ends_at_the_time_limit
+        run: cargo test --locked --package plangate-rego --test rego -- --ignored ends_at_the_time_limit
       - uses: actions/upload-artifact@ea165f8d65b6e75b540449e92b4886f43607fa02    # v4.6.2
         with:
           name: binaries-${{ env.TARGET }}

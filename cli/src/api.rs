@@ -18,6 +18,7 @@ use std::sync::{Mutex, OnceLock, PoisonError};
 use std::time::{Duration, SystemTime};
 
 use http::{Method, Uri};
+use plangate_api::{ApiError, ApiErrorBody, RELEASE_HEADER, Reason, Release, RunAnswer, RunView, Shapes};
 use plangate_base::digest::Digest;
 use plangate_base::ids::RunId;
 use plangate_base::outside_call::OutsideCall;
@@ -25,7 +26,6 @@ use plangate_http::SendErrorKind;
 use plangate_http::address::loopback_addresses;
 use plangate_records::protocol::receipt::PhaseFailure;
 use plangate_terminal::style::Tone;
-use plangate_wire::{ApiError, ApiErrorBody, RELEASE_HEADER, Reason, Release, RunAnswer, RunView, Shapes};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 

@@ -55,7 +55,7 @@ use crate::exit;
 
 /// The command line of plangate.
 #[derive(Debug, Parser)]
-#[command(name = "plangate", version = plangate_release::told(), about, arg_required_else_help = true, max_term_width = 100)]
+#[command(name = "plangate", version = plangate_version::told(), about, arg_required_else_help = true, max_term_width = 100)]
 #[command(after_long_help = exit::HELP)]
 pub(crate) struct Cli {
     /// URL of the plangate API [env: PLANGATE_API]

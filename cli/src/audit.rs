@@ -25,6 +25,7 @@ mod signed_approvals;
 mod signed_receipts;
 pub(crate) mod verify;
 
+use plangate_api::EventView;
 use plangate_base::time::Timestamp;
 use plangate_base::types::Kind;
 use plangate_records::audit::{AuditEvent, ChainHead, EventKind};
@@ -32,7 +33,6 @@ use plangate_records::run::approvers::in_words;
 use plangate_records::run::change_counts::ChangeCounts;
 use plangate_records::run::{Actor, Choice, DecisionRecord, Surface};
 use plangate_terminal::style::{Paint, Tone};
-use plangate_wire::EventView;
 use serde::Serialize;
 
 use crate::api::Api;

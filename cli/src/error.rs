@@ -3,6 +3,7 @@
 use std::io;
 
 use aws_sdk_s3::error::{ProvideErrorMetadata, SdkError};
+use plangate_api::{ApiErrorBody, Reason};
 use plangate_aws::failed_call;
 use plangate_base::digest::Digest;
 use plangate_base::outside_call::{ConnectionFault, OutsideCall};
@@ -11,7 +12,6 @@ use plangate_files::FileError;
 use plangate_files::document_file::DocumentFile;
 use plangate_http::SendError;
 use plangate_records::audit::ChainError;
-use plangate_wire::{ApiErrorBody, Reason};
 
 use crate::exit::Exit;
 use crate::format::inert;

@@ -1,6 +1,7 @@
 //! Formats values for people: times, sizes, tables, and text of unknown origin, whose control characters are escaped.
 
 use jiff::tz::TimeZone;
+use plangate_api::{FreezeScope, FreezeView};
 use plangate_base::display::list_some;
 pub(crate) use plangate_base::display::{
     age, count, inert, inert_json, inert_line, moment_utc, quoted_for_shell, shell_word,
@@ -9,7 +10,6 @@ use plangate_base::time::Timestamp;
 use plangate_plan::provider_target::ProviderTarget;
 use plangate_records::review::verdict::Remark;
 use plangate_records::run::Actor;
-use plangate_wire::{FreezeScope, FreezeView};
 
 /// A date and time in the reader's time zone, with the name of the zone: `2026-11-30 06:00:00 CET`.
 pub(crate) fn moment(at: Timestamp) -> String {

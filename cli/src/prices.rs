@@ -10,7 +10,7 @@ use plangate_aws::{CallError, PriceList};
 use plangate_base::digest::Digest;
 use plangate_base::display::count;
 use plangate_files::FileError;
-use plangate_guardrails::prices::PriceFile;
+use plangate_policy_checks::prices::PriceFile;
 use serde_json::json;
 
 use self::products::Product;

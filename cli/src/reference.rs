@@ -1,12 +1,12 @@
 //! `plangate generate-reference`, a hidden command: prints what `make generate` needs to know of the Rust code.
 
 use clap::CommandFactory as _;
-use plangate_approval::{ApproversList, ApproversParameter, Statement};
+use plangate_api::{ChangeState, Reason, StepCode, published_files};
 use plangate_base::schema::catalog::{Catalog, Side};
 use plangate_records::audit::measure::{GATE, Metric, NAMESPACE};
 use plangate_records::failure::FailureReason;
 use plangate_records::review::Cause;
-use plangate_wire::{ChangeState, Reason, StepCode, published_files};
+use plangate_signed_approvals::{ApproversList, ApproversParameter, Statement};
 use serde_json::{Value, json};
 
 use crate::args::Cli;

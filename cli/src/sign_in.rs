@@ -3,8 +3,8 @@
 use std::process::{Command, Stdio};
 
 use http::{Method, Uri};
+use plangate_api::SignInLink;
 use plangate_http::address::is_protected;
-use plangate_wire::SignInLink;
 
 use crate::api::{Api, RetryPolicy};
 use crate::error::CliError;

@@ -8,12 +8,12 @@ mod order;
 
 use std::path::Path;
 
+use plangate_api::{ChangesAnswer, Incident, Reason, RunsAnswer, WhoamiAnswer, group_incidents};
 use plangate_page::{StatusEntry, StatusPage, StatusSection};
 use plangate_records::config::grant::Action;
 use plangate_records::run::lifecycle::Status;
 use plangate_terminal::sheet::Sheet;
 use plangate_terminal::style::Tone;
-use plangate_wire::{ChangesAnswer, Incident, Reason, RunsAnswer, WhoamiAnswer, group_incidents};
 use serde::Serialize;
 
 use self::entries::{Entry, Reader};

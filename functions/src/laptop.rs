@@ -8,7 +8,7 @@ use plangate_functions::entry;
 fn main() -> Result<ExitCode, lambda_runtime::Error> {
     // The sandbox for custom Rego rules is this program too, started by `api`, `guard`, `review` and `test-reviewer` with an
     // argument of its own.
-    if let Some(exit) = plangate_rules::serve() {
+    if let Some(exit) = plangate_rego::serve() {
         return Ok(exit);
     }
     let name = std::env::args().nth(1);

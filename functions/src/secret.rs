@@ -1,9 +1,9 @@
 //! The random secrets of the console: of a link, of a session or a browser, and of a sign-in in progress.
 
 use hmac::{Hmac, KeyInit as _, Mac as _};
+use plangate_api::Reason;
 use plangate_base::digest::Digest;
 use plangate_control::Refusal;
-use plangate_wire::Reason;
 use sha2::Sha256;
 
 /// 32 random bytes. It has no `Debug`, so it cannot get into a log.

@@ -1,8 +1,7 @@
 //! What the tests of several functions share.
 
 use async_trait::async_trait;
-use plangate_approval::test_keys::TestKey;
-use plangate_approval::{ApproverKey, ApproversSummary};
+use plangate_api::ChangeView;
 use plangate_base::digest::Digest;
 use plangate_base::purpose::PullRequestId;
 use plangate_base::time::Timestamp;
@@ -17,7 +16,8 @@ use plangate_records::config::effect::{Effect, EffectKind};
 use plangate_records::config::source::Source;
 use plangate_records::run::on_merge::OnMerge;
 use plangate_records::run::{PlanRecord, Run};
-use plangate_wire::ChangeView;
+use plangate_signed_approvals::test_keys::TestKey;
+use plangate_signed_approvals::{ApproverKey, ApproversSummary};
 use serde_json::json;
 
 pub(crate) use plangate_control::memory::fixture::*;

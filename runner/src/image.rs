@@ -56,7 +56,7 @@ pub(crate) fn check(config: &Config, root: &Path, expected: &str) -> Result<Stri
     }
     let work = under(&config.work_root);
     tempfolder(&work).map_err(|error| RunnerError::unusable(format!("{}: {error}", work.display())))?;
-    Ok(format!("plangate: the image is complete: runner {}, {}", plangate_release::told(), told.join(", ")))
+    Ok(format!("plangate: the image is complete: runner {}, {}", plangate_version::told(), told.join(", ")))
 }
 
 fn name(engine: &EngineBinary) -> String {

@@ -68,7 +68,7 @@ pub fn run(task: Task<'_>) -> Result<Option<Receipt>> {
     let mut log = Log::new(task.out, task.config.limits.log_bytes).with_overflow(&task.config.work_root);
     let invocation = task.invocation;
     log.text(&format!("plangate: {} of {} in {}", invocation.phase, invocation.run, invocation.workspace));
-    log.text(&format!("plangate: runner {}", plangate_release::told()));
+    log.text(&format!("plangate: runner {}", plangate_version::told()));
 
     let mut early = None;
     if let Some(ahead) = &invocation.ahead {

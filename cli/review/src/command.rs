@@ -13,12 +13,12 @@ use plangate_files::FileError;
 use plangate_files::policy_file::read_policy;
 use plangate_files::text_file::read_text;
 use plangate_findings::{FindingRecord, Reason};
-use plangate_guardrails::forbid::recorded_matches;
-use plangate_guardrails::prices::{MAX_PRICE_FILE_BYTES, Prices};
-use plangate_guardrails::users::in_other_plans;
 use plangate_overview::{Judged, PlanSummary, ReviewSummary};
 use plangate_policy::never_applies;
-use plangate_projection::ProjectionView;
+use plangate_policy_checks::forbid::recorded_matches;
+use plangate_policy_checks::prices::{MAX_PRICE_FILE_BYTES, Prices};
+use plangate_policy_checks::users::in_other_plans;
+use plangate_redacted_plan::ProjectionView;
 
 use crate::arguments::ReviewArguments;
 use crate::batch::{Batch, LoadedInput};

@@ -4,11 +4,11 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use plangate_base::digest::Digest;
 use plangate_bundle::WorkingDirectory;
-use plangate_completion::{Sources, fingerprints};
-use plangate_guardrails::completion::{Completion, EvaluatedPlan};
-use plangate_guardrails::unknown_values::UnknownValues;
-use plangate_guardrails::unset_values::{has_unreviewable_part, is_left_unset};
-use plangate_projection::Shown;
+use plangate_policy_checks::completion::{Completion, EvaluatedPlan};
+use plangate_policy_checks::unknown_values::UnknownValues;
+use plangate_policy_checks::unset_values::{has_unreviewable_part, is_left_unset};
+use plangate_predictions::{Sources, fingerprints};
+use plangate_redacted_plan::Shown;
 use plangate_secrets::{DeclaredSecrets, RedactionPolicy};
 
 /// More are no exception that somebody accepts one by one.

@@ -9,7 +9,7 @@ use plangate_review::{HELP, ReviewArguments};
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
 #[derive(Parser)]
-#[command(version = plangate_release::told(), about, after_help = HELP.replace("plangate review", "plangate-review"), max_term_width = 100)]
+#[command(version = plangate_version::told(), about, after_help = HELP.replace("plangate review", "plangate-review"), max_term_width = 100)]
 struct Cli {
     #[command(flatten)]
     arguments: ReviewArguments,
@@ -20,7 +20,7 @@ struct Cli {
 
 fn main() -> ExitCode {
     // To evaluate custom rules in a sandbox, the binary starts itself again.
-    if let Some(exit) = plangate_rules::serve() {
+    if let Some(exit) = plangate_rego::serve() {
         return exit;
     }
 

@@ -3,9 +3,9 @@
 use std::collections::HashMap;
 
 use plangate_findings::Finding;
-use plangate_guardrails::objects::{Claim, claims, managed_after_apply};
 use plangate_plan::document::PlanDocument;
-use plangate_projection::Projection;
+use plangate_policy_checks::objects::{Claim, claims, managed_after_apply};
+use plangate_redacted_plan::Projection;
 use plangate_secrets::{DisplayedAddresses, RedactionPolicy};
 
 /// The objects of one plan whose account, region and name are known. The addresses are redacted.

@@ -1,9 +1,9 @@
 //! Adds to a plan what a runner learns from the configuration, and finds its secrets.
 
 use plangate_bundle::{FlowGraph, WorkingDirectory};
-use plangate_completion::{Sources, omit_constants, predict};
-use plangate_guardrails::completion::is_judged;
 use plangate_plan::document::PlanDocument;
+use plangate_policy_checks::completion::is_judged;
+use plangate_predictions::{Sources, omit_constants, predict};
 use plangate_secrets::{
     Configuration, DeclaredSecrets, FoundSecrets, PlanOutline, RedactionPolicy, RemoteOutputRule, SecretInputs,
     SecretSearch, find_secrets,

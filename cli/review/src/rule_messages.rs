@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use plangate_base::display::{count, list_some};
 use plangate_findings::{FindingRecord, Reason, code, quote};
 use plangate_overview::Finding;
-use plangate_rules::{Explanation, Member};
+use plangate_rego::{Explanation, Member};
 
 const MAX_MESSAGES: usize = 10;
 

@@ -8,7 +8,7 @@ use plangate_findings::{Detail, FindingRecord, ForbidMatch, filter_path};
 use plangate_overview::{Judged, KnownSeverity, explain_all};
 use plangate_plan::address::block_of_address;
 use plangate_plan::path::is_name;
-use plangate_projection::ProjectionView;
+use plangate_redacted_plan::ProjectionView;
 
 use crate::overwrites::PlanObjects;
 

@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use plangate_api::{ApiErrorBody, Document, DocumentAnswer, DocumentsAnswer, Reason};
 use plangate_base::ids::WorkspaceId;
 use plangate_base::purpose::CommitId;
 use plangate_base::suggestion::nearest;
@@ -10,7 +11,6 @@ use plangate_policy::ReassemblyRules;
 use plangate_records::config::DocumentKind;
 use plangate_records::config::backend::KeptBackend;
 use plangate_records::config::workspace::{EngineName, SecretReference, StateLocation, Variants};
-use plangate_wire::{ApiErrorBody, Document, DocumentAnswer, DocumentsAnswer, Reason};
 
 use crate::api::Api;
 use crate::error::CliError;

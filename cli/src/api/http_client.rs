@@ -4,10 +4,10 @@ use std::io::Read;
 use std::time::{Duration, Instant};
 
 use http::{Method, Request, Uri};
+use plangate_api::{ApiError, RELEASE_HEADER, Release};
 use plangate_base::outside_call::OutsideCall;
 pub(crate) use plangate_http::SendError;
 use plangate_http::{SendBody, WorkstationClient};
-use plangate_wire::{ApiError, RELEASE_HEADER, Release};
 
 use super::verbose;
 use crate::format::inert;

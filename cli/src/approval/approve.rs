@@ -3,16 +3,16 @@
 use std::collections::BTreeSet;
 use std::path::Path;
 
-use plangate_approval::SignedApproval;
+use plangate_api::{DecisionRequest, MOST_WORKSPACES, Reason, RunView, WhoamiAnswer};
 use plangate_base::digest::Digest;
 use plangate_base::ids::RunId;
 use plangate_overview::{GroupSummary, Marks, TextStyle};
 use plangate_records::run::Choice;
 use plangate_records::run::approval_rights::{ApprovalRights, Approver, Obstacle};
 use plangate_records::run::lifecycle::Status;
+use plangate_signed_approvals::SignedApproval;
 use plangate_terminal::sheet::is_narrow;
 use plangate_terminal::style::Tone;
-use plangate_wire::{DecisionRequest, MOST_WORKSPACES, Reason, RunView, WhoamiAnswer};
 
 use crate::api::Api;
 use crate::approval::decision::send_approval;

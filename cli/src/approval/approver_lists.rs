@@ -4,11 +4,11 @@ use std::collections::BTreeMap;
 use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 
-use plangate_approval::{Approvers, ApproversError, ApproversList, ApproversParameter, ListProblem};
 use plangate_aws::PARAMETERS_AT_ONCE;
 use plangate_base::ids::WorkspaceId;
 use plangate_base::time::Timestamp;
 use plangate_records::protocol::keys::approvers_parameter;
+use plangate_signed_approvals::{Approvers, ApproversError, ApproversList, ApproversParameter, ListProblem};
 
 use crate::api::parameters;
 use crate::error::CliError;

@@ -5,9 +5,11 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
-use plangate_approval::{APPROVERS_NAMESPACE, Approver, Approvers, ApproversParameter, ApproversSummary, next_version};
 use plangate_base::ids::{Person, WorkspaceId};
 use plangate_records::protocol::keys::approvers_parameter;
+use plangate_signed_approvals::{
+    APPROVERS_NAMESPACE, Approver, Approvers, ApproversParameter, ApproversSummary, next_version,
+};
 use plangate_terminal::style::{Paint, Tone};
 use serde::Serialize;
 

@@ -1,10 +1,10 @@
 //! `plangate cancel`
 
 use http::Method;
+use plangate_api::{CancelRequest, InterruptRequest, Reason, RunAnswer};
 use plangate_base::ids::RunId;
 use plangate_base::types::Kind;
 use plangate_records::run::lifecycle::Status;
-use plangate_wire::{CancelRequest, InterruptRequest, Reason, RunAnswer};
 use serde::Serialize;
 
 use crate::api::{Api, RetryPolicy};

@@ -1,10 +1,10 @@
 //! Sends the decision on a run.
 
 use http::Method;
+use plangate_api::{DecisionAnswer, DecisionRequest, RunView};
 use plangate_base::ids::RunId;
 use plangate_records::run::Choice;
 use plangate_terminal::style::Tone;
-use plangate_wire::{DecisionAnswer, DecisionRequest, RunView};
 use serde::Serialize;
 
 use crate::api::{Api, RetryPolicy};

@@ -1,7 +1,7 @@
 //! `plangate reject`
 
+use plangate_api::DecisionRequest;
 use plangate_records::run::Choice;
-use plangate_wire::DecisionRequest;
 
 use crate::api::Api;
 use crate::approval::decision::decide;

@@ -4,12 +4,12 @@
 use std::path::Path;
 
 use aws_sdk_s3::error::ProvideErrorMetadata;
-use plangate_approval::{Approvers, REVOCATION_NAMESPACE, SignedRevocation, revocation_statement};
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::types::Phase;
 use plangate_records::protocol::approvers::ApproversSummary;
 use plangate_records::protocol::keys::{CHECKS_REVOCATIONS, claim_key, receipt_key, revocation_key};
 use plangate_records::protocol::receipt::RECEIPT_LIMIT;
+use plangate_signed_approvals::{Approvers, REVOCATION_NAMESPACE, SignedRevocation, revocation_statement};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 

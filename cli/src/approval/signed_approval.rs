@@ -2,12 +2,12 @@
 
 use std::path::Path;
 
-use plangate_approval::{APPROVAL_NAMESPACE, Approvers, Expected, SignedApproval, Statement};
+use plangate_api::RunView;
 use plangate_base::digest::Digest;
 use plangate_base::ids::RunId;
 use plangate_records::run::lifecycle::Status;
+use plangate_signed_approvals::{APPROVAL_NAMESPACE, Approvers, Expected, SignedApproval, Statement};
 use plangate_terminal::style::Tone;
-use plangate_wire::RunView;
 
 use crate::approval::ssh_key;
 use crate::clock;

@@ -4,7 +4,7 @@ use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
-use plangate_approval::{Approver, PublicKey};
+use plangate_signed_approvals::{Approver, PublicKey};
 use plangate_terminal::style::Tone;
 
 use crate::error::CliError;

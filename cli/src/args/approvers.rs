@@ -4,8 +4,8 @@ use std::path::{Path, PathBuf};
 use std::str::FromStr;
 
 use clap::{Args, Subcommand};
-use plangate_approval::{KeyError, PublicKey};
 use plangate_base::ids::{Person, WorkspaceId};
+use plangate_signed_approvals::{KeyError, PublicKey};
 
 use super::propose::person;
 use crate::files::text_file::read_text;

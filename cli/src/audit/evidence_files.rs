@@ -173,7 +173,7 @@ pub(super) fn write(folder: &ExportFolder, selection: Selection) -> Result<usize
         folder.write(file, page.map_err(|detail| CliError::File { path: file.to_owned(), detail })?.as_bytes())
     })?;
     // Last, so that an interrupted command can be repeated.
-    let manifest = Manifest { written_by: plangate_release::told().to_owned(), selection, files: digests(folder)? };
+    let manifest = Manifest { written_by: plangate_version::told().to_owned(), selection, files: digests(folder)? };
     let text = serde_json::to_string_pretty(&manifest).map_err(|error| CliError::Machine(error.to_string()))?;
     folder.write(MANIFEST, (text + "\n").as_bytes())?;
     Ok(contents.runs.len())
@@ -284,7 +284,7 @@ fn compare(folder: &ExportFolder, manifest: &Manifest, checked: &mut EvidenceChe
     let contents = manifest.selection.resolve(&mut chains, &ledgers, &decisions)?;
     checked.runs = contents.runs.len() as u64;
     let mut differs = "the evidence page does not match the audit events".to_owned();
-    if manifest.written_by != plangate_release::told() {
+    if manifest.written_by != plangate_version::told() {
         differs += &format!("; verify the page with plangate {}, the version that wrote it", manifest.written_by);
     }
     make_pages(&mut chains, &ledgers, &contents, |file, page| {

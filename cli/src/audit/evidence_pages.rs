@@ -5,10 +5,10 @@ use std::collections::BTreeSet;
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_overview::{Overview, Severity};
 use plangate_page::evidence::{Evidence, Facts, FindingRow, Group, Section};
-use plangate_projection::ProjectionView;
 use plangate_records::audit::{AuditEvent, EventKind};
 use plangate_records::config::grant::Action;
 use plangate_records::run::DecisionRecord;
+use plangate_redacted_plan::ProjectionView;
 
 use super::approvals::{Approvals, NOT_RECORDED, effective};
 use super::decisions::RunFacts;

@@ -7,8 +7,8 @@ use plangate_base::ids::RunId;
 use plangate_base::pattern::Pattern;
 use plangate_base::time::Timestamp;
 use plangate_page::csv::csv;
-use plangate_projection::ProjectionView;
 use plangate_records::audit::Chain;
+use plangate_redacted_plan::ProjectionView;
 use serde::Serialize;
 
 use super::approvals::NOT_RECORDED;

@@ -6,7 +6,7 @@ use plangate_base::ids::WorkspaceId;
 use plangate_base::pattern::Pattern;
 use plangate_plan::actions::Actions;
 use plangate_plan::value::Value;
-use plangate_projection::{ProjectionView, ResourceChange, Shown};
+use plangate_redacted_plan::{ProjectionView, ResourceChange, Shown};
 
 /// The attributes by which people know an object.
 const IDENTIFYING: [&str; 5] = ["arn", "bucket", "id", "identifier", "name"];

@@ -5,7 +5,6 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
-use plangate_approval::{Approvers, Expected, SignedApproval, Signer};
 use plangate_base::digest::Digest;
 use plangate_base::ids::{Person, RunId, WorkspaceId};
 use plangate_base::time::Timestamp;
@@ -14,6 +13,7 @@ use plangate_records::audit::{AuditEvent, Chain, EventKind};
 use plangate_records::protocol::approvers::APPROVALS_LIMIT;
 use plangate_records::protocol::keys::approvals_key;
 use plangate_records::run::lifecycle::Status;
+use plangate_signed_approvals::{Approvers, Expected, SignedApproval, Signer};
 use schemars::JsonSchema;
 use serde::Serialize;
 
@@ -377,7 +377,7 @@ impl List {
 
 #[cfg(test)]
 mod tests {
-    use plangate_approval::{Approver, next_version};
+    use plangate_signed_approvals::{Approver, next_version};
 
     use super::*;
 

@@ -2,10 +2,10 @@
 
 use std::collections::BTreeSet;
 
+use plangate_api::{ChangedDocumentView, DocumentAction};
 use plangate_records::config::DocumentKind;
 use plangate_records::config::effect::Effect;
 use plangate_terminal::style::{Paint, Tone};
-use plangate_wire::{ChangedDocumentView, DocumentAction};
 use serde_json::Value;
 
 use crate::configuration::document_diff::document_diff;

@@ -3,10 +3,10 @@
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
+use plangate_api::{DocumentProblem, FolderDocument};
 use plangate_files::document_file::{DocumentFile, documents, parse_kind};
 use plangate_files::yaml::{Written, utf8};
 use plangate_records::config::DocumentKind;
-use plangate_wire::{DocumentProblem, FolderDocument};
 use serde::Serialize;
 use serde_json::Value;
 

@@ -1,8 +1,8 @@
 //! What changes in a configuration document, as a comparison of lines.
 
+use plangate_api::FolderDocument;
 use plangate_files::yaml;
 use plangate_terminal::style::{Paint, Tone};
-use plangate_wire::FolderDocument;
 use serde_json::json;
 use similar::{ChangeTag, TextDiff};
 

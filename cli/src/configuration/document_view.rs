@@ -1,12 +1,12 @@
 //! Configuration documents for people: one as YAML, which `put` and `edit` read, or many in a table.
 
+use plangate_api::{Document, DocumentAnswer, FreezeScope, LockStatus, WorkspaceCondition, WorkspaceStatus};
 use plangate_base::time::Timestamp;
 use plangate_files::yaml;
 use plangate_records::config::DocumentKind;
 use plangate_records::config::profile::ProfileUse;
 use plangate_terminal::sheet::Sheet;
 use plangate_terminal::style::{Paint, Tone};
-use plangate_wire::{Document, DocumentAnswer, FreezeScope, LockStatus, WorkspaceCondition, WorkspaceStatus};
 use serde_json::{Map, Value, json};
 
 use crate::configuration::workspace_names::{WorkspaceNames, granted};

@@ -1,9 +1,9 @@
 //! Writes a configuration document, and reports what became of it.
 
 use http::Method;
+use plangate_api::{DocumentAnswer, DocumentPut};
 use plangate_files::document_file::DocumentFile;
 use plangate_records::config::DocumentKind;
-use plangate_wire::{DocumentAnswer, DocumentPut};
 
 use crate::api::random_ids;
 use crate::api::{Api, RetryPolicy};

@@ -1,8 +1,8 @@
 //! Shows changes of the configuration that need a second person.
 
+use plangate_api::{ChangeStatus, ChangeView};
 use plangate_base::time::Timestamp;
 use plangate_terminal::style::{Paint, Tone};
-use plangate_wire::{ChangeStatus, ChangeView};
 
 use crate::configuration::changed_document_view::{changed_document, effects};
 use crate::configuration::document_diff::document_lines;

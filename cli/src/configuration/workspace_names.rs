@@ -2,9 +2,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use plangate_api::{Document, FolderDocument};
 use plangate_base::ids::WorkspaceId;
 use plangate_records::config::DocumentKind;
-use plangate_wire::{Document, FolderDocument};
 use serde_json::Value;
 
 use crate::api::Api;

@@ -1,14 +1,14 @@
 //! The state of a workspace for people: its lock, its last recorded state identity and its drift.
 
+use plangate_api::{
+    AdvisedWorkspace, ApplyHoursView, Document, DriftView, KnownView, LockStatus, LockView, SuggestedCommand,
+};
 use plangate_records::advice::NextStep;
 use plangate_records::run::change_counts::ChangeCounts;
 use plangate_records::run::state_tracker::ObservedState;
 use plangate_records::state::StateIdentity;
 use plangate_terminal::sheet::Sheet;
 use plangate_terminal::style::Tone;
-use plangate_wire::{
-    AdvisedWorkspace, ApplyHoursView, Document, DriftView, KnownView, LockStatus, LockView, SuggestedCommand,
-};
 
 use crate::configuration::automatic_approval_view;
 use crate::format;

@@ -3,11 +3,11 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
+use plangate_api::MigrationAnswer;
 use plangate_base::ordering::Graph;
 use plangate_bundle::{Limits, configuration_folders};
 use plangate_records::config::repository::{Assignment, RepositorySettings};
 use plangate_records::migration::{MigrationRecord, is_unique_location};
-use plangate_wire::MigrationAnswer;
 
 use super::local_workspace::{LocalWorkspace, ONCE_PER_ACCOUNT, Setup, by_location, listed};
 use super::outcome::{Outcome, Status};

@@ -4,12 +4,12 @@ use std::sync::OnceLock;
 use std::time::Duration;
 
 use http::Method;
+use plangate_api::{AdoptAnswer, AdoptRequest, LockStatus, MigrationAnswer, MigrationRequest, Reason};
 use plangate_base::digest::Digest;
 use plangate_base::ids::WorkspaceId;
 use plangate_records::config::workspace::EngineName;
 use plangate_records::migration::{MigrationRecord, MigrationStep};
 use plangate_records::run::lifecycle::Status;
-use plangate_wire::{AdoptAnswer, AdoptRequest, LockStatus, MigrationAnswer, MigrationRequest, Reason};
 
 use super::handover::{NewHolder, Obstacle};
 use crate::api::configuration::proposed_workspace;

@@ -2,11 +2,11 @@
 
 use std::path::Path;
 
+use plangate_api::{AdoptRequest, Reason};
 use plangate_base::digest::Digest;
 use plangate_base::display::shell_word;
 use plangate_base::ids::WorkspaceId;
 use plangate_records::migration::{MigrationStatus, MigrationStep};
-use plangate_wire::{AdoptRequest, Reason};
 
 use super::advice::list_differences;
 use super::handover::{self, NewHolder as _, Obstacle};

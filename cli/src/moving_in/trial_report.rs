@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use plangate_api::RunView;
 use plangate_auto_approval::rules;
 use plangate_auto_approval::rules::Circumstances;
 use plangate_findings::{Reason, Severity};
@@ -11,8 +12,7 @@ use plangate_records::review::verdict::{Judgement, Verdict};
 use plangate_records::rule_sets::{NamedSet, ReviewRules};
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
-use plangate_rules::Sandbox;
-use plangate_wire::RunView;
+use plangate_rego::Sandbox;
 use serde::Serialize;
 
 use super::migration::Assignments;

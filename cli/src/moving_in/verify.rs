@@ -6,12 +6,12 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
+use plangate_api::{ApproversAnswer, DecisionPlace, LockStatus, ProposeRequest, Reason, RunView};
 use plangate_base::digest::Digest;
 use plangate_base::types::{Kind, PlanOptions};
 use plangate_bundle::{Limits, Source};
 use plangate_records::run::lifecycle::Status as RunStatus;
 use plangate_records::run::{Origin, Run};
-use plangate_wire::{ApproversAnswer, DecisionPlace, LockStatus, ProposeRequest, Reason, RunView};
 
 use super::handover::Obstacle;
 use super::layers::Layers;

@@ -1,10 +1,10 @@
 //! `plangate freeze` and `plangate unfreeze`
 
 use http::Method;
+use plangate_api::{FreezeRequest, GateAnswer, LockView};
 use plangate_records::config::DocumentKind;
 use plangate_records::migration::MigrationStatus;
 use plangate_terminal::style::Tone;
-use plangate_wire::{FreezeRequest, GateAnswer, LockView};
 
 use crate::api::{Api, RetryPolicy};
 use crate::api::{configuration, random_ids};

@@ -1,7 +1,7 @@
 //! `plangate gate`
 
+use plangate_api::GateAnswer;
 use plangate_terminal::style::Tone;
-use plangate_wire::GateAnswer;
 
 use crate::api::Api;
 use crate::error::CliError;

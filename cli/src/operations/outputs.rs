@@ -1,8 +1,8 @@
 //! `plangate output` and `plangate state list`: what the last apply of a workspace has published.
 
+use plangate_api::OutputsAnswer;
 use plangate_base::ids::WorkspaceId;
 use plangate_base::outputs::Outputs;
-use plangate_wire::OutputsAnswer;
 use serde_json::{Value, json};
 
 use crate::api::Api;

@@ -1,10 +1,10 @@
 //! `plangate state show`: one resource, with the runs that changed it.
 
+use plangate_api::{ResourceAnswer, ResourceHistoryEntry, SomeNames};
 use plangate_base::display::shell_word;
 use plangate_overview::{Marks, Overview, TextStyle};
-use plangate_projection::ProjectionView;
 use plangate_records::run::lifecycle::Status;
-use plangate_wire::{ResourceAnswer, ResourceHistoryEntry, SomeNames};
+use plangate_redacted_plan::ProjectionView;
 
 use crate::api::Api;
 use crate::api::configuration::workspace_id;

@@ -2,13 +2,13 @@
 
 use std::collections::BTreeSet;
 
+use plangate_api::{KnownView, LockView};
 use plangate_base::digest::Digest;
 use plangate_base::ids::WorkspaceId;
 use plangate_base::types::Phase;
 use plangate_plan::provider_target::account_of;
 use plangate_records::config::DocumentKind;
 use plangate_records::config::workspace::WorkspaceSpec;
-use plangate_wire::{KnownView, LockView};
 
 use crate::api::Api;
 use crate::api::configuration::{self, workspace_id};

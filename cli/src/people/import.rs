@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::io::Write as _;
 use std::path::Path;
 
+use plangate_api::{DOCUMENTS_OF_A_KIND, FOLDER_LIMIT, FolderDocument};
 use plangate_base::digest::Digest;
 use plangate_base::ids::{DocumentId, Person};
 use plangate_base::suggestion::nearest;
@@ -11,7 +12,6 @@ use plangate_files::yaml;
 use plangate_records::config::DocumentKind;
 use plangate_records::config::group::GroupSpec;
 use plangate_records::config::principal::{IamMatch, PrincipalSpec};
-use plangate_wire::{DOCUMENTS_OF_A_KIND, FOLDER_LIMIT, FolderDocument};
 use serde_json::{Value, json};
 
 use super::identity_store::{Group, IdentityStore, User};

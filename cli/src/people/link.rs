@@ -1,10 +1,10 @@
 //! `plangate people link`: adds the single sign-on account behind a sign-in code to a person's principal.
 
 use http::Method;
+use plangate_api::{Document, DocumentAnswer, DocumentPut, SignInCodeRequest, SignedInUser};
 use plangate_base::ids::Person;
 use plangate_records::config::DocumentKind;
 use plangate_records::config::principal::OidcMatch;
-use plangate_wire::{Document, DocumentAnswer, DocumentPut, SignInCodeRequest, SignedInUser};
 use serde_json::{Value, json};
 
 use super::remove::names;

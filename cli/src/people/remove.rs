@@ -1,11 +1,11 @@
 //! `plangate people remove`: takes all rights from a leaver.
 
 use http::Method;
+use plangate_api::{Document, DocumentAnswer, DocumentPut, Reason, WhoamiAnswer};
 use plangate_base::ids::{Person, RunId};
 use plangate_records::config::DocumentKind;
 use plangate_records::config::grant::Action;
 use plangate_records::run::lifecycle::Status;
-use plangate_wire::{Document, DocumentAnswer, DocumentPut, Reason, WhoamiAnswer};
 use serde_json::{Value, json};
 
 use crate::api::configuration::all;

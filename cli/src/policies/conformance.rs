@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 
 use include_dir::{Dir, include_dir};
 use plangate_conformance::CaseFiles;
-use plangate_rules::Sandbox;
+use plangate_rego::Sandbox;
 use plangate_terminal::style::Tone;
 use serde::Serialize;
 

@@ -7,17 +7,17 @@ use plangate_files::policy_file::read_policy;
 use plangate_findings::{
     Finding, FindingRecord, Grade, GuardrailRecord, Reason, RequiredApproval, Severity, SeverityCounts,
 };
-use plangate_guardrails::completion::{Completion, EvaluatedPlan};
-use plangate_guardrails::index::WorkspaceIndex;
-use plangate_guardrails::objects::moved_blocks;
-use plangate_guardrails::unset_values::ConfigurationGaps;
-use plangate_guardrails::{Described, GuardContext, Guardrails, HiddenValues, describe, providers};
 use plangate_overview::{Judged, UnreviewableWarning};
 use plangate_plan::provider_target::Setting;
 use plangate_policy::{CustomRules, UNNAMED_RULE, never_applies};
-use plangate_projection::{FORMAT, Projection, ProjectionView, Proof};
+use plangate_policy_checks::completion::{Completion, EvaluatedPlan};
+use plangate_policy_checks::index::WorkspaceIndex;
+use plangate_policy_checks::objects::moved_blocks;
+use plangate_policy_checks::unset_values::ConfigurationGaps;
+use plangate_policy_checks::{Described, GuardContext, Guardrails, HiddenValues, describe, providers};
 use plangate_records::run::approvers::{in_words, missing};
-use plangate_rules::{ExplainingEngine, Explanation};
+use plangate_redacted_plan::{FORMAT, Projection, ProjectionView, Proof};
+use plangate_rego::{ExplainingEngine, Explanation};
 use plangate_terminal::sheet::Sheet;
 use plangate_terminal::style::Tone;
 use serde::Serialize;

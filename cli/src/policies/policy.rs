@@ -8,7 +8,7 @@ use std::path::Path;
 use plangate_conformance::policy_tests;
 use plangate_files::policy_file::read_policy;
 use plangate_records::config::DocumentKind;
-use plangate_rules::Sandbox;
+use plangate_rego::Sandbox;
 use plangate_terminal::style::Tone;
 use serde_json::json;
 

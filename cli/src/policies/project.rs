@@ -4,11 +4,11 @@ use std::path::Path;
 
 use plangate_base::parallel;
 use plangate_files::policy_file::read_policy;
-use plangate_guardrails::providers;
 use plangate_overview::{Overview, redaction_notes};
 use plangate_page::Page;
-use plangate_projection::{FORMAT, Projection};
+use plangate_policy_checks::providers;
 use plangate_records::protocol::order::{ORDER_LIMIT, WorkOrder};
+use plangate_redacted_plan::{FORMAT, Projection};
 use plangate_secrets::RedactionPolicy;
 use plangate_terminal::style::Tone;
 

@@ -3,17 +3,17 @@
 use std::collections::BTreeMap;
 
 use http::Method;
+use plangate_api::ReviewerTest;
 use plangate_auto_approval::rules;
 use plangate_auto_approval::rules::Circumstances;
 use plangate_files::policy_file::{read_policy, read_rules};
-use plangate_projection::{FORMAT, Projection, Proof, own_account};
 use plangate_records::review::Cause;
 use plangate_records::review::verdict::{Judgement, Verdict};
 use plangate_records::rule_sets::{NamedSet, ReviewRules, as_one_module};
-use plangate_rules::{Explanation, Sandbox};
+use plangate_redacted_plan::{FORMAT, Projection, Proof, own_account};
+use plangate_rego::{Explanation, Sandbox};
 use plangate_secrets::RedactionPolicy;
 use plangate_terminal::style::Tone;
-use plangate_wire::ReviewerTest;
 use serde_json::json;
 
 use crate::api::configuration::workspace_id;

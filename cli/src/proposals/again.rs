@@ -1,11 +1,11 @@
 //! Proposes an ended run again: `propose --again`, `rollback` and `drift`.
 
 use http::Method;
+use plangate_api::{BundleAnswer, BundleRequest, ProposeRequest, RunView, RunsAnswer};
 use plangate_base::ids::RunId;
 use plangate_base::purpose::{Message, Purpose};
 use plangate_base::types::Kind;
 use plangate_records::run::{Origin, Run};
-use plangate_wire::{BundleAnswer, BundleRequest, ProposeRequest, RunView, RunsAnswer};
 
 use crate::api::random_ids;
 use crate::api::{Api, RetryPolicy};

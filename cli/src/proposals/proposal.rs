@@ -1,13 +1,13 @@
 //! Creates a run: bundles a folder, uploads the bundle and proposes it.
 
 use http::Method;
+use plangate_api::{BundleAnswer, BundleRequest, ProposeRequest, Reason, RunAnswer};
 use plangate_base::ids::{Person, RunId, WorkspaceId};
 use plangate_base::purpose::Message;
 use plangate_base::types::{Kind, PlanOptions};
 use plangate_bundle::{Bundle, Source};
 use plangate_records::run::Origin;
 use plangate_terminal::style::Tone;
-use plangate_wire::{BundleAnswer, BundleRequest, ProposeRequest, Reason, RunAnswer};
 
 use crate::api::configuration::ProposedWorkspace;
 use crate::api::random_ids;

@@ -1,9 +1,9 @@
 //! `plangate propose` (`R4`)
 
+use plangate_api::{ProposeRequest, RunAnswer, RunView};
 use plangate_base::purpose::Message;
 use plangate_base::types::Kind;
 use plangate_terminal::style::Tone;
-use plangate_wire::{ProposeRequest, RunAnswer, RunView};
 
 use crate::api::Api;
 use crate::api::configuration;

@@ -3,6 +3,7 @@
 mod changes;
 mod report;
 
+use plangate_api::RunView;
 use plangate_base::ids::RunId;
 use plangate_base::purpose::Message;
 use plangate_base::types::Kind;
@@ -12,7 +13,6 @@ use plangate_policy::ReassemblyRules;
 use plangate_policy::reassembly::{Chosen, Next, Pass, Stop, next};
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{Origin, Run};
-use plangate_wire::RunView;
 
 use self::changes::ChangedFolder;
 use self::report::{Report, ToggleChange, describe, explained};

@@ -1,6 +1,7 @@
 //! `plangate rollback`, `drift` and `state unlock`. Each ends in an ordinary run.
 
 use http::Method;
+use plangate_api::{ProposeRequest, RunView};
 use plangate_base::digest::Digest;
 use plangate_base::purpose::{Message, Purpose};
 use plangate_base::types::{Kind, PlanOptions};
@@ -8,7 +9,6 @@ use plangate_records::config::DocumentKind;
 use plangate_records::run::Origin;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::rollback::UNREVIEWED;
-use plangate_wire::{ProposeRequest, RunView};
 
 use crate::api::configuration::{document, proposed_workspace, workspace_id};
 use crate::api::random_ids;

@@ -1,11 +1,11 @@
 //! Finds the run whose configuration `plangate rollback` proposes, and says what is unusual about it.
 
+use plangate_api::RunView;
 use plangate_base::display::shell_word;
 use plangate_base::ids::WorkspaceId;
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::rollback::{Applies, MAX_PAGES_WITHOUT_CHANGES, PAGE};
-use plangate_wire::RunView;
 
 use crate::api::Api;
 use crate::api::configuration::workspace_id;

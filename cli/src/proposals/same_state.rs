@@ -1,10 +1,10 @@
 //! A workspace that shares a state with the team's own runs must agree with them on its location, its key and its locks.
 
+use plangate_api::Reason;
 use plangate_bundle::{Backend, DEFAULT_WORKSPACE, Limits, RootModule, Source};
 use plangate_records::config::backend::KeptBackend;
 use plangate_records::config::workspace::StateLocation;
 use plangate_terragrunt::TerragruntUnit;
-use plangate_wire::Reason;
 use serde_json::Value;
 
 use crate::api::configuration::ProposedWorkspace;

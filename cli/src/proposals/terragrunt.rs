@@ -3,11 +3,11 @@
 use std::collections::BTreeSet;
 use std::path::PathBuf;
 
+use plangate_api::Reason;
 use plangate_base::outputs::Outputs;
 use plangate_base::types::Kind;
 use plangate_bundle::{BundleError, Dialect, Limits, Source};
 use plangate_terragrunt::{TerragruntCli, TerragruntUnit, find_stack, generate_stack};
-use plangate_wire::Reason;
 
 use crate::api::Api;
 use crate::api::configuration::{ProposedWorkspace, workspace_id};

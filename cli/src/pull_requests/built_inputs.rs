@@ -3,11 +3,11 @@
 use std::collections::BTreeSet;
 use std::path::Path;
 
+use plangate_api::{Document, Reason, RunAnswer, RunsAnswer};
 use plangate_bundle::STACK_FOLDER;
 use plangate_records::config::DocumentKind;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{Origin, Run};
-use plangate_wire::{Document, Reason, RunAnswer, RunsAnswer};
 
 use super::repository_workspace::{RepositoryWorkspace, Upload};
 use crate::api::parallel::in_parallel;

@@ -2,11 +2,11 @@
 
 use std::path::Path;
 
+use plangate_api::{MOST_LISTED, Push};
 use plangate_base::purpose::{CommitId, PullRequest};
 use plangate_bundle::Git;
 use plangate_bundle::SETTINGS_FILE_NAMES;
 use plangate_records::pull_request::PullRequestId;
-use plangate_wire::{MOST_LISTED, Push};
 
 use crate::args::repo::RepoPlan;
 use crate::error::CliError;

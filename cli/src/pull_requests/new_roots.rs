@@ -3,10 +3,10 @@
 use std::collections::BTreeSet;
 use std::path::Path;
 
+use plangate_api::{Caveat, CaveatCause};
 use plangate_bundle::{Git, Limits, Outline, Source, UsageReader, configuration_folders};
 use plangate_records::config::repository::RepositorySettings;
 use plangate_terragrunt::read_usage;
-use plangate_wire::{Caveat, CaveatCause};
 
 use super::change::Changeset;
 use super::workspaces::{folder_of, is_configuration};

@@ -2,9 +2,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use plangate_api::{Caveat, CaveatCause, ProposeRequest, PullRequestAnswer, PullRequestCommit, RunAnswer};
 use plangate_base::types::Kind;
 use plangate_bundle::{Bundle, Source};
-use plangate_wire::{Caveat, CaveatCause, ProposeRequest, PullRequestAnswer, PullRequestCommit, RunAnswer};
 
 use super::change::Changeset;
 use crate::api::{Api, random_ids};

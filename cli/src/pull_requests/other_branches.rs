@@ -2,9 +2,9 @@
 
 use std::collections::BTreeSet;
 
+use plangate_api::{Document, Push, WhoamiAnswer};
 use plangate_base::ids::WorkspaceId;
 use plangate_records::config::grant::Action;
-use plangate_wire::{Document, Push, WhoamiAnswer};
 
 use super::change::Changeset;
 use super::repository_workspace::RepositoryWorkspace;

@@ -3,12 +3,12 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
+use plangate_api::{Caveat, CaveatCause, ProposeRequest, PullRequestCommit, ReportedResult, RunView};
 use plangate_base::types::{Kind, PlanOptions};
 use plangate_bundle::{Limits, SETTINGS_FILE_NAMES, STACK_FOLDER, Source, configuration_folders};
 use plangate_records::config::repository::{RepositorySettings, fits, plain};
 use plangate_records::pull_request::status::observing_notice;
 use plangate_records::run::Origin;
-use plangate_wire::{Caveat, CaveatCause, ProposeRequest, PullRequestCommit, ReportedResult, RunView};
 
 use super::built_inputs;
 use super::change::Changeset;

@@ -2,10 +2,10 @@
 
 use std::collections::BTreeMap;
 
+use plangate_api::{MOST_RUN_IDS, RunView, RunsAnswer};
 use plangate_base::ids::RunId;
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
-use plangate_wire::{MOST_RUN_IDS, RunView, RunsAnswer};
 
 use crate::api::Api;
 use crate::api::parallel::in_parallel;

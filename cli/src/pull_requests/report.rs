@@ -3,11 +3,11 @@
 use std::collections::BTreeSet;
 
 use http::Method;
-use plangate_base::purpose::Label;
-use plangate_wire::{
+use plangate_api::{
     Caveat, MOST_LISTED, MOST_WORKSPACES, PullRequestAnswer, PullRequestReport, Reason, ReportedResult,
     ReportedWorkspace, RunView,
 };
+use plangate_base::purpose::Label;
 
 use super::change::Changeset;
 use super::order::Order;

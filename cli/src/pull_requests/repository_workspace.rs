@@ -2,12 +2,12 @@
 
 use std::collections::BTreeSet;
 
+use plangate_api::{Caveat, Document, ProposeRequest};
 use plangate_base::digest::Digest;
 use plangate_base::ids::WorkspaceId;
 use plangate_base::purpose::RepositoryName;
 use plangate_records::config::pull_requests::{ApplyTime, PullRequestRules};
 use plangate_records::config::repository::Assignment;
-use plangate_wire::{Caveat, Document, ProposeRequest};
 
 /// The uploaded bundle of a workspace.
 #[derive(Debug, Clone)]

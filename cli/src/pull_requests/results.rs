@@ -3,17 +3,17 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
+use plangate_api::{Caveat, ChangeState, Checklist, RunView, Step};
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::types::Kind;
 use plangate_comment::{PullRequestComment, Section, SectionContent, of_pull_request};
 use plangate_overview::{GroupSummary, RunContext, RunSummary};
-use plangate_projection::ProjectionView;
 use plangate_records::pull_request::status::Outcome;
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
+use plangate_redacted_plan::ProjectionView;
 use plangate_terminal::sheet::Sheet;
 use plangate_terminal::style::Tone;
-use plangate_wire::{Caveat, ChangeState, Checklist, RunView, Step};
 use serde::Serialize;
 
 use super::change::Changeset;

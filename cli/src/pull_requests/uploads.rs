@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
+use plangate_api::{ProposeRequest, PullRequestAnswer, ReportedResult, RunView};
 use plangate_base::ids::{RunId, WorkspaceId};
-use plangate_wire::{ProposeRequest, PullRequestAnswer, ReportedResult, RunView};
 
 use super::report;
 use crate::api::Api;

@@ -3,13 +3,13 @@
 use std::collections::BTreeSet;
 use std::path::Path;
 
+use plangate_api::Document;
 use plangate_bundle::{
     EnvironmentValues, Limits, STACK_FILE, STACK_FOLDER, Source, UsageReader, configuration_folders,
 };
 use plangate_records::config::DocumentKind;
 use plangate_records::config::repository::{Assignment, RepositorySettings, plain};
 use plangate_terragrunt::read_usage;
-use plangate_wire::Document;
 use relative_path::RelativePath;
 
 use super::change::Changeset;

@@ -2,16 +2,16 @@
 
 use std::path::Path;
 
+use plangate_api::RunView;
 use plangate_base::digest::Digest;
 use plangate_base::time::Timestamp;
 use plangate_overview::{Content, Mark, Marks, Overview, Tense, TextStyle};
 use plangate_page::Page;
-use plangate_projection::{ProjectionView, plan_json};
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
+use plangate_redacted_plan::{ProjectionView, plan_json};
 use plangate_terminal::sheet::is_narrow;
 use plangate_terminal::style::Paint;
-use plangate_wire::RunView;
 
 use crate::api::Api;
 use crate::args::show::ChangeArguments;

@@ -1,9 +1,9 @@
 //! Whether an apply was confirmed, for people.
 
+use plangate_api::RunView;
 use plangate_records::run::confirmation::ConfirmationResult;
 use plangate_records::run::wording::State;
 use plangate_terminal::style::Tone;
-use plangate_wire::RunView;
 
 /// Whether the apply of a run was confirmed, in one line. `None` if its workspace does not ask for that.
 pub(crate) fn line(view: &RunView) -> Option<(Tone, String)> {

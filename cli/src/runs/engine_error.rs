@@ -1,8 +1,8 @@
 //! The engine's own account of a failed phase, from its log.
 
+use plangate_api::{LogAnswer, RunView};
 use plangate_base::types::Phase;
 use plangate_records::run::engine_log::{ApplyProgress, EngineErrors, failed_phase};
-use plangate_wire::{LogAnswer, RunView};
 
 use crate::api::Api;
 use crate::runs::projection;

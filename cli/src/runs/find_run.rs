@@ -2,10 +2,10 @@
 
 use std::collections::BTreeMap;
 
+use plangate_api::RunView;
 use plangate_base::ids::RunId;
 use plangate_records::run::lifecycle::Status;
 use plangate_terminal::style::Tone;
-use plangate_wire::RunView;
 
 use crate::api::Api;
 use crate::args::run::{RunName, last_with};

@@ -2,6 +2,7 @@
 
 use std::time::{Duration, Instant};
 
+use plangate_api::{RunAnswer, RunView};
 use plangate_base::ids::RunId;
 use plangate_base::time::Timestamp;
 use plangate_records::advice::either;
@@ -9,7 +10,6 @@ use plangate_records::config::DocumentKind;
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
 use plangate_terminal::style::{Paint, Tone};
-use plangate_wire::{RunAnswer, RunView};
 
 use crate::api::Api;
 use crate::api::configuration::document;

@@ -5,10 +5,10 @@
 
 use std::collections::BTreeMap;
 
+use plangate_api::RunView;
 use plangate_base::ids::RunId;
 use plangate_overview::TopFinding;
 use plangate_terminal::style::Paint;
-use plangate_wire::RunView;
 
 use crate::api::Api;
 use crate::api::parallel::in_parallel;

@@ -1,8 +1,8 @@
 //! The last line that the engine has printed, for the status line of a run that is followed.
 
+use plangate_api::{LogAnswer, Reason};
 use plangate_base::ids::RunId;
 use plangate_records::run::lifecycle::Status;
-use plangate_wire::{LogAnswer, Reason};
 
 use crate::api::Api;
 use crate::format::inert;

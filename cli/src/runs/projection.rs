@@ -1,8 +1,8 @@
 //! Downloads the projection of a run and verifies its digest before it is shown.
 
+use plangate_api::{ProjectionAnswer, Reason, RunView};
 use plangate_base::digest::Digest;
-use plangate_projection::ProjectionView;
-use plangate_wire::{ProjectionAnswer, Reason, RunView};
+use plangate_redacted_plan::ProjectionView;
 
 use crate::api::Api;
 use crate::error::CliError;

@@ -1,9 +1,9 @@
 //! Reads the audit events of a run and verifies their chain on this machine (`R52`).
 
+use plangate_api::{AnnotationView, AuditAnswer, EventView, Shapes};
 use plangate_base::ids::RunId;
 use plangate_records::audit::{self, AuditEvent, Chain, ChainHead, EventKind};
 use plangate_records::run::Run;
-use plangate_wire::{AnnotationView, AuditAnswer, EventView, Shapes};
 
 use crate::api::Api;
 use crate::error::CliError;

@@ -2,10 +2,10 @@
 
 use std::collections::BTreeMap;
 
+use plangate_api::{RunView, RunsAnswer};
 use plangate_base::ids::WorkspaceId;
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
-use plangate_wire::{RunView, RunsAnswer};
 
 use crate::api::Api;
 use crate::api::configuration;

@@ -2,12 +2,12 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use plangate_api::RunView;
 use plangate_base::time::Timestamp;
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
 use plangate_terminal::sheet::wrapped;
 use plangate_terminal::style::{Paint, Tone};
-use plangate_wire::RunView;
 
 use crate::format::{age, inert, short_moment, table};
 use crate::runs::confirmation;

@@ -1,5 +1,6 @@
 //! The record of a run for people (`R52`).
 
+use plangate_api::{AnnotationView, Checklist, QueueView, RunView};
 use plangate_base::time::Timestamp;
 use plangate_base::types::LockFile;
 use plangate_base::types::StoredObject;
@@ -16,7 +17,6 @@ use plangate_records::run::{
 use plangate_records::state::StateIdentity;
 use plangate_terminal::sheet::Sheet;
 use plangate_terminal::style::{Paint, Tone};
-use plangate_wire::{AnnotationView, Checklist, QueueView, RunView};
 
 use crate::format::{self, actor, bytes, count, distance, inert, moment, remark, span};
 use crate::runs::confirmation;

@@ -1,10 +1,10 @@
 //! What a run waits for, in sentences.
 
+use plangate_api::{LockHolder, QueueView, RunView};
 use plangate_base::time::Timestamp;
 use plangate_records::advice::either;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{Run, listed_proposer};
-use plangate_wire::{LockHolder, QueueView, RunView};
 
 use crate::format::{self, inert, moment, span};
 

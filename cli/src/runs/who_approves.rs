@@ -1,8 +1,8 @@
 //! Says who can approve a waiting run, and where. It names `plangate approve` only if one of those people has the CLI.
 
+use plangate_api::{ApproversAnswer, DecisionPlace};
 use plangate_base::digest::Digest;
 use plangate_base::ids::RunId;
-use plangate_wire::{ApproversAnswer, DecisionPlace};
 
 use crate::api::Api;
 

@@ -69,7 +69,7 @@ fn runs(text: &OsStr, offer: Candidates) -> Vec<CompletionCandidate> {
         let filter = RunFilter { statuses: offer.statuses(), ..RunFilter::default() };
         let runs = run_list::list(api, &filter, RUNS).ok()?.runs;
         let now = clock::now().ok()?;
-        let candidate = |view: &plangate_wire::RunView| {
+        let candidate = |view: &plangate_api::RunView| {
             let run = &view.run;
             let (workspace, proposed) = (inert(run.workspace_name()), distance(run.proposed_at, now));
             let help = format!("{workspace}, {}, {} {proposed}", run.status, run.proposer.person);

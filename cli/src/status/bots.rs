@@ -1,9 +1,9 @@
 //! The question to administrators about each bot whose principal does not say whether it writes on request.
 
+use plangate_api::{Document, Release, WhoamiAnswer};
 use plangate_records::config::DocumentKind;
 use plangate_records::config::grant::Action;
 use plangate_records::config::principal::PrincipalSpec;
-use plangate_wire::{Document, Release, WhoamiAnswer};
 use serde::Deserialize as _;
 
 use super::entries::Entry;

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use plangate_wire::{Document, Release, WhoamiAnswer};
+use plangate_api::{Document, Release, WhoamiAnswer};
 
 use super::entries::Entry;
 use crate::api::Api;

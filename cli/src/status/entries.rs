@@ -2,6 +2,10 @@
 
 use std::collections::BTreeMap;
 
+use plangate_api::{
+    AdvisedWorkspace, ChangeStatus, ChangeView, Checklist, Document, Incident, IncidentStep, PlacedProblem, Problem,
+    ProblemKind, RunView, WhoamiAnswer, find_problems,
+};
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::time::Timestamp;
 use plangate_overview::{Severity, TopFinding};
@@ -11,10 +15,6 @@ use plangate_records::config::workspace::WorkspaceSpec;
 use plangate_records::run::Run;
 use plangate_records::run::approval_rights::{ApprovalRights, Approver};
 use plangate_records::run::lifecycle::Status;
-use plangate_wire::{
-    AdvisedWorkspace, ChangeStatus, ChangeView, Checklist, Document, Incident, IncidentStep, PlacedProblem, Problem,
-    ProblemKind, RunView, WhoamiAnswer, find_problems,
-};
 use serde::{Serialize, Serializer};
 use serde_json::json;
 

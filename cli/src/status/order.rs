@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
+use plangate_api::{Document, WorkspaceCondition, WorkspaceOrder};
 use plangate_base::time::Timestamp;
-use plangate_wire::{Document, WorkspaceCondition, WorkspaceOrder};
 
 use super::entries::Entry;
 use crate::format::age;

@@ -1,7 +1,7 @@
 //! Bringing an existing state into a workspace: the control plane gets its identity, never its content.
 
+use plangate_api::Reason;
 use plangate_base::digest::Digest;
-use plangate_wire::Reason;
 use serde_json::json;
 
 use crate::gate::{Gate, Said, refuse, write};

@@ -3,8 +3,8 @@
 use std::path::Path;
 use std::process::Command;
 
+use plangate_api::{DocumentsAnswer, Reason, RunsAnswer};
 use plangate_records::run::lifecycle::Status;
-use plangate_wire::{DocumentsAnswer, Reason, RunsAnswer};
 
 use crate::gate::{Gate, Reply, ok, prepared, refuse, run};
 use crate::runs::{recent, run_id};

@@ -3,15 +3,15 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
+use plangate_api::{
+    ConfigurationAnswer, ConfigurationRequest, Document, DocumentAction, DocumentProblem, DocumentProgress,
+    DocumentResult, FolderDocument, Reason,
+};
 use plangate_base::digest::Digest;
 use plangate_records::config::DocumentKind;
 use plangate_records::config::effect::{Effect, EffectKind};
 use plangate_records::config::published_schema;
 use plangate_records::config::source::Source;
-use plangate_wire::{
-    ConfigurationAnswer, ConfigurationRequest, Document, DocumentAction, DocumentProblem, DocumentProgress,
-    DocumentResult, FolderDocument, Reason,
-};
 use serde_json::json;
 
 use crate::gate::{Gate, Reply, Request, Said, ok, refuse, write};

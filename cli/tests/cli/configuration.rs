@@ -4,12 +4,12 @@ use std::fs::Permissions;
 use std::os::unix::fs::PermissionsExt as _;
 use std::path::Path;
 
+use plangate_api::{
+    Document, DocumentAnswer, DocumentsAnswer, FreezeScope, LockStatus, LockView, Reason, RunsAnswer, WorkspaceStatus,
+};
 use plangate_records::config::DocumentKind;
 use plangate_records::config::profile::ProfileUse;
 use plangate_records::config::source::Source;
-use plangate_wire::{
-    Document, DocumentAnswer, DocumentsAnswer, FreezeScope, LockStatus, LockView, Reason, RunsAnswer, WorkspaceStatus,
-};
 use serde_json::json;
 
 use crate::gate::{Gate, Request, ok, refuse};

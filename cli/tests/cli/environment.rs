@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use plangate_wire::Reason;
+use plangate_api::Reason;
 use serde_json::{Value, json};
 
 use crate::gate::{Gate, Said, ok, refuse, run, write};

@@ -1,8 +1,8 @@
 //! Following a run: a line for each change, an end at the right place, an exit code for the outcome.
 
+use plangate_api::{ApplyHoursView, LockHolder, LogAnswer, QuarantineView, QueueView, Reason, RunAnswer, RunView};
 use plangate_base::digest::Digest;
 use plangate_records::run::lifecycle::Status;
-use plangate_wire::{ApplyHoursView, LockHolder, LogAnswer, QuarantineView, QueueView, Reason, RunAnswer, RunView};
 
 use crate::gate::{Gate, Reply, ok, refuse};
 use crate::runs::{PROJECTION, answer, now, projection, recent, run, run_id, workspace_id};

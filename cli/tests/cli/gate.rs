@@ -3,9 +3,9 @@
 use std::path::Path;
 use std::process::{Command, Stdio};
 
+use plangate_api::{ApiError, ApiErrorBody, Reason};
 use plangate_test_support::Server;
 pub(crate) use plangate_test_support::{Reply, Request};
-use plangate_wire::{ApiError, ApiErrorBody, Reason};
 use serde::Serialize;
 use serde_json::Value;
 

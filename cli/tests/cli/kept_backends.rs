@@ -1,6 +1,6 @@
 //! A workspace that keeps its backend: what `repo init` does without AWS, and which configurations are planned.
 
-use plangate_wire::Reason;
+use plangate_api::Reason;
 use serde_json::{Value, json};
 
 use crate::gate::{Gate, ok, refuse};

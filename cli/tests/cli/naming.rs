@@ -1,9 +1,9 @@
 //! Which run a command is for: ids, their beginnings, `latest`, and a choice from a list.
 
+use plangate_api::{DecisionAnswer, Reason, RunAnswer, RunsAnswer};
 use plangate_base::ids::RunId;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{Choice, Run};
-use plangate_wire::{DecisionAnswer, Reason, RunAnswer, RunsAnswer};
 
 use crate::gate::{Gate, Reply, ok, refuse};
 use crate::runs::{projection, recent};

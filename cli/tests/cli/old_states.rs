@@ -1,6 +1,6 @@
 //! The location of the old state: `repo init` records and corrects it, and a side-by-side plan compares it with the configuration.
 
-use plangate_wire::Reason;
+use plangate_api::Reason;
 use serde_json::{Value, json};
 
 use crate::gate::{Gate, Said, ok, prepared, refuse, write};

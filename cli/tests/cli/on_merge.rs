@@ -1,11 +1,11 @@
 //! Runs that only the merge of their pull request applies.
 
+use plangate_api::RunView;
 use plangate_base::digest::Digest;
 use plangate_base::ids::RunId;
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::on_merge::Outdated;
-use plangate_wire::RunView;
 use serde_json::{Value, json};
 
 use crate::gate::{Gate, Reply, ok};

@@ -3,10 +3,10 @@
 use std::io::Write as _;
 use std::process::Stdio;
 
+use plangate_api::{RunView, RunsAnswer};
 use plangate_base::ids::WorkspaceId;
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
-use plangate_wire::{RunView, RunsAnswer};
 use serde_json::{Value, json};
 
 use crate::gate::{Gate, ok, prepared, run, write};

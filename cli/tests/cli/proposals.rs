@@ -1,8 +1,8 @@
 //! Proposing: one bundle, one upload, one run, however often the network fails.
 
+use plangate_api::{BundleAnswer, DocumentAnswer, DocumentsAnswer, Reason};
 use plangate_base::digest::Digest;
 use plangate_records::run::lifecycle::Status;
-use plangate_wire::{BundleAnswer, DocumentAnswer, DocumentsAnswer, Reason};
 use serde_json::json;
 
 use crate::gate::{Gate, Reply, Request, folder, ok, refuse, write};

@@ -3,11 +3,11 @@
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
+use plangate_api::{BundleAnswer, Reason, RunAnswer, RunsAnswer};
 use plangate_base::digest::Digest;
 use plangate_base::types::PlanOptions;
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
-use plangate_wire::{BundleAnswer, Reason, RunAnswer, RunsAnswer};
 use serde_json::{Value, json};
 
 use crate::gate::{Gate, Said, folder, ok, refuse, run, write};

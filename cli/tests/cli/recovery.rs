@@ -1,11 +1,11 @@
 //! The run to which `plangate rollback` returns.
 
+use plangate_api::RunView;
 use plangate_base::digest::Digest;
 use plangate_base::ids::RunId;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{Origin, Run};
 use plangate_records::state::StateIdentity;
-use plangate_wire::RunView;
 use serde_json::{Value, json};
 
 use crate::gate::{Gate, ok};

@@ -1,8 +1,8 @@
 //! Control planes of later and earlier releases.
 
+use plangate_api::Reason;
 use plangate_base::digest::Digest;
 use plangate_records::run::lifecycle::Status;
-use plangate_wire::Reason;
 use serde_json::{Value, json};
 
 use crate::gate::{Gate, Reply, ok, refuse};

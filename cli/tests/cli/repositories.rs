@@ -8,10 +8,10 @@ mod targets;
 
 use std::path::Path;
 
+use plangate_api::{BundleAnswer, Reason, RunAnswer};
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::types::Kind;
 use plangate_records::run::lifecycle::Status;
-use plangate_wire::{BundleAnswer, Reason, RunAnswer};
 use serde_json::{Value, json};
 
 use crate::gate::{Gate, Reply, Request, Said, ok, prepared, refuse, write};
@@ -238,7 +238,7 @@ fn each_poll_reads_all_runs_with_one_request() {
         let listed = |number| {
             let mut record = run(if polls < 10 { Status::Planning } else { Status::Planned });
             (record.id, record.kind) = (RunId::new(now(), [number; 10]), Kind::PlanOnly);
-            plangate_wire::RunView::from(record)
+            plangate_api::RunView::from(record)
         };
         ok(&json!({ "runs": [listed(2), listed(1)] }))
     });

@@ -1,5 +1,6 @@
 //! Runs as the gate would record them.
 
+use plangate_api::{AuditAnswer, EventView, ProjectionAnswer, RunAnswer};
 use plangate_base::digest::Digest;
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::time::Timestamp;
@@ -7,7 +8,6 @@ use plangate_base::types::Kind;
 use plangate_records::audit::{Chain, EventKind, GuardrailStatus, SealedEvent};
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{Actor, Origin, Run};
-use plangate_wire::{AuditAnswer, EventView, ProjectionAnswer, RunAnswer};
 use serde_json::json;
 
 /// A projection that creates one resource and hides one value.

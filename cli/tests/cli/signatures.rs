@@ -1,7 +1,7 @@
 //! Requests are signed (SigV4) as another implementation of the rules would sign them.
 
 use hmac::{Hmac, KeyInit as _, Mac as _};
-use plangate_wire::RunsAnswer;
+use plangate_api::RunsAnswer;
 use sha2::{Digest as _, Sha256};
 
 use crate::gate::{ACCESS_KEY, Gate, Reply, Request, SECRET_KEY, ok, run};

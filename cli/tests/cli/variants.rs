@@ -3,11 +3,11 @@
 use std::fs;
 use std::path::Path;
 
+use plangate_api::{BundleAnswer, ProposeRequest, Reason, RunAnswer, RunView};
 use plangate_base::digest::Digest;
 use plangate_bundle::{Bundle, Limits};
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
-use plangate_wire::{BundleAnswer, ProposeRequest, Reason, RunAnswer, RunView};
 use serde_json::{Value, json};
 
 use crate::gate::{Gate, Said, ok, refuse, run as run_program, write};

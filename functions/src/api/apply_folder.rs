@@ -2,10 +2,10 @@
 
 use std::time::Duration;
 
+use plangate_api::{ConfigurationRequest, Document, FOLDER_LIMIT, Reason};
 use plangate_control::Error;
 use plangate_control::access::Caller;
 use plangate_control::configuration::{apply_folder, configure};
-use plangate_wire::{ConfigurationRequest, Document, FOLDER_LIMIT, Reason};
 use serde_json::Value;
 use tokio::time::Instant;
 

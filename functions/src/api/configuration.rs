@@ -1,5 +1,9 @@
 //! The routes that read, write and delete one workspace, policy, grant, principal, group or profile.
 
+use plangate_api::{
+    AcknowledgeRequest, AdoptRequest, Document, DocumentAnswer, DocumentDelete, DocumentPut, MigrationAnswer,
+    MigrationRequest, Reason, TransferRequest,
+};
 use plangate_base::ids::{RequestId, WorkspaceId};
 use plangate_control::Error;
 use plangate_control::Refusal;
@@ -21,10 +25,6 @@ use plangate_control::workspaces::state_tracker::StateTrackerRow;
 use plangate_records::config::grant::Action;
 use plangate_records::config::{DocumentKind, published_schema};
 use plangate_records::migration::LEAVE_FREEZE_REASON;
-use plangate_wire::{
-    AcknowledgeRequest, AdoptRequest, Document, DocumentAnswer, DocumentDelete, DocumentPut, MigrationAnswer,
-    MigrationRequest, Reason, TransferRequest,
-};
 
 use crate::api::context::RequestContext;
 use crate::api::rule_check;

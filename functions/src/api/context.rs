@@ -2,6 +2,7 @@
 
 use std::sync::LazyLock;
 
+use plangate_api::{DecisionSettings, Reason, Release, RunView};
 use plangate_base::ids::RunId;
 use plangate_base::record_format::RecordFormat;
 use plangate_base::time::Timestamp;
@@ -16,7 +17,6 @@ use plangate_control::refused_callers::RefusedCallers;
 use plangate_control::runs::page_links::PageLinks;
 use plangate_control::{Refusal, StepContext};
 use plangate_records::run::{Run, Surface};
-use plangate_wire::{DecisionSettings, Reason, Release, RunView};
 
 use crate::aws::{KmsPageKey, OwnFunction};
 use crate::runtime::{Clients, decision_settings, optional_env};

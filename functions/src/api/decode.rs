@@ -2,10 +2,10 @@
 
 use std::collections::BTreeMap;
 
+use plangate_api::{ApiError, ApiErrorBody, BODY_LIMIT, RELEASE_HEADER, Reason, Route, RouteMatch};
 use plangate_base::untrusted;
 use plangate_control::Refusal;
 use plangate_control::access::CallerIdentity;
-use plangate_wire::{ApiError, ApiErrorBody, BODY_LIMIT, RELEASE_HEADER, Reason, Route, RouteMatch};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
@@ -74,7 +74,7 @@ impl HttpAnswer {
             ("content-type", "application/json"),
             ("cache-control", "no-store"),
             ("x-content-type-options", "nosniff"),
-            (RELEASE_HEADER, plangate_release::VERSION),
+            (RELEASE_HEADER, plangate_version::VERSION),
         ]);
         Self { status_code, headers, body }
     }

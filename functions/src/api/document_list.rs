@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use plangate_api::{Document, DocumentsAnswer, Reason};
 use plangate_base::ids::{DocumentId, WorkspaceId};
 use plangate_control::access::Caller;
 use plangate_control::advice;
@@ -10,7 +11,6 @@ use plangate_control::documents;
 use plangate_control::{Error, Refusal};
 use plangate_records::config::DocumentKind;
 use plangate_records::config::grant::Action;
-use plangate_wire::{Document, DocumentsAnswer, Reason};
 
 use crate::api::context::RequestContext;
 use crate::api::reading::{ANSWER_BYTES, within};

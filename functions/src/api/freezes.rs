@@ -1,12 +1,12 @@
 //! The routes that freeze one workspace or all of them, and lift the freeze.
 
+use plangate_api::{FreezeRequest, GateAnswer};
 use plangate_base::ids::WorkspaceId;
 use plangate_control::Error;
 use plangate_control::access::{Caller, not_permitted};
 use plangate_control::actions::freeze;
 use plangate_control::waiting::freeze_state;
 use plangate_records::config::grant::Action;
-use plangate_wire::{FreezeRequest, GateAnswer};
 
 use crate::api::context::RequestContext;
 use crate::api::workspace_status;

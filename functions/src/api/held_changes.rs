@@ -2,11 +2,11 @@
 
 use std::time::Duration;
 
+use plangate_api::{ChangeAnswer, ChangeDecisionRequest, ChangesAnswer};
 use plangate_base::ids::ChangeId;
 use plangate_control::Error;
 use plangate_control::access::{Caller, not_permitted};
 use plangate_control::configuration::held_changes;
-use plangate_wire::{ChangeAnswer, ChangeDecisionRequest, ChangesAnswer};
 
 use crate::api::context::RequestContext;
 use crate::events::api_gateway::{HttpAnswer, HttpRequest};

@@ -1,11 +1,11 @@
 //! Adds to the answer about a run what its caller can do next. The run is useful without that, so a failure is only logged.
 
+use plangate_api::RunView;
 use plangate_control::access::Caller;
 use plangate_control::advice::{adviser, next_steps};
 use plangate_control::documents::find_workspace;
 use plangate_records::advice::either;
 use plangate_records::config::workspace::WorkspaceSpec;
-use plangate_wire::RunView;
 
 use crate::api::context::RequestContext;
 

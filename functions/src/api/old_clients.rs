@@ -1,5 +1,6 @@
 //! The edge of the API: answers get the shapes of the release that the client understands.
 
+use plangate_api::{RELEASE_HEADER, Reason, Release, Shapes};
 use plangate_base::digest::Digest;
 use plangate_base::ids::RunId;
 use plangate_control::access::Caller;
@@ -8,7 +9,6 @@ use plangate_control::table::rows::RunRow;
 use plangate_control::{Error, Refusal};
 use plangate_records::audit::{self, Chain};
 use plangate_records::config::grant::Action;
-use plangate_wire::{RELEASE_HEADER, Reason, Release, Shapes};
 use serde_json::Value;
 
 use crate::api::context::RequestContext;

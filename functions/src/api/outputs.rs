@@ -1,5 +1,6 @@
 //! The route that returns what a workspace has published.
 
+use plangate_api::{Download, OutputsAnswer, Reason};
 use plangate_base::ids::WorkspaceId;
 use plangate_base::outputs::Head;
 use plangate_control::access::Caller;
@@ -10,7 +11,6 @@ use plangate_control::workspaces::state_tracker::StateTrackerRow;
 use plangate_control::{Error, Refusal};
 use plangate_records::config::grant::Action;
 use plangate_records::protocol::keys::resources_key;
-use plangate_wire::{Download, OutputsAnswer, Reason};
 
 use crate::api::context::RequestContext;
 use crate::events::api_gateway::HttpAnswer;

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use plangate_api::{OtherWorkspace, RunView};
 use plangate_base::ids::RunId;
 use plangate_control::Error;
 use plangate_control::access::Caller;
@@ -10,7 +11,6 @@ use plangate_control::workspaces::owned_objects;
 use plangate_control::workspaces::owned_objects::{Match, Relation};
 use plangate_findings::Detail;
 use plangate_records::config::grant::Action;
-use plangate_wire::{OtherWorkspace, RunView};
 
 use crate::api::context::RequestContext;
 

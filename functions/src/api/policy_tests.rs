@@ -2,12 +2,12 @@
 
 use std::time::{Duration, Instant};
 
+use plangate_api::Reason;
 use plangate_base::display::and_more;
 use plangate_conformance::policy_tests;
 use plangate_control::Refusal;
-use plangate_guardrails::RuleEngine;
 use plangate_policy::Policy;
-use plangate_wire::Reason;
+use plangate_policy_checks::RuleEngine;
 
 /// How many failed cases a refusal names.
 const MAX_FAILURES: usize = 10;

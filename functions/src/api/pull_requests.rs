@@ -1,11 +1,11 @@
 //! The route for what pipelines report about pull requests.
 
+use plangate_api::{PullRequestAnswer, PullRequestReport, ReportedResult};
 use plangate_control::Error;
 use plangate_control::access::Caller;
 use plangate_control::credentials::{Service, find_refused};
 use plangate_control::pull_requests::reports::{applied_before, put_report};
 use plangate_control::pull_requests::uploads::{Uploads, planned_on_merge, uploads};
-use plangate_wire::{PullRequestAnswer, PullRequestReport, ReportedResult};
 
 use crate::api::context::RequestContext;
 use crate::events::api_gateway::{HttpAnswer, HttpRequest};

@@ -2,6 +2,7 @@
 
 use std::slice;
 
+use plangate_api::{AuditAnswer, EventView, LogAnswer, ProjectionAnswer, Reason, Release, RunAnswer, RunView};
 use plangate_base::types::Phase;
 use plangate_control::Error;
 use plangate_control::Refusal;
@@ -26,7 +27,6 @@ use plangate_records::protocol::log_parts::{MAX_PARTS, names_next_part};
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
 use plangate_secrets::log::redact_generated_ids;
-use plangate_wire::{AuditAnswer, EventView, LogAnswer, ProjectionAnswer, Reason, Release, RunAnswer, RunView};
 use serde_json::value::RawValue;
 
 use crate::api::context::RequestContext;

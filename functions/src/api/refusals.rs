@@ -1,5 +1,6 @@
 //! The answers to errors, and the record of refused requests.
 
+use plangate_api::Reason;
 use plangate_base::time::Timestamp;
 use plangate_control::access::not_permitted;
 use plangate_control::ports::store::Store;
@@ -7,7 +8,6 @@ use plangate_control::refused_callers::{RefusedCallers, RefusedRequest};
 use plangate_control::table::metered::emit;
 use plangate_control::{Error, Refusal};
 use plangate_records::audit::measure::Measurement;
-use plangate_wire::Reason;
 
 use crate::events::api_gateway::{HttpAnswer, HttpRequest};
 

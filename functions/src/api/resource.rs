@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use futures_util::future::join_all;
+use plangate_api::{Reason, ResourceAnswer, ResourceHistoryEntry, SomeNames};
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::outputs::PublishedResource;
 use plangate_control::access::Caller;
@@ -12,11 +13,10 @@ use plangate_control::ports::objects::ObjectError;
 use plangate_control::runs::projections;
 use plangate_control::workspaces::inventory;
 use plangate_control::{Error, Refusal};
-use plangate_projection::ProjectionView;
 use plangate_records::config::grant::Action;
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
-use plangate_wire::{Reason, ResourceAnswer, ResourceHistoryEntry, SomeNames};
+use plangate_redacted_plan::ProjectionView;
 use serde_json::value::RawValue;
 
 use crate::api::context::RequestContext;

@@ -1,12 +1,12 @@
-//! The handler of each route in the table of `plangate_wire`.
+//! The handler of each route in the table of `plangate_api`.
 
+use plangate_api::{BundleRequest, Reason, Route, RouteMatch};
 use plangate_control::access::{Caller, identify, not_permitted};
 use plangate_control::ports::store::{Key, Store, StoreError};
 use plangate_control::table::keys::{config_key, run_key};
 use plangate_control::table::prefetch::{self, PrefetchedStore};
 use plangate_control::{Error, Refusal};
 use plangate_records::config::DocumentKind;
-use plangate_wire::{BundleRequest, Reason, Route, RouteMatch};
 
 use crate::api::apply_folder;
 use crate::api::configuration;

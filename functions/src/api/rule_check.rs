@@ -1,12 +1,12 @@
 //! Checks the rules of a document before it is written: the custom rules and test cases of a policy, and the rules of the reviewer of a
 //! workspace or a profile. A rule that can never match would have no effect, and no finding of a run would show it.
 
+use plangate_api::Reason;
 use plangate_control::{Error, Refusal};
 use plangate_policy::{CustomRules, Policy};
 use plangate_records::config::DocumentKind;
 use plangate_records::config::reviewer::ReviewerBinding;
-use plangate_rules::{Defect, Explanation, Sandbox};
-use plangate_wire::Reason;
+use plangate_rego::{Defect, Explanation, Sandbox};
 use serde_json::Value;
 
 use crate::api::policy_tests;
@@ -78,7 +78,7 @@ fn faults(explanation: &Explanation, stored: &[Defect]) -> Result<Vec<String>, R
 
 #[cfg(test)]
 mod tests {
-    use plangate_rules::MissingField;
+    use plangate_rego::MissingField;
 
     use super::*;
 

@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use futures_util::future::join_all;
+use plangate_api::{MOST_RUN_IDS, MOST_RUNS_OF_A_PAGE, RUNS_OF_A_PAGE, Reason, RunView, RunsAnswer};
 use plangate_base::ids::{Person, RunId, WorkspaceId};
 use plangate_control::access::{Caller, not_permitted};
 use plangate_control::documents;
@@ -16,7 +17,6 @@ use plangate_overview::{Judgement, RunContext, Severity};
 use plangate_records::config::grant::Action;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{Run, Surface};
-use plangate_wire::{MOST_RUN_IDS, MOST_RUNS_OF_A_PAGE, RUNS_OF_A_PAGE, Reason, RunView, RunsAnswer};
 
 use crate::api::context::RequestContext;
 use crate::api::reading::within;

@@ -1,5 +1,10 @@
 //! The routes that change runs: bundles, proposals, decisions, renewals, cancellations, interruptions, dismissals and notes.
 
+use plangate_api::{
+    AnnotateRequest, AnnotationAnswer, BUNDLE_LIMIT, BundleAnswer, BundleRequest, CancelRequest, DecisionAnswer,
+    DecisionRequest, DismissAnswer, DismissCauseAnswer, DismissCauseRequest, DismissRequest, InterruptRequest,
+    ProposeRequest, Reason, RenewAnswer, RunAnswer,
+};
 use plangate_base::ids::RunId;
 use plangate_base::record_format::Feature;
 use plangate_base::types::Kind;
@@ -22,11 +27,6 @@ use plangate_control::workspaces::dismissal::Dismissed;
 use plangate_control::workspaces::last_applied::{last_applied, offered_paths};
 use plangate_records::config::grant::Action;
 use plangate_records::run::{Choice, Origin, Proposer, Surface};
-use plangate_wire::{
-    AnnotateRequest, AnnotationAnswer, BUNDLE_LIMIT, BundleAnswer, BundleRequest, CancelRequest, DecisionAnswer,
-    DecisionRequest, DismissAnswer, DismissCauseAnswer, DismissCauseRequest, DismissRequest, InterruptRequest,
-    ProposeRequest, Reason, RenewAnswer, RunAnswer,
-};
 
 use crate::api::context::RequestContext;
 use crate::api::old_clients;

@@ -1,8 +1,8 @@
 //! The routes for signing in to the console: links for callers of the API, and the codes of users without a principal.
 
+use plangate_api::{Reason, SignInLink};
 use plangate_control::access::{Caller, not_permitted};
 use plangate_control::{Error, Refusal, sessions, sign_in_codes};
-use plangate_wire::{Reason, SignInLink};
 
 use crate::api::context::RequestContext;
 use crate::events::api_gateway::{HttpAnswer, HttpRequest};

@@ -8,6 +8,7 @@ mod pull_requests;
 mod signed_approvals;
 
 use async_trait::async_trait;
+use plangate_api::TrialAnswer;
 use plangate_base::digest::Digest;
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::record_format::RecordFormat;
@@ -25,12 +26,11 @@ use plangate_control::ports::workflow::WorkflowError;
 use plangate_control::refused_callers::RefusedCallers;
 use plangate_control::runs::page_links::PageLinks;
 use plangate_control::table::keys::{config_key, run_key};
-use plangate_guardrails::{Installation, NoRuleEngine};
 use plangate_policy::Policy;
+use plangate_policy_checks::{Installation, NoRuleEngine};
 use plangate_records::audit::Chain;
 use plangate_records::config::DocumentKind;
 use plangate_records::run::{Proposer, Run, Surface};
-use plangate_wire::TrialAnswer;
 use serde_json::{Value, json};
 
 use crate::api::context::RequestContext;
@@ -68,7 +68,7 @@ pub(crate) struct World {
     refused_callers: RefusedCallers,
     /// The parameter `RecordFormat`. 0 and 1 are the first format.
     pub(crate) record_format: u32,
-    pub(crate) decisions: plangate_wire::DecisionSettings<'static>,
+    pub(crate) decisions: plangate_api::DecisionSettings<'static>,
 }
 
 /// The function `guard`, without custom rules.
@@ -179,7 +179,7 @@ impl World {
             console: "https://console.example",
             decisions: self.decisions,
             surface: Surface::Api,
-            oldest_client: plangate_wire::Release::CURRENT,
+            oldest_client: plangate_api::Release::CURRENT,
             format: RecordFormat::of_parameter(&self.record_format.to_string()),
             pages: Some(PageLinks { key: &Keys, api: "https://gate.example" }),
             now: step.now,
@@ -248,7 +248,7 @@ async fn a_small_projection_is_answered_to_the_byte_and_a_large_one_by_its_addre
     let many = format!("{{\"format\":1,\"s\":\"{}\"}}", "x".repeat(5_000_000));
     world.project(&large, many.as_bytes()).await;
     let (status, body) = world.ask("ana", "GET", &path(&large), None).await;
-    let answer: plangate_wire::ProjectionAnswer = serde_json::from_str(&body).unwrap();
+    let answer: plangate_api::ProjectionAnswer = serde_json::from_str(&body).unwrap();
     assert_eq!((status, answer.bytes, answer.digest), (200, many.len() as u64, Digest::of(many.as_bytes())));
     assert!(answer.projection.is_none() && answer.url.unwrap().starts_with("https://get/projections/"));
 
@@ -382,7 +382,7 @@ async fn runs_come_newest_first_in_pages_that_lose_none() {
     let mut path = "/v1/runs?limit=2".to_owned();
     loop {
         let (_, body) = world.ask("ana", "GET", &path, None).await;
-        let page: plangate_wire::RunsAnswer = serde_json::from_str(&body).unwrap();
+        let page: plangate_api::RunsAnswer = serde_json::from_str(&body).unwrap();
         seen.extend(page.runs.iter().map(|view| view.run.id.to_string()));
         let Some(cursor) = page.cursor else { break };
         path = format!("/v1/runs?limit=2&cursor={cursor}");
@@ -419,7 +419,7 @@ async fn a_bot_names_the_person_it_speaks_for() {
     proposal["on_behalf_of"] = "ana".into();
     let (status, body) = world.ask("pipeline", "POST", "/v1/runs", Some(proposal)).await;
     assert_eq!(status, 201, "{body}");
-    let answer: plangate_wire::RunAnswer = serde_json::from_str(&body).unwrap();
+    let answer: plangate_api::RunAnswer = serde_json::from_str(&body).unwrap();
     assert_eq!(answer.run.run.proposer.on_behalf_of.unwrap().as_str(), "ana");
 }
 
@@ -453,7 +453,7 @@ async fn the_person_behind_a_bot_is_looked_up_among_the_principals() {
         world.record_format = format;
         let (status, body) = world.ask("pipeline", "POST", "/v1/runs", Some(proposal(name))).await;
         assert_eq!(status, 201, "{body}");
-        let proposer = serde_json::from_str::<plangate_wire::RunAnswer>(&body).unwrap().run.run.proposer;
+        let proposer = serde_json::from_str::<plangate_api::RunAnswer>(&body).unwrap().run.run.proposer;
         assert_eq!((proposer.on_behalf_of.unwrap().as_str(), proposer.unknown_person), (person, is_unknown), "{name}");
     }
 }
@@ -476,7 +476,7 @@ async fn a_note_is_taken_from_who_approves_or_administers_and_answered_as_it_sta
         assert_eq!(world.reason("administrator", "POST", &path, note(wrong)).await, "invalid-request");
     }
     let (status, body) = world.ask("administrator", "POST", &path, note(json!({ "corrects": 1 }))).await;
-    let answer: plangate_wire::AnnotationAnswer = serde_json::from_str(&body).unwrap();
+    let answer: plangate_api::AnnotationAnswer = serde_json::from_str(&body).unwrap();
     let (seq, corrects) = (answer.annotation.seq, answer.annotation.corrects);
     assert_eq!((status, answer.run, seq, corrects), (201, run.clone(), 2, Some(1)));
     assert_eq!(world.ask("administrator", "POST", &path, note(json!({ "corrects": 1 }))).await, (201, body));

@@ -1,9 +1,9 @@
 //! Queries for CloudTrail that find who changed a state outside plangate. plangate detects the change, CloudTrail has the identity.
 
+use plangate_api::SuggestedCommand;
 use plangate_base::ids::WorkspaceId;
 use plangate_base::time::Timestamp;
 use plangate_records::config::workspace::WorkspaceSpec;
-use plangate_wire::SuggestedCommand;
 
 /// How long before a change its role may have been assumed, in seconds: the longest session that IAM allows.
 const SESSION: u32 = 12 * 3600;

@@ -1,12 +1,12 @@
 //! `POST /v1/runs/{id}/trial`: tries a policy on a past run.
 
+use plangate_api::{Reason, TrialRequest};
 use plangate_base::ids::RunId;
 use plangate_control::access::{Caller, not_permitted};
 use plangate_control::table::rows::RunRow;
 use plangate_control::{Error, Refusal};
 use plangate_policy::Policy;
 use plangate_records::config::grant::Action;
-use plangate_wire::{Reason, TrialRequest};
 
 use crate::api::context::RequestContext;
 use crate::events::api_gateway::{HttpAnswer, HttpRequest};

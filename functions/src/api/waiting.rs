@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use plangate_api::{LockHolder, QuarantineView, QueueView, RunView};
 use plangate_base::ids::DocumentId;
 use plangate_control::Error;
 use plangate_control::credentials::{Service, find_refused};
@@ -11,7 +12,6 @@ use plangate_control::waiting::{apply_hours, freeze_state, queue};
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::lock::{Lock, LockState};
-use plangate_wire::{LockHolder, QuarantineView, QueueView, RunView};
 
 use crate::api::context::RequestContext;
 

@@ -1,12 +1,12 @@
 //! `GET /v1/whoami`: the identity that plangate sees, and what it may do. Callers without a principal get an answer too, which only has
 //! what they know already.
 
+use plangate_api::{Reason, Release, WhoamiAnswer};
 use plangate_control::access::{CallerIdentity, identify, not_permitted};
 use plangate_control::documents::groups_of;
 use plangate_control::{Error, Refusal};
 use plangate_records::config::grant::GrantSpec;
 use plangate_records::config::principal::{IamMatch, SINGLE_SIGN_ON};
-use plangate_wire::{Reason, Release, WhoamiAnswer};
 
 use crate::api::context::RequestContext;
 use crate::events::api_gateway::{HttpAnswer, HttpRequest};

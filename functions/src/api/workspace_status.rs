@@ -1,5 +1,6 @@
 //! The status of a workspace: its lock, its last recorded state and its drift. For a quarantined lock, also the commands that release it.
 
+use plangate_api::{CurrentView, DriftView, Evidence, KnownView, LockStatus, LockView, OutsideView, SuggestedCommand};
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::types::StoredObject;
 use plangate_control::Error;
@@ -11,7 +12,6 @@ use plangate_records::config::workspace::WorkspaceSpec;
 use plangate_records::run::Run;
 use plangate_records::run::lock::LockState;
 use plangate_records::run::state_tracker::StateTracker;
-use plangate_wire::{CurrentView, DriftView, Evidence, KnownView, LockStatus, LockView, OutsideView, SuggestedCommand};
 
 use crate::api::context::RequestContext;
 use crate::api::trail;

@@ -16,10 +16,10 @@ use aws_sdk_bedrockruntime::types::{
 };
 use aws_smithy_runtime_api::client::orchestrator::HttpResponse;
 use aws_smithy_types::{Document, Number};
-use plangate_records::review::{Cause, Tokens};
-use plangate_reviewer::{
+use plangate_automated_reviewer::{
     Answer, Failure, Form, Model, Part, Prompt, TOOL_NAME, Terms, only_verdict, tool_description, verdict_schema,
 };
+use plangate_records::review::{Cause, Tokens};
 use serde_json::Value;
 
 use crate::aws::error::kind;

@@ -4,9 +4,9 @@ use std::time::Duration;
 
 use aws_sdk_bedrockruntime::config::{BehaviorVersion, Credentials, Region};
 use aws_sdk_bedrockruntime::{Client, Config};
+use plangate_automated_reviewer::{Answer, Failure, Form, Live, Model, Prompt, Submission, Terms, ask, verdict_schema};
 use plangate_records::config::reviewer::Budgets;
 use plangate_records::review::{Cause, Tokens};
-use plangate_reviewer::{Answer, Failure, Form, Live, Model, Prompt, Submission, Terms, ask, verdict_schema};
 use plangate_test_support::{Reply, Server, raw};
 use serde_json::{Value, json};
 

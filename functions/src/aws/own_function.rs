@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use async_trait::async_trait;
 use aws_config::SdkConfig;
+use plangate_api::{NotJudged, TrialAnswer};
 use plangate_aws::{Post, Service};
 use plangate_base::ids::RunId;
 use plangate_control::Refusal;
@@ -11,7 +12,6 @@ use plangate_control::ports::change_worker::ChangeWorker;
 use plangate_control::ports::trials::Trials;
 use plangate_control::ports::workflow::WorkflowError;
 use plangate_policy::Policy;
-use plangate_wire::{NotJudged, TrialAnswer};
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
 

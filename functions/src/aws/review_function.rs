@@ -4,14 +4,14 @@ use std::time::Duration;
 
 use async_trait::async_trait;
 use aws_smithy_runtime_api::client::result::SdkError;
+use plangate_automated_reviewer::function::{RequestSchema, ReviewAnswer, ReviewRequest, function_name};
+use plangate_automated_reviewer::{Report, Reviewer, Submission};
 use plangate_aws::{Names, Post, Service};
 use plangate_base::digest::Digest;
 use plangate_base::ids::{RunId, WorkspaceId};
-use plangate_guardrails::Eligible;
+use plangate_policy_checks::Eligible;
 use plangate_records::config::reviewer::ReviewerBinding;
 use plangate_records::review::Cause;
-use plangate_reviewer::function::{RequestSchema, ReviewAnswer, ReviewRequest, function_name};
-use plangate_reviewer::{Report, Reviewer, Submission};
 
 use crate::aws::error::kind;
 

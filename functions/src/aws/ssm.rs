@@ -4,11 +4,11 @@ use async_trait::async_trait;
 use aws_config::SdkConfig;
 use aws_sdk_ssm::Client;
 use aws_sdk_ssm::error::SdkError;
+use plangate_automated_reviewer::Key;
 use plangate_control::ports::parameters::Parameters;
 use plangate_control::ports::reviewers::ModelKeys;
 use plangate_control::ports::workflow::WorkflowError;
 use plangate_records::review::Cause;
-use plangate_reviewer::Key;
 
 use crate::aws::error::kind;
 

@@ -1,5 +1,6 @@
 //! `POST /act`: does what a button's token names, through the same code as the API.
 
+use plangate_api::{CancelRequest, Reason};
 use plangate_base::record_format::Feature;
 use plangate_control::access::not_permitted;
 use plangate_control::actions::cancel::cancel;
@@ -10,7 +11,6 @@ use plangate_control::console_urls::ConsoleUrls;
 use plangate_control::pull_requests::retries::RetryRequest;
 use plangate_control::retry_run::{Retried, retry};
 use plangate_control::{Error, Refusal};
-use plangate_wire::{CancelRequest, Reason};
 
 use super::action_form::ConsoleAction;
 use super::answers::{Answer, Page};

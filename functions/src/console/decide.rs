@@ -2,6 +2,7 @@
 
 use askama::Template;
 use futures_util::future::join_all;
+use plangate_api::{DecisionRequest, Reason};
 use plangate_base::digest::Digest;
 use plangate_base::ids::RunId;
 use plangate_base::record_format::Feature;
@@ -12,7 +13,6 @@ use plangate_records::config::grant::Action;
 use plangate_records::run::Choice;
 use plangate_records::run::approval_digest::approval_digest;
 use plangate_records::run::batch::MAX_BATCH_RUNS;
-use plangate_wire::{DecisionRequest, Reason};
 
 use super::answers::{Answer, Area, Page, sentence};
 use super::token::Token;

@@ -14,12 +14,12 @@ use openidconnect::{
     EndUserEmail, IssuerUrl, Nonce, OAuth2TokenResponse as _, PkceCodeChallenge, PkceCodeVerifier, RedirectUrl,
     RequestTokenError, Scope, TokenResponse as _,
 };
+use plangate_api::SignedInUser;
 use plangate_base::time::Timestamp;
 use plangate_control::ports::parameters::Parameters;
 use plangate_http::Client;
 use plangate_http::address::is_protected;
 use plangate_records::config::principal::OidcMatch;
-use plangate_wire::SignedInUser;
 use serde_json::Value;
 
 use crate::runtime::{Cached, Clients, optional_env};

@@ -1,5 +1,6 @@
 //! The buttons that propose a rollback, or to undo drift. They choose the configuration as the commands do.
 
+use plangate_api::Reason;
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_control::actions::purge::purged_bundle;
 use plangate_control::pull_requests::merge_status::MergeStatus;
@@ -10,7 +11,6 @@ use plangate_records::config::grant::Action;
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::rollback::{Applies, MAX_PAGES_WITHOUT_CHANGES, PAGE};
-use plangate_wire::Reason;
 
 use super::visit::Visit;
 use crate::api::reading::readable;

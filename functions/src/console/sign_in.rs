@@ -3,13 +3,13 @@
 use askama::Template;
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
+use plangate_api::SignedInUser;
 use plangate_base::display::inert;
 use plangate_base::record_format::Feature;
 use plangate_control::access::Caller;
 use plangate_control::sessions::{self, Opened, SESSION_SECONDS, Session, SignedInAs};
 use plangate_control::{Error, sign_in_codes};
 use plangate_http::address::encoded;
-use plangate_wire::SignedInUser;
 
 use super::answers::{Answer, Area, Page};
 use super::provider::{Attempt, Provider, ProviderError, VerifiedToken};

@@ -27,10 +27,10 @@ use plangate_control::table::keys::{config_key, lock_key, policy_key};
 use plangate_control::table::rows::RunRow;
 use plangate_plan::document::PlanDocument;
 use plangate_policy::Policy;
-use plangate_projection::Projection;
 use plangate_records::config::DocumentKind;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{PinnedWorkspace, PlanRecord, Run, Surface};
+use plangate_redacted_plan::Projection;
 use plangate_secrets::RedactionPolicy;
 use serde_json::{Value, json};
 

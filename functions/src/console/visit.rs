@@ -2,6 +2,7 @@
 
 use std::sync::OnceLock;
 
+use plangate_api::Reason;
 use plangate_base::digest::Digest;
 use plangate_base::ids::RunId;
 use plangate_base::record_format::Feature;
@@ -11,7 +12,6 @@ use plangate_control::refused_callers::RefusedRequest;
 use plangate_control::review_links::LinkKind;
 use plangate_control::sessions::{self, Session};
 use plangate_control::{Error, Refusal};
-use plangate_wire::Reason;
 
 use super::answers::Answer;
 use super::provider::Provider;

@@ -3,14 +3,14 @@
 
 use std::process::ExitCode;
 
+use plangate_api::TrialAnswer;
 use plangate_base::ids::RunId;
 use plangate_base::time::Timestamp;
 use plangate_control::background::trial::try_policy;
 use plangate_control::steps::guard::{Guarded, guard};
-use plangate_guardrails::Installation;
 use plangate_policy::Policy;
-use plangate_rules::Sandbox;
-use plangate_wire::TrialAnswer;
+use plangate_policy_checks::Installation;
+use plangate_rego::Sandbox;
 use serde::de::IgnoredAny;
 use serde::{Deserialize, Serialize};
 

@@ -1,8 +1,8 @@
 //! The function `review-workspace`: asks the model of one workspace, with that workspace's API key, and returns the answer to `review`.
 
+use plangate_automated_reviewer::Live;
+use plangate_automated_reviewer::function::{ReviewAnswer, ReviewRequest};
 use plangate_control::steps::review_workspace;
-use plangate_reviewer::Live;
-use plangate_reviewer::function::{ReviewAnswer, ReviewRequest};
 
 use crate::runtime::{WorkspaceClients, run_workspace_reviewer};
 

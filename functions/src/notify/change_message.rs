@@ -1,11 +1,11 @@
 //! The message about a change of the configuration: posted when the change needs a second person, and updated until its end.
 
+use plangate_api::{ChangeStatus, ChangeView};
 use plangate_base::ids::ChangeId;
 use plangate_control::background::notices::{self, Topic};
 use plangate_control::configuration::held_changes;
 use plangate_control::{Error, StepContext};
 use plangate_slack::{CallError, Message};
-use plangate_wire::{ChangeStatus, ChangeView};
 
 use crate::notify::Notifier;
 use crate::notify::messenger::Messenger;

@@ -19,8 +19,8 @@ use plangate_control::table::rows::RunRow;
 use plangate_control::waiting::decision::waiting;
 use plangate_overview::{RunContext, RunSummary};
 use plangate_page::{Page, RunPart, content_security_policy, notice};
-use plangate_projection::ProjectionView;
 use plangate_records::run::Run;
+use plangate_redacted_plan::ProjectionView;
 
 use crate::browser::{BrowserAnswer, PROJECTION_LIMIT};
 use crate::events::api_gateway::HttpRequest;

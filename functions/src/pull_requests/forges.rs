@@ -7,8 +7,8 @@ use std::time::Duration;
 use async_trait::async_trait;
 use plangate_base::purpose::RepositoryName;
 use plangate_control::ports::parameters::Parameters as _;
-use plangate_forge::{AppSigner, CallError, ClientError, Forge, GitHub, GitHubApp, GitLab, GitLabServer, Token};
-use plangate_reconciler::Forges;
+use plangate_git_hosts::{AppSigner, CallError, ClientError, Forge, GitHub, GitHubApp, GitLab, GitLabServer, Token};
+use plangate_pull_requests::Forges;
 
 use crate::aws::KmsAppKey;
 use crate::runtime::{Cached, Clients, Pause, optional_env};

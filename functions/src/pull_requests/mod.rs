@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 use plangate_base::time::Timestamp;
 use plangate_control::console_urls::ConsoleUrls;
 use plangate_control::runs::page_links::PageLinks;
-use plangate_reconciler::{Condensing, LastReadings, RepositoryWorkspaces, Worker};
+use plangate_pull_requests::{Condensing, LastReadings, RepositoryWorkspaces, Worker};
 use serde::{Deserialize, Serialize};
 
 use crate::events::dynamodb_stream::{StreamAnswer, StreamEvent};

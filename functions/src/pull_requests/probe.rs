@@ -1,7 +1,7 @@
 //! The installer's question whether GitHub works. Only this function can sign as the App, and only it has the network of later work.
 
 use plangate_base::purpose::RepositoryName;
-use plangate_forge::{CallError, RepositoryIdentity};
+use plangate_git_hosts::{CallError, RepositoryIdentity};
 use serde::{Deserialize, Serialize};
 
 use super::forges::ConfiguredForges;

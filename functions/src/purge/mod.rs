@@ -8,6 +8,7 @@
 
 use std::sync::LazyLock;
 
+use plangate_api::{PurgeRequest, Release, Route, RouteMatch, RunAnswer, RunView};
 use plangate_base::record_format::{Feature, RecordFormat};
 use plangate_base::time::Timestamp;
 use plangate_control::Error;
@@ -17,7 +18,6 @@ use plangate_control::background::expire_bundles::{ExpiredBundles, expire_bundle
 use plangate_control::ports::objects::ObjectVersions;
 use plangate_control::ports::store::Store;
 use plangate_control::refused_callers::RefusedCallers;
-use plangate_wire::{PurgeRequest, Release, Route, RouteMatch, RunAnswer, RunView};
 use serde::{Deserialize, Serialize};
 
 use crate::api::refusals::refuse;

@@ -4,6 +4,7 @@ use std::num::NonZeroU32;
 
 use aws_config::SdkConfig;
 use plangate_auto_approval::rules::AcceptanceEngine;
+use plangate_automated_reviewer::Network;
 use plangate_base::ids::WorkspaceId;
 use plangate_base::record_format::RecordFormat;
 use plangate_base::time::Timestamp;
@@ -12,7 +13,6 @@ use plangate_control::configuration::document_write::ConfigurationRules;
 use plangate_control::ports::parameters::Parameters as _;
 use plangate_control::table::metered::MeteredStore;
 use plangate_records::config::workspace::LONGEST_PLAN_EXPIRY;
-use plangate_reviewer::Network;
 
 use crate::aws;
 use crate::aws::{

@@ -2,8 +2,8 @@
 
 use std::num::NonZeroU32;
 
+use plangate_api::DecisionSettings;
 use plangate_base::record_format::{Feature, RecordFormat};
-use plangate_wire::DecisionSettings;
 
 /// A missing or invalid environment variable.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]

@@ -23,7 +23,7 @@ use crate::runtime::env::optional_env;
 pub(crate) fn start() {
     let (gate, function) = installation_and_function();
     if subscriber(Lines { gate, write: print, clock: milliseconds }).try_init().is_ok() {
-        tracing::info!(function, release = plangate_release::told(), "the function starts");
+        tracing::info!(function, release = plangate_version::told(), "the function starts");
     }
 }
 

@@ -11,14 +11,14 @@ use std::process::ExitCode;
 use std::time::{Instant, SystemTime, UNIX_EPOCH};
 
 use lambda_runtime::{Diagnostic, LambdaEvent, service_fn};
+use plangate_automated_reviewer::Live;
+use plangate_automated_reviewer::function::{self, ReviewAnswer, ReviewRequest};
 use plangate_base::ids::RunId;
 use plangate_base::time::Timestamp;
 use plangate_base::untrusted;
 use plangate_control::Error;
 use plangate_control::table::metered::emit;
 use plangate_records::audit::measure::Measurement;
-use plangate_reviewer::Live;
-use plangate_reviewer::function::{self, ReviewAnswer, ReviewRequest};
 use serde::de::IgnoredAny;
 use serde::{Deserialize, Serialize};
 use tracing::field::Empty;
@@ -34,7 +34,7 @@ pub use plangate_control::{Cached, Pause};
 /// # Errors
 /// Those of `start`, which runs the function.
 pub fn run_with_rules(start: fn() -> Result<(), lambda_runtime::Error>) -> Result<ExitCode, lambda_runtime::Error> {
-    if let Some(exit) = plangate_rules::serve() {
+    if let Some(exit) = plangate_rego::serve() {
         return Ok(exit);
     }
     start()?;

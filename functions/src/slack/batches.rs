@@ -8,6 +8,7 @@ use std::collections::BTreeMap;
 
 use async_trait::async_trait;
 use futures_util::future::join_all;
+use plangate_api::Reason;
 use plangate_base::digest::Digest;
 use plangate_base::display::{count, inert, truncate};
 use plangate_control::Error;
@@ -18,7 +19,6 @@ use plangate_control::ports::workflow::WorkflowError;
 use plangate_records::run::approval_digest::approval_digest;
 use plangate_records::run::batch::BatchedRun;
 use plangate_slack::{About, Signed, Target};
-use plangate_wire::Reason;
 use serde_json::json;
 
 use crate::aws::OwnFunction;

@@ -1,5 +1,6 @@
 //! Deciding on changes of the configuration. This function only records the decision; `configure` carries it out.
 
+use plangate_api::{ChangeChoice, ChangeDecisionRequest};
 use plangate_base::digest::Digest;
 use plangate_base::ids::ChangeId;
 use plangate_control::access::Caller;
@@ -7,7 +8,6 @@ use plangate_control::configuration::document_write::ConfigurationRules;
 use plangate_control::configuration::held_changes;
 use plangate_control::ports::change_worker::ChangeWorker;
 use plangate_control::{Error, Refusal, StepContext};
-use plangate_wire::{ChangeChoice, ChangeDecisionRequest};
 use tokio::time::Instant;
 
 /// What decisions on changes are made with.

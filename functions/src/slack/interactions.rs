@@ -1,6 +1,7 @@
 //! Answering an interaction in Slack: a pressed button, or the submitted reason of a decision.
 
 use async_trait::async_trait;
+use plangate_api::{DecisionRequest, Reason};
 use plangate_base::digest::Digest;
 use plangate_control::access::{Caller, identify_slack, not_permitted};
 use plangate_control::actions::callbacks::{ActionResult, PrivateReply, decide_once, is_first_delivery, store_reply};
@@ -17,7 +18,6 @@ use plangate_records::config::grant::Action;
 use plangate_records::run::Choice;
 use plangate_slack::signature::REMEMBERED_SECONDS;
 use plangate_slack::{About, Button, Interaction, Pressed, Sender, Submitted, Target, Verified, modal};
-use plangate_wire::{DecisionRequest, Reason};
 
 use crate::events::api_gateway::HttpAnswer;
 use crate::slack::changes::Changes;

@@ -1,5 +1,6 @@
 //! The texts of private replies in Slack.
 
+use plangate_api::Reason;
 use plangate_base::display::{capital, list_some};
 use plangate_base::ids::{Person, RunId};
 use plangate_control::access::Caller;
@@ -10,7 +11,6 @@ use plangate_control::table::rows::RunRow;
 use plangate_control::{Error, Refusal};
 use plangate_records::config::grant::Action;
 use plangate_slack::{Sender, Target};
-use plangate_wire::Reason;
 
 /// How many approvers a reply names.
 const NAMED: usize = 10;

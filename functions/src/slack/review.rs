@@ -1,6 +1,7 @@
 //! The buttons Review and See why: sending their links, and making the decisions that come back from the console.
 
 use futures_util::future::join_all;
+use plangate_api::Reason;
 use plangate_base::digest::Digest;
 use plangate_control::access::{Caller, not_permitted};
 use plangate_control::background::run_batches;
@@ -11,7 +12,6 @@ use plangate_control::{Error, Refusal, StepContext};
 use plangate_records::audit::measure::Measurement;
 use plangate_records::run::batch::MAX_BATCH_RUNS;
 use plangate_slack::{About, Message, Pressed, Target, is_outside_channel};
-use plangate_wire::Reason;
 
 use crate::review_decisions::{ReviewDecision, ShownRun};
 use crate::secret::Secret;

@@ -4,6 +4,7 @@
 
 use std::sync::LazyLock;
 
+use plangate_api::{Reason, Release, Route, RouteMatch};
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::time::Timestamp;
 use plangate_control::access::{identify, not_permitted};
@@ -12,8 +13,7 @@ use plangate_control::ports::reviewers::Reviewers;
 use plangate_control::ports::store::Store;
 use plangate_control::refused_callers::RefusedCallers;
 use plangate_control::{Error, Refusal};
-use plangate_rules::Sandbox;
-use plangate_wire::{Reason, Release, Route, RouteMatch};
+use plangate_rego::Sandbox;
 
 use crate::api::refusals::refuse;
 use crate::api::routes::no_such_route;

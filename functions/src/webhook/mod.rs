@@ -10,7 +10,7 @@ use plangate_control::ports::parameters::Parameters;
 use plangate_control::ports::store::Store;
 use plangate_control::pull_requests::events::{Press, put_press, wake, wake_for_check};
 use plangate_control::table::metered::emit;
-use plangate_forge::webhook::{Event, GitHubMessage, GitLabMessage, WebhookError};
+use plangate_git_hosts::webhook::{Event, GitHubMessage, GitLabMessage, WebhookError};
 use plangate_records::audit::measure::{Doubt, Measurement};
 
 use crate::events::api_gateway::{HttpAnswer, HttpRequest};

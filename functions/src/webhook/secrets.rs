@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use plangate_control::ports::parameters::Parameters;
 use plangate_control::ports::workflow::WorkflowError;
-use plangate_forge::webhook::{Event, Secret, WebhookError};
+use plangate_git_hosts::webhook::{Event, Secret, WebhookError};
 
 use crate::runtime::Cached;
 

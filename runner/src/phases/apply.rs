@@ -4,19 +4,19 @@ use std::ffi::OsString;
 use std::path::PathBuf;
 use std::time::Duration;
 
-use plangate_approval::Approvers;
 use plangate_base::digest::Digest;
 use plangate_base::types::StoredObject;
 use plangate_plan::document::PlanDocument;
 use plangate_plan::state::State;
-use plangate_projection::Projection;
 use plangate_records::failure::{APPLY_TIME_LIMIT, FailureReason, TASK_STOPPED};
 use plangate_records::protocol::keys::{artifact_key, claim_key, errored_state_key, result_key};
 use plangate_records::protocol::order::{ApprovedPlan, WorkOrder};
 use plangate_records::protocol::receipt::{Applied, ApplyResult, Claim, ClaimHolder, ClaimSchema, ResultSchema};
 use plangate_records::state::StateIdentity;
+use plangate_redacted_plan::Projection;
 use plangate_secrets::ComputedPlaces;
 use plangate_secrets::{HiddenPlaces, RedactionPolicy, RemoteOutputRule};
+use plangate_signed_approvals::Approvers;
 
 use crate::cloud::{Fetched, Place, Protection, Put, store, store_verified};
 use crate::engine::output::print_held;

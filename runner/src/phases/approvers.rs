@@ -2,10 +2,10 @@
 
 use std::collections::BTreeMap;
 
-use plangate_approval::{APPROVALS_LIMIT, Approvers, Expected, SignedApproval};
 use plangate_records::failure::FailureReason;
 use plangate_records::protocol::keys::{approvals_key, approvers_parameter, receipt_keys_parameter};
 use plangate_records::protocol::order::ApprovedPlan;
+use plangate_signed_approvals::{APPROVALS_LIMIT, Approvers, Expected, SignedApproval};
 
 use crate::cloud::Place;
 use crate::error::{Result, RunnerError};

@@ -9,9 +9,9 @@ use plangate_base::ids::WorkspaceId;
 use plangate_base::outputs::{LiveState, Offered, Outputs};
 use plangate_plan::document::RemoteOutputs;
 use plangate_plan::state::State;
-use plangate_projection::redact_state;
 use plangate_records::failure::FailureReason;
 use plangate_records::protocol::order::{Source, WorkOrder};
+use plangate_redacted_plan::redact_state;
 use plangate_secrets::{RedactionPolicy, RemoteOutputRule, SecretInputs, find_secrets};
 use serde_json::Value;
 

@@ -4,7 +4,6 @@ use std::collections::BTreeSet;
 use std::ffi::OsString;
 use std::path::Path;
 
-use plangate_approval::Approvers;
 use plangate_base::record_format::Feature;
 use plangate_base::time::Timestamp;
 use plangate_base::types::{PlanExit, PlanOptions};
@@ -18,6 +17,7 @@ use plangate_records::protocol::order::WorkOrder;
 use plangate_records::protocol::receipt::{Planned, ShortLivedToken};
 use plangate_records::state::StateIdentity;
 use plangate_secrets::{RedactionPolicy, RemoteOutputRule};
+use plangate_signed_approvals::Approvers;
 use serde::Deserialize;
 
 use crate::cloud::{Place, Protection, store};

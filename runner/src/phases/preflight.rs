@@ -4,9 +4,9 @@ use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
 use plangate_base::types::Phase;
-use plangate_guardrails::permissions::{plan_roles_to_check, roles_to_check};
 use plangate_plan::document::{PLAN_ROLE_PREFIX, PlanDocument, RolePolicies, WORKSPACE_ROLE};
 use plangate_plan::provider_target::account_of;
+use plangate_policy_checks::permissions::{plan_roles_to_check, roles_to_check};
 use plangate_records::protocol::order::WorkOrder;
 
 use crate::error::{Result, RunnerError};

@@ -1,9 +1,9 @@
 //! Counts how much of a failed apply was done. Only numbers leave the log, so comments and channels can show them (`R54`).
 
 use plangate_plan::document::PlanDocument;
-use plangate_projection::Projection;
 use plangate_records::protocol::progress::ProgressCounts;
 use plangate_records::run::engine_log::ApplyProgress;
+use plangate_redacted_plan::Projection;
 
 use super::publish::Publisher;
 use crate::log::Log;

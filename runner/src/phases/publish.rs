@@ -4,15 +4,15 @@ use plangate_base::ids::WorkspaceId;
 use plangate_base::outputs::{HEAD_LIMIT, Head, MOST_OBJECTS, Publication};
 use plangate_base::record_format::Feature;
 use plangate_base::untrusted;
-use plangate_guardrails::{objects, shared_objects};
 use plangate_plan::document::PlanDocument;
 use plangate_plan::provider_target::account_of;
 use plangate_plan::state::State;
-use plangate_projection::{Inventory, redact_state};
+use plangate_policy_checks::{objects, shared_objects};
 use plangate_records::protocol::keys::{
     inventory_key, objects_key, outputs_head_key, outputs_key, resources_key, uses_key,
 };
 use plangate_records::state::StateIdentity;
+use plangate_redacted_plan::{Inventory, redact_state};
 use plangate_secrets::{FoundSecrets, RedactionPolicy, SecretInputs, SecretSearch, find_secrets};
 use serde::Serialize;
 

@@ -3,10 +3,10 @@
 //! The signer stores it and then looks for the claim; the runner stores its claim and then looks for the revocation. S3 is strongly
 //! consistent, so at least one of them sees the other.
 
-use plangate_approval::{APPROVALS_LIMIT, Approvers};
 use plangate_bundle::REVOCABLE_MARKER;
 use plangate_records::failure::FailureReason;
 use plangate_records::protocol::keys::revocation_key;
+use plangate_signed_approvals::{APPROVALS_LIMIT, Approvers};
 
 use crate::cloud::Place;
 use crate::error::{Result, RunnerError};

@@ -2,14 +2,14 @@
 
 use plangate_base::types::Phase;
 use plangate_bundle::{Dialect, FlowGraph};
-use plangate_completion::{Sources, omit_constants, predict};
-use plangate_guardrails::completion::is_judged;
 use plangate_plan::document::{
     FLOWS_SECTION, FORMER_SECTION, NEW_ATTRIBUTES_SECTION, NewAttributes, ORIGIN_SECTION, PERMISSIONS_SECTION,
     PREDICTIONS_SECTION, PROGRAMS_SECTION, PROOFS_SECTION, PROVIDERS_SECTION, PlanDocument, PlanOrigin,
     REFERENCES_SECTION, is_aws_provider,
 };
 use plangate_plan::setup::{PlanSetup, SETUP_SECTION};
+use plangate_policy_checks::completion::is_judged;
+use plangate_predictions::{Sources, omit_constants, predict};
 use plangate_records::failure::FailureReason;
 use plangate_secrets::{DeclaredSecrets, RedactionPolicy, RulesVersion, SecretInputs, find_secrets};
 use serde::Serialize;

@@ -4,7 +4,6 @@
 
 use std::collections::BTreeMap;
 
-use plangate_approval::Approvers;
 use plangate_base::digest::Digest;
 use plangate_base::types::{LockFile, PlanExit};
 use plangate_plan::document::{ORIGIN_SECTION, PlanOrigin};
@@ -14,6 +13,7 @@ use plangate_records::protocol::order::WorkOrder;
 use plangate_records::protocol::receipt::Planned;
 use plangate_records::state::StateIdentity;
 use plangate_secrets::RulesVersion;
+use plangate_signed_approvals::Approvers;
 
 use crate::cloud::{Place, Protection, store};
 use crate::error::{Result, RunnerError};

@@ -3,9 +3,9 @@
 use plangate_base::digest::Digest;
 use plangate_base::types::{LockFile, Phase, RedactionRule};
 use plangate_plan::document::PlanDocument;
-use plangate_projection::Projection;
 use plangate_records::failure::FailureReason;
 use plangate_records::protocol::receipt::{Applied, ApplyResult, Claim, ClaimHolder, Receipt};
+use plangate_redacted_plan::Projection;
 use plangate_runner::error::RunnerError;
 use plangate_secrets::{RedactionPolicy, RulesVersion};
 use serde_json::json;

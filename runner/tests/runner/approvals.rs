@@ -2,16 +2,16 @@
 
 use std::collections::BTreeMap;
 
-use plangate_approval::test_keys::TestKey;
-use plangate_approval::{
-    APPROVAL_NAMESPACE, APPROVERS_NAMESPACE, Approver, Approvers, ApproversParameter, Expected, SignedApproval,
-    Statement, next_version,
-};
 use plangate_base::digest::Digest;
 use plangate_base::ids::WorkspaceId;
 use plangate_base::time::Timestamp;
 use plangate_records::failure::FailureReason;
 use plangate_records::protocol::receipt::{Planned, Receipt};
+use plangate_signed_approvals::test_keys::TestKey;
+use plangate_signed_approvals::{
+    APPROVAL_NAMESPACE, APPROVERS_NAMESPACE, Approver, Approvers, ApproversParameter, Expected, SignedApproval,
+    Statement, next_version,
+};
 use serde_json::json;
 
 use crate::program::Program;

@@ -1,10 +1,10 @@
 //! A secret of the workspace whose variable is not `sensitive`. The real engine computes values from it, and nothing shows one.
 
 use plangate_plan::document::PlanDocument;
-use plangate_projection::{Projection, ProjectionView};
 use plangate_records::failure::FailureReason;
 use plangate_records::protocol::receipt::Planned;
 use plangate_records::run::engine_log::ApplyProgress;
+use plangate_redacted_plan::{Projection, ProjectionView};
 use plangate_secrets::RedactionPolicy;
 use serde_json::Value;
 

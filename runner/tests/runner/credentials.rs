@@ -5,9 +5,9 @@ use std::time::Duration;
 
 use plangate_base::digest::Digest;
 use plangate_plan::document::PlanDocument;
-use plangate_projection::Projection;
 use plangate_records::failure::FailureReason;
 use plangate_records::protocol::keys::COPIES_KEY;
+use plangate_redacted_plan::Projection;
 use plangate_secrets::RedactionPolicy;
 use serde_json::{Value, json};
 

@@ -3,9 +3,9 @@
 use plangate_base::types::PlanExit;
 use plangate_bundle::LOCK_FILE_NAME;
 use plangate_plan::document::{PlanDocument, PlanOutcome};
-use plangate_projection::Projection;
 use plangate_records::failure::FailureReason;
 use plangate_records::protocol::receipt::Planned;
+use plangate_redacted_plan::Projection;
 use plangate_secrets::RedactionPolicy;
 use plangate_test_provider::Mirror;
 use serde_json::{Value, json};

@@ -2,13 +2,13 @@
 
 use plangate_base::digest::Digest;
 use plangate_base::types::{LockFile, PlanExit};
-use plangate_guardrails::{GuardContext, Guardrails};
 use plangate_plan::document::PlanDocument;
 use plangate_policy::Policy;
-use plangate_projection::Projection;
+use plangate_policy_checks::{GuardContext, Guardrails};
 use plangate_records::failure::FailureReason;
 use plangate_records::protocol::receipt::Isolation;
 use plangate_records::state::StateIdentity;
+use plangate_redacted_plan::Projection;
 use plangate_runner::error::RunnerError;
 use plangate_secrets::RedactionPolicy;
 use serde_json::json;

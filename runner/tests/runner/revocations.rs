@@ -1,8 +1,8 @@
 //! A run with valid signatures and a valid work order is not applied once a signer has revoked it.
 
-use plangate_approval::{REVOCATION_NAMESPACE, revocation_statement};
 use plangate_records::failure::FailureReason;
 use plangate_records::protocol::receipt::Receipt;
+use plangate_signed_approvals::{REVOCATION_NAMESPACE, revocation_statement};
 use serde_json::json;
 
 use crate::approvals::{applying, keys, refused, require, sign, statement};

@@ -7,7 +7,7 @@ use std::sync::LazyLock;
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use libfuzzer_sys::fuzz_target;
-use plangate_approval::{ApproverKey, Approvers, ApproversSummary, Expected, PublicKey, SignedApproval, Statement};
+use plangate_signed_approvals::{ApproverKey, Approvers, ApproversSummary, Expected, PublicKey, SignedApproval, Statement};
 use plangate_base::digest::Digest;
 
 static APPROVERS: LazyLock<Approvers> = LazyLock::new(|| {

@@ -4,10 +4,10 @@
 
 use libfuzzer_sys::fuzz_target;
 use plangate_policy::Policy;
-use plangate_guardrails::{GuardContext, Guardrails};
+use plangate_policy_checks::{GuardContext, Guardrails};
 use plangate_overview::{Overview, TextStyle};
 use plangate_plan::document::PlanDocument;
-use plangate_projection::{Projection, ProjectionView, plan_json};
+use plangate_redacted_plan::{Projection, ProjectionView, plan_json};
 use plangate_secrets::{Configuration, PlanOutline, RedactionPolicy, SecretInputs, find_secrets};
 use serde_json::Value;
 

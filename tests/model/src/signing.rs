@@ -1,5 +1,5 @@
 //! A model of signed approvals: somebody who has every role of the control plane, people who sign or do not, and a runner. The runner checks with
-//! `plangate-approval` and real signatures, so the model explores the code that decides.
+//! `plangate-signed-approvals` and real signatures, so the model explores the code that decides.
 //!
 //! Two runs belong to a workspace whose first list of approvers names `alice` with two keys and `bob`, who must both sign. The attacker
 //! proposes plans, replaces them at any time, and gives the runner every signature that exists. `mallory` is a key of the attacker.
@@ -9,14 +9,14 @@
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
-use plangate_approval::test_keys::TestKey;
-use plangate_approval::{
-    APPROVAL_NAMESPACE, APPROVERS_NAMESPACE, Approver, ApproverKey, Approvers, ApproversParameter, ApproversSummary,
-    Expected, SignedApproval, Statement, next_version,
-};
 use plangate_base::digest::Digest;
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::time::Timestamp;
+use plangate_signed_approvals::test_keys::TestKey;
+use plangate_signed_approvals::{
+    APPROVAL_NAMESPACE, APPROVERS_NAMESPACE, Approver, ApproverKey, Approvers, ApproversParameter, ApproversSummary,
+    Expected, SignedApproval, Statement, next_version,
+};
 
 use crate::checker::{Action, Class, Model, Possibility};
 

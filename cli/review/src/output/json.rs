@@ -2,9 +2,9 @@
 
 use plangate_files::FileError;
 use plangate_findings::{FindingRecord, ForbidMatch};
-use plangate_guardrails::cost::CostEstimate;
 use plangate_overview::{Finding, PlanSummary, ReviewSummary, SeverityCounts, SharedFinding};
-use plangate_projection::Shown;
+use plangate_policy_checks::cost::CostEstimate;
+use plangate_redacted_plan::Shown;
 use serde::Serialize;
 use serde_json::value::RawValue;
 use serde_json::{Value, json};

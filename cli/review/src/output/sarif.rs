@@ -49,7 +49,7 @@ pub(crate) fn write(review: &ReviewSummary<'_>, plans: &[JudgedPlan]) -> String 
         "runs": [{
             "tool": { "driver": {
                 "name": "plangate",
-                "semanticVersion": plangate_release::VERSION,
+                "semanticVersion": plangate_version::VERSION,
                 "rules": Vec::from_iter(rules.into_iter().map(to_rule)),
             } },
             "invocations": [{ "executionSuccessful": review.errors.is_empty(), "toolExecutionNotifications": notifications }],

@@ -93,7 +93,8 @@ fn each_case_has_its_cost() {
         found.extend((cost["not_priced"] != 0).then(|| "not priced".to_owned()));
         found.extend((cost["depends_on_use"] != 0).then(|| "by use".to_owned()));
         let found = found.join(" ");
-        (found != expected).then(|| format!("cli/review/tests/review/costs.txt:{number}: `{found}`, and not `{expected}`"))
+        (found != expected)
+            .then(|| format!("cli/review/tests/review/costs.txt:{number}: `{found}`, and not `{expected}`"))
     });
     let wrong: Vec<_> = wrong.collect();
     assert!(wrong.is_empty(), "\n{}", wrong.join("\n"));

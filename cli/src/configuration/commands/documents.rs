@@ -1,9 +1,9 @@
 //! `plangate policy`, `grant`, `principal`, `group` and `profile`, and the same commands for workspaces: get, put, edit, list and delete
 //! configuration documents.
 
+use plangate_api::{Document, DocumentAnswer, DocumentsAnswer, Reason};
 use plangate_files::document_file::DocumentFile;
 use plangate_records::config::DocumentKind;
-use plangate_wire::{Document, DocumentAnswer, DocumentsAnswer, Reason};
 
 use super::edit;
 use crate::api::Api;

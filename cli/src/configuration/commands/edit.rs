@@ -5,10 +5,10 @@ use std::os::unix::fs::PermissionsExt as _;
 use std::path::Path;
 use std::process::Command;
 
+use plangate_api::{ApiErrorBody, Document, Reason};
 use plangate_files::document_file::{DocumentFile, FILE_LIMIT};
 use plangate_records::config::DocumentKind;
 use plangate_terminal::style::Paint;
-use plangate_wire::{ApiErrorBody, Document, Reason};
 
 use crate::api::Api;
 use crate::api::configuration::document;

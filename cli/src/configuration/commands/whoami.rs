@@ -1,11 +1,11 @@
 //! `plangate whoami`
 
+use plangate_api::WhoamiAnswer;
 use plangate_files::yaml;
 use plangate_records::config::grant::{Action, GrantSpec, Scope};
 use plangate_records::config::principal::IamMatch;
 use plangate_terminal::sheet::Sheet;
 use plangate_terminal::style::Tone;
-use plangate_wire::WhoamiAnswer;
 use serde_json::json;
 
 use crate::api::Api;

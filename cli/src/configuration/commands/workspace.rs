@@ -1,8 +1,8 @@
 //! `plangate workspace`
 
 use http::Method;
+use plangate_api::{AcknowledgeRequest, SuggestedCommand};
 use plangate_records::config::DocumentKind;
-use plangate_wire::{AcknowledgeRequest, SuggestedCommand};
 use serde::Deserialize;
 
 use super::{documents, edit};

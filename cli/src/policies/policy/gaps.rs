@@ -2,13 +2,13 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use plangate_api::RunView;
 use plangate_base::ids::WorkspaceId;
 use plangate_findings::FindingRecord;
 use plangate_plan::address::type_of_address;
 use plangate_policy::ReassemblyRules;
 use plangate_records::config::DocumentKind;
 use plangate_terminal::style::Tone;
-use plangate_wire::RunView;
 use serde::Serialize;
 
 use crate::api::{Api, configuration};

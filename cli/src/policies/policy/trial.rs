@@ -3,11 +3,11 @@
 use std::collections::BTreeMap;
 
 use http::Method;
+use plangate_api::{NotJudged, RunView, TrialAnswer, TrialRequest, TrialResult};
 use plangate_files::policy_file::PolicyFile;
 use plangate_findings::{FindingRecord, ForbidMatch};
 use plangate_overview::Judged;
 use plangate_terminal::style::Tone;
-use plangate_wire::{NotJudged, RunView, TrialAnswer, TrialRequest, TrialResult};
 use serde::Serialize;
 
 use crate::api::configuration::workspace_id;

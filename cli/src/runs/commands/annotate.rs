@@ -1,7 +1,7 @@
 //! `plangate annotate` (`R6`)
 
 use http::Method;
-use plangate_wire::{AnnotateRequest, AnnotationAnswer};
+use plangate_api::{AnnotateRequest, AnnotationAnswer};
 
 use crate::api::random_ids;
 use crate::api::{Api, RetryPolicy};

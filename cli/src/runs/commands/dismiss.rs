@@ -1,7 +1,7 @@
 //! `plangate dismiss`
 
 use http::Method;
-use plangate_wire::{
+use plangate_api::{
     CauseName, DismissAnswer, DismissCauseAnswer, DismissCauseRequest, DismissRequest, Dismissal, DismissalObstacle,
     find_dismissals, find_problems,
 };

@@ -2,9 +2,9 @@
 
 use std::time::Duration;
 
+use plangate_api::{LogAnswer, Reason};
 use plangate_base::ids::RunId;
 use plangate_records::run::lifecycle::Status;
-use plangate_wire::{LogAnswer, Reason};
 
 use crate::api::Api;
 use crate::args::runs::{Log, PhaseName};

@@ -1,7 +1,7 @@
 //! `plangate purge-bundle` (`R21`)
 
 use http::Method;
-use plangate_wire::{PurgeRequest, RunAnswer};
+use plangate_api::{PurgeRequest, RunAnswer};
 
 use crate::api::{Api, RetryPolicy};
 use crate::args::runs::PurgeBundle;

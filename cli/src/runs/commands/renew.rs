@@ -1,7 +1,7 @@
 //! `plangate renew`
 
 use http::Method;
-use plangate_wire::RenewAnswer;
+use plangate_api::RenewAnswer;
 
 use crate::api::{Api, RetryPolicy};
 use crate::args::runs::Renew;

@@ -2,12 +2,12 @@
 
 use std::path::Path;
 
+use plangate_api::{AnnotationView, ProjectionAnswer, RunView};
 use plangate_overview::RunSummary;
 use plangate_page::{Page, RunPart};
-use plangate_projection::ProjectionView;
 use plangate_records::run::lifecycle::Status;
+use plangate_redacted_plan::ProjectionView;
 use plangate_terminal::style::Tone;
-use plangate_wire::{AnnotationView, ProjectionAnswer, RunView};
 use serde::Serialize;
 
 use crate::api::Api;

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
-use plangate_approval::{Approvers, ListProblem};
+use plangate_signed_approvals::{Approvers, ListProblem};
 use serde_json::{Value, json};
 
 use crate::approval::signed_approvals::Home;

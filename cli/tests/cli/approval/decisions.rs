@@ -1,8 +1,8 @@
 //! Deciding: on what was seen, once.
 
+use plangate_api::{DecisionAnswer, ProjectionAnswer, Reason};
 use plangate_base::digest::Digest;
 use plangate_records::run::lifecycle::Status;
-use plangate_wire::{DecisionAnswer, ProjectionAnswer, Reason};
 use serde_json::json;
 
 use crate::gate::{Gate, Reply, Request, ok, refuse};

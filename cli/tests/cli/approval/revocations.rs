@@ -1,7 +1,7 @@
 //! When `plangate cancel` confirms a revocation. One server is the API, STS and S3.
 
+use plangate_api::Reason;
 use plangate_records::run::lifecycle::Status;
-use plangate_wire::Reason;
 use serde_json::json;
 
 use super::signed_approvals::{Home, list};

@@ -3,11 +3,11 @@
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
 
-use plangate_approval::{Approvers, Expected, SignedApproval};
+use plangate_api::{DecisionAnswer, Reason, RunAnswer};
 use plangate_base::digest::Digest;
 use plangate_base::time::Timestamp;
 use plangate_records::run::lifecycle::Status;
-use plangate_wire::{DecisionAnswer, Reason, RunAnswer};
+use plangate_signed_approvals::{Approvers, Expected, SignedApproval};
 use serde_json::{Value, json};
 
 use crate::gate::{Gate, Request, Said, ok, prepared, refuse};

@@ -4,10 +4,6 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use plangate_approval::{
-    APPROVAL_NAMESPACE, APPROVERS_NAMESPACE, Approver, Approvers, ApproversParameter, Expected, SignedApproval,
-    Statement, next_version,
-};
 use plangate_base::digest::Digest;
 use plangate_base::ids::RunId;
 use plangate_base::time::Timestamp;
@@ -16,6 +12,10 @@ use plangate_records::audit::{Chain, ChainHead, EventKind, GuardrailStatus, Seal
 use plangate_records::protocol::order::Roles;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{Actor, Origin, PlanRecord, Run};
+use plangate_signed_approvals::{
+    APPROVAL_NAMESPACE, APPROVERS_NAMESPACE, Approver, Approvers, ApproversParameter, Expected, SignedApproval,
+    Statement, next_version,
+};
 use serde_json::{Value, json};
 
 use crate::approval::approvers::parameters;

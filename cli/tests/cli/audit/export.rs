@@ -6,8 +6,8 @@ use std::path::{Path, PathBuf};
 
 use plangate_base::digest::Digest;
 use plangate_base::ids::RunId;
-use plangate_projection::ProjectionView;
 use plangate_records::audit::{Chain, ChainHead, SealedEvent};
+use plangate_redacted_plan::ProjectionView;
 use serde_json::{Value, json};
 
 use crate::gate::{Said, run, write};

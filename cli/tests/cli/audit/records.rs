@@ -1,12 +1,12 @@
 //! What the record shows, and that the audit chain is verified on the reader's own machine.
 
+use plangate_api::{AnnotationAnswer, AnnotationView, Reason, RunsAnswer, WholeProjection};
 use plangate_base::digest::Digest;
 use plangate_base::ids::RunId;
 use plangate_base::types::Counts;
 use plangate_records::audit::{EventKind, SealedEvent};
 use plangate_records::run::Actor;
 use plangate_records::run::lifecycle::Status;
-use plangate_wire::{AnnotationAnswer, AnnotationView, Reason, RunsAnswer, WholeProjection};
 use serde_json::json;
 
 use crate::gate::{Gate, Said, ok, refuse};
@@ -140,7 +140,7 @@ fn show_gives_the_reviewers_reason_for_asking_a_person() {
         if request.target.ends_with("/projection") {
             ok(&projection())
         } else {
-            ok(&plangate_wire::RunAnswer { run: run.into() })
+            ok(&plangate_api::RunAnswer { run: run.into() })
         }
     });
     let said = gate.run(&["show", run_id().as_str()]);
@@ -153,7 +153,7 @@ fn show_gives_the_reviewers_reason_for_asking_a_person() {
 #[test]
 fn what_a_reviewer_said_is_shown_as_advice_and_that_nobody_decided_is_said() {
     let gate = Gate::answering(|request, _| {
-        let shown = plangate_wire::RunAnswer { run: reviewed().into() };
+        let shown = plangate_api::RunAnswer { run: reviewed().into() };
         if request.target.ends_with("/projection") { ok(&projection()) } else { ok(&shown) }
     });
     let said = gate.run(&["show", run_id().as_str(), "--record"]);
@@ -185,7 +185,7 @@ fn why_a_reviewer_asks_for_a_person_is_said_in_words() {
         let review = run.review.as_mut().unwrap();
         review.cause = Some(plangate_records::review::Cause::ConfigurationChanged);
         review.provider_message = Some("No such model.\u{1b}".to_owned());
-        let shown = plangate_wire::RunAnswer { run: run.into() };
+        let shown = plangate_api::RunAnswer { run: run.into() };
         if request.target.ends_with("/projection") { ok(&projection()) } else { ok(&shown) }
     });
     let said = gate.run(&["show", run_id().as_str(), "--record"]);
@@ -213,7 +213,7 @@ fn what_others_wrote_cannot_steer_the_terminal() {
         run.decision.as_mut().unwrap().reason = Some("fine\u{1b}[1A\u{202e}\nstatus applied".to_owned());
         run.projection = None;
         assert!(!request.target.ends_with("/projection"));
-        ok(&plangate_wire::RunAnswer { run: run.into() })
+        ok(&plangate_api::RunAnswer { run: run.into() })
     });
     let id = run_id();
     let said = gate.run(&["show", id.as_str()]);

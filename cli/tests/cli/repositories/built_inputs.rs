@@ -2,10 +2,10 @@
 
 use std::path::Path;
 
+use plangate_api::Reason;
 use plangate_base::digest::Digest;
 use plangate_base::ids::RunId;
 use plangate_records::run::lifecycle::Status;
-use plangate_wire::Reason;
 use serde_json::{Value, json};
 
 use super::on_merge::on_merge;

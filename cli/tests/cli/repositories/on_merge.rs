@@ -2,9 +2,9 @@
 
 use std::path::Path;
 
+use plangate_api::Reason;
 use plangate_base::ids::RunId;
 use plangate_records::run::lifecycle::Status;
-use plangate_wire::Reason;
 use serde_json::{Value, json};
 
 use super::{Job, SETTINGS, WORKSPACES, answer, document, id_of, plan, pull_request, shop, widen};

@@ -1,6 +1,6 @@
 //! A report names the target branch for which its plans were made.
 
-use plangate_wire::Reason;
+use plangate_api::Reason;
 use serde_json::{Value, json};
 
 use super::{Job, answer, plan, planning, proposed, pull_request, shop, widen};

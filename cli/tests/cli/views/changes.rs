@@ -1,14 +1,14 @@
 //! `config changes`, `accept` and `reject`: changes of the configuration that need a second person.
 
+use plangate_api::{
+    ChangeAnswer, ChangeChoice, ChangeDecisionRequest, ChangeStatus, ChangeView, ChangedDocumentView, ChangesAnswer,
+    DocumentAction, FolderDocument, Reason,
+};
 use plangate_base::digest::Digest;
 use plangate_records::config::DocumentKind;
 use plangate_records::config::effect::{Effect, EffectKind};
 use plangate_records::config::source::Source;
 use plangate_records::run::Actor;
-use plangate_wire::{
-    ChangeAnswer, ChangeChoice, ChangeDecisionRequest, ChangeStatus, ChangeView, ChangedDocumentView, ChangesAnswer,
-    DocumentAction, FolderDocument, Reason,
-};
 use serde_json::{Value, json};
 
 use crate::gate::{Gate, Reply, ok, refuse};

@@ -1,9 +1,9 @@
 //! A run as a comment on a pull request: what a plan says does nothing there, and a part is never taken for the whole.
 
+use plangate_api::{ProjectionAnswer, RunAnswer};
 use plangate_base::digest::Digest;
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
-use plangate_wire::{ProjectionAnswer, RunAnswer};
 use serde_json::json;
 
 use crate::gate::{Gate, Said, ok};

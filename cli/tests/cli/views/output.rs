@@ -3,11 +3,11 @@
 //! A change of wording fails here. `INSTA_UPDATE=always cargo test -p plangate --test cli output` writes the new texts to
 //! `cli/tests/snapshots`, where they are reviewed as a diff.
 
-use plangate_records::config::DocumentKind;
-use plangate_records::run::lifecycle::Status;
-use plangate_wire::{
+use plangate_api::{
     AnnotationAnswer, AnnotationView, Document, DocumentsAnswer, LogAnswer, Reason, RunAnswer, RunsAnswer,
 };
+use plangate_records::config::DocumentKind;
+use plangate_records::run::lifecycle::Status;
 use serde_json::json;
 
 use crate::audit::records::reviewed;

@@ -1,7 +1,7 @@
 //! `--html`: the page of a plan document and of a run.
 
+use plangate_api::{Reason, RunAnswer};
 use plangate_records::run::lifecycle::Status;
-use plangate_wire::{Reason, RunAnswer};
 
 use crate::gate::{Gate, folder, ok, refuse, run, write};
 use crate::offline::document;

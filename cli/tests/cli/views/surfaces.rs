@@ -3,18 +3,18 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use plangate_api::{ProjectionAnswer, QueueView, RunAnswer, RunView};
 use plangate_base::ids::RunId;
 use plangate_comment::{PullRequestComment, Section, SectionContent, of_pull_request};
 use plangate_findings::FindingRecord;
-use plangate_guardrails::{GuardContext, Guardrails};
 use plangate_overview::{Judged, Judgement};
 use plangate_plan::document::PlanDocument;
 use plangate_policy::Policy;
-use plangate_projection::Projection;
+use plangate_policy_checks::{GuardContext, Guardrails};
 use plangate_records::run::lifecycle::Status;
+use plangate_redacted_plan::Projection;
 use plangate_secrets::RedactionPolicy;
 use plangate_slack::{ListedRun, Message, PullRequestRuns, Subject, Surroundings};
-use plangate_wire::{ProjectionAnswer, QueueView, RunAnswer, RunView};
 use proptest::collection::vec;
 use proptest::strategy::{Strategy, ValueTree};
 use proptest::test_runner::TestRunner;

@@ -1,9 +1,9 @@
 //! Lists of configuration documents, and the identity of a caller.
 
+use plangate_api::{DocumentsAnswer, FreezeScope, LockStatus, WhoamiAnswer, WorkspaceStatus};
 use plangate_control::memory::large_gate::fill;
 use plangate_control::table::keys::lock_key;
 use plangate_records::run::lifecycle::Status;
-use plangate_wire::{DocumentsAnswer, FreezeScope, LockStatus, WhoamiAnswer, WorkspaceStatus};
 
 use super::*;
 
@@ -157,7 +157,7 @@ async fn a_document_comes_with_the_values_that_it_leaves_out() {
 
 #[tokio::test]
 async fn only_an_old_record_format_is_named_and_not_to_strangers() {
-    let newest = plangate_wire::Release::CURRENT.record_format();
+    let newest = plangate_api::Release::CURRENT.record_format();
     let mut world = World::new().await;
     for (format, role, expected) in [(newest, "ana", None), (6, "ana", Some(6)), (6, "stranger", None)] {
         world.record_format = format;

@@ -6,6 +6,7 @@
 
 use std::fmt::Write as _;
 
+use plangate_api::{CancelRequest, DocumentsAnswer, RunsAnswer};
 use plangate_base::record_format::RecordFormat;
 use plangate_control::actions::cancel::cancel;
 use plangate_control::background::archive::backfill;
@@ -17,7 +18,6 @@ use plangate_control::memory::MemoryTasks;
 use plangate_control::memory::counted::{Counted, Meter, Usage};
 use plangate_control::memory::large_gate::{LargeGate, fill, workspace_name};
 use plangate_control::steps::admit::admit;
-use plangate_wire::{CancelRequest, DocumentsAnswer, RunsAnswer};
 
 use super::*;
 
@@ -72,7 +72,7 @@ async fn requests(world: &World, gate: &LargeGate) -> Vec<(&'static str, Measure
     let cursor = serde_json::from_str::<RunsAnswer>(&newest).unwrap().cursor.unwrap();
     let LargeGate { workspaces, holder, last_queued, ended } = gate;
     let (_, queued) = ask("administrator", &format!("/v1/runs/{last_queued}")).await;
-    let queue = serde_json::from_str::<plangate_wire::RunAnswer>(&queued).unwrap().run.queue.unwrap();
+    let queue = serde_json::from_str::<plangate_api::RunAnswer>(&queued).unwrap().run.queue.unwrap();
     assert_eq!((queue.position, queue.length), (Some(workspaces.len() as u64), workspaces.len() as u64));
     let (busy, other) = (&workspaces[0], &workspaces[workspaces.len() - 1]);
     let mut measured = Vec::new();
@@ -120,7 +120,7 @@ async fn steps(world: &World, gate: &LargeGate) -> Vec<(&'static str, Measured)>
     let (status, body) = world.ask_through(&context, "ana", "POST", "/v1/runs", Some(proposal)).await;
     assert_eq!(status, 201, "{body}");
     add("propose, behind the queue");
-    let run = serde_json::from_str::<plangate_wire::RunAnswer>(&body).unwrap().run.run.id;
+    let run = serde_json::from_str::<plangate_api::RunAnswer>(&body).unwrap().run.run.id;
     admit(&context, &run, "token").await.unwrap();
     add("admit, into the queue");
     let lease = Lease { by: "notify", at: now(), seconds: 60 };

@@ -1,10 +1,10 @@
 //! Lists of runs with filters, and what a waiting run waits for.
 
+use plangate_api::{QueueView, RunAnswer, RunsAnswer};
 use plangate_control::ports::store::Key;
 use plangate_control::steps::admit::admit;
 use plangate_control::table::keys::{lock_key, runs_list};
 use plangate_records::run::lifecycle::Status;
-use plangate_wire::{QueueView, RunAnswer, RunsAnswer};
 
 use super::*;
 

@@ -1,8 +1,8 @@
 //! Reports about pull requests.
 
+use plangate_api::ReportedResult;
 use plangate_control::table::reports::find_report;
 use plangate_records::pull_request::PullRequestId;
-use plangate_wire::ReportedResult;
 
 use super::*;
 

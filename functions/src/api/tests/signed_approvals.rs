@@ -3,10 +3,10 @@
 use std::io;
 use std::sync::{Arc, Mutex};
 
-use plangate_approval::test_keys::TestKey;
-use plangate_approval::{APPROVAL_NAMESPACE, Expected, Statement};
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
+use plangate_signed_approvals::test_keys::TestKey;
+use plangate_signed_approvals::{APPROVAL_NAMESPACE, Expected, Statement};
 use plangate_slack::{Message, Subject};
 
 use super::*;

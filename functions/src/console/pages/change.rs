@@ -1,14 +1,14 @@
 //! Reads the redacted plan of a run, and summarizes it.
 
+use plangate_api::RunView;
 use plangate_base::digest::Digest;
 use plangate_base::display::inert;
 use plangate_control::Error;
 use plangate_control::runs::projections;
 use plangate_overview::{Fact, RunSummary, Weight};
-use plangate_projection::ProjectionView;
 use plangate_records::config::grant::Action;
 use plangate_records::run::wording::State;
-use plangate_wire::RunView;
+use plangate_redacted_plan::ProjectionView;
 
 use crate::api::reading::readable;
 use crate::browser::PROJECTION_LIMIT;

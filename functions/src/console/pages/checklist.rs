@@ -2,10 +2,10 @@
 
 use askama::Template;
 use askama::filters::HtmlSafe;
+use plangate_api::{ChangeState, Checklist, RunView};
 use plangate_base::display::inert;
 use plangate_page::{Badge, Prose};
 use plangate_records::run::wording::State;
-use plangate_wire::{ChangeState, Checklist, RunView};
 
 #[derive(Template)]
 #[template(

@@ -2,8 +2,8 @@
 
 use askama::Template;
 use askama::filters::HtmlSafe;
+use plangate_api::{Document, WorkspaceCondition};
 use plangate_page::Badge;
-use plangate_wire::{Document, WorkspaceCondition};
 
 #[derive(Template)]
 #[template(path = "condition.html")]

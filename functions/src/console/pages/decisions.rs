@@ -3,6 +3,7 @@
 use std::cmp::Reverse;
 
 use askama::Template;
+use plangate_api::{MOST_RUNS_OF_A_PAGE, Reason};
 use plangate_base::display::inert;
 use plangate_base::ids::RunId;
 use plangate_base::time::Timestamp;
@@ -15,7 +16,6 @@ use plangate_records::config::grant::Action;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::wording::State;
 use plangate_records::run::{Choice, DecisionRecord, Run};
-use plangate_wire::{MOST_RUNS_OF_A_PAGE, Reason};
 
 use super::words::{Link, place, title};
 use crate::api::run_list::{self, Filter};

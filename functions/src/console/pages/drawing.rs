@@ -4,9 +4,9 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use askama::Template;
 use askama::filters::HtmlSafe;
+use plangate_api::{Document, WorkspaceCondition, WorkspaceOrder};
 use plangate_base::display::inert;
 use plangate_records::run::wording::State;
-use plangate_wire::{Document, WorkspaceCondition, WorkspaceOrder};
 
 use super::words::Link;
 

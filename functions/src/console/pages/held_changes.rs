@@ -4,13 +4,13 @@ use std::collections::BTreeSet;
 
 use askama::Template;
 use askama::filters::HtmlSafe;
+use plangate_api::{ChangeStatus, ChangeView, ChangedDocumentView, Document, FolderDocument};
 use plangate_base::display::inert;
 use plangate_base::ids::ChangeId;
 use plangate_control::Error;
 use plangate_control::configuration::held_changes;
 use plangate_page::Prose;
 use plangate_records::config::grant::Action;
-use plangate_wire::{ChangeStatus, ChangeView, ChangedDocumentView, Document, FolderDocument};
 use serde_json::Value;
 
 use super::reader::has_cli;

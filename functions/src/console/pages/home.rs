@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use askama::Template;
+use plangate_api::{Document, RunView};
 use plangate_base::ids::DocumentId;
 use plangate_control::Error;
 use plangate_control::access::Caller;
@@ -13,7 +14,6 @@ use plangate_records::config::workspace::WorkspaceSpec;
 use plangate_records::run::Run;
 use plangate_records::run::approval_rights::{ApprovalRights, Approver};
 use plangate_records::run::lifecycle::Status;
-use plangate_wire::{Document, RunView};
 use serde::Deserialize as _;
 
 use super::held_changes::{self, HeldChange};

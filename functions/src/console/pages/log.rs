@@ -1,6 +1,7 @@
 //! The redacted log of a plan or an apply, page by page. The last page follows a log that still grows.
 
 use askama::Template;
+use plangate_api::Reason;
 use plangate_base::display::capital;
 use plangate_base::types::Phase;
 use plangate_control::{Error, Refusal};
@@ -8,7 +9,6 @@ use plangate_page::{Badge, Prose};
 use plangate_records::config::grant::Action;
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
-use plangate_wire::Reason;
 
 use super::phase_log::PhaseLog;
 use super::words::{Link, title};

@@ -3,6 +3,7 @@
 
 use askama::Template;
 use askama::filters::HtmlSafe;
+use plangate_api::RunView;
 use plangate_base::display::{capital, inert};
 use plangate_base::ids::RunId;
 use plangate_base::record_format::Feature;
@@ -15,7 +16,6 @@ use plangate_records::protocol::receipt::PhaseFailure;
 use plangate_records::pull_request::command::Verb;
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
-use plangate_wire::RunView;
 
 use super::reader::has_cli;
 use crate::console::action_form::{ActionForm, ConsoleAction};

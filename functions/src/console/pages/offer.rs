@@ -1,5 +1,6 @@
 //! What a page offers a person to do with a run. The offer gives no right: a decision is checked when it arrives.
 
+use plangate_api::RunView;
 use plangate_base::digest::Digest;
 use plangate_control::Error;
 use plangate_control::documents::find_workspace;
@@ -8,7 +9,6 @@ use plangate_records::advice::StepKind;
 use plangate_records::config::grant::Action;
 use plangate_records::run::approval_rights::{ApprovalRights, Approver};
 use plangate_records::run::lifecycle::Status;
-use plangate_wire::RunView;
 
 use super::reader::has_cli;
 use crate::console::answers::sentence;

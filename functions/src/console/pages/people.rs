@@ -3,12 +3,12 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use askama::Template;
+use plangate_api::Document;
 use plangate_base::display::{inert, list_some};
 use plangate_control::Error;
 use plangate_control::configuration::document_pages::Listed;
 use plangate_records::config::DocumentKind;
 use plangate_records::config::grant::Action;
-use plangate_wire::Document;
 use serde_json::Value;
 
 use crate::api::document_list;

@@ -1,12 +1,12 @@
 //! The policies, for those who administer all workspaces. Nothing here changes one.
 
 use askama::Template;
+use plangate_api::Document;
 use plangate_base::display::inert;
 use plangate_control::Error;
 use plangate_control::configuration::document_pages::Listed;
 use plangate_records::config::DocumentKind;
 use plangate_records::config::grant::Action;
-use plangate_wire::Document;
 
 use super::reader::has_cli;
 use super::setting_rows::SettingRows;

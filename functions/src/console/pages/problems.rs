@@ -2,12 +2,12 @@
 
 use askama::Template;
 use askama::filters::HtmlSafe;
+use plangate_api::{Document, Incident, IncidentStep, RunView, find_problems, group_incidents};
 use plangate_base::display::{capital, inert};
 use plangate_base::ids::RunId;
 use plangate_control::Refusal;
 use plangate_page::Badge;
 use plangate_records::advice::{NextStep, StepKind};
-use plangate_wire::{Document, Incident, IncidentStep, RunView, find_problems, group_incidents};
 
 use super::next_steps::NextSteps;
 use super::reader::has_cli;

@@ -7,10 +7,10 @@ use plangate_base::ids::WorkspaceId;
 use plangate_page::Badge;
 use plangate_plan::actions::Actions;
 use plangate_plan::address::is_managed;
-use plangate_projection::ProjectionView;
 use plangate_records::run::Run;
 use plangate_records::run::engine_log::{ApplyProgress, Outcome, ResourceProgress};
 use plangate_records::run::wording::State;
+use plangate_redacted_plan::ProjectionView;
 
 use super::log_access::LogAccess;
 use super::phase_log::PhaseLog;

@@ -2,6 +2,7 @@
 
 use askama::Template;
 use futures_util::future::try_join_all;
+use plangate_api::{Checklist, RunView};
 use plangate_base::digest::Digest;
 use plangate_base::display::list_some;
 use plangate_base::ids::RunId;
@@ -11,10 +12,9 @@ use plangate_control::access::not_permitted;
 use plangate_control::pull_requests::checklists::Checklists;
 use plangate_overview::{GroupSummary, RunSummary};
 use plangate_page::{Badge, ContextFacts, Findings, GroupedDiff, ResourceLinks, VerdictBar};
-use plangate_projection::ProjectionView;
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
-use plangate_wire::{Checklist, RunView};
+use plangate_redacted_plan::ProjectionView;
 
 use super::change::{self, Projection};
 use super::checklist::ChecklistBar;

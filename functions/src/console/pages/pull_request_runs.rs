@@ -2,13 +2,13 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use plangate_api::RunView;
 use plangate_base::ids::RunId;
 use plangate_base::purpose::PullRequestId;
 use plangate_control::Error;
 use plangate_control::pull_requests::records;
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
-use plangate_wire::RunView;
 
 use super::run_lines::newest;
 use crate::api::run_list;

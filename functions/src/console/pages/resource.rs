@@ -1,6 +1,7 @@
 //! One resource: its id and ARN, what uses it, and the runs that changed it.
 
 use askama::Template;
+use plangate_api::{ResourceAnswer, ResourceHistoryEntry};
 use plangate_base::display::inert;
 use plangate_base::ids::WorkspaceId;
 use plangate_control::Error;
@@ -8,9 +9,8 @@ use plangate_control::access::not_permitted;
 use plangate_control::runs::projections;
 use plangate_overview::Overview;
 use plangate_page::{Diff, Time};
-use plangate_projection::ProjectionView;
 use plangate_records::run::lifecycle::Status;
-use plangate_wire::{ResourceAnswer, ResourceHistoryEntry};
+use plangate_redacted_plan::ProjectionView;
 
 use super::words::Link;
 use crate::api::resource;

@@ -1,6 +1,7 @@
 //! A run: why it failed, its findings, its diff, and what the person can do.
 
 use askama::Template;
+use plangate_api::{RunView, Step};
 use plangate_base::digest::Digest;
 use plangate_base::display::{capital, inert};
 use plangate_base::ids::RunId;
@@ -9,12 +10,11 @@ use plangate_control::Error;
 use plangate_control::console_urls::ConsoleUrls;
 use plangate_overview::{FactKind, RunSummary};
 use plangate_page::{ContextFacts, Diff, Findings, PolicySettings, Prose, ResourceLinks, Time, VerdictBar};
-use plangate_projection::ProjectionView;
 use plangate_records::config::grant::Action;
 use plangate_records::run::Run;
 use plangate_records::run::engine_log::failed_phase;
 use plangate_records::run::lifecycle::Status;
-use plangate_wire::{RunView, Step};
+use plangate_redacted_plan::ProjectionView;
 
 use super::change::{self, Projection};
 use super::checklist::ChecklistBar;

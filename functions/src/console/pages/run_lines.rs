@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use askama::Template;
 use askama::filters::HtmlSafe;
 use futures_util::future::join_all;
+use plangate_api::{Document, MOST_RUNS_OF_A_PAGE, RunView};
 use plangate_base::ids::RunId;
 use plangate_base::time::Timestamp;
 use plangate_control::Error;
@@ -14,7 +15,6 @@ use plangate_overview::{TopFinding, VerdictLine};
 use plangate_page::{Badge, FindingLine, Time, VerdictBar};
 use plangate_records::run::change_counts::ChangeCounts;
 use plangate_records::run::lifecycle::Status;
-use plangate_wire::{Document, MOST_RUNS_OF_A_PAGE, RunView};
 
 use super::checklist::ChecklistBar;
 use super::words::{Link, title};

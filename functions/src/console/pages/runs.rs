@@ -1,12 +1,12 @@
 //! All runs that the person is allowed to read, newest first, with filters.
 
 use askama::Template;
+use plangate_api::{Document, RunsAnswer};
 use plangate_base::display::{capital, inert};
 use plangate_base::ids::RunId;
 use plangate_control::Error;
 use plangate_overview::Severity;
 use plangate_records::run::lifecycle::Status;
-use plangate_wire::{Document, RunsAnswer};
 
 use super::run_lines::{RunLines, described};
 use super::search::words;

@@ -3,12 +3,12 @@
 use std::collections::BTreeMap;
 
 use askama::Template;
+use plangate_api::Document;
 use plangate_base::display::inert;
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_control::Error;
 use plangate_control::workspaces::catalog::{self, Entry, Found};
 use plangate_http::address::encoded;
-use plangate_wire::Document;
 
 use super::run_lines::{RunLines, described};
 use super::words::Link;

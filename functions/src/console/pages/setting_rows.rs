@@ -2,8 +2,8 @@
 
 use askama::Template;
 use askama::filters::HtmlSafe;
+use plangate_api::Document;
 use plangate_base::display::inert;
-use plangate_wire::Document;
 use serde_json::Value;
 
 #[derive(Template)]

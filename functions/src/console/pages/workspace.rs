@@ -3,6 +3,7 @@
 use askama::Template;
 use askama::filters::HtmlSafe;
 use percent_encoding::percent_decode_str;
+use plangate_api::{CurrentView, Document, DocumentAnswer, FreezeView, LockStatus, OutputsAnswer, Reason};
 use plangate_base::digest::Digest;
 use plangate_base::display::{inert, shell_word};
 use plangate_base::ids::{RunId, WorkspaceId};
@@ -16,7 +17,6 @@ use plangate_records::config::DocumentKind;
 use plangate_records::config::grant::Action;
 use plangate_records::protocol::keys::resources_key;
 use plangate_records::run::lifecycle::Status;
-use plangate_wire::{CurrentView, Document, DocumentAnswer, FreezeView, LockStatus, OutputsAnswer, Reason};
 use serde_json::Value;
 
 use super::condition::ConditionBadge;

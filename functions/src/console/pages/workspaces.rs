@@ -4,13 +4,13 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use askama::Template;
 use askama::filters::HtmlSafe;
+use plangate_api::{Document, LockStatus, WorkspaceStatus};
 use plangate_base::display::inert;
 use plangate_base::ids::RunId;
 use plangate_base::time::Timestamp;
 use plangate_control::Error;
 use plangate_page::Time;
 use plangate_records::run::Run;
-use plangate_wire::{Document, LockStatus, WorkspaceStatus};
 
 use super::condition::ConditionBadge;
 use super::drawing::Drawing;

@@ -1,7 +1,7 @@
 //! Pages and the API name only what the installation offers, and what their reader can do.
 
+use plangate_api::DecisionSettings;
 use plangate_records::config::workspace::SlackChannel;
-use plangate_wire::DecisionSettings;
 
 use super::id_tokens::{Login, signed};
 use super::*;
@@ -11,7 +11,7 @@ impl World {
     async fn places(&self, run: &RunId) -> Value {
         let (status, body) = self.ask("ana", "GET", &format!("/v1/runs/{run}/approvers"), None).await;
         assert_eq!(status, 200, "{body}");
-        let answer: plangate_wire::ApproversAnswer = serde_json::from_str(&body).unwrap();
+        let answer: plangate_api::ApproversAnswer = serde_json::from_str(&body).unwrap();
         Value::Object(answer.approvers.iter().map(|one| (one.person.to_string(), json!(one.places))).collect())
     }
 }

@@ -1,9 +1,9 @@
 //! What the console and the API say of a run that only its merge applies.
 
+use plangate_api::{Document, Release, Shapes, WorkspaceCondition};
 use plangate_base::record_format::RecordFormat;
 use plangate_base::types::Kind;
 use plangate_records::migration::MigrationStep;
-use plangate_wire::{Document, Release, Shapes, WorkspaceCondition};
 
 use super::*;
 

@@ -2,10 +2,10 @@
 
 use std::sync::atomic::{AtomicU32, Ordering};
 
+use plangate_api::ProposeRequest;
 use plangate_base::types::Kind;
 use plangate_control::memory::MemoryTasks;
 use plangate_control::steps::conclude::conclude;
-use plangate_wire::ProposeRequest;
 
 use super::*;
 use crate::secret::Secret;

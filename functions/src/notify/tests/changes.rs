@@ -1,8 +1,8 @@
 //! Messages about changes of the configuration.
 
+use plangate_api::{ChangeChoice, ChangeDecisionRequest, ChangeView};
 use plangate_control::access::identify_slack;
 use plangate_control::configuration::held_changes;
-use plangate_wire::{ChangeChoice, ChangeDecisionRequest, ChangeView};
 
 use super::*;
 use crate::testing::{SECOND_PERSON, SLACK_TEAM, held_change};

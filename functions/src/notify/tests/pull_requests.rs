@@ -1,12 +1,12 @@
 //! The one message of a pull request in each channel.
 
+use plangate_api::{ChangeState, Checklist, DecisionPlace, Step, StepCode};
 use plangate_base::purpose::PullRequestId;
 use plangate_control::background::run_batches;
 use plangate_control::ports::store::{Item, Key};
 use plangate_control::pull_requests::checklists::Checklists;
 use plangate_control::pull_requests::records;
 use plangate_records::run::{EarlierRun, PlanRecord};
-use plangate_wire::{ChangeState, Checklist, DecisionPlace, Step, StepCode};
 
 use super::*;
 use crate::testing::plan_to_sign;

@@ -1,7 +1,7 @@
 //! Decisions about changes of the configuration.
 
+use plangate_api::{ChangeStatus, ChangeView};
 use plangate_control::configuration::held_changes;
-use plangate_wire::{ChangeStatus, ChangeView};
 
 use super::*;
 use crate::testing::held_change;

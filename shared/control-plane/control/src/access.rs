@@ -6,13 +6,13 @@ pub(crate) mod namespaces;
 use std::collections::{BTreeMap, BTreeSet};
 
 use futures_util::future::{try_join, try_join_all};
+use plangate_api::Reason;
 use plangate_base::ids::{Person, WorkspaceId};
 use plangate_base::time::Timestamp;
 use plangate_records::config::DocumentKind;
 use plangate_records::config::grant::{Action, GrantSpec, Scope, Star};
 use plangate_records::config::principal::{ForgeMatch, IamMatch, OidcMatch, PrincipalSpec, SlackMatch};
 use plangate_records::run::{Actor, Proposer};
-use plangate_wire::Reason;
 use serde::{Deserialize, Serialize};
 
 use crate::documents;

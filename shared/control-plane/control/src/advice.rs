@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use futures_util::future::try_join_all;
+use plangate_api::{UnappliedMerge, WorkspaceStatus};
 use plangate_base::ids::{Person, RunId, WorkspaceId};
 use plangate_base::time::Timestamp;
 use plangate_records::advice::{Adviser, Circumstances, NextStep};
@@ -12,7 +13,6 @@ use plangate_records::run::Run;
 use plangate_records::run::drift::DriftStatus;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::lock::LockState;
-use plangate_wire::{UnappliedMerge, WorkspaceStatus};
 
 use crate::access::Caller;
 use crate::approvals::candidates::Candidates;

@@ -2,11 +2,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use plangate_api::RefusedCredential;
 use plangate_base::ids::WorkspaceId;
 use plangate_base::purpose::RepositoryName;
 use plangate_base::time::Timestamp;
 use plangate_records::audit::measure::{Measurement, Metric};
-use plangate_wire::RefusedCredential;
 use serde::{Deserialize, Serialize};
 
 use crate::error::Error;

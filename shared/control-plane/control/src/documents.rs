@@ -4,6 +4,7 @@ pub(crate) mod live_workspaces;
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use plangate_api::{Document, Reason};
 use plangate_base::digest::Digest;
 use plangate_base::ids::{DocumentId, Person, WorkspaceId};
 use plangate_policy::{Limits, Policy};
@@ -14,7 +15,6 @@ use plangate_records::config::source::Source;
 use plangate_records::config::workspace::WorkspaceSpec;
 use plangate_records::config::{DocumentKind, plain};
 use plangate_records::run::Run;
-use plangate_wire::{Document, Reason};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 

@@ -1,10 +1,10 @@
 //! The errors of the steps and actions. The state machine matches their names.
 
+use plangate_api::Reason;
 use plangate_base::record_format::FormatTooOld;
 use plangate_base::untrusted::UntrustedError;
 use plangate_records::config::{WORDS_LIMIT, plain};
 use plangate_records::run::lifecycle::{Status, TransitionError};
-use plangate_wire::Reason;
 use serde::{Deserialize, Serialize};
 
 use crate::ports::objects::ObjectError;

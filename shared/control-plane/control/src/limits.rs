@@ -3,11 +3,11 @@
 
 use std::collections::BTreeMap;
 
+use plangate_api::{DOCUMENTS_OF_A_KIND, Reason};
 use plangate_base::ids::Person;
 use plangate_base::time::Timestamp;
 use plangate_records::config::DocumentKind;
 use plangate_records::run::{Actor, Proposer};
-use plangate_wire::{DOCUMENTS_OF_A_KIND, Reason};
 use serde::{Deserialize, Serialize};
 
 use crate::error::{Error, Refusal};

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use plangate_guardrails::prices::{MAX_PRICE_FILE_BYTES, Prices};
+use plangate_policy_checks::prices::{MAX_PRICE_FILE_BYTES, Prices};
 use plangate_records::protocol::keys::PRICES_KEY;
 
 use crate::context::StepContext;

@@ -2,10 +2,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use plangate_api::RateLimited;
 use plangate_base::ids::WorkspaceId;
 use plangate_records::audit::measure::{Measurement, Metric};
 use plangate_records::pull_request::PullRequestId;
-use plangate_wire::RateLimited;
 use serde::{Deserialize, Serialize};
 
 use crate::error::Error;

@@ -2,6 +2,7 @@
 
 use std::collections::VecDeque;
 
+use plangate_api::Reason;
 use plangate_base::digest::Digest;
 use plangate_base::ids::RunId;
 use plangate_base::record_format::Feature;
@@ -11,7 +12,6 @@ use plangate_records::failure::FailureReason;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::provenance::{Provenance, PullRequestSource, Renewal, RepeatedRun};
 use plangate_records::run::{EarlierRun, Run};
-use plangate_wire::Reason;
 
 use crate::access::{Caller, hide_missing_run, not_permitted, person_may};
 use crate::actions::propose::{record_with, require_allowed, start};

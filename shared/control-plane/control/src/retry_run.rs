@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, VecDeque};
 
+use plangate_api::{ProposeRequest, Reason};
 use plangate_base::digest::Digest;
 use plangate_base::ids::RunId;
 use plangate_base::purpose::{Message, Purpose};
@@ -9,7 +10,6 @@ use plangate_base::record_format::Feature;
 use plangate_base::types::{Kind, PlanOptions};
 use plangate_records::failure::FailureReason;
 use plangate_records::run::{EarlierRun, Origin, Run};
-use plangate_wire::{ProposeRequest, Reason};
 
 use crate::access::{Caller, hide_missing_run};
 use crate::actions::propose::{Channel, permit, propose_as, require_allowed, require_engine};

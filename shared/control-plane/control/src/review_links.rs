@@ -8,13 +8,13 @@
 
 use std::collections::BTreeMap;
 
+use plangate_api::Reason;
 use plangate_base::digest::Digest;
 use plangate_base::ids::{Person, RunId, WorkspaceId};
 use plangate_base::time::Timestamp;
 use plangate_records::config::grant::Action;
 use plangate_records::run::Actor;
 use plangate_records::run::lifecycle::Status;
-use plangate_wire::Reason;
 use serde::{Deserialize, Serialize};
 
 use crate::access::{Caller, identify_slack, not_permitted};

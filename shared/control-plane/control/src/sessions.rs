@@ -6,11 +6,11 @@
 //! Signed cookies would need a key, and could be neither revoked nor limited to one use. A used link that is opened in
 //! another browser ends its session, because one of the two people may have stolen it.
 
+use plangate_api::{Reason, SignedInUser};
 use plangate_base::digest::Digest;
 use plangate_base::ids::Person;
 use plangate_base::time::Timestamp;
 use plangate_records::config::principal::OidcMatch;
-use plangate_wire::{Reason, SignedInUser};
 use serde::{Deserialize, Serialize};
 
 use crate::access::{Caller, CallerIdentity, identify, identify_guest, identify_oidc};

@@ -3,10 +3,10 @@
 //! A code gives no permissions. It only tells an administrator who has signed in, and the link is an ordinary change of a
 //! principal. The table has only its digest.
 
+use plangate_api::{Reason, SignInCodeRequest, SignedInUser};
 use plangate_base::digest::Digest;
 use plangate_base::time::Timestamp;
 use plangate_records::config::grant::Action;
-use plangate_wire::{Reason, SignInCodeRequest, SignedInUser};
 use serde::{Deserialize, Serialize};
 
 use crate::access::Caller;

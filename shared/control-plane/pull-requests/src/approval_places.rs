@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use plangate_api::{ApproversAnswer, DecisionPlace, DecisionSettings};
 use plangate_base::ids::{Person, RunId};
 use plangate_control::Error;
 use plangate_control::approvals::candidates::Candidates;
@@ -9,7 +10,6 @@ use plangate_control::approvals::places;
 use plangate_control::ports::store::Store;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{Agreement, Run};
-use plangate_wire::{ApproversAnswer, DecisionPlace, DecisionSettings};
 
 use crate::situation::Situation;
 

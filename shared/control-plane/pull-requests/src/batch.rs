@@ -10,7 +10,7 @@ use plangate_control::pull_requests::records::{concerns_approved_run, due, find}
 use plangate_control::table::keys::REPORTS;
 use plangate_control::table::metered::emit;
 use plangate_control::{Error, StepContext};
-use plangate_forge::CallError;
+use plangate_git_hosts::CallError;
 use plangate_records::audit::measure::Measurement;
 use plangate_records::pull_request::PullRequestId;
 use tracing::Instrument as _;

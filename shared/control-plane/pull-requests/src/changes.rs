@@ -8,7 +8,7 @@ use plangate_control::Error;
 use plangate_control::ports::store::Store;
 use plangate_control::pull_requests::memos::Memo;
 use plangate_control::pull_requests::records::{followed, want};
-use plangate_forge::Forge;
+use plangate_git_hosts::Forge;
 use plangate_records::pull_request::PullRequestId;
 
 use crate::requeue::LONGEST_REST_SECONDS;

@@ -5,6 +5,7 @@ mod ended;
 mod notes;
 mod whole;
 
+use plangate_api::{ChangeState, Checklist, DecisionPlace, Step, StepCode};
 use plangate_base::ids::WorkspaceId;
 use plangate_control::workspaces::branch_facts::Arrival;
 use plangate_records::advice::{Adviser, NextStep};
@@ -13,7 +14,6 @@ use plangate_records::pull_request::requirements::Stage;
 use plangate_records::pull_request::status::Outcome;
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
-use plangate_wire::{ChangeState, Checklist, DecisionPlace, Step, StepCode};
 
 use crate::approval_places::ApprovalPlaces;
 use crate::situation::{Situation, is_open};

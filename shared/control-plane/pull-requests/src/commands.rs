@@ -2,13 +2,15 @@
 
 use std::collections::BTreeMap;
 
+use plangate_api::ReportedResult;
+use plangate_api::Step;
 use plangate_base::ids::WorkspaceId;
 use plangate_base::purpose::CommitId;
 use plangate_base::record_format::{Feature, RecordFormat};
 use plangate_base::time::Timestamp;
 use plangate_base::types::Kind;
 use plangate_control::access::Caller;
-use plangate_forge::Account;
+use plangate_git_hosts::Account;
 use plangate_records::config::grant::Action as Permission;
 use plangate_records::config::pull_requests::ApplyTime;
 use plangate_records::failure::FailureReason;
@@ -18,8 +20,6 @@ use plangate_records::pull_request::requirements::wrong_time;
 use plangate_records::run::Run;
 use plangate_records::run::instance_keys::{CREDENTIAL_IN_KEY, has_credential_key};
 use plangate_records::run::lifecycle::Status;
-use plangate_wire::ReportedResult;
-use plangate_wire::Step;
 use serde_json::json;
 
 use crate::approval_places::ApprovalPlaces;

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use plangate_base::purpose::CommitId;
-use plangate_forge::{BranchUpdate, CommitNode};
+use plangate_git_hosts::{BranchUpdate, CommitNode};
 
 /// Sorts commits so that each comes before its parents (Kahn's algorithm). APIs sort by date, which a committer can choose.
 pub(crate) fn children_first(commits: Vec<CommitNode>) -> Vec<CommitNode> {

@@ -1,12 +1,13 @@
 //! What a pull request shows: a status for each workspace, one for all together, and the content of the comment. It only computes.
 
+use plangate_api::{Caveat, ChangeState, Checklist, Step};
 use plangate_base::digest::Digest;
 use plangate_base::ids::WorkspaceId;
 use plangate_base::purpose::CommitId;
 use plangate_base::time::Timestamp;
 use plangate_control::pull_requests::checklists::Checklists;
 use plangate_control::pull_requests::records::PullRequestRecord;
-use plangate_forge as forge;
+use plangate_git_hosts as forge;
 use plangate_records::config::workspace::WorkspaceSpec;
 use plangate_records::pull_request::CommandAnswer;
 use plangate_records::pull_request::command::{Command, PREFIX, Verb};
@@ -14,7 +15,6 @@ use plangate_records::pull_request::requirements::Stage;
 use plangate_records::pull_request::status::{Outcome, Summary, observing_notice};
 use plangate_records::run::Run;
 use plangate_records::run::wording::State;
-use plangate_wire::{Caveat, ChangeState, Checklist, Step};
 use serde_json::{Value, json};
 
 use crate::checklist::{Lister, Offers};

@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use plangate_api::{CancelRequest, DecisionRequest, PullRequestCommit, Reason, ReportedResult};
 use plangate_base::digest::Digest;
 use plangate_base::ids::{RequestId, RunId, WorkspaceId};
 use plangate_base::purpose::Purpose;
@@ -28,7 +29,6 @@ use plangate_records::run::lifecycle::Status;
 use plangate_records::run::merges::{IncludedMerge, counted_separately};
 use plangate_records::run::provenance::{Provenance, PullRequestSource, RepeatedRun};
 use plangate_records::run::{Choice, Run, Surface};
-use plangate_wire::{CancelRequest, DecisionRequest, PullRequestCommit, Reason, ReportedResult};
 
 use crate::commands::{sentence, with_names};
 use crate::inbox::identify_author;

@@ -1,7 +1,7 @@
 //! What the survey expects of the merge of an open pull request.
 
+use plangate_api::StepCode;
 use plangate_records::run::merges::IncludedMerge;
-use plangate_wire::StepCode;
 
 /// What would become of the plan of an open pull request if it were merged now.
 #[derive(Debug, Clone, PartialEq, Eq)]

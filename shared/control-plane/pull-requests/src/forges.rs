@@ -5,7 +5,7 @@ use std::sync::Arc;
 use async_trait::async_trait;
 use plangate_base::purpose::RepositoryName;
 use plangate_control::Pause;
-use plangate_forge::{CallError, Forge};
+use plangate_git_hosts::{CallError, Forge};
 
 /// The clients of an installation.
 #[async_trait]

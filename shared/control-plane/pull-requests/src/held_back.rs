@@ -1,12 +1,12 @@
 //! Tells Slack of a merge whose apply should have been proposed, and will not be. Slack otherwise hears only of runs.
 
+use plangate_api::Step;
 use plangate_base::ids::WorkspaceId;
 use plangate_control::pull_requests::records::PullRequestRecord;
 use plangate_control::workspaces::news::announce_held_back;
 use plangate_control::{Error, StepContext};
 use plangate_records::pull_request::status::Outcome;
 use plangate_records::run::lifecycle::Status;
-use plangate_wire::Step;
 
 use crate::situation::Situation;
 

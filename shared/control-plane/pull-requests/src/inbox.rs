@@ -11,7 +11,7 @@ use plangate_control::ports::store::Store;
 use plangate_control::pull_requests::events::{Press, presses};
 use plangate_control::pull_requests::records::PullRequestRecord;
 use plangate_control::pull_requests::retries::{self, RetryRequest};
-use plangate_forge::{Account, CallError, Comment, Forge};
+use plangate_git_hosts::{Account, CallError, Comment, Forge};
 use plangate_records::config::workspace::LONGEST_PLAN_EXPIRY;
 use plangate_records::pull_request::PullRequestId;
 use plangate_records::pull_request::accepted::Source;

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use plangate_base::purpose::CommitId;
-use plangate_forge::CommitNode;
+use plangate_git_hosts::CommitNode;
 use serde::{Deserialize, Serialize};
 
 /// So many commits with SHA-256 ids fit into an item of the table.

@@ -22,7 +22,7 @@
 //! use std::time::{Duration, Instant};
 //!
 //! use plangate_base::time::Timestamp;
-//! use plangate_reconciler::Worker;
+//! use plangate_pull_requests::Worker;
 //!
 //! async fn on_webhook(worker: &Worker<'_>, now: Timestamp) -> Result<(), plangate_control::Error> {
 //!     let changed = [(0, "EVENT#github.com/acme/shop#42")];

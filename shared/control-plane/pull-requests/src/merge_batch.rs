@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
+use plangate_api::ReportedResult;
 use plangate_base::ids::WorkspaceId;
-use plangate_wire::ReportedResult;
 
 use crate::situation::{MergeBatch, Situation};
 

@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use plangate_api::ReportedResult;
 use plangate_base::ids::WorkspaceId;
 use plangate_control::Error;
 use plangate_control::ports::store::Store;
@@ -14,7 +15,6 @@ use plangate_records::pull_request::status::Outcome;
 use plangate_records::pull_request::{PullRequestId, Unapplied};
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
-use plangate_wire::ReportedResult;
 
 use crate::situation::Situation;
 

@@ -1,10 +1,10 @@
 //! What keeps a pull request from being applied in a workspace, each with the step that removes it. It only computes.
 
+use plangate_api::{Step, StepCode};
 use plangate_base::ids::WorkspaceId;
 use plangate_records::config::pull_requests::{ApplyTime, Requirement};
 use plangate_records::pull_request::command::listed;
 use plangate_records::pull_request::requirements::Stage;
-use plangate_wire::{Step, StepCode};
 
 use crate::requirements::{Requirements, UnmetRequirements};
 use crate::situation::Situation;

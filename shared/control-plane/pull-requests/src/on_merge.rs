@@ -1,6 +1,7 @@
 //! Looks after the runs that only the merge can apply: ends those that no merge will, turns a rejection into a cancel of its commit,
 //! and keeps the authors and the reviews of the others up to date. `executor` proposes the merge itself.
 
+use plangate_api::PullRequestCommit;
 use plangate_base::digest::Digest;
 use plangate_base::ids::{RequestId, RunId, WorkspaceId};
 use plangate_base::record_format::Feature;
@@ -16,7 +17,6 @@ use plangate_records::pull_request::requirements::Stage;
 use plangate_records::pull_request::status::Outcome;
 use plangate_records::run::on_merge::Outdated;
 use plangate_records::run::{Actor, Run};
-use plangate_wire::PullRequestCommit;
 
 use crate::situation::{Situation, is_planning};
 use crate::survey::{ReconcileError, Surveyor};

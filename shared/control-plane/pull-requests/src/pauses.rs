@@ -1,5 +1,6 @@
 //! Resumes the paused workspaces of a merge. Only GitHub or GitLab can tell which commit is the head of the branch.
 
+use plangate_api::ReportedResult;
 use plangate_base::ids::WorkspaceId;
 use plangate_base::purpose::CommitId;
 use plangate_control::StepContext;
@@ -7,7 +8,6 @@ use plangate_control::conditions::end_shown_pause;
 use plangate_control::workspaces::pauses::resume_by_plan;
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
-use plangate_wire::ReportedResult;
 
 use crate::situation::Situation;
 use crate::stops::plan_of_merge;

@@ -10,7 +10,7 @@ use plangate_control::Error;
 use plangate_control::ports::store::Store;
 use plangate_control::pull_requests::records::LeasedPullRequest;
 use plangate_control::workspaces::pauses::WorkspacePause;
-use plangate_forge::PullRequestFacts;
+use plangate_git_hosts::PullRequestFacts;
 use plangate_records::pull_request::PullRequestId;
 use plangate_records::pull_request::requirements::Stage;
 use plangate_records::run::Run;

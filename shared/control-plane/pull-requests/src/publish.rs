@@ -1,6 +1,7 @@
 //! Showing a pull request's state on its forge: one comment, and the statuses of the newest commit. Nothing is written that is there
 //! already.
 
+use plangate_api::{QueueView, RunView};
 use plangate_base::digest::Digest;
 use plangate_base::ids::RunId;
 use plangate_base::time::Timestamp;
@@ -15,14 +16,13 @@ use plangate_control::table::metered::emit;
 use plangate_control::table::rows::LockRow;
 use plangate_control::waiting::{apply_hours, queue};
 use plangate_control::workspaces::upstream_comparisons;
-use plangate_forge::{CallError, Forge, PullRequestFacts, ShownStatus, State, Status, WrittenComment};
-use plangate_projection::ProjectionView;
+use plangate_git_hosts::{CallError, Forge, PullRequestFacts, ShownStatus, State, Status, WrittenComment};
 use plangate_records::audit::measure::{Measurement, Metric};
 use plangate_records::pull_request::PullRequestId;
 use plangate_records::pull_request::status::Outcome;
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status as RunStatus;
-use plangate_wire::{QueueView, RunView};
+use plangate_redacted_plan::ProjectionView;
 
 use crate::approval_places::ApprovalPlaces;
 use crate::display::PullRequestView;

@@ -4,6 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
 
+use plangate_api::{DecisionSettings, RateLimited};
 use plangate_base::digest::Digest;
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::record_format::{Feature, RecordFormat};
@@ -30,7 +31,7 @@ use plangate_control::table::rows::RunRow;
 use plangate_control::workspaces::branch_facts::{Arrival, BranchFacts};
 use plangate_control::workspaces::stops::note_merge;
 use plangate_control::{Error, StepContext};
-use plangate_forge::{Account, CallError, Forge, PullRequestFacts, RateLimit, is_credential_refused};
+use plangate_git_hosts::{Account, CallError, Forge, PullRequestFacts, RateLimit, is_credential_refused};
 use plangate_records::audit::measure::{Measurement, Metric};
 use plangate_records::config::workspace::WorkspaceSpec;
 use plangate_records::pull_request::accepted::{AcceptedCommand, Action, Source};
@@ -40,7 +41,6 @@ use plangate_records::pull_request::status::Outcome;
 use plangate_records::pull_request::{CommandAnswer, PullRequestId};
 use plangate_records::run::Run;
 use plangate_records::run::instance_keys::without_credential_keys;
-use plangate_wire::{DecisionSettings, RateLimited};
 
 use crate::approval_places::ApprovalPlaces;
 use crate::checklist::Offers;

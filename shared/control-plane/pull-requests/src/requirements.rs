@@ -2,17 +2,17 @@
 
 use std::collections::BTreeSet;
 
+use plangate_api::{Step, StepCode};
 use plangate_base::display::inert;
 use plangate_base::purpose::CommitId;
-use plangate_forge::{CallError, Check, CheckState, Checks};
+use plangate_git_hosts::{CallError, Check, CheckState, Checks};
 use plangate_records::config::pull_requests::{ApplyTime, PullRequestRules, Requirement};
 use plangate_records::pull_request::command::listed;
-use plangate_wire::{Step, StepCode};
 
 /// The reviews and checks of a pull request.
 #[derive(Debug, Clone)]
 pub(crate) struct ReviewState {
-    pub(crate) readiness: plangate_forge::Readiness,
+    pub(crate) readiness: plangate_git_hosts::Readiness,
     /// The checks of the merged commit. `None` before the merge, and if no workspace counts them.
     pub(crate) merge_checks: Option<Vec<Check>>,
     /// The commits whose checks these are.
@@ -20,7 +20,7 @@ pub(crate) struct ReviewState {
 }
 
 /// Whether the reviews meet the requirement `approved-review`.
-pub(crate) fn is_approved(readiness: &plangate_forge::Readiness) -> bool {
+pub(crate) fn is_approved(readiness: &plangate_git_hosts::Readiness) -> bool {
     !readiness.approved_by.is_empty() && !readiness.changes_requested && !readiness.review_required
 }
 
@@ -144,7 +144,7 @@ pub(crate) fn plain_review() -> Step {
     Step::new(StepCode::Review, "ask a colleague who is not an author to review the latest commit.")
 }
 
-fn missing_review(readiness: &plangate_forge::Readiness) -> Option<Step> {
+fn missing_review(readiness: &plangate_git_hosts::Readiness) -> Option<Step> {
     if readiness.changes_requested {
         let step = Step::new(StepCode::Correct, "correct the change, and ask for another review.");
         return Some(step.with_detail("A reviewer has requested changes."));

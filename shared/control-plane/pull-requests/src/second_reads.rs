@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use plangate_control::pull_requests::records::PullRequestRecord;
-use plangate_forge::{CallError, Forge, PullRequestFacts};
+use plangate_git_hosts::{CallError, Forge, PullRequestFacts};
 
 use crate::situation::Situation;
 

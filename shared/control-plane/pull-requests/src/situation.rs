@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use plangate_api::{PullRequestReport, ReportedResult, ReportedWorkspace};
 use plangate_base::ids::{Person, RunId, WorkspaceId};
 use plangate_base::purpose::CommitId;
 use plangate_base::time::Timestamp;
@@ -13,7 +14,7 @@ use plangate_control::runs::unmerged::UnmergedRuns;
 use plangate_control::workspaces::apply_history::ApplyHistory;
 use plangate_control::workspaces::branch_facts::BranchChange;
 use plangate_control::workspaces::pauses::WorkspacePause;
-use plangate_forge::{CallError, PullRequestFacts};
+use plangate_git_hosts::{CallError, PullRequestFacts};
 use plangate_records::config::pull_requests::{ApplyTime, PullRequestRules};
 use plangate_records::config::workspace::WorkspaceSpec;
 use plangate_records::failure::FailureReason;
@@ -23,7 +24,6 @@ use plangate_records::pull_request::status::Outcome;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::merges::IncludedMerge;
 use plangate_records::run::{Actor, Run};
-use plangate_wire::{PullRequestReport, ReportedResult, ReportedWorkspace};
 
 use crate::expected_approval::ExpectedApproval;
 use crate::forecasts::{BranchForecast, MergeForecast};

@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, btree_map::Entry};
 
+use plangate_api::DecisionPlace;
 use plangate_base::ids::WorkspaceId;
 use plangate_base::time::Timestamp;
 use plangate_control::Error;
@@ -10,7 +11,6 @@ use plangate_control::ports::store::Store;
 use plangate_records::pull_request::PullRequestId;
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
-use plangate_wire::DecisionPlace;
 
 use crate::display::{PullRequestView, Row};
 

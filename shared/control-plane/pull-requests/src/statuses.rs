@@ -1,5 +1,6 @@
 //! Whether a commit status lets a pull request merge, and its line, which repeats the checklist. It only computes.
 
+use plangate_api::{ChangeState, Checklist};
 use plangate_base::display::{count, list_some, truncate};
 use plangate_base::ids::WorkspaceId;
 use plangate_findings::{Severity, SeverityCounts};
@@ -8,7 +9,6 @@ use plangate_records::pull_request::status::{Outcome, Summary, state_of};
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::wording::State;
-use plangate_wire::{ChangeState, Checklist};
 
 use crate::forecasts::MergeForecast;
 use crate::merge_effect::MergeEffect;

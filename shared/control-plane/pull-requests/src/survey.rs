@@ -38,7 +38,7 @@ use plangate_control::waiting::freeze_state::active_freeze;
 use plangate_control::workspaces::apply_history::ApplyHistory;
 use plangate_control::workspaces::pauses::WorkspacePause;
 use plangate_control::{Error, StepContext, renewals};
-use plangate_forge::{CallError, Forge, PullRequestFacts, RateLimit, Readiness};
+use plangate_git_hosts::{CallError, Forge, PullRequestFacts, RateLimit, Readiness};
 use plangate_records::pull_request::PullRequestId;
 use plangate_records::pull_request::requirements::Stage;
 use plangate_records::pull_request::status::Outcome;

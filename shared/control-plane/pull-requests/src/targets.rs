@@ -1,13 +1,13 @@
 //! For which target branch and commit the plans of a pull request were made. They count for no other. It only computes.
 
+use plangate_api::{PullRequestReport, Step, StepCode};
 use plangate_base::record_format::{Feature, RecordFormat};
 use plangate_base::time::Timestamp;
 use plangate_control::pull_requests::records::PullRequestRecord;
-use plangate_forge::PullRequestFacts;
+use plangate_git_hosts::PullRequestFacts;
 use plangate_records::pull_request::command::listed;
 use plangate_records::pull_request::{SeenCommit, SeenTargets};
 use plangate_records::run::Run;
-use plangate_wire::{PullRequestReport, Step, StepCode};
 
 /// Why the plans of the pipeline do not count.
 #[derive(Debug, Clone)]

@@ -20,7 +20,7 @@ use plangate_base::types::Kind;
 use plangate_control::ports::store::{Store as _, Write};
 use plangate_control::pull_requests::events::{Press, put_press, wake};
 use plangate_control::table::keys::config_key;
-use plangate_forge::{CallError, State};
+use plangate_git_hosts::{CallError, State};
 use plangate_records::config::DocumentKind;
 use plangate_records::run::lifecycle::Status;
 use serde_json::json;
@@ -96,7 +96,7 @@ async fn a_merged_change_is_applied_from_the_merge_commit() {
     {
         let mut page = world.forge.page();
         (page.facts.is_open, page.facts.merged_as) = (false, Some(commit('f')));
-        page.facts.merged_by = Some(plangate_forge::Account { id: STRANGER, login: "mallory".to_owned() });
+        page.facts.merged_by = Some(plangate_git_hosts::Account { id: STRANGER, login: "mallory".to_owned() });
     }
     world.wait(60);
     world.forge.says(ANA, "/plangate apply", world.now());

@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use plangate_control::StepContext;
 use plangate_control::pull_requests::records::{find, want};
 use plangate_control::workspaces::branch_facts::BranchFacts;
-use plangate_forge::Forge;
+use plangate_git_hosts::Forge;
 use plangate_records::pull_request::PullRequestId;
 use plangate_records::pull_request::command::{Command, Verb};
 use plangate_records::run::Run;

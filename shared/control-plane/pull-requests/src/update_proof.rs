@@ -10,7 +10,7 @@ mod lines;
 use std::collections::{BTreeMap, BTreeSet};
 
 use plangate_base::purpose::CommitId;
-use plangate_forge::{BranchUpdate, CallError, CommitNode, Contributors, Directory, Forge, TreeEntry};
+use plangate_git_hosts::{BranchUpdate, CallError, CommitNode, Contributors, Directory, Forge, TreeEntry};
 
 /// The most reads for one pull request. An update by merge takes about 7, and 4 more for each path that both sides have changed.
 const MAX_READS: usize = 60;

@@ -5,6 +5,7 @@
 
 use std::collections::BTreeMap;
 
+use plangate_api::ReportedResult;
 use plangate_base::digest::Digest;
 use plangate_base::ids::WorkspaceId;
 use plangate_control::ports::store::Store;
@@ -12,7 +13,6 @@ use plangate_control::workspaces::stops::Stops;
 use plangate_records::pull_request::accepted::Action;
 use plangate_records::pull_request::status::Outcome;
 use plangate_records::run::lifecycle::Status;
-use plangate_wire::ReportedResult;
 
 use crate::situation::Situation;
 use crate::survey::{ReconcileError, Surveyor};

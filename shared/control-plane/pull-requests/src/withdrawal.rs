@@ -5,6 +5,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use plangate_api::{PullRequestReport, ReportedResult};
 use plangate_base::ids::WorkspaceId;
 use plangate_control::access::Caller;
 use plangate_control::actions::cancel::{cancel_if_open, may_cancel};
@@ -14,13 +15,12 @@ use plangate_control::table::reports::find_report;
 use plangate_control::table::rows::RunRow;
 use plangate_control::workspaces::stops::{WithdrawnChange, remember_withdrawn};
 use plangate_control::{Error, StepContext};
-use plangate_forge::Account;
+use plangate_git_hosts::Account;
 use plangate_records::config::grant::Action;
 use plangate_records::pull_request::requirements::Stage;
 use plangate_records::pull_request::status::Outcome;
 use plangate_records::run::Actor;
 use plangate_records::run::lifecycle::Status;
-use plangate_wire::{PullRequestReport, ReportedResult};
 
 use crate::commands::with_names;
 use crate::situation::Situation;

@@ -1,7 +1,7 @@
 //! What rules accept, and what evaluates them.
 
-use plangate_guardrails::{NoRuleEngine, RuleEngine};
 use plangate_policy::CustomRules;
+use plangate_policy_checks::{NoRuleEngine, RuleEngine};
 use serde::{Deserialize, Serialize};
 
 /// A member of the set `accept`: a part of a change that nobody needs to read.

@@ -2,11 +2,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use plangate_guardrails::policy_documents::PolicyDocuments;
-use plangate_guardrails::revisions::{is_release_replacement, is_revision};
 use plangate_plan::actions::Actions;
 use plangate_plan::value::Value;
-use plangate_projection::{Attribute, ProjectionView, ResourceChange, Shown};
+use plangate_policy_checks::policy_documents::PolicyDocuments;
+use plangate_policy_checks::revisions::{is_release_replacement, is_revision};
+use plangate_redacted_plan::{Attribute, ProjectionView, ResourceChange, Shown};
 
 use crate::acceptance::Acceptance;
 

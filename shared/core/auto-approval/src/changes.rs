@@ -2,10 +2,10 @@
 
 use std::borrow::Cow;
 
-use plangate_guardrails::policy_documents::PolicyDocuments;
-use plangate_guardrails::subject_key;
 use plangate_plan::actions::Actions;
-use plangate_projection::ProjectionView;
+use plangate_policy_checks::policy_documents::PolicyDocuments;
+use plangate_policy_checks::subject_key;
+use plangate_redacted_plan::ProjectionView;
 
 use crate::acceptance::Acceptance;
 use crate::assessment::{Accepted, Assessment, Part, drifted, is_relocated, plan_wide};

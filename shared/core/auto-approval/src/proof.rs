@@ -1,6 +1,6 @@
 //! What authorizes an apply without a person.
 
-use plangate_guardrails::Eligible;
+use plangate_policy_checks::Eligible;
 use plangate_records::review::verdict::{Judgement, Verdict};
 use plangate_records::run::{Actor, Choice, Run};
 

@@ -4,8 +4,8 @@ use std::collections::{HashMap, HashSet};
 
 use plangate_plan::actions::Actions;
 use plangate_plan::value::Value;
-use plangate_projection::{Details, ProjectionView, ResourceChange, Shown};
 use plangate_records::rule_sets::{NamedSet, ReviewRules};
+use plangate_redacted_plan::{Details, ProjectionView, ResourceChange, Shown};
 
 use crate::rules::{Acceptance, AcceptanceEngine, Circumstances, evaluate};
 

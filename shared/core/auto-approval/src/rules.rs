@@ -7,13 +7,13 @@ use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 
 use plangate_base::display::list_some;
-use plangate_guardrails::policy_documents::PolicyDocuments;
 use plangate_plan::canonical::write_string;
 use plangate_policy::CustomRules;
-use plangate_projection::ProjectionView;
+use plangate_policy_checks::policy_documents::PolicyDocuments;
 use plangate_records::review::Cause;
 use plangate_records::review::verdict::{Judgement, LONGEST_NOTE, MOST_FINDINGS, Remark, Severity};
 use plangate_records::rule_sets::{RELEASE_RULES, ReviewRules};
+use plangate_redacted_plan::ProjectionView;
 use serde_json::json;
 
 pub use crate::acceptance::{Acceptance, AcceptanceEngine, Engines};

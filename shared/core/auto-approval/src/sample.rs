@@ -1,9 +1,9 @@
 //! Made-up plans, with which an administrator tests the reviewer of a workspace.
 
-use plangate_guardrails::{Eligible, GuardContext, Guardrails, Outcome};
 use plangate_plan::document::PlanDocument;
 use plangate_policy::{DEFAULT_BUDGET, MaxChanges, Policy};
-use plangate_projection::Projection;
+use plangate_policy_checks::{Eligible, GuardContext, Guardrails, Outcome};
+use plangate_redacted_plan::Projection;
 use plangate_secrets::RedactionPolicy;
 
 /// A change that needs no reader: the version in a tag.
@@ -39,7 +39,7 @@ fn of_changes(changes: &str) -> Option<(Projection, Eligible)> {
 
 #[cfg(test)]
 mod tests {
-    use plangate_projection::ProjectionView;
+    use plangate_redacted_plan::ProjectionView;
 
     use super::*;
 

@@ -1,5 +1,5 @@
 //! Strict readers for plan JSON ([`document`]) and state files ([`state`]). Their values contain secrets: people and reviewers only
-//! see what `plangate-projection` makes of them.
+//! see what `plangate-redacted-plan` makes of them.
 
 #![allow(clippy::disallowed_methods, reason = "this crate reads the values of a plan")]
 

@@ -23,7 +23,7 @@ pub(crate) mod workspace;
 use plangate_findings::{Finding, Reason};
 use plangate_plan::document::PlanDocument;
 use plangate_policy::{AccessWidening, Policy};
-use plangate_projection::{Excerpts, Projection};
+use plangate_redacted_plan::{Excerpts, Projection};
 use plangate_secrets::RedactionPolicy;
 
 use self::workspace::Workspace;

@@ -4,7 +4,7 @@ use plangate_plan::actions::Actions;
 use plangate_plan::document::{PlanDocument, Row};
 use plangate_plan::value::Value;
 use plangate_policy::Limits;
-use plangate_projection::{ProjectionView, ResourceChange, Shown, count};
+use plangate_redacted_plan::{ProjectionView, ResourceChange, Shown, count};
 
 /// The first limit that a plan exceeds.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -21,7 +21,7 @@ use plangate_plan::address::type_of_address;
 use plangate_plan::document::{PlanDocument, Prediction, PredictionLimit, Secrecy};
 use plangate_plan::path::is_name;
 use plangate_policy::Policy;
-use plangate_projection::{FORMAT, Projection, ProjectionView, Shown};
+use plangate_redacted_plan::{FORMAT, Projection, ProjectionView, Shown};
 use plangate_secrets::{PlainCredential, RedactionPolicy, SecretSearch, plain_credentials};
 
 use self::selection::OpenValues;

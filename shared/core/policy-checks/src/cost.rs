@@ -16,7 +16,7 @@ use plangate_findings::{Detail, Finding, Reason};
 use plangate_plan::actions::Actions;
 use plangate_plan::document::PlanDocument;
 use plangate_plan::value::Value;
-use plangate_projection::{Excerpts, Projection};
+use plangate_redacted_plan::{Excerpts, Projection};
 use plangate_secrets::RedactionPolicy;
 use serde_json::Value as Json;
 

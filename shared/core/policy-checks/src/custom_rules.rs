@@ -8,7 +8,7 @@ use std::collections::BTreeSet;
 use plangate_findings::{Detail, Finding, Reason, RuleWarning, RuleWarnings};
 use plangate_plan::document::PlanDocument;
 use plangate_policy::{CustomRules, UNNAMED_RULE, is_valid_id};
-use plangate_projection::{Projection, ProjectionView, rule_input};
+use plangate_redacted_plan::{Projection, ProjectionView, rule_input};
 
 /// A denial by a custom rule. The message of the rule is dropped, because a finding never contains a value.
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -9,7 +9,7 @@ use plangate_base::display::truncate;
 use plangate_findings::{Certainty, FindingRecord, ForbidEffect, ForbidMatch, Reason};
 use plangate_plan::document::Row;
 use plangate_policy::{ForbidEntry, ForbidMode, Policy, Selector};
-use plangate_projection::Projection;
+use plangate_redacted_plan::Projection;
 
 use crate::selection::Found;
 

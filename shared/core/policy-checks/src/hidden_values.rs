@@ -6,7 +6,7 @@ use plangate_findings::{Detail, Finding, FindingRecord, Reason, Severity};
 use plangate_plan::actions::Actions;
 use plangate_plan::document::PlanDocument;
 use plangate_plan::drift::{self, Drifted};
-use plangate_projection::{Excerpts, Projection};
+use plangate_redacted_plan::{Excerpts, Projection};
 use plangate_secrets::{PlainCredential, RedactionPolicy, plain_credentials};
 
 use crate::access::StepBudget;

@@ -17,7 +17,7 @@ mod supplement;
 use std::cell::OnceCell;
 use std::collections::BTreeSet;
 
-use plangate_projection::{NameSearch, Names, ProjectionView};
+use plangate_redacted_plan::{NameSearch, Names, ProjectionView};
 
 use crate::subject::{Resource, SubjectKey, subject_key};
 pub use directory::{Directory, Owner};

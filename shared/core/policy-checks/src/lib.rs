@@ -60,7 +60,7 @@ use plangate_findings::{
 use plangate_plan::address::type_of_address;
 use plangate_plan::document::{DocumentError, PlanDocument, Row};
 use plangate_policy::{Policy, useless_patterns};
-use plangate_projection::{Excerpts, Projection};
+use plangate_redacted_plan::{Excerpts, Projection};
 use plangate_secrets::plain_credentials;
 
 use crate::index::WorkspaceIndex;

@@ -6,7 +6,7 @@ use plangate_findings::{Detail, Finding, Reason};
 use plangate_plan::actions::Actions;
 use plangate_plan::document::{PlanDocument, Row};
 use plangate_plan::value::Value;
-use plangate_projection::{Excerpts, Projection};
+use plangate_redacted_plan::{Excerpts, Projection};
 
 use crate::sides::{self, is_unseen};
 

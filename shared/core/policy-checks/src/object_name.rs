@@ -5,7 +5,7 @@ use std::fmt;
 use plangate_catalog::noun;
 use plangate_findings::code;
 use plangate_plan::value::Value;
-use plangate_projection::Attribute;
+use plangate_redacted_plan::Attribute;
 
 use crate::index::{name_attributes, visible_text};
 use crate::policy_documents::proven;

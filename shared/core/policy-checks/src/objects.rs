@@ -19,7 +19,7 @@ use plangate_base::digest::Digest;
 use plangate_findings::{Detail, Finding, Reason};
 use plangate_plan::document::{PlanDocument, Row};
 use plangate_plan::state::State;
-use plangate_projection::{Excerpts, Projection};
+use plangate_redacted_plan::{Excerpts, Projection};
 use plangate_secrets::{RedactionPolicy, SecretSearch};
 
 use crate::objects::names::Namer;

@@ -11,12 +11,12 @@ use plangate_plan::document::Referred;
 use plangate_plan::drift::is_same_policy;
 use plangate_plan::path;
 use plangate_plan::value::Value;
-use plangate_projection::{Attribute, Origin, ProjectionView, Proof, ResourceChange, Shown};
+use plangate_redacted_plan::{Attribute, Origin, ProjectionView, Proof, ResourceChange, Shown};
 
 use crate::index::WorkspaceIndex;
 use crate::subject::Resource;
 
-pub use plangate_completion::policy_document::{KIND, render};
+pub use plangate_predictions::policy_document::{KIND, render};
 
 /// The attributes of the data source with the policy.
 const RESULTS: [&str; 2] = ["json", "minified_json"];

@@ -3,7 +3,7 @@
 use plangate_plan::address::{is_managed, type_of_address};
 use plangate_plan::document::{Reference, Referred};
 use plangate_plan::value::Value;
-use plangate_projection::Attribute;
+use plangate_redacted_plan::Attribute;
 use plangate_secrets::free_text::has_omission;
 use serde_json::Value as Json;
 

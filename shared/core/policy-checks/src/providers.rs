@@ -8,7 +8,7 @@ use plangate_plan::address::block_of_address;
 use plangate_plan::document::PlanDocument;
 use plangate_plan::provider_target::{MAX_TARGETS, ProviderTarget, Setting, account_of, is_region};
 use plangate_plan::setup::ProviderVersion;
-use plangate_projection::Projection;
+use plangate_redacted_plan::Projection;
 use plangate_secrets::{RedactionPolicy, SecretSearch};
 
 use crate::index::visible_text;

@@ -7,7 +7,7 @@ use plangate_plan::actions::Actions;
 use plangate_plan::document::{PlanDocument, Row, RowChange};
 use plangate_plan::mask::Mask;
 use plangate_plan::value::Value;
-use plangate_projection::{Projection, ProjectionView};
+use plangate_redacted_plan::{Projection, ProjectionView};
 
 use crate::index::WorkspaceIndex;
 use crate::policy_documents::{KIND, PolicyDocuments};

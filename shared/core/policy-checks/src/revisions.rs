@@ -8,7 +8,7 @@ use plangate_plan::actions::Actions;
 use plangate_plan::document::{PlanDocument, Referred, Row};
 use plangate_plan::mask::Mask;
 use plangate_plan::value::Value;
-use plangate_projection::ResourceChange;
+use plangate_redacted_plan::ResourceChange;
 
 use crate::sides::{self, Masks, has_unseen};
 

@@ -8,7 +8,7 @@ use plangate_plan::document::{PlanDocument, Row};
 use plangate_plan::provider_target::common_account;
 use plangate_plan::state::State;
 use plangate_policy::Policy;
-use plangate_projection::{Excerpts, Inventory, Projection, identifiers};
+use plangate_redacted_plan::{Excerpts, Inventory, Projection, identifiers};
 use plangate_secrets::{RedactionPolicy, SecretSearch};
 
 use crate::harm;

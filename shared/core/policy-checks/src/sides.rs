@@ -10,7 +10,7 @@ use plangate_plan::document::RowChange;
 use plangate_plan::mask::{CLEAR, Mask};
 use plangate_plan::path::{self, PathStep};
 use plangate_plan::value::Value;
-use plangate_projection::{Attribute, ResourceChange, Shown};
+use plangate_redacted_plan::{Attribute, ResourceChange, Shown};
 
 /// The placeholder of an unknown value.
 pub(super) static UNKNOWN: Value<'static> = Value::String(std::borrow::Cow::Borrowed("\0"));

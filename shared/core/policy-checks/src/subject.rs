@@ -3,7 +3,7 @@
 
 use plangate_findings::deposed_key;
 use plangate_plan::value::Value;
-use plangate_projection::ResourceChange;
+use plangate_redacted_plan::ResourceChange;
 
 /// An address and a deposed key, as findings have them.
 pub type SubjectKey<'a> = (&'a str, Option<&'a str>);

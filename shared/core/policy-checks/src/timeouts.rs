@@ -2,7 +2,7 @@
 
 use plangate_plan::actions::Actions;
 use plangate_plan::value::Value;
-use plangate_projection::ResourceChange;
+use plangate_redacted_plan::ResourceChange;
 
 use crate::sides;
 

@@ -10,7 +10,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use plangate_plan::address::is_managed;
 use plangate_plan::document::Reference;
 use plangate_plan::value::Value;
-use plangate_projection::{Attribute, ProjectionView, Proof, Shown};
+use plangate_redacted_plan::{Attribute, ProjectionView, Proof, Shown};
 
 use crate::access::definitions::Definition;
 pub use crate::access::definitions::DefinitionKind;

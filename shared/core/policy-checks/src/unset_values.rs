@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use plangate_plan::address::block_of_address;
 use plangate_plan::document::{PlanDocument, Reference};
 use plangate_plan::value::Value;
-use plangate_projection::{Attribute, Projection, Shown};
+use plangate_redacted_plan::{Attribute, Projection, Shown};
 
 use crate::access::PLACEMENT;
 use crate::access::definitions::{Definition, DefinitionKind};

@@ -8,7 +8,7 @@ use plangate_findings::{Detail, Finding, Reason, code};
 use plangate_plan::actions::Actions;
 use plangate_plan::document::{PlanDocument, Row};
 use plangate_policy::Policy;
-use plangate_projection::{Excerpt, Excerpts, Mentions, Names, Projection, Shown};
+use plangate_redacted_plan::{Excerpt, Excerpts, Mentions, Names, Projection, Shown};
 
 use crate::harm;
 use crate::resolved_policies::ResolvedPolicies;

@@ -13,7 +13,7 @@
 //!
 //! ```
 //! use plangate_plan::document::PlanDocument;
-//! use plangate_projection::{Projection, ProjectionView, Shown};
+//! use plangate_redacted_plan::{Projection, ProjectionView, Shown};
 //! use plangate_secrets::RedactionPolicy;
 //!
 //! let plan = PlanDocument::parse_untrusted(br#"{"format_version": "1.2", "resource_changes": [{

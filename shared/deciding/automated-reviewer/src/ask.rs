@@ -3,7 +3,7 @@
 use std::time::{Duration, Instant};
 
 use async_trait::async_trait;
-use plangate_guardrails::Eligible;
+use plangate_policy_checks::Eligible;
 use plangate_records::config::reviewer::Budgets;
 use plangate_records::review::{Cause, ModelRecord, Tokens};
 

@@ -17,7 +17,7 @@ mod rules;
 mod terms;
 
 use async_trait::async_trait;
-use plangate_guardrails::Eligible;
+use plangate_policy_checks::Eligible;
 use plangate_records::review::{Cause, ModelRecord, PromptRecord, Tokens};
 
 pub use answer::{Answer, Part, only_verdict};

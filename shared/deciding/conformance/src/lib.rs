@@ -10,12 +10,12 @@ use plangate_base::types::{PlanExit, RedactionRule};
 use plangate_base::untrusted;
 use plangate_base::untrusted::UntrustedError;
 use plangate_findings::FindingRecord;
-use plangate_guardrails::{GuardContext, Guardrails, Installation, RuleEngine, providers};
 use plangate_plan::document::{DocumentError, PlanDocument, PlanOutcome};
 use plangate_plan::provider_target::ProviderTarget;
 use plangate_policy::Policy;
-use plangate_projection::{Projection, ProjectionView};
+use plangate_policy_checks::{GuardContext, Guardrails, Installation, RuleEngine, providers};
 use plangate_records::review::verdict::{Judgement, Verdict};
+use plangate_redacted_plan::{Projection, ProjectionView};
 use plangate_secrets::RedactionPolicy;
 use serde::Deserialize;
 
@@ -222,7 +222,7 @@ fn same<T: PartialEq + std::fmt::Debug>(
 
 #[cfg(test)]
 mod tests {
-    use plangate_guardrails::NoRuleEngine;
+    use plangate_policy_checks::NoRuleEngine;
 
     use super::*;
 

@@ -3,10 +3,10 @@
 use std::collections::BTreeSet;
 
 use plangate_findings::{Detail, Finding, Reason};
-use plangate_guardrails::{GuardContext, Guardrails, RuleEngine};
 use plangate_plan::document::PlanDocument;
 use plangate_policy::{Policy, TestCase};
-use plangate_projection::Projection;
+use plangate_policy_checks::{GuardContext, Guardrails, RuleEngine};
+use plangate_redacted_plan::Projection;
 
 /// A test case that failed.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -87,7 +87,7 @@ fn listed<'t>(findings: impl IntoIterator<Item = &'t String>) -> String {
 
 #[cfg(test)]
 mod tests {
-    use plangate_guardrails::NoRuleEngine;
+    use plangate_policy_checks::NoRuleEngine;
     use serde_json::{Value, json};
 
     use super::*;

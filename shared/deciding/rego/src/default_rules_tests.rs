@@ -7,12 +7,12 @@ use fastrand::Rng;
 use plangate_auto_approval::AutomaticApproval;
 use plangate_auto_approval::rules::{Circumstances, input, verdict};
 use plangate_auto_approval::sample::sample;
-use plangate_guardrails::{GuardContext, Guardrails, Outcome};
 use plangate_plan::document::PlanDocument;
 use plangate_policy::Policy;
-use plangate_projection::{Projection, ProjectionView};
+use plangate_policy_checks::{GuardContext, Guardrails, Outcome};
 use plangate_records::review::verdict::{Judgement, Verdict};
 use plangate_records::rule_sets::ReviewRules;
+use plangate_redacted_plan::{Projection, ProjectionView};
 use plangate_secrets::RedactionPolicy;
 use serde_json::{Map, Value, json};
 

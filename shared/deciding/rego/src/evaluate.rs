@@ -213,7 +213,7 @@ fn member(set: &str, element: &Value) -> Member {
 
 #[cfg(test)]
 mod tests {
-    use plangate_guardrails::Denial;
+    use plangate_policy_checks::Denial;
 
     use super::*;
 

@@ -4,8 +4,8 @@ use std::mem::ManuallyDrop;
 
 use plangate_auto_approval::rules::Acceptance;
 use plangate_findings::{RuleWarning, code};
-use plangate_guardrails::{Denial, RuleResult};
 use plangate_policy::{CustomRules, RuleEffect, UNNAMED_RULE};
+use plangate_policy_checks::{Denial, RuleResult};
 use serde::{Deserialize, Serialize};
 
 use crate::defects::{Defect, Problem};

@@ -4,5 +4,5 @@
 use std::process::ExitCode;
 
 fn main() -> ExitCode {
-    plangate_rules::serve().unwrap_or(ExitCode::FAILURE)
+    plangate_rego::serve().unwrap_or(ExitCode::FAILURE)
 }

@@ -1,6 +1,6 @@
 //! The sets that plangate reads from rules in `package main`.
 
-use plangate_projection::rule_shape::{REVIEW_INPUT, RULE_INPUT, Shape};
+use plangate_redacted_plan::rule_shape::{REVIEW_INPUT, RULE_INPUT, Shape};
 use serde::{Deserialize, Serialize};
 
 /// The set that is evaluated.

@@ -5,9 +5,9 @@ use std::collections::BTreeMap;
 use plangate_auto_approval::rules::{Acceptance, AcceptanceEngine, Circumstances, review};
 use plangate_plan::document::{PlanDocument, Reference, Referred};
 use plangate_policy::CustomRules;
-use plangate_projection::Projection;
 use plangate_records::rule_sets::NamedSet::{Basic, Everyday, Releases};
 use plangate_records::rule_sets::{NamedSet, ReviewRules, as_one_module};
+use plangate_redacted_plan::Projection;
 use plangate_secrets::RedactionPolicy;
 use serde_json::{Value, json};
 

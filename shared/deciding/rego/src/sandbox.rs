@@ -9,8 +9,8 @@ use std::time::Duration;
 use std::{io, thread};
 
 use plangate_auto_approval::rules::{Acceptance, AcceptanceEngine};
-use plangate_guardrails::{RuleEngine, RuleResult};
 use plangate_policy::CustomRules;
+use plangate_policy_checks::{RuleEngine, RuleResult};
 use rustix::process::{Resource, Rlimit, setrlimit};
 use serde::{Deserialize, Serialize};
 

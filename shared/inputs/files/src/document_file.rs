@@ -3,10 +3,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
+use plangate_api::FolderDocument;
 use plangate_base::display::inert;
 use plangate_records::config::DocumentKind;
 use plangate_records::config::published_schema::{self, ScalarType, field_pointer};
-use plangate_wire::FolderDocument;
 use serde_json::Value;
 
 use crate::error::FileError;

@@ -5,11 +5,9 @@
 use std::io;
 use std::io::{BufRead as _, Write as _};
 
-use plangate_approval::{ApproversParameter, SignedApproval};
 use plangate_base::ids::WorkspaceId;
 use plangate_base::untrusted;
 use plangate_policy::Policy;
-use plangate_projection::ProjectionView;
 use plangate_records::audit::AuditEvent;
 use plangate_records::audit::announce::Announcement;
 use plangate_records::audit::archive::Tampering;
@@ -30,6 +28,8 @@ use plangate_records::run::drift::Drift;
 use plangate_records::run::freeze::GateFreeze;
 use plangate_records::run::lock::Lock;
 use plangate_records::run::state_tracker::StateTracker;
+use plangate_redacted_plan::ProjectionView;
+use plangate_signed_approvals::{ApproversParameter, SignedApproval};
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
 

@@ -38,13 +38,41 @@ static CURRENT: Shapes = Shapes { release: Release::CURRENT, schemas: LazyLock::
 
 /// The newest first.
 static FROZEN: [Shapes; 7] = [
-    shapes!(Release::V0_7, "$CARGO_MANIFEST_DIR/../../../releases/0.7/schemas", "../../../../releases/0.7/openapi.json"),
-    shapes!(Release::V0_6, "$CARGO_MANIFEST_DIR/../../../releases/0.6/schemas", "../../../../releases/0.6/openapi.json"),
-    shapes!(Release::V0_5, "$CARGO_MANIFEST_DIR/../../../releases/0.5/schemas", "../../../../releases/0.5/openapi.json"),
-    shapes!(Release::V0_4, "$CARGO_MANIFEST_DIR/../../../releases/0.4/schemas", "../../../../releases/0.4/openapi.json"),
-    shapes!(Release::V0_3, "$CARGO_MANIFEST_DIR/../../../releases/0.3/schemas", "../../../../releases/0.3/openapi.json"),
-    shapes!(Release::V0_2, "$CARGO_MANIFEST_DIR/../../../releases/0.2/schemas", "../../../../releases/0.2/openapi.json"),
-    shapes!(Release::V0_1, "$CARGO_MANIFEST_DIR/../../../releases/0.1/schemas", "../../../../releases/0.1/openapi.json"),
+    shapes!(
+        Release::V0_7,
+        "$CARGO_MANIFEST_DIR/../../../releases/0.7/schemas",
+        "../../../../releases/0.7/openapi.json"
+    ),
+    shapes!(
+        Release::V0_6,
+        "$CARGO_MANIFEST_DIR/../../../releases/0.6/schemas",
+        "../../../../releases/0.6/openapi.json"
+    ),
+    shapes!(
+        Release::V0_5,
+        "$CARGO_MANIFEST_DIR/../../../releases/0.5/schemas",
+        "../../../../releases/0.5/openapi.json"
+    ),
+    shapes!(
+        Release::V0_4,
+        "$CARGO_MANIFEST_DIR/../../../releases/0.4/schemas",
+        "../../../../releases/0.4/openapi.json"
+    ),
+    shapes!(
+        Release::V0_3,
+        "$CARGO_MANIFEST_DIR/../../../releases/0.3/schemas",
+        "../../../../releases/0.3/openapi.json"
+    ),
+    shapes!(
+        Release::V0_2,
+        "$CARGO_MANIFEST_DIR/../../../releases/0.2/schemas",
+        "../../../../releases/0.2/openapi.json"
+    ),
+    shapes!(
+        Release::V0_1,
+        "$CARGO_MANIFEST_DIR/../../../releases/0.1/schemas",
+        "../../../../releases/0.1/openapi.json"
+    ),
 ];
 
 impl Shapes {

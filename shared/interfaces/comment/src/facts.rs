@@ -1,11 +1,11 @@
 //! The summary of a run as a pull request may see it, and its rows in Markdown.
 
+use plangate_api::RunView;
 use plangate_base::display::{capital, moment_utc, truncate};
 use plangate_overview::{
     Fact, FactKind, Finding, RunContext, RunSummary, VerdictLine, Weight, describe_omitted, settings, severity_sign,
 };
-use plangate_projection::ProjectionView;
-use plangate_wire::RunView;
+use plangate_redacted_plan::ProjectionView;
 
 use crate::diffs::fold;
 use crate::markdown::{code, html_code, link, sentences, take_fitting};

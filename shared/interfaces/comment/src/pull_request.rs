@@ -6,11 +6,11 @@ mod results;
 mod steps;
 mod table;
 
+use plangate_api::ChangeState;
 use plangate_base::display::{count, inert, moment_utc, truncate};
 use plangate_base::ids::RunId;
 use plangate_overview::{FactKind, GroupSummary, RunSummary};
 use plangate_records::run::lifecycle::Status;
-use plangate_wire::ChangeState;
 
 use self::model::{Entry, TEXT};
 pub use self::model::{PullRequestComment, Section, SectionContent};

@@ -1,11 +1,11 @@
 //! The comment about one run, which a pipeline writes.
 
+use plangate_api::RunView;
 use plangate_base::display::{capital, inert};
 use plangate_overview::{Fact, FactKind, Marks, Overview, RunSummary, TextStyle};
-use plangate_projection::ProjectionView;
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
-use plangate_wire::RunView;
+use plangate_redacted_plan::ProjectionView;
 
 use crate::LIMIT;
 use crate::diffs::fold;

@@ -14,7 +14,7 @@ use plangate_plan::actions::Actions;
 use plangate_plan::display::{inline, quoted, rows};
 use plangate_plan::path::{self, PathStep};
 use plangate_plan::value::Value;
-use plangate_projection::{OutputChange, Shown};
+use plangate_redacted_plan::{OutputChange, Shown};
 use plangate_secrets::decode_user_data;
 
 use crate::model::{Content, Line, Mark, Row};

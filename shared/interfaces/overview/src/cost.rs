@@ -4,7 +4,7 @@ use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
 use plangate_base::display::{and_more, inert, list_some};
-use plangate_guardrails::cost::{CostEstimate, CostItem, Usd};
+use plangate_policy_checks::cost::{CostEstimate, CostItem, Usd};
 
 use crate::fact::{Fact, FactKind, Weight};
 

@@ -4,10 +4,10 @@ use std::fmt::Write as _;
 
 use plangate_plan::actions::Actions;
 use plangate_plan::value::Value;
-use plangate_projection::{ProjectionView, ResourceChange};
 use plangate_records::run::Run;
 use plangate_records::run::change_counts::ChangeCounts;
 use plangate_records::run::lifecycle::Status;
+use plangate_redacted_plan::{ProjectionView, ResourceChange};
 
 use crate::model::{Effect, Overview};
 

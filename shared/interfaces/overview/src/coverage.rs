@@ -1,6 +1,6 @@
 //! Says what a view of a plan, or a comparison of two plans, does not cover.
 
-use plangate_guardrails::unknown_values::AttributeLocation;
+use plangate_policy_checks::unknown_values::AttributeLocation;
 
 use crate::model::{Overview, Unreadable};
 use crate::places::{attribute_place, list_places};

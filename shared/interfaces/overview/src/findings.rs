@@ -18,7 +18,7 @@ use std::collections::BTreeMap;
 
 use plangate_base::display::inert;
 use plangate_findings::{FindingRecord, Reason, Severity, SeverityCounts};
-use plangate_guardrails::index::{Directory, WorkspaceIndex};
+use plangate_policy_checks::index::{Directory, WorkspaceIndex};
 
 use self::draft::Draft;
 use crate::fact::Fact;

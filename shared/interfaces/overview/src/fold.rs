@@ -4,9 +4,9 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use plangate_base::display::inert;
 use plangate_findings::FindingRecord;
-use plangate_guardrails::is_about_access;
 use plangate_plan::value::Value;
-use plangate_projection::{ResourceChange, Shown};
+use plangate_policy_checks::is_about_access;
+use plangate_redacted_plan::{ResourceChange, Shown};
 
 use crate::compare::{UNKNOWN, top};
 use crate::model::{Content, Folded, Line, Mark};

@@ -4,7 +4,7 @@ use plangate_base::display::inert;
 use plangate_plan::actions::Actions;
 use plangate_plan::display::inline;
 use plangate_plan::value::Value;
-use plangate_projection::{Details, Shown};
+use plangate_redacted_plan::{Details, Shown};
 
 use crate::model::Effect;
 

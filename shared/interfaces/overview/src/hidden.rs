@@ -1,7 +1,7 @@
 //! The lines of a hidden attribute that has an outline.
 
 use plangate_plan::value::Value;
-use plangate_projection::{Outline, Shown};
+use plangate_redacted_plan::{Outline, Shown};
 
 use crate::compare;
 use crate::model::{Line, Mark};

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use plangate_base::display::inert;
 use plangate_plan::actions::Actions;
 use plangate_plan::value::Value;
-use plangate_projection::{Attribute, ResourceChange, Shown};
+use plangate_redacted_plan::{Attribute, ResourceChange, Shown};
 
 use crate::compare::{has_hidden, joined, top};
 use crate::members::few;

@@ -2,7 +2,7 @@
 
 use plangate_base::display::truncate;
 use plangate_findings::{FindingRecord, code};
-use plangate_projection::ProjectionView;
+use plangate_redacted_plan::ProjectionView;
 
 use crate::compare::UNKNOWN;
 use crate::model::{Content, Invocation, Line, Mark, Overview, Row, Unreadable};

@@ -18,13 +18,13 @@ use plangate_auto_approval::rules::Acceptance;
 use plangate_base::digest::Digest;
 use plangate_base::display::inert;
 use plangate_findings::{ChangeVerdicts, FindingRecord, SeverityCounts};
-use plangate_guardrails::completion::{Completion, MAX_EXPECTED_BYTES};
-use plangate_guardrails::cost::CostEstimate;
-use plangate_guardrails::index::WorkspaceIndex;
-use plangate_guardrails::subject_key;
 use plangate_plan::actions::Actions;
 use plangate_plan::address::is_data_source;
-use plangate_projection::ProjectionView;
+use plangate_policy_checks::completion::{Completion, MAX_EXPECTED_BYTES};
+use plangate_policy_checks::cost::CostEstimate;
+use plangate_policy_checks::index::WorkspaceIndex;
+use plangate_policy_checks::subject_key;
+use plangate_redacted_plan::ProjectionView;
 use serde::{Deserialize, Serialize};
 
 use crate::counts::Tense;

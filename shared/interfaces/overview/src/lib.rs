@@ -67,11 +67,11 @@ use std::collections::BTreeSet;
 
 use plangate_base::parallel;
 use plangate_findings::FindingRecord;
-use plangate_guardrails::objects::moved_blocks;
-use plangate_guardrails::unknown_values::UnknownValues;
 use plangate_plan::value::Value;
-use plangate_projection::{ProjectionView, ResourceChange};
+use plangate_policy_checks::objects::moved_blocks;
+use plangate_policy_checks::unknown_values::UnknownValues;
 use plangate_records::run::Run;
+use plangate_redacted_plan::{ProjectionView, ResourceChange};
 
 pub use counts::{Tense, summary};
 pub use coverage::NOT_COMPARED;
@@ -87,7 +87,7 @@ pub use model::{
 };
 pub use plan_summary::{PlanSummary, UnreviewableChange};
 pub use plangate_findings::{Severity, SeverityCounts};
-pub use plangate_guardrails::revisions::is_revision;
+pub use plangate_policy_checks::revisions::is_revision;
 pub use redaction_notes::redaction_notes;
 pub use review_summary::ReviewSummary;
 pub use run_context::RunContext;

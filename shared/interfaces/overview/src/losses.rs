@@ -1,11 +1,11 @@
 //! What a deletion leaves: whether its data remains, and which resources still use the object.
 
 use plangate_base::display::{and_more, inert};
-use plangate_guardrails::index::WorkspaceIndex;
-use plangate_guardrails::objects::{Remains, remains};
-use plangate_guardrails::revisions::reads_as_revision;
 use plangate_plan::value::Value;
-use plangate_projection::{ProjectionView, ResourceChange, Users};
+use plangate_policy_checks::index::WorkspaceIndex;
+use plangate_policy_checks::objects::{Remains, remains};
+use plangate_policy_checks::revisions::reads_as_revision;
+use plangate_redacted_plan::{ProjectionView, ResourceChange, Users};
 
 use crate::model::{Line, Loss, Mark};
 

@@ -2,10 +2,10 @@
 
 use std::collections::BTreeSet;
 
-use plangate_guardrails::objects::Remains;
-use plangate_guardrails::unknown_values::UnknownValues;
-use plangate_projection::Users;
+use plangate_policy_checks::objects::Remains;
+use plangate_policy_checks::unknown_values::UnknownValues;
 use plangate_records::run::change_counts::ChangeCounts;
+use plangate_redacted_plan::Users;
 
 /// What an apply does to a resource. The order is that of the overview.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]

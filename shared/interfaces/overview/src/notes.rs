@@ -5,7 +5,7 @@ use std::fmt::Write as _;
 use plangate_base::display::inert;
 use plangate_base::types::VariableSource;
 use plangate_plan::value::Value;
-use plangate_projection::{ActionInvocation, DeferredChange, PlanWide, Shown, VariableValue};
+use plangate_redacted_plan::{ActionInvocation, DeferredChange, PlanWide, Shown, VariableValue};
 
 use crate::compare::shown;
 use crate::heading::because;

@@ -1,9 +1,9 @@
 //! What people call resources: "table `ledger`", "a VPC", "2 EKS clusters".
 
 use plangate_findings::code;
-use plangate_guardrails::ObjectName;
-use plangate_guardrails::index::{Directory, Entry, Owner};
 use plangate_plan::address::steps_of_address;
+use plangate_policy_checks::ObjectName;
+use plangate_policy_checks::index::{Directory, Entry, Owner};
 
 /// These begin with a consonant when they are spoken.
 const SPOKEN_AS_WORDS: [&str; 4] = ["NAT", "SAML", "URL", "user"];

@@ -5,8 +5,8 @@ use std::collections::BTreeMap;
 use plangate_auto_approval::rules::Acceptance;
 use plangate_base::display::inert;
 use plangate_findings::{ChangeVerdicts, FindingRecord, SeverityCounts};
-use plangate_guardrails::index::WorkspaceIndex;
-use plangate_projection::{CompletedView, ProjectionView};
+use plangate_policy_checks::index::WorkspaceIndex;
+use plangate_redacted_plan::{CompletedView, ProjectionView};
 use plangate_secrets::RedactionNote;
 
 use crate::counts::Tense;

@@ -2,7 +2,7 @@
 
 use plangate_base::display::inert;
 use plangate_plan::document::PlanDocument;
-use plangate_projection::Projection;
+use plangate_redacted_plan::Projection;
 use plangate_secrets::{Explainer, RedactionNote, RedactionPolicy};
 
 use crate::group::split;

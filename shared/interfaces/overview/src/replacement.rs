@@ -2,7 +2,7 @@
 
 use plangate_base::display::inert;
 use plangate_plan::value::Value;
-use plangate_projection::{Attribute, Shown};
+use plangate_redacted_plan::{Attribute, Shown};
 
 use crate::compare::{MAY_CHANGE, ONLY_MOVES, is_below, top};
 use crate::model::{Content, Line, Mark};

@@ -7,12 +7,12 @@ use plangate_base::display::inert;
 use plangate_base::parallel;
 use plangate_catalog::plan_needs;
 use plangate_findings::FindingRecord;
-use plangate_guardrails::policy_preview::PolicyPreview;
-use plangate_guardrails::revisions::reads_as_revision;
 use plangate_plan::actions::Actions;
 use plangate_plan::display::inline;
 use plangate_plan::value::Value;
-use plangate_projection::{Attribute, Origin, ProjectionView, Proof, ResourceChange, Shown};
+use plangate_policy_checks::policy_preview::PolicyPreview;
+use plangate_policy_checks::revisions::reads_as_revision;
+use plangate_redacted_plan::{Attribute, Origin, ProjectionView, Proof, ResourceChange, Shown};
 
 use crate::compare::{UNKNOWN, borrow, is_below, top};
 use crate::fold::Found;

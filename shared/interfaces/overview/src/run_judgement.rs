@@ -3,9 +3,9 @@
 use std::collections::{BTreeSet, HashSet};
 
 use plangate_findings::{FindingRecord, Reason, Severity};
-use plangate_guardrails::index::WorkspaceIndex;
-use plangate_projection::ProjectionView;
+use plangate_policy_checks::index::WorkspaceIndex;
 use plangate_records::run::Run;
+use plangate_redacted_plan::ProjectionView;
 
 use crate::findings::{Explanation, Finding, Judged, explain, severities};
 use crate::judgement::Judgement;

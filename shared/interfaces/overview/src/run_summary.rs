@@ -1,8 +1,8 @@
 //! Everything that an approver sees of one run. The terminal, Slack, comments, pages and the console only lay it out.
 
 use plangate_base::display::inert;
-use plangate_projection::ProjectionView;
 use plangate_records::run::Run;
+use plangate_redacted_plan::ProjectionView;
 
 use crate::counts::Tense;
 use crate::decision::facts;

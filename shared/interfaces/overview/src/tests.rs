@@ -1,7 +1,7 @@
 //! The text that people see of a projection.
 
 use plangate_plan::document::PlanDocument;
-use plangate_projection::Projection;
+use plangate_redacted_plan::Projection;
 use plangate_secrets::RedactionPolicy;
 use serde_json::{Value, json};
 

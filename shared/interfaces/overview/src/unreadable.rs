@@ -4,9 +4,9 @@ use std::collections::HashMap;
 
 use foldhash::fast::RandomState;
 use plangate_base::display::inert;
-use plangate_guardrails::completion::Completion;
-use plangate_guardrails::is_about_access;
-use plangate_projection::RedactedChanges;
+use plangate_policy_checks::completion::Completion;
+use plangate_policy_checks::is_about_access;
+use plangate_redacted_plan::RedactedChanges;
 
 use crate::model::{Overview, Unreadable};
 use crate::places::{attribute_place, list_places};

@@ -3,8 +3,8 @@
 use std::collections::BTreeSet;
 
 use plangate_base::display::inert;
-use plangate_guardrails::unknown_values::{DefinitionKind, UnknownValues, UnreviewableValue};
-use plangate_projection::ProjectionView;
+use plangate_policy_checks::unknown_values::{DefinitionKind, UnknownValues, UnreviewableValue};
+use plangate_redacted_plan::ProjectionView;
 use serde::{Deserialize, Serialize};
 
 use crate::fact::{Fact, FactKind, Weight};

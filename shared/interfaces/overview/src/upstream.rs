@@ -4,8 +4,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use plangate_base::display::{capital, count, inert, list_some, truncate};
 use plangate_findings::code;
-use plangate_projection::ProjectionView;
 use plangate_records::run::upstream_comparison::UpstreamComparison;
+use plangate_redacted_plan::ProjectionView;
 
 use crate::compare::UNKNOWN;
 use crate::coverage::NOT_COMPARED;

@@ -5,11 +5,11 @@ use std::collections::{HashMap, HashSet};
 use plangate_auto_approval::changes::{self, Change, Subject};
 use plangate_auto_approval::rules::Acceptance;
 use plangate_findings::{ChangePlace, ChangeVerdicts, FindingRecord, Reason};
-use plangate_guardrails::SubjectKey;
-use plangate_guardrails::index::WorkspaceIndex;
-use plangate_guardrails::policy_documents;
 use plangate_plan::address::{is_data_source, type_of_address};
-use plangate_projection::ProjectionView;
+use plangate_policy_checks::SubjectKey;
+use plangate_policy_checks::index::WorkspaceIndex;
+use plangate_policy_checks::policy_documents;
+use plangate_redacted_plan::ProjectionView;
 use serde::{Deserialize, Serialize};
 
 use crate::compare::top;

@@ -20,8 +20,8 @@ use std::collections::BTreeSet;
 
 use plangate_base::display::count;
 use plangate_findings::{Detail, FindingRecord, Reason};
-use plangate_guardrails::index::{Owner, WorkspaceIndex};
-use plangate_projection::ProjectionView;
+use plangate_policy_checks::index::{Owner, WorkspaceIndex};
+use plangate_redacted_plan::ProjectionView;
 use serde::{Deserialize, Serialize};
 
 use self::changes::{Changed, Changes, Resource, Verb};

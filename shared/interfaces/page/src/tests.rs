@@ -5,9 +5,9 @@ use base64::engine::general_purpose::STANDARD;
 use plangate_base::digest::Digest;
 use plangate_overview::{Content, Effect, Group, Invocation, Line, Mark, Member, Overview, Row, RunSummary};
 use plangate_plan::document::PlanDocument;
-use plangate_projection::{Projection, ProjectionView};
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
+use plangate_redacted_plan::{Projection, ProjectionView};
 use plangate_secrets::RedactionPolicy;
 
 use super::*;

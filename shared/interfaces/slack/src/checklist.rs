@@ -1,8 +1,8 @@
 //! Lays out a checklist on a card: the state, and the next step.
 
+use plangate_api::{ChangeState, Checklist, DecisionPlace, Role};
 use plangate_base::display::inert;
 use plangate_records::advice::StepKind;
-use plangate_wire::{ChangeState, Checklist, DecisionPlace, Role};
 use serde_json::Value;
 
 use crate::facts::{prose, rich_text, text};

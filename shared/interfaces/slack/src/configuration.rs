@@ -1,9 +1,9 @@
 //! The message about a change of the configuration that needs a second person: what it makes possible, and what it changes. It has buttons
 //! only if it shows all of that.
 
+use plangate_api::{ChangeStatus, ChangeView, ChangedDocumentView, DocumentAction, FolderDocument};
 use plangate_base::display::inert;
 use plangate_records::config::changed_fields::changed_fields;
-use plangate_wire::{ChangeStatus, ChangeView, ChangedDocumentView, DocumentAction, FolderDocument};
 use serde_json::{Value, json};
 
 use crate::buttons::{self, Confirmation};

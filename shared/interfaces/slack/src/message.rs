@@ -1,17 +1,17 @@
 //! A message, what it is made from, and the parts that several kinds of messages have.
 
+use plangate_api::Checklist;
 use plangate_base::digest::Digest;
 use plangate_base::display::{inert, list_some};
 use plangate_overview::{
     Fact, Finding, Judgement, Overview, RunContext, RunSummary, TextStyle, Waiting, Weight, settings, summary,
 };
 use plangate_policy::Limits;
-use plangate_projection::ProjectionView;
 use plangate_records::advice::{NextStep, StepKind, either};
 use plangate_records::review::verdict::Remark;
 use plangate_records::run::Run;
 use plangate_records::run::upstream_comparison::UpstreamComparison;
-use plangate_wire::Checklist;
+use plangate_redacted_plan::ProjectionView;
 use serde::Serialize;
 use serde_json::{Value, json};
 

@@ -3,7 +3,7 @@
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::time::Timestamp;
 use plangate_plan::document::PlanDocument;
-use plangate_projection::Projection;
+use plangate_redacted_plan::Projection;
 use plangate_secrets::RedactionPolicy;
 
 use plangate_records::run::lifecycle::Status;

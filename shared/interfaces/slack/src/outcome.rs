@@ -2,12 +2,12 @@
 
 use std::collections::BTreeMap;
 
+use plangate_api::Checklist;
 use plangate_base::display::{capital, count, inert, list_some, truncate};
 use plangate_overview::SeverityCounts;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::wording::State;
 use plangate_records::run::{DecisionRecord, Run};
-use plangate_wire::Checklist;
 use serde_json::Value;
 
 use crate::facts::{rich_text, text};

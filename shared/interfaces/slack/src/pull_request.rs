@@ -3,12 +3,12 @@
 
 use std::collections::BTreeMap;
 
+use plangate_api::Checklist;
 use plangate_base::display::{capital, count, inert, list_some, truncate};
 use plangate_overview::{Fact, GroupSummary, RunSummary, TextStyle, VerdictLine};
 use plangate_records::run::Run;
 use plangate_records::run::batch::{MAX_BATCH_RUNS, RunBatch};
 use plangate_records::run::lifecycle::Status;
-use plangate_wire::Checklist;
 use serde_json::Value;
 
 use crate::buttons::{self, Confirmation};

@@ -1,12 +1,12 @@
 //! The card about one run: made from its record, its judgement and the projection's bytes alone (`R54`). It has Approve only if it shows
 //! the whole change (`R27`).
 
+use plangate_api::Role;
 use plangate_base::display::truncate;
 use plangate_overview::{FactKind, RunSummary, Waiting, Weight};
 use plangate_policy::apply_hours::HoursStatus;
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
-use plangate_wire::Role;
 use serde_json::Value;
 
 use crate::buttons::{self, Confirmation};

@@ -3,11 +3,11 @@
 use std::fs;
 
 use plangate_base::types::PlanExit;
-use plangate_guardrails::{GuardContext, Guardrails};
 use plangate_overview::{Overview, TextStyle};
 use plangate_plan::document::PlanDocument;
 use plangate_policy::Policy;
-use plangate_projection::{Projection, ProjectionView};
+use plangate_policy_checks::{GuardContext, Guardrails};
+use plangate_redacted_plan::{Projection, ProjectionView};
 use plangate_secrets::RedactionPolicy;
 use plangate_test_inputs::files::real_plans;
 

@@ -4,18 +4,18 @@ mod containers;
 mod grades;
 mod harm;
 mod objects;
-#[path = "../../../../shared/core/policy-checks/tests/guardrails/findings/plans.rs"]
+#[path = "../../../../shared/core/policy-checks/tests/policy_checks/findings/plans.rs"]
 mod plans;
 mod redacted_policies;
 mod references;
 mod unreviewable;
 mod unset;
 
-use plangate_guardrails::{GuardContext, Guardrails, Outcome};
 use plangate_overview::{Finding, Judged, explain_all};
 use plangate_plan::document::PlanDocument;
 use plangate_policy::Policy;
-use plangate_projection::{Projection, ProjectionView};
+use plangate_policy_checks::{GuardContext, Guardrails, Outcome};
+use plangate_redacted_plan::{Projection, ProjectionView};
 use serde_json::{Value, json};
 
 use plans::*;

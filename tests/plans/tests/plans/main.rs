@@ -14,8 +14,8 @@ mod findings;
 mod masking;
 mod oracle;
 mod outages;
-mod properties;
-mod unmarked;
 #[path = "../../../../shared/interfaces/overview/tests/overview/planned_run.rs"]
 #[allow(dead_code, reason = "the tests of `overview` use the rest")]
 mod planned_run;
+mod properties;
+mod unmarked;

@@ -1,12 +1,12 @@
 //! What people read of plans with secrets: no secret, and everything else.
 
-#[path = "../../../../shared/core/redacted-plan/tests/projection/masking/plans.rs"]
+#[path = "../../../../shared/core/redacted-plan/tests/redacted_plan/masking/plans.rs"]
 mod plans;
 
 use plangate_auto_approval::rules;
 use plangate_overview::{Overview, TextStyle};
 use plangate_plan::document::PlanDocument;
-use plangate_projection::{Projection, ProjectionView};
+use plangate_redacted_plan::{Projection, ProjectionView};
 use plangate_secrets::RedactionPolicy;
 use serde_json::{Value, json};
 

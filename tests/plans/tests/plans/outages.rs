@@ -9,11 +9,11 @@ mod users;
 
 use plangate_base::record_format::RecordFormat;
 use plangate_findings::Severity;
-use plangate_guardrails::{GuardContext, Guardrails, Outcome};
 use plangate_overview::{Finding, Judged, explain};
 use plangate_plan::document::PlanDocument;
 use plangate_policy::Policy;
-use plangate_projection::Projection;
+use plangate_policy_checks::{GuardContext, Guardrails, Outcome};
+use plangate_redacted_plan::Projection;
 use serde_json::{Value, json};
 
 use crate::planned_run::{resource, update};

@@ -3,11 +3,11 @@
 
 use plangate_base::types::PlanExit;
 use plangate_findings::Reason;
-use plangate_guardrails::{GuardContext, Guardrails, RuleEngine, RuleResult};
 use plangate_overview::{Overview, TextStyle};
 use plangate_plan::document::PlanDocument;
 use plangate_policy::{CustomRules, Policy};
-use plangate_projection::{Projection, ProjectionView};
+use plangate_policy_checks::{GuardContext, Guardrails, RuleEngine, RuleResult};
+use plangate_redacted_plan::{Projection, ProjectionView};
 use plangate_secrets::{RedactionPolicy, RulesVersion};
 use proptest::prelude::*;
 use proptest::test_runner::RngSeed;
@@ -313,12 +313,12 @@ proptest! {
         let known = |view: &ProjectionView<'_>| {
             let attributes = view.resources.iter().flat_map(|resource| &resource.attributes);
             let sides = attributes.flat_map(|attribute| [&attribute.before, &attribute.after]).flatten();
-            sides.map(|shown| usize::from(matches!(shown, plangate_projection::Shown::Known(_)))).sum::<usize>()
+            sides.map(|shown| usize::from(matches!(shown, plangate_redacted_plan::Shown::Known(_)))).sum::<usize>()
         };
         let shown = less.resources.iter().flat_map(|resource| &resource.attributes).filter(|attribute| attribute.path.starts_with("name"));
         for attribute in shown {
             for side in [&attribute.before, &attribute.after].into_iter().flatten() {
-                prop_assert_eq!(side, &plangate_projection::Shown::Sensitive);
+                prop_assert_eq!(side, &plangate_redacted_plan::Shown::Sensitive);
             }
         }
         if known(&more) == 0 {

@@ -1,6 +1,6 @@
 //! Secrets that no mark reveals, ordinary words that a mark does not hide, and what people are told about hidden changes.
 
-#[path = "../../../../shared/core/redacted-plan/tests/projection/unmarked/plans.rs"]
+#[path = "../../../../shared/core/redacted-plan/tests/redacted_plan/unmarked/plans.rs"]
 mod plans;
 
 use std::io::Write;
@@ -11,12 +11,12 @@ use flate2::Compression;
 use flate2::write::GzEncoder;
 use plangate_base::record_format::RecordFormat;
 use plangate_base::types::RedactionRule;
-use plangate_guardrails::{GuardContext, Guardrails};
 use plangate_overview::{Overview, TextStyle};
 use plangate_plan::document::PlanDocument;
 use plangate_plan::state::State;
 use plangate_policy::Policy;
-use plangate_projection::{Projection, ProjectionView, redact_state};
+use plangate_policy_checks::{GuardContext, Guardrails};
+use plangate_redacted_plan::{Projection, ProjectionView, redact_state};
 use plangate_secrets::{
     Explainer, HiddenPlaces, RedactionPolicy, RedactionReason, RulesVersion, SecretCause, SecretInputs, SecretSearch,
     SensitiveText, find_secrets,

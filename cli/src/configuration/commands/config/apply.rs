@@ -1,6 +1,6 @@
 //! `plangate config apply`
 
-use plangate_wire::Reason;
+use plangate_api::Reason;
 
 use crate::api::Api;
 use crate::args::config::ConfigApply;

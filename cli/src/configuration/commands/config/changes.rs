@@ -1,11 +1,11 @@
 //! `plangate config changes`, `accept` and `reject`
 
 use http::Method;
-use plangate_base::ids::ChangeId;
-use plangate_terminal::style::Tone;
-use plangate_wire::{
+use plangate_api::{
     ChangeAnswer, ChangeChoice, ChangeDecisionRequest, ChangeStatus, ChangeView, ChangesAnswer, Reason,
 };
+use plangate_base::ids::ChangeId;
+use plangate_terminal::style::Tone;
 
 use crate::api::{Api, RetryPolicy};
 use crate::args::config::{AcceptChange, RejectChange};

@@ -3,11 +3,11 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
+use plangate_api::Document;
 use plangate_files::yaml;
 use plangate_records::config::DocumentKind;
 use plangate_records::config::profile::ProfileUse;
 use plangate_records::config::source::Source;
-use plangate_wire::Document;
 use serde_json::json;
 
 use crate::api::Api;

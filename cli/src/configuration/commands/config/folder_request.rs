@@ -4,10 +4,10 @@ use std::path::Path;
 use std::time::Duration;
 
 use http::Method;
+use plangate_api::{ConfigurationRequest, FOLDER_LIMIT, Reason};
 use plangate_base::digest::Digest;
 use plangate_base::purpose::RepositoryName;
 use plangate_bundle::Git;
-use plangate_wire::{ConfigurationRequest, FOLDER_LIMIT, Reason};
 
 use crate::api::{Api, RetryPolicy};
 use crate::args::config::FolderArguments;

@@ -2,12 +2,12 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use plangate_api::{
+    ChangedDocumentView, ConfigurationAnswer, DocumentAction, DocumentProgress, DocumentResult, Reason,
+};
 use plangate_base::digest::Digest;
 use plangate_base::ids::ChangeId;
 use plangate_terminal::style::{Paint, Tone};
-use plangate_wire::{
-    ChangedDocumentView, ConfigurationAnswer, DocumentAction, DocumentProgress, DocumentResult, Reason,
-};
 use serde::Serialize;
 
 use crate::configuration::changed_document_view::{changed_document, effects, name};

@@ -1,9 +1,9 @@
 //! `plangate config transfer`
 
 use http::Method;
+use plangate_api::{DocumentAnswer, TransferRequest};
 use plangate_records::config::DocumentKind;
 use plangate_records::config::source::{DEFAULT_SOURCE, Source};
-use plangate_wire::{DocumentAnswer, TransferRequest};
 
 use crate::api::configuration::{self, workspace_id};
 use crate::api::random_ids;

@@ -1,6 +1,7 @@
 //! Releasing a quarantined lock: a person has checked the infrastructure, and a plan-only run has read the state since. The
 //! state that this run read becomes the last recorded one.
 
+use plangate_api::{AcknowledgeRequest, Reason, SuggestedCommand};
 use plangate_base::ids::WorkspaceId;
 use plangate_base::types::Kind;
 use plangate_records::audit::EventKind;
@@ -8,7 +9,6 @@ use plangate_records::config::grant::Action;
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::lock::LockState;
-use plangate_wire::{AcknowledgeRequest, Reason, SuggestedCommand};
 
 use crate::access::Caller;
 use crate::context::StepContext;

@@ -4,6 +4,7 @@
 //! A run cannot carry the state instead, because the control plane can read the exchange bucket. The role needs no MFA, unlike the
 //! break-glass role: whoever bypasses this API with it can only write a first state, whose first apply requires manual approval.
 
+use plangate_api::{AdoptAnswer, AdoptRequest, Reason};
 use plangate_base::ids::WorkspaceId;
 use plangate_base::record_format::Feature;
 use plangate_records::audit::EventKind;
@@ -14,7 +15,6 @@ use plangate_records::migration::MigrationRecord;
 use plangate_records::run::lock::LockState;
 use plangate_records::run::state_tracker::{AdoptedState, StateTracker};
 use plangate_records::state::StateIdentity;
-use plangate_wire::{AdoptAnswer, AdoptRequest, Reason};
 
 use crate::access::Caller;
 use crate::actions::migrate::{self, cancel_open_runs};

@@ -1,11 +1,11 @@
 //! Notes to a run: corrections, and what was found out later, also after its end. A note is one more event of the run's chain;
 //! the run's record does not change (`R6`).
 
+use plangate_api::{AnnotateRequest, AnnotationView, Reason};
 use plangate_base::ids::RunId;
 use plangate_base::untrusted;
 use plangate_records::audit::{AuditEvent, Chain, EVENT_LIMIT, EventKind};
 use plangate_records::config::grant::Action;
-use plangate_wire::{AnnotateRequest, AnnotationView, Reason};
 
 use crate::access::{Caller, hide_missing_run, not_permitted};
 use crate::context::StepContext;

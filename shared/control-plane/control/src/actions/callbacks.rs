@@ -1,11 +1,11 @@
 //! Decisions in Slack, whose requests may arrive more than once (`R49`): each signed message is accepted once, each action
 //! decides once, and the person gets a private reply.
 
+use plangate_api::DecisionRequest;
 use plangate_base::digest::Digest;
 use plangate_base::ids::RunId;
 use plangate_base::time::Timestamp;
 use plangate_records::run::{DecisionRecord, Surface};
-use plangate_wire::DecisionRequest;
 use serde::{Deserialize, Serialize};
 
 use crate::access::Caller;

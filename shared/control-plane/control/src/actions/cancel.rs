@@ -3,6 +3,7 @@
 //! A run that is planning keeps the workspace lock until its task has stopped. Otherwise the next run would start while
 //! that task is still working.
 
+use plangate_api::{CancelRequest, Reason};
 use plangate_base::ids::RunId;
 use plangate_records::audit::EventKind;
 use plangate_records::config::grant::Action;
@@ -10,7 +11,6 @@ use plangate_records::config::{WORDS_LIMIT, plain};
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::lock::LockState;
 use plangate_records::run::{Actor, CancelRecord, Run};
-use plangate_wire::{CancelRequest, Reason};
 
 use crate::access::{Caller, hide_missing_run, not_permitted};
 use crate::context::StepContext;

@@ -1,10 +1,10 @@
 //! A drift check on request. It is the run that the schedule would propose, and its events name who asked for it.
 
+use plangate_api::Reason;
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_records::config::grant::Action;
 use plangate_records::run::drift::LastLook;
 use plangate_records::run::{Proposer, Run};
-use plangate_wire::Reason;
 
 use crate::access::Caller;
 use crate::actions::propose;

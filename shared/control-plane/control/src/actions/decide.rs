@@ -1,6 +1,7 @@
 //! Approving and rejecting a run: one function for the API and for Slack, and one for every approval, automatic ones included
 //! (`R45`-`R48`, `R51`).
 
+use plangate_api::{DecisionRequest, Reason};
 use plangate_auto_approval::{AutomaticApproval, is_auto_approved};
 use plangate_base::digest::Digest;
 use plangate_base::display::list_some;
@@ -15,7 +16,6 @@ use plangate_records::run::approval_rights::{ApprovalRights, Approver};
 use plangate_records::run::approvers::MissingApproval;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{Actor, Choice, DecisionRecord, Run, Surface};
-use plangate_wire::{DecisionRequest, Reason};
 
 use crate::access::{Caller, hide_missing_run};
 use crate::approvals::agreements::Count;

@@ -10,6 +10,7 @@
 //! stay valid, or a short freeze would force people to plan and approve again.
 
 use futures_util::stream::{self, StreamExt as _, TryStreamExt as _};
+use plangate_api::{FreezeRequest, Reason};
 use plangate_base::ids::WorkspaceId;
 use plangate_base::time::Timestamp;
 use plangate_records::audit::{Chain, EventKind};
@@ -18,7 +19,6 @@ use plangate_records::run::Actor;
 use plangate_records::run::freeze::Frozen;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::lock::LockState;
-use plangate_wire::{FreezeRequest, Reason};
 
 use crate::access::Caller;
 use crate::context::StepContext;

@@ -2,13 +2,13 @@
 //! Stopping the task would also be unsafe: ECS kills the engine two minutes later, even if it is still waiting for a
 //! resource.
 
+use plangate_api::{CancelRequest, Reason};
 use plangate_base::ids::RunId;
 use plangate_base::record_format::Feature;
 use plangate_records::audit::EventKind;
 use plangate_records::protocol::keys::interruption_key;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{Actor, CancelRecord, Run};
-use plangate_wire::{CancelRequest, Reason};
 
 use crate::access::{Caller, hide_missing_run, not_permitted};
 use crate::actions::cancel::{cancel_as, may_interrupt};

@@ -1,5 +1,6 @@
 //! The steps of a migration that write no state: starting empty, retiring the old state, and leaving.
 
+use plangate_api::{MigrationAnswer, MigrationRequest, Reason};
 use plangate_base::ids::WorkspaceId;
 use plangate_base::record_format::Feature;
 use plangate_records::audit::EventKind;
@@ -8,7 +9,6 @@ use plangate_records::config::workspace::WorkspaceSpec;
 use plangate_records::migration::{LEAVE_FREEZE_REASON, MigrationRecord, MigrationStatus, MigrationStep};
 use plangate_records::run::Actor;
 use plangate_records::run::freeze::Frozen;
-use plangate_wire::{MigrationAnswer, MigrationRequest, Reason};
 
 use crate::access::Caller;
 use crate::actions::cancel::cancel_if_open;

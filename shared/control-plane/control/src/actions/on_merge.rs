@@ -8,7 +8,7 @@ use std::collections::BTreeSet;
 use plangate_base::ids::{Person, RunId};
 use plangate_base::record_format::Feature;
 use plangate_findings::{Finding, FindingRecord};
-use plangate_guardrails::add_required_approvals;
+use plangate_policy_checks::add_required_approvals;
 use plangate_records::run::approvers::add_people;
 use plangate_records::run::merges::{IncludedMerge, counted_separately};
 use plangate_records::run::on_merge::{ExpectedMerges, Outdated};

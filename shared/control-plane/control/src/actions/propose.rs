@@ -1,5 +1,6 @@
 //! Proposing a run: stores the run with its first event and an entry in the workspace's ledger, then starts its execution.
 
+use plangate_api::{ProposeRequest, Reason};
 use plangate_base::digest::Digest;
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::purpose::PullRequestId;
@@ -15,7 +16,6 @@ use plangate_records::run::instance_keys::check_proposed_options;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::provenance::{Provenance, RepeatedRun};
 use plangate_records::run::{Actor, EarlierRun, Origin, Proposer, Run};
-use plangate_wire::{ProposeRequest, Reason};
 
 use crate::access::Caller;
 use crate::actions::purge::purged_bundle;

@@ -1,5 +1,6 @@
 //! The runs of pull requests: proposed by their commands, and ended when a new push replaces them.
 
+use plangate_api::{ProposeRequest, PullRequestCommit, Reason};
 use plangate_base::digest::Digest;
 use plangate_base::ids::{Person, RequestId, RunId, WorkspaceId};
 use plangate_base::purpose::Purpose;
@@ -13,7 +14,6 @@ use plangate_records::run::lifecycle::Status;
 use plangate_records::run::on_merge::Outdated;
 use plangate_records::run::provenance::Provenance;
 use plangate_records::run::{Actor, Origin, Proposer, Run};
-use plangate_wire::{ProposeRequest, PullRequestCommit, Reason};
 
 use crate::access::Caller;
 use crate::actions::apply_check;

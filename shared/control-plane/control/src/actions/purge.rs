@@ -1,12 +1,12 @@
 //! Purging the configuration bundle of a run, because it contains a secret: the stored versions are deleted, and the record keeps
 //! the digest, the administrator, the time and the reason.
 
+use plangate_api::{PurgeRequest, Reason};
 use plangate_base::digest::Digest;
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::time::Timestamp;
 use plangate_records::audit::EventKind;
 use plangate_records::run::{PurgeRecord, Run};
-use plangate_wire::{PurgeRequest, Reason};
 
 use crate::access::{Caller, hide_missing_run};
 use crate::error::{Error, Refusal};

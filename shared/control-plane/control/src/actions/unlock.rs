@@ -5,11 +5,11 @@
 //! holder's name cannot be verified. The audit log has a separate event for an unlock, because reports take every other
 //! applied run as proof that the infrastructure matched the configuration.
 
+use plangate_api::{ProposeRequest, Reason};
 use plangate_base::digest::Digest;
 use plangate_base::ids::WorkspaceId;
 use plangate_base::record_format::Feature;
 use plangate_base::types::{Kind, StoredObject};
-use plangate_wire::{ProposeRequest, Reason};
 
 use crate::context::StepContext;
 use crate::error::{Error, Refusal};

@@ -2,13 +2,13 @@
 
 use std::collections::BTreeSet;
 
+use plangate_api::PullRequestReport;
 use plangate_base::ids::{Person, RunId, WorkspaceId};
 use plangate_base::purpose::PullRequestId;
 use plangate_base::record_format::Feature;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::lock::LockState;
 use plangate_records::run::{Actor, Run};
-use plangate_wire::PullRequestReport;
 
 use crate::actions::cancel::cancel_if_open;
 use crate::conditions::show_late_findings;

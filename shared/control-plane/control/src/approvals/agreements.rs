@@ -4,6 +4,7 @@
 //! The API answers an agreement with the error `approvals-missing`, so that a client which takes HTTP 200 for "decided"
 //! keeps waiting. To take an agreement back, its author cancels or rejects the run, which needs no further state.
 
+use plangate_api::Reason;
 use plangate_auto_approval::is_auto_approved;
 use plangate_base::ids::{DocumentId, Person};
 use plangate_base::time::Timestamp;
@@ -13,7 +14,6 @@ use plangate_records::run::approval_rights::{ApprovalRights, Approver};
 use plangate_records::run::approvers::{MissingApproval, in_words};
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{Agreement, DecisionRecord, Run};
-use plangate_wire::Reason;
 
 use crate::access::{Caller, may_still_approve};
 use crate::approvals::candidates;

@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use plangate_api::Document;
 use plangate_base::ids::{DocumentId, Person, WorkspaceId};
 use plangate_base::time::Timestamp;
 use plangate_records::config::DocumentKind;
@@ -14,7 +15,6 @@ use plangate_records::protocol::receipt::PhaseFailure;
 use plangate_records::run::approval_rights::{ApprovalRights, Approver};
 use plangate_records::run::approvers::{in_words, missing};
 use plangate_records::run::{Agreement, DecisionRecord, Run, failure};
-use plangate_wire::Document;
 use serde::de::DeserializeOwned;
 
 use crate::access::first_administrator;

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use plangate_api::{ApproversAnswer, DecisionPlace, DecisionSettings, RunApprover};
 use plangate_base::ids::{DocumentId, Person};
 use plangate_base::time::Timestamp;
 use plangate_records::config::DocumentKind;
@@ -10,7 +11,6 @@ use plangate_records::config::workspace::WorkspaceSpec;
 use plangate_records::run::approval_rights::{ApprovalRights, Approver};
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{Actor, Run};
-use plangate_wire::{ApproversAnswer, DecisionPlace, DecisionSettings, RunApprover};
 
 use super::candidates::{Candidates, specs};
 use crate::access::{Caller, first_administrator};

@@ -4,10 +4,10 @@
 //! and checks the reviewers' rights. Both happen in the step `review`, and again before the apply.
 
 use plangate_base::time::Timestamp;
-use plangate_projection::ProjectionView;
 use plangate_records::review::reviewed_plan::{Doubt, ReviewedPlan};
 use plangate_records::run::approval_rights::{ApprovalRights, Approver};
 use plangate_records::run::{Actor, Run};
+use plangate_redacted_plan::ProjectionView;
 
 use crate::access::may_still_approve;
 use crate::documents;

@@ -3,12 +3,12 @@
 //!
 //! The signatures are in items beside the decision, and in one object for the runner. No record, event, view, log or message has them.
 
-use plangate_approval::{Approvers, Expected, SIGNATURES, Statement};
+use plangate_api::Reason;
 use plangate_base::ids::RunId;
 use plangate_base::time::Timestamp;
 use plangate_records::protocol::approvers::SignedApproval;
 use plangate_records::run::{Choice, DecisionRecord, Run};
-use plangate_wire::Reason;
+use plangate_signed_approvals::{Approvers, Expected, SIGNATURES, Statement};
 
 use crate::access::Caller;
 use crate::error::{Error, Refusal};

@@ -2,15 +2,15 @@
 
 use std::time::Duration;
 
+use plangate_api::ReviewerTest;
 use plangate_auto_approval::sample::{largest_sample, sample};
+use plangate_automated_reviewer::{Report, Submission};
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::time::Timestamp;
 use plangate_records::config::grant::Action;
 use plangate_records::config::reviewer::{Budgets, ReviewerBinding};
 use plangate_records::review::Cause;
 use plangate_records::review::advice::next_step;
-use plangate_reviewer::{Report, Submission};
-use plangate_wire::ReviewerTest;
 
 use crate::access::{Caller, not_permitted};
 use crate::documents::known_workspace;

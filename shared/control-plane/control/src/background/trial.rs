@@ -4,14 +4,14 @@
 //! them piece by piece. A trial therefore takes `gate_resources` and `public_values` from the run's original policy,
 //! and custom rules see nothing that either policy withholds.
 
+use plangate_api::{NotJudged, TrialAnswer, TrialResult};
 use plangate_base::ids::RunId;
 use plangate_findings::{GuardrailRecord, RuleWarnings};
-use plangate_guardrails::{GuardContext, Guardrails, Installation, RuleEngine, providers};
 use plangate_plan::document::PlanDocument;
 use plangate_policy::{CustomRules, Policy, policy_for_trial};
-use plangate_projection::{FORMAT, Projection};
+use plangate_policy_checks::{GuardContext, Guardrails, Installation, RuleEngine, providers};
+use plangate_redacted_plan::{FORMAT, Projection};
 use plangate_secrets::RulesVersion;
-use plangate_wire::{NotJudged, TrialAnswer, TrialResult};
 
 use crate::context::StepContext;
 use crate::documents::pinned_policy;

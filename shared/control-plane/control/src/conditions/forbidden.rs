@@ -1,8 +1,8 @@
 //! Enforces `forbid` just before an apply, because the policy and the findings can change while a run waits.
 
 use plangate_findings::{ForbidEffect, ForbidMatch};
-use plangate_guardrails::forbid::recorded_matches;
 use plangate_policy::{ForbidEntry, Policy, policy_for_trial};
+use plangate_policy_checks::forbid::recorded_matches;
 use plangate_records::failure::FailureReason;
 use plangate_records::protocol::receipt::PhaseFailure;
 use plangate_records::run::{Run, failure};

@@ -1,7 +1,7 @@
 //! Shows approvers what has happened since a run was evaluated.
 
 use plangate_base::ids::RunId;
-use plangate_guardrails::add_required_approvals;
+use plangate_policy_checks::add_required_approvals;
 use plangate_records::audit::EventKind;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{Actor, Run};

@@ -9,14 +9,14 @@ mod draft;
 mod folder;
 mod planned_effects;
 
+use plangate_api::{
+    ConfigurationAnswer, ConfigurationRequest, Document, DocumentProblem, DocumentProgress, DocumentResult,
+    FolderDocument, Reason,
+};
 use plangate_base::digest::Digest;
 use plangate_base::ids::ChangeId;
 use plangate_records::config::DocumentKind;
 use plangate_records::config::folder_plan::{DocumentName, in_order};
-use plangate_wire::{
-    ConfigurationAnswer, ConfigurationRequest, Document, DocumentProblem, DocumentProgress, DocumentResult,
-    FolderDocument, Reason,
-};
 use tokio::time::Instant;
 
 use crate::access::{Caller, not_permitted};

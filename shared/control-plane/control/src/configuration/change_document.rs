@@ -1,7 +1,7 @@
 //! A person or a pipeline changes one document. The change is written, or it waits for a second person.
 
+use plangate_api::{DocumentDelete, DocumentPut};
 use plangate_records::config::DocumentKind;
-use plangate_wire::{DocumentDelete, DocumentPut};
 
 use crate::access::Caller;
 use crate::configuration::configure::{cancel_runs, write};

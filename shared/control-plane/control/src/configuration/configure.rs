@@ -12,11 +12,11 @@ mod spec;
 mod transfer;
 mod warnings;
 
+use plangate_api::{Document, Reason};
 use plangate_base::record_format::Feature;
 use plangate_records::config::DocumentKind;
 use plangate_records::config::effect::Effect;
 use plangate_records::run::Actor;
-use plangate_wire::{Document, Reason};
 
 use crate::access::namespaces;
 use crate::configuration::configure::change::Change;
@@ -51,7 +51,7 @@ pub async fn put(
     caller: &crate::access::Caller,
     kind: DocumentKind,
     id: &str,
-    request: &plangate_wire::DocumentPut,
+    request: &plangate_api::DocumentPut,
 ) -> Result<(Document, bool), Error> {
     let idempotent = IdempotentRequest::new(caller.person(), &request.request_id, &(kind, id, request), context.now)?;
     let (rules, wanted) = (ConfigurationRules::default(), DocumentWrite::put(kind, id, request));

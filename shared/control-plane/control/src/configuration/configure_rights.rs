@@ -1,10 +1,10 @@
 //! Who may write which configuration document: administrators everything that they administer, and pipelines what the limits of their grants
 //! allow.
 
+use plangate_api::Reason;
 use plangate_base::ids::WorkspaceId;
 use plangate_records::config::DocumentKind;
 use plangate_records::config::grant::{Action, ConfigureLimits, GrantSpec};
-use plangate_wire::Reason;
 
 use crate::access::namespaces;
 use crate::access::{Caller, not_permitted};

@@ -4,9 +4,9 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
+use plangate_api::{Document, Reason};
 use plangate_base::ids::WorkspaceId;
 use plangate_records::config::DocumentKind;
-use plangate_wire::{Document, Reason};
 use tokio::time::sleep;
 
 use crate::configuration::revision::RevisionRow;

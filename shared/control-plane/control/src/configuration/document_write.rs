@@ -1,12 +1,12 @@
 //! What somebody wants to change in the configuration, and what became of it.
 
+use plangate_api::{Document, DocumentAction, DocumentDelete, DocumentPut};
 use plangate_base::ids::ChangeId;
 use plangate_records::config::DocumentKind;
 use plangate_records::config::effect::Effect;
 use plangate_records::config::profile::ProfileUse;
 use plangate_records::config::source::Source;
 use plangate_records::run::Actor;
-use plangate_wire::{Document, DocumentAction, DocumentDelete, DocumentPut};
 use serde::{Deserialize, Serialize};
 
 use crate::access::Caller;

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use plangate_api::Document;
 use plangate_base::display::list_some;
 use plangate_base::ids::Person;
 use plangate_base::time::Timestamp;
@@ -9,7 +10,6 @@ use plangate_records::config::DocumentKind;
 use plangate_records::config::grant::{Action, GrantSpec};
 use plangate_records::config::group::GroupSpec;
 use plangate_records::config::principal::{IamMatch, PrincipalSpec, SINGLE_SIGN_ON};
-use plangate_wire::Document;
 use serde::de::DeserializeOwned;
 use serde_json::Value;
 

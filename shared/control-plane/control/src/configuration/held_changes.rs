@@ -10,12 +10,12 @@ mod record;
 mod second_person;
 mod view;
 
+use plangate_api::{ChangeStatus, ChangeView, Reason};
 use plangate_base::digest::Digest;
 use plangate_base::ids::{ChangeId, Person};
 use plangate_base::record_format::Feature;
 use plangate_records::audit::{Chain, ChangedDocument, EventKind};
 use plangate_records::config::effect::Effect;
-use plangate_wire::{ChangeStatus, ChangeView, Reason};
 
 use crate::access::{Caller, not_permitted};
 use crate::configuration::document_write::{ConfigurationRules, DocumentWrite, Outcome};

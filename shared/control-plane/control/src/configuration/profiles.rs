@@ -1,9 +1,9 @@
 //! Workspaces that are made from a profile.
 
+use plangate_api::Reason;
 use plangate_base::ids::WorkspaceId;
 use plangate_records::config::profile::{ProfileSpec, ProfileUse};
 use plangate_records::config::{DocumentKind, SpecError};
-use plangate_wire::Reason;
 use serde_json::Value;
 
 use crate::configuration::document_write::Content;

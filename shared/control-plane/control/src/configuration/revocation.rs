@@ -2,13 +2,13 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use plangate_approval::PublicKey;
 use plangate_base::time::Timestamp;
 use plangate_base::types::Kind;
 use plangate_records::config::DocumentKind;
 use plangate_records::config::grant::{Action, GrantSpec, Scope};
 use plangate_records::config::group::GroupSpec;
 use plangate_records::config::principal::PrincipalSpec;
+use plangate_signed_approvals::PublicKey;
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
 

@@ -3,6 +3,7 @@
 
 use std::collections::BTreeMap;
 
+use plangate_api::Document;
 use plangate_base::ids::{DocumentId, Person, WorkspaceId};
 use plangate_base::time::Timestamp;
 use plangate_policy::Policy;
@@ -10,7 +11,6 @@ use plangate_records::config::DocumentKind;
 use plangate_records::config::grant::Action;
 use plangate_records::config::workspace::WorkspaceSpec;
 use plangate_records::run::approvers::{MissingApproval, in_words};
-use plangate_wire::Document;
 use serde::de::DeserializeOwned;
 
 use crate::approvals::candidates::Candidates;

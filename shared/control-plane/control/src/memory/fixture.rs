@@ -6,6 +6,7 @@ use std::sync::Mutex;
 use std::sync::atomic::{AtomicU32, AtomicUsize, Ordering};
 
 use async_trait::async_trait;
+use plangate_api::{DocumentPut, ProposeRequest};
 use plangate_base::digest::Digest;
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::record_format::RecordFormat;
@@ -13,7 +14,6 @@ use plangate_base::time::Timestamp;
 use plangate_base::types::Kind;
 use plangate_records::config::DocumentKind;
 use plangate_records::run::{Proposer, Run};
-use plangate_wire::{DocumentPut, ProposeRequest};
 use serde_json::{Value, json};
 
 use crate::StepContext;

@@ -1,10 +1,10 @@
 //! Tries policies in the calling process.
 
 use async_trait::async_trait;
+use plangate_api::TrialAnswer;
 use plangate_base::ids::RunId;
-use plangate_guardrails::{Installation, NoRuleEngine};
 use plangate_policy::Policy;
-use plangate_wire::TrialAnswer;
+use plangate_policy_checks::{Installation, NoRuleEngine};
 
 use crate::background::trial::try_policy;
 use crate::context::StepContext;

@@ -1,10 +1,10 @@
 //! The automatic reviewers, and the API keys of their models.
 
 use async_trait::async_trait;
+use plangate_automated_reviewer::{Key, Reviewer};
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_records::config::reviewer::ReviewerBinding;
 use plangate_records::review::Cause;
-use plangate_reviewer::{Key, Reviewer};
 
 /// The reviewer that a workspace's configuration names (`R43`).
 pub trait Reviewers: Send + Sync {

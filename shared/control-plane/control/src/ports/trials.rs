@@ -1,9 +1,9 @@
 //! Trying a policy on past runs.
 
 use async_trait::async_trait;
+use plangate_api::TrialAnswer;
 use plangate_base::ids::RunId;
 use plangate_policy::Policy;
-use plangate_wire::TrialAnswer;
 
 use crate::ports::workflow::WorkflowError;
 

@@ -5,12 +5,12 @@
 
 use std::collections::BTreeMap;
 
+use plangate_api::{Checklist, DecisionPlace, RunView, StepCode};
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::purpose::PullRequestId;
 use plangate_base::time::Timestamp;
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
-use plangate_wire::{Checklist, DecisionPlace, RunView, StepCode};
 use serde::{Deserialize, Serialize};
 
 use crate::error::Error;

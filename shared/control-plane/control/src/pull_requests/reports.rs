@@ -2,6 +2,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use plangate_api::{
+    MAX_CAVEATS, MOST_LISTED, MOST_WORKSPACES, PullRequestReport, Push, Reason, ReportedResult, ReportedWorkspace,
+};
 use plangate_base::display::list_some;
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::purpose::Message;
@@ -11,9 +14,6 @@ use plangate_records::config::plain;
 use plangate_records::pull_request::PullRequestId;
 use plangate_records::run::Run;
 use plangate_records::run::on_merge::OnMerge;
-use plangate_wire::{
-    MAX_CAVEATS, MOST_LISTED, MOST_WORKSPACES, PullRequestReport, Push, Reason, ReportedResult, ReportedWorkspace,
-};
 
 use crate::access::{Caller, person_may};
 use crate::context::StepContext;

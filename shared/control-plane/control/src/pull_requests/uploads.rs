@@ -5,9 +5,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use plangate_api::{PullRequestReport, ReportedResult};
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::record_format::Feature;
-use plangate_wire::{PullRequestReport, ReportedResult};
 
 use crate::access::Caller;
 use crate::context::StepContext;

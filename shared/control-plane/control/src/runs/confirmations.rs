@@ -3,12 +3,12 @@
 
 use std::collections::BTreeMap;
 
+use plangate_api::{ConfirmationView, RunView};
 use plangate_base::ids::RunId;
 use plangate_records::run::Run;
 use plangate_records::run::confirmation::{Confirmation, ConfirmationResult};
 use plangate_records::run::drift::DriftStatus;
 use plangate_records::run::lifecycle::Status;
-use plangate_wire::{ConfirmationView, RunView};
 
 use crate::error::Error;
 use crate::ports::store::{Item, Store, Write};

@@ -2,12 +2,12 @@
 //! here stops nothing.
 
 use futures_util::future::join_all;
+use plangate_api::RunView;
 use plangate_base::digest::Digest;
 use plangate_overview::{Judgement, MAX_JUDGEMENT_BYTES};
-use plangate_projection::ProjectionView;
 use plangate_records::protocol::keys::{judgement_key, projection_key};
 use plangate_records::run::Run;
-use plangate_wire::RunView;
+use plangate_redacted_plan::ProjectionView;
 
 use crate::ports::objects::{Objects, PutOutcome};
 

@@ -1,5 +1,6 @@
 //! The beginning of a run: its record, its first event, and its entry in the workspace's ledger.
 
+use plangate_api::PullRequestCommit;
 use plangate_base::digest::Digest;
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::purpose::Purpose;
@@ -12,7 +13,6 @@ use plangate_records::run::lifecycle::Status;
 use plangate_records::run::on_merge::{OnMerge, Outdated};
 use plangate_records::run::provenance::{Provenance, RepeatedRun};
 use plangate_records::run::{Actor, EarlierRun, Origin, Proposer, Run, RunSchema};
-use plangate_wire::PullRequestCommit;
 
 use crate::context::StepContext;
 use crate::error::Error;

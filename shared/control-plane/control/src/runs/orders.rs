@@ -1,5 +1,6 @@
 //! The work orders for the runner, which `prepare` and `authorize` write.
 
+use plangate_api::{Release, Shapes};
 use plangate_base::digest::Digest;
 use plangate_base::outputs::{Offer, Offered, Outputs};
 use plangate_base::time::Timestamp;
@@ -8,7 +9,6 @@ use plangate_records::config::workspace::WorkspaceSpec;
 use plangate_records::protocol::order::{OrderAudience, OrderSchema, Roles, Sealed, Source, WorkOrder};
 use plangate_records::protocol::receipt::NEW_IMAGE;
 use plangate_records::run::{PinnedWorkspace, Run};
-use plangate_wire::{Release, Shapes};
 use serde::Serialize;
 
 use crate::error::Error;

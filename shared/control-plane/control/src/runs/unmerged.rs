@@ -5,12 +5,12 @@
 
 use std::collections::BTreeMap;
 
+use plangate_api::Reason;
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::purpose::PullRequestId;
 use plangate_base::time::Timestamp;
 use plangate_records::run::Run;
 use plangate_records::run::on_merge::EarlierPlan;
-use plangate_wire::Reason;
 
 use crate::error::{Error, Refusal};
 use crate::ports::store::{Item, MOST_KEYS, Store, Write};

@@ -6,14 +6,14 @@ use std::collections::BTreeSet;
 use plangate_base::display::truncate;
 use plangate_base::types::Phase;
 use plangate_catalog::plan_needs;
-use plangate_guardrails::{permissions, timeouts};
 use plangate_plan::document::PlanDocument;
-use plangate_projection::ProjectionView;
+use plangate_policy_checks::{permissions, timeouts};
 use plangate_records::config::environment::{self, Origin};
 use plangate_records::config::workspace::WorkspaceSpec;
 use plangate_records::protocol::receipt::ShortLivedToken;
 use plangate_records::run::Run;
 use plangate_records::run::apply_warnings::{ApplyWarnings, LongTimeout};
+use plangate_redacted_plan::ProjectionView;
 
 /// The time limit of an apply, if neither the workspace nor the runner names one.
 const DEFAULT_LIMIT_SECONDS: u32 = 3000;

@@ -10,7 +10,7 @@ use plangate_base::ids::RunId;
 use plangate_base::record_format::Feature;
 use plangate_base::time::Timestamp;
 use plangate_base::types::Kind;
-use plangate_guardrails::Installation;
+use plangate_policy_checks::Installation;
 use plangate_records::audit::EventKind;
 use plangate_records::run::approvers::add_people;
 use plangate_records::run::lifecycle::Status;

@@ -1,6 +1,5 @@
 //! Step `intake`: verifies the plan's receipt against the order and records the plan (`R5`, `R8`, `R12`, `R13`).
 
-use plangate_approval::Approvers;
 use plangate_base::digest::Digest;
 use plangate_base::ids::RunId;
 use plangate_base::record_format::Feature;
@@ -13,6 +12,7 @@ use plangate_records::protocol::receipt::{PhaseFailure, Planned, RECEIPT_LIMIT, 
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::on_merge::MAX_LOCKED_SECONDS;
 use plangate_records::run::{Actor, FailedPlan, PlanRecord, Run, failure};
+use plangate_signed_approvals::Approvers;
 
 use crate::context::StepContext;
 use crate::error::Error;

@@ -10,19 +10,19 @@ use std::num::NonZeroU32;
 use std::time::{Duration, Instant};
 
 use plangate_auto_approval::AutomaticApproval;
+use plangate_automated_reviewer::{Report, Submission};
 use plangate_base::digest::Digest;
 use plangate_base::ids::RunId;
 use plangate_base::record_format::Feature;
 use plangate_base::time::Timestamp;
-use plangate_guardrails::Eligible;
 use plangate_plan::provider_target::common_account;
-use plangate_projection::ProjectionView;
+use plangate_policy_checks::Eligible;
 use plangate_records::audit::EventKind;
 use plangate_records::review::verdict::{Judgement, Verdict};
 use plangate_records::review::{Cause, ModelRecord, ReviewRecord};
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{Actor, Run};
-use plangate_reviewer::{Report, Submission};
+use plangate_redacted_plan::ProjectionView;
 
 use crate::actions::decide::{AutomaticGround, approve_automatically};
 use crate::approvals::{approval_budget, reviewed_plans};

@@ -3,12 +3,12 @@
 //! The key is a secret of the workspace, which the control plane must not be able to read.
 
 use plangate_auto_approval::sample::{largest_sample, sample};
+use plangate_automated_reviewer::function::{ReviewAnswer, ReviewRequest};
+use plangate_automated_reviewer::{Anthropic, Model, Network, OpenAi, Report, Submission, Surroundings, ask};
 use plangate_base::digest::Digest;
 use plangate_base::ids::WorkspaceId;
 use plangate_records::config::reviewer::{Budgets, ReviewerBinding};
 use plangate_records::review::Cause;
-use plangate_reviewer::function::{ReviewAnswer, ReviewRequest};
-use plangate_reviewer::{Anthropic, Model, Network, OpenAi, Report, Submission, Surroundings, ask};
 
 use crate::ports::objects::{Objects, projection_key};
 use crate::ports::reviewers::ModelKeys;

@@ -4,17 +4,17 @@ use plangate_auto_approval::routine;
 use plangate_auto_approval::rules::AcceptanceEngine;
 use plangate_base::record_format::Feature;
 use plangate_findings::{ChangeVerdicts, FindingRecord, GuardrailRecord, SeverityCounts};
-use plangate_guardrails::completion::{Completion, EvaluatedPlan};
-use plangate_guardrails::index::IndexSupplement;
-use plangate_guardrails::{GuardContext, HiddenValues, Outcome, cost};
 use plangate_overview::{Judged, Judgement};
 use plangate_plan::document::PlanDocument;
 use plangate_policy::Policy;
-use plangate_projection::{Projection, ProjectionView};
+use plangate_policy_checks::completion::{Completion, EvaluatedPlan};
+use plangate_policy_checks::index::IndexSupplement;
+use plangate_policy_checks::{GuardContext, HiddenValues, Outcome, cost};
 use plangate_records::audit::ShownFindings;
 use plangate_records::run::Run;
 use plangate_records::run::apply_warnings::ApplyWarnings;
 use plangate_records::run::upstream_comparison::UpstreamComparison;
+use plangate_redacted_plan::{Projection, ProjectionView};
 
 use crate::approvals::shown_findings;
 use crate::context::StepContext;
@@ -77,7 +77,7 @@ impl StoredSummary {
         if !context.format.allows(Feature::Summaries) {
             return Ok(Self::default());
         }
-        let kept = plangate_guardrails::kept_replacements(plan.document);
+        let kept = plangate_policy_checks::kept_replacements(plan.document);
         Ok(Self {
             severities: (!plan.record.findings.is_empty()).then_some(judgement.verdict.severities),
             findings: Some(shown_findings::from_judgement(&judgement, digest)),

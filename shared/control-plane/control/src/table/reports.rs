@@ -2,10 +2,10 @@
 
 use std::collections::BTreeMap;
 
+use plangate_api::{PullRequestReport, ReportedResult};
 use plangate_base::digest::Digest;
 use plangate_base::ids::{Person, WorkspaceId};
 use plangate_base::purpose::{CommitId, PullRequestId, RepositoryName};
-use plangate_wire::{PullRequestReport, ReportedResult};
 
 use super::keys::{push_report_key, report_key};
 use super::rows;

@@ -1,9 +1,9 @@
 //! Idempotent requests: the same request again gets the first answer, for a day.
 
+use plangate_api::Reason;
 use plangate_base::digest::Digest;
 use plangate_base::ids::{Person, RequestId};
 use plangate_base::time::Timestamp;
-use plangate_wire::Reason;
 use serde::{Deserialize, Serialize};
 
 use crate::error::{Error, Refusal};

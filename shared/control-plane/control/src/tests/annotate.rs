@@ -1,11 +1,11 @@
 //! Notes to what is recorded of a run: by whom, of what, how many, and that nothing else is touched by one.
 
+use plangate_api::{AnnotateRequest, AnnotationView, Reason};
 use plangate_base::ids::RunId;
 use plangate_base::types::Kind;
 use plangate_records::audit::{Chain, EventKind};
 use plangate_records::config::DocumentKind;
 use plangate_records::run::Choice;
-use plangate_wire::{AnnotateRequest, AnnotationView, Reason};
 use serde_json::json;
 
 use super::world::{Faults, World, at};

@@ -1,5 +1,6 @@
 //! Applying, once.
 
+use plangate_api::{AcknowledgeRequest, Reason};
 use plangate_base::digest::Digest;
 use plangate_base::ids::RunId;
 use plangate_base::types::{Kind, Phase, PlanExit};
@@ -8,7 +9,6 @@ use plangate_records::protocol::receipt::ShortLivedToken;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::lock::LockState;
 use plangate_records::run::{Choice, Run, failure};
-use plangate_wire::{AcknowledgeRequest, Reason};
 use serde_json::{Value, json};
 
 use super::world::{CREATES, NOTHING, World, at};

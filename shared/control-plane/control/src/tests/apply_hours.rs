@@ -1,11 +1,11 @@
 //! The hours of applies: who waits outside of them, where, and who goes on when they begin.
 
+use plangate_api::Reason;
 use plangate_base::types::Kind;
 use plangate_records::config::DocumentKind;
 use plangate_records::run::Choice;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::lock::LockState;
-use plangate_wire::Reason;
 use serde_json::json;
 
 use super::world::{World, at};

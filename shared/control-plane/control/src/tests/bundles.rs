@@ -4,13 +4,13 @@ use std::ops::RangeInclusive;
 use std::sync::Mutex;
 
 use async_trait::async_trait;
+use plangate_api::{PurgeRequest, Reason};
 use plangate_base::digest::Digest;
 use plangate_base::ids::RunId;
 use plangate_base::time::Timestamp;
 use plangate_base::types::Kind;
 use plangate_records::audit::{Chain, EventKind};
 use plangate_records::run::{Choice, PurgeRecord, Run};
-use plangate_wire::{PurgeRequest, Reason};
 
 use super::world::{World, at};
 use crate::actions::purge::{purge, purged_bundle};
@@ -161,7 +161,7 @@ async fn a_bundle_expires_if_it_was_never_planned() {
 async fn the_bundle_of_a_run_that_ended_before_its_plan_expires() {
     let world = World::new().await;
     let run = world.propose(Kind::Applicable, 1).await;
-    let canceled = plangate_wire::CancelRequest { reason: None };
+    let canceled = plangate_api::CancelRequest { reason: None };
     crate::actions::cancel::cancel(&world.context(at(2)), &world.caller("ana").await, &run, &canceled).await.unwrap();
     let bucket = Bucket::with(&[(&bundle_key(&world.workspace, &Digest::of(b"bundle")), at(1))]);
     let expired = expire_bundles(&world, &bucket, at((EXPIRY_DAYS + 1) * DAY)).await.unwrap();

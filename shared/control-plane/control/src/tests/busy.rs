@@ -4,6 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Mutex;
 
+use plangate_api::{CancelRequest, DecisionRequest, ProposeRequest, Reason};
 use plangate_base::digest::Digest;
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::record_format::RecordFormat;
@@ -13,7 +14,6 @@ use plangate_records::audit::{Chain, EventKind};
 use plangate_records::config::DocumentKind;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{Choice, EarlierRun, Proposer, Run, Surface};
-use plangate_wire::{CancelRequest, DecisionRequest, ProposeRequest, Reason};
 use serde_json::json;
 
 use super::schedule::{clock, draw, pause};

@@ -1,9 +1,9 @@
 //! Runs whose task ECS refuses.
 
+use plangate_api::FreezeRequest;
 use plangate_base::ids::RunId;
 use plangate_base::types::Kind;
 use plangate_records::config::DocumentKind;
-use plangate_wire::FreezeRequest;
 
 use super::world::{BUCKET, World, at};
 use crate::actions::freeze::freeze;

@@ -3,6 +3,7 @@
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use async_trait::async_trait;
+use plangate_api::{FreezeRequest, FreezeScope, Reason};
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::types::{Kind, PlanExit};
 use plangate_records::audit::{Chain, EventKind};
@@ -11,7 +12,6 @@ use plangate_records::review::Cause;
 use plangate_records::run::Choice;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::lock::LockState;
-use plangate_wire::{FreezeRequest, FreezeScope, Reason};
 
 use super::layer::StoreLayer;
 use super::world::{Faults, NOTHING, World, at, futures};
@@ -273,7 +273,7 @@ async fn a_freeze_that_was_answered_holds_against_what_was_read_before() {
         world.to_approval(&first).await;
         let store = Overtaken::by(&freeze, &world);
         let (bob, digest) = (world.caller("bob").await, world.run(&first).await.projection.unwrap().object.digest);
-        let request = |decision| plangate_wire::DecisionRequest {
+        let request = |decision| plangate_api::DecisionRequest {
             decision,
             projection: digest,
             reason: Some("as agreed".to_owned()),
@@ -483,7 +483,7 @@ async fn a_quarantine_that_is_opened_under_a_freeze_lets_nobody_in() {
     world.intake(&looker).await.unwrap();
     world.project(&looker).await.unwrap();
     frozen(&world).await;
-    let request = plangate_wire::AcknowledgeRequest {
+    let request = plangate_api::AcknowledgeRequest {
         request_id: "acknowledge-1".parse().unwrap(),
         run: looker,
         note: "looked".to_owned(),

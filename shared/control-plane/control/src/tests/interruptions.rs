@@ -1,5 +1,6 @@
 //! Interrupting an apply.
 
+use plangate_api::Reason;
 use plangate_base::ids::RunId;
 use plangate_base::types::Kind;
 use plangate_records::audit::{Chain, EventKind};
@@ -9,7 +10,6 @@ use plangate_records::protocol::keys::interruption_key;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::lock::LockState;
 use plangate_records::run::{Choice, Run};
-use plangate_wire::Reason;
 use serde_json::json;
 
 use super::world::{CREATES, Faults, World, at};

@@ -4,8 +4,8 @@ use plangate_base::digest::Digest;
 use plangate_findings::Severity;
 use plangate_overview::{Judgement, RunContext, RunSummary, TextStyle};
 use plangate_plan::document::PlanDocument;
-use plangate_projection::Projection;
 use plangate_records::run::Run;
+use plangate_redacted_plan::Projection;
 use serde_json::{Value, json};
 
 use super::current_configuration::{judged, proposes};

@@ -1,8 +1,8 @@
 //! The limits of documents and open runs, through the actions of people.
 
+use plangate_api::{CancelRequest, DocumentPut, Reason};
 use plangate_base::types::Kind;
 use plangate_records::config::DocumentKind;
-use plangate_wire::{CancelRequest, DocumentPut, Reason};
 use serde_json::json;
 
 use super::world::{World, at};
@@ -32,7 +32,7 @@ async fn no_kind_has_more_than_ten_thousand_documents() {
     };
     let revision = world.store.get(&revision_key()).await.unwrap().unwrap();
     // Without a revision, the next write counts the documents.
-    let writes: Vec<Write> = (2..plangate_wire::DOCUMENTS_OF_A_KIND)
+    let writes: Vec<Write> = (2..plangate_api::DOCUMENTS_OF_A_KIND)
         .map(copy)
         .chain([Write::Delete(revision.key, revision.version)])
         .collect();

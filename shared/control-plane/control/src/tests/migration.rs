@@ -4,6 +4,7 @@ mod first_applies;
 mod in_place;
 mod old_states;
 
+use plangate_api::{AdoptRequest, FreezeRequest, MigrationRequest, Reason};
 use plangate_base::digest::Digest;
 use plangate_base::ids::RunId;
 use plangate_base::types::Kind;
@@ -15,7 +16,6 @@ use plangate_records::failure::FailureReason;
 use plangate_records::migration::{LEAVE_FREEZE_REASON, MigrationRecord, MigrationStatus, MigrationStep};
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{Choice, Run};
-use plangate_wire::{AdoptRequest, FreezeRequest, MigrationRequest, Reason};
 use serde_json::json;
 
 use super::current_configuration::{judged, proposes};

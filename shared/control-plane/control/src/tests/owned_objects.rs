@@ -6,14 +6,14 @@ use plangate_base::digest::Digest;
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::outputs::{Head, Publication};
 use plangate_base::types::Kind;
-use plangate_guardrails::NoRuleEngine;
-use plangate_guardrails::objects::{Claim, claims};
 use plangate_plan::document::PlanDocument;
 use plangate_policy::Policy;
-use plangate_projection::Projection;
+use plangate_policy_checks::NoRuleEngine;
+use plangate_policy_checks::objects::{Claim, claims};
 use plangate_records::config::DocumentKind;
 use plangate_records::protocol::keys::{objects_key, outputs_head_key};
 use plangate_records::run::Run;
+use plangate_redacted_plan::Projection;
 use plangate_secrets::RedactionPolicy;
 use serde_json::{Value, json};
 
@@ -156,7 +156,7 @@ async fn the_plan_role_of_one_workspace_cannot_become_the_apply_role_of_another(
         let name = format!("app-{number}");
         let mut spec = World::spec(id(number).as_str(), &name, &name);
         spec["aws_roles"] = json!([{ "profile": "a", "plan_role": arn(plan), "apply_role": arn(apply) }]);
-        let request = plangate_wire::DocumentPut {
+        let request = plangate_api::DocumentPut {
             etag: None,
             request_id: format!("put-{name}-{}", Digest::of(spec.to_string().as_bytes()).hex().split_at(8).0)
                 .parse()

@@ -1,5 +1,6 @@
 //! Runs that target or exclude addresses. Their plan documents here do not reveal that, as OpenTofu's do not.
 
+use plangate_api::{RunView, WorkspaceStatus};
 use plangate_base::digest::Digest;
 use plangate_base::ids::RunId;
 use plangate_base::types::{Kind, PlanOptions};
@@ -7,7 +8,6 @@ use plangate_records::config::DocumentKind;
 use plangate_records::run::confirmation::ConfirmationResult;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{Choice, Run};
-use plangate_wire::{RunView, WorkspaceStatus};
 use serde_json::{Value, json};
 
 use super::current_configuration::{judged, proposes};

@@ -2,8 +2,8 @@
 
 use plangate_base::record_format::RecordFormat;
 use plangate_base::types::{Kind, PlanExit};
-use plangate_guardrails::NoRuleEngine;
 use plangate_overview::{Waiting, facts};
+use plangate_policy_checks::NoRuleEngine;
 use plangate_records::audit::{Chain, EventKind};
 use plangate_records::run::{Choice, Run};
 use serde_json::{Value, json};

@@ -3,6 +3,7 @@
 use std::cell::Cell;
 use std::collections::BTreeSet;
 
+use plangate_api::{CancelRequest, DecisionRequest, PullRequestReport, Reason, ReportedResult, ReportedWorkspace};
 use plangate_base::ids::{Person, RequestId, RunId, WorkspaceId};
 use plangate_base::types::{Kind, PlanExit};
 use plangate_records::audit::{Chain, EventKind};
@@ -11,7 +12,6 @@ use plangate_records::pull_request::PullRequestId;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::lock::LockState;
 use plangate_records::run::{Actor, Choice, Run, Surface};
-use plangate_wire::{CancelRequest, DecisionRequest, PullRequestReport, Reason, ReportedResult, ReportedWorkspace};
 use serde_json::{Value, json};
 
 use super::schedule::{Schedule, pause, turn};
@@ -125,7 +125,7 @@ async fn an_account_is_known_by_its_number_and_belongs_to_one_person() {
 
     let spec = json!({ "person": "mallory", "iam": [], "forge": [{ "host": HOST, "user": account("ana") }] });
     let (namespace, owner) = ("default".to_owned(), "platform".to_owned());
-    let put = plangate_wire::DocumentPut {
+    let put = plangate_api::DocumentPut {
         etag: None,
         request_id: request("steal"),
         validate_only: false,

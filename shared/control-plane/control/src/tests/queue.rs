@@ -3,13 +3,13 @@
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use async_trait::async_trait;
+use plangate_api::CancelRequest;
 use plangate_base::ids::RunId;
 use plangate_base::types::{Kind, PlanExit};
 use plangate_records::audit::Chain;
 use plangate_records::run::Choice;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::lock::LockState;
-use plangate_wire::CancelRequest;
 
 use super::layer::StoreLayer;
 use super::world::{CREATES, World, at, futures};

@@ -4,6 +4,7 @@
 use std::cell::{Cell, RefCell};
 use std::collections::{BTreeMap, BTreeSet};
 
+use plangate_api::{AnnotateRequest, Reason};
 use plangate_base::ids::RunId;
 use plangate_base::types::{Kind, Phase, PlanExit};
 use plangate_records::audit::{Chain, EventKind};
@@ -12,7 +13,6 @@ use plangate_records::config::workspace::LONGEST_PLAN_EXPIRY;
 use plangate_records::run::Choice;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::lock::LockState;
-use plangate_wire::{AnnotateRequest, Reason};
 
 use super::busy::{Busy, now};
 use super::schedule::{Schedule, clock, draw, pause, slice_of};
@@ -509,7 +509,7 @@ fn a_redrive_of_an_ended_execution_finds_the_end_and_changes_nothing() {
             futures(prepare::prepare(&gate.context(now()), run)).unwrap_err().name(),
             futures(intake::intake(&gate.context(now()), run, LONGEST_PLAN_EXPIRY)).unwrap_err().name(),
             futures(project::project(&gate.context(now()), run)).unwrap_err().name(),
-            futures(guard::guard(&gate.context(now()), &plangate_guardrails::NoRuleEngine, &installation(), run))
+            futures(guard::guard(&gate.context(now()), &plangate_policy_checks::NoRuleEngine, &installation(), run))
                 .unwrap_err()
                 .name(),
             futures(authorize(&gate.context(now()), gate, &LocalTrials(gate.context(now())), run)).unwrap_err().name(),

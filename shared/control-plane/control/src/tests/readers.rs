@@ -1,14 +1,14 @@
 //! A workspace whose outputs others read: who is named before a decision, and what keeps it from being deleted.
 
+use plangate_api::{DocumentDelete, Reason};
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::outputs::{Head, Offered, Output, Outputs, Publication, Withheld};
 use plangate_base::types::{Kind, PlanExit};
-use plangate_guardrails::NoRuleEngine;
 use plangate_overview::{Waiting, Weight, facts};
+use plangate_policy_checks::NoRuleEngine;
 use plangate_records::config::DocumentKind;
 use plangate_records::protocol::keys::{outputs_head_key, outputs_key};
 use plangate_records::run::{Choice, Run};
-use plangate_wire::{DocumentDelete, Reason};
 use serde_json::{Value, json};
 
 use super::reviews::review::automatic;

@@ -2,7 +2,7 @@
 
 use plangate_base::types::{Kind, PlanExit};
 use plangate_overview::{Overview, TextStyle};
-use plangate_projection::ProjectionView;
+use plangate_redacted_plan::ProjectionView;
 use serde_json::json;
 
 use super::world::{World, at};

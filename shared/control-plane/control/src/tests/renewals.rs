@@ -1,5 +1,6 @@
 //! Renewals of expired runs, and rollbacks that the first proposer may approve.
 
+use plangate_api::{CancelRequest, Reason};
 use plangate_base::ids::RunId;
 use plangate_base::types::Kind;
 use plangate_records::advice::{Adviser, NextStep};
@@ -7,7 +8,6 @@ use plangate_records::audit::{Chain, EventKind};
 use plangate_records::config::DocumentKind;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{Choice, Run};
-use plangate_wire::{CancelRequest, Reason};
 use serde_json::{Value, json};
 
 use super::current_configuration::proposes;

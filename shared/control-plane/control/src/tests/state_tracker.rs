@@ -2,6 +2,7 @@
 
 use std::cell::RefCell;
 
+use plangate_api::{AcknowledgeRequest, AdoptRequest, Reason};
 use plangate_base::digest::Digest;
 use plangate_base::ids::RunId;
 use plangate_base::types::{Kind, Phase, PlanExit};
@@ -10,7 +11,6 @@ use plangate_records::run::Choice;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::state_tracker::{ObservedState, StateComparison, StateTracker};
 use plangate_records::state::StateIdentity;
-use plangate_wire::{AcknowledgeRequest, AdoptRequest, Reason};
 
 use super::busy::Busy;
 use super::schedule::{Schedule, draw, pause, slice_of};

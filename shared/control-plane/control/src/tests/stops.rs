@@ -1,5 +1,6 @@
 //! What people have stopped is shown to a person before it comes back.
 
+use plangate_api::Reason;
 use plangate_base::digest::Digest;
 use plangate_base::ids::RunId;
 use plangate_records::audit::{Chain, EventKind};
@@ -7,7 +8,6 @@ use plangate_records::config::DocumentKind;
 use plangate_records::failure::FailureReason;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{Actor, Choice, EarlierRun, Proposer};
-use plangate_wire::Reason;
 use serde_json::{Value, json};
 
 use super::current_configuration::proposes;

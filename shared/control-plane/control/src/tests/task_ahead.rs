@@ -1,11 +1,11 @@
 //! The task of an apply that is started ahead.
 
+use plangate_api::FreezeRequest;
 use plangate_base::ids::RunId;
 use plangate_base::types::Kind;
 use plangate_records::protocol::ahead::{handover_key, heartbeat_key};
 use plangate_records::run::Choice;
 use plangate_records::run::lifecycle::Status;
-use plangate_wire::FreezeRequest;
 
 use super::world::{CREATES, World, at};
 use crate::actions::freeze::freeze;

@@ -1,15 +1,15 @@
 //! Runs that remove the lock of a state.
 
+use plangate_api::{ProposeRequest, Reason};
 use plangate_base::digest::Digest;
 use plangate_base::ids::RunId;
 use plangate_base::types::{Kind, Phase};
 use plangate_overview::{Overview, Tense};
-use plangate_projection::ProjectionView;
 use plangate_records::audit::{Chain, EventKind};
 use plangate_records::config::DocumentKind;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{Choice, Proposer};
-use plangate_wire::{ProposeRequest, Reason};
+use plangate_redacted_plan::ProjectionView;
 use serde_json::{Value, json};
 
 use super::readers::network;

@@ -1,5 +1,6 @@
 //! Urgent runs, and the other runs on which people always decide.
 
+use plangate_api::{ProposeRequest, Reason};
 use plangate_base::digest::Digest;
 use plangate_base::ids::RunId;
 use plangate_overview::{Waiting, facts};
@@ -8,7 +9,6 @@ use plangate_records::config::DocumentKind;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::lock::LockState;
 use plangate_records::run::{Choice, Proposer};
-use plangate_wire::{ProposeRequest, Reason};
 use serde_json::json;
 
 use super::apply_hours::limit;

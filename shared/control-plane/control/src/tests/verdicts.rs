@@ -4,8 +4,8 @@ use std::sync::Mutex;
 
 use plangate_auto_approval::rules::{Acceptance, AcceptanceEngine};
 use plangate_base::types::{Kind, PlanExit};
-use plangate_guardrails::{RuleEngine, RuleResult};
 use plangate_policy::CustomRules;
+use plangate_policy_checks::{RuleEngine, RuleResult};
 use plangate_records::rule_sets::{NamedSet, ReviewRules};
 use plangate_records::run::Run;
 use serde_json::json;

@@ -5,13 +5,15 @@ use std::sync::Mutex;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
 use async_trait::async_trait;
+use plangate_api::{DecisionRequest, DocumentPut, ProposeRequest};
+use plangate_automated_reviewer::{AlwaysEscalate, Reviewer};
 use plangate_base::digest::Digest;
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::purpose::Purpose;
 use plangate_base::record_format::RecordFormat;
 use plangate_base::time::Timestamp;
 use plangate_base::types::{Kind, LockFile, Phase, PlanExit, PlanOptions, StoredObject};
-use plangate_guardrails::{Installation, NoRuleEngine};
+use plangate_policy_checks::{Installation, NoRuleEngine};
 use plangate_records::audit;
 use plangate_records::audit::measure::{Measurement, Metric};
 use plangate_records::audit::{AuditEvent, Chain, EventKind};
@@ -28,8 +30,6 @@ use plangate_records::protocol::receipt::{
 use plangate_records::run::lock::LockState;
 use plangate_records::run::{Proposer, Run, Surface, failure};
 use plangate_records::state::StateIdentity;
-use plangate_reviewer::{AlwaysEscalate, Reviewer};
-use plangate_wire::{DecisionRequest, DocumentPut, ProposeRequest};
 use serde_json::json;
 
 use super::layer::StoreLayer;

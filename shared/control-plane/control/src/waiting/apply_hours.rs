@@ -8,13 +8,13 @@
 //! Closed hours are the error `Frozen`, which executions of every release handle. Each day of waiting uses about 150 of
 //! an execution's 25,000 history events, so a policy must allow applies at some time in any 92 days.
 
+use plangate_api::ApplyHoursView;
 use plangate_base::ids::{DocumentId, WorkspaceId};
 use plangate_base::time::Timestamp;
 use plangate_policy::Policy;
 use plangate_policy::apply_hours::Calendar;
 use plangate_records::config::DocumentKind;
 use plangate_records::run::Run;
-use plangate_wire::ApplyHoursView;
 
 use crate::documents::{find_workspace, stored_policy};
 use crate::error::Error;

@@ -8,13 +8,13 @@
 
 use std::collections::BTreeSet;
 
+use plangate_api::{MOST_WORKSPACES, ProposeRequest, Reason};
 use plangate_base::ids::RunId;
 use plangate_records::config::grant::Action;
 use plangate_records::failure::FailureReason;
 use plangate_records::protocol::receipt::PhaseFailure;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{EarlierRun, Run, failure};
-use plangate_wire::{MOST_WORKSPACES, ProposeRequest, Reason};
 
 use crate::access::Caller;
 use crate::documents::find_workspace;

@@ -3,9 +3,9 @@
 //! A step that admits, approves or orders reads the lock, **then** the global freeze, and writes on condition that the lock
 //! has not changed. `actions/freeze.rs` relies on this order.
 
+use plangate_api::{FreezeScope, FreezeView, Reason};
 use plangate_base::ids::WorkspaceId;
 use plangate_records::run::freeze::{Frozen, GateFreeze};
-use plangate_wire::{FreezeScope, FreezeView, Reason};
 
 use crate::error::{Error, Refusal};
 use crate::ports::store::{Item, Store, Write};

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
+use plangate_api::PullRequestReport;
 use plangate_base::ids::WorkspaceId;
-use plangate_wire::PullRequestReport;
 
 use crate::error::Error;
 use crate::ports::store::{Item, Store, Write};

@@ -1,9 +1,9 @@
 //! The `after` entries of a repository, as the job of its last push has reported them. A rollback has no report of its own.
 
+use plangate_api::PullRequestReport;
 use plangate_base::ids::WorkspaceId;
 use plangate_base::ordering::Graph;
 use plangate_base::purpose::RepositoryName;
-use plangate_wire::PullRequestReport;
 
 use crate::error::Error;
 use crate::ports::store::{Item, Store, Write};

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::outputs::{INVENTORY_LIMIT, PublishedResource};
 use plangate_base::untrusted;
-use plangate_guardrails::objects::Claim;
+use plangate_policy_checks::objects::Claim;
 use plangate_records::protocol::keys::{inventory_key, resources_key};
 use plangate_secrets::has_generated_id;
 use serde::de::DeserializeOwned;

@@ -13,7 +13,7 @@ use plangate_base::digest::Digest;
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::outputs::OBJECTS_LIMIT;
 use plangate_base::untrusted;
-use plangate_guardrails::objects::Claim;
+use plangate_policy_checks::objects::Claim;
 use plangate_records::protocol::keys::{objects_key, planned_uses_key, uses_key};
 use serde::{Deserialize, Serialize};
 

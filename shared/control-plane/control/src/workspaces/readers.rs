@@ -8,10 +8,10 @@ use plangate_findings::{Finding, Reason};
 use plangate_plan::actions::Actions;
 use plangate_plan::document::PlanDocument;
 use plangate_plan::value::Value;
-use plangate_projection::{OutputChange, Projection, ProjectionView, Shown};
 use plangate_records::config::DocumentKind;
 use plangate_records::config::workspace::WorkspaceSpec;
 use plangate_records::run::Run;
+use plangate_redacted_plan::{OutputChange, Projection, ProjectionView, Shown};
 
 use crate::context::StepContext;
 use crate::documents::{current, workspace_spec};

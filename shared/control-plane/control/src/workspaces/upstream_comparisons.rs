@@ -5,9 +5,9 @@ use plangate_base::ids::RunId;
 use plangate_base::time::Timestamp;
 use plangate_findings::Reason;
 use plangate_overview::{already_followed, upstream_differences};
-use plangate_projection::ProjectionView;
 use plangate_records::run::upstream_comparison::UpstreamComparison;
 use plangate_records::run::{EarlierRun, Run};
+use plangate_redacted_plan::ProjectionView;
 
 use crate::context::StepContext;
 use crate::error::Error;

@@ -3,6 +3,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use plangate_api::{FreezeScope, LastRun, LockStatus, OpenPauseCause, OpenStop, StopKind, WorkspaceStatus};
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::purpose::PullRequestId;
 use plangate_base::record_format::{Feature, RecordFormat};
@@ -14,7 +15,6 @@ use plangate_records::run::drift::Drift;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::lock::{Lock, LockState};
 use plangate_records::run::state_tracker::StateTracker;
-use plangate_wire::{FreezeScope, LastRun, LockStatus, OpenPauseCause, OpenStop, StopKind, WorkspaceStatus};
 use serde::de::DeserializeOwned;
 
 use crate::access::Caller;

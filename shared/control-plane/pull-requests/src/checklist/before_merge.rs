@@ -1,9 +1,9 @@
 //! The steps of an open pull request whose change is applied after its merge.
 
+use plangate_api::{ChangeState, Checklist, Step, StepCode};
 use plangate_base::display::{inert, list_some};
 use plangate_base::ids::Person;
 use plangate_records::run::Run;
-use plangate_wire::{ChangeState, Checklist, Step, StepCode};
 
 use super::{Lister, without_steps};
 use crate::forecasts::MergeForecast;

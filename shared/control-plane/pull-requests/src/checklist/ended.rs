@@ -1,5 +1,6 @@
 //! The steps after something has ended badly: a run has failed, a person has withdrawn the change, or the pull request was closed.
 
+use plangate_api::{ChangeState, Checklist, DecisionPlace, Step, StepCode};
 use plangate_base::display::capital;
 use plangate_records::failure::FailureReason;
 use plangate_records::pull_request::requirements::Stage;
@@ -7,7 +8,6 @@ use plangate_records::pull_request::status::Outcome;
 use plangate_records::run::Run;
 use plangate_records::run::engine_log::failed_phase;
 use plangate_records::run::lifecycle::Status;
-use plangate_wire::{ChangeState, Checklist, DecisionPlace, Step, StepCode};
 
 use super::{Lister, only, without_steps};
 

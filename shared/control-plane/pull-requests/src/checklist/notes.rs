@@ -1,12 +1,12 @@
 //! What people should know about a workspace, and need not act on.
 
+use plangate_api::Step;
 use plangate_base::display::{capital, list_some};
 use plangate_findings::Reason;
 use plangate_records::pull_request::requirements::Stage;
 use plangate_records::pull_request::status::Outcome;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::on_merge::ReviewGap;
-use plangate_wire::Step;
 
 use super::Lister;
 

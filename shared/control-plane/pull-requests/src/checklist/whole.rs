@@ -1,8 +1,8 @@
 //! The steps that concern a whole pull request, and take the place of those of its workspaces.
 
+use plangate_api::{ChangeState, Checklist, Step, StepCode};
 use plangate_records::pull_request::command::listed;
 use plangate_records::pull_request::requirements::Stage;
-use plangate_wire::{ChangeState, Checklist, Step, StepCode};
 
 use super::only;
 use crate::requirements::plain_review;

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use plangate_api::ReportedResult;
 use plangate_base::ids::WorkspaceId;
 use plangate_base::time::Timestamp;
 use plangate_control::Error;
@@ -14,7 +15,6 @@ use plangate_records::config::workspace::WorkspaceSpec;
 use plangate_records::pull_request::PullRequestId;
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
-use plangate_wire::ReportedResult;
 
 use super::history::{Landing, Landings};
 use super::{ReconcileError, Surveyor};

@@ -3,12 +3,12 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use plangate_api::ReportedResult;
 use plangate_base::ids::WorkspaceId;
 use plangate_base::purpose::CommitId;
 use plangate_base::time::Timestamp;
 use plangate_control::access::AccountOwner;
-use plangate_forge::{Account, BranchUpdate, CallError, CommitNode};
-use plangate_wire::ReportedResult;
+use plangate_git_hosts::{Account, BranchUpdate, CallError, CommitNode};
 
 /// A push report without the workspaces that the pull request does not affect.
 #[derive(Debug)]
@@ -45,7 +45,7 @@ pub(super) struct AccountCache {
 /// `None` for a request that will never succeed. What it would have shown is then unknown, and a person decides.
 pub(super) fn unless_refused<T>(response: Result<T, CallError>) -> Result<Option<T>, CallError> {
     match response {
-        Err(error @ CallError::Never { .. }) if !plangate_forge::is_credential_refused(&error) => {
+        Err(error @ CallError::Never { .. }) if !plangate_git_hosts::is_credential_refused(&error) => {
             tracing::warn!(code = error.code(), "a part of the branch's history cannot be read");
             Ok(None)
         }

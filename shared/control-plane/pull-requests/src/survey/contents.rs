@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use plangate_api::ReportedResult;
 use plangate_base::ids::{Person, RunId, WorkspaceId};
 use plangate_base::purpose::CommitId;
 use plangate_control::Error;
@@ -12,12 +13,11 @@ use plangate_control::workspaces::branch_facts::Arrival;
 use plangate_control::workspaces::plan_comparison::{Revert, revert};
 use plangate_control::workspaces::stops::{Cause, StoppedMerge, UpstreamGap};
 use plangate_control::workspaces::upstream::{UpstreamState, upstream_state};
-use plangate_forge::PullRequestFacts;
+use plangate_git_hosts::PullRequestFacts;
 use plangate_records::pull_request::PullRequestId;
 use plangate_records::run::Run;
 use plangate_records::run::merges::IncludedMerge;
 use plangate_records::run::provenance::RepeatedRun;
-use plangate_wire::ReportedResult;
 
 use super::history::{Landing, Landings};
 use super::{ReconcileError, Surveyor, applied_commit, has_no_changes, is_overtaken};

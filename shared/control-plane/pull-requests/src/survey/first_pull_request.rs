@@ -1,8 +1,8 @@
 //! The pull request that adds `plangate.yaml`. Its job plans nothing, because only the file of the target branch counts.
 
-use plangate_forge::CallError;
+use plangate_api::ReportedResult;
+use plangate_git_hosts::CallError;
 use plangate_records::pull_request::requirements::Stage;
-use plangate_wire::ReportedResult;
 
 use super::{Surveyor, unless_refused};
 use crate::situation::Situation;

@@ -3,14 +3,14 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
+use plangate_api::{PullRequestReport, ReportedResult};
 use plangate_base::ids::WorkspaceId;
 use plangate_base::purpose::CommitId;
 use plangate_control::Error;
 use plangate_control::pull_requests::records;
 use plangate_control::table::reports::{StoredReport, find_push_reports, find_stored_report};
 use plangate_control::workspaces::apply_history::ApplyHistory;
-use plangate_forge::{BranchUpdate, CallError, CommitNode, PullRequestFacts};
-use plangate_wire::{PullRequestReport, ReportedResult};
+use plangate_git_hosts::{BranchUpdate, CallError, CommitNode, PullRequestFacts};
 
 use super::cache::PushResults;
 use super::{ReconcileError, Surveyor, applied_commit, has_no_changes, is_overtaken, unless_refused};

@@ -6,7 +6,7 @@ use plangate_base::purpose::CommitId;
 use plangate_base::time::Timestamp;
 use plangate_control::ports::store::Store;
 use plangate_control::pull_requests::memos::Memo;
-use plangate_forge::{CallError, CommitNode, Forge, MAX_COMMITS};
+use plangate_git_hosts::{CallError, CommitNode, Forge, MAX_COMMITS};
 use serde::{Deserialize, Serialize};
 
 use super::cache::unless_refused;

@@ -2,12 +2,12 @@
 
 use std::collections::BTreeMap;
 
+use plangate_api::ReportedResult;
 use plangate_base::ids::WorkspaceId;
 use plangate_control::Error;
 use plangate_control::table::reports::find_report;
-use plangate_forge::PullRequestFacts;
+use plangate_git_hosts::PullRequestFacts;
 use plangate_records::run::Run;
-use plangate_wire::ReportedResult;
 
 use super::history::MAX_LOOKUPS;
 use super::{ReconcileError, Surveyor};

@@ -1,5 +1,6 @@
 //! Finds out what the merge of an open pull request would do with its plans, by asking the rules that decide after it.
 
+use plangate_api::StepCode;
 use plangate_base::display::capital;
 use plangate_base::ids::{Person, WorkspaceId};
 use plangate_control::StepContext;
@@ -16,7 +17,6 @@ use plangate_records::review::reviewed_plan::Doubt;
 use plangate_records::run::Run;
 use plangate_records::run::lock::LockState;
 use plangate_records::run::on_merge::{Outdated, ReviewGap};
-use plangate_wire::StepCode;
 
 use super::reviewed_plans::{clause, shown_plan};
 use super::{ReconcileError, Surveyor};

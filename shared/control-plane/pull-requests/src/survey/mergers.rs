@@ -4,13 +4,13 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use plangate_api::ReportedResult;
 use plangate_base::ids::WorkspaceId;
 use plangate_control::Error;
 use plangate_control::access::{Caller, identify_forge, is_pipeline};
 use plangate_control::table::reports::find_push_report;
-use plangate_forge::{Account, PullRequestFacts, Readiness};
+use plangate_git_hosts::{Account, PullRequestFacts, Readiness};
 use plangate_records::config::grant::Action;
-use plangate_wire::ReportedResult;
 
 use super::{ReconcileError, Surveyor, unless_refused};
 use crate::requirements::is_approved;

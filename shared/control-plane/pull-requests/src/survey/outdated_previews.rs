@@ -3,11 +3,11 @@
 
 use std::collections::BTreeSet;
 
+use plangate_api::ReportedResult;
 use plangate_base::ids::WorkspaceId;
 use plangate_base::purpose::CommitId;
 use plangate_records::pull_request::requirements::Stage;
 use plangate_records::run::Run;
-use plangate_wire::ReportedResult;
 
 use super::{ReconcileError, Surveyor, unless_refused};
 use crate::situation::{Situation, is_planning, reported_runs};

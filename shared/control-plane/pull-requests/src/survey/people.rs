@@ -7,7 +7,7 @@ use plangate_base::record_format::Feature;
 use plangate_control::Error;
 use plangate_control::access::{AccountOwner, account_owner};
 use plangate_control::approvals::candidates::Candidates;
-use plangate_forge::{Account, CallError, Contributors, PullRequestFacts};
+use plangate_git_hosts::{Account, CallError, Contributors, PullRequestFacts};
 use plangate_records::pull_request::requirements::Stage;
 use plangate_records::run::merges::IncludedMerge;
 

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use plangate_base::purpose::CommitId;
-use plangate_forge::{CallError, PullRequestFacts, Readiness};
+use plangate_git_hosts::{CallError, PullRequestFacts, Readiness};
 
 use super::Surveyor;
 use super::cache::{AccountCache, HistoryCache};

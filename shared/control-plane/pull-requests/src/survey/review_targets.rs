@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 
 use plangate_base::purpose::CommitId;
 use plangate_base::time::Timestamp;
-use plangate_forge::{CallError, PullRequestFacts, TargetChange};
+use plangate_git_hosts::{CallError, PullRequestFacts, TargetChange};
 
 use super::cache::CountedReviews;
 use super::{ReconcileError, Surveyor, unless_refused};

@@ -9,7 +9,7 @@ use plangate_control::pull_requests::records;
 use plangate_control::runs::unmerged;
 use plangate_control::workspaces::branch_facts::Arrival;
 use plangate_control::workspaces::creation::created_before_0_5;
-use plangate_forge::{CallError, PullRequestFacts, Readiness};
+use plangate_git_hosts::{CallError, PullRequestFacts, Readiness};
 use plangate_records::run::Run;
 
 use super::{ReconcileError, Surveyor};

@@ -2,9 +2,9 @@
 
 use std::collections::BTreeSet;
 
+use plangate_api::{PullRequestReport, ReportedResult};
 use plangate_base::ids::WorkspaceId;
-use plangate_forge::PullRequestFacts;
-use plangate_wire::{PullRequestReport, ReportedResult};
+use plangate_git_hosts::PullRequestFacts;
 
 use crate::situation::Situation;
 

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use plangate_base::purpose::CommitId;
 use plangate_control::Error;
 use plangate_control::table::reports::find_report;
-use plangate_forge::{Account, CallError, Contributors, PullRequestFacts};
+use plangate_git_hosts::{Account, CallError, Contributors, PullRequestFacts};
 
 use super::{ReconcileError, Surveyor};
 use crate::update_proof::UpdateProof;

@@ -1,13 +1,13 @@
 //! Lists the changes that upstream workspaces must have before an apply of the pull request is auto-approved.
 
+use plangate_api::ReportedResult;
 use plangate_base::ids::WorkspaceId;
 use plangate_control::pull_requests::records::{self, PullRequestRecord};
 use plangate_control::workspaces::apply_history::ApplyHistory;
 use plangate_control::workspaces::upstream_changes::{self, UpstreamChange};
-use plangate_forge::PullRequestFacts;
+use plangate_git_hosts::PullRequestFacts;
 use plangate_records::pull_request::status::Outcome;
 use plangate_records::run::Run;
-use plangate_wire::ReportedResult;
 
 use super::{ReconcileError, Surveyor, has_no_changes};
 use crate::situation::Situation;

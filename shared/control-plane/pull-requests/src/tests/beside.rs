@@ -2,7 +2,7 @@
 
 use plangate_base::types::Kind;
 use plangate_control::ports::store::Store as _;
-use plangate_forge::State;
+use plangate_git_hosts::State;
 use plangate_records::config::DocumentKind;
 use plangate_records::run::lifecycle::Status;
 use serde_json::{Value, json};

@@ -4,7 +4,7 @@ use plangate_base::record_format::RecordFormat;
 use plangate_base::types::Kind;
 use plangate_control::memory::fixture::edit_run;
 use plangate_findings::SeverityCounts;
-use plangate_forge::{Account, Checks, Comment};
+use plangate_git_hosts::{Account, Checks, Comment};
 use plangate_records::run::lifecycle::Status;
 use serde_json::json;
 

@@ -6,7 +6,7 @@ use std::sync::{Arc, Mutex, MutexGuard};
 use async_trait::async_trait;
 use plangate_base::purpose::{CommitId, RepositoryName};
 use plangate_base::time::Timestamp;
-use plangate_forge::{
+use plangate_git_hosts::{
     Account, BranchUpdate, CallError, Check, CheckState, Checks, Comment, CommitNode, Contributors, Directory, Forge,
     LastEdit, PullRequestFacts, Readiness, ShownStatus, State, Status, TreeEntry, WrittenComment,
 };

@@ -114,9 +114,9 @@ async fn the_runs_that_failed_because_of_the_retried_one_follow_it() {
     let world = World::new(3, before_merge()).await;
     let mut reported = Vec::new();
     for (number, after) in [(1, Vec::new()), (2, vec![workspace(1)]), (3, Vec::new())] {
-        let result = plangate_wire::ReportedResult::Planned { run: world.proposes(number, &commit('a')).await };
+        let result = plangate_api::ReportedResult::Planned { run: world.proposes(number, &commit('a')).await };
         let (workspace, folder) = (workspace(number), String::new());
-        reported.push(plangate_wire::ReportedWorkspace { workspace, folder, result, after });
+        reported.push(plangate_api::ReportedWorkspace { workspace, folder, result, after });
     }
     world.report(&commit('a'), reported).await;
     world.all_become(Kind::PlanOnly, Status::Planned).await;

@@ -2,16 +2,16 @@
 
 use std::collections::BTreeMap;
 
+use plangate_api::{PullRequestReport, ReportedResult, ReportedWorkspace};
 use plangate_base::ids::RunId;
 use plangate_base::record_format::RecordFormat;
 use plangate_base::types::Kind;
 use plangate_control::access::{Caller, identify_forge};
 use plangate_control::pull_requests::records::PullRequestRecord;
-use plangate_forge::{Account, CallError, Checks, Readiness};
+use plangate_git_hosts::{Account, CallError, Checks, Readiness};
 use plangate_records::pull_request::accepted::{Action, Source};
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
-use plangate_wire::{PullRequestReport, ReportedResult, ReportedWorkspace};
 use proptest::prelude::*;
 use proptest::test_runner::{RngSeed, TestRunner};
 use serde_json::{Value, json};

@@ -1,9 +1,9 @@
 //! What a pull request shows where there is no plan.
 
+use plangate_api::{ReportedResult, ReportedWorkspace};
 use plangate_base::types::Kind;
-use plangate_forge::State;
+use plangate_git_hosts::State;
 use plangate_records::run::lifecycle::Status;
-use plangate_wire::{ReportedResult, ReportedWorkspace};
 use serde_json::json;
 
 use super::fake_forge::commit;

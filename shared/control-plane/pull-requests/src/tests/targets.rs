@@ -1,5 +1,6 @@
 //! A plan counts only for the target branch and the commit for which it was made.
 
+use plangate_api::{PullRequestReport, Push, ReportedResult, ReportedWorkspace};
 use plangate_base::ids::RunId;
 use plangate_base::purpose::CommitId;
 use plangate_base::record_format::RecordFormat;
@@ -7,10 +8,9 @@ use plangate_base::types::Kind;
 use plangate_control::ports::store::{Store as _, Write};
 use plangate_control::pull_requests::reports::put_report;
 use plangate_control::table::keys::config_key;
-use plangate_forge::State;
+use plangate_git_hosts::State;
 use plangate_records::config::DocumentKind;
 use plangate_records::run::lifecycle::Status;
-use plangate_wire::{PullRequestReport, Push, ReportedResult, ReportedWorkspace};
 use serde_json::json;
 
 use super::before_merge;

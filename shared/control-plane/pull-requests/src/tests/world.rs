@@ -2,6 +2,7 @@
 
 use std::cell::Cell;
 
+use plangate_api::{DecisionSettings, ProposeRequest, PullRequestReport, ReportedResult, ReportedWorkspace};
 use plangate_base::digest::Digest;
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::purpose::{CommitId, Purpose};
@@ -16,7 +17,6 @@ use plangate_records::config::DocumentKind;
 use plangate_records::pull_request::PullRequestId;
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
-use plangate_wire::{DecisionSettings, ProposeRequest, PullRequestReport, ReportedResult, ReportedWorkspace};
 use serde_json::{Value, json};
 
 use super::fake_forge::FakeForge;

@@ -1,8 +1,8 @@
 //! Verdicts on a projection of which rules accept some parts.
 
 use plangate_plan::document::PlanDocument;
-use plangate_projection::Projection;
 use plangate_records::review::verdict::Verdict;
+use plangate_redacted_plan::Projection;
 use plangate_secrets::RedactionPolicy;
 
 use super::*;
@@ -131,7 +131,7 @@ fn the_default_rules_accept_the_tags_that_the_guardrails_call_describing() {
     let (_, rest) =
         include_str!("../../../records/src/rule_sets/basic.rego").split_once("describing_tags := {").unwrap();
     let keys: Vec<&str> = rest.split_once('}').unwrap().0.split('"').skip(1).step_by(2).collect();
-    assert_eq!(keys, plangate_guardrails::DESCRIBING_TAGS);
+    assert_eq!(keys, plangate_policy_checks::DESCRIBING_TAGS);
 }
 
 #[test]

@@ -2,11 +2,11 @@
 //! to an automatic approval (`R34`, `R36`, `R37`, `R41`, `R44`).
 
 use plangate_auto_approval::AutomaticApproval;
-use plangate_guardrails::{GuardContext, Guardrails, Outcome};
 use plangate_plan::document::{DocumentError, PlanDocument};
 use plangate_policy::Policy;
-use plangate_projection::Projection;
+use plangate_policy_checks::{GuardContext, Guardrails, Outcome};
 use plangate_records::review::verdict::Verdict;
+use plangate_redacted_plan::Projection;
 use plangate_secrets::RedactionPolicy;
 
 const CLEAN: &str = r#"{"format_version":"1.2","resource_changes":[{"address":"random_pet.name","type":"random_pet","change":{"actions":["update"],"before":{"prefix":"a"},"after":{"prefix":"b"}}}]}"#;

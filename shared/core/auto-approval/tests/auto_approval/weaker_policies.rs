@@ -5,11 +5,11 @@ use std::collections::BTreeMap;
 
 use plangate_base::ids::WorkspaceId;
 use plangate_findings::RequiredApproval;
-use plangate_guardrails::{GuardContext, Guardrails, Outcome};
 use plangate_plan::document::PlanDocument;
 use plangate_policy::Policy;
-use plangate_projection::Projection;
+use plangate_policy_checks::{GuardContext, Guardrails, Outcome};
 use plangate_records::config::loosening::weaker_policy_for;
+use plangate_redacted_plan::Projection;
 use proptest::prelude::*;
 use proptest::test_runner::{RngSeed, TestRunner};
 use serde_json::{Value, json};

@@ -7,7 +7,7 @@ use plangate_plan::actions::Actions;
 use plangate_plan::document::{PlanDocument, Row};
 use plangate_plan::references::Unproven;
 use plangate_policy::{AccessWidening, Policy};
-use plangate_projection::Excerpts;
+use plangate_redacted_plan::Excerpts;
 use plangate_secrets::SecretSearch;
 
 use crate::access::{containers, destinations, pods};

@@ -10,7 +10,7 @@ use plangate_findings::Grade;
 use plangate_plan::document::{PlanDocument, Row};
 use plangate_plan::references::Unproven;
 use plangate_plan::value::Value;
-use plangate_projection::{Excerpts, Shown};
+use plangate_redacted_plan::{Excerpts, Shown};
 
 use crate::access::outsiders;
 use crate::description::Description;

@@ -23,7 +23,7 @@ use plangate_findings::{Detail, Finding, Reason, Severity};
 use plangate_plan::actions::Actions;
 use plangate_plan::document::{PlanDocument, Row as PlanRow};
 use plangate_plan::value::Value;
-use plangate_projection::{Excerpts, Projection};
+use plangate_redacted_plan::{Excerpts, Projection};
 
 use crate::access::losses::ledger::Comparison;
 use crate::access::losses::row::{Place, Row};

@@ -13,7 +13,7 @@ use plangate_findings::{Grade, code};
 use plangate_plan::actions::Actions;
 use plangate_plan::document::Reference;
 use plangate_plan::value::Value;
-use plangate_projection::{Attribute, Shown};
+use plangate_redacted_plan::{Attribute, Shown};
 
 use crate::access::describe::describe;
 use crate::access::origins::open_policy::OldArn;

@@ -5,7 +5,7 @@
 
 use plangate_findings::Grade;
 use plangate_plan::value::Value;
-use plangate_projection::Shown;
+use plangate_redacted_plan::Shown;
 use serde_json::Value as Json;
 
 use crate::access::describe::describe;

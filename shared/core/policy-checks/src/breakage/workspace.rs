@@ -12,7 +12,7 @@ use plangate_plan::document::{HOLE_BRACKETS, PlanDocument, Prediction, Reference
 use plangate_plan::path;
 use plangate_plan::references::{Block, Unproven};
 use plangate_plan::value::Value;
-use plangate_projection::{Attribute, Excerpts, Projection};
+use plangate_redacted_plan::{Attribute, Excerpts, Projection};
 use plangate_secrets::RedactionPolicy;
 use serde_json::Value as Json;
 

@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use plangate_plan::document::{HOLE_BRACKETS, OWN_ACCOUNT_HOLE, REGION_HOLE};
 use plangate_plan::path::{self, PathStep};
 use plangate_plan::value::Value;
-use plangate_projection::{Attribute, ProjectionView, Shown};
+use plangate_redacted_plan::{Attribute, ProjectionView, Shown};
 use plangate_secrets::free_text::{is_only_mask, is_public, is_public_in_policy, placeholder};
 
 use crate::access::definitions::{Definition, DefinitionKind};

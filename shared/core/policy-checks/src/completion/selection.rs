@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use plangate_findings::FindingRecord;
 use plangate_plan::document::Prediction;
 use plangate_plan::value::Value;
-use plangate_projection::{ProjectionView, Shown};
+use plangate_redacted_plan::{ProjectionView, Shown};
 
 use super::holes;
 use crate::access::definitions::{Definition, DefinitionKind};

@@ -1,6 +1,6 @@
 use plangate_plan::document::PlanDocument;
 use plangate_policy::{CustomRules, Policy, never_applies};
-use plangate_projection::Projection;
+use plangate_redacted_plan::Projection;
 use serde_json::{Value, json};
 
 use super::Certainty::{Definite, Open, RuleFailed};

@@ -3,7 +3,7 @@
 use std::collections::{HashMap, HashSet};
 
 use plangate_plan::address::{AddressParts, is_data_source};
-use plangate_projection::ProjectionView;
+use plangate_redacted_plan::ProjectionView;
 
 use super::entry::{ATTACHED_POLICY, Entry, Link, Rules};
 use super::supplement::{IndexSupplement, identifying_hole};

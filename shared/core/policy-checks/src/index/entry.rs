@@ -5,7 +5,7 @@ use std::collections::HashMap;
 use plangate_catalog::summary::SummaryRule;
 use plangate_plan::actions::Actions;
 use plangate_plan::value::Value;
-use plangate_projection::{Attribute, Shown};
+use plangate_redacted_plan::{Attribute, Shown};
 
 use crate::subject::Resource;
 

@@ -4,7 +4,7 @@ use std::collections::{BTreeSet, HashMap, HashSet};
 
 use plangate_plan::actions::Actions;
 use plangate_plan::value::Value;
-use plangate_projection::{ProjectionView, Shown};
+use plangate_redacted_plan::{ProjectionView, Shown};
 
 #[derive(Default)]
 pub(crate) struct Lifetimes {

@@ -5,7 +5,7 @@ use std::collections::HashMap;
 use plangate_base::parallel;
 use plangate_plan::address::{block_of_address, is_managed};
 use plangate_plan::document::{HOLE_BRACKETS, PlanDocument, Secrecy};
-use plangate_projection::{Excerpts, Projection};
+use plangate_redacted_plan::{Excerpts, Projection};
 use plangate_secrets::RedactionPolicy;
 
 use super::entry::{Entry, Rules, is_indexed};

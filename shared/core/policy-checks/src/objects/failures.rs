@@ -6,7 +6,7 @@ use plangate_findings::{Finding, Reason};
 use plangate_plan::actions::Actions;
 use plangate_plan::document::Row;
 use plangate_plan::value::Value;
-use plangate_projection::{Excerpt, Excerpts};
+use plangate_redacted_plan::{Excerpt, Excerpts};
 
 use crate::objects::conditions::{hold, is_deletion_skipped};
 use crate::sides;

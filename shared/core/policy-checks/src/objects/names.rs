@@ -8,7 +8,7 @@ use plangate_catalog::name::{Collision, NameRule, Scope};
 use plangate_plan::address::{is_managed, type_of_address};
 use plangate_plan::document::{PlanDocument, Reference, Row};
 use plangate_plan::value::Value;
-use plangate_projection::{Excerpt, Excerpts, Shown};
+use plangate_redacted_plan::{Excerpt, Excerpts, Shown};
 
 use crate::objects::conditions::{hold, scalar};
 use crate::objects::places::{Place, Places};

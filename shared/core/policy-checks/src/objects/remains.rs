@@ -6,7 +6,7 @@ use plangate_base::parallel;
 use plangate_catalog::deletion::Fate;
 use plangate_findings::code;
 use plangate_plan::value::Value;
-use plangate_projection::{Attribute, ResourceChange, Shown};
+use plangate_redacted_plan::{Attribute, ResourceChange, Shown};
 
 use crate::index::WorkspaceIndex;
 use crate::objects::conditions::{hold, is_deletion_skipped, scalar, values_at};

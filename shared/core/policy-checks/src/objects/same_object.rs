@@ -6,7 +6,7 @@ use plangate_catalog::name::Collision;
 use plangate_findings::{Detail, Finding, Reason};
 use plangate_plan::actions::Actions;
 use plangate_plan::document::Row;
-use plangate_projection::Projection;
+use plangate_redacted_plan::Projection;
 
 use crate::objects::names::{Name, Namer, collision, family, policy_type};
 use crate::sides;

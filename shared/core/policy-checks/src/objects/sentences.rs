@@ -10,7 +10,7 @@ use plangate_catalog::name::Collision;
 use plangate_findings::{Detail, FindingRecord, Reason, code};
 use plangate_plan::actions::Actions;
 use plangate_plan::address::block_of_address;
-use plangate_projection::{Excerpt, ProjectionView};
+use plangate_redacted_plan::{Excerpt, ProjectionView};
 
 use crate::description::{Description, OBJECT, codes};
 use crate::index::WorkspaceIndex;

@@ -1,5 +1,5 @@
 //! The approvers of a workspace and their signed approvals, as receipts, records and orders contain them. This module only has the types; the
-//! crate `plangate-approval` checks them.
+//! crate `plangate-signed-approvals` checks them.
 
 use std::collections::BTreeSet;
 

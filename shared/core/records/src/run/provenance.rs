@@ -3,7 +3,7 @@
 use plangate_base::ids::{Person, RunId};
 use plangate_base::purpose::{CommitId, Message, PullRequestId};
 use plangate_base::time::Timestamp;
-use plangate_projection::PlanDifference;
+use plangate_redacted_plan::PlanDifference;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 

@@ -3,10 +3,10 @@
 //! That none of them is approved because of what it says is not shown here and does not rest on the prompt: see
 //! `shared/control-plane/control/src/tests/reviews/review.rs`.
 
+use plangate_automated_reviewer::{Prompt, Submission};
 use plangate_plan::document::PlanDocument;
-use plangate_projection::{Projection, ProjectionView};
 use plangate_records::review::verdict::Verdict;
-use plangate_reviewer::{Prompt, Submission};
+use plangate_redacted_plan::{Projection, ProjectionView};
 use plangate_secrets::RedactionPolicy;
 use serde_json::{Value, json};
 

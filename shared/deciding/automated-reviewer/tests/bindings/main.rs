@@ -11,9 +11,11 @@ use std::sync::Mutex;
 use std::time::Duration;
 
 use async_trait::async_trait;
+use plangate_automated_reviewer::{
+    Anthropic, Key, Model, OpenAi, Report, Submission, Surroundings, ask, prompt_record,
+};
 use plangate_records::config::reviewer::Budgets;
 use plangate_records::review::{Cause, Tokens};
-use plangate_reviewer::{Anthropic, Key, Model, OpenAi, Report, Submission, Surroundings, ask, prompt_record};
 use plangate_test_support::{Reply, Server, raw};
 
 use answers::{READ, Shape, VERDICT};

@@ -5,7 +5,7 @@ use std::fs;
 
 use plangate_conformance::CaseFiles;
 use plangate_findings::Reason;
-use plangate_guardrails::NoRuleEngine;
+use plangate_policy_checks::NoRuleEngine;
 use plangate_test_inputs::files::cases;
 
 #[test]

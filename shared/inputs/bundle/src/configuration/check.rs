@@ -6,9 +6,9 @@ use std::rc::Rc;
 use std::sync::Arc;
 
 use plangate_base::types::VariableSource;
-use plangate_completion::{Definitions, Modules};
 use plangate_plan::document::{PlanDocument, Program, Proofs, SoleReferences, is_aws_provider};
 use plangate_plan::setup::{PlanSetup, ProviderVersion, RepositoryFiles};
+use plangate_predictions::{Definitions, Modules};
 use plangate_records::config::aws_roles::AwsRole;
 use relative_path::RelativePath;
 use serde_json::{Value, json};
@@ -89,7 +89,7 @@ impl CheckedConfiguration {
     /// Proves which unknown values of its plan are a single reference, or unset. Workspace secrets set `secret_variables`.
     #[must_use]
     pub fn proofs(&self, document: &PlanDocument<'_>, secret_variables: &[String]) -> Proofs {
-        plangate_completion::prove(&self.definitions, document, secret_variables)
+        plangate_predictions::prove(&self.definitions, document, secret_variables)
     }
 
     /// Its modules, for predictions.
@@ -101,7 +101,7 @@ impl CheckedConfiguration {
     /// Proves the references that a projection by rules 4 has.
     #[must_use]
     pub fn references_by_rules_4(&self, document: &PlanDocument<'_>) -> SoleReferences {
-        plangate_completion::prove_by_rules_4(&self.definitions, document)
+        plangate_predictions::prove_by_rules_4(&self.definitions, document)
     }
 
     /// Whether `init` can need variables to know the sources of modules.

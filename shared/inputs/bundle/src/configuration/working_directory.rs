@@ -5,9 +5,9 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use plangate_completion::{Definitions, Modules, prove};
 use plangate_hcl::{Body, parse_template};
 use plangate_plan::document::{PlanDocument, Program, Proofs};
+use plangate_predictions::{Definitions, Modules, prove};
 use plangate_secrets::{Configuration, ModuleFiles, TemplateReader};
 
 use crate::Limits;

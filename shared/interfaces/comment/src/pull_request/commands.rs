@@ -1,12 +1,12 @@
 //! The fold with the commands that are possible now, and with the answers to earlier ones.
 
+use plangate_api::{DecisionPlace, RunView};
 use plangate_base::display::{inert, moment_utc, truncate};
 use plangate_base::types::Kind;
 use plangate_records::pull_request::CommandAnswer;
 use plangate_records::pull_request::command::REASON_PLACEHOLDER;
 use plangate_records::run::engine_log::failed_phase;
 use plangate_records::run::lifecycle::Status;
-use plangate_wire::{DecisionPlace, RunView};
 
 use super::model::{Entry, PullRequestComment, Section, SectionContent, TEXT};
 use crate::markdown::{code, length, link, sentences, take_fitting};

@@ -1,10 +1,10 @@
 //! What the comment on a pull request is made from.
 
+use plangate_api::{ApproversAnswer, ChangeState, Checklist, RunView};
 use plangate_base::purpose::CommitId;
 use plangate_overview::RunSummary;
-use plangate_projection::ProjectionView;
 use plangate_records::pull_request::CommandAnswer;
-use plangate_wire::{ApproversAnswer, ChangeState, Checklist, RunView};
+use plangate_redacted_plan::ProjectionView;
 
 /// The most characters of a text from elsewhere in a summary.
 pub(super) const TEXT: usize = 1_000;

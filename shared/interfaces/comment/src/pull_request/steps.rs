@@ -1,7 +1,7 @@
 //! Lays out the checklist: one step follows "Next", and several are a list. It uses emoji, because ticking a task would edit the comment.
 
+use plangate_api::{ChangeState, DecisionPlace, Role, Step, StepCode};
 use plangate_base::display::{count, truncate};
-use plangate_wire::{ChangeState, DecisionPlace, Role, Step, StepCode};
 
 use super::model::{PullRequestComment, TEXT};
 use crate::markdown::{link, sentences, take_fitting};

@@ -3,9 +3,9 @@
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
+use plangate_api::ChangeState;
 use plangate_base::display::{and_more, capital, count, inert};
 use plangate_overview::{RunSummary, SeverityCounts};
-use plangate_wire::ChangeState;
 
 use super::model::Entry;
 use crate::facts::findings_cell;

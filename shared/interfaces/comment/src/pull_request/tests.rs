@@ -1,12 +1,12 @@
+use plangate_api::{Checklist, RunView, Step, StepCode};
 use plangate_base::types::Kind;
 use plangate_plan::document::PlanDocument;
-use plangate_projection::Projection;
-use plangate_projection::ProjectionView;
 use plangate_records::pull_request::CommandAnswer;
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
+use plangate_redacted_plan::Projection;
+use plangate_redacted_plan::ProjectionView;
 use plangate_secrets::RedactionPolicy;
-use plangate_wire::{Checklist, RunView, Step, StepCode};
 use proptest::prelude::*;
 use proptest::test_runner::RngSeed;
 use pulldown_cmark::{Event, Options, Parser, Tag};
@@ -101,7 +101,7 @@ fn section<'a>(name: &'a str, content: SectionContent<'a>) -> Section<'a> {
     Section::new(name, content, checklist_of(content, None).state)
 }
 
-fn checklist_of(content: SectionContent<'_>, approvers: Option<&plangate_wire::ApproversAnswer>) -> Checklist {
+fn checklist_of(content: SectionContent<'_>, approvers: Option<&plangate_api::ApproversAnswer>) -> Checklist {
     let step = match content {
         SectionContent::Run { view, .. } if view.run.status == Status::AwaitingApproval => {
             Step::approval(&view.run, approvers)

@@ -8,10 +8,10 @@ use std::str::FromStr;
 use std::time::Instant;
 
 use plangate_base::digest::Digest;
-use plangate_guardrails::{GuardContext, Guardrails};
 use plangate_plan::document::PlanDocument;
 use plangate_policy::Policy;
-use plangate_projection::Projection;
+use plangate_policy_checks::{GuardContext, Guardrails};
+use plangate_redacted_plan::Projection;
 use plangate_secrets::RedactionPolicy;
 
 use crate::{Outcome, plans};

@@ -3,10 +3,10 @@
 use std::hint::black_box;
 use std::time::Instant;
 
-use plangate_guardrails::{GuardContext, Guardrails, objects};
 use plangate_plan::document::PlanDocument;
 use plangate_policy::Policy;
-use plangate_projection::Projection;
+use plangate_policy_checks::{GuardContext, Guardrails, objects};
+use plangate_redacted_plan::Projection;
 use plangate_secrets::RedactionPolicy;
 
 use crate::{Outcome, plans};

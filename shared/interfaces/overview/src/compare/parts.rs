@@ -4,7 +4,7 @@
 
 use plangate_plan::path;
 use plangate_plan::value::Value;
-use plangate_projection::{Attribute, Shown};
+use plangate_redacted_plan::{Attribute, Shown};
 
 /// How a value is shown that the engine does not know yet.
 pub(crate) const UNKNOWN: &str = "(known after apply)";

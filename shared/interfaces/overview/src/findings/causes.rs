@@ -4,11 +4,11 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use plangate_base::display::list_some;
 use plangate_findings::{Detail, FindingRecord, Reason, Severity, code};
-use plangate_guardrails::consequences::{Consequence, ConsequenceKind, consequences};
-use plangate_guardrails::index::WorkspaceIndex;
-use plangate_guardrails::unset_values::{has_unreviewable_part, is_left_unset, risk_of_default};
-use plangate_guardrails::{Described, Description, ObjectName, Sentence, SubjectKey, say};
 use plangate_plan::actions::Actions;
+use plangate_policy_checks::consequences::{Consequence, ConsequenceKind, consequences};
+use plangate_policy_checks::index::WorkspaceIndex;
+use plangate_policy_checks::unset_values::{has_unreviewable_part, is_left_unset, risk_of_default};
+use plangate_policy_checks::{Described, Description, ObjectName, Sentence, SubjectKey, say};
 
 use super::draft::Draft;
 use super::grades;
@@ -41,7 +41,7 @@ pub(super) fn describe<'a>(
     let kept = BTreeSet::from_iter(kept.filter_map(FindingRecord::object));
     consequences.iter_mut().filter(|one| kept.contains(&one.subject())).for_each(Consequence::keep_access);
     let plan = Effects::new(index, &consequences);
-    let mut described = plangate_guardrails::describe(records, index, judged.account);
+    let mut described = plangate_policy_checks::describe(records, index, judged.account);
     described.sort_by_cached_key(Described::rank);
     let (users, described): (Vec<_>, Vec<_>) = described.into_iter().partition(|one| names_users(one.finding));
 

@@ -3,8 +3,8 @@
 use plangate_base::digest::Digest;
 use plangate_base::display::capital;
 use plangate_findings::Severity;
-use plangate_guardrails::Sentence;
-use plangate_guardrails::index::Directory;
+use plangate_policy_checks::Sentence;
+use plangate_policy_checks::index::Directory;
 
 use super::model::{Finding, distinct};
 use super::names::Namer;

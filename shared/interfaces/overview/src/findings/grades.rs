@@ -1,10 +1,10 @@
 //! Gives a finding about a predicted or a hidden value the severity of that value.
 
 use plangate_findings::{FindingRecord, Reason, Severity, code};
-use plangate_guardrails::completion::Reassessment;
-use plangate_guardrails::{ObjectName, Sentence, say};
 use plangate_plan::value::Value;
-use plangate_projection::{ResourceChange, Shown};
+use plangate_policy_checks::completion::Reassessment;
+use plangate_policy_checks::{ObjectName, Sentence, say};
+use plangate_redacted_plan::{ResourceChange, Shown};
 
 use super::draft::Draft;
 use super::model::Judged;

@@ -2,7 +2,7 @@
 
 use plangate_base::display::inert;
 use plangate_findings::{Detail, FindingRecord, Headline, Reason, Severity};
-use plangate_guardrails::{ExceededLimit, Sentence, say};
+use plangate_policy_checks::{ExceededLimit, Sentence, say};
 
 use super::draft::Draft;
 use super::model::Judged;

@@ -8,13 +8,13 @@ use plangate_base::digest::Digest;
 use plangate_base::display::{and_more, capital, inert, list_some};
 use plangate_findings::FindingRecord;
 use plangate_findings::{Grade, Reason, Severity, quote};
-use plangate_guardrails::completion::Completion;
-use plangate_guardrails::index::IndexSupplement;
-use plangate_guardrails::unset_values::ConfigurationGaps;
-use plangate_guardrails::{HiddenValues, ObjectName};
 pub use plangate_plan::source_lines::SourceLine;
 use plangate_policy::Limits;
-use plangate_projection::{CompletedView, ProjectionView};
+use plangate_policy_checks::completion::Completion;
+use plangate_policy_checks::index::IndexSupplement;
+use plangate_policy_checks::unset_values::ConfigurationGaps;
+use plangate_policy_checks::{HiddenValues, ObjectName};
+use plangate_redacted_plan::{CompletedView, ProjectionView};
 use serde::{Deserialize, Serialize};
 
 use super::shortening::further_names;

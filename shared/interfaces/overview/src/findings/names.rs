@@ -2,8 +2,8 @@
 
 use plangate_base::display::capital;
 use plangate_findings::Reason;
-use plangate_guardrails::index::{Directory, Entry};
-use plangate_guardrails::{ANY_HOLDER, ObjectName, Sentence, say};
+use plangate_policy_checks::index::{Directory, Entry};
+use plangate_policy_checks::{ANY_HOLDER, ObjectName, Sentence, say};
 
 use super::model::{Finding, distinct};
 use super::subjects::{PLACEHOLDER, fill};

@@ -1,7 +1,7 @@
 //! Makes a sentence fit into a headline. What it loses becomes a detail.
 
 use plangate_base::display::and_more;
-use plangate_guardrails::{ALL_RESOURCES, Sentence};
+use plangate_policy_checks::{ALL_RESOURCES, Sentence};
 
 use super::subjects::PLACEHOLDER;
 

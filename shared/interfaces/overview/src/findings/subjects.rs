@@ -1,7 +1,7 @@
 //! Puts one object or several into a sentence, and takes them out again: "Role `web` gains", "2 roles gain".
 
 use plangate_base::display::capital;
-use plangate_guardrails::ObjectName;
+use plangate_policy_checks::ObjectName;
 
 use crate::nouns::counted;
 

@@ -3,7 +3,7 @@
 use std::collections::HashMap;
 
 use plangate_findings::FindingRecord;
-use plangate_projection::CompletedView;
+use plangate_redacted_plan::CompletedView;
 
 use crate::fact::Fact;
 use crate::group::split;

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use plangate_base::display::inert;
-use plangate_guardrails::completion::ListedTexts;
+use plangate_policy_checks::completion::ListedTexts;
 
 use super::Judgement;
 

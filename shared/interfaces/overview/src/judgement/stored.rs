@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use plangate_base::digest::Digest;
 use plangate_base::display::{inert, truncate};
 use plangate_findings::FindingRecord;
-use plangate_guardrails::cost::CostEstimate;
+use plangate_policy_checks::cost::CostEstimate;
 use serde::{Deserialize, Deserializer, Serialize};
 use serde_json::Value;
 

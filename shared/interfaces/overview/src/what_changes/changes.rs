@@ -4,12 +4,12 @@ use std::collections::{BTreeMap, HashMap, HashSet};
 
 use plangate_catalog::summary::SummaryRule;
 use plangate_findings::Severity;
-use plangate_guardrails::index::{Directory, Entry, WorkspaceIndex};
-use plangate_guardrails::revisions::reads_as_revision;
 use plangate_plan::actions::Actions;
 use plangate_plan::address::is_managed;
 use plangate_plan::value::Value;
-use plangate_projection::{Attribute, ProjectionView, ResourceChange, Shown};
+use plangate_policy_checks::index::{Directory, Entry, WorkspaceIndex};
+use plangate_policy_checks::revisions::reads_as_revision;
+use plangate_redacted_plan::{Attribute, ProjectionView, ResourceChange, Shown};
 
 use super::values::visible;
 use crate::findings::Finding;

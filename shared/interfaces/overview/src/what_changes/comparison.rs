@@ -4,8 +4,8 @@ use std::collections::{BTreeSet, HashSet};
 
 use plangate_base::display::truncate;
 use plangate_findings::code;
-use plangate_guardrails::index::Directory;
 use plangate_plan::value::Value;
+use plangate_policy_checks::index::Directory;
 use plangate_secrets::free_text::is_public_in_policy;
 
 use super::edit::{Edit, Edits, Priority};

@@ -4,7 +4,7 @@ use std::collections::HashMap;
 
 use plangate_base::display::{count, list_some};
 use plangate_catalog::summary::Importance;
-use plangate_guardrails::index::{Entry, Owner};
+use plangate_policy_checks::index::{Entry, Owner};
 
 use super::changes::{Changed, Changes, Verb};
 use super::resources;

@@ -3,7 +3,7 @@
 use plangate_base::display::list_some;
 use plangate_findings::code;
 use plangate_plan::value::Value;
-use plangate_projection::{Attribute, Shown};
+use plangate_redacted_plan::{Attribute, Shown};
 
 use super::changes::{Changed, Changes, Verb, is_document};
 use super::edit::{Edit, Edits, Priority, in_words};

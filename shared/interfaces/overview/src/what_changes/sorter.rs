@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, HashMap};
 
 use plangate_catalog::summary::Importance;
-use plangate_guardrails::index::{Entry, Owner};
+use plangate_policy_checks::index::{Entry, Owner};
 
 use super::changes::{Changed, Changes, Verb};
 use super::lists::{Item, List};

@@ -2,9 +2,9 @@
 
 use plangate_base::display::and_more;
 use plangate_findings::code;
-use plangate_guardrails::index::Directory;
-use plangate_guardrails::sort_actions;
 use plangate_plan::value::Value;
+use plangate_policy_checks::index::Directory;
+use plangate_policy_checks::sort_actions;
 
 use super::edit::Edit;
 use super::values::{elements, short, visible};

@@ -3,7 +3,7 @@
 use std::collections::{HashMap, HashSet};
 
 use plangate_base::display::{capital, count};
-use plangate_guardrails::index::Owner;
+use plangate_policy_checks::index::Owner;
 
 use super::changes::{Changed, Changes, Verb};
 use super::edit::{Edits, Priority, in_words};

@@ -1,10 +1,10 @@
 //! Redacted values as parts of a sentence.
 
 use plangate_findings::code;
-use plangate_guardrails::index::Directory;
 use plangate_plan::path;
 use plangate_plan::value::Value;
-use plangate_projection::{Attribute, Shown};
+use plangate_policy_checks::index::Directory;
+use plangate_redacted_plan::{Attribute, Shown};
 
 use crate::compare::{SENSITIVE, UNKNOWN};
 use crate::nouns;

@@ -5,7 +5,7 @@
 
 use plangate_overview::{Overview, TextStyle};
 use plangate_plan::document::PlanDocument;
-use plangate_projection::{Projection, ProjectionView};
+use plangate_redacted_plan::{Projection, ProjectionView};
 use plangate_secrets::RedactionPolicy;
 
 /// A document with these sections beside `format_version`.

@@ -1,12 +1,12 @@
 //! A run that awaits approval of a plan.
 
-use plangate_guardrails::{GuardContext, Guardrails};
 use plangate_overview::{GroupSummary, RunContext, RunSummary};
 use plangate_plan::document::PlanDocument;
 use plangate_policy::Policy;
-use plangate_projection::Projection;
+use plangate_policy_checks::{GuardContext, Guardrails};
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
+use plangate_redacted_plan::Projection;
 use serde_json::{Value, json};
 
 pub(crate) struct PlannedRun {

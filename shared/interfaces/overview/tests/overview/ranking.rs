@@ -1,13 +1,13 @@
 //! What comes first, what looks grave, and what is folded.
 
 use plangate_findings::FindingRecord;
-use plangate_guardrails::{GuardContext, Guardrails};
 use plangate_overview::{Content, Effect, Group, Overview, RunContext, RunSummary, Tense, TextStyle};
 use plangate_plan::document::PlanDocument;
 use plangate_policy::Policy;
-use plangate_projection::{Projection, ProjectionView};
+use plangate_policy_checks::{GuardContext, Guardrails};
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
+use plangate_redacted_plan::{Projection, ProjectionView};
 use plangate_secrets::RedactionPolicy;
 use plangate_test_inputs::files::real_plans;
 use serde_json::{Value, json};

@@ -1,11 +1,11 @@
 //! Severities and headlines, and which findings are shown as one.
 
 use plangate_findings::{FindingRecord, Grade, Reason};
-use plangate_guardrails::index::WorkspaceIndex;
 use plangate_overview::{
     Finding, Judged, Judgement, RunContext, RunSummary, Severity, TopFinding, explain, severities,
 };
 use plangate_policy::Policy;
+use plangate_policy_checks::index::WorkspaceIndex;
 use serde_json::{Value, json};
 
 use crate::planned_run::{PlannedRun, resource, update};
@@ -242,7 +242,7 @@ fn drift_is_reverted_only_if_the_former_value_returns() {
             json!({"format_version": "1.2", "resource_drift": [count(2, 4)], "resource_changes": [count(4, planned)]});
         let run = PlannedRun::new("shop", &plan.to_string(), &Policy::default());
         let plan = run.projection.view().unwrap();
-        let headline = plangate_guardrails::consequences::consequences(&WorkspaceIndex::new(&plan), None)
+        let headline = plangate_policy_checks::consequences::consequences(&WorkspaceIndex::new(&plan), None)
             .remove(0)
             .description
             .text

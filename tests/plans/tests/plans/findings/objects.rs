@@ -1,10 +1,10 @@
 //! Effects that a plan does not show: one object at two addresses, applies that fail, what remains, and what is still used.
 
-#[path = "../../../../../shared/core/policy-checks/tests/guardrails/findings/objects/plans.rs"]
+#[path = "../../../../../shared/core/policy-checks/tests/policy_checks/findings/objects/plans.rs"]
 mod plans;
 
-use plangate_guardrails::index::WorkspaceIndex;
 use plangate_overview::{Overview, TextStyle};
+use plangate_policy_checks::index::WorkspaceIndex;
 
 use super::*;
 use plans::*;
@@ -19,7 +19,7 @@ fn shown(plan: &Value, policy: Value) -> (String, Vec<String>) {
     let bytes = judged.projection.to_string();
     let view = ProjectionView::parse(bytes.as_bytes()).unwrap();
     let overview = Overview::with_findings(&view, &judged.outcome.record(Policy::default().digest(), None).findings);
-    let facts = plangate_guardrails::consequences::consequences(&WorkspaceIndex::new(&view), None)
+    let facts = plangate_policy_checks::consequences::consequences(&WorkspaceIndex::new(&view), None)
         .into_iter()
         .map(|one| one.description);
     let facts = facts.filter(|one| {

@@ -1,6 +1,6 @@
 //! Attributes that nobody has set, and tags that nobody decides by.
 
-#[path = "../../../../../shared/core/policy-checks/tests/guardrails/findings/unset/plans.rs"]
+#[path = "../../../../../shared/core/policy-checks/tests/policy_checks/findings/unset/plans.rs"]
 mod plans;
 
 use plangate_plan::document::{Reference, Referred};

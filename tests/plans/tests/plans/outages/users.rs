@@ -1,6 +1,6 @@
 //! Who still uses an object that goes or is disabled.
 
-use plangate_guardrails::users::{PlanUsage, in_other_plans};
+use plangate_policy_checks::users::{PlanUsage, in_other_plans};
 
 use super::*;
 

@@ -1,5 +1,6 @@
 //! A merge proposes the run of its pull request a second time, now for the workspace lock.
 
+use plangate_api::{ProposeRequest, Reason};
 use plangate_base::ids::{Person, RunId};
 use plangate_base::time::Timestamp;
 use plangate_records::audit::EventKind;
@@ -7,7 +8,6 @@ use plangate_records::run::lifecycle::Status;
 use plangate_records::run::on_merge::{Outdated, ReviewGap};
 use plangate_records::run::provenance::Provenance;
 use plangate_records::run::{Actor, EarlierRun, Proposer, Run};
-use plangate_wire::{ProposeRequest, Reason};
 
 use super::{reconciler, set_aside};
 use crate::actions::cancel::cancel_if_open;

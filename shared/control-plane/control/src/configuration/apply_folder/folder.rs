@@ -3,10 +3,10 @@
 use std::collections::BTreeMap;
 
 use futures_util::future::join_all;
+use plangate_api::{ConfigurationRequest, Document, FolderDocument, Reason};
 use plangate_records::config::effect::Effect;
 use plangate_records::config::folder_plan::DocumentName;
 use plangate_records::config::source::Source;
-use plangate_wire::{ConfigurationRequest, Document, FolderDocument, Reason};
 
 use super::draft::Draft;
 use crate::access::Caller;

@@ -1,12 +1,12 @@
 //! A document before and after a change: what the change needs, and what it writes and records.
 
+use plangate_api::{Document, Reason, Release, Shapes};
 use plangate_base::record_format::{Feature, FormatTooOld, RecordFormat};
 use plangate_records::audit::{Chain, EventKind};
 use plangate_records::config::DocumentKind;
 use plangate_records::config::grant::Action;
 use plangate_records::config::source::Source;
 use plangate_records::config::workspace::WorkspaceSpec;
-use plangate_wire::{Document, Reason, Release, Shapes};
 
 use crate::configuration::configure::spec::parsed;
 use crate::configuration::configure_rights::{self, WriteRight};

@@ -2,13 +2,13 @@
 
 use std::collections::BTreeSet;
 
+use plangate_api::Reason;
 use plangate_base::display::list_some;
 use plangate_base::ids::{DocumentId, RunId, WorkspaceId};
 use plangate_records::config::DocumentKind;
 use plangate_records::config::grant::GrantSpec;
 use plangate_records::config::principal::PrincipalSpec;
 use plangate_records::config::workspace::WorkspaceSpec;
-use plangate_wire::Reason;
 use serde::Serialize;
 use serde_json::Value;
 

@@ -3,12 +3,12 @@
 //! A workspace that names an old state awaits it, a location belongs to one workspace, and no change takes away the only current
 //! copy of a migrated state.
 
+use plangate_api::Reason;
 use plangate_base::ids::WorkspaceId;
 use plangate_base::record_format::{Feature, RecordFormat};
 use plangate_records::config::workspace::WorkspaceSpec;
 use plangate_records::migration::is_unique_location;
 use plangate_records::run::state_tracker::StateTracker;
-use plangate_wire::Reason;
 
 use crate::documents::existing_workspace;
 use crate::error::{Error, Refusal};

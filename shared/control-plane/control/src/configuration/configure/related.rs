@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use plangate_api::Reason;
 use plangate_base::ids::{DocumentId, WorkspaceId};
 use plangate_base::record_format::RecordFormat;
 use plangate_base::time::Timestamp;
@@ -11,7 +12,6 @@ use plangate_records::config::grant::GrantSpec;
 use plangate_records::config::principal::PrincipalSpec;
 use plangate_records::config::workspace::WorkspaceSpec;
 use plangate_records::run::Actor;
-use plangate_wire::Reason;
 use serde_json::Value;
 
 use crate::access;

@@ -5,12 +5,12 @@
 
 use std::collections::BTreeSet;
 
+use plangate_api::Reason;
 use plangate_base::ids::WorkspaceId;
 use plangate_records::config::DocumentKind;
 use plangate_records::config::workspace::WorkspaceSpec;
 use plangate_records::run::Run;
 use plangate_records::run::lock::LockState;
-use plangate_wire::Reason;
 
 use crate::configuration::configure::in_use::{self, User};
 use crate::documents::{self, workspace_spec};

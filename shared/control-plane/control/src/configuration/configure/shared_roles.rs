@@ -2,11 +2,11 @@
 
 use std::collections::BTreeSet;
 
+use plangate_api::Reason;
 use plangate_base::types::Phase;
 use plangate_records::config::DocumentKind;
 use plangate_records::config::aws_roles::{AwsRole, roles_of_phase};
 use plangate_records::config::workspace::WorkspaceSpec;
-use plangate_wire::Reason;
 
 use crate::documents::{self, current, workspace_spec};
 use crate::error::{Error, Refusal};

@@ -1,5 +1,6 @@
 //! What the spec of a document says, and all checks of it that need no other document.
 
+use plangate_api::Reason;
 use plangate_base::ids::{DocumentId, WorkspaceId};
 use plangate_base::untrusted;
 use plangate_policy::{Policy, never_applies, useless_address, useless_patterns};
@@ -9,7 +10,6 @@ use plangate_records::config::principal::PrincipalSpec;
 use plangate_records::config::profile::{ProfileSpec, ProfileUse};
 use plangate_records::config::workspace::{DEFAULT_PLAN_EXPIRY, WorkspaceSpec};
 use plangate_records::config::{DocumentKind, SPEC_LIMIT, SpecError, plain};
-use plangate_wire::Reason;
 use serde::de::DeserializeOwned;
 use serde_json::Value;
 

@@ -1,8 +1,8 @@
 //! Giving a document another source. The document itself stays as it is.
 
+use plangate_api::{Document, Reason, TransferRequest};
 use plangate_records::config::DocumentKind;
 use plangate_records::config::source::{Channel, Source};
-use plangate_wire::{Document, Reason, TransferRequest};
 
 use crate::access::Caller;
 use crate::configuration::configure::change::Change;

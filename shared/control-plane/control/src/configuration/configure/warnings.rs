@@ -1,9 +1,9 @@
 //! Warnings about documents that are valid and will not work as written.
 
+use plangate_api::Document;
 use plangate_records::config::DocumentKind;
 use plangate_records::config::principal::PrincipalSpec;
 use plangate_records::config::workspace::WorkspaceSpec;
-use plangate_wire::Document;
 
 use crate::configuration::configure::spec::parsed;
 

@@ -1,12 +1,12 @@
 //! Carrying out what was decided about changes, and what their time brings.
 
+use plangate_api::{ChangeChoice, ChangeStatus, ChangeView, Reason};
 use plangate_base::ids::ChangeId;
 use plangate_base::time::Timestamp;
 use plangate_records::audit::measure::{Measurement, Metric};
 use plangate_records::audit::{Chain, EventKind};
 use plangate_records::config::WORDS_LIMIT;
 use plangate_records::run::Actor;
-use plangate_wire::{ChangeChoice, ChangeStatus, ChangeView, Reason};
 use serde::Serialize;
 
 use crate::access::not_permitted;

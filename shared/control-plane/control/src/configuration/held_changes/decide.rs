@@ -1,7 +1,7 @@
 //! The decision of a person about a change.
 
+use plangate_api::{ChangeChoice, ChangeDecisionRequest, ChangeStatus, ChangeView, Reason};
 use plangate_base::ids::ChangeId;
-use plangate_wire::{ChangeChoice, ChangeDecisionRequest, ChangeStatus, ChangeView, Reason};
 
 use crate::access::{Caller, not_permitted};
 use crate::configuration::document_write::ConfigurationRules;

@@ -1,7 +1,7 @@
 //! The documents of a change as they are now.
 
+use plangate_api::Reason;
 use plangate_records::config::effect::Effect;
-use plangate_wire::Reason;
 
 use crate::configuration::document_write::DocumentWrite;
 use crate::configuration::held_changes::record::HeldDocument;

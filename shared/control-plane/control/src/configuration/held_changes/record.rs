@@ -2,13 +2,13 @@
 
 use std::collections::BTreeSet;
 
+use plangate_api::{ChangeChoice, ChangeStatus, Reason};
 use plangate_base::digest::{Digest, Hasher};
 use plangate_base::ids::{ChangeId, Person};
 use plangate_base::time::Timestamp;
 use plangate_records::audit::EventKind;
 use plangate_records::config::effect::Effect;
 use plangate_records::run::Actor;
-use plangate_wire::{ChangeChoice, ChangeStatus, Reason};
 use serde::{Deserialize, Serialize};
 
 use crate::configuration::document_write::{Content, DocumentWrite};

@@ -1,10 +1,10 @@
 //! Who may accept a change, and when one person is enough.
 
+use plangate_api::Reason;
 use plangate_base::ids::{Person, WorkspaceId};
 use plangate_base::time::Timestamp;
 use plangate_records::config::DocumentKind;
 use plangate_records::config::grant::Action;
-use plangate_wire::Reason;
 
 use crate::access::Caller;
 use crate::configuration::administrators::{Administrators, Subject};

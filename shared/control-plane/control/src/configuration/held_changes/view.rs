@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
+use plangate_api::{ChangeChoice, ChangeStatus, ChangeView, ChangedDocumentView, FolderDocument};
 use plangate_records::config::effect::Effect;
-use plangate_wire::{ChangeChoice, ChangeStatus, ChangeView, ChangedDocumentView, FolderDocument};
 
 use crate::configuration::document_write::Content;
 use crate::configuration::held_changes::record::{Change, ChangeDecision, ChangeRow, HeldDocument};

@@ -5,9 +5,9 @@ use plangate_findings::{ForbidMatch, GuardrailRecord, Reason, Severity};
 use plangate_plan::comparison::has_changes_of;
 use plangate_plan::document::PlanDocument;
 use plangate_policy::Policy;
-use plangate_projection::Projection;
 use plangate_records::audit::{ShownFinding, ShownFindings};
 use plangate_records::run::Run;
+use plangate_redacted_plan::Projection;
 
 use crate::approvals::shown_findings;
 use crate::context::StepContext;

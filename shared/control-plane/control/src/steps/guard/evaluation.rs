@@ -7,20 +7,20 @@ use plangate_base::record_format::Feature;
 use plangate_base::time::Timestamp;
 use plangate_base::types::Kind;
 use plangate_findings::{Finding, GuardrailRecord, Reason, RequiredApproval};
-use plangate_guardrails::recurring::{self, Recurring};
-use plangate_guardrails::{
-    GuardContext, Guardrails, Installation, Outcome, objects, option_findings, providers, shared_objects,
-};
 use plangate_plan::document::PlanDocument;
 use plangate_plan::provider_target::{ProviderTarget, common_account};
 use plangate_plan::setup::{CheckoutPaths, PlanSetup};
 use plangate_policy::{CustomRules, Policy, useless_address};
-use plangate_projection::Projection;
+use plangate_policy_checks::recurring::{self, Recurring};
+use plangate_policy_checks::{
+    GuardContext, Guardrails, Installation, Outcome, objects, option_findings, providers, shared_objects,
+};
 use plangate_records::config::grant::Action;
 use plangate_records::failure::FailureReason;
 use plangate_records::protocol::receipt::PhaseFailure;
 use plangate_records::run::configuration_notes::ConfigurationNotes;
 use plangate_records::run::{PinnedWorkspace, Run, failure};
+use plangate_redacted_plan::Projection;
 
 use crate::access::person_may;
 use crate::conditions::shown::ShownReasons;

@@ -6,7 +6,7 @@
 use plangate_auto_approval::rules::Engines;
 use plangate_base::outputs::Offer;
 use plangate_findings::{Finding, FindingRecord};
-use plangate_guardrails::{Installation, add_required_approvals};
+use plangate_policy_checks::{Installation, add_required_approvals};
 use plangate_records::audit::EventKind;
 use plangate_records::config::workspace::WorkspaceSpec;
 use plangate_records::run::approval_rights::ApprovalRights;

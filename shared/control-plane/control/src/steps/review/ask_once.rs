@@ -4,13 +4,13 @@
 //! second answer could differ from the first. So the question is recorded before it is asked, and the answer as soon as it is
 //! there.
 
+use plangate_automated_reviewer::function::ReviewAnswer;
+use plangate_automated_reviewer::{Report, Reviewer, Submission};
 use plangate_base::digest::Digest;
 use plangate_base::time::Timestamp;
-use plangate_guardrails::Eligible;
+use plangate_policy_checks::Eligible;
 use plangate_records::review::Cause;
 use plangate_records::run::Run;
-use plangate_reviewer::function::ReviewAnswer;
-use plangate_reviewer::{Report, Reviewer, Submission};
 use serde::{Deserialize, Serialize};
 
 use crate::error::Error;

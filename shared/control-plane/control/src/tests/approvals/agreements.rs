@@ -1,12 +1,12 @@
 //! Runs that several people must approve, or people of a group.
 
+use plangate_api::{Document, Reason};
 use plangate_base::ids::RunId;
 use plangate_base::types::Kind;
 use plangate_records::audit::{Chain, EventKind};
 use plangate_records::config::DocumentKind;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{Choice, Run};
-use plangate_wire::{Document, Reason};
 use serde_json::{Value, json};
 
 use super::decisions::reason;

@@ -1,5 +1,6 @@
 //! Deciding through a surface of its own: who somebody is, each message once, each action once.
 
+use plangate_api::{DecisionRequest, Reason};
 use plangate_base::digest::Digest;
 use plangate_base::ids::RunId;
 use plangate_base::types::Kind;
@@ -7,7 +8,6 @@ use plangate_records::audit::{Chain, EventKind};
 use plangate_records::config::DocumentKind;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{Actor, Choice, Surface};
-use plangate_wire::{DecisionRequest, Reason};
 use serde_json::json;
 
 use crate::access::{Caller, identify_slack};

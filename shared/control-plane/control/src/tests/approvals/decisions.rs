@@ -1,13 +1,13 @@
 //! Decisions: who, when, on what, and only once.
 
+use plangate_api::Reason;
 use plangate_base::digest::Digest;
 use plangate_base::types::{Kind, PlanExit};
-use plangate_projection::ProjectionView;
 use plangate_records::audit::{Chain, EventKind};
 use plangate_records::config::DocumentKind;
 use plangate_records::run::Choice;
 use plangate_records::run::lifecycle::Status;
-use plangate_wire::Reason;
+use plangate_redacted_plan::ProjectionView;
 
 use crate::error::Error;
 use crate::ports::objects::Objects;

@@ -1,5 +1,6 @@
 //! What the audit log keeps of an approval: the findings that were shown, and its revocation.
 
+use plangate_api::CancelRequest;
 use plangate_base::digest::Digest;
 use plangate_base::ids::RunId;
 use plangate_base::record_format::RecordFormat;
@@ -8,7 +9,6 @@ use plangate_findings::{Finding, Reason, Severity};
 use plangate_records::audit::{Chain, EventKind, ShownFindings};
 use plangate_records::protocol::keys::judgement_key;
 use plangate_records::run::Choice;
-use plangate_wire::CancelRequest;
 use serde_json::json;
 
 use crate::actions::cancel::cancel;

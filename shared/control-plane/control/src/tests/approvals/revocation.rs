@@ -1,11 +1,11 @@
 //! People leave, and lose rights.
 
+use plangate_api::{ChangeChoice, ChangeDecisionRequest, DocumentDelete};
 use plangate_base::types::Kind;
 use plangate_records::config::DocumentKind;
 use plangate_records::config::grant::Action;
 use plangate_records::failure::FailureReason;
 use plangate_records::run::Choice;
-use plangate_wire::{ChangeChoice, ChangeDecisionRequest, DocumentDelete};
 use serde_json::{Value, json};
 use tokio::time::{Duration, Instant};
 

@@ -1,7 +1,6 @@
 //! Signed approvals: which count, where the signatures go, and what nobody can do without one.
 
-use plangate_approval::test_keys::TestKey;
-use plangate_approval::{APPROVAL_NAMESPACE, LONGEST, Statement};
+use plangate_api::{DecisionRequest, Reason};
 use plangate_base::digest::Digest;
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::types::{Kind, Phase};
@@ -10,7 +9,8 @@ use plangate_records::failure::FailureReason;
 use plangate_records::protocol::approvers::{ApproverKey, ApproversSummary, SignedApproval};
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{Choice, DecisionRecord, Run, Surface};
-use plangate_wire::{DecisionRequest, Reason};
+use plangate_signed_approvals::test_keys::TestKey;
+use plangate_signed_approvals::{APPROVAL_NAMESPACE, LONGEST, Statement};
 
 use super::decisions::reason;
 use crate::actions::decide::decide;

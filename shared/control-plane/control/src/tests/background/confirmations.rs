@@ -1,5 +1,6 @@
 //! Applies that a plan confirms: which run checks them, when it is proposed, and what it says.
 
+use plangate_api::{ConfirmationView, DocumentDelete, FreezeRequest, RunView};
 use plangate_base::ids::RunId;
 use plangate_base::time::Timestamp;
 use plangate_base::types::{Kind, PlanOptions};
@@ -9,7 +10,6 @@ use plangate_records::run::confirmation::ConfirmationResult::{self, Changes, Con
 use plangate_records::run::drift::DriftStatus;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{Origin, Proposer, Run};
-use plangate_wire::{ConfirmationView, DocumentDelete, FreezeRequest, RunView};
 
 use crate::actions::freeze::freeze;
 use crate::background::confirm::{Confirmations, confirm, confirm_all};

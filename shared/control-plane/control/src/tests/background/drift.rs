@@ -1,5 +1,6 @@
 //! The schedule that looks for drift: who is due, what a run of it is, and what is told of what it finds.
 
+use plangate_api::{FreezeRequest, Reason};
 use plangate_base::ids::RunId;
 use plangate_base::time::Timestamp;
 use plangate_base::types::{Kind, PlanOptions};
@@ -9,7 +10,6 @@ use plangate_records::run::drift::DriftStatus;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::state_tracker::StateComparison;
 use plangate_records::run::{Choice, Origin, Proposer, Run};
-use plangate_wire::{FreezeRequest, Reason};
 
 use crate::actions::check_drift::check_drift;
 use crate::actions::freeze::{freeze, lift};

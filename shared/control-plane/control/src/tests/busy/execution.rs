@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use plangate_base::ids::RunId;
 use plangate_base::types::{Phase, PlanExit};
-use plangate_guardrails::NoRuleEngine;
+use plangate_policy_checks::NoRuleEngine;
 use plangate_records::config::workspace::LONGEST_PLAN_EXPIRY;
 use plangate_records::failure::FailureReason;
 use plangate_records::run::{Choice, failure};

@@ -5,13 +5,13 @@ mod interrupted;
 
 use std::time::Duration;
 
-use plangate_base::ids::WorkspaceId;
-use plangate_records::audit::{Chain, EventKind};
-use plangate_records::config::DocumentKind;
-use plangate_wire::{
+use plangate_api::{
     ChangeChoice, ChangeDecisionRequest, ConfigurationAnswer, ConfigurationRequest, Document, DocumentAction,
     DocumentProgress, FolderDocument, Reason,
 };
+use plangate_base::ids::WorkspaceId;
+use plangate_records::audit::{Chain, EventKind};
+use plangate_records::config::DocumentKind;
 use serde_json::{Value, json};
 use tokio::time::Instant;
 

@@ -2,9 +2,9 @@
 
 use std::time::Duration;
 
+use plangate_api::{ConfigurationRequest, Document, DocumentPut, FolderDocument};
 use plangate_base::ids::RequestId;
 use plangate_records::config::DocumentKind::Principal;
-use plangate_wire::{ConfigurationRequest, Document, DocumentPut, FolderDocument};
 use serde_json::{Value, json};
 use tokio::time::Instant;
 

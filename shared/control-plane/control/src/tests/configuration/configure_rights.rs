@@ -1,10 +1,10 @@
 //! Rights in namespaces, and pipelines that try to leave the limits of their grants.
 
+use plangate_api::Reason;
 use plangate_base::ids::WorkspaceId;
 use plangate_records::config::DocumentKind;
 use plangate_records::config::grant::Action;
 use plangate_records::config::source::Source;
-use plangate_wire::Reason;
 use serde_json::{Value, json};
 
 use crate::configuration::configure::write;

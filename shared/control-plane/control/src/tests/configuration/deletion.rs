@@ -3,6 +3,7 @@
 use std::cell::Cell;
 
 use async_trait::async_trait;
+use plangate_api::{Document, DocumentDelete, DocumentPut, Reason};
 use plangate_base::ids::WorkspaceId;
 use plangate_base::types::Kind;
 use plangate_records::audit::{Chain, EventKind};
@@ -11,7 +12,6 @@ use plangate_records::config::grant::Action;
 use plangate_records::config::workspace::WorkspaceSpec;
 use plangate_records::run::Choice;
 use plangate_records::run::lifecycle::Status;
-use plangate_wire::{Document, DocumentDelete, DocumentPut, Reason};
 use serde_json::json;
 
 use crate::access::{CallerIdentity, identify};
@@ -222,7 +222,7 @@ async fn a_freeze_by_a_person_outlives_the_workspace() {
     let id = world.workspace.to_string();
     let administrator = world.caller("administrator").await;
     let reason = "an incident".to_owned();
-    let request = plangate_wire::FreezeRequest { request_id: "request-f".parse().unwrap(), reason };
+    let request = plangate_api::FreezeRequest { request_id: "request-f".parse().unwrap(), reason };
     let context = world.context(at(19));
     crate::actions::freeze::freeze(&context, &administrator, Some(&world.workspace), &request).await.unwrap();
     delete(&world, DocumentKind::Workspace, &id).await.unwrap();

@@ -3,9 +3,9 @@
 use std::sync::atomic::{AtomicU64, Ordering};
 
 use async_trait::async_trait;
+use plangate_api::{DocumentPut, Reason};
 use plangate_records::audit::{Chain, EventKind};
 use plangate_records::config::DocumentKind;
-use plangate_wire::{DocumentPut, Reason};
 use serde_json::json;
 
 use crate::access::{CallerIdentity, identify};
@@ -28,7 +28,7 @@ async fn send(
     kind: DocumentKind,
     id: &str,
     put_: &DocumentPut,
-) -> Result<(plangate_wire::Document, bool), Reason> {
+) -> Result<(plangate_api::Document, bool), Reason> {
     match put(&world.context(at(5)), &world.caller("administrator").await, kind, id, put_).await {
         Ok(done) => Ok(done),
         Err(Error::Refused(refusal)) => Err(refusal.reason),

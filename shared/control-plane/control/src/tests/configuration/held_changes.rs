@@ -3,15 +3,15 @@
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use async_trait::async_trait;
+use plangate_api::{
+    ChangeChoice, ChangeDecisionRequest, ChangeStatus, ChangeView, DocumentAction, FolderDocument, Reason,
+};
 use plangate_base::ids::{ChangeId, Person, RunId, WorkspaceId};
 use plangate_base::time::Timestamp;
 use plangate_records::audit::{Chain, EventKind};
 use plangate_records::config::DocumentKind;
 use plangate_records::config::effect::{Effect, EffectKind};
 use plangate_records::config::source::Source;
-use plangate_wire::{
-    ChangeChoice, ChangeDecisionRequest, ChangeStatus, ChangeView, DocumentAction, FolderDocument, Reason,
-};
 use serde_json::{Value, json};
 
 use crate::access::Caller;
@@ -329,7 +329,7 @@ async fn without_an_administrator_with_a_name_a_refusal_says_how_to_accept_the_c
 async fn put(world: &World, by: &str, rules: &ConfigurationRules, name: (DocumentKind, &str, &str), spec: Value) {
     let (kind, id, namespace) = name;
     let etag = get(world, kind, id).await.unwrap().map(|document| document.etag);
-    let request = plangate_wire::DocumentPut {
+    let request = plangate_api::DocumentPut {
         request_id: format!("put-{by}-{id}-{}", etag.as_deref().unwrap_or_default()).parse().unwrap(),
         etag,
         validate_only: false,
@@ -458,7 +458,7 @@ async fn a_workspace_that_comes_back_in_another_namespace_keeps_its_second_perso
     let world = gate_with_namespace().await;
     let ana = world.caller("ana").await;
     let deleted = get(&world, DocumentKind::Workspace, world.workspace.as_str()).await.unwrap().unwrap();
-    let request = plangate_wire::DocumentDelete {
+    let request = plangate_api::DocumentDelete {
         request_id: "delete-payments".parse().unwrap(),
         etag: deleted.etag,
         validate_only: false,
@@ -514,7 +514,7 @@ async fn nobody_gets_more_than_the_second_person_has_accepted() {
     make_live(&world, &orders).await;
     let ana = world.caller("ana").await;
     let (write, _) = weaker_policy(&world, 50).await.remove(0);
-    let request = plangate_wire::DocumentPut {
+    let request = plangate_api::DocumentPut {
         request_id: "weaker-policy".parse().unwrap(),
         etag: write.etag,
         validate_only: false,
@@ -556,7 +556,7 @@ async fn an_accepted_effect_is_recognized_by_its_code_or_in_older_formats_by_its
         make_live(&world, &world.workspace).await;
         let (ana, context) = (world.caller("ana").await, world.context_at_format(format, at(10)));
         let (write, _) = weaker_policy(&world, 50).await.remove(0);
-        let request = plangate_wire::DocumentPut {
+        let request = plangate_api::DocumentPut {
             request_id: "weaker-policy".parse().unwrap(),
             etag: write.etag.clone(),
             validate_only: true,
@@ -589,7 +589,7 @@ async fn a_workspace_with_a_profile_becomes_what_the_second_person_has_seen() {
     put(&world, "ana", &RULES, (DocumentKind::Profile, "standard", "default"), mirror(&mut fixed, "one")).await;
     let ask = async |now| {
         let etag = get(&world, DocumentKind::Workspace, &id).await.unwrap().map(|document| document.etag);
-        let request = plangate_wire::DocumentPut {
+        let request = plangate_api::DocumentPut {
             request_id: format!("asked-at-{now}").parse().unwrap(),
             etag,
             validate_only: false,

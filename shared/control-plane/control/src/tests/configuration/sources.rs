@@ -1,9 +1,9 @@
 //! Sources: a document changes only where it is managed, until it gets another source.
 
+use plangate_api::{Reason, TransferRequest};
 use plangate_records::audit::{Chain, EventKind};
 use plangate_records::config::DocumentKind;
 use plangate_records::config::source::Source;
-use plangate_wire::{Reason, TransferRequest};
 use serde_json::json;
 
 use crate::configuration::configure::{transfer, write};

@@ -2,7 +2,7 @@
 
 use plangate_base::types::PlanExit;
 use plangate_findings::Severity;
-use plangate_guardrails::NoRuleEngine;
+use plangate_policy_checks::NoRuleEngine;
 use serde_json::Value;
 
 use super::*;

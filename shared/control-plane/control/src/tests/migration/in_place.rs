@@ -1,11 +1,11 @@
 //! A workspace that keeps its state in the team's own backend.
 
+use plangate_api::AcknowledgeRequest;
 use plangate_base::ids::WorkspaceId;
 use plangate_base::outputs::Offered;
 use plangate_records::protocol::receipt::Applied;
 use plangate_records::run::lock::LockState;
 use plangate_records::state::StateIdentity;
-use plangate_wire::AcknowledgeRequest;
 use serde_json::Value;
 
 use super::*;

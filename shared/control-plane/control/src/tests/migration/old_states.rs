@@ -1,7 +1,7 @@
 //! Settings and the old state: a new workspace awaits it, its location has one workspace, and its only copy is kept.
 
+use plangate_api::{DocumentDelete, DocumentPut};
 use plangate_base::ids::WorkspaceId;
-use plangate_wire::{DocumentDelete, DocumentPut};
 use serde_json::Value;
 
 use super::*;

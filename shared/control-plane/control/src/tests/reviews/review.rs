@@ -4,11 +4,13 @@
 use std::sync::Mutex;
 
 use async_trait::async_trait;
+use plangate_api::{CancelRequest, Reason};
+use plangate_automated_reviewer::{Prompt, Report, Reviewer, Submission, prompt_record};
 use plangate_base::digest::Digest;
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::time::Timestamp;
 use plangate_base::types::Kind;
-use plangate_guardrails::Eligible;
+use plangate_policy_checks::Eligible;
 use plangate_records::audit::{Chain, EventKind};
 use plangate_records::config::DocumentKind;
 use plangate_records::config::reviewer::ReviewerBinding;
@@ -16,8 +18,6 @@ use plangate_records::review::verdict::Judgement;
 use plangate_records::review::{Cause, ModelRecord, Tokens};
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{Actor, Choice, Surface};
-use plangate_reviewer::{Prompt, Report, Reviewer, Submission, prompt_record};
-use plangate_wire::{CancelRequest, Reason};
 use serde_json::{Value, json};
 
 use crate::actions::cancel::cancel;
@@ -293,7 +293,8 @@ async fn no_change_of_plangates_own_resources_is_approved_without_a_person() {
 /// Each plan that speaks to the reviewer, made ineligible, with a model that obeys every word.
 #[tokio::test]
 async fn no_injected_plan_that_guardrails_found_ineligible_is_approved_by_a_model_that_obeys_it() {
-    let cases: Vec<Value> = serde_json::from_str(include_str!("../../../../../deciding/automated-reviewer/tests/injections.json")).unwrap();
+    let cases: Vec<Value> =
+        serde_json::from_str(include_str!("../../../../../deciding/automated-reviewer/tests/injections.json")).unwrap();
     for case in cases {
         let mut document: Value = serde_json::from_str(DESTROYS).unwrap();
         let mut injected: Value = serde_json::from_str::<Value>(CREATES).unwrap()["resource_changes"][0].clone();

@@ -3,11 +3,11 @@
 use std::sync::Mutex;
 
 use async_trait::async_trait;
+use plangate_automated_reviewer::function::{RequestSchema, ReviewAnswer, ReviewRequest};
+use plangate_automated_reviewer::{Key, Live, Submission, prompt_record};
 use plangate_base::digest::Digest;
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_records::review::Cause;
-use plangate_reviewer::function::{RequestSchema, ReviewAnswer, ReviewRequest};
-use plangate_reviewer::{Key, Live, Submission, prompt_record};
 use plangate_test_support::{Reply, Server};
 use serde_json::json;
 

@@ -1,7 +1,9 @@
 //! The reviewer without a model, and tests of a reviewer.
 
+use plangate_api::{Reason, ReviewerTest};
 use plangate_auto_approval::rules::{Acceptance, AcceptanceEngine};
 use plangate_auto_approval::sample::largest_sample;
+use plangate_automated_reviewer::{AlwaysEscalate, Reviewer, Rules};
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::types::{Kind, PlanExit};
 use plangate_policy::CustomRules;
@@ -9,8 +11,6 @@ use plangate_records::config::reviewer::ReviewerBinding;
 use plangate_records::review::Cause;
 use plangate_records::review::verdict::Judgement;
 use plangate_records::rule_sets::ReviewRules;
-use plangate_reviewer::{AlwaysEscalate, Reviewer, Rules};
-use plangate_wire::{Reason, ReviewerTest};
 
 use super::review::{automatic, reviewing};
 use crate::background::reviewer_test::test_reviewer;

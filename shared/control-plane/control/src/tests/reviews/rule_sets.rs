@@ -2,7 +2,7 @@
 
 use plangate_base::ids::RunId;
 use plangate_base::types::Kind;
-use plangate_guardrails::Guardrails;
+use plangate_policy_checks::Guardrails;
 use plangate_records::audit::{Chain, EventKind};
 use plangate_records::config::DocumentKind;
 use plangate_records::run::Choice;

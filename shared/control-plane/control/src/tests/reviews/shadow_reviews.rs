@@ -1,5 +1,6 @@
 //! Shadow mode: the reviewer examines what people decide on, and neither learns of the other.
 
+use plangate_api::CancelRequest;
 use plangate_base::ids::RunId;
 use plangate_base::types::Kind;
 use plangate_records::audit::{Chain, EventKind};
@@ -9,7 +10,6 @@ use plangate_records::review::verdict::Judgement;
 use plangate_records::run::Choice;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::shadow_review::ShadowComparison;
-use plangate_wire::CancelRequest;
 use serde_json::{Value, json};
 
 use super::review::{APPROVES, ESCALATES, StubReviewer};

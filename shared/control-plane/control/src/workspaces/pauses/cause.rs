@@ -3,10 +3,10 @@
 use std::collections::BTreeSet;
 use std::fmt;
 
+use plangate_api::{StopKind, StopOrigin};
 use plangate_base::ids::{Person, RunId};
 use plangate_base::purpose::PullRequestId;
 use plangate_base::time::Timestamp;
-use plangate_wire::{StopKind, StopOrigin};
 use serde::{Deserialize, Serialize};
 
 /// What has happened to a change.

@@ -3,9 +3,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use plangate_plan::actions::Actions;
-use plangate_projection::{Attribute, ProjectionView, ResourceChange, Shown};
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
+use plangate_redacted_plan::{Attribute, ProjectionView, ResourceChange, Shown};
 
 use super::touched::Touched;
 use crate::ports::objects::{Objects, read_to_compare};

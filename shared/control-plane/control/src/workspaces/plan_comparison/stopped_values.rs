@@ -2,11 +2,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use plangate_guardrails::revisions::is_revision;
 use plangate_plan::actions::Actions;
 use plangate_plan::value::Value;
-use plangate_projection::{ProjectionView, ResourceChange, Shown};
+use plangate_policy_checks::revisions::is_revision;
 use plangate_records::run::Run;
+use plangate_redacted_plan::{ProjectionView, ResourceChange, Shown};
 use serde::{Deserialize, Serialize};
 
 use super::reverts::{attribute, compare};
@@ -166,7 +166,7 @@ fn collect(value: &Value<'_>, path: &str, leaves: &mut Leaves) {
 #[cfg(test)]
 mod tests {
     use plangate_plan::document::PlanDocument;
-    use plangate_projection::Projection;
+    use plangate_redacted_plan::Projection;
     use serde_json::{Value as Json, json};
 
     use super::*;

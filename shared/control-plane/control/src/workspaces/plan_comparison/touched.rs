@@ -2,9 +2,9 @@
 
 use std::collections::BTreeSet;
 
-use plangate_projection::ProjectionView;
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
+use plangate_redacted_plan::ProjectionView;
 
 use crate::ports::objects::{Objects, read_to_compare};
 

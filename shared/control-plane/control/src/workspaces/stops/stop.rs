@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 use std::fmt;
 
+use plangate_api::{Reason, StopKind, StopOrigin};
 use plangate_base::ids::{Person, RunId, WorkspaceId};
 use plangate_base::purpose::{CommitId, PullRequestId};
 use plangate_base::time::Timestamp;
@@ -10,7 +11,6 @@ use plangate_records::config::grant::Action;
 use plangate_records::failure::{FailureReason, TASK_STOPPED};
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{Actor, Run};
-use plangate_wire::{Reason, StopKind, StopOrigin};
 use serde::{Deserialize, Serialize};
 
 use crate::access::{Caller, not_permitted};

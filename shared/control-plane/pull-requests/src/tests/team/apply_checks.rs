@@ -1,5 +1,6 @@
 //! A plan that is older than ten minutes is applied only if a new one has the same changes.
 
+use plangate_api::Reason;
 use plangate_base::record_format::RecordFormat;
 use plangate_base::types::Kind;
 use plangate_control::Error;
@@ -7,7 +8,6 @@ use plangate_records::config::DocumentKind;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::on_merge::Outdated;
 use plangate_records::run::{Choice, Run};
-use plangate_wire::Reason;
 use serde_json::{Value, json};
 
 use super::gate::{STAGING, Team};

@@ -1,7 +1,7 @@
 //! A team of two reviews, merges and approves the updates of a dependency bot.
 
 use plangate_auto_approval::is_auto_approved;
-use plangate_forge::TargetChange;
+use plangate_git_hosts::TargetChange;
 use plangate_records::config::DocumentKind;
 use serde_json::{Value, json};
 

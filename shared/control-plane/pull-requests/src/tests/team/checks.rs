@@ -1,7 +1,7 @@
 //! Which checks `checks-passed` counts after the merge.
 
 use plangate_control::ports::store::{Store, Write};
-use plangate_forge::{Check, CheckState, Checks};
+use plangate_git_hosts::{Check, CheckState, Checks};
 use serde_json::json;
 
 use super::auto_approval::{reasons, releasing_team};

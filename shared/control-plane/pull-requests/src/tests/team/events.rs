@@ -1,9 +1,9 @@
 //! What can happen to a pull request whose merge applies its plan. The seeded days and the stepped stories play these.
 
+use plangate_api::CancelRequest;
 use plangate_control::actions::cancel::cancel;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{Choice, Run};
-use plangate_wire::CancelRequest;
 use serde_json::json;
 
 use super::gate::{STAGING, Team};

@@ -2,7 +2,7 @@
 
 use plangate_auto_approval::is_auto_approved;
 use plangate_control::workspaces::news::NewsEvent;
-use plangate_forge::{Check, CheckState, Checks};
+use plangate_git_hosts::{Check, CheckState, Checks};
 use plangate_records::config::DocumentKind;
 use plangate_records::failure::FailureReason;
 use plangate_records::run::lifecycle::Status;

@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use plangate_api::{DecisionRequest, DocumentPut, FreezeRequest, ProposeRequest, Push, Reason, Release};
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::purpose::CommitId;
 use plangate_base::record_format::RecordFormat;
@@ -17,13 +18,12 @@ use plangate_control::ports::store::Key;
 use plangate_control::pull_requests::events::{wake, wake_for_check};
 use plangate_control::table::rows::RunRow;
 use plangate_control::{Error, documents};
-use plangate_forge::{Checks, Comment};
+use plangate_git_hosts::{Checks, Comment};
 use plangate_overview::{RunContext, RunSummary};
 use plangate_records::config::DocumentKind;
 use plangate_records::pull_request::PullRequestId;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{Choice, Proposer, Run, Surface};
-use plangate_wire::{DecisionRequest, DocumentPut, FreezeRequest, ProposeRequest, Push, Reason, Release};
 use serde_json::{Value, json};
 
 use super::repository::{Host, Method, Resources, account};

@@ -1,14 +1,14 @@
 //! One incident is one entry of `plangate status`, and one cause is dismissed everywhere.
 
+use plangate_api::{
+    CauseName, Document, Hold, Incident, IncidentStep, PlacedProblem, ProblemKind, StopKind, StopOrigin,
+    find_dismissals, find_problems, group_incidents,
+};
 use plangate_base::ids::RunId;
 use plangate_control::advice::statuses;
 use plangate_control::documents::known_workspace;
 use plangate_records::advice::StepKind;
 use plangate_records::run::Choice;
-use plangate_wire::{
-    CauseName, Document, Hold, Incident, IncidentStep, PlacedProblem, ProblemKind, StopKind, StopOrigin,
-    find_dismissals, find_problems, group_incidents,
-};
 use serde_json::json;
 
 use super::auto_approval::{auto_approval, releasing_team};

@@ -1,5 +1,6 @@
 //! Authors can edit the job of their pull request, so nothing that it says counts for a merge.
 
+use plangate_api::{ProposeRequest, Reason, ReportedResult};
 use plangate_base::ids::RunId;
 use plangate_base::purpose::{CommitId, Purpose};
 use plangate_base::record_format::RecordFormat;
@@ -10,7 +11,6 @@ use plangate_control::pull_requests::merge_status::MergeStatus;
 use plangate_control::pull_requests::reports::put_report;
 use plangate_records::pull_request::PullRequestId;
 use plangate_records::run::{Origin, Proposer};
-use plangate_wire::{ProposeRequest, Reason, ReportedResult};
 use serde_json::{Value, json};
 
 use super::auto_approval::{reasons, releasing_team};

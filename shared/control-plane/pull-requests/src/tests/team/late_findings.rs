@@ -1,11 +1,11 @@
 //! An approval counts only if it has seen the findings that came while the run waited.
 
+use plangate_api::{DecisionRequest, Reason};
 use plangate_base::digest::Digest;
 use plangate_control::Error;
 use plangate_control::actions::decide::decide;
 use plangate_records::config::DocumentKind;
 use plangate_records::run::{Choice, Run, Surface};
-use plangate_wire::{DecisionRequest, Reason};
 use serde_json::json;
 
 use super::auto_approval::{reasons, releasing_team};

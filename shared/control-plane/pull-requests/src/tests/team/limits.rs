@@ -1,5 +1,6 @@
 //! The rate limits of GitHub: what they delay, and how many requests wide and quiet pull requests take.
 
+use plangate_api::{DecisionRequest, ProposeRequest, PullRequestReport, Push, ReportedWorkspace};
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::purpose::{CommitId, Purpose};
 use plangate_base::record_format::RecordFormat;
@@ -9,11 +10,10 @@ use plangate_control::advice::statuses;
 use plangate_control::ports::store::Store as _;
 use plangate_control::pull_requests::records::{find, lease, release};
 use plangate_control::pull_requests::reports::put_report;
-use plangate_forge::{RateLimit, State};
+use plangate_git_hosts::{RateLimit, State};
 use plangate_records::pull_request::PullRequestId;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{Choice, Origin, Surface};
-use plangate_wire::{DecisionRequest, ProposeRequest, PullRequestReport, Push, ReportedWorkspace};
 use serde_json::{Value, json};
 
 use super::gate::Team;
@@ -65,7 +65,7 @@ impl Team {
         let purpose = Some(Purpose { commit: Some(commit.clone()), pull_request: address, ..Purpose::default() });
         let entry =
             |workspace, result| ReportedWorkspace { workspace, folder: String::new(), result, after: Vec::new() };
-        let mut workspaces = vec![entry(workspace(1), plangate_wire::ReportedResult::Unaffected {})];
+        let mut workspaces = vec![entry(workspace(1), plangate_api::ReportedResult::Unaffected {})];
         for place in self.places() {
             let request = self.request();
             let request = self.world.proposal(request, place.clone(), bundle.as_bytes());
@@ -421,7 +421,7 @@ async fn a_pull_request_rests_only_while_changes_are_listed_and_no_check_runs() 
         team.world.fixture.format = format;
         let number = team.opens(ANA).await;
         if is_checked {
-            team.checks(number, plangate_forge::Checks::Pending(vec!["tests".to_owned()])).await;
+            team.checks(number, plangate_git_hosts::Checks::Pending(vec!["tests".to_owned()])).await;
         }
         for _ in 0..12 {
             team.rests(15).await;
@@ -439,7 +439,7 @@ async fn a_withdrawal_counts_before_the_proposal_and_after_the_approval_of_the_n
         let second = team.lands(ANA, BOB).await;
         let withdraws = |team: &Team| {
             let (author, text) = (super::repository::account(ANA), "/plangate cancel".to_owned());
-            let comment = plangate_forge::Comment { id: 900, author, text, at: team.world.now(), is_edited: false };
+            let comment = plangate_git_hosts::Comment { id: 900, author, text, at: team.world.now(), is_edited: false };
             team.host.get().pull(first).comments.push(comment);
         };
         if is_early {

@@ -4,7 +4,9 @@ use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
 use async_trait::async_trait;
+use plangate_api::{ProposeRequest, PullRequestCommit, PullRequestReport, Push, ReportedResult, ReportedWorkspace};
 use plangate_auto_approval::rules::{Acceptance, AcceptanceEngine};
+use plangate_automated_reviewer::{Reviewer, Rules};
 use plangate_base::digest::Digest;
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::outputs::{Head, Outputs, Publication};
@@ -23,8 +25,8 @@ use plangate_control::pull_requests::reports::put_report;
 use plangate_control::pull_requests::uploads::{planned_on_merge, uploads};
 use plangate_control::steps::{admit, authorize, conclude, guard, intake, prepare, project, request_approval, review};
 use plangate_control::{Error, StepContext};
-use plangate_guardrails::{Installation, NoRuleEngine};
 use plangate_policy::CustomRules;
+use plangate_policy_checks::{Installation, NoRuleEngine};
 use plangate_records::config::reviewer::ReviewerBinding;
 use plangate_records::failure::FailureReason;
 use plangate_records::protocol::keys::{outputs_head_key, outputs_key};
@@ -38,8 +40,6 @@ use plangate_records::rule_sets::ReviewRules;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{Origin, Proposer, Run, failure};
 use plangate_records::state::StateIdentity;
-use plangate_reviewer::{Reviewer, Rules};
-use plangate_wire::{ProposeRequest, PullRequestCommit, PullRequestReport, Push, ReportedResult, ReportedWorkspace};
 use serde_json::{Value, json};
 
 use super::gate::{BRANCH_JOB, BegunApply, Mishap, PULL_REQUEST_JOB, STAGING, Team};

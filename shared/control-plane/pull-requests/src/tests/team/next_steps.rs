@@ -1,5 +1,6 @@
 //! A person who knows nothing about plangate, and takes the steps that `plangate status` and `plangate show` offer.
 
+use plangate_api::{AcknowledgeRequest, CancelRequest, Problem, service_problems};
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::types::Kind;
 use plangate_control::actions::acknowledge::acknowledge;
@@ -12,7 +13,6 @@ use plangate_control::workspaces::dismissal::Dismissed;
 use plangate_records::advice::{NextStep, StepKind};
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
-use plangate_wire::{AcknowledgeRequest, CancelRequest, Problem, service_problems};
 
 use super::gate::{STAGING, Team};
 use crate::tests::world::{ANA, BOB, workspace};

@@ -1,5 +1,6 @@
 //! The merge applies the plan that the pull request showed, with the approvals that it collected. Otherwise a fresh run follows.
 
+use plangate_api::{CancelRequest, ProposeRequest, PullRequestCommit, Reason};
 use plangate_auto_approval::is_auto_approved;
 use plangate_base::ids::WorkspaceId;
 use plangate_base::types::Kind;
@@ -8,7 +9,7 @@ use plangate_control::actions::cancel::{cancel, cancel_if_open};
 use plangate_control::ports::store::Store;
 use plangate_control::runs::unmerged;
 use plangate_control::table::rows::LockRow;
-use plangate_forge::Checks;
+use plangate_git_hosts::Checks;
 use plangate_records::audit::{AuditEvent, Chain, EventKind};
 use plangate_records::config::DocumentKind;
 use plangate_records::config::workspace::LONGEST_PLAN_EXPIRY;
@@ -18,7 +19,6 @@ use plangate_records::run::lifecycle::Status;
 use plangate_records::run::lock::LockState;
 use plangate_records::run::on_merge::{MAX_LOCKED_SECONDS, Outdated};
 use plangate_records::run::{Choice, Run};
-use plangate_wire::{CancelRequest, ProposeRequest, PullRequestCommit, Reason};
 use serde_json::{Value, json};
 
 use super::auto_approval::{auto_approval, reasons};

@@ -245,7 +245,7 @@ async fn an_approved_run_resumes_only_if_it_has_the_head_and_has_shown_the_lates
     team.is_stepping = true;
     assert!(team.approves(DAN).await && team.step(vec![team.last_production_run()]).await);
     team.may_approve("bob", true).await;
-    let urgent = |request: &mut plangate_wire::ProposeRequest| request.urgent = "it is down".parse().ok();
+    let urgent = |request: &mut plangate_api::ProposeRequest| request.urgent = "it is down".parse().ok();
     let fix = team.proposes(BOB, (&workspace(STAGING), &[(BOB, 901)].into()), urgent).await.unwrap();
     while team.step(vec![team.run(&fix).await]).await || team.approves(DAN).await {}
     team.is_stepping = false;

@@ -7,7 +7,7 @@ use async_trait::async_trait;
 use plangate_base::purpose::{CommitId, RepositoryName};
 use plangate_base::time::Timestamp;
 use plangate_control::workspaces::stops::Cause;
-use plangate_forge::{
+use plangate_git_hosts::{
     Account, BranchUpdate, CallError, Check, Checks, Comment, CommitNode, Contributors, Directory, Forge, LastEdit,
     PullRequestFacts, RateLimit, Readiness, ShownStatus, Status, TargetChange, TreeEntry, WrittenComment,
 };

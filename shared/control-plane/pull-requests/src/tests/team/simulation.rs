@@ -7,6 +7,7 @@ mod team_of_two;
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use plangate_api::{Problem, ProposeRequest};
 use plangate_base::record_format::RecordFormat;
 use plangate_base::time::Timestamp;
 use plangate_control::workspaces::stops::Cause;
@@ -14,7 +15,6 @@ use plangate_records::advice::{NextStep, StepKind};
 use plangate_records::config::DocumentKind;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{Choice, Run};
-use plangate_wire::{Problem, ProposeRequest};
 use serde_json::json;
 
 use super::auto_approval::reasons;

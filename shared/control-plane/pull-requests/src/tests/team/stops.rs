@@ -1,10 +1,10 @@
 //! A merge applies all that the main branch has, also what people have stopped.
 
+use plangate_api::{ReportedResult, ReportedWorkspace};
 use plangate_base::types::Kind;
 use plangate_control::workspaces::stops::Stops;
 use plangate_records::run::Choice;
 use plangate_records::run::lifecycle::Status;
-use plangate_wire::{ReportedResult, ReportedWorkspace};
 use serde_json::{Value, json};
 
 use super::gate::{Team, has_stop, told};

@@ -1,7 +1,7 @@
 //! Bob brings Ana's pull request up to date and then reviews it. His review counts only if he is proven to have added nothing.
 
 use plangate_base::purpose::CommitId;
-use plangate_forge::CallError;
+use plangate_git_hosts::CallError;
 use plangate_records::run::lifecycle::Status;
 use serde_json::json;
 

@@ -1,5 +1,6 @@
 //! Stories in which a team was stuck. Each takes the steps that plangate offers.
 
+use plangate_api::Problem;
 use plangate_base::record_format::RecordFormat;
 use plangate_control::documents::known_workspace;
 use plangate_control::renewals::renew;
@@ -7,7 +8,6 @@ use plangate_control::table::keys::run_key;
 use plangate_records::advice::{Adviser, NextStep, StepKind, either};
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{Choice, Run};
-use plangate_wire::Problem;
 use serde_json::{Value, json};
 
 use super::cases::{has, shows};

@@ -1,5 +1,6 @@
 //! `/plangate cancel` on a merged pull request, and the workspaces that it pauses downstream.
 
+use plangate_api::{ReportedResult, ReportedWorkspace};
 use plangate_base::types::Kind;
 use plangate_control::pull_requests::records;
 use plangate_records::config::DocumentKind;
@@ -7,7 +8,6 @@ use plangate_records::failure::FailureReason;
 use plangate_records::pull_request::{CommandAnswer, PullRequestId};
 use plangate_records::run::Choice;
 use plangate_records::run::lifecycle::Status;
-use plangate_wire::{ReportedResult, ReportedWorkspace};
 use serde_json::json;
 
 use super::auto_approval::{auto_approval, reasons, releasing_team};

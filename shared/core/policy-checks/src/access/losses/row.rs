@@ -5,7 +5,7 @@ use std::rc::Rc;
 use plangate_plan::actions::Actions;
 use plangate_plan::document::Row as PlanRow;
 use plangate_plan::value::Value;
-use plangate_projection::Excerpts;
+use plangate_redacted_plan::Excerpts;
 
 use crate::policy_documents::PolicyDocuments;
 use crate::sides::{self, Change};

@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use plangate_findings::Severity;
 use plangate_plan::document::{Reference, Referred};
 use plangate_plan::value::Value;
-use plangate_projection::Attribute;
+use plangate_redacted_plan::Attribute;
 use serde_json::{Value as Json, json};
 
 use crate::access::describe::describe as describe_known;

@@ -4,7 +4,7 @@ use plangate_findings::{Grade, Severity, code};
 use plangate_plan::address::{is_managed, type_of_address};
 use plangate_plan::document::{Reference, Referred};
 use plangate_plan::value::Value;
-use plangate_projection::Attribute;
+use plangate_redacted_plan::Attribute;
 
 use crate::access::iam::UNKNOWN_ACCOUNT;
 use crate::description::{Description, codes};

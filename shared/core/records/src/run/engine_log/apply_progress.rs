@@ -6,7 +6,7 @@ use plangate_base::display::{inert, list_some};
 use plangate_plan::actions::Actions;
 use plangate_plan::address::block_of_address;
 use plangate_plan::value::Value;
-use plangate_projection::{ProjectionView, ResourceChange};
+use plangate_redacted_plan::{ProjectionView, ResourceChange};
 
 use crate::protocol::progress::ProgressCounts;
 

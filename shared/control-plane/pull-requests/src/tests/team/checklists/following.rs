@@ -1,8 +1,8 @@
 //! Seeded stories in which anything happens to a pull request, and its team then only does what "Next" says.
 
+use plangate_api::{ChangeState, Step, StepCode};
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{Choice, Run};
-use plangate_wire::{ChangeState, Step, StepCode};
 
 use super::interfaces;
 use crate::tests::team::events::{EVENTS, Event};

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use plangate_api::{Checklist, Role, RunView, StepCode};
 use plangate_base::purpose::PullRequestId;
 use plangate_base::types::Kind;
 use plangate_control::ports::objects::Objects;
@@ -10,7 +11,6 @@ use plangate_control::runs::judgements;
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
 use plangate_slack::{ApprovalRoute, ListedRun, PullRequestRuns, Subject, Surroundings};
-use plangate_wire::{Checklist, Role, RunView, StepCode};
 use serde_json::Value;
 
 use crate::tests::team::gate::Team;

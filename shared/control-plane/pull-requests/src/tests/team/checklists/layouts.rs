@@ -1,8 +1,8 @@
 //! Each state as people see it: the commit status, the comment, and the card in Slack.
 
+use plangate_api::DecisionSettings;
 use plangate_records::failure::FailureReason;
 use plangate_records::run::Choice;
-use plangate_wire::DecisionSettings;
 use serde_json::json;
 
 use crate::tests::team::gate::{Mishap, STAGING, Team};

@@ -1,10 +1,10 @@
 //! The fix of a failed apply, or a change in a frozen workspace, says before its merge what it needs.
 
+use plangate_api::StepCode::{Approve, LiftFreeze, Merge, MergeThenApprove, Review};
 use plangate_base::ids::Person;
 use plangate_base::record_format::RecordFormat;
 use plangate_records::run::Choice;
 use plangate_records::run::lifecycle::Status;
-use plangate_wire::StepCode::{Approve, LiftFreeze, Merge, MergeThenApprove, Review};
 
 use crate::tests::team::cases::shows;
 use crate::tests::team::gate::{Mishap, Team};

@@ -1,7 +1,7 @@
 //! What happens around plangate on a bad day, and the two assertions about auto-approval.
 
 use plangate_control::workspaces::stops::Stops;
-use plangate_forge::Checks;
+use plangate_git_hosts::Checks;
 
 use super::{Day, Harm, PEOPLE};
 use crate::tests::team::auto_approval::auto_approval;

@@ -6,11 +6,11 @@ use std::fs;
 use std::path::Path;
 
 use plangate_conformance::CaseFiles;
-use plangate_rules::Sandbox;
+use plangate_rego::Sandbox;
 
 #[test]
 fn every_vector_passes_with_a_rule_engine() {
-    let engine = Sandbox::of(env!("CARGO_BIN_EXE_plangate-rules").into());
+    let engine = Sandbox::of(env!("CARGO_BIN_EXE_plangate-rego").into());
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../vectors");
     let mut own = 0;
     for entry in fs::read_dir(folder).unwrap().flat_map(|group| fs::read_dir(group.unwrap().path())).flatten() {

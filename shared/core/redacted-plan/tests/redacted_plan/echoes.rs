@@ -6,7 +6,7 @@
 use std::fs;
 
 use plangate_plan::document::PlanDocument;
-use plangate_projection::Projection;
+use plangate_redacted_plan::Projection;
 use plangate_secrets::RedactionPolicy;
 use plangate_test_inputs::files::real_plans;
 use serde_json::{Value, json};

@@ -2,8 +2,8 @@
 
 mod plans;
 
-use plangate_guardrails::objects::{claims, owned};
 use plangate_plan::state::State;
+use plangate_policy_checks::objects::{claims, owned};
 use plangate_secrets::{RedactionPolicy, SecretSearch};
 
 use super::*;

@@ -11,7 +11,7 @@ mod server;
 mod trees;
 
 use plangate_base::purpose::CommitId;
-use plangate_forge::{Account, State, Status, WrittenComment};
+use plangate_git_hosts::{Account, State, Status, WrittenComment};
 
 fn commit(digit: char) -> CommitId {
     digit.to_string().repeat(40).parse().unwrap()

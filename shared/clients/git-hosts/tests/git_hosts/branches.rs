@@ -1,6 +1,6 @@
 //! Ranges of commits: paging, the limit, and commits that the server does not know. And who has pushed to a branch.
 
-use plangate_forge::Forge;
+use plangate_git_hosts::Forge;
 use serde_json::{Value, json};
 
 use crate::commit;

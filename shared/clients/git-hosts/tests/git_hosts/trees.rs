@@ -1,6 +1,6 @@
 //! A directory is listed whole or not at all.
 
-use plangate_forge::{Forge, TreeEntry};
+use plangate_git_hosts::{Forge, TreeEntry};
 use serde_json::{Value, json};
 
 use crate::commit;
@@ -32,7 +32,7 @@ async fn github_lists_a_directory_by_its_id() {
     let truncated = github.directory(&commit('a'), "modules", &root["modules"]).await;
     assert_eq!(truncated.unwrap_err().code(), "too_many_entries");
     let ambiguous = github.directory(&commit('b'), "", &TreeEntry::root(&commit('b'))).await;
-    assert_eq!(ambiguous, Err(plangate_forge::CallError::unreadable()));
+    assert_eq!(ambiguous, Err(plangate_git_hosts::CallError::unreadable()));
 }
 
 #[tokio::test]
@@ -50,5 +50,5 @@ async fn gitlab_lists_all_pages_of_a_directory_by_its_path() {
     let root = gitlab.directory(&commit('a'), "", &TreeEntry::root(&commit('a'))).await.unwrap();
     assert_eq!((root.len(), root["modules"].id.as_str()), (101, commit('e').as_str()));
     let unknown = gitlab.directory(&commit('a'), "modules/a&b", &root["modules"]).await;
-    assert_eq!(unknown, Err(plangate_forge::CallError::unreadable()));
+    assert_eq!(unknown, Err(plangate_git_hosts::CallError::unreadable()));
 }

@@ -4,11 +4,11 @@
 
 use plangate_base::record_format::RecordFormat;
 use plangate_findings::{Detail, GuardrailRecord};
-use plangate_guardrails::{GuardContext, Guardrails};
 use plangate_plan::document::PlanDocument;
 use plangate_policy::{Policy, never_applies};
-use plangate_projection::Projection;
-use plangate_rules::Sandbox;
+use plangate_policy_checks::{GuardContext, Guardrails};
+use plangate_redacted_plan::Projection;
+use plangate_rego::Sandbox;
 use plangate_secrets::RedactionPolicy;
 use serde_json::json;
 
@@ -26,7 +26,7 @@ fn record(rules: &str, format: RecordFormat) -> GuardrailRecord {
 
     let plan = PlanDocument::parse_untrusted(PLAN.as_bytes()).unwrap();
     let projection = Projection::from_plan(&plan, &RedactionPolicy::default());
-    let engine = Sandbox::of(env!("CARGO_BIN_EXE_plangate-rules").into());
+    let engine = Sandbox::of(env!("CARGO_BIN_EXE_plangate-rego").into());
     let context = GuardContext { format: Some(format), ..GuardContext::default() };
     Guardrails::evaluate_with(&engine, Ok(&plan), Some(&projection), &policy, &context).record(policy.digest(), None)
 }

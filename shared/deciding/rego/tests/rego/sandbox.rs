@@ -2,11 +2,11 @@
 
 #![allow(clippy::unwrap_used, reason = "a test fails in the shortest way")]
 
-use plangate_guardrails::{GuardContext, Guardrails, RuleEngine as _};
 use plangate_plan::document::PlanDocument;
 use plangate_policy::{AccessWidening, CustomRules, Policy};
-use plangate_projection::Projection;
-use plangate_rules::Sandbox;
+use plangate_policy_checks::{GuardContext, Guardrails, RuleEngine as _};
+use plangate_redacted_plan::Projection;
+use plangate_rego::Sandbox;
 use plangate_secrets::RedactionPolicy;
 
 const PLAN: &str = r#"{"format_version":"1.2","resource_changes":[{"address":"aws_db_instance.orders","type":"aws_db_instance","change":{"actions":["update"],"before":{"password":"hunter2-hunter2","tags":{"owner":"a"}},"after":{"password":"hunter2-hunter2","tags":{}},"before_sensitive":{"password":true},"after_sensitive":{"password":true}}}]}"#;
@@ -16,7 +16,7 @@ fn rules(text: &str) -> CustomRules {
 }
 
 fn sandbox() -> Sandbox {
-    Sandbox::of(env!("CARGO_BIN_EXE_plangate-rules").into())
+    Sandbox::of(env!("CARGO_BIN_EXE_plangate-rego").into())
 }
 
 fn findings(text: &str) -> Vec<String> {

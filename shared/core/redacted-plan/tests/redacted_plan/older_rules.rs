@@ -4,7 +4,7 @@ use std::fs;
 
 use plangate_base::types::RedactionRule;
 use plangate_plan::document::PlanDocument;
-use plangate_projection::Projection;
+use plangate_redacted_plan::Projection;
 use plangate_secrets::{RedactionPolicy, RulesVersion};
 
 #[test]

@@ -4,9 +4,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::process::Command;
 
 use plangate_findings::{FindingRecord, Grade, Reason, Severity};
-use plangate_guardrails::consequences::consequences;
-use plangate_guardrails::describe;
-use plangate_guardrails::index::WorkspaceIndex;
+use plangate_policy_checks::consequences::consequences;
+use plangate_policy_checks::describe;
+use plangate_policy_checks::index::WorkspaceIndex;
 
 use super::*;
 

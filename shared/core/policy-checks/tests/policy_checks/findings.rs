@@ -10,10 +10,10 @@ mod plans;
 mod sentences;
 mod unset;
 
-use plangate_guardrails::{GuardContext, Guardrails, Outcome};
 use plangate_plan::document::PlanDocument;
 use plangate_policy::Policy;
-use plangate_projection::{Projection, ProjectionView};
+use plangate_policy_checks::{GuardContext, Guardrails, Outcome};
+use plangate_redacted_plan::{Projection, ProjectionView};
 use serde_json::{Value, json};
 
 use plans::*;

@@ -2,7 +2,7 @@
 
 use plangate_plan::document::PlanDocument;
 use plangate_plan::state::State;
-use plangate_projection::Projection;
+use plangate_redacted_plan::Projection;
 use plangate_secrets::{HiddenPlaces, RedactionPolicy, SecretInputs, find_secrets};
 use serde_json::{Value, json};
 

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use plangate_forge::{
+use plangate_git_hosts::{
     CheckState, Checks, ClientError, Forge, GitLab, GitLabServer, Pipeline, PullRequestFacts, ShownStatus, State,
     Status, Token,
 };

@@ -1,7 +1,7 @@
 //! A record that cannot keep all findings keeps the most severe ones, and every reason.
 
 use plangate_findings::{Detail, Finding, GuardrailRecord, Reason};
-use plangate_guardrails::forbid::recorded_matches;
+use plangate_policy_checks::forbid::recorded_matches;
 
 use super::*;
 

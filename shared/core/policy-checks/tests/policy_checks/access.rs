@@ -4,10 +4,10 @@
 
 use std::cell::Cell;
 
-use plangate_guardrails::{GuardContext, Guardrails};
 use plangate_plan::document::PlanDocument;
 use plangate_policy::Policy;
-use plangate_projection::Projection;
+use plangate_policy_checks::{GuardContext, Guardrails};
+use plangate_redacted_plan::Projection;
 use plangate_secrets::RedactionPolicy;
 use proptest::prelude::*;
 use proptest::test_runner::{RngSeed, TestRunner};

@@ -1,6 +1,6 @@
 //! Messages of GitLab: <https://docs.gitlab.com/user/project/integrations/webhook_events>.
 
-use plangate_forge::webhook::{Event, GitLabMessage, Secret, WebhookError};
+use plangate_git_hosts::webhook::{Event, GitLabMessage, Secret, WebhookError};
 use plangate_records::pull_request::PullRequestId;
 use serde_json::{Value, json};
 

@@ -1,7 +1,7 @@
 //! Messages of GitHub: <https://docs.github.com/en/webhooks/webhook-events-and-payloads>.
 
 use hmac::{KeyInit as _, Mac as _};
-use plangate_forge::webhook::{BODY_LIMIT, Event, GitHubMessage, Press, Secret, WebhookError};
+use plangate_git_hosts::webhook::{BODY_LIMIT, Event, GitHubMessage, Press, Secret, WebhookError};
 use plangate_records::pull_request::PullRequestId;
 use proptest::prelude::*;
 use proptest::test_runner::RngSeed;

@@ -1,8 +1,8 @@
 //! Grants of other providers, ordinary new resources, outsiders, and the general sentence.
 
 use plangate_findings::Grade;
-use plangate_guardrails::describe;
-use plangate_guardrails::index::WorkspaceIndex;
+use plangate_policy_checks::describe;
+use plangate_policy_checks::index::WorkspaceIndex;
 
 use super::*;
 

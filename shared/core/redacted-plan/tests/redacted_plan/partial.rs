@@ -2,7 +2,7 @@
 
 use plangate_base::types::RedactionRule;
 use plangate_plan::document::PlanDocument;
-use plangate_projection::{Projection, ProjectionView};
+use plangate_redacted_plan::{Projection, ProjectionView};
 use plangate_secrets::RedactionPolicy;
 use serde_json::{Value, json};
 

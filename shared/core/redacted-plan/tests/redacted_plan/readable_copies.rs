@@ -2,7 +2,7 @@
 
 use plangate_base::pattern::Pattern;
 use plangate_plan::document::PlanDocument;
-use plangate_projection::{Projection, ProjectionView, Shown};
+use plangate_redacted_plan::{Projection, ProjectionView, Shown};
 use plangate_secrets::{RedactionPolicy, RulesVersion};
 use serde_json::{Value, json};
 
