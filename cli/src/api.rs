@@ -18,7 +18,7 @@ use std::sync::{Mutex, OnceLock, PoisonError};
 use std::time::{Duration, SystemTime};
 
 use http::{Method, Uri};
-use plangate_api::{ApiError, ApiErrorBody, RELEASE_HEADER, Reason, Release, RunAnswer, RunView, Shapes};
+use plangate_api::{ApiError, ApiErrorBody, ErrorCode, RELEASE_HEADER, Release, RunAnswer, RunView, Shapes};
 use plangate_base::digest::Digest;
 use plangate_base::ids::RunId;
 use plangate_base::outside_call::OutsideCall;
@@ -104,7 +104,7 @@ impl<'a> Api<'a> {
         answer.map_err(|error| match (error, path) {
             // Details name an unknown caller. Then the run is not the problem.
             (CliError::Refused(mut body), ["v1", "runs", run])
-                if body.reason == Reason::NotPermitted && body.details.is_null() =>
+                if body.reason == ErrorCode::NotPermitted && body.details.is_null() =>
             {
                 body.message = format!("run `{run}` does not exist, or you are not allowed to read it");
                 CliError::Refused(body)
@@ -341,7 +341,7 @@ impl Temporary {
         if let Ok(error) = serde_json::from_slice::<ApiError>(&response.body) {
             // A request that needs a newer record format has to wait for a deployment.
             let unavailable =
-                error.error.reason == Reason::Unavailable && error.error.details.get("records_of").is_none();
+                error.error.reason == ErrorCode::Unavailable && error.error.details.get("records_of").is_none();
             return Self { temporary: unavailable, harmless: unavailable, detail: "plangate is busy".to_owned() };
         }
         match response.status {
@@ -392,7 +392,7 @@ fn refusal(response: &Response) -> CliError {
 /// Whether the control plane does not know a route, a parameter, a field or a value of the request.
 fn is_about_something_unknown(error: &ApiErrorBody) -> bool {
     let words = ["unknown field", "unknown variant", "unknown query parameter", "has a parameter besides"];
-    error.reason == Reason::NoSuchRoute
+    error.reason == ErrorCode::NoSuchRoute
         || error.reason.status() == 400 && words.iter().any(|words| error.message.contains(words))
 }
 

@@ -3,7 +3,7 @@
 use std::io;
 
 use aws_sdk_s3::error::{ProvideErrorMetadata, SdkError};
-use plangate_api::{ApiErrorBody, Reason};
+use plangate_api::{ApiErrorBody, ErrorCode};
 use plangate_aws::failed_call;
 use plangate_base::digest::Digest;
 use plangate_base::outside_call::{ConnectionFault, OutsideCall};
@@ -243,7 +243,7 @@ impl CliError {
     }
 
     /// A refusal that this program knows without the API, worded as the API does.
-    pub(crate) fn refused(reason: Reason, message: String) -> Self {
+    pub(crate) fn refused(reason: ErrorCode, message: String) -> Self {
         Self::Refused(Box::new(ApiErrorBody { reason, message, details: serde_json::Value::Null }))
     }
 
@@ -284,7 +284,7 @@ impl CliError {
     /// Adds the line to the API's refusal of a document.
     pub(crate) fn in_document(mut self, file: &DocumentFile) -> Self {
         if let Self::Refused(body) = &mut self
-            && body.reason == Reason::InvalidDocument
+            && body.reason == ErrorCode::InvalidDocument
         {
             body.message = file.locate(&body.message);
         }
@@ -306,7 +306,7 @@ impl CliError {
         match self {
             Self::Following { error, .. } => error.exit(),
             Self::Usage(_) => Exit::Usage,
-            Self::Refused(body) if body.reason == Reason::ApprovalsMissing => Exit::Waiting,
+            Self::Refused(body) if body.reason == ErrorCode::ApprovalsMissing => Exit::Waiting,
             Self::Refused(body) if body.reason.status() < 500 => Exit::Refused,
             Self::UnknownRefusal { status: 400..500, .. }
             | Self::RequestRefused { status: 400..500, .. }
@@ -342,7 +342,7 @@ impl CliError {
     }
 
     /// Whether the API refused for this reason.
-    pub(crate) fn is(&self, reason: Reason) -> bool {
+    pub(crate) fn is(&self, reason: ErrorCode) -> bool {
         self.refusal().is_some_and(|body| body.reason == reason)
     }
 
@@ -369,7 +369,7 @@ mod tests {
     fn refusal_contains_the_next_step_once() {
         let body = |message: &str| {
             Box::new(ApiErrorBody {
-                reason: Reason::DistinctApproverRequired,
+                reason: ErrorCode::DistinctApproverRequired,
                 message: message.to_owned(),
                 details: serde_json::Value::Null,
             })
@@ -394,7 +394,8 @@ mod tests {
 
     #[test]
     fn unavailable_is_an_error_and_not_a_refusal() {
-        let body = ApiErrorBody { reason: Reason::Unavailable, message: "x".into(), details: serde_json::Value::Null };
+        let body =
+            ApiErrorBody { reason: ErrorCode::Unavailable, message: "x".into(), details: serde_json::Value::Null };
         assert_eq!(CliError::Refused(Box::new(body)).exit(), Exit::Error);
     }
 }

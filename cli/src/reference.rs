@@ -1,7 +1,7 @@
 //! `plangate generate-reference`, a hidden command: prints what `make generate` needs to know of the Rust code.
 
 use clap::CommandFactory as _;
-use plangate_api::{ChangeState, Reason, StepCode, published_files};
+use plangate_api::{ChangeState, ErrorCode, StepCode, published_files};
 use plangate_base::schema::catalog::{Catalog, Side};
 use plangate_records::audit::measure::{GATE, Metric, NAMESPACE};
 use plangate_records::failure::FailureReason;
@@ -26,9 +26,9 @@ pub(crate) fn print(console: &Console) -> Result<Exit, CliError> {
     console.out_json(&json!({
         "files": published_files(catalog),
         "command": command(&program),
-        "refusals": rows(Reason::ALL, |each| json!([each, each.status(), each.meaning(), each.next_step()])),
+        "refusals": rows(ErrorCode::ALL, |each| json!([each, each.status(), each.meaning(), each.next_step()])),
         "failures": rows(FailureReason::ALL, |each| json!([each, each.meaning(), each.next_step()])),
-        "findings": rows(plangate_findings::Reason::ALL, |each| json!([each, each.meaning(), each.setting()])),
+        "findings": rows(plangate_findings::FindingCode::ALL, |each| json!([each, each.meaning(), each.setting()])),
         "causes": rows(Cause::ALL, |each| json!([each, each.meaning()])),
         "states": rows(ChangeState::ALL, |each| json!([each, each.in_words(), each.meaning()])),
         "steps": rows(StepCode::ALL, |each| json!([each, each.role(), each.meaning()])),

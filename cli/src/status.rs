@@ -8,7 +8,7 @@ mod order;
 
 use std::path::Path;
 
-use plangate_api::{ChangesAnswer, Incident, Reason, RunsAnswer, WhoamiAnswer, group_incidents};
+use plangate_api::{ChangesAnswer, ErrorCode, Incident, RunsAnswer, WhoamiAnswer, group_incidents};
 use plangate_page::{StatusEntry, StatusPage, StatusSection};
 use plangate_records::config::grant::Action;
 use plangate_records::run::lifecycle::Status;
@@ -92,7 +92,7 @@ pub(crate) fn status(api: &Api<'_>, console: &Console, html: Option<&Path>) -> R
     if me.grants.iter().any(|grant| grant.actions.contains(&Action::Administer)) {
         match api.get::<ChangesAnswer>(&["v1", "configuration", "changes"], &[]) {
             Ok(answer) => waiting.extend(answer.changes.iter().filter_map(|change| reader.change(change))),
-            Err(error) if error.is(Reason::NoSuchRoute) => {}
+            Err(error) if error.is(ErrorCode::NoSuchRoute) => {}
             Err(error) => return Err(error),
         }
     }

@@ -1,7 +1,7 @@
 //! The random secrets of the console: of a link, of a session or a browser, and of a sign-in in progress.
 
 use hmac::{Hmac, KeyInit as _, Mac as _};
-use plangate_api::Reason;
+use plangate_api::ErrorCode;
 use plangate_base::digest::Digest;
 use plangate_control::Refusal;
 use sha2::Sha256;
@@ -14,7 +14,7 @@ impl Secret {
     pub(crate) fn random() -> Result<Self, Refusal> {
         let mut bytes = [0; 32];
         getrandom::fill(&mut bytes)
-            .map_err(|_| Refusal::new(Reason::Unavailable, "the random number generator of the system failed"))?;
+            .map_err(|_| Refusal::new(ErrorCode::Unavailable, "the random number generator of the system failed"))?;
         Ok(Self(bytes))
     }
 

@@ -8,7 +8,7 @@ use std::io::Write;
 use std::time::{Duration, Instant};
 
 use plangate_base::digest::Digest;
-use plangate_base::record_format::Feature;
+use plangate_base::record_format::FormatFeature;
 use plangate_base::time::Timestamp;
 use plangate_base::types::{Kind, Phase, StoredObject};
 use plangate_records::config::workspace::{Engine, EngineName};
@@ -118,8 +118,8 @@ pub fn run(task: Task<'_>) -> Result<Option<Receipt>> {
         let mut failure = error.for_receipt();
         // The functions of older releases do not know these reasons.
         let feature = match failure.reason {
-            FailureReason::ApproversInvalid | FailureReason::ApprovalNotSigned => Some(Feature::SignedApprovals),
-            FailureReason::ApprovalRevoked => Some(Feature::Revocations),
+            FailureReason::ApproversInvalid | FailureReason::ApprovalNotSigned => Some(FormatFeature::SignedApprovals),
+            FailureReason::ApprovalRevoked => Some(FormatFeature::Revocations),
             _ => None,
         };
         if feature.is_some_and(|feature| !invocation.record_format.allows(feature)) {
@@ -155,11 +155,11 @@ pub fn run(task: Task<'_>) -> Result<Option<Receipt>> {
         applied: result.applied,
         lock_file: evidence
             .lock_file
-            .filter(|_| failure.is_some() && invocation.record_format.allows(Feature::FailedPlan)),
+            .filter(|_| failure.is_some() && invocation.record_format.allows(FormatFeature::FailedPlan)),
         failure: failure.map(|failure| PhaseFailure {
-            file: failure.file.filter(|_| invocation.record_format.allows(Feature::ErrorFiles)),
+            file: failure.file.filter(|_| invocation.record_format.allows(FormatFeature::ErrorFiles)),
             cause: failure.cause.filter(|cause| invocation.record_format.allows(cause.feature())),
-            progress: evidence.progress.filter(|_| invocation.record_format.allows(Feature::FailureProgress)),
+            progress: evidence.progress.filter(|_| invocation.record_format.allows(FormatFeature::FailureProgress)),
             ..failure
         }),
     };

@@ -42,7 +42,7 @@ impl FromStr for AcceptedId {
 
 #[derive(Default, Deserialize)]
 #[serde(default)]
-struct RedactedPlan<'p> {
+struct IdentifiedPlan<'p> {
     #[serde(borrow)]
     resources: Vec<&'p RawValue>,
     #[serde(borrow)]
@@ -64,8 +64,8 @@ pub(crate) fn identify(summary: &mut PlanSummary<'_>, plan: &JudgedPlan, review_
     }
     let path = names::in_repository(&plan.path, plan.number);
 
-    let RedactedPlan { resources, drift } = serde_json::from_slice(projection).unwrap_or_default();
-    let expected = serde_json::from_str::<RedactedPlan<'_>>(&completion.expected).unwrap_or_default().resources;
+    let IdentifiedPlan { resources, drift } = serde_json::from_slice(projection).unwrap_or_default();
+    let expected = serde_json::from_str::<IdentifiedPlan<'_>>(&completion.expected).unwrap_or_default().resources;
     let mut wanted = HashSet::<String>::from_iter(summary.unreviewable.keys().cloned());
     for finding in summary.findings_mut() {
         wanted.extend(finding.subjects.iter().map(|subject| &subject.address).chain(&finding.resources).cloned());

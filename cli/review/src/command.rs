@@ -12,13 +12,13 @@ use plangate_base::time::Timestamp;
 use plangate_files::FileError;
 use plangate_files::policy_file::read_policy;
 use plangate_files::text_file::read_text;
-use plangate_findings::{FindingRecord, Reason};
+use plangate_findings::{FindingCode, FindingRecord};
 use plangate_overview::{Judged, PlanSummary, ReviewSummary};
 use plangate_policy::never_applies;
 use plangate_policy_checks::forbid::recorded_matches;
 use plangate_policy_checks::prices::{MAX_PRICE_FILE_BYTES, Prices};
 use plangate_policy_checks::users::in_other_plans;
-use plangate_redacted_plan::ProjectionView;
+use plangate_redacted_plan::RedactedPlanView;
 
 use crate::arguments::ReviewArguments;
 use crate::batch::{Batch, LoadedInput};
@@ -79,7 +79,7 @@ fn review(arguments: &ReviewArguments, wants_json: bool) -> Result<ReviewExit, F
 
     let views = plans
         .iter()
-        .map(|plan| ProjectionView::read(&plan.projection).map_err(|error| FileError::invalid(&plan.path, error)));
+        .map(|plan| RedactedPlanView::read(&plan.projection).map_err(|error| FileError::invalid(&plan.path, error)));
     // The process ends after the review, sooner than a large plan could be freed.
     let views = ManuallyDrop::new(views.collect::<Result<Vec<_>, _>>()?);
     let mut summaries = Vec::new();
@@ -187,7 +187,7 @@ fn judge_all(judge: &Judge, inputs: &[LoadedInput], errors: &mut Vec<FileError>)
     plans
 }
 
-fn summarize<'a>(judge: &Judge, plan: &'a JudgedPlan, view: &'a ProjectionView<'a>, name: &str) -> PlanSummary<'a> {
+fn summarize<'a>(judge: &Judge, plan: &'a JudgedPlan, view: &'a RedactedPlanView<'a>, name: &str) -> PlanSummary<'a> {
     let judged = Judged {
         limits: Some(judge.policy.limits()),
         change: Some(view),
@@ -225,12 +225,12 @@ fn why_incomplete(plan: &JudgedPlan, summary: &PlanSummary<'_>) -> Option<String
     }
 
     plan.records.iter().find_map(|record| {
-        let why = match Reason::of_code(&record.reason)? {
-            Reason::ProjectionOverBudget => {
+        let why = match FindingCode::of_code(&record.reason)? {
+            FindingCode::ProjectionOverBudget => {
                 "the redacted plan is larger than the policy's `projection_budget_bytes`, so custom rules do not run; raise it, split the change, or leave out `--policy`"
             }
-            Reason::CustomRuleError => &rule_messages::to_error(&plan.custom_rules),
-            Reason::GuardrailError | Reason::UnknownAction => "a part of the plan is not understood, so findings may be missing; update plangate",
+            FindingCode::CustomRuleError => &rule_messages::to_error(&plan.custom_rules),
+            FindingCode::GuardrailError | FindingCode::UnknownAction => "a part of the plan is not understood, so findings may be missing; update plangate",
             _ => return None,
         };
         Some(format!("{why} ({})", record.reason))

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use plangate_base::digest::Digest;
 use plangate_bundle::WorkingDirectory;
-use plangate_policy_checks::completion::{Completion, EvaluatedPlan};
+use plangate_policy_checks::completion::{EvaluatedPlan, PredictedPlan};
 use plangate_policy_checks::unknown_values::UnknownValues;
 use plangate_policy_checks::unset_values::{has_unreviewable_part, is_left_unset};
 use plangate_predictions::{Sources, fingerprints};
@@ -19,7 +19,7 @@ pub(crate) type Fingerprints = BTreeMap<String, Vec<Digest>>;
 
 pub(crate) fn of_unknown_values(
     plan: EvaluatedPlan<'_>,
-    completion: &Completion,
+    completion: &PredictedPlan,
     directory: &WorkingDirectory,
     redactions: &RedactionPolicy,
 ) -> Fingerprints {

@@ -8,20 +8,20 @@ use plangate_auto_approval::routine;
 use plangate_auto_approval::rules::Acceptance;
 use plangate_bundle::WorkingDirectory;
 use plangate_files::FileError;
-use plangate_findings::{Detail, Finding, FindingRecord, ForbidMatch, Reason, filter_path};
+use plangate_findings::{Detail, Finding, FindingCode, FindingRecord, ForbidMatch, filter_path};
 use plangate_overview::{Fact, FactKind, Judged, KnownSeverity, UnreviewableWarning, Weight, redaction_notes};
 use plangate_plan::document::PlanDocument;
 use plangate_plan::provider_target::{ProviderTarget, Setting};
 use plangate_policy::{MaxChanges, Policy};
-use plangate_policy_checks::completion::{Completion, EvaluatedPlan};
+use plangate_policy_checks::completion::{EvaluatedPlan, PredictedPlan};
 use plangate_policy_checks::cost::{self, CostEstimate};
 use plangate_policy_checks::index::IndexSupplement;
 use plangate_policy_checks::prices::Prices;
 use plangate_policy_checks::unset_values::ConfigurationGaps;
 use plangate_policy_checks::users::PlanUsage;
-use plangate_policy_checks::{GuardContext, Guardrails, HiddenValues, providers};
+use plangate_policy_checks::{GuardContext, HiddenValues, PolicyChecks, providers};
 use plangate_records::rule_sets::NamedSet;
-use plangate_redacted_plan::{FORMAT, Projection, ProjectionView, own_account};
+use plangate_redacted_plan::{FORMAT, RedactedPlan, RedactedPlanView, own_account};
 use plangate_rego::{ExplainingEngine, Explanation, Sandbox};
 use plangate_secrets::{CheckMessages, PlanOutline, RedactionNote, RedactionPolicy};
 
@@ -68,7 +68,7 @@ pub(crate) struct JudgedPlan {
     pub(crate) has_ignored_files: bool,
     pub(crate) gaps: ConfigurationGaps,
     pub(crate) hidden: HiddenValues,
-    pub(crate) completion: Completion,
+    pub(crate) completion: PredictedPlan,
     pub(crate) cost: Option<CostEstimate>,
     pub(crate) supplement: IndexSupplement,
     /// For the unreviewable values whose sources are known, by their addresses and attributes.
@@ -134,7 +134,7 @@ impl Judge {
             redaction::like_a_run(&mut plan, &self.redactions, directory.as_ref(), is_outdated, &outline, true);
         drop(outline);
 
-        let projection = Projection::new(&redaction.secrets.search, FORMAT, &plan, &self.redactions);
+        let projection = RedactedPlan::new(&redaction.secrets.search, FORMAT, &plan, &self.redactions);
         let unredacted_account = plan.account();
         let account = unredacted_account.clone().or_else(|| plan.allowed_account());
         let account = account.filter(|id| !redaction.secrets.search.is_in(id));
@@ -151,7 +151,7 @@ impl Judge {
             ..GuardContext::default()
         };
         let engine = ExplainingEngine::default();
-        let outcome = Guardrails::evaluate_with(&engine, Ok(&plan), Some(&projection), &self.policy, &context);
+        let outcome = PolicyChecks::evaluate_with(&engine, Ok(&plan), Some(&projection), &self.policy, &context);
 
         let has_files = self.has_configuration_flag || json.configuration.as_deref().is_some_and(configuration::is_in);
         let mut facts =
@@ -177,7 +177,7 @@ impl Judge {
         let (document, findings, policy) = (&plan, outcome.findings(), &self.policy);
         let evaluated =
             EvaluatedPlan { document, projection: &projection, findings, policy, context: &context, gaps: Some(&gaps) };
-        let completion = Completion::new(evaluated);
+        let completion = PredictedPlan::new(evaluated);
         let files = directory.as_ref().filter(|_| redaction.has_all_files);
         let fingerprints =
             files.map(|files| fingerprints::of_unknown_values(evaluated, &completion, files, &self.redactions));
@@ -234,7 +234,7 @@ impl Judge {
     }
 
     /// Returns what the rule sets accept of a plan: nothing, if they fail.
-    pub(crate) fn accepted(&self, plan: &JudgedPlan, view: &ProjectionView<'_>) -> Vec<Acceptance> {
+    pub(crate) fn accepted(&self, plan: &JudgedPlan, view: &RedactedPlanView<'_>) -> Vec<Acceptance> {
         routine::accepted(
             &Sandbox::of_this_program(),
             &self.routine_sets,
@@ -250,15 +250,15 @@ impl Judge {
         directory: Option<&WorkingDirectory>,
         is_outdated: bool,
         context: &GuardContext,
-        displayed: &Projection,
+        displayed: &RedactedPlan,
     ) -> Result<UnguessedResult, FileError> {
         let mut plan = PlanDocument::parse_untrusted(&json.bytes).map_err(|error| json.explain(&error))?;
         let outline = PlanOutline::from_plan(&plan);
         let redaction = redaction::like_a_run(&mut plan, &self.redactions, directory, is_outdated, &outline, false);
-        let projection = Projection::new(&redaction.secrets.search, FORMAT, &plan, &self.redactions);
+        let projection = RedactedPlan::new(&redaction.secrets.search, FORMAT, &plan, &self.redactions);
 
         let policy = Policy { own_rules: None, max_monthly_increase: None, ..self.policy.clone() };
-        let outcome = Guardrails::evaluate(Ok(&plan), Some(&projection), &policy, context);
+        let outcome = PolicyChecks::evaluate(Ok(&plan), Some(&projection), &policy, context);
         let records = Vec::from_iter(outcome.findings().iter().map(FindingRecord::with_whole_address));
 
         let account = plan.account().filter(|id| !redaction.secrets.search.is_in(id));
@@ -273,13 +273,13 @@ impl Judge {
         let hidden = Some(&HiddenValues::new(&plan, &projection, &self.redactions, outcome.findings(), account));
         let (document, projection, findings) = (&plan, &projection, outcome.findings());
         let completion =
-            Some(&Completion::new(EvaluatedPlan { document, projection, findings, policy: &policy, context, gaps }));
+            Some(&PredictedPlan::new(EvaluatedPlan { document, projection, findings, policy: &policy, context, gaps }));
         let judged = Judged { change: Some(&view?), account, gaps, hidden, completion, ..Judged::default() };
         Ok(UnguessedResult::new(&records, outcome.forbid(), objects.unwrap_or_default(), &judged, &displayed?))
     }
 
     fn applies(&self, finding: &Finding) -> bool {
-        self.has_own_policy || finding.reason != Reason::ProjectionOverBudget
+        self.has_own_policy || finding.reason != FindingCode::ProjectionOverBudget
     }
 
     /// Names the accounts and regions that the plan reveals.

@@ -5,7 +5,7 @@ use std::collections::HashMap;
 use plangate_findings::Finding;
 use plangate_plan::document::PlanDocument;
 use plangate_policy_checks::objects::{Claim, claims, managed_after_apply};
-use plangate_redacted_plan::Projection;
+use plangate_redacted_plan::RedactedPlan;
 use plangate_secrets::{DisplayedAddresses, RedactionPolicy};
 
 /// The objects of one plan whose account, region and name are known. The addresses are redacted.
@@ -19,7 +19,7 @@ impl PlanObjects {
     /// The objects are named by the values in `projection`, and have the addresses that are `displayed`.
     pub(crate) fn new(
         plan: &PlanDocument<'_>,
-        projection: &Projection,
+        projection: &RedactedPlan,
         displayed: &DisplayedAddresses,
         policy: &RedactionPolicy,
         account: Option<&str>,

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use plangate_base::display::{count, list_some};
-use plangate_findings::{FindingRecord, Reason, code, quote};
+use plangate_findings::{FindingCode, FindingRecord, code, quote};
 use plangate_overview::Finding;
 use plangate_rego::{Explanation, Member};
 
@@ -11,7 +11,7 @@ const MAX_MESSAGES: usize = 10;
 
 /// Adds the messages of the rules behind a finding. `records` are all findings of its plan.
 pub(crate) fn add_to(finding: &mut Finding, rules: &Explanation, records: &[FindingRecord]) {
-    if !finding.reasons.iter().any(|reason| reason == Reason::CustomRuleDenied.code()) {
+    if !finding.reasons.iter().any(|reason| reason == FindingCode::CustomRuleDenied.code()) {
         return;
     }
 

@@ -8,7 +8,7 @@ use plangate_findings::{Detail, FindingRecord, ForbidMatch, filter_path};
 use plangate_overview::{Judged, KnownSeverity, explain_all};
 use plangate_plan::address::block_of_address;
 use plangate_plan::path::is_name;
-use plangate_redacted_plan::ProjectionView;
+use plangate_redacted_plan::RedactedPlanView;
 
 use crate::overwrites::PlanObjects;
 
@@ -29,7 +29,7 @@ impl UnguessedResult {
         forbid: &[ForbidMatch],
         objects: PlanObjects,
         judged: &Judged<'_>,
-        displayed: &ProjectionView<'_>,
+        displayed: &RedactedPlanView<'_>,
     ) -> Self {
         // The guess can redact instance keys, and keys in a path. Both plans list the same resources.
         let resources = judged.change.iter().flat_map(|plan| &plan.resources).zip(&displayed.resources);

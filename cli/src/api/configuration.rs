@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use plangate_api::{ApiErrorBody, Document, DocumentAnswer, DocumentsAnswer, Reason};
+use plangate_api::{ApiErrorBody, Document, DocumentAnswer, DocumentsAnswer, ErrorCode};
 use plangate_base::ids::WorkspaceId;
 use plangate_base::purpose::CommitId;
 use plangate_base::suggestion::nearest;
@@ -44,7 +44,7 @@ pub(crate) fn all(api: &Api<'_>, kind: DocumentKind) -> Result<Vec<Document>, Cl
 pub(crate) fn workspaces_with_status(api: &Api<'_>) -> Result<Vec<Document>, CliError> {
     match list(api, DocumentKind::Workspace, &[("status", "true")]) {
         // A control plane of release 0.1 refuses the parameter.
-        Err(error) if error.is(Reason::InvalidRequest) => all(api, DocumentKind::Workspace),
+        Err(error) if error.is(ErrorCode::InvalidRequest) => all(api, DocumentKind::Workspace),
         documents => documents,
     }
 }
@@ -56,7 +56,7 @@ fn list(api: &Api<'_>, kind: DocumentKind, parameters: &[(&str, &str)]) -> Resul
         }
     }
     let message = format!("could not list the {} because they kept changing during the request", kind.plural());
-    let body = ApiErrorBody { reason: Reason::Unavailable, message, details: serde_json::Value::Null };
+    let body = ApiErrorBody { reason: ErrorCode::Unavailable, message, details: serde_json::Value::Null };
     Err(CliError::Refused(Box::new(body)))
 }
 
@@ -86,7 +86,7 @@ fn list_once(
 /// The workspaces that a parameter selects. A control plane of release 0.1 refuses the parameter, and lists all.
 fn selected(api: &Api<'_>, parameter: (&str, &str)) -> Result<Vec<Document>, CliError> {
     match api.get::<DocumentsAnswer>(&["v1", DocumentKind::Workspace.plural()], &[parameter]) {
-        Err(error) if error.is(Reason::InvalidRequest) => all(api, DocumentKind::Workspace),
+        Err(error) if error.is(ErrorCode::InvalidRequest) => all(api, DocumentKind::Workspace),
         answer => answer.map(|answer| answer.documents),
     }
 }

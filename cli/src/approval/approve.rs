@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::path::Path;
 
-use plangate_api::{DecisionRequest, MOST_WORKSPACES, Reason, RunView, WhoamiAnswer};
+use plangate_api::{DecisionRequest, ErrorCode, MOST_WORKSPACES, RunView, WhoamiAnswer};
 use plangate_base::digest::Digest;
 use plangate_base::ids::RunId;
 use plangate_overview::{GroupSummary, Marks, TextStyle};
@@ -27,7 +27,7 @@ use crate::output::console::Console;
 use crate::output::pager;
 use crate::runs::find_run::{Candidates, find_to_decide};
 use crate::runs::follow::{Until, follow, print_outcome};
-use crate::runs::projection::VerifiedProjection;
+use crate::runs::projection::VerifiedRedactedPlan;
 use crate::runs::run_list::{self, RunFilter};
 use crate::runs::{change, facts, projection, run_view, state_lock};
 
@@ -56,7 +56,7 @@ pub(crate) fn approve(api: &Api<'_>, console: &Console, mut args: Approve) -> Re
     };
     let request = DecisionRequest { decision: Choice::Approve, projection, reason: args.reason, signed };
     let mut answer = match send_approval(api, console, &run, &request) {
-        Err(error) if error.is(Reason::ApprovalsMissing) && !console.json => {
+        Err(error) if error.is(ErrorCode::ApprovalsMissing) && !console.json => {
             console.note(&error.to_string());
             if !args.watch {
                 return Ok(Exit::Waiting);
@@ -89,7 +89,7 @@ fn refuse_proposer(api: &Api<'_>, view: &RunView) -> Result<(), CliError> {
         return Ok(());
     }
     match rights.refusal(approver) {
-        Some(message) => Err(CliError::refused(Reason::DistinctApproverRequired, message)),
+        Some(message) => Err(CliError::refused(ErrorCode::DistinctApproverRequired, message)),
         None => Ok(()),
     }
 }
@@ -108,7 +108,7 @@ fn sign_named(
 ) -> Result<Option<SignedApproval>, CliError> {
     let view = match api.run(run) {
         // The right to approve does not include the right to read.
-        Err(error) if error.is(Reason::NotPermitted) => return Ok(None),
+        Err(error) if error.is(ErrorCode::NotPermitted) => return Ok(None),
         view => view?,
     };
     if view.run.approvers().is_none() || view.run.status != Status::AwaitingApproval {
@@ -140,7 +140,7 @@ fn confirm_projection(
         return match view.projection_digest() {
             Some(digest) => Ok(Some((digest, view))),
             None => Err(CliError::refused(
-                Reason::RunEnded,
+                ErrorCode::RunEnded,
                 format!("the run has already finished with status `{}`", view.run.status),
             )),
         };
@@ -180,7 +180,7 @@ fn require_no_new_finding(api: &Api<'_>, shown: &RunView, args: &Approve) -> Res
         return Ok(());
     }
     Err(CliError::refused(
-        Reason::ProjectionMismatch,
+        ErrorCode::ProjectionMismatch,
         "the run got a new finding while you were reviewing it, so it was not approved".to_owned(),
     ))
 }
@@ -201,12 +201,12 @@ fn fetch_plan(
     console: &Console,
     view: &RunView,
     args: &Approve,
-) -> Result<VerifiedProjection, CliError> {
+) -> Result<VerifiedRedactedPlan, CliError> {
     if !args.yes && view.run.status == Status::AwaitingApproval {
         refuse_proposer(api, view)?;
     }
     let projection = match projection::fetch(api, view) {
-        Err(error) if error.is(Reason::NotThereYet) => {
+        Err(error) if error.is(ErrorCode::NotThereYet) => {
             // Show what the run waits for.
             console.note(run_view::status(view, clock::now()?, console.err_paint).trim_end());
             return Err(error);
@@ -245,7 +245,7 @@ fn show(api: &Api<'_>, console: &Console, view: &RunView, args: &Approve) -> Res
 }
 
 /// Shows the whole change of several runs, and what they have in common only once. Returns the number of critical findings.
-fn show_grouped(console: &Console, runs: &[(RunId, VerifiedProjection, RunView)]) -> Result<u64, CliError> {
+fn show_grouped(console: &Console, runs: &[(RunId, VerifiedRedactedPlan, RunView)]) -> Result<u64, CliError> {
     let plans = runs.iter().map(|(_, projection, _)| projection.view()).collect::<Result<Vec<_>, _>>()?;
     let summaries = Vec::from_iter(runs.iter().zip(&plans).map(|((.., view), plan)| view.summary(Some(plan))));
     let group = GroupSummary::new(&Vec::from_iter(&summaries));
@@ -283,7 +283,7 @@ fn approve_several(api: &Api<'_>, console: &Console, args: &Approve) -> Result<E
     for run in several(api, console, args)? {
         let view = api.run(&run)?;
         if view.run.status != Status::AwaitingApproval {
-            return Err(CliError::refused(Reason::NotAwaitingApproval, format!("{run} is `{}`", view.run.status)));
+            return Err(CliError::refused(ErrorCode::NotAwaitingApproval, format!("{run} is `{}`", view.run.status)));
         }
         shown.push((run, fetch_plan(api, console, &view, args)?, view));
     }
@@ -311,7 +311,7 @@ fn approve_several(api: &Api<'_>, console: &Console, args: &Approve) -> Result<E
             Ok(answer) => answers.push(answer),
             Err(error) => {
                 console.note(&format!("{run}: {error}"));
-                exits.push(if error.is(Reason::ApprovalsMissing) { Exit::Waiting } else { error.exit() });
+                exits.push(if error.is(ErrorCode::ApprovalsMissing) { Exit::Waiting } else { error.exit() });
             }
         }
     }

@@ -1,7 +1,7 @@
 //! `plangate cancel`
 
 use http::Method;
-use plangate_api::{CancelRequest, InterruptRequest, Reason, RunAnswer};
+use plangate_api::{CancelRequest, ErrorCode, InterruptRequest, RunAnswer};
 use plangate_base::ids::RunId;
 use plangate_base::types::Kind;
 use plangate_records::run::lifecycle::Status;
@@ -47,7 +47,7 @@ pub(crate) fn cancel(api: &Api<'_>, console: &Console, args: Cancel) -> Result<E
             let request = CancelRequest { reason };
             match api.send(&Method::POST, &path, &request, RetryPolicy::OnlyIfNotReceived) {
                 // The task will refuse by itself. This tells the audit log who has stopped it.
-                Err(error) if is_revoked && error.is(Reason::AlreadyApplying) => {
+                Err(error) if is_revoked && error.is(ErrorCode::AlreadyApplying) => {
                     interrupt(request.reason.unwrap_or_else(|| "the approval was revoked".to_owned()))?
                 }
                 answer => answer?,

@@ -14,7 +14,7 @@ use serde::Serialize;
 use super::approvals::{Approvals, effective};
 use super::chains::Chains;
 use super::ledgers::Ledgers;
-use super::projections::StoredProjection;
+use super::projections::StoredRedactedPlan;
 use super::{actor, past_tense};
 use crate::args::audit::Decisions;
 use crate::error::CliError;
@@ -42,7 +42,7 @@ pub(super) struct Decision {
     pub(super) resources: Vec<String>,
     /// The whole projection, even if the decision names that in format 1.
     #[serde(skip)]
-    pub(super) stored: Option<StoredProjection>,
+    pub(super) stored: Option<StoredRedactedPlan>,
 }
 
 /// What the events of a run record besides its decision.
@@ -195,7 +195,7 @@ impl Decision {
             is_approved: decided.choice == Choice::Approve,
             facts,
             resources: Vec::new(),
-            stored: workspace.and_then(|workspace| StoredProjection::of(workspace, run, events, None)),
+            stored: workspace.and_then(|workspace| StoredRedactedPlan::of(workspace, run, events, None)),
         })
     }
 }

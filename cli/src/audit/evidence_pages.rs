@@ -8,12 +8,12 @@ use plangate_page::evidence::{Evidence, Facts, FindingRow, Group, Section};
 use plangate_records::audit::{AuditEvent, EventKind};
 use plangate_records::config::grant::Action;
 use plangate_records::run::DecisionRecord;
-use plangate_redacted_plan::ProjectionView;
+use plangate_redacted_plan::RedactedPlanView;
 
 use super::approvals::{Approvals, NOT_RECORDED, effective};
 use super::decisions::RunFacts;
 use super::ledgers::Ledgers;
-use super::projections::StoredProjection;
+use super::projections::StoredRedactedPlan;
 use super::rights::Question;
 use super::{description, judgements, key, past_tense};
 use crate::args::moment::Period;
@@ -64,9 +64,9 @@ impl RunEvidence<'_> {
     }
 
     /// The projection that was shown for the decision, or without one that of the plan.
-    pub(super) fn projection(&self) -> Option<StoredProjection> {
+    pub(super) fn projection(&self) -> Option<StoredRedactedPlan> {
         let named = self.decisions().last().map(|decision| decision.projection);
-        StoredProjection::of(self.workspace, self.run, &self.events, named)
+        StoredRedactedPlan::of(self.workspace, self.run, &self.events, named)
     }
 
     fn approvals(&self) -> Approvals {
@@ -74,8 +74,8 @@ impl RunEvidence<'_> {
     }
 
     /// The judgement that was shown for the decision.
-    pub(super) fn judgement(&self) -> Option<StoredProjection> {
-        Some(StoredProjection::judgement(self.workspace, self.run, self.approvals().shown?.judgement?))
+    pub(super) fn judgement(&self) -> Option<StoredRedactedPlan> {
+        Some(StoredRedactedPlan::judgement(self.workspace, self.run, self.approvals().shown?.judgement?))
     }
 
     /// The findings of the decision down to the severity `lowest`, with the bytes of [`Self::judgement`].
@@ -121,7 +121,7 @@ impl RunEvidence<'_> {
     /// # Errors
     /// The bytes are not a projection.
     pub(super) fn page(&self, projection: Option<&[u8]>, judgement: Option<&[u8]>) -> Result<String, String> {
-        let view = projection.map(ProjectionView::parse).transpose().map_err(|error| error.to_string())?;
+        let view = projection.map(RedactedPlanView::parse).transpose().map_err(|error| error.to_string())?;
         let findings = self.events.iter().rev().find_map(|event| match &event.what {
             EventKind::GuardrailsEvaluated { outcome, .. } => Some(outcome.findings.as_slice()),
             _ => None,

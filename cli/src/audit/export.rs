@@ -505,7 +505,7 @@ mod tests {
             serde_json::from_str(include_str!("../../../docs/schemas/examples/audit-event.v1.json")).unwrap();
         let mut event = examples.into_iter().find(|event| event["what"]["type"] == "guardrails-evaluated").unwrap();
         let chain: Chain = serde_json::from_value(event["chain"].clone()).unwrap();
-        let today = plangate_policy_checks::Guardrails::rule_set().version;
+        let today = plangate_policy_checks::PolicyChecks::rule_set().version;
         for (version, warns) in [("3", false), ("6", true), (today, false)] {
             let place = tempfile::tempdir().unwrap();
             let folder = ExportFolder::create(&place.path().join("export")).unwrap();

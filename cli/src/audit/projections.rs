@@ -17,7 +17,7 @@ const BYTES_AT_ONCE: u64 = 64 * 1024 * 1024;
 
 /// A projection, or the judgement beside it, as the events name it.
 #[derive(Debug, Clone)]
-pub(super) struct StoredProjection {
+pub(super) struct StoredRedactedPlan {
     /// Its key in the bucket, and its file in an export.
     pub(super) key: String,
     pub(super) digest: Digest,
@@ -25,7 +25,7 @@ pub(super) struct StoredProjection {
     noun: &'static str,
 }
 
-impl StoredProjection {
+impl StoredRedactedPlan {
     /// The projection of a run with the digest `named`, or else the whole one.
     pub(super) fn of(
         workspace: &WorkspaceId,
@@ -76,13 +76,13 @@ pub(super) fn bucket_of_export(folder: &ExportFolder) -> Result<String, CliError
 pub(super) fn read_each<T>(
     folder: &ExportFolder,
     bucket: impl Fn() -> Result<String, CliError>,
-    wanted: &[(T, StoredProjection)],
-    mut visit: impl FnMut(&T, &StoredProjection, Result<Vec<u8>, String>) -> Result<(), CliError>,
+    wanted: &[(T, StoredRedactedPlan)],
+    mut visit: impl FnMut(&T, &StoredRedactedPlan, Result<Vec<u8>, String>) -> Result<(), CliError>,
 ) -> Result<(), CliError> {
     let (mut remote, mut rest) = (None, wanted);
     while !rest.is_empty() {
         let mut sum = 0_u64;
-        let fits = |(_, stored): &&(T, StoredProjection)| {
+        let fits = |(_, stored): &&(T, StoredRedactedPlan)| {
             sum = sum.saturating_add(stored.bytes);
             sum <= BYTES_AT_ONCE
         };

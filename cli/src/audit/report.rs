@@ -8,7 +8,7 @@ use plangate_base::pattern::Pattern;
 use plangate_base::time::Timestamp;
 use plangate_page::csv::csv;
 use plangate_records::audit::Chain;
-use plangate_redacted_plan::ProjectionView;
+use plangate_redacted_plan::RedactedPlanView;
 use serde::Serialize;
 
 use super::approvals::NOT_RECORDED;
@@ -197,7 +197,7 @@ fn search(
     }
     projections::read_each(folder, bucket, &wanted, |&(number, workspace, decision), _, bytes| {
         let searched = bytes.and_then(|bytes| {
-            let view = ProjectionView::parse(&bytes).map_err(|error| error.to_string())?;
+            let view = RedactedPlanView::parse(&bytes).map_err(|error| error.to_string())?;
             search.add(number, workspace, decision.facts.apply_began_at.is_some(), &view);
             Ok(())
         });

@@ -6,7 +6,7 @@ use plangate_base::ids::WorkspaceId;
 use plangate_base::pattern::Pattern;
 use plangate_plan::actions::Actions;
 use plangate_plan::value::Value;
-use plangate_redacted_plan::{ProjectionView, ResourceChange, Shown};
+use plangate_redacted_plan::{RedactedPlanView, ResourceChange, Shown};
 
 /// The attributes by which people know an object.
 const IDENTIFYING: [&str; 5] = ["arn", "bucket", "id", "identifier", "name"];
@@ -28,7 +28,7 @@ impl<'a> ResourceSearch<'a> {
     }
 
     /// Searches the projection of the run with this number. `was_applied` includes an apply that failed.
-    pub(super) fn add(&mut self, run: usize, workspace: &WorkspaceId, was_applied: bool, view: &ProjectionView<'_>) {
+    pub(super) fn add(&mut self, run: usize, workspace: &WorkspaceId, was_applied: bool, view: &RedactedPlanView<'_>) {
         for change in view.resources.iter().filter(|change| !change.actions.only_reads()) {
             let previous = change.details.previous_address.as_deref();
             let identifying = || change.attributes.iter().filter(|one| IDENTIFYING.contains(&one.path.as_str()));

@@ -4,7 +4,7 @@ use std::sync::OnceLock;
 use std::time::Duration;
 
 use http::Method;
-use plangate_api::{AdoptAnswer, AdoptRequest, LockStatus, MigrationAnswer, MigrationRequest, Reason};
+use plangate_api::{AdoptAnswer, AdoptRequest, ErrorCode, LockStatus, MigrationAnswer, MigrationRequest};
 use plangate_base::digest::Digest;
 use plangate_base::ids::WorkspaceId;
 use plangate_records::config::workspace::EngineName;
@@ -60,7 +60,11 @@ impl<'a> OwnState<'a> {
 
 impl From<CliError> for Obstacle {
     fn from(error: CliError) -> Self {
-        if error.is(Reason::NotAdoptable) { Self::Refused(error.to_string()) } else { Self::Failed(error.to_string()) }
+        if error.is(ErrorCode::NotAdoptable) {
+            Self::Refused(error.to_string())
+        } else {
+            Self::Failed(error.to_string())
+        }
     }
 }
 

@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use plangate_api::{AdoptRequest, Reason};
+use plangate_api::{AdoptRequest, ErrorCode};
 use plangate_base::digest::Digest;
 use plangate_base::display::shell_word;
 use plangate_base::ids::WorkspaceId;
@@ -164,7 +164,7 @@ fn replace(
             list_differences(&differences).iter().for_each(|line| console.note(&inert(line)));
             let message = "the workspace's state has changes of its own, so it was not replaced \
                 (docs/guides/migrating.md#if-the-old-tool-applies-again)";
-            Err(CliError::refused(Reason::NotAdoptable, message.to_owned()))
+            Err(CliError::refused(ErrorCode::NotAdoptable, message.to_owned()))
         }
         Err(obstacle) => Err(to_error(obstacle)),
     }

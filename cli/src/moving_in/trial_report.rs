@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use plangate_api::RunView;
 use plangate_auto_approval::rules;
 use plangate_auto_approval::rules::Circumstances;
-use plangate_findings::{Reason, Severity};
+use plangate_findings::{FindingCode, Severity};
 use plangate_overview::Judgement as PlanJudgement;
 use plangate_plan::provider_target::{Setting, common_account};
 use plangate_records::review::verdict::{Judgement, Verdict};
@@ -24,7 +24,7 @@ use crate::error::CliError;
 use crate::exit::Exit;
 use crate::format::{count, inert, table};
 use crate::output::console::Console;
-use crate::runs::projection::VerifiedProjection;
+use crate::runs::projection::VerifiedRedactedPlan;
 use crate::runs::run_list::RunFilter;
 use crate::runs::{projection, run_list};
 
@@ -182,15 +182,17 @@ fn label(sets: &[NamedSet]) -> String {
 
 /// Whether a finding exists only because no apply has recorded the providers yet.
 fn ends_with_first_apply(reason: &str, run: &Run) -> bool {
-    match Reason::of_code(reason) {
-        Some(Reason::ProviderVersionUnlocked) => true,
-        Some(Reason::ProviderRoleUnconfirmed) => run.providers.iter().all(|provider| provider.role != Setting::Unknown),
+    match FindingCode::of_code(reason) {
+        Some(FindingCode::ProviderVersionUnlocked) => true,
+        Some(FindingCode::ProviderRoleUnconfirmed) => {
+            run.providers.iter().all(|provider| provider.role != Setting::Unknown)
+        }
         _ => false,
     }
 }
 
 /// Returns `None` if the rules give no verdict. A run would then need manual approval.
-fn approves(sets: &[NamedSet], run: &Run, plan: &VerifiedProjection) -> Option<bool> {
+fn approves(sets: &[NamedSet], run: &Run, plan: &VerifiedRedactedPlan) -> Option<bool> {
     let view = plan.view().ok()?;
     let programs = rules::programs_with_input(
         &ReviewRules::new(sets, &BTreeMap::new()),

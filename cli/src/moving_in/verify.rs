@@ -6,7 +6,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-use plangate_api::{ApproversAnswer, DecisionPlace, LockStatus, ProposeRequest, Reason, RunView};
+use plangate_api::{ApproversAnswer, DecisionPlace, ErrorCode, LockStatus, ProposeRequest, RunView};
 use plangate_base::digest::Digest;
 use plangate_base::types::{Kind, PlanOptions};
 use plangate_bundle::{Limits, Source};
@@ -256,7 +256,7 @@ impl<'a> Verifier<'a> {
 
         match proposal::send(self.api, &console, request.clone()) {
             // The other command has sent another request.
-            Err(error) if error.is(Reason::RequestIdReused) => match self.open_run(workspace)? {
+            Err(error) if error.is(ErrorCode::RequestIdReused) => match self.open_run(workspace)? {
                 Some(view) => Ok(view),
                 None => Ok(proposal::send(self.api, &console, ProposeRequest { request_id: own_id, ..request })?.run),
             },

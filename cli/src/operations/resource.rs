@@ -4,7 +4,7 @@ use plangate_api::{ResourceAnswer, ResourceHistoryEntry, SomeNames};
 use plangate_base::display::shell_word;
 use plangate_overview::{Marks, Overview, TextStyle};
 use plangate_records::run::lifecycle::Status;
-use plangate_redacted_plan::ProjectionView;
+use plangate_redacted_plan::RedactedPlanView;
 
 use crate::api::Api;
 use crate::api::configuration::workspace_id;
@@ -80,7 +80,7 @@ fn history_entry(change: &ResourceHistoryEntry, style: &TextStyle<'_>) -> Result
 
     let diff = match &change.projection {
         Some(plan) => {
-            let view = ProjectionView::parse(plan.get().as_bytes());
+            let view = RedactedPlanView::parse(plan.get().as_bytes());
             Overview::of(&view.map_err(|error| CliError::Projection(error.to_string()))?).diff(style)
         }
         None => format!("the change is too large to show here: see `plangate show {}`", change.run),

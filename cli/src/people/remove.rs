@@ -1,7 +1,7 @@
 //! `plangate people remove`: takes all rights from a leaver.
 
 use http::Method;
-use plangate_api::{Document, DocumentAnswer, DocumentPut, Reason, WhoamiAnswer};
+use plangate_api::{Document, DocumentAnswer, DocumentPut, ErrorCode, WhoamiAnswer};
 use plangate_base::ids::{Person, RunId};
 use plangate_records::config::DocumentKind;
 use plangate_records::config::grant::Action;
@@ -25,7 +25,7 @@ pub(crate) fn remove(api: &Api<'_>, console: &Console, person: &Person, yes: boo
     // Other callers get empty lists, which would look as if the person had no rights.
     if !me.first_administrator && !me.grants.iter().any(|grant| grant.allows(Action::Administer, None)) {
         return Err(CliError::refused(
-            Reason::NotPermitted,
+            ErrorCode::NotPermitted,
             "removing a person requires the `administer` permission on all workspaces".to_owned(),
         ));
     }

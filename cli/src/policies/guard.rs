@@ -5,18 +5,18 @@ use std::collections::BTreeSet;
 use plangate_base::record_format::RecordFormat;
 use plangate_files::policy_file::read_policy;
 use plangate_findings::{
-    Finding, FindingRecord, Grade, GuardrailRecord, Reason, RequiredApproval, Severity, SeverityCounts,
+    Finding, FindingCode, FindingRecord, Grade, PolicyChecksRecord, RequiredApproval, Severity, SeverityCounts,
 };
 use plangate_overview::{Judged, UnreviewableWarning};
 use plangate_plan::provider_target::Setting;
 use plangate_policy::{CustomRules, UNNAMED_RULE, never_applies};
-use plangate_policy_checks::completion::{Completion, EvaluatedPlan};
+use plangate_policy_checks::completion::{EvaluatedPlan, PredictedPlan};
 use plangate_policy_checks::index::WorkspaceIndex;
 use plangate_policy_checks::objects::moved_blocks;
 use plangate_policy_checks::unset_values::ConfigurationGaps;
-use plangate_policy_checks::{Described, GuardContext, Guardrails, HiddenValues, describe, providers};
+use plangate_policy_checks::{Described, GuardContext, HiddenValues, PolicyChecks, describe, providers};
 use plangate_records::run::approvers::{in_words, missing};
-use plangate_redacted_plan::{FORMAT, Projection, ProjectionView, Proof};
+use plangate_redacted_plan::{FORMAT, Proof, RedactedPlan, RedactedPlanView};
 use plangate_rego::{ExplainingEngine, Explanation};
 use plangate_terminal::sheet::Sheet;
 use plangate_terminal::style::Tone;
@@ -48,7 +48,7 @@ pub(crate) fn guard(console: &Console, args: &Guard) -> Result<Exit, CliError> {
         console.note(&format!("{} {}", console.err_paint.tone(Tone::Bad, "error:"), file.explain(error)));
     }
     let projection =
-        analyzed.as_ref().ok().map(|(document, search)| Projection::new(search, FORMAT, document, &redactions));
+        analyzed.as_ref().ok().map(|(document, search)| RedactedPlan::new(search, FORMAT, document, &redactions));
     let engine = ExplainingEngine::default();
     let (document, projection) = (analyzed.as_ref().map(|(document, _)| document), projection.as_ref());
     // Only the control plane knows the last applied run. An unknown role is a finding whatever that was.
@@ -56,14 +56,14 @@ pub(crate) fn guard(console: &Console, args: &Guard) -> Result<Exit, CliError> {
     let mut provider_findings = providers::findings(&targets, &targets, RecordFormat::NEWEST);
     if let Some(why) = document.ok().and_then(|document| file.why_unread(document)) {
         console.note(&format!("note: {why}"));
-        provider_findings.push(Finding::plan(Reason::GuardrailError).attribute("configuration"));
+        provider_findings.push(Finding::plan(FindingCode::GuardrailError).attribute("configuration"));
     }
     let context = GuardContext {
         provider_findings,
         account: document.ok().and_then(|plan| plan.account().or_else(|| plan.allowed_account())),
         ..GuardContext::default()
     };
-    let outcome = Guardrails::evaluate_with(&engine, document, projection, &policy, &context);
+    let outcome = PolicyChecks::evaluate_with(&engine, document, projection, &policy, &context);
     let record = outcome.record(policy.digest(), policy.own_rules.as_ref().map(CustomRules::digest));
     let view = projection.map(|projection| projection::view(projection.bytes())).transpose()?;
     let bytes = projection.map(|projection| projection.bytes().len() as u64);
@@ -75,7 +75,7 @@ pub(crate) fn guard(console: &Console, args: &Guard) -> Result<Exit, CliError> {
         .map(|(plan, made)| HiddenValues::new(plan, made, &redactions, outcome.findings(), account));
     let completion = document.ok().zip(projection).map(|(document, projection)| {
         let (findings, gaps) = (outcome.findings(), gaps.as_ref());
-        Completion::new(EvaluatedPlan { document, projection, findings, policy: &policy, context: &context, gaps })
+        PredictedPlan::new(EvaluatedPlan { document, projection, findings, policy: &policy, context: &context, gaps })
     });
     let judged = Judged {
         limits: Some(policy.limits()),
@@ -142,7 +142,7 @@ pub(crate) fn guard(console: &Console, args: &Guard) -> Result<Exit, CliError> {
 }
 
 /// Whether a finding is about a reference for which no configuration was read.
-fn lacks_proof(findings: &[FindingRecord], view: &ProjectionView<'_>) -> bool {
+fn lacks_proof(findings: &[FindingRecord], view: &RedactedPlanView<'_>) -> bool {
     view.resources.iter().any(|resource| {
         let open = resource
             .attributes
@@ -158,7 +158,7 @@ fn lacks_proof(findings: &[FindingRecord], view: &ProjectionView<'_>) -> bool {
 #[derive(Serialize)]
 struct Judgement<'a> {
     #[serde(flatten)]
-    record: &'a GuardrailRecord,
+    record: &'a PolicyChecksRecord,
     #[serde(skip_serializing_if = "Option::is_none")]
     approvals: Option<&'a [RequiredApproval]>,
     #[serde(skip_serializing_if = "Option::is_none")]

@@ -8,7 +8,7 @@ use plangate_overview::{Overview, redaction_notes};
 use plangate_page::Page;
 use plangate_policy_checks::providers;
 use plangate_records::protocol::order::{ORDER_LIMIT, WorkOrder};
-use plangate_redacted_plan::{FORMAT, Projection};
+use plangate_redacted_plan::{FORMAT, RedactedPlan};
 use plangate_secrets::RedactionPolicy;
 use plangate_terminal::style::Tone;
 
@@ -37,7 +37,7 @@ pub(crate) fn project(console: &Console, args: &Project) -> Result<Exit, CliErro
     };
     let (document, search) = file.analyze(&redactions).map_err(|error| file.explain(&error))?;
     let format = if console.json && !args.plan_json { args.format } else { FORMAT };
-    let projected = Projection::new(&search, format, &document, &redactions);
+    let projected = RedactedPlan::new(&search, format, &document, &redactions);
     if args.plan_json {
         change::print_plan_json(console, &projection::view(projected.bytes())?)?;
         return Ok(Exit::Success);

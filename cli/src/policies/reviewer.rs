@@ -10,7 +10,7 @@ use plangate_files::policy_file::{read_policy, read_rules};
 use plangate_records::review::Cause;
 use plangate_records::review::verdict::{Judgement, Verdict};
 use plangate_records::rule_sets::{NamedSet, ReviewRules, as_one_module};
-use plangate_redacted_plan::{FORMAT, Projection, Proof, own_account};
+use plangate_redacted_plan::{FORMAT, Proof, RedactedPlan, own_account};
 use plangate_rego::{Explanation, Sandbox};
 use plangate_secrets::RedactionPolicy;
 use plangate_terminal::style::Tone;
@@ -85,7 +85,7 @@ pub(crate) fn try_rules(console: &Console, args: &Try) -> Result<Exit, CliError>
     };
     let file = read_plan(console, &args.file, args.configuration.as_deref())?;
     let (document, search) = file.analyze(&redactions).map_err(|error| file.explain(&error))?;
-    let projected = Projection::new(&search, FORMAT, &document, &redactions);
+    let projected = RedactedPlan::new(&search, FORMAT, &document, &redactions);
     let view = projection::view(projected.bytes())?;
     let account = args.account.clone().or_else(|| own_account::from_plan(&document, &view)).unwrap_or_default();
     let circumstances = Circumstances { policy: &args.review_policy, account: &account };

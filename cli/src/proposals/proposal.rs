@@ -1,7 +1,7 @@
 //! Creates a run: bundles a folder, uploads the bundle and proposes it.
 
 use http::Method;
-use plangate_api::{BundleAnswer, BundleRequest, ProposeRequest, Reason, RunAnswer};
+use plangate_api::{BundleAnswer, BundleRequest, ErrorCode, ProposeRequest, RunAnswer};
 use plangate_base::ids::{Person, RunId, WorkspaceId};
 use plangate_base::purpose::Message;
 use plangate_base::types::{Kind, PlanOptions};
@@ -115,7 +115,7 @@ pub(crate) fn send(api: &Api<'_>, console: &Console, mut request: ProposeRequest
     };
     let has_purpose = request.purpose.is_some();
     let answer = match post(&request) {
-        Err(CliError::Refused(body)) if has_purpose && body.reason == Reason::InvalidRequest => {
+        Err(CliError::Refused(body)) if has_purpose && body.reason == ErrorCode::InvalidRequest => {
             request.purpose = None;
             post(&request)?
         }

@@ -8,7 +8,7 @@ use plangate_base::ids::RunId;
 use plangate_base::purpose::Message;
 use plangate_base::types::Kind;
 use plangate_bundle::Limits;
-use plangate_findings::GuardrailRecord;
+use plangate_findings::PolicyChecksRecord;
 use plangate_policy::ReassemblyRules;
 use plangate_policy::reassembly::{Chosen, Next, Pass, Stop, next};
 use plangate_records::run::lifecycle::Status;
@@ -35,7 +35,7 @@ use crate::runs::follow::{Until, follow};
 struct Plan {
     /// The toggles that the plan before had not.
     new: Vec<usize>,
-    judged: GuardrailRecord,
+    judged: PolicyChecksRecord,
 }
 
 /// Searches for a variant of a run that is eligible, and shows its changes.
@@ -68,7 +68,7 @@ pub(crate) fn reassemble(api: &Api<'_>, console: &Console, args: &Reassemble) ->
 }
 
 /// The findings of a run.
-fn findings_of(run: &Run) -> Result<GuardrailRecord, CliError> {
+fn findings_of(run: &Run) -> Result<PolicyChecksRecord, CliError> {
     let id = &run.id;
     match &run.guardrails {
         Some(judged) if !judged.eligible => Ok(judged.clone()),
@@ -109,7 +109,7 @@ impl Search<'_> {
     }
 
     /// Plans variants until one passes or the rules end the search.
-    fn variant(&self, judged: GuardrailRecord, folder: &mut ChangedFolder<'_>) -> Result<Report, CliError> {
+    fn variant(&self, judged: PolicyChecksRecord, folder: &mut ChangedFolder<'_>) -> Result<Report, CliError> {
         let declared = folder.source().variables(&Limits::default())?;
         let mut report = Report::new(self.run, self.workspace.variants);
         let mut plans = vec![Plan { new: Vec::new(), judged }];

@@ -1,6 +1,6 @@
 //! A workspace that shares a state with the team's own runs must agree with them on its location, its key and its locks.
 
-use plangate_api::Reason;
+use plangate_api::ErrorCode;
 use plangate_bundle::{Backend, DEFAULT_WORKSPACE, Limits, RootModule, Source};
 use plangate_records::config::backend::KeptBackend;
 use plangate_records::config::workspace::StateLocation;
@@ -54,7 +54,7 @@ pub(super) fn require(console: &Console, source: &Source, workspace: &ProposedWo
         "{difference}, run `plangate repo init DIRECTORY` and `plangate-install`. If your pipeline sets the backend, add its settings as \
          `backend_config` in `plangate.yaml`"
     );
-    Err(CliError::refused(Reason::WrongMigrationStatus, inert(&message)))
+    Err(CliError::refused(ErrorCode::WrongMigrationStatus, inert(&message)))
 }
 
 /// Describes the first known setting for the region, the key, the ACL or the locks in which `backend` differs from `kept`.

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::path::PathBuf;
 
-use plangate_api::Reason;
+use plangate_api::ErrorCode;
 use plangate_base::outputs::Outputs;
 use plangate_base::types::Kind;
 use plangate_bundle::{BundleError, Dialect, Limits, Source};
@@ -90,7 +90,7 @@ pub(crate) fn local_terragrunt() -> PathBuf {
 /// The outputs of a workspace. They are empty if it has published none.
 fn outputs_of(api: &Api<'_>, name: &str) -> Result<Outputs, CliError> {
     match published(api, &workspace_id(api, name)?) {
-        Err(CliError::Refused(body)) if body.reason == Reason::NotThereYet => Ok(Outputs::default()),
+        Err(CliError::Refused(body)) if body.reason == ErrorCode::NotThereYet => Ok(Outputs::default()),
         answer => Ok(answer?.outputs),
     }
 }

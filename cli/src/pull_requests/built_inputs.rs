@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::path::Path;
 
-use plangate_api::{Document, Reason, RunAnswer, RunsAnswer};
+use plangate_api::{Document, ErrorCode, RunAnswer, RunsAnswer};
 use plangate_bundle::STACK_FOLDER;
 use plangate_records::config::DocumentKind;
 use plangate_records::run::lifecycle::Status;
@@ -22,7 +22,7 @@ const MAX_PAGES: usize = 10;
 pub(super) fn doubt_earlier_builds(api: &Api<'_>, top: &Path, workspaces: &mut [RepositoryWorkspace]) {
     let documents = match configuration::workspaces_with_status(api) {
         // A job without the permission to read would plan every workspace for every change.
-        Err(error) if error.is(Reason::NotPermitted) => return,
+        Err(error) if error.is(ErrorCode::NotPermitted) => return,
         documents => documents.ok(),
     };
     let were_built = in_parallel(workspaces, |workspace| {

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use http::Method;
 use plangate_api::{
-    Caveat, MOST_LISTED, MOST_WORKSPACES, PullRequestAnswer, PullRequestReport, Reason, ReportedResult,
+    Caveat, ErrorCode, MOST_LISTED, MOST_WORKSPACES, PullRequestAnswer, PullRequestReport, ReportedResult,
     ReportedWorkspace, RunView,
 };
 use plangate_base::purpose::Label;
@@ -86,7 +86,7 @@ pub(super) fn send(
     };
     let mut answer = put(&report);
     for (refused, older) in [(&report, &unqualified), (&unqualified, &untargeted), (&untargeted, &oldest)] {
-        let is_refused = answer.as_ref().is_err_and(|error| error.is(Reason::InvalidRequest));
+        let is_refused = answer.as_ref().is_err_and(|error| error.is(ErrorCode::InvalidRequest));
         if is_refused && older != refused && older.repository().is_some() {
             answer = put(older);
         }
@@ -100,7 +100,7 @@ pub(super) fn send(
         }
         // Release 0.1 has no pull requests.
         Err(CliError::RequestRefused { status: 404, .. }) => Ok(None),
-        Err(error) if error.is(Reason::NoSuchRoute) => Ok(None),
+        Err(error) if error.is(ErrorCode::NoSuchRoute) => Ok(None),
         // Its plans would succeed, so the job would pass while nothing follows from it.
         Err(error) if error.refusal().is_some_and(|refusal| refusal.details.get("wrong_role").is_some()) => Err(error),
         Err(error @ (CliError::Refused(_) | CliError::RequestRefused { .. })) => {

@@ -11,7 +11,7 @@ use plangate_overview::{GroupSummary, RunContext, RunSummary};
 use plangate_records::pull_request::status::Outcome;
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
-use plangate_redacted_plan::ProjectionView;
+use plangate_redacted_plan::RedactedPlanView;
 use plangate_terminal::sheet::Sheet;
 use plangate_terminal::style::Tone;
 use serde::Serialize;
@@ -29,7 +29,7 @@ use crate::format::{count, inert, table};
 use crate::output::console::Console;
 use crate::repository::shown;
 use crate::runs::follow::Until;
-use crate::runs::projection::VerifiedProjection;
+use crate::runs::projection::VerifiedRedactedPlan;
 use crate::runs::{engine_error, facts, projection, waiting};
 
 /// A workspace that the change touches, with its run.
@@ -43,7 +43,7 @@ pub(super) struct PlannedWorkspace<'a> {
     only_plans: bool,
     /// Whether another tool applies the workspace, so that its plan must not fail the job.
     only_observes: bool,
-    projection: Option<VerifiedProjection>,
+    projection: Option<VerifiedRedactedPlan>,
     /// The engine's first error.
     engine_error: Option<String>,
 }
@@ -88,12 +88,12 @@ impl<'a> PlannedWorkspace<'a> {
         !self.earlier.is_empty() && self.run.as_ref().is_ok_and(|view| view.run.lacks_outputs())
     }
 
-    fn change(&self) -> Result<Option<ProjectionView<'_>>, CliError> {
-        self.projection.as_ref().map(VerifiedProjection::view).transpose()
+    fn change(&self) -> Result<Option<RedactedPlanView<'_>>, CliError> {
+        self.projection.as_ref().map(VerifiedRedactedPlan::view).transpose()
     }
 
     /// The result in a few words.
-    fn summary(&self, change: Option<&ProjectionView<'_>>) -> String {
+    fn summary(&self, change: Option<&RedactedPlanView<'_>>) -> String {
         let Ok(view) = &self.run else { return "not planned".to_owned() };
         if let Some(entry) = view.run.forbidden_by() {
             return format!("forbidden by policy rule `{}`", inert(&entry.name));
@@ -295,7 +295,7 @@ impl Results<'_> {
         Ok(exits.find(|exit| *exit != Exit::Success).unwrap_or(Exit::Success))
     }
 
-    fn output(&self, changes: &[Option<ProjectionView<'_>>]) -> Output<'_> {
+    fn output(&self, changes: &[Option<RedactedPlanView<'_>>]) -> Output<'_> {
         let planned = self.planned.iter().zip(changes).map(|(planned, change)| {
             let view = planned.run.as_ref().ok();
             WorkspaceOutput {
@@ -320,7 +320,7 @@ impl Results<'_> {
         }
     }
 
-    fn text(&self, changes: &[Option<ProjectionView<'_>>], console: &Console) -> String {
+    fn text(&self, changes: &[Option<RedactedPlanView<'_>>], console: &Console) -> String {
         let paint = console.paint;
         let mut text =
             String::from_iter(self.caveats.iter().map(|caveat| format!("Warning: {}\n\n", caveat.explain())));
@@ -373,7 +373,7 @@ impl Results<'_> {
     }
 
     /// The comment for the pull request.
-    fn comment(&self, changes: &[Option<ProjectionView<'_>>]) -> Option<String> {
+    fn comment(&self, changes: &[Option<RedactedPlanView<'_>>]) -> Option<String> {
         self.change.pull_request.as_ref().filter(|_| !self.is_published)?;
         let errors: Vec<Option<String>> =
             self.planned.iter().map(|planned| planned.run.as_ref().err().map(ToString::to_string)).collect();

@@ -9,7 +9,7 @@ use plangate_overview::{Content, Mark, Marks, Overview, Tense, TextStyle};
 use plangate_page::Page;
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
-use plangate_redacted_plan::{ProjectionView, plan_json};
+use plangate_redacted_plan::{RedactedPlanView, plan_json};
 use plangate_terminal::sheet::is_narrow;
 use plangate_terminal::style::Paint;
 
@@ -19,7 +19,7 @@ use crate::clock;
 use crate::error::CliError;
 use crate::format::inert;
 use crate::output::console::Console;
-use crate::runs::projection::VerifiedProjection;
+use crate::runs::projection::VerifiedRedactedPlan;
 use crate::runs::{facts, projection, state_lock, who_approves};
 
 /// Prints a change on standard output, after `head`. On a terminal, a long one opens the pager.
@@ -35,7 +35,7 @@ pub(crate) fn print(console: &Console, overview: &Overview, how: &ChangeArgument
 ///
 /// # Errors
 /// The projection has no such form, or the output cannot be written.
-pub(crate) fn print_plan_json(console: &Console, change: &ProjectionView<'_>) -> Result<(), CliError> {
+pub(crate) fn print_plan_json(console: &Console, change: &RedactedPlanView<'_>) -> Result<(), CliError> {
     let document =
         plan_json(change).ok_or_else(|| CliError::Projection("its attribute paths are inconsistent".to_owned()))?;
     console.out_exact(&document)
@@ -49,7 +49,7 @@ pub(crate) fn print_planned(
     api: &Api<'_>,
     console: &Console,
     view: &RunView,
-    projection: &VerifiedProjection,
+    projection: &VerifiedRedactedPlan,
 ) -> Result<(), CliError> {
     let (run, now) = (&view.run, clock::now()?);
     let change = projection.view()?;

@@ -1,6 +1,6 @@
 //! The last line that the engine has printed, for the status line of a run that is followed.
 
-use plangate_api::{LogAnswer, Reason};
+use plangate_api::{ErrorCode, LogAnswer};
 use plangate_base::ids::RunId;
 use plangate_records::run::lifecycle::Status;
 
@@ -37,7 +37,7 @@ impl LogTail {
                 Ok(page) => page,
                 // The caller may follow a run without the right to read logs.
                 Err(error) => {
-                    self.is_refused = !error.is(Reason::NotThereYet);
+                    self.is_refused = !error.is(ErrorCode::NotThereYet);
                     return;
                 }
             };

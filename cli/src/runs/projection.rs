@@ -1,8 +1,8 @@
 //! Downloads the projection of a run and verifies its digest before it is shown.
 
-use plangate_api::{ProjectionAnswer, Reason, RunView};
+use plangate_api::{ErrorCode, RedactedPlanAnswer, RunView};
 use plangate_base::digest::Digest;
-use plangate_redacted_plan::ProjectionView;
+use plangate_redacted_plan::RedactedPlanView;
 
 use crate::api::Api;
 use crate::error::CliError;
@@ -12,7 +12,7 @@ pub(crate) const LIMIT: u64 = 256 * 1024 * 1024;
 
 /// A projection with a verified digest. Only [`fetch`] creates it.
 #[derive(Debug)]
-pub(crate) struct VerifiedProjection {
+pub(crate) struct VerifiedRedactedPlan {
     digest: Digest,
     bytes: Vec<u8>,
 }
@@ -21,11 +21,11 @@ pub(crate) struct VerifiedProjection {
 ///
 /// # Errors
 /// The API refuses, or the digest of the bytes differs from that in the response or in the run's record.
-pub(crate) fn fetch(api: &Api<'_>, run: &RunView) -> Result<VerifiedProjection, CliError> {
+pub(crate) fn fetch(api: &Api<'_>, run: &RunView) -> Result<VerifiedRedactedPlan, CliError> {
     let format = run.whole_projection.as_ref().map(|whole| whole.format.to_string());
     let query: Vec<(&str, &str)> = format.iter().map(|format| ("format", format.as_str())).collect();
     let body = api.get_raw(&["v1", "runs", run.run.id.as_str(), "projection"], &query)?;
-    let answer: ProjectionAnswer = api.decode_exact(&body)?;
+    let answer: RedactedPlanAnswer = api.decode_exact(&body)?;
     let bytes = match (answer.projection, answer.url) {
         (Some(exact), _) => exact.get().as_bytes().to_vec(),
         (None, Some(_)) if answer.bytes > LIMIT => {
@@ -36,25 +36,25 @@ pub(crate) fn fetch(api: &Api<'_>, run: &RunView) -> Result<VerifiedProjection, 
             return Err(CliError::Projection("the response contains neither the plan nor a download URL".to_owned()));
         }
     };
-    VerifiedProjection::check(bytes, answer.digest, run.projection_digest().unwrap_or(answer.digest))
+    VerifiedRedactedPlan::check(bytes, answer.digest, run.projection_digest().unwrap_or(answer.digest))
 }
 
 /// Like [`fetch`], if the run has a projection already.
 ///
 /// # Errors
 /// As [`fetch`].
-pub(crate) fn fetch_if_present(api: &Api<'_>, run: &RunView) -> Result<Option<VerifiedProjection>, CliError> {
+pub(crate) fn fetch_if_present(api: &Api<'_>, run: &RunView) -> Result<Option<VerifiedRedactedPlan>, CliError> {
     if run.run.projection.is_none() {
         return Ok(None);
     }
     match fetch(api, run) {
         Ok(projection) => Ok(Some(projection)),
-        Err(error) if error.is(Reason::NotThereYet) => Ok(None),
+        Err(error) if error.is(ErrorCode::NotThereYet) => Ok(None),
         Err(error) => Err(error),
     }
 }
 
-impl VerifiedProjection {
+impl VerifiedRedactedPlan {
     pub(crate) fn bytes(&self) -> &[u8] {
         &self.bytes
     }
@@ -76,7 +76,7 @@ impl VerifiedProjection {
     ///
     /// # Errors
     /// The bytes are not a projection.
-    pub(crate) fn view(&self) -> Result<ProjectionView<'_>, CliError> {
+    pub(crate) fn view(&self) -> Result<RedactedPlanView<'_>, CliError> {
         view(&self.bytes)
     }
 
@@ -84,7 +84,7 @@ impl VerifiedProjection {
     ///
     /// # Errors
     /// The bytes are not JSON.
-    pub(crate) fn to_answer(&self) -> Result<ProjectionAnswer, CliError> {
+    pub(crate) fn to_answer(&self) -> Result<RedactedPlanAnswer, CliError> {
         answer(&self.bytes)
     }
 
@@ -92,7 +92,7 @@ impl VerifiedProjection {
     ///
     /// # Errors
     /// The bytes are not a projection.
-    pub(crate) fn to_answer_in_format_1(&self) -> Result<ProjectionAnswer, CliError> {
+    pub(crate) fn to_answer_in_format_1(&self) -> Result<RedactedPlanAnswer, CliError> {
         answer(&in_format_1(&self.bytes)?)
     }
 }
@@ -105,17 +105,17 @@ pub(crate) fn in_format_1(bytes: &[u8]) -> Result<Vec<u8>, CliError> {
     view(bytes).map(|view| view.to_format_1())
 }
 
-fn answer(bytes: &[u8]) -> Result<ProjectionAnswer, CliError> {
+fn answer(bytes: &[u8]) -> Result<RedactedPlanAnswer, CliError> {
     let exact = serde_json::from_slice(bytes).map_err(|_| CliError::Projection("it is not JSON".to_owned()))?;
-    Ok(ProjectionAnswer { digest: Digest::of(bytes), bytes: bytes.len() as u64, projection: Some(exact), url: None })
+    Ok(RedactedPlanAnswer { digest: Digest::of(bytes), bytes: bytes.len() as u64, projection: Some(exact), url: None })
 }
 
 /// Reads a projection.
 ///
 /// # Errors
 /// The bytes are not a projection.
-pub(crate) fn view(bytes: &[u8]) -> Result<ProjectionView<'_>, CliError> {
-    ProjectionView::parse(bytes).map_err(|error| CliError::Projection(error.to_string()))
+pub(crate) fn view(bytes: &[u8]) -> Result<RedactedPlanView<'_>, CliError> {
+    RedactedPlanView::parse(bytes).map_err(|error| CliError::Projection(error.to_string()))
 }
 
 #[cfg(test)]
@@ -125,9 +125,9 @@ mod tests {
     #[test]
     fn projection_with_another_digest_is_rejected() {
         let (good, other) = (Digest::of(b"{}"), Digest::of(b"{ }"));
-        assert!(VerifiedProjection::check(b"{}".to_vec(), good, good).is_ok());
+        assert!(VerifiedRedactedPlan::check(b"{}".to_vec(), good, good).is_ok());
         for (answered, recorded) in [(other, good), (good, other), (other, other)] {
-            let error = VerifiedProjection::check(b"{}".to_vec(), answered, recorded).unwrap_err();
+            let error = VerifiedRedactedPlan::check(b"{}".to_vec(), answered, recorded).unwrap_err();
             assert!(
                 matches!(error, CliError::DigestMismatch { expected, found, .. } if expected == other && found == good)
             );

@@ -1,6 +1,6 @@
 //! Bringing an existing state into a workspace: the control plane gets its identity, never its content.
 
-use plangate_api::Reason;
+use plangate_api::ErrorCode;
 use plangate_base::digest::Digest;
 use serde_json::json;
 
@@ -11,7 +11,8 @@ const STATE: &str = r#"{"version":4,"serial":7,"lineage":"l-1","outputs":{"o":{"
 
 /// Adopts a file with this text. The gate refuses, because the command would otherwise write to S3.
 fn adopt(text: &str) -> (Gate, Said) {
-    let gate = Gate::answering(|_, _| refuse(Reason::NotAdoptable, "the workspace has a state already, with serial 3"));
+    let gate =
+        Gate::answering(|_, _| refuse(ErrorCode::NotAdoptable, "the workspace has a state already, with serial 3"));
     let folder = tempfile::tempdir().unwrap();
     write(folder.path(), "terraform.tfstate", text);
     let file = folder.path().join("terraform.tfstate");

@@ -3,7 +3,7 @@
 use std::path::Path;
 use std::process::Command;
 
-use plangate_api::{DocumentsAnswer, Reason, RunsAnswer};
+use plangate_api::{DocumentsAnswer, ErrorCode, RunsAnswer};
 use plangate_records::run::lifecycle::Status;
 
 use crate::gate::{Gate, Reply, ok, prepared, refuse, run};
@@ -71,7 +71,7 @@ fn commands_options_runs_and_workspaces_are_completed() {
 
 #[test]
 fn completions_are_silent_after_an_error_and_start_no_program_for_credentials() {
-    let refusing = Gate::answering(|_, _| refuse(Reason::NotPermitted, "no"));
+    let refusing = Gate::answering(|_, _| refuse(ErrorCode::NotPermitted, "no"));
     let strange = Gate::answering(|_, _| Reply::new(200, "<html>"));
     for gate in [&refusing, &strange] {
         assert_eq!(offered(&gate.address(), &["approve", "run-"], &[]), [""; 0]);

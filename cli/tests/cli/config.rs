@@ -5,7 +5,7 @@ use std::path::Path;
 
 use plangate_api::{
     ConfigurationAnswer, ConfigurationRequest, Document, DocumentAction, DocumentProblem, DocumentProgress,
-    DocumentResult, FolderDocument, Reason,
+    DocumentResult, ErrorCode, FolderDocument,
 };
 use plangate_base::digest::Digest;
 use plangate_records::config::DocumentKind;
@@ -73,7 +73,7 @@ fn digest(gate: &Documents, folder: &Documents) -> Digest {
 /// The answer of a gate that writes only what a person has seen.
 fn reply(gate: &mut Documents, request: &ConfigurationRequest) -> Reply {
     match request.digest.is_some_and(|seen| seen != digest(gate, &documents(&request.documents))) {
-        true => refuse(Reason::ChangeMoved, "the configuration was changed"),
+        true => refuse(ErrorCode::ChangeMoved, "the configuration was changed"),
         false => ok(&apply(gate, request)),
     }
 }
@@ -134,8 +134,8 @@ fn asked(request: &Request) -> ConfigurationRequest {
 }
 
 /// A gate that finds problems.
-fn refusing(problems: &[(DocumentKind, &str, Reason, &str)]) -> Gate {
-    let problem = |(kind, id, reason, message): &(DocumentKind, &str, Reason, &str)| DocumentProblem {
+fn refusing(problems: &[(DocumentKind, &str, ErrorCode, &str)]) -> Gate {
+    let problem = |(kind, id, reason, message): &(DocumentKind, &str, ErrorCode, &str)| DocumentProblem {
         kind: *kind,
         id: (*id).to_owned(),
         reason: reason.code().to_owned(),
@@ -220,7 +220,7 @@ fn an_apply_continues_after_an_interruption_and_a_limit() {
         requests += 1;
         if requests == 2 {
             let details = json!({ "retry_after_seconds": 0 });
-            let error = json!({ "reason": Reason::LimitReached, "message": "`ana` has written 1000 documents", "details": details });
+            let error = json!({ "reason": ErrorCode::LimitReached, "message": "`ana` has written 1000 documents", "details": details });
             return Reply::new(429, json!({ "error": error }).to_string());
         }
         let answer = apply(&mut kept, &asked(request));
@@ -289,8 +289,7 @@ fn an_apply_that_stops_tells_how_far_it_has_come() {
                 return ok(&apply(&mut kept, &asked(request)));
             }
             if !has_problem {
-                let error =
-                    json!({ "reason": Reason::LimitReached, "message": "", "details": { "retry_after_seconds": 60 } });
+                let error = json!({ "reason": ErrorCode::LimitReached, "message": "", "details": { "retry_after_seconds": 60 } });
                 return Reply::new(429, json!({ "error": error }).to_string());
             }
             let (kind, id, reason) = (DocumentKind::Group, "security".to_owned(), "not-permitted".to_owned());
@@ -388,9 +387,9 @@ fn a_problem_that_the_gate_finds_has_the_file_and_the_line_of_the_field() {
     let folder = folder(&[("gate/all.yaml", &format!("{POLICY}---\n{GRANT}---\n{GROUP}---\n{typo}"))]);
     let schema = "the policy does not follow its schema: unknown field `max_chnages` at line 1 column 14";
     let gate = refusing(&[
-        (DocumentKind::Policy, "loose", Reason::InvalidDocument, schema),
-        (DocumentKind::Grant, "ana-shop", Reason::MissingReference, "there is no principal `ana`"),
-        (DocumentKind::Group, "former", Reason::InUse, "the policy `strict` still names the group `former`"),
+        (DocumentKind::Policy, "loose", ErrorCode::InvalidDocument, schema),
+        (DocumentKind::Grant, "ana-shop", ErrorCode::MissingReference, "there is no principal `ana`"),
+        (DocumentKind::Group, "former", ErrorCode::InUse, "the policy `strict` still names the group `former`"),
     ]);
     let said = config(&gate, "plan", folder.path(), &[]);
     assert_eq!(said.code, 3, "{said:?}");
@@ -413,7 +412,7 @@ fn a_problem_that_the_gate_finds_has_the_file_and_the_line_of_the_field() {
 fn documents_of_another_source_are_named_and_can_be_taken_over() {
     let folder = folder(&[("a.yaml", POLICY)]);
     let message = "the policy `strict` is managed by `plangate config apply` with the source `acme/other`";
-    let gate = refusing(&[(DocumentKind::Policy, "strict", Reason::OwnedElsewhere, message)]);
+    let gate = refusing(&[(DocumentKind::Policy, "strict", ErrorCode::OwnedElsewhere, message)]);
     let said = config(&gate, "apply", folder.path(), &[]);
     assert_eq!(said.code, 3, "{said:?}");
     assert!(said.out.contains(&format!("a.yaml:1: {message}\n")), "{said:?}");

@@ -5,7 +5,8 @@ use std::os::unix::fs::PermissionsExt as _;
 use std::path::Path;
 
 use plangate_api::{
-    Document, DocumentAnswer, DocumentsAnswer, FreezeScope, LockStatus, LockView, Reason, RunsAnswer, WorkspaceStatus,
+    Document, DocumentAnswer, DocumentsAnswer, ErrorCode, FreezeScope, LockStatus, LockView, RunsAnswer,
+    WorkspaceStatus,
 };
 use plangate_records::config::DocumentKind;
 use plangate_records::config::profile::ProfileUse;
@@ -102,7 +103,7 @@ fn holding(there: bool) -> Gate {
         ("GET", "/v1/workspaces") => {
             ok(&DocumentsAnswer { documents: vec![workspace()], cursor: None, revision: None })
         }
-        ("GET", _) if !there => refuse(Reason::NotFound, "there is no such workspace"),
+        ("GET", _) if !there => refuse(ErrorCode::NotFound, "there is no such workspace"),
         ("GET", _) => ok(&DocumentAnswer {
             console: None,
             change: None,
@@ -268,12 +269,12 @@ fn kept(shown: &str) -> (Permissions, Vec<u8>) {
 fn the_edited_text_is_kept_after_an_error() {
     let (put, again) = ("`plangate workspace put /", "edit ws-0c1g60r30c1g60r3` again, and copy your change from `/");
     for (editor, reason, error, next) in [
-        ("sed -i s/team-pay/x/", Reason::InvalidDocument, "no such team", put),
-        ("sed -i 's/owner: team-pay/ownr: x/'", Reason::InvalidDocument, "line 4: unknown field `ownr`", put),
-        ("sed -i s/team-pay/x/", Reason::EtagMismatch, "fetch the latest version", again),
+        ("sed -i s/team-pay/x/", ErrorCode::InvalidDocument, "no such team", put),
+        ("sed -i 's/owner: team-pay/ownr: x/'", ErrorCode::InvalidDocument, "line 4: unknown field `ownr`", put),
+        ("sed -i s/team-pay/x/", ErrorCode::EtagMismatch, "fetch the latest version", again),
         (
             "sh -c 'sed -i s/team-pay/x/ \"$1\"; exit 1' sh",
-            Reason::InvalidDocument,
+            ErrorCode::InvalidDocument,
             "failed, so nothing was written",
             put,
         ),
@@ -433,7 +434,7 @@ fn a_name_costs_one_request_and_in_an_older_gate_the_list_of_all() {
     for is_older in [false, true] {
         let gate = Gate::answering(move |request, _| match request.path() {
             "/v1/workspaces" if is_older && request.target.contains("name=") => {
-                refuse(Reason::InvalidRequest, "unknown query parameter")
+                refuse(ErrorCode::InvalidRequest, "unknown query parameter")
             }
             "/v1/workspaces" => ok(&DocumentsAnswer { documents: vec![workspace()], cursor: None, revision: None }),
             _ => ok(&RunsAnswer { runs: Vec::new(), cursor: None }),

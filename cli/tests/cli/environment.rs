@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use plangate_api::Reason;
+use plangate_api::ErrorCode;
 use serde_json::{Value, json};
 
 use crate::gate::{Gate, Said, ok, refuse, run, write};
@@ -40,7 +40,7 @@ fn propose(top: &Path, spec: Value, arguments: &[&str], variables: &[(&str, &str
                 json!({"kind": "workspace", "id": id, "namespace": "n", "owner": "ana", "etag": "e", "spec": spec});
             ok(&json!({"document": document, "committed": false}))
         }
-        _ => refuse(Reason::NotPermitted, "ana may not propose here"),
+        _ => refuse(ErrorCode::NotPermitted, "ana may not propose here"),
     });
     let (folder, id) = (top.join("app"), workspace_id());
     let command = [&["propose", folder.to_str().unwrap(), "--workspace", id.as_str()], arguments].concat();

@@ -1,6 +1,6 @@
 //! Following a run: a line for each change, an end at the right place, an exit code for the outcome.
 
-use plangate_api::{ApplyHoursView, LockHolder, LogAnswer, QuarantineView, QueueView, Reason, RunAnswer, RunView};
+use plangate_api::{ApplyHoursView, ErrorCode, LockHolder, LogAnswer, QuarantineView, QueueView, RunAnswer, RunView};
 use plangate_base::digest::Digest;
 use plangate_records::run::lifecycle::Status;
 
@@ -188,7 +188,7 @@ fn a_log_is_followed_until_its_phase_has_ended() {
             })
         };
         match looks {
-            1 => refuse(Reason::NotThereYet, "there is no log yet"),
+            1 => refuse(ErrorCode::NotThereYet, "there is no log yet"),
             2 => page(&["init\tok", "evil \u{1b}]0;x\u{7}"], Some("c1"), false),
             3 => page(&[], Some("c1"), false),
             4 => page(&["plan"], Some("c2"), false),
@@ -308,7 +308,7 @@ fn planning(may_read_logs: bool) -> Gate {
             let lines = vec!["init".to_owned(), "terraform_data.slow: Refreshing state...".to_owned(), String::new()];
             ok(&LogAnswer { lines, cursor: None, complete: false })
         }
-        true => refuse(Reason::NotPermitted, "no"),
+        true => refuse(ErrorCode::NotPermitted, "no"),
     })
 }
 

@@ -3,7 +3,7 @@
 use std::path::Path;
 use std::process::{Command, Stdio};
 
-use plangate_api::{ApiError, ApiErrorBody, Reason};
+use plangate_api::{ApiError, ApiErrorBody, ErrorCode};
 use plangate_test_support::Server;
 pub(crate) use plangate_test_support::{Reply, Request};
 use serde::Serialize;
@@ -16,7 +16,7 @@ pub(crate) fn ok(body: &impl Serialize) -> Reply {
     Reply::new(200, serde_json::to_string(body).unwrap())
 }
 
-pub(crate) fn refuse(reason: Reason, message: &str) -> Reply {
+pub(crate) fn refuse(reason: ErrorCode, message: &str) -> Reply {
     let body = ApiErrorBody { reason, message: message.to_owned(), details: Value::Null };
     Reply::new(reason.status(), serde_json::to_string(&ApiError { error: body }).unwrap())
 }

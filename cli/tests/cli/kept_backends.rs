@@ -1,6 +1,6 @@
 //! A workspace that keeps its backend: what `repo init` does without AWS, and which configurations are planned.
 
-use plangate_api::Reason;
+use plangate_api::ErrorCode;
 use serde_json::{Value, json};
 
 use crate::gate::{Gate, ok, refuse};
@@ -24,7 +24,7 @@ fn is_planned(fields: &Value, file: &str, content: &str) -> bool {
         json!({ "kind": "workspace", "id": workspace_id(), "namespace": "n", "owner": "o", "etag": "e", "spec": spec });
     let gate = Gate::answering(move |request, _| match request.method.as_str() {
         "GET" => ok(&json!({ "document": document, "committed": false })),
-        _ => refuse(Reason::NotPermitted, "the test ends here"),
+        _ => refuse(ErrorCode::NotPermitted, "the test ends here"),
     });
 
     let repository = repository(&[(&format!("net/{file}"), content)]);

@@ -62,7 +62,7 @@ fn an_unknown_section_gives_the_whole_page_and_an_unknown_page_an_error() {
 
 #[test]
 fn a_message_that_cites_a_page_is_followed_by_the_command_that_prints_it() {
-    let reason = plangate_api::Reason::NotPermitted;
+    let reason = plangate_api::ErrorCode::NotPermitted;
     let citing = Gate::answering(move |_, _| refuse(reason, "no (docs/operate/install.md#settings)"));
     for (arguments, heading) in [(&["whoami"][..], "Settings"), (&["untaint", "a.b"], "Keep a tainted resource")] {
         let said = citing.run(arguments);

@@ -1,6 +1,6 @@
 //! Which run a command is for: ids, their beginnings, `latest`, and a choice from a list.
 
-use plangate_api::{DecisionAnswer, Reason, RunAnswer, RunsAnswer};
+use plangate_api::{DecisionAnswer, ErrorCode, RunAnswer, RunsAnswer};
 use plangate_base::ids::RunId;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{Choice, Run};
@@ -37,7 +37,7 @@ fn listing() -> Gate {
             return ok(&RunsAnswer { runs: known.into_iter().map(Into::into).collect(), cursor: None });
         }
         if path == "/v1/workspaces" {
-            return refuse(Reason::NotPermitted, "no");
+            return refuse(ErrorCode::NotPermitted, "no");
         }
         known.retain(|run| path.contains(run.id.as_str()));
         let run = known.pop().unwrap();
@@ -82,7 +82,7 @@ fn a_beginning_of_several_runs_or_of_none_is_refused_with_what_there_is() {
 
 #[test]
 fn a_wrong_id_and_an_unknown_caller_are_told_apart() {
-    let gate = Gate::answering(|_, _| refuse(Reason::NotPermitted, "you may not do this"));
+    let gate = Gate::answering(|_, _| refuse(ErrorCode::NotPermitted, "you may not do this"));
     let said = gate.run(&["show", IDS[0]]);
     let expected = format!(
         "error: run `{}` does not exist, or you are not allowed to read it; ask an administrator of the workspace for the permission (not-permitted)\n",

@@ -1,6 +1,6 @@
 //! The location of the old state: `repo init` records and corrects it, and a side-by-side plan compares it with the configuration.
 
-use plangate_api::Reason;
+use plangate_api::ErrorCode;
 use serde_json::{Value, json};
 
 use crate::gate::{Gate, Said, ok, prepared, refuse, write};
@@ -210,7 +210,7 @@ fn plans_beside(files: &[(&str, &str)], engine_workspace: Option<&str>) -> (bool
         json!({ "kind": "workspace", "id": workspace_id(), "namespace": "n", "owner": "o", "etag": "e", "spec": spec });
     let gate = Gate::answering(move |request, _| match request.method.as_str() {
         "GET" => ok(&json!({ "document": document, "committed": false })),
-        _ => refuse(Reason::NotPermitted, "the test ends here"),
+        _ => refuse(ErrorCode::NotPermitted, "the test ends here"),
     });
 
     let repository = repository(files);

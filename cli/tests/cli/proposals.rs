@@ -1,6 +1,6 @@
 //! Proposing: one bundle, one upload, one run, however often the network fails.
 
-use plangate_api::{BundleAnswer, DocumentAnswer, DocumentsAnswer, Reason};
+use plangate_api::{BundleAnswer, DocumentAnswer, DocumentsAnswer, ErrorCode};
 use plangate_base::digest::Digest;
 use plangate_records::run::lifecycle::Status;
 use serde_json::json;
@@ -22,7 +22,7 @@ fn place(base: &str) -> BundleAnswer {
 /// A gate to propose to, for somebody who may do that and nothing else.
 fn proposing(mut answer: impl FnMut(&Request, &str) -> Reply + Send + 'static) -> Gate {
     Gate::answering(move |request, base| match request.method.as_str() {
-        "GET" => refuse(Reason::NotPermitted, "ana may not read here"),
+        "GET" => refuse(ErrorCode::NotPermitted, "ana may not read here"),
         _ => answer(request, base),
     })
 }
@@ -54,7 +54,7 @@ fn a_lock_file_without_the_hashes_of_the_runner_is_reported_with_its_platform() 
                 json!({"kind": "workspace", "id": id, "namespace": "n", "owner": owner, "etag": "e", "spec": engine});
             ok(&json!({"document": document, "committed": false, "platform": "plan9_mips"}))
         }
-        _ => refuse(Reason::NotPermitted, "ana may not propose here"),
+        _ => refuse(ErrorCode::NotPermitted, "ana may not propose here"),
     });
     let propose = |lock: Option<&str>| {
         let folder = with_provider(lock);
@@ -80,7 +80,7 @@ fn a_proposal_is_sent_again_under_its_own_id_until_there_is_an_answer() {
         attempts += 1;
         match attempts {
             1 => Reply::HangUp,
-            2 => refuse(Reason::Unavailable, "the table is busy"),
+            2 => refuse(ErrorCode::Unavailable, "the table is busy"),
             _ => Reply::new(201, serde_json::to_string(&answer(Status::Proposed)).unwrap()),
         }
     });
@@ -116,7 +116,7 @@ fn a_pipeline_does_not_wait_behind_another_run() {
             looks += 1;
             ok(&answer(if looks < 2 { Status::Proposed } else { Status::Queued }))
         }
-        ("GET", _) => refuse(Reason::NotPermitted, "the pipeline may not read here"),
+        ("GET", _) => refuse(ErrorCode::NotPermitted, "the pipeline may not read here"),
         (_, "/v1/bundles") => ok(&BundleAnswer { paths: None, present: true, url: None, headers: Vec::new() }),
         _ => ok(&answer(Status::Proposed)),
     });
@@ -160,7 +160,7 @@ fn a_workspace_may_be_called_by_its_name() {
             cursor: None,
             revision: None,
         }),
-        ("GET", _) => refuse(Reason::NotPermitted, "ben may not read here"),
+        ("GET", _) => refuse(ErrorCode::NotPermitted, "ben may not read here"),
         (_, "/v1/bundles") => ok(&BundleAnswer { paths: None, present: true, url: None, headers: Vec::new() }),
         _ => ok(&answer(Status::Proposed)),
     });
@@ -196,7 +196,7 @@ fn a_workspace_may_be_called_by_its_name() {
 
 #[test]
 fn a_refusal_is_told_with_what_to_do_next_and_for_programs_as_json() {
-    let gate = Gate::answering(|_, _| refuse(Reason::NotPermitted, "ana may not propose here\u{1b}[2J"));
+    let gate = Gate::answering(|_, _| refuse(ErrorCode::NotPermitted, "ana may not propose here\u{1b}[2J"));
     let folder = folder();
     let said = gate.run(&["propose", folder.path().to_str().unwrap(), "-w", workspace_id().as_str(), "--json"]);
     assert_eq!(said.code, 3, "{said:?}");
@@ -305,7 +305,7 @@ fn to_end_follows_the_run_without_watch() {
         "POST" => ok(&answer(Status::Proposed)),
         _ if request.target.ends_with("/projection") => ok(&crate::runs::projection()),
         _ if request.target.starts_with("/v1/runs/") => ok(&answer(Status::Failed)),
-        _ => refuse(Reason::NotPermitted, "ana may not read here"),
+        _ => refuse(ErrorCode::NotPermitted, "ana may not read here"),
     });
     let (folder, workspace) = (folder(), workspace_id());
     let said = gate.run(&[

@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-use plangate_api::{BundleAnswer, Reason, RunAnswer, RunsAnswer};
+use plangate_api::{BundleAnswer, ErrorCode, RunAnswer, RunsAnswer};
 use plangate_base::digest::Digest;
 use plangate_base::types::PlanOptions;
 use plangate_records::run::Run;
@@ -83,7 +83,7 @@ impl Repository {
 /// A gate that has every bundle and takes every proposal.
 fn taking() -> Gate {
     Gate::answering(|request, _| match (request.method.as_str(), request.target.as_str()) {
-        ("GET", _) => refuse(Reason::NotPermitted, "ana may not read here"),
+        ("GET", _) => refuse(ErrorCode::NotPermitted, "ana may not read here"),
         (_, "/v1/bundles") => ok(&BundleAnswer { paths: None, present: true, url: None, headers: Vec::new() }),
         _ => ok(&answer(Status::Proposed)),
     })
@@ -263,10 +263,10 @@ fn a_pipeline_tells_the_pull_request_of_its_own_repository_only() {
 #[test]
 fn an_older_gate_gets_the_proposal_without_its_purpose() {
     let gate = Gate::answering(|request, _| match (request.method.as_str(), request.target.as_str()) {
-        ("GET", _) => refuse(Reason::NotPermitted, "ana may not read here"),
+        ("GET", _) => refuse(ErrorCode::NotPermitted, "ana may not read here"),
         (_, "/v1/bundles") => ok(&BundleAnswer { paths: None, present: true, url: None, headers: Vec::new() }),
         _ if request.json().get("purpose").is_some() => refuse(
-            Reason::InvalidRequest,
+            ErrorCode::InvalidRequest,
             "the body does not follow its schema: unknown field `purpose` at line 1 column 200",
         ),
         _ => ok(&answer(Status::Proposed)),

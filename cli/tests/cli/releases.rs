@@ -1,6 +1,6 @@
 //! Control planes of later and earlier releases.
 
-use plangate_api::Reason;
+use plangate_api::ErrorCode;
 use plangate_base::digest::Digest;
 use plangate_records::run::lifecycle::Status;
 use serde_json::{Value, json};
@@ -67,7 +67,7 @@ fn a_request_that_waits_for_a_deployment_is_not_repeated() {
 fn an_unknown_refusal_keeps_its_code_and_message() {
     let body = json!({ "error": { "reason": "reserved", "message": "wait for #2" } });
     let said = Gate::answering(move |_, _| Reply::new(409, body.to_string())).run(&["runs", "--json"]);
-    let known = Gate::answering(|_, _| refuse(Reason::Frozen, "frozen")).run(&["runs"]);
+    let known = Gate::answering(|_, _| refuse(ErrorCode::Frozen, "frozen")).run(&["runs"]);
     assert_eq!((said.code, &said.json()["error"]["reason"]), (known.code, &json!("reserved")));
     assert!(said.out.contains("wait for #2"), "{said:?}");
 }
@@ -107,9 +107,9 @@ fn a_run_with_an_unknown_option_is_not_approved() {
 #[test]
 fn a_control_plane_that_is_too_old_is_named() {
     for (reason, message, is_too_old) in [
-        (Reason::NoSuchRoute, "there is no such route", true),
-        (Reason::InvalidRequest, "the query has a parameter besides workspace, cursor, limit", true),
-        (Reason::InvalidRequest, "`cursor` is invalid", false),
+        (ErrorCode::NoSuchRoute, "there is no such route", true),
+        (ErrorCode::InvalidRequest, "the query has a parameter besides workspace, cursor, limit", true),
+        (ErrorCode::InvalidRequest, "`cursor` is invalid", false),
     ] {
         let said = Gate::answering(move |_, _| refuse(reason, message)).run(&["runs", "--waiting"]);
         assert_eq!(said.err.contains("(release 0.2 or 0.1) is too old"), is_too_old, "{said:?}");

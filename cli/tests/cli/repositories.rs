@@ -8,7 +8,7 @@ mod targets;
 
 use std::path::Path;
 
-use plangate_api::{BundleAnswer, Reason, RunAnswer};
+use plangate_api::{BundleAnswer, ErrorCode, RunAnswer};
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::types::Kind;
 use plangate_records::run::lifecycle::Status;
@@ -77,7 +77,7 @@ fn answer(request: &Request, published: Option<bool>) -> Reply {
         }
         ("PUT", ["pull-requests"]) => match published {
             Some(published) => ok(&json!({ "published": published })),
-            None => refuse(Reason::NoSuchRoute, "there is no such route"),
+            None => refuse(ErrorCode::NoSuchRoute, "there is no such route"),
         },
         ("POST", ["bundles"]) => ok(&BundleAnswer { paths: None, present: true, url: None, headers: Vec::new() }),
         ("POST", ["runs"]) => {
@@ -90,7 +90,7 @@ fn answer(request: &Request, published: Option<bool>) -> Reply {
             run_of(number, Status::Planned)
         }
         ("GET", ["runs", _, "projection"]) => ok(&projection()),
-        _ => refuse(Reason::NotPermitted, "the pipeline may not do this"),
+        _ => refuse(ErrorCode::NotPermitted, "the pipeline may not do this"),
     }
 }
 
@@ -337,7 +337,7 @@ fn after_a_merge_the_new_assignment_counts_and_the_report_names_the_push() {
 
     // Release 0.2 needs the pull request.
     let gate = Gate::answering(|request, _| match request.method == "PUT" && request.json().get("push").is_some() {
-        true => refuse(Reason::InvalidRequest, "unknown field"),
+        true => refuse(ErrorCode::InvalidRequest, "unknown field"),
         false => answer(request, Some(true)),
     });
     plan(&gate, &repository, &[], &Job::of_push(&merge, &before, message).variables());

@@ -1,11 +1,11 @@
 //! Runs as the gate would record them.
 
-use plangate_api::{AuditAnswer, EventView, ProjectionAnswer, RunAnswer};
+use plangate_api::{AuditAnswer, EventView, RedactedPlanAnswer, RunAnswer};
 use plangate_base::digest::Digest;
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::time::Timestamp;
 use plangate_base::types::Kind;
-use plangate_records::audit::{Chain, EventKind, GuardrailStatus, SealedEvent};
+use plangate_records::audit::{Chain, EventKind, PolicyChecksStatus, SealedEvent};
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{Actor, Origin, Run};
 use serde_json::json;
@@ -108,8 +108,8 @@ pub(crate) fn answer(status: Status) -> RunAnswer {
     RunAnswer { run: run(status).into() }
 }
 
-pub(crate) fn projection() -> ProjectionAnswer {
-    ProjectionAnswer {
+pub(crate) fn projection() -> RedactedPlanAnswer {
+    RedactedPlanAnswer {
         digest: Digest::of(PROJECTION.as_bytes()),
         bytes: PROJECTION.len() as u64,
         projection: Some(serde_json::from_str(PROJECTION).unwrap()),
@@ -137,7 +137,7 @@ pub(crate) fn events(status: Status) -> Vec<SealedEvent> {
     let ended = EventKind::RunEnded {
         status,
         failure: run.failure,
-        guardrails: GuardrailStatus::Ineligible,
+        guardrails: PolicyChecksStatus::Ineligible,
         note: None,
         failed_plan: None,
     };

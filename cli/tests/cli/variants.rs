@@ -3,7 +3,7 @@
 use std::fs;
 use std::path::Path;
 
-use plangate_api::{BundleAnswer, ProposeRequest, Reason, RunAnswer, RunView};
+use plangate_api::{BundleAnswer, ErrorCode, ProposeRequest, RunAnswer, RunView};
 use plangate_base::digest::Digest;
 use plangate_bundle::{Bundle, Limits};
 use plangate_records::run::Run;
@@ -191,7 +191,7 @@ fn a_value_is_changed_where_it_is_set_also_beside_the_files_of_the_settings() {
     );
     write(folder.path(), "a.tfvars", "size = 3\n");
     let proposed = Gate::answering(|request, _| match request.path() {
-        _ if request.method == "GET" => refuse(Reason::NotPermitted, "ana may not read here"),
+        _ if request.method == "GET" => refuse(ErrorCode::NotPermitted, "ana may not read here"),
         "/v1/bundles" => ok(&BundleAnswer { paths: None, present: true, url: None, headers: Vec::new() }),
         _ => ok(&RunAnswer { run: RunView::from(judged(Digest::of(b"any"), &[])) }),
     });

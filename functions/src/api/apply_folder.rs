@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use plangate_api::{ConfigurationRequest, Document, FOLDER_LIMIT, Reason};
+use plangate_api::{ConfigurationRequest, Document, ErrorCode, FOLDER_LIMIT};
 use plangate_control::Error;
 use plangate_control::access::Caller;
 use plangate_control::configuration::{apply_folder, configure};
@@ -27,7 +27,7 @@ pub(crate) async fn apply(
     let request: ConfigurationRequest = event.json_up_to(FOLDER_LIMIT)?;
     let check = |document: &Document, stored: Option<&Value>| check(context, document, stored);
     let answer = apply_folder::apply(&context.step(), &context.rules, caller, &request, &check, until).await?;
-    let not_permitted = Reason::NotPermitted;
+    let not_permitted = ErrorCode::NotPermitted;
     if answer.problems.iter().any(|problem| problem.reason == not_permitted.code()) {
         // The answer has the status 200, so it is not recorded as a refusal.
         record(context.store, context.refused_callers, "api", event, not_permitted, context.now).await;

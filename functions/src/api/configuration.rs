@@ -1,8 +1,8 @@
 //! The routes that read, write and delete one workspace, policy, grant, principal, group or profile.
 
 use plangate_api::{
-    AcknowledgeRequest, AdoptRequest, Document, DocumentAnswer, DocumentDelete, DocumentPut, MigrationAnswer,
-    MigrationRequest, Reason, TransferRequest,
+    AcknowledgeRequest, AdoptRequest, Document, DocumentAnswer, DocumentDelete, DocumentPut, ErrorCode,
+    MigrationAnswer, MigrationRequest, TransferRequest,
 };
 use plangate_base::ids::{RequestId, WorkspaceId};
 use plangate_control::Error;
@@ -61,7 +61,7 @@ pub(crate) async fn read(
         return Err(not_permitted().into());
     }
     let Some(mut document) = documents::get(context.store, kind, id).await? else {
-        return Err(Refusal::new(Reason::NotFound, format!("there is no {} `{id}`", kind.as_str())).into());
+        return Err(Refusal::new(ErrorCode::NotFound, format!("there is no {} `{id}`", kind.as_str())).into());
     };
     let (mut platform, mut reassembly) = (None, None);
     let mut console = None;
@@ -129,7 +129,7 @@ pub(crate) async fn put(
     let mut warnings = rule_check::check(kind, &request.spec, stored.as_ref().map(|document| &document.spec))?;
     let outcome = change_document::put(&context.step(), &context.rules, caller, kind, id, &request).await?;
     let Outcome { document: Some(document), committed, change, .. } = outcome else {
-        return Err(Refusal::new(Reason::Internal, "the configuration document is missing").into());
+        return Err(Refusal::new(ErrorCode::Internal, "the configuration document is missing").into());
     };
     warnings.extend(configure::engine_warning(&document, context.engines));
     warnings.extend(configure::reviewer_warning(&document));
@@ -161,7 +161,7 @@ pub(crate) async fn delete(
     let request = deletion(event)?;
     let outcome = change_document::delete(&context.step(), &context.rules, caller, kind, id, &request).await?;
     let document =
-        outcome.document.ok_or_else(|| Refusal::new(Reason::Internal, "the configuration document is missing"))?;
+        outcome.document.ok_or_else(|| Refusal::new(ErrorCode::Internal, "the configuration document is missing"))?;
     let mut warnings = Vec::new();
     if outcome.committed && matches!(kind, DocumentKind::Grant | DocumentKind::Principal) {
         warnings = after_removal(context, caller, kind).await;
@@ -205,7 +205,7 @@ pub(crate) async fn transfer(
 
 /// The request, which is in the query, because many HTTP clients send no body with `DELETE`.
 fn deletion(event: &HttpRequest) -> Result<DocumentDelete, Refusal> {
-    let invalid = |message: &str| Refusal::new(Reason::InvalidRequest, message);
+    let invalid = |message: &str| Refusal::new(ErrorCode::InvalidRequest, message);
     let query = event.query()?;
     let etag = query
         .get("etag")

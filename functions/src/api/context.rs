@@ -2,7 +2,7 @@
 
 use std::sync::LazyLock;
 
-use plangate_api::{DecisionSettings, Reason, Release, RunView};
+use plangate_api::{DecisionSettings, ErrorCode, Release, RunView};
 use plangate_base::ids::RunId;
 use plangate_base::record_format::RecordFormat;
 use plangate_base::time::Timestamp;
@@ -77,7 +77,7 @@ impl<'a> RequestContext<'a> {
     pub(crate) fn new_run_id(&self) -> Result<RunId, Refusal> {
         let mut randomness = [0; 10];
         getrandom::fill(&mut randomness)
-            .map_err(|_| Refusal::new(Reason::Unavailable, "the random number generator of the system failed"))?;
+            .map_err(|_| Refusal::new(ErrorCode::Unavailable, "the random number generator of the system failed"))?;
         Ok(RunId::new(self.now, randomness))
     }
 

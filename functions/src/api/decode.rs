@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use plangate_api::{ApiError, ApiErrorBody, BODY_LIMIT, RELEASE_HEADER, Reason, Route, RouteMatch};
+use plangate_api::{ApiError, ApiErrorBody, BODY_LIMIT, ErrorCode, RELEASE_HEADER, Route, RouteMatch};
 use plangate_base::untrusted;
 use plangate_control::Refusal;
 use plangate_control::access::CallerIdentity;
@@ -34,7 +34,7 @@ impl HttpRequest {
             None => Ok(&self.query_string_parameters),
             Some(_) => {
                 let message = format!("unknown query parameter; this route accepts {}", known.join(", "));
-                Err(Refusal::new(Reason::InvalidRequest, message))
+                Err(Refusal::new(ErrorCode::InvalidRequest, message))
             }
         }
     }
@@ -46,7 +46,7 @@ impl HttpRequest {
 
     /// The body of at most `limit` bytes, parsed strictly.
     pub(crate) fn json_up_to<T: DeserializeOwned>(&self, limit: usize) -> Result<T, Refusal> {
-        let invalid = |message: String| Refusal::new(Reason::InvalidRequest, message);
+        let invalid = |message: String| Refusal::new(ErrorCode::InvalidRequest, message);
         let bytes = self.body().ok_or_else(|| invalid("the body is not valid base64".to_owned()))?;
         untrusted::parse("body", &bytes, limit).map_err(|error| invalid(error.to_string()))
     }
@@ -56,7 +56,7 @@ impl HttpAnswer {
     /// An answer that contains `value`.
     pub(crate) fn of<T: Serialize>(status_code: u16, value: &T) -> Result<Self, Refusal> {
         let body = serde_json::to_string(value)
-            .map_err(|_| Refusal::new(Reason::Internal, "the response could not be serialized"))?;
+            .map_err(|_| Refusal::new(ErrorCode::Internal, "the response could not be serialized"))?;
         Ok(Self::with_json(status_code, body))
     }
 

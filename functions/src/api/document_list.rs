@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use plangate_api::{Document, DocumentsAnswer, Reason};
+use plangate_api::{Document, DocumentsAnswer, ErrorCode};
 use plangate_base::ids::{DocumentId, WorkspaceId};
 use plangate_control::access::Caller;
 use plangate_control::advice;
@@ -28,7 +28,7 @@ pub(crate) async fn list(
     caller: &Caller,
     kind: DocumentKind,
 ) -> Result<HttpAnswer, Error> {
-    let invalid = |message: &str| Refusal::new(Reason::InvalidRequest, message);
+    let invalid = |message: &str| Refusal::new(ErrorCode::InvalidRequest, message);
     let query = event.query()?;
     let after = query.get("cursor").map(String::as_str);
     let is_id = |id: &str| match kind {
@@ -111,7 +111,7 @@ async fn named_workspaces(
     }
     let ids = ids.map(|ids| ids.split(',').map(str::parse).collect::<Result<BTreeSet<WorkspaceId>, _>>());
     let ids = ids.transpose().ok().filter(|ids| ids.as_ref().is_none_or(|ids| ids.len() <= NAMED));
-    let invalid = || Refusal::new(Reason::InvalidRequest, "`id` must list 1 to 100 workspace ids");
+    let invalid = || Refusal::new(ErrorCode::InvalidRequest, "`id` must list 1 to 100 workspace ids");
     let mut found = ids.ok_or_else(invalid)?;
     if let Some(name) = name {
         let named = documents::workspace_named(context.store, name).await?;

@@ -1,6 +1,6 @@
 //! The edge of the API: answers get the shapes of the release that the client understands.
 
-use plangate_api::{RELEASE_HEADER, Reason, Release, Shapes};
+use plangate_api::{ErrorCode, RELEASE_HEADER, Release, Shapes};
 use plangate_base::digest::Digest;
 use plangate_base::ids::RunId;
 use plangate_control::access::Caller;
@@ -38,8 +38,8 @@ impl HttpAnswer {
         }
         if Shapes::back_to(release).flat_map(|shapes| shapes.fit_answer(request.method(), &path, &mut body)).count() > 0
         {
-            let reason = body.pointer("/error/reason").and_then(Value::as_str).and_then(Reason::of_code);
-            self.status_code = reason.map_or(self.status_code, Reason::status);
+            let reason = body.pointer("/error/reason").and_then(Value::as_str).and_then(ErrorCode::of_code);
+            self.status_code = reason.map_or(self.status_code, ErrorCode::status);
             self.body = body.to_string();
         }
         self
@@ -66,23 +66,23 @@ pub(crate) async fn require_sight_of_options(
         "the plan of {} is partial, which this client cannot show: use CLI 0.4 or newer, or send `{RELEASE_HEADER}: 0.4`",
         run.id
     );
-    Err(Refusal::new(Reason::InvalidRequest, message).into())
+    Err(Refusal::new(ErrorCode::InvalidRequest, message).into())
 }
 
 /// The refusal in place of an answer that would mislead in the shapes of 0.1.
 fn refusal_for_first_release(request: &HttpRequest, answer: &Value) -> Option<Refusal> {
     let text = |pointer| answer.pointer(pointer).and_then(Value::as_str);
-    if text("/error/reason") == Some(Reason::SignatureRequired.code()) {
+    if text("/error/reason") == Some(ErrorCode::SignatureRequired.code()) {
         let message = "signature-required: this workspace requires signed approvals, and while the parameter OldestClient is \
              0.1, only CLI 0.3 or newer can sign";
-        return Some(Refusal::new(Reason::InvalidRequest, message));
+        return Some(Refusal::new(ErrorCode::InvalidRequest, message));
     }
     // Its command line would take a write that waits for a successful dry run.
     let change = text("/change").filter(|_| request.method() == "PUT")?;
     let message = format!(
         "the configuration document is not written yet: a second administrator must accept the change `{change}`"
     );
-    Some(Refusal::new(Reason::DistinctApproverRequired, message).with(serde_json::json!({ "change": change })))
+    Some(Refusal::new(ErrorCode::DistinctApproverRequired, message).with(serde_json::json!({ "change": change })))
 }
 
 /// Fits the events of a chain, from its first one, and links them again: the command lines of 0.1 and 0.2 take an event with
@@ -152,7 +152,7 @@ mod tests {
         assert_eq!(held().fitted(&request, Release::V0_2), held());
         let refused = held().fitted(&request, Release::V0_1);
         assert!(refused.status_code == 403 && refused.body.contains("must accept the change `chg-1`"), "{refused:?}");
-        let unsigned = HttpAnswer::refusal(Refusal::new(Reason::SignatureRequired, "sign"));
+        let unsigned = HttpAnswer::refusal(Refusal::new(ErrorCode::SignatureRequired, "sign"));
         assert!(unsigned.fitted(&request, Release::V0_1).body.contains("CLI 0.3"));
     }
 

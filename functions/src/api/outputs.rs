@@ -1,6 +1,6 @@
 //! The route that returns what a workspace has published.
 
-use plangate_api::{Download, OutputsAnswer, Reason};
+use plangate_api::{Download, ErrorCode, OutputsAnswer};
 use plangate_base::ids::WorkspaceId;
 use plangate_base::outputs::Head;
 use plangate_control::access::Caller;
@@ -23,18 +23,19 @@ pub(crate) async fn get(context: &RequestContext<'_>, caller: &Caller, id: &str)
 /// What a workspace has published, if the caller may read that.
 pub(crate) async fn read(context: &RequestContext<'_>, caller: &Caller, id: &str) -> Result<OutputsAnswer, Error> {
     let RequestContext { store, objects, presigner, .. } = *context;
-    let workspace: WorkspaceId =
-        id.parse().map_err(|_| Refusal::new(Reason::NoSuchRoute, "the path does not contain a valid workspace id"))?;
+    let workspace: WorkspaceId = id
+        .parse()
+        .map_err(|_| Refusal::new(ErrorCode::NoSuchRoute, "the path does not contain a valid workspace id"))?;
     if !caller.may(Action::ReadOutputs, Some(&workspace)) {
         let message = "you do not have the `read-outputs` permission, or the workspace does not exist";
-        return Err(Refusal::new(Reason::NotPermitted, message).into());
+        return Err(Refusal::new(ErrorCode::NotPermitted, message).into());
     }
     known_workspace(store, &workspace).await?;
     let Some(Head { current, changing, .. }) = outputs::head(objects, &workspace).await? else {
         let message = "the workspace has not published any outputs yet. Outputs are published by each apply of the whole \
              configuration. If the plan has no changes, publish them with `plangate propose --again RUN \
              --make-current`";
-        return Err(Refusal::new(Reason::NotThereYet, message).into());
+        return Err(Refusal::new(ErrorCode::NotThereYet, message).into());
     };
     let key = resources_key(&workspace, &current.run);
     let Some((bytes, Some(digest))) = objects.head(&key).await? else {

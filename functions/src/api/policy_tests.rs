@@ -2,7 +2,7 @@
 
 use std::time::{Duration, Instant};
 
-use plangate_api::Reason;
+use plangate_api::ErrorCode;
 use plangate_base::display::and_more;
 use plangate_conformance::policy_tests;
 use plangate_control::Refusal;
@@ -25,7 +25,7 @@ pub(super) fn check(engine: &dyn RuleEngine, policy: &Policy) -> Result<(), Refu
         if started.elapsed() > TIME {
             let message =
                 format!("the policy's test cases take more than {} seconds; remove some of them", TIME.as_secs());
-            return Err(Refusal::new(Reason::InvalidDocument, message));
+            return Err(Refusal::new(ErrorCode::InvalidDocument, message));
         }
         failures.extend(policy_tests::run(engine, policy, case).err().map(|failure| failure.to_string()));
     }
@@ -34,5 +34,5 @@ pub(super) fn check(engine: &dyn RuleEngine, policy: &Policy) -> Result<(), Refu
     }
     let more = failures.len().saturating_sub(MAX_FAILURES);
     failures.truncate(MAX_FAILURES);
-    Err(Refusal::new(Reason::InvalidDocument, and_more(&failures.join("; "), more)))
+    Err(Refusal::new(ErrorCode::InvalidDocument, and_more(&failures.join("; "), more)))
 }

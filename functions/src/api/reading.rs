@@ -2,7 +2,7 @@
 
 use std::slice;
 
-use plangate_api::{AuditAnswer, EventView, LogAnswer, ProjectionAnswer, Reason, Release, RunAnswer, RunView};
+use plangate_api::{AuditAnswer, ErrorCode, EventView, LogAnswer, RedactedPlanAnswer, Release, RunAnswer, RunView};
 use plangate_base::types::Phase;
 use plangate_control::Error;
 use plangate_control::Refusal;
@@ -123,12 +123,12 @@ pub(crate) async fn projection(
     let newest = match query.get("format").map(String::as_str) {
         None | Some("1") => false,
         Some("2") => true,
-        Some(_) => return Err(Refusal::new(Reason::InvalidRequest, "`format` must be 1 or 2").into()),
+        Some(_) => return Err(Refusal::new(ErrorCode::InvalidRequest, "`format` must be 1 or 2").into()),
     };
     let run = readable(context, caller, run, Action::Read).await?;
     let Some(record) = run.projection else {
         return Err(Refusal::new(
-            Reason::NotThereYet,
+            ErrorCode::NotThereYet,
             format!("the run has no redacted plan: its status is `{}`", run.status),
         )
         .into());
@@ -136,18 +136,18 @@ pub(crate) async fn projection(
     if newest && record.format_1.is_none() {
         let message =
             "the run's redacted plan exists only in format 1, because the plan was made before format 2 was available";
-        return Err(Refusal::new(Reason::InvalidRequest, message).into());
+        return Err(Refusal::new(ErrorCode::InvalidRequest, message).into());
     }
     let stored = if newest { &record.object } else { record.in_format_1() };
     let (digest, bytes) = (stored.digest, stored.bytes);
     if bytes > INLINE_LIMIT {
         let url = Some(context.presigner.get(&stored.key).await?.url);
-        return Ok(HttpAnswer::of(200, &ProjectionAnswer { digest, bytes, projection: None, url })?);
+        return Ok(HttpAnswer::of(200, &RedactedPlanAnswer { digest, bytes, projection: None, url })?);
     }
     let text = String::from_utf8(projections::read(context.objects, stored, INLINE_LIMIT).await?);
     let text = text.map_err(|_| projections::invalid("it is not valid UTF-8"))?;
     let projection = RawValue::from_string(text).map_err(|_| projections::invalid("it is not valid JSON"))?;
-    Ok(HttpAnswer::of(200, &ProjectionAnswer { digest, bytes, projection: Some(projection), url: None })?)
+    Ok(HttpAnswer::of(200, &RedactedPlanAnswer { digest, bytes, projection: Some(projection), url: None })?)
 }
 
 /// `GET /v1/runs/{id}/log/{phase}`: the archived log, or else the live one (`R53`).
@@ -159,7 +159,7 @@ pub(crate) async fn log(
     phase: &str,
 ) -> Result<HttpAnswer, Error> {
     let query = event.query()?;
-    let phase: Phase = phase.parse().map_err(|error| Refusal::new(Reason::InvalidRequest, format!("{error}")))?;
+    let phase: Phase = phase.parse().map_err(|error| Refusal::new(ErrorCode::InvalidRequest, format!("{error}")))?;
     let run = readable(context, caller, run, Action::ReadLogs).await?;
     let cursor = query.get("cursor").map(String::as_str);
     // The cursor names the kind of log, so a client that began with the live log continues with it.
@@ -168,7 +168,7 @@ pub(crate) async fn log(
         Some(Some(("line", line))) => (line.parse().ok().map(|line| Place { part: 1, line }), None),
         Some(Some(("part", place))) => (Place::in_later_part(place), None),
         Some(Some(("live", token))) => (None, Some(token)),
-        Some(_) => return Err(Refusal::new(Reason::InvalidRequest, "`cursor` is invalid").into()),
+        Some(_) => return Err(Refusal::new(ErrorCode::InvalidRequest, "`cursor` is invalid").into()),
     };
     if let Some(from) = archived {
         let key = log_part_key(&run.workspace, &run.id, phase, from.part);
@@ -245,7 +245,7 @@ pub(crate) async fn audit(
     run: &str,
 ) -> Result<HttpAnswer, Error> {
     let query = event.query()?;
-    let invalid = || Refusal::new(Reason::InvalidRequest, "`cursor` is invalid");
+    let invalid = || Refusal::new(ErrorCode::InvalidRequest, "`cursor` is invalid");
     let from = match query.get("cursor") {
         None => 1,
         Some(text) => text.parse::<u64>().map_err(|_| invalid())?,

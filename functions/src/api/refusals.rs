@@ -1,6 +1,6 @@
 //! The answers to errors, and the record of refused requests.
 
-use plangate_api::Reason;
+use plangate_api::ErrorCode;
 use plangate_base::time::Timestamp;
 use plangate_control::access::not_permitted;
 use plangate_control::ports::store::Store;
@@ -31,12 +31,12 @@ pub(crate) async fn record(
     refused_callers: &RefusedCallers,
     function: &str,
     event: &HttpRequest,
-    reason: Reason,
+    reason: ErrorCode,
     now: Timestamp,
 ) {
     tracing::info!(%reason, "refused");
     emit(&Measurement::refusal(reason.code()));
-    if reason == Reason::NotPermitted {
+    if reason == ErrorCode::NotPermitted {
         let asked = format!("{}:{}", event.method(), event.path().join("/"));
         let request = RefusedRequest { function, identity: event.identity(), asked: &asked, reason: reason.code() };
         refused_callers.record(store, &request, now).await;
@@ -50,12 +50,12 @@ pub(crate) fn refusal(error: Error, request: &str) -> Refusal {
         Error::NoSuchRun => not_permitted(),
         error if error.name() == "Unavailable" => {
             tracing::warn!(%error, "a request failed temporarily");
-            Refusal::new(Reason::Unavailable, "plangate cannot process this request now")
+            Refusal::new(ErrorCode::Unavailable, "plangate cannot process this request now")
         }
         error => {
             tracing::error!(%error, "a request failed");
             let details = serde_json::json!({ "request": request });
-            Refusal::new(Reason::Internal, "plangate failed to process this request").with(details)
+            Refusal::new(ErrorCode::Internal, "plangate failed to process this request").with(details)
         }
     }
 }

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use futures_util::future::join_all;
-use plangate_api::{Reason, ResourceAnswer, ResourceHistoryEntry, SomeNames};
+use plangate_api::{ErrorCode, ResourceAnswer, ResourceHistoryEntry, SomeNames};
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::outputs::PublishedResource;
 use plangate_control::access::Caller;
@@ -16,7 +16,7 @@ use plangate_control::{Error, Refusal};
 use plangate_records::config::grant::Action;
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
-use plangate_redacted_plan::ProjectionView;
+use plangate_redacted_plan::RedactedPlanView;
 use serde_json::value::RawValue;
 
 use crate::api::context::RequestContext;
@@ -53,14 +53,15 @@ pub(crate) async fn read(
     address: &str,
     cursor: &str,
 ) -> Result<ResourceAnswer, Error> {
-    let workspace: WorkspaceId =
-        id.parse().map_err(|_| Refusal::new(Reason::NoSuchRoute, "the path does not contain a valid workspace id"))?;
+    let workspace: WorkspaceId = id
+        .parse()
+        .map_err(|_| Refusal::new(ErrorCode::NoSuchRoute, "the path does not contain a valid workspace id"))?;
     if !may_read_resources(caller, &workspace) {
         let message = "you do not have the `read` and `read-outputs` permissions, or the workspace does not exist";
-        return Err(Refusal::new(Reason::NotPermitted, message).into());
+        return Err(Refusal::new(ErrorCode::NotPermitted, message).into());
     }
     if address.is_empty() {
-        return Err(Refusal::new(Reason::InvalidRequest, "`address` is required").into());
+        return Err(Refusal::new(ErrorCode::InvalidRequest, "`address` is required").into());
     }
     let workspace_name = known_workspace(context.store, &workspace).await?.name;
 
@@ -71,7 +72,7 @@ pub(crate) async fn read(
     let history = History::read(context, caller, &workspace, address, cursor).await?;
     if resource.is_none() && cursor.is_empty() && history.is_empty() {
         let message = "the workspace has no resource with this address, and no apply has changed one. `plangate state list` prints all addresses";
-        return Err(Refusal::new(Reason::NotFound, message).into());
+        return Err(Refusal::new(ErrorCode::NotFound, message).into());
     }
 
     let resource = resource.unwrap_or_default();
@@ -129,7 +130,7 @@ impl History {
         let (before, address) = match cursor.split_once(':').map(|(run, address)| (run.parse::<RunId>(), address)) {
             Some((Ok(run), address)) => (Some(run), address),
             _ if cursor.is_empty() => (None, address),
-            _ => return Err(Refusal::new(Reason::InvalidRequest, "`cursor` is invalid").into()),
+            _ => return Err(Refusal::new(ErrorCode::InvalidRequest, "`cursor` is invalid").into()),
         };
         let statuses = vec![Status::Applied, Status::Failed];
         let filter = Filter { workspace: Some(workspace.clone()), statuses, ..Filter::default() };
@@ -159,7 +160,7 @@ impl History {
     }
 
     fn add(&mut self, run: &Run, plan: Option<&[u8]>) {
-        let Some(mut view) = plan.and_then(|bytes| ProjectionView::of_resource(bytes, &self.address).ok()) else {
+        let Some(mut view) = plan.and_then(|bytes| RedactedPlanView::of_resource(bytes, &self.address).ok()) else {
             return self.unread.push(run.id.clone());
         };
         if view.resources.iter().all(|change| change.actions.only_reads()) {

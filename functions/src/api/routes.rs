@@ -1,6 +1,6 @@
 //! The handler of each route in the table of `plangate_api`.
 
-use plangate_api::{BundleRequest, Reason, Route, RouteMatch};
+use plangate_api::{BundleRequest, ErrorCode, Route, RouteMatch};
 use plangate_control::access::{Caller, identify, not_permitted};
 use plangate_control::ports::store::{Key, Store, StoreError};
 use plangate_control::table::keys::{config_key, run_key};
@@ -116,5 +116,5 @@ async fn route(context: &RequestContext<'_>, event: &HttpRequest, caller: &Calle
 }
 
 pub(crate) fn no_such_route() -> Result<HttpAnswer, Error> {
-    Err(Refusal::new(Reason::NoSuchRoute, "there is no such route").into())
+    Err(Refusal::new(ErrorCode::NoSuchRoute, "there is no such route").into())
 }

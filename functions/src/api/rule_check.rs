@@ -1,7 +1,7 @@
 //! Checks the rules of a document before it is written: the custom rules and test cases of a policy, and the rules of the reviewer of a
 //! workspace or a profile. A rule that can never match would have no effect, and no finding of a run would show it.
 
-use plangate_api::Reason;
+use plangate_api::ErrorCode;
 use plangate_control::{Error, Refusal};
 use plangate_policy::{CustomRules, Policy};
 use plangate_records::config::DocumentKind;
@@ -64,7 +64,10 @@ fn faults(explanation: &Explanation, stored: &[Defect]) -> Result<Vec<String>, R
     let errors = explanation.never_matching.iter().map(ToString::to_string).chain(new.map(ToString::to_string));
     let errors = Vec::from_iter(errors.take(MAX_FAULTS));
     if !errors.is_empty() {
-        return Err(Refusal::new(Reason::InvalidDocument, format!("a custom rule cannot work: {}", errors.join("; "))));
+        return Err(Refusal::new(
+            ErrorCode::InvalidDocument,
+            format!("a custom rule cannot work: {}", errors.join("; ")),
+        ));
     }
 
     let mistakes =
@@ -95,7 +98,7 @@ mod tests {
         assert_eq!(faults(&explanation, &[]).unwrap(), [field.to_string()]);
         explanation.never_matching.push(field);
         let refusal = faults(&explanation, &[]).unwrap_err();
-        assert_eq!(refusal.reason, Reason::InvalidDocument);
+        assert_eq!(refusal.reason, ErrorCode::InvalidDocument);
         for part in ["size.rego:4", "`resource_change`", "`resource_changes`"] {
             assert!(refusal.message.contains(part), "{}", refusal.message);
         }

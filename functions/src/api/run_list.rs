@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use futures_util::future::join_all;
-use plangate_api::{MOST_RUN_IDS, MOST_RUNS_OF_A_PAGE, RUNS_OF_A_PAGE, Reason, RunView, RunsAnswer};
+use plangate_api::{ErrorCode, MOST_RUN_IDS, MOST_RUNS_OF_A_PAGE, RUNS_OF_A_PAGE, RunView, RunsAnswer};
 use plangate_base::ids::{Person, RunId, WorkspaceId};
 use plangate_control::access::{Caller, not_permitted};
 use plangate_control::documents;
@@ -134,7 +134,7 @@ fn status(name: &str) -> Result<Status, Refusal> {
 }
 
 fn invalid(message: &str) -> Refusal {
-    Refusal::new(Reason::InvalidRequest, message)
+    Refusal::new(ErrorCode::InvalidRequest, message)
 }
 
 /// `GET /v1/runs`.

@@ -2,11 +2,11 @@
 
 use plangate_api::{
     AnnotateRequest, AnnotationAnswer, BUNDLE_LIMIT, BundleAnswer, BundleRequest, CancelRequest, DecisionAnswer,
-    DecisionRequest, DismissAnswer, DismissCauseAnswer, DismissCauseRequest, DismissRequest, InterruptRequest,
-    ProposeRequest, Reason, RenewAnswer, RunAnswer,
+    DecisionRequest, DismissAnswer, DismissCauseAnswer, DismissCauseRequest, DismissRequest, ErrorCode,
+    InterruptRequest, ProposeRequest, RenewAnswer, RunAnswer,
 };
 use plangate_base::ids::RunId;
-use plangate_base::record_format::Feature;
+use plangate_base::record_format::FormatFeature;
 use plangate_base::types::Kind;
 use plangate_control::Error;
 use plangate_control::Refusal;
@@ -45,12 +45,12 @@ pub(crate) async fn bundle(
     }
     let spec = known_workspace(context.store, &request.workspace).await?;
     if request.bytes == 0 {
-        return Err(Refusal::new(Reason::InvalidRequest, "the configuration bundle is empty").into());
+        return Err(Refusal::new(ErrorCode::InvalidRequest, "the configuration bundle is empty").into());
     }
     if request.bytes > BUNDLE_LIMIT {
         let message =
             format!("the configuration bundle has {} bytes; at most {BUNDLE_LIMIT} are allowed", request.bytes);
-        return Err(Refusal::new(Reason::BundleTooLarge, message).into());
+        return Err(Refusal::new(ErrorCode::BundleTooLarge, message).into());
     }
     let paths = offered_paths(&spec, last_applied(context.store, &request.workspace).await?.as_ref(), context.format);
     let key = bundle_key(&request.workspace, &request.digest);
@@ -70,13 +70,13 @@ pub(crate) async fn propose(
     caller: &Caller,
 ) -> Result<HttpAnswer, Error> {
     let mut request: ProposeRequest = event.json()?;
-    if !context.format.allows(Feature::Purpose) {
+    if !context.format.allows(FormatFeature::Purpose) {
         request.purpose = None;
     }
     propose::restore_keys(context.store, &mut request).await?;
     propose::permit_request(caller, &request)?;
     if !request.options.is_default() {
-        context.format.require(Feature::PlanOptions)?;
+        context.format.require(FormatFeature::PlanOptions)?;
     }
     let mut proposer = Proposer { on_behalf_of: request.on_behalf_of.clone(), ..caller.to_proposer() };
     let store = propose::prefetch(context.store, &request, &proposer, context.now).await?;
@@ -97,7 +97,7 @@ pub(crate) async fn propose(
     }
     if request.on_behalf_of.is_some() && !caller.is_bot() {
         let message = "only a bot can set `on_behalf_of`";
-        return Err(Refusal::new(Reason::InvalidRequest, message).into());
+        return Err(Refusal::new(ErrorCode::InvalidRequest, message).into());
     }
     if let Some(name) = &request.on_behalf_of {
         match person_named(context.store, name).await? {
@@ -107,15 +107,15 @@ pub(crate) async fn propose(
                     "`{name}` in `on_behalf_of` is not registered as a principal, which this workspace requires: \
                      correct the name, or add the principal"
                 );
-                return Err(Refusal::new(Reason::InvalidRequest, message).into());
+                return Err(Refusal::new(ErrorCode::InvalidRequest, message).into());
             }
-            None => proposer.unknown_person = context.format.allows(Feature::UnknownPerson),
+            None => proposer.unknown_person = context.format.allows(FormatFeature::UnknownPerson),
         }
     }
     propose::permit_urgent(caller, &request, &proposer)?;
     if request.origin == Origin::Drift {
         let message = "a proposal cannot be a drift check; use `plangate drift check`, or propose a plan-only run";
-        return Err(Refusal::new(Reason::InvalidRequest, message).into());
+        return Err(Refusal::new(ErrorCode::InvalidRequest, message).into());
     }
     let run = context.new_run_id()?;
     let step = StepContext { store: &store, ..context.step() };
@@ -212,7 +212,7 @@ pub(crate) async fn dismiss_cause(
     let DismissCauseRequest { run, pull_request, reason } = event.json()?;
     let workspace = workspace.parse().map_err(|_| not_permitted())?;
     let name = run.map(Dismissed::Run).xor(pull_request.map(Dismissed::Merge));
-    let name = name.ok_or_else(|| Refusal::new(Reason::InvalidRequest, "set either `run` or `pull_request`"))?;
+    let name = name.ok_or_else(|| Refusal::new(ErrorCode::InvalidRequest, "set either `run` or `pull_request`"))?;
 
     let dismissed = dismiss::dismiss_in(&context.step(), caller, &workspace, &name, &reason).await?;
     Ok(HttpAnswer::of(200, &DismissCauseAnswer { dismissed })?)

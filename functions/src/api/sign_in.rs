@@ -1,6 +1,6 @@
 //! The routes for signing in to the console: links for callers of the API, and the codes of users without a principal.
 
-use plangate_api::{Reason, SignInLink};
+use plangate_api::{ErrorCode, SignInLink};
 use plangate_control::access::{Caller, not_permitted};
 use plangate_control::{Error, Refusal, sessions, sign_in_codes};
 
@@ -15,7 +15,7 @@ pub(crate) async fn link(
 ) -> Result<HttpAnswer, Error> {
     if context.console.is_empty() {
         let message = "this installation has no console, because its parameter `Console` is DISABLED";
-        return Err(Refusal::new(Reason::NotFound, message).into());
+        return Err(Refusal::new(ErrorCode::NotFound, message).into());
     }
     let identity = event.caller().ok_or_else(not_permitted)?;
     let secret = Secret::random()?;

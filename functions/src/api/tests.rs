@@ -13,7 +13,7 @@ use plangate_base::digest::Digest;
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::record_format::RecordFormat;
 use plangate_base::time::Timestamp;
-use plangate_base::types::{Counts, Phase, ProjectionRecord, StoredObject};
+use plangate_base::types::{Counts, Phase, RedactedPlanRecord, StoredObject};
 use plangate_control::StepContext;
 use plangate_control::background::trial;
 use plangate_control::configuration::document_write::ConfigurationRules;
@@ -125,7 +125,7 @@ impl World {
         let digest = Digest::of(bytes);
         let object =
             StoredObject { bucket: "exchange".into(), key, version_id: None, digest, bytes: bytes.len() as u64 };
-        let projection = Some(ProjectionRecord { object, counts: Counts::default(), format_1: None });
+        let projection = Some(RedactedPlanRecord { object, counts: Counts::default(), format_1: None });
         let stored = self.store.get(&run_key(&run.id)).await.unwrap().unwrap();
         let body = serde_json::to_string(&Run { projection, ..run.clone() }).unwrap();
         self.store.transact(vec![Write::Put(Item { body, ..stored })]).await.unwrap();
@@ -248,7 +248,7 @@ async fn a_small_projection_is_answered_to_the_byte_and_a_large_one_by_its_addre
     let many = format!("{{\"format\":1,\"s\":\"{}\"}}", "x".repeat(5_000_000));
     world.project(&large, many.as_bytes()).await;
     let (status, body) = world.ask("ana", "GET", &path(&large), None).await;
-    let answer: plangate_api::ProjectionAnswer = serde_json::from_str(&body).unwrap();
+    let answer: plangate_api::RedactedPlanAnswer = serde_json::from_str(&body).unwrap();
     assert_eq!((status, answer.bytes, answer.digest), (200, many.len() as u64, Digest::of(many.as_bytes())));
     assert!(answer.projection.is_none() && answer.url.unwrap().starts_with("https://get/projections/"));
 

@@ -1,6 +1,6 @@
 //! `POST /v1/runs/{id}/trial`: tries a policy on a past run.
 
-use plangate_api::{Reason, TrialRequest};
+use plangate_api::{ErrorCode, TrialRequest};
 use plangate_base::ids::RunId;
 use plangate_control::access::{Caller, not_permitted};
 use plangate_control::table::rows::RunRow;
@@ -25,6 +25,6 @@ pub(crate) async fn try_policy(
     }
     RunRow::load(context.store, &run).await?;
     let policy = Policy::parse_untrusted(request.policy.to_string().as_bytes())
-        .map_err(|error| Refusal::new(Reason::InvalidDocument, error.to_string()))?;
+        .map_err(|error| Refusal::new(ErrorCode::InvalidDocument, error.to_string()))?;
     Ok(HttpAnswer::of(200, &context.trials.try_policy(&run, &policy).await?)?)
 }

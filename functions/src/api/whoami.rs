@@ -1,7 +1,7 @@
 //! `GET /v1/whoami`: the identity that plangate sees, and what it may do. Callers without a principal get an answer too, which only has
 //! what they know already.
 
-use plangate_api::{Reason, Release, WhoamiAnswer};
+use plangate_api::{ErrorCode, Release, WhoamiAnswer};
 use plangate_control::access::{CallerIdentity, identify, not_permitted};
 use plangate_control::documents::groups_of;
 use plangate_control::{Error, Refusal};
@@ -37,7 +37,7 @@ pub(crate) async fn whoami(context: &RequestContext<'_>, event: &HttpRequest) ->
                 answer.grants = caller.grants().map(own).collect();
                 answer.groups = groups_of(context.store, caller.person()).await?;
             }
-            Err(Error::Refused(Refusal { reason: Reason::NotPermitted, .. })) => {}
+            Err(Error::Refused(Refusal { reason: ErrorCode::NotPermitted, .. })) => {}
             Err(error) => return Err(error),
         }
         answer.iam = Some(entry(identity));

@@ -1,7 +1,7 @@
 //! `POST /act`: does what a button's token names, through the same code as the API.
 
-use plangate_api::{CancelRequest, Reason};
-use plangate_base::record_format::Feature;
+use plangate_api::{CancelRequest, ErrorCode};
+use plangate_base::record_format::FormatFeature;
 use plangate_control::access::not_permitted;
 use plangate_control::actions::cancel::cancel;
 use plangate_control::actions::check_drift::check_drift;
@@ -28,12 +28,12 @@ pub(super) async fn act(visit: &Visit<'_>, request: &HttpRequest) -> Result<Answ
         )
         .into());
     }
-    api.format.require(Feature::Console)?;
+    api.format.require(FormatFeature::Console)?;
 
     let form = request.form_fields();
     let reason = form.get("reason");
     let (action, token) = ConsoleAction::from_token(visit.session, form.get("act")).ok_or_else(|| {
-        Refusal::new(Reason::InvalidRequest, "this form belongs to another session. Open the page again")
+        Refusal::new(ErrorCode::InvalidRequest, "this form belongs to another session. Open the page again")
     })?;
     visit.use_once(&token).await?;
 

@@ -2,10 +2,10 @@
 
 use askama::Template;
 use futures_util::future::join_all;
-use plangate_api::{DecisionRequest, Reason};
+use plangate_api::{DecisionRequest, ErrorCode};
 use plangate_base::digest::Digest;
 use plangate_base::ids::RunId;
-use plangate_base::record_format::Feature;
+use plangate_base::record_format::FormatFeature;
 use plangate_control::access::not_permitted;
 use plangate_control::actions::decide;
 use plangate_control::{Error, Refusal, renewals};
@@ -55,7 +55,7 @@ struct Outcomes {
 }
 
 fn invalid(message: impl Into<String>) -> Refusal {
-    Refusal::new(Reason::InvalidRequest, message)
+    Refusal::new(ErrorCode::InvalidRequest, message)
 }
 
 pub(super) async fn decide(console: &Console<'_>, visit: &Visit<'_>, request: &HttpRequest) -> Result<Answer, Error> {
@@ -67,7 +67,7 @@ pub(super) async fn decide(console: &Console<'_>, visit: &Visit<'_>, request: &H
         )
         .into());
     }
-    visit.api.format.require(Feature::Console)?;
+    visit.api.format.require(FormatFeature::Console)?;
     let form = request.form_fields();
     let button = match form.get("action") {
         "approve" => Button::Decide(Choice::Approve),
@@ -104,7 +104,7 @@ pub(super) async fn decide(console: &Console<'_>, visit: &Visit<'_>, request: &H
     let handle = async |token: &Token| {
         let done =
             Box::pin(act(visit, token, button, reason)).await.map_err(|error| refusal(error, request.request_id()));
-        if done.as_ref().is_err_and(|refusal| refusal.reason == Reason::NotPermitted) {
+        if done.as_ref().is_err_and(|refusal| refusal.reason == ErrorCode::NotPermitted) {
             console.record_refusal(visit.caller.identity(), request).await;
         }
         outcome(visit, token.run.clone(), button, done).await
@@ -160,7 +160,7 @@ async fn act(visit: &Visit<'_>, token: &Token, button: Button, reason: Option<&s
     // Such a workspace does not trust the control plane with its decisions, and the console is a part of that.
     if run.approvers().is_some() {
         let message = format!("this workspace requires signed approvals: `plangate approve {}`", run.id);
-        return Err(Refusal::new(Reason::SignatureRequired, message).into());
+        return Err(Refusal::new(ErrorCode::SignatureRequired, message).into());
     }
     let request = DecisionRequest { decision: choice, projection, reason: reason.map(str::to_owned), signed: None };
     Ok(decide::decide(&api.step(), caller, &run.id, &request, api.surface).await?.0.id)
@@ -177,7 +177,7 @@ async fn outcome(visit: &Visit<'_>, asked: RunId, button: Button, done: Result<R
     match done {
         Ok(run) => Outcome { path: visit.run_path(&run), name, result: Ok(words.to_owned()), status: 200 },
         // The approval is recorded.
-        Err(Refusal { reason: Reason::ApprovalsMissing, message, .. }) => {
+        Err(Refusal { reason: ErrorCode::ApprovalsMissing, message, .. }) => {
             Outcome { path: visit.run_path(&asked), name, result: Ok(sentence(&message)), status: 200 }
         }
         Err(refusal) => Outcome {

@@ -1,6 +1,6 @@
 //! The buttons that propose a rollback, or to undo drift. They choose the configuration as the commands do.
 
-use plangate_api::Reason;
+use plangate_api::ErrorCode;
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_control::actions::purge::purged_bundle;
 use plangate_control::pull_requests::merge_status::MergeStatus;
@@ -17,7 +17,7 @@ use crate::api::reading::readable;
 use crate::api::run_list::{self, Filter};
 
 fn impossible(message: &str) -> Error {
-    Refusal::new(Reason::InvalidRequest, message).into()
+    Refusal::new(ErrorCode::InvalidRequest, message).into()
 }
 
 /// Returns the new run.

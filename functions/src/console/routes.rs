@@ -2,7 +2,7 @@
 
 use std::sync::OnceLock;
 
-use plangate_api::Reason;
+use plangate_api::ErrorCode;
 use plangate_control::access::{Caller, not_permitted};
 use plangate_control::review_links::LinkKind;
 use plangate_control::sessions::SignedInAs;
@@ -101,7 +101,7 @@ async fn route(console: &Console<'_>, request: &HttpRequest, identified: &mut Op
         ("GET", ["decisions.csv"]) => decisions::file(&visit).await,
         ("POST", ["act"]) => act::act(&visit, request).await,
         ("POST", ["decide"]) => decide::decide(console, &visit, request).await,
-        _ => Err(Refusal::new(Reason::NoSuchRoute, "the console has no such page").into()),
+        _ => Err(Refusal::new(ErrorCode::NoSuchRoute, "the console has no such page").into()),
     }
 }
 
@@ -109,20 +109,20 @@ async fn refuse(console: &Console<'_>, request: &HttpRequest, caller: Option<&Ca
     let Refusal { reason, message, .. } = refusal(error, request.request_id());
     tracing::info!(%reason, "refused");
     emit(&Measurement::refusal(reason.code()));
-    if let Some(caller) = caller.filter(|_| reason == Reason::NotPermitted) {
+    if let Some(caller) = caller.filter(|_| reason == ErrorCode::NotPermitted) {
         console.record_refusal(caller.identity(), request).await;
     }
     let (heading, text) = match reason {
-        Reason::NotPermitted => ("Not available to you", not_permitted().message),
-        Reason::NotFound | Reason::NoSuchRoute => ("Not found", message),
-        Reason::Internal => (
+        ErrorCode::NotPermitted => ("Not available to you", not_permitted().message),
+        ErrorCode::NotFound | ErrorCode::NoSuchRoute => ("Not found", message),
+        ErrorCode::Internal => (
             "Something went wrong",
             format!(
                 "{message}. To find the error in plangate's log, search for the request id {}",
                 request.request_id()
             ),
         ),
-        Reason::Unavailable => ("Try again", message),
+        ErrorCode::Unavailable => ("Try again", message),
         _ => ("This is not possible", message),
     };
     // Whoever has only a review link has no inbox to go back to.

@@ -30,7 +30,7 @@ use plangate_policy::Policy;
 use plangate_records::config::DocumentKind;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{PinnedWorkspace, PlanRecord, Run, Surface};
-use plangate_redacted_plan::Projection;
+use plangate_redacted_plan::RedactedPlan;
 use plangate_secrets::RedactionPolicy;
 use serde_json::{Value, json};
 
@@ -203,7 +203,7 @@ impl World {
     /// Gives a run the redacted plan of these resource changes.
     async fn plan(&self, run: &RunId, changes: Value) {
         let document = json!({ "format_version": "1.2", "resource_changes": changes }).to_string();
-        let projection = Projection::from_plan(
+        let projection = RedactedPlan::from_plan(
             &PlanDocument::parse_untrusted(document.as_bytes()).unwrap(),
             &RedactionPolicy::default(),
         );

@@ -2,10 +2,10 @@
 
 use std::sync::OnceLock;
 
-use plangate_api::Reason;
+use plangate_api::ErrorCode;
 use plangate_base::digest::Digest;
 use plangate_base::ids::RunId;
-use plangate_base::record_format::Feature;
+use plangate_base::record_format::FormatFeature;
 use plangate_control::access::Caller;
 use plangate_control::console_urls::ConsoleUrls;
 use plangate_control::refused_callers::RefusedRequest;
@@ -45,7 +45,7 @@ impl Console<'_> {
     /// Records an unauthorized request, as the API does.
     pub(super) async fn record_refusal(&self, identity: &str, request: &HttpRequest) {
         let asked = format!("{}:{}", request.method(), request.path().join("/"));
-        let reason = Reason::NotPermitted.code();
+        let reason = ErrorCode::NotPermitted.code();
         let refused = RefusedRequest { function: "console", identity: Some(identity), asked: &asked, reason };
         self.api.refused_callers.record(self.api.store, &refused, self.api.now).await;
     }
@@ -82,11 +82,11 @@ pub(super) struct Visit<'a> {
 
 impl Visit<'_> {
     pub(super) fn takes_decisions(&self) -> bool {
-        self.enabled.decisions && self.api.format.allows(Feature::Console)
+        self.enabled.decisions && self.api.format.allows(FormatFeature::Console)
     }
 
     pub(super) fn takes_actions(&self) -> bool {
-        self.enabled.actions && self.api.format.allows(Feature::Console)
+        self.enabled.actions && self.api.format.allows(FormatFeature::Console)
     }
 
     pub(super) const fn is_review(&self) -> bool {
@@ -133,7 +133,7 @@ impl Visit<'_> {
             return Ok(());
         }
         Err(Refusal::new(
-            Reason::InvalidRequest,
+            ErrorCode::InvalidRequest,
             "this form was already submitted, and works only once. Open the page again",
         )
         .into())

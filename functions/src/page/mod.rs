@@ -20,7 +20,7 @@ use plangate_control::waiting::decision::waiting;
 use plangate_overview::{RunContext, RunSummary};
 use plangate_page::{Page, RunPart, content_security_policy, notice};
 use plangate_records::run::Run;
-use plangate_redacted_plan::ProjectionView;
+use plangate_redacted_plan::RedactedPlanView;
 
 use crate::browser::{BrowserAnswer, PROJECTION_LIMIT};
 use crate::events::api_gateway::HttpRequest;
@@ -112,7 +112,7 @@ async fn page(sources: &Sources<'_>, run: &Run, console: Option<&str>) -> Result
         return Ok(None);
     }
     let bytes = projections::read(sources.objects, stored, PROJECTION_LIMIT).await?;
-    let change = ProjectionView::parse(&bytes).map_err(projections::invalid)?.for_public();
+    let change = RedactedPlanView::parse(&bytes).map_err(projections::invalid)?.for_public();
     let limits = judged_limits(sources.store, run).await;
     let judgement = judgements::find(sources.objects, run).await;
     let waiting = waiting(sources.store, run, sources.now).await?;

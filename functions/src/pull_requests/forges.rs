@@ -7,8 +7,8 @@ use std::time::Duration;
 use async_trait::async_trait;
 use plangate_base::purpose::RepositoryName;
 use plangate_control::ports::parameters::Parameters as _;
-use plangate_git_hosts::{AppSigner, CallError, ClientError, Forge, GitHub, GitHubApp, GitLab, GitLabServer, Token};
-use plangate_pull_requests::Forges;
+use plangate_git_hosts::{AppSigner, CallError, ClientError, GitHost, GitHub, GitHubApp, GitLab, GitLabServer, Token};
+use plangate_pull_requests::GitHosts;
 
 use crate::aws::KmsAppKey;
 use crate::runtime::{Cached, Clients, Pause, optional_env};
@@ -30,7 +30,7 @@ impl AppSigner for AppKey {
 }
 
 /// The forges of the function's settings.
-pub(crate) struct ConfiguredForges {
+pub(crate) struct ConfiguredGitHosts {
     clients: &'static Clients,
     github_host: String,
     github: Option<GitHubApp>,
@@ -44,7 +44,7 @@ pub(crate) struct ConfiguredForges {
     gitlab_pause: Pause,
 }
 
-impl ConfiguredForges {
+impl ConfiguredGitHosts {
     /// # Errors
     /// The settings are invalid.
     pub(crate) fn from_environment(clients: &'static Clients) -> Result<Self, ClientError> {
@@ -80,7 +80,7 @@ impl ConfiguredForges {
         GitHub::new(app.ok_or_else(|| CallError::never("not_connected"))?, repository).map_err(unusable)
     }
 
-    fn on_github(&self, app: &GitHubApp, repository: &RepositoryName) -> Result<Arc<dyn Forge>, CallError> {
+    fn on_github(&self, app: &GitHubApp, repository: &RepositoryName) -> Result<Arc<dyn GitHost>, CallError> {
         let mut repositories = self.repositories.lock().unwrap_or_else(PoisonError::into_inner);
         if let Some(known) = repositories.get(repository) {
             return Ok(known.clone());
@@ -90,7 +90,11 @@ impl ConfiguredForges {
         Ok(client)
     }
 
-    async fn on_gitlab(&self, server: &GitLabServer, repository: &RepositoryName) -> Result<Arc<dyn Forge>, CallError> {
+    async fn on_gitlab(
+        &self,
+        server: &GitLabServer,
+        repository: &RepositoryName,
+    ) -> Result<Arc<dyn GitHost>, CallError> {
         let token = self.gitlab_token.get_or_read(CACHED, async || {
             let token = self.clients.parameters().secret(&self.gitlab_parameter).await.map_err(|error| {
                 tracing::error!(%error, "GitLab's token cannot be read");
@@ -107,8 +111,8 @@ fn unusable(error: ClientError) -> CallError {
 }
 
 #[async_trait]
-impl Forges for ConfiguredForges {
-    async fn client(&self, repository: &RepositoryName) -> Result<Option<Arc<dyn Forge>>, CallError> {
+impl GitHosts for ConfiguredGitHosts {
+    async fn client(&self, repository: &RepositoryName) -> Result<Option<Arc<dyn GitHost>>, CallError> {
         if let Some(app) = &self.github
             && self.is_on_github(repository)
         {

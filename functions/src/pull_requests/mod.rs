@@ -15,7 +15,7 @@ use crate::runtime::{Clients, FunctionError, decision_settings, optional_env, ra
 mod forges;
 mod probe;
 
-use forges::ConfiguredForges;
+use forges::ConfiguredGitHosts;
 use probe::{Probe, ProbeAnswer};
 
 const REQUIRED_ENV: &[&str] = &[
@@ -31,7 +31,7 @@ const WORKING_TIME: Duration = Duration::from_secs(200);
 /// The pauses before a reconciliation is repeated because the forge has failed for a moment.
 const PAUSES: [Duration; 2] = [Duration::from_secs(1), Duration::from_secs(3)];
 
-static FORGES: OnceLock<ConfiguredForges> = OnceLock::new();
+static FORGES: OnceLock<ConfiguredGitHosts> = OnceLock::new();
 static WORKSPACES: RepositoryWorkspaces = RepositoryWorkspaces::new();
 static READINGS: LastReadings = LastReadings::new();
 static PROCESS: OnceLock<String> = OnceLock::new();
@@ -63,7 +63,7 @@ async fn handle(clients: &'static Clients, event: Event, now: Timestamp) -> Resu
     let forges = match FORGES.get() {
         Some(forges) => forges,
         None => {
-            let forges = ConfiguredForges::from_environment(clients);
+            let forges = ConfiguredGitHosts::from_environment(clients);
             let forges = forges.map_err(|error| FunctionError::InvalidInput(format!("a setting: {error}")))?;
             FORGES.get_or_init(|| forges)
         }
@@ -76,7 +76,7 @@ async fn handle(clients: &'static Clients, event: Event, now: Timestamp) -> Resu
 
 async fn reconcile(
     clients: &'static Clients,
-    forges: &'static ConfiguredForges,
+    forges: &'static ConfiguredGitHosts,
     event: StreamEvent,
     now: Timestamp,
 ) -> Result<StreamAnswer, FunctionError> {

@@ -4,7 +4,7 @@ use plangate_base::purpose::RepositoryName;
 use plangate_git_hosts::{CallError, RepositoryIdentity};
 use serde::{Deserialize, Serialize};
 
-use super::forges::ConfiguredForges;
+use super::forges::ConfiguredGitHosts;
 
 /// Whoever may invoke the function can ask.
 #[derive(Debug, Deserialize)]
@@ -24,11 +24,11 @@ pub(super) enum ProbeAnswer {
 }
 
 impl Probe {
-    pub(super) async fn answer(&self, forges: &ConfiguredForges) -> ProbeAnswer {
+    pub(super) async fn answer(&self, forges: &ConfiguredGitHosts) -> ProbeAnswer {
         self.ask(forges).await.unwrap_or_else(|error| ProbeAnswer::Error(error.code().to_owned()))
     }
 
-    async fn ask(&self, forges: &ConfiguredForges) -> Result<ProbeAnswer, CallError> {
+    async fn ask(&self, forges: &ConfiguredGitHosts) -> Result<ProbeAnswer, CallError> {
         Ok(match self {
             Self::Repository { repository } => ProbeAnswer::Identity(forges.new_github(repository)?.identity().await?),
             Self::Webhook { repository, repeats } => {

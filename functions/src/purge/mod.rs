@@ -9,7 +9,7 @@
 use std::sync::LazyLock;
 
 use plangate_api::{PurgeRequest, Release, Route, RouteMatch, RunAnswer, RunView};
-use plangate_base::record_format::{Feature, RecordFormat};
+use plangate_base::record_format::{FormatFeature, RecordFormat};
 use plangate_base::time::Timestamp;
 use plangate_control::Error;
 use plangate_control::access::{identify, not_permitted};
@@ -93,7 +93,7 @@ async fn answer(
     };
     let run = run.parse().map_err(|_| not_permitted())?;
     let request: PurgeRequest = event.json()?;
-    settings.format.require(Feature::Purge)?;
+    settings.format.require(FormatFeature::Purge)?;
     let (run, purged) = purge(store, versions, &caller, &run, &request, now).await?;
     let run = RunView { bundle_purged: Some(purged), ..run.into() };
     Ok(HttpAnswer::of(200, &RunAnswer { run })?)

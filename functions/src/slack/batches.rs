@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 
 use async_trait::async_trait;
 use futures_util::future::join_all;
-use plangate_api::Reason;
+use plangate_api::ErrorCode;
 use plangate_base::digest::Digest;
 use plangate_base::display::{count, inert, truncate};
 use plangate_control::Error;
@@ -123,7 +123,7 @@ impl Interactions<'_> {
         };
         let refusal = Box::pin(self.try_decision(caller, &press, &about, vote)).await?;
         Ok(refusal.map(|refusal| match refusal.reason {
-            Reason::ApprovalsMissing => RunReply::Recorded(refusal.message),
+            ErrorCode::ApprovalsMissing => RunReply::Recorded(refusal.message),
             _ => RunReply::Refused(refusal.message),
         }))
     }

@@ -1,7 +1,7 @@
 //! Answering an interaction in Slack: a pressed button, or the submitted reason of a decision.
 
 use async_trait::async_trait;
-use plangate_api::{DecisionRequest, Reason};
+use plangate_api::{DecisionRequest, ErrorCode};
 use plangate_base::digest::Digest;
 use plangate_control::access::{Caller, identify_slack, not_permitted};
 use plangate_control::actions::callbacks::{ActionResult, PrivateReply, decide_once, is_first_delivery, store_reply};
@@ -175,7 +175,7 @@ impl Interactions<'_> {
             }
             Some(caller) => match self.try_decision(&caller, action, about, vote).await {
                 // An approval that waits for others is no error, and the card shows it.
-                Ok(refusal) => refusal.filter(|one| one.reason != Reason::ApprovalsMissing).map(|one| one.message),
+                Ok(refusal) => refusal.filter(|one| one.reason != ErrorCode::ApprovalsMissing).map(|one| one.message),
                 Err(error) => {
                     tracing::error!(on = %about.target, %error, "the decision failed");
                     Some(replies::UNAVAILABLE.to_owned())
@@ -187,8 +187,8 @@ impl Interactions<'_> {
     }
 
     /// Records an unauthorized request as the API does. Other refused decisions are in the chain of their run.
-    pub(super) async fn audit_refusal(&self, identity: &str, asked: &str, reason: Reason) {
-        if reason == Reason::NotPermitted {
+    pub(super) async fn audit_refusal(&self, identity: &str, asked: &str, reason: ErrorCode) {
+        if reason == ErrorCode::NotPermitted {
             let request = RefusedRequest { function: "slack", identity: Some(identity), asked, reason: reason.code() };
             self.refused_callers.record(self.context.store, &request, self.context.now).await;
         }
@@ -201,7 +201,7 @@ impl Interactions<'_> {
             Err(Error::Refused(_)) => {
                 tracing::warn!(team = sender.team, user = sender.user, "the Slack user has no principal");
                 emit(&Measurement::doubt(Doubt::Stranger));
-                self.audit_refusal(&format!("slack:{}/{}", sender.team, sender.user), "slack", Reason::NotPermitted)
+                self.audit_refusal(&format!("slack:{}/{}", sender.team, sender.user), "slack", ErrorCode::NotPermitted)
                     .await;
                 Ok(None)
             }
@@ -276,7 +276,7 @@ impl Interactions<'_> {
             Target::Batch => true,
         };
         if !may_decide {
-            self.audit_refusal(caller.identity(), &format!("decide:{target}"), Reason::NotPermitted).await;
+            self.audit_refusal(caller.identity(), &format!("decide:{target}"), ErrorCode::NotPermitted).await;
             return Ok(Some(replies::refused(store, caller, target, &not_permitted()).await?));
         }
         let view = match &pressed.confirmation {

@@ -1,6 +1,6 @@
 //! The texts of private replies in Slack.
 
-use plangate_api::Reason;
+use plangate_api::ErrorCode;
 use plangate_base::display::{capital, list_some};
 use plangate_base::ids::{Person, RunId};
 use plangate_control::access::Caller;
@@ -56,12 +56,12 @@ pub(crate) fn not_renewed(refusal: &Refusal) -> String {
 /// The reply to a press that gets no link.
 pub(crate) fn no_link(kind: LinkKind, refusal: &Refusal) -> String {
     match refusal.reason {
-        Reason::NotPermitted if kind == LinkKind::Failure => {
+        ErrorCode::NotPermitted if kind == LinkKind::Failure => {
             "You are not allowed to read this log. Ask a plangate administrator for the permissions `read` and `read-logs` in \
              its workspace."
                 .to_owned()
         }
-        Reason::NotPermitted => {
+        ErrorCode::NotPermitted => {
             "You are not allowed to review this change. Ask a plangate administrator for the permissions `read` \
              and `approve` in its workspace."
                 .to_owned()
@@ -71,16 +71,16 @@ pub(crate) fn no_link(kind: LinkKind, refusal: &Refusal) -> String {
 }
 
 /// The sentence after a refusal, with a space before it. A person in Slack need not have the CLI, which the API's advice often names.
-fn next_step(reason: Reason) -> String {
+fn next_step(reason: ErrorCode) -> String {
     let step = match reason {
-        Reason::AlreadyDecided | Reason::NotAwaitingApproval | Reason::NotRenewable | Reason::RunEnded => {
+        ErrorCode::AlreadyDecided | ErrorCode::NotAwaitingApproval | ErrorCode::NotRenewable | ErrorCode::RunEnded => {
             "its message in Slack shows what has become of it"
         }
-        Reason::Frozen => "try again when an administrator has lifted the freeze",
-        Reason::PlanExpired | Reason::OutsideHours => {
+        ErrorCode::Frozen => "try again when an administrator has lifted the freeze",
+        ErrorCode::PlanExpired | ErrorCode::OutsideHours => {
             "when its message in Slack shows that the plan has expired, press Plan again"
         }
-        Reason::ChangeMoved => "read the message again",
+        ErrorCode::ChangeMoved => "read the message again",
         reason => reason.next_step(),
     };
     format!(" {}.", capital(step))
@@ -98,15 +98,15 @@ pub(crate) async fn refused(
         Target::Change(_) => "change",
     };
     let mut text = match refusal.reason {
-        Reason::NotPermitted => format!("You are not allowed to decide on this {what}, or it does not exist"),
-        Reason::ProjectionMismatch => "The plan or its findings have changed since you read them".to_owned(),
+        ErrorCode::NotPermitted => format!("You are not allowed to decide on this {what}, or it does not exist"),
+        ErrorCode::ProjectionMismatch => "The plan or its findings have changed since you read them".to_owned(),
         _ => capital(&refusal.message),
     };
     let who = match (refusal.reason, target) {
-        (Reason::NotPermitted | Reason::DistinctApproverRequired, Target::Run(run)) => {
+        (ErrorCode::NotPermitted | ErrorCode::DistinctApproverRequired, Target::Run(run)) => {
             other_approvers(store, caller, run).await?
         }
-        (Reason::ApprovalsMissing, _) => missing_approvers(refusal),
+        (ErrorCode::ApprovalsMissing, _) => missing_approvers(refusal),
         _ => None,
     };
     text.push('.');

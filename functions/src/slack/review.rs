@@ -1,7 +1,7 @@
 //! The buttons Review and See why: sending their links, and making the decisions that come back from the console.
 
 use futures_util::future::join_all;
-use plangate_api::Reason;
+use plangate_api::ErrorCode;
 use plangate_base::digest::Digest;
 use plangate_control::access::{Caller, not_permitted};
 use plangate_control::background::run_batches;
@@ -111,7 +111,7 @@ impl Interactions<'_> {
     async fn decide_shown_run(&self, session: &ReviewSession, run: &ShownRun, vote: Vote<'_>) -> Option<Refusal> {
         let caller = &session.caller;
         if !session.runs.contains(&run.id) {
-            self.audit_refusal(caller.identity(), &format!("decide:{}", run.id), Reason::NotPermitted).await;
+            self.audit_refusal(caller.identity(), &format!("decide:{}", run.id), ErrorCode::NotPermitted).await;
             return Some(not_permitted());
         }
 
@@ -120,7 +120,7 @@ impl Interactions<'_> {
             Digest::of(format!("review {} {} {about} {}", caller.identity(), run.form, vote.to_key()).as_bytes());
         Box::pin(self.try_decision(caller, &action, &about, vote)).await.unwrap_or_else(|error| {
             tracing::error!(run = %run.id, %error, "a run of a review was not decided");
-            Some(Refusal::new(Reason::Unavailable, "plangate did not respond in time. Open the run again"))
+            Some(Refusal::new(ErrorCode::Unavailable, "plangate did not respond in time. Open the run again"))
         })
     }
 }

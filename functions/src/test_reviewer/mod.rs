@@ -4,7 +4,7 @@
 
 use std::sync::LazyLock;
 
-use plangate_api::{Reason, Release, Route, RouteMatch};
+use plangate_api::{ErrorCode, Release, Route, RouteMatch};
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::time::Timestamp;
 use plangate_control::access::{identify, not_permitted};
@@ -58,7 +58,7 @@ async fn answer(
     let largest = match event.query()?.get("size").map(String::as_str) {
         None | Some("small") => false,
         Some("largest") => true,
-        Some(_) => return Err(Refusal::new(Reason::InvalidRequest, "`size` must be `small` or `largest`").into()),
+        Some(_) => return Err(Refusal::new(ErrorCode::InvalidRequest, "`size` must be `small` or `largest`").into()),
     };
     let [random @ .., _, _, _, _, _, _] = random().unwrap_or_default();
     let run = RunId::new(now, random);

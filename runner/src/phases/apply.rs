@@ -13,7 +13,7 @@ use plangate_records::protocol::keys::{artifact_key, claim_key, errored_state_ke
 use plangate_records::protocol::order::{ApprovedPlan, WorkOrder};
 use plangate_records::protocol::receipt::{Applied, ApplyResult, Claim, ClaimHolder, ClaimSchema, ResultSchema};
 use plangate_records::state::StateIdentity;
-use plangate_redacted_plan::Projection;
+use plangate_redacted_plan::RedactedPlan;
 use plangate_secrets::ComputedPlaces;
 use plangate_secrets::{HiddenPlaces, RedactionPolicy, RemoteOutputRule};
 use plangate_signed_approvals::Approvers;
@@ -196,12 +196,12 @@ pub(super) fn check_projection(document: &[u8], approved: &ApprovedPlan, is_sign
     let withhold = RedactionPolicy::from_rules(&approved.withhold).map_err(|error| mismatch(error.to_string()))?;
     let withhold = withhold.with_public(&approved.public_values);
     // Functions of 0.1 and 0.2 project by their own rules. Format 1 does not show everything, so nobody signs it.
-    if Projection::with_digest(approved.projection, &document, &withhold)
+    if RedactedPlan::with_digest(approved.projection, &document, &withhold)
         .is_some_and(|(_, format)| format > 1 || !is_signed)
     {
         return Ok(withhold);
     }
-    let digest = Projection::from_plan(&document, &withhold).digest();
+    let digest = RedactedPlan::from_plan(&document, &withhold).digest();
     Err(mismatch(format!(
         "the plan file does not match the approved plan: its redacted plan has the digest {digest}, but {} was approved",
         approved.projection

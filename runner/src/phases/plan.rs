@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::ffi::OsString;
 use std::path::Path;
 
-use plangate_base::record_format::Feature;
+use plangate_base::record_format::FormatFeature;
 use plangate_base::time::Timestamp;
 use plangate_base::types::{PlanExit, PlanOptions};
 use plangate_bundle::{Dialect, FlowGraph};
@@ -53,7 +53,7 @@ pub(crate) fn plan(context: &mut PhaseContext<'_>) -> Result<Planned> {
 }
 
 fn plan_with_outputs(context: &mut PhaseContext<'_>) -> Result<Planned> {
-    let may_name_approvers = context.invocation.record_format.allows(Feature::SignedApprovals);
+    let may_name_approvers = context.invocation.record_format.allows(FormatFeature::SignedApprovals);
     let approvers = if may_name_approvers { approvers::read(context)? } else { None };
     check_lock_file(context.order)?;
     kept_backend::check_missing_state(context)?;
@@ -200,7 +200,7 @@ fn short_lived_token(
     context
         .log
         .text(&format!("plangate: the token of `{}` in this plan expires at {}", token.data_source, token.expires_at));
-    Ok(if context.invocation.record_format.allows(Feature::TokenExpiry) { Some(token) } else { None })
+    Ok(if context.invocation.record_format.allows(FormatFeature::TokenExpiry) { Some(token) } else { None })
 }
 
 /// What the engine has planned.
@@ -250,7 +250,7 @@ fn run(
         if failed.is_empty() || !managed.is_empty() || !can_retry {
             return Err(plan_failure::of_plan(context, &ended, if can_retry { &managed } else { &all_failed }));
         }
-        if !context.invocation.record_format.allows(Feature::Refreshes) {
+        if !context.invocation.record_format.allows(FormatFeature::Refreshes) {
             return Err(plan_failure::of_old_format(context, &all_failed));
         }
         context

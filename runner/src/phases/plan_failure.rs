@@ -1,7 +1,7 @@
 //! Says why `init` or `plan` has failed, and what to do. It has names, and nothing of the engine's text.
 
 use plangate_base::display::list_some;
-use plangate_base::record_format::Feature;
+use plangate_base::record_format::FormatFeature;
 use plangate_catalog::plan_needs;
 use plangate_catalog::plan_needs::PlanNeed;
 use plangate_plan::address::type_of_address;
@@ -58,7 +58,7 @@ pub(super) fn of_plan(context: &PhaseContext<'_>, ended: &Ended, unrefreshed: &[
     }
 
     let is_advised =
-        cause == Some(FailureCause::RefreshFailed) && context.invocation.record_format.allows(Feature::Refreshes);
+        cause == Some(FailureCause::RefreshFailed) && context.invocation.record_format.allows(FormatFeature::Refreshes);
     if !unrefreshed.is_empty() && !is_advised {
         parts.push(format!("if it is gone for good, see {RECIPE}"));
     }

@@ -3,7 +3,7 @@
 use plangate_plan::document::PlanDocument;
 use plangate_records::protocol::progress::ProgressCounts;
 use plangate_records::run::engine_log::ApplyProgress;
-use plangate_redacted_plan::Projection;
+use plangate_redacted_plan::RedactedPlan;
 
 use super::publish::Publisher;
 use crate::log::Log;
@@ -19,5 +19,5 @@ pub(super) fn count(log: &mut Log, plan: &Publisher) -> Option<ProgressCounts> {
     }
 
     let document = PlanDocument::parse_untrusted(&plan.document).ok()?;
-    progress.counts(&Projection::from_plan(&document, &plan.redactions).view().ok()?)
+    progress.counts(&RedactedPlan::from_plan(&document, &plan.redactions).view().ok()?)
 }

@@ -2,7 +2,7 @@
 
 use plangate_base::ids::WorkspaceId;
 use plangate_base::outputs::{HEAD_LIMIT, Head, MOST_OBJECTS, Publication};
-use plangate_base::record_format::Feature;
+use plangate_base::record_format::FormatFeature;
 use plangate_base::untrusted;
 use plangate_plan::document::PlanDocument;
 use plangate_plan::provider_target::account_of;
@@ -92,14 +92,15 @@ impl Publisher {
             return;
         }
         // Before the head, which leads to this list.
-        if let Some((state, secrets)) = searched.filter(|_| context.invocation.record_format.allows(Feature::Objects))
+        if let Some((state, secrets)) =
+            searched.filter(|_| context.invocation.record_format.allows(FormatFeature::Objects))
             && let Err(error) = self.publish_objects(context, folder, state, secrets)
         {
             context.log.text(&format!(
                 "plangate: the list of AWS objects that this workspace manages was not published, so plans of other workspaces may miss that they manage the same objects: {error}"
             ));
         }
-        if let Some(searched) = searched.filter(|_| context.invocation.record_format.allows(Feature::Inventory))
+        if let Some(searched) = searched.filter(|_| context.invocation.record_format.allows(FormatFeature::Inventory))
             && let Err(error) = self.publish_inventory(context, folder, searched)
         {
             context.log.text(&format!(
@@ -208,7 +209,7 @@ fn mark_changing(context: &PhaseContext<'_>, folder: &Folder, head: Head) -> Res
 }
 
 fn is_enabled(context: &PhaseContext<'_>) -> bool {
-    context.invocation.record_format.allows(Feature::Layers)
+    context.invocation.record_format.allows(FormatFeature::Layers)
 }
 
 fn write(context: &PhaseContext<'_>, folder: &Folder, key: &str, content: &impl Serialize) -> Result<()> {

@@ -11,7 +11,7 @@ use plangate_plan::setup::{PlanSetup, SETUP_SECTION};
 use plangate_policy_checks::completion::is_judged;
 use plangate_predictions::{Sources, omit_constants, predict};
 use plangate_records::failure::FailureReason;
-use plangate_secrets::{DeclaredSecrets, RedactionPolicy, RulesVersion, SecretInputs, find_secrets};
+use plangate_secrets::{DeclaredSecrets, RedactionPolicy, RedactionVersion, SecretInputs, find_secrets};
 use serde::Serialize;
 
 use crate::error::{Result, RunnerError};
@@ -90,7 +90,7 @@ pub(crate) fn add(
 
     // Plan JSON has other fields, so a comma may follow each section.
     let mut origin = PlanOrigin {
-        projection: RulesVersion::NEWEST as u32,
+        projection: RedactionVersion::NEWEST as u32,
         options: order.options.clone(),
         variables,
         copies: copies.texts(),

@@ -12,7 +12,7 @@ use plangate_records::protocol::keys::{artifact_key, document_key};
 use plangate_records::protocol::order::WorkOrder;
 use plangate_records::protocol::receipt::Planned;
 use plangate_records::state::StateIdentity;
-use plangate_secrets::RulesVersion;
+use plangate_secrets::RedactionVersion;
 use plangate_signed_approvals::Approvers;
 
 use crate::cloud::{Place, Protection, store};
@@ -143,7 +143,7 @@ fn changed(detail: String) -> RunnerError {
 /// The plan document, which has only the options and the backend of the order.
 fn document(order: &WorkOrder) -> Vec<u8> {
     let origin = PlanOrigin {
-        projection: RulesVersion::NEWEST as u32,
+        projection: RedactionVersion::NEWEST as u32,
         options: order.options.clone(),
         variables: order.shown_backend().into_iter().collect(),
         copies: Vec::new(),

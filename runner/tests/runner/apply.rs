@@ -5,9 +5,9 @@ use plangate_base::types::{LockFile, Phase, RedactionRule};
 use plangate_plan::document::PlanDocument;
 use plangate_records::failure::FailureReason;
 use plangate_records::protocol::receipt::{Applied, ApplyResult, Claim, ClaimHolder, Receipt};
-use plangate_redacted_plan::Projection;
+use plangate_redacted_plan::RedactedPlan;
 use plangate_runner::error::RunnerError;
-use plangate_secrets::{RedactionPolicy, RulesVersion};
+use plangate_secrets::{RedactionPolicy, RedactionVersion};
 use serde_json::json;
 
 use crate::stage::{DOCUMENT, EXCHANGE, RUN, SEALED, SEALED_KEY, STATE, STATE_KEY, Stage, WS, plan_file};
@@ -422,11 +422,11 @@ fn an_error_repeats_no_value_that_the_apply_has_made() {
 fn the_digest_of_each_release_is_confirmed_and_the_log_hides_what_is_withheld() {
     let document = DOCUMENT.replace(r#""input":"x""#, r#""input":"production","input_unset":null"#);
     let withhold = [RedactionRule { types: vec!["*".into()], paths: vec!["input*".into()] }];
-    for rules in [RulesVersion::V1, RulesVersion::V2, RulesVersion::V3] {
+    for rules in [RedactionVersion::V1, RedactionVersion::V2, RedactionVersion::V3] {
         let mut stage = Stage::applying();
         stage.order["secrets"] = json!([]);
         let parsed = PlanDocument::parse_untrusted(document.as_bytes()).unwrap();
-        let projection = Projection::with_rules(rules, 2, &parsed, &RedactionPolicy::from_rules(&withhold).unwrap());
+        let projection = RedactedPlan::with_rules(rules, 2, &parsed, &RedactionPolicy::from_rules(&withhold).unwrap());
         stage.order["approved"]["projection"] = json!(projection.digest());
         stage.order["approved"]["withhold"] = json!(withhold);
         stage.engine("document.json", &document);

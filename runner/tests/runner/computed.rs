@@ -4,7 +4,7 @@ use plangate_plan::document::PlanDocument;
 use plangate_records::failure::FailureReason;
 use plangate_records::protocol::receipt::Planned;
 use plangate_records::run::engine_log::ApplyProgress;
-use plangate_redacted_plan::{Projection, ProjectionView};
+use plangate_redacted_plan::{RedactedPlan, RedactedPlanView};
 use plangate_secrets::RedactionPolicy;
 use serde_json::Value;
 
@@ -77,7 +77,7 @@ fn set_secret(program: &Program, secret: &str) {
 fn projection(program: &Program, planned: &Planned) -> String {
     let document = program.memory().get(EXCHANGE, &planned.document.key).unwrap().bytes;
     let document = PlanDocument::parse_untrusted(&document).unwrap();
-    String::from_utf8(Projection::from_plan(&document, &RedactionPolicy::default()).into_bytes()).unwrap()
+    String::from_utf8(RedactedPlan::from_plan(&document, &RedactionPolicy::default()).into_bytes()).unwrap()
 }
 
 /// Logs, receipts and published outputs.
@@ -201,7 +201,7 @@ fn the_log_of_a_failed_apply_still_tells_what_is_done() {
     let mut progress = ApplyProgress::default();
     progress.read(&[program.log("apply")]);
     assert_eq!(
-        progress.text(&ProjectionView::parse(projection(&program, &planned).as_bytes()).unwrap()),
+        progress.text(&RedactedPlanView::parse(projection(&program, &planned).as_bytes()).unwrap()),
         "done       terraform_data.first[0], terraform_data.first[1], terraform_data.keyed[\"(sensitive 1)\"]\n\
          failed     terraform_data.fails\nnot begun  terraform_data.last\n"
     );

@@ -7,7 +7,7 @@ use plangate_base::digest::Digest;
 use plangate_plan::document::PlanDocument;
 use plangate_records::failure::FailureReason;
 use plangate_records::protocol::keys::COPIES_KEY;
-use plangate_redacted_plan::Projection;
+use plangate_redacted_plan::RedactedPlan;
 use plangate_secrets::RedactionPolicy;
 use serde_json::{Value, json};
 
@@ -161,10 +161,10 @@ fn changing(before: &str, after: &str) -> String {
 }
 
 /// Plans, and gives the projection of what was stored.
-fn shown(stage: &Stage) -> Projection {
+fn shown(stage: &Stage) -> RedactedPlan {
     assert_eq!(stage.run().failure, None);
     let document = stage.memory.get(EXCHANGE, &format!("documents/{WS}/{RUN}.json")).unwrap();
-    Projection::from_plan(&PlanDocument::parse_untrusted(&document.bytes).unwrap(), &RedactionPolicy::default())
+    RedactedPlan::from_plan(&PlanDocument::parse_untrusted(&document.bytes).unwrap(), &RedactionPolicy::default())
 }
 
 #[test]

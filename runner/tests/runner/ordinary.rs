@@ -5,7 +5,7 @@ use plangate_bundle::LOCK_FILE_NAME;
 use plangate_plan::document::{PlanDocument, PlanOutcome};
 use plangate_records::failure::FailureReason;
 use plangate_records::protocol::receipt::Planned;
-use plangate_redacted_plan::Projection;
+use plangate_redacted_plan::RedactedPlan;
 use plangate_secrets::RedactionPolicy;
 use plangate_test_provider::Mirror;
 use serde_json::{Value, json};
@@ -235,7 +235,7 @@ fn a_reference_alone_is_proven_and_one_in_a_function_is_not() {
     let planned = plan(&mut program);
     let document = document(&program, &planned);
     let projection =
-        Projection::from_plan(&PlanDocument::parse_untrusted(&document).unwrap(), &RedactionPolicy::default());
+        RedactedPlan::from_plan(&PlanDocument::parse_untrusted(&document).unwrap(), &RedactionPolicy::default());
     let projection: Value = serde_json::from_slice(projection.bytes()).unwrap();
     let attributes = |name: &str| {
         let mut resources = projection["resources"].as_array().unwrap().iter();

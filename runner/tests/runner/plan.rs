@@ -4,11 +4,11 @@ use plangate_base::digest::Digest;
 use plangate_base::types::{LockFile, PlanExit};
 use plangate_plan::document::PlanDocument;
 use plangate_policy::Policy;
-use plangate_policy_checks::{GuardContext, Guardrails};
+use plangate_policy_checks::{GuardContext, PolicyChecks};
 use plangate_records::failure::FailureReason;
 use plangate_records::protocol::receipt::Isolation;
 use plangate_records::state::StateIdentity;
-use plangate_redacted_plan::Projection;
+use plangate_redacted_plan::RedactedPlan;
 use plangate_runner::error::RunnerError;
 use plangate_secrets::RedactionPolicy;
 use serde_json::json;
@@ -450,12 +450,13 @@ fn ephemeral_blocks_of_terraform_are_in_the_plan_document_as_with_opentofu() {
     let planned = stage.run().planned.unwrap();
     let bytes = stage.memory.get(EXCHANGE, &planned.document.key).unwrap().bytes;
     let document = PlanDocument::parse_untrusted(&bytes).unwrap();
-    let projection = Projection::from_plan(&document, &RedactionPolicy::default());
+    let projection = RedactedPlan::from_plan(&document, &RedactionPolicy::default());
     assert!(
         String::from_utf8_lossy(projection.bytes())
             .contains(r#"{"actions":["open"],"address":"ephemeral.terraform_thing.a""#)
     );
-    let outcome = Guardrails::evaluate(Ok(&document), Some(&projection), &Policy::default(), &GuardContext::default());
+    let outcome =
+        PolicyChecks::evaluate(Ok(&document), Some(&projection), &Policy::default(), &GuardContext::default());
     let findings = Vec::from_iter(outcome.findings().iter().map(ToString::to_string));
     assert_eq!(findings, ["program-execution module.m.ephemeral.local_command.b"]);
 }

@@ -16,13 +16,13 @@ use plangate_bundle::{Bundle, Limits};
 use plangate_plan::document::PlanDocument;
 use plangate_records::failure::FailureReason;
 use plangate_records::protocol::receipt::Receipt;
-use plangate_redacted_plan::Projection;
+use plangate_redacted_plan::RedactedPlan;
 use plangate_runner::config::Config;
 use plangate_runner::environment::Invocation;
 use plangate_runner::error::Result;
 use plangate_runner::stop::Stop;
 use plangate_runner::task::{Task, run};
-use plangate_secrets::{RedactionPolicy, RulesVersion};
+use plangate_secrets::{RedactionPolicy, RedactionVersion};
 use ring::rand::SystemRandom;
 use ring::signature::{ECDSA_P256_SHA256_ASN1_SIGNING, EcdsaKeyPair, KeyPair};
 use serde_json::{Value, json};
@@ -99,13 +99,13 @@ pub(crate) fn plan_file(state: &str) -> Vec<u8> {
 /// The digest of what a document shows.
 pub(crate) fn projection(document: &[u8]) -> Digest {
     let document = PlanDocument::parse_untrusted(document).unwrap();
-    Projection::from_plan(&document, &RedactionPolicy::from_rules(&[]).unwrap()).digest()
+    RedactedPlan::from_plan(&document, &RedactionPolicy::from_rules(&[]).unwrap()).digest()
 }
 
 /// As [`projection`], by the rules of release 0.1. They leave out the section that the runner adds to the document.
 fn first_projection(document: &[u8]) -> Digest {
     let document = PlanDocument::parse_untrusted(document).unwrap();
-    Projection::with_rules(RulesVersion::V1, 1, &document, &RedactionPolicy::default()).digest()
+    RedactedPlan::with_rules(RedactionVersion::V1, 1, &document, &RedactionPolicy::default()).digest()
 }
 
 impl Stage {

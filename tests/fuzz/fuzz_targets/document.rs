@@ -4,26 +4,26 @@
 
 use libfuzzer_sys::fuzz_target;
 use plangate_policy::Policy;
-use plangate_policy_checks::{GuardContext, Guardrails};
+use plangate_policy_checks::{GuardContext, PolicyChecks};
 use plangate_overview::{Overview, TextStyle};
 use plangate_plan::document::PlanDocument;
-use plangate_redacted_plan::{Projection, ProjectionView, plan_json};
+use plangate_redacted_plan::{RedactedPlan, RedactedPlanView, plan_json};
 use plangate_secrets::{Configuration, PlanOutline, RedactionPolicy, SecretInputs, find_secrets};
 use serde_json::Value;
 
 fuzz_target!(|bytes: &[u8]| {
     let document = PlanDocument::parse_untrusted(bytes);
     let projection =
-        document.as_ref().ok().map(|document| Projection::from_plan(document, &RedactionPolicy::default()));
+        document.as_ref().ok().map(|document| RedactedPlan::from_plan(document, &RedactionPolicy::default()));
     let outcome =
-        Guardrails::evaluate(document.as_ref(), projection.as_ref(), &Policy::default(), &GuardContext::default());
+        PolicyChecks::evaluate(document.as_ref(), projection.as_ref(), &Policy::default(), &GuardContext::default());
     if let (Ok(document), Some(projection)) = (&document, &projection) {
         assert_eq!(
             projection.bytes(),
-            Projection::from_plan(document, &RedactionPolicy::default()).bytes(),
+            RedactedPlan::from_plan(document, &RedactionPolicy::default()).bytes(),
             "the same bytes"
         );
-        let view = ProjectionView::parse(projection.bytes()).expect("a projection reads back");
+        let view = RedactedPlanView::parse(projection.bytes()).expect("a projection reads back");
         assert!(Overview::of(&view).text(&TextStyle::default()).chars().all(|c| c == '\n' || !c.is_control()), "inert");
         if let Ok(document) = serde_json::from_slice(bytes) {
             if let Some(exported) = plan_json(&view) {

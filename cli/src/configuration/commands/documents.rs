@@ -1,7 +1,7 @@
 //! `plangate policy`, `grant`, `principal`, `group` and `profile`, and the same commands for workspaces: get, put, edit, list and delete
 //! configuration documents.
 
-use plangate_api::{Document, DocumentAnswer, DocumentsAnswer, Reason};
+use plangate_api::{Document, DocumentAnswer, DocumentsAnswer, ErrorCode};
 use plangate_files::document_file::DocumentFile;
 use plangate_records::config::DocumentKind;
 
@@ -79,7 +79,7 @@ pub(crate) fn put(api: &Api<'_>, console: &Console, kind: DocumentKind, args: &P
         None if file.etag.is_some() => file.etag.clone(),
         None => match document(api, kind, &file.id) {
             Ok(answer) => Some(answer.document.etag),
-            Err(error) if error.is(Reason::NotFound) => None,
+            Err(error) if error.is(ErrorCode::NotFound) => None,
             Err(error) => return Err(error),
         },
     };

@@ -5,7 +5,7 @@ use std::os::unix::fs::PermissionsExt as _;
 use std::path::Path;
 use std::process::Command;
 
-use plangate_api::{ApiErrorBody, Document, Reason};
+use plangate_api::{ApiErrorBody, Document, ErrorCode};
 use plangate_files::document_file::{DocumentFile, FILE_LIMIT};
 use plangate_records::config::DocumentKind;
 use plangate_terminal::style::Paint;
@@ -53,7 +53,7 @@ pub(crate) fn edit(api: &Api<'_>, console: &Console, kind: DocumentKind, id: &st
             Err(error) => error,
         };
         // If the document has changed meanwhile, no text can be right.
-        let is_outdated = error.is(Reason::EtagMismatch);
+        let is_outdated = error.is(ErrorCode::EtagMismatch);
         if !has_failed && !is_outdated && console.can_ask() {
             console.note(&error.to_string());
             if console.ask("edit the text again?")? {
@@ -79,7 +79,7 @@ fn check_source(document: &Document) -> Result<(), CliError> {
     let Some(source) = document.source.as_ref().filter(|source| !source.is_default()) else { return Ok(()) };
     let message = format!("the {} `{}` is managed by {source}", document.kind.as_str(), document.id);
     let details = serde_json::json!({ "source": source });
-    Err(CliError::Refused(Box::new(ApiErrorBody { reason: Reason::OwnedElsewhere, message, details })))
+    Err(CliError::Refused(Box::new(ApiErrorBody { reason: ErrorCode::OwnedElsewhere, message, details })))
 }
 
 /// Writes the edited text in place of the version that was opened.

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use plangate_api::{LogAnswer, Reason};
+use plangate_api::{ErrorCode, LogAnswer};
 use plangate_base::ids::RunId;
 use plangate_records::run::lifecycle::Status;
 
@@ -36,7 +36,7 @@ pub(crate) fn log(api: &Api<'_>, console: &Console, args: &Log) -> Result<Exit, 
         let query: Vec<(&str, &str)> = cursor.iter().map(|cursor| ("cursor", cursor.as_str())).collect();
         let page: LogAnswer = match api.get(&path, &query) {
             Ok(page) => page,
-            Err(error) if args.follow && error.is(Reason::NotThereYet) => {
+            Err(error) if args.follow && error.is(ErrorCode::NotThereYet) => {
                 wait(console, args, &run, "there is no log yet");
                 continue;
             }

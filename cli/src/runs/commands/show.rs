@@ -2,11 +2,11 @@
 
 use std::path::Path;
 
-use plangate_api::{AnnotationView, ProjectionAnswer, RunView};
+use plangate_api::{AnnotationView, RedactedPlanAnswer, RunView};
 use plangate_overview::RunSummary;
 use plangate_page::{Page, RunPart};
 use plangate_records::run::lifecycle::Status;
-use plangate_redacted_plan::ProjectionView;
+use plangate_redacted_plan::RedactedPlanView;
 use plangate_terminal::style::Tone;
 use serde::Serialize;
 
@@ -18,17 +18,17 @@ use crate::exit::Exit;
 use crate::output::console::Console;
 use crate::runs::find_run::{Candidates, find};
 use crate::runs::old_masking;
-use crate::runs::projection::VerifiedProjection;
+use crate::runs::projection::VerifiedRedactedPlan;
 use crate::runs::{change, engine_error, facts, projection, run_events, run_view, state_lock};
 
 /// The output of `show --json`.
 #[derive(Serialize)]
 struct ShowOutput {
     run: RunView,
-    projection: Option<ProjectionAnswer>,
+    projection: Option<RedactedPlanAnswer>,
     /// The projection in its newest format, if `projection` has another one.
     #[serde(skip_serializing_if = "Option::is_none")]
-    whole_projection: Option<ProjectionAnswer>,
+    whole_projection: Option<RedactedPlanAnswer>,
     annotations: Vec<AnnotationView>,
 }
 
@@ -50,7 +50,7 @@ pub(crate) fn show(api: &Api<'_>, console: &Console, args: &Show) -> Result<Exit
         return Ok(Exit::Success);
     }
     let projection = if args.no_projection { None } else { projection::fetch_if_present(api, &run)? };
-    let change = projection.as_ref().map(VerifiedProjection::view).transpose()?;
+    let change = projection.as_ref().map(VerifiedRedactedPlan::view).transpose()?;
     if args.markdown && !console.json {
         console.out(&plangate_comment::of_run(&run, change.as_ref()))?;
         return Ok(Exit::Success);
@@ -67,8 +67,8 @@ pub(crate) fn show(api: &Api<'_>, console: &Console, args: &Show) -> Result<Exit
     };
     if console.json {
         let newest = run.whole_projection.is_some();
-        let whole = projection.as_ref().filter(|_| newest).map(VerifiedProjection::to_answer).transpose()?;
-        let projection = projection.as_ref().map(VerifiedProjection::to_answer_in_format_1).transpose()?;
+        let whole = projection.as_ref().filter(|_| newest).map(VerifiedRedactedPlan::to_answer).transpose()?;
+        let projection = projection.as_ref().map(VerifiedRedactedPlan::to_answer_in_format_1).transpose()?;
         console.out_json(&ShowOutput { run, projection, whole_projection: whole, annotations })?;
         return Ok(Exit::Success);
     }
@@ -109,7 +109,7 @@ pub(crate) fn show(api: &Api<'_>, console: &Console, args: &Show) -> Result<Exit
 fn print_plan_json(api: &Api<'_>, console: &Console, view: &RunView) -> Result<(), CliError> {
     let run = &view.run;
     if run.projection.is_none() && run.status == Status::NoChanges {
-        return change::print_plan_json(console, &ProjectionView::without_changes(run.options.clone()));
+        return change::print_plan_json(console, &RedactedPlanView::without_changes(run.options.clone()));
     }
     if run.projection.is_none() && run.status.is_terminal() {
         return Err(CliError::Usage(format!("{} has ended as `{}`, without a plan", run.id, run.status)));

@@ -1,6 +1,6 @@
 //! Deciding: on what was seen, once.
 
-use plangate_api::{DecisionAnswer, ProjectionAnswer, Reason};
+use plangate_api::{DecisionAnswer, ErrorCode, RedactedPlanAnswer};
 use plangate_base::digest::Digest;
 use plangate_records::run::lifecycle::Status;
 use serde_json::json;
@@ -143,7 +143,7 @@ fn a_run_without_a_plan_names_what_it_waits_for() {
         json!({"run": run_id(), "proposer": "ana", "status": "awaiting_approval", "since": "2026-11-30T05:00:00Z"});
     queued.run.queue = serde_json::from_value(json!({"position": 2, "length": 3, "holder": holder})).unwrap();
     let gate = Gate::answering(move |request, _| match request.target.ends_with("/projection") {
-        true => refuse(Reason::NotThereYet, "the run is `queued` and has no projection"),
+        true => refuse(ErrorCode::NotThereYet, "the run is `queued` and has no projection"),
         false => ok(&queued),
     });
     let said = gate.run(&["approve", run_id().as_str(), "--yes"]);
@@ -191,7 +191,7 @@ fn bytes_that_are_not_those_of_the_digest_are_neither_shown_nor_decided_on() {
         let (text, claimed) = (other.clone(), claimed.parse().unwrap());
         let gate = Gate::answering(move |request, _| match request.method.as_str() {
             "POST" => ok(&decided(Status::Approved)),
-            _ if request.target.ends_with("/projection") => ok(&ProjectionAnswer {
+            _ if request.target.ends_with("/projection") => ok(&RedactedPlanAnswer {
                 digest: claimed,
                 bytes: text.len() as u64,
                 projection: Some(serde_json::from_str(&text).unwrap()),
@@ -213,7 +213,7 @@ fn a_projection_too_large_for_an_answer_is_fetched_and_held_against_its_digest()
     for (stored, code) in [(PROJECTION.to_owned(), 0), (PROJECTION.replace("greeting", "gr33ting"), 3)] {
         let gate = Gate::answering(move |request, base| match request.target.split('?').next().unwrap() {
             "/exchange/p" => Reply::new(200, stored.clone()),
-            target if target.ends_with("/projection") => ok(&ProjectionAnswer {
+            target if target.ends_with("/projection") => ok(&RedactedPlanAnswer {
                 digest: digest().parse().unwrap(),
                 bytes: PROJECTION.len() as u64,
                 projection: None,
@@ -231,7 +231,7 @@ fn a_projection_too_large_for_an_answer_is_fetched_and_held_against_its_digest()
 
 #[test]
 fn the_proposer_is_refused_and_told_whom_to_ask() {
-    let gate = waiting(|_| refuse(Reason::DistinctApproverRequired, "ana proposed this run"));
+    let gate = waiting(|_| refuse(ErrorCode::DistinctApproverRequired, "ana proposed this run"));
     let (id, digest) = (run_id(), digest());
     let said = gate.run(&["approve", id.as_str(), "--projection", &digest]);
     assert_eq!(said.code, 3, "{said:?}");
@@ -297,7 +297,7 @@ fn a_decision_whose_answer_was_lost_is_not_sent_again() {
 fn a_gate_that_is_busy_is_asked_again() {
     let mut busy = true;
     let gate = waiting(move |_| {
-        if std::mem::take(&mut busy) { refuse(Reason::Unavailable, "busy") } else { ok(&decided(Status::Rejected)) }
+        if std::mem::take(&mut busy) { refuse(ErrorCode::Unavailable, "busy") } else { ok(&decided(Status::Rejected)) }
     });
     let id = run_id();
     let said = gate.run(&["reject", id.as_str(), "--reason", "too much"]);

@@ -1,6 +1,6 @@
 //! When `plangate cancel` confirms a revocation. One server is the API, STS and S3.
 
-use plangate_api::Reason;
+use plangate_api::ErrorCode;
 use plangate_records::run::lifecycle::Status;
 use serde_json::json;
 
@@ -31,7 +31,7 @@ fn cancel(case: &'static str) -> (String, Vec<String>) {
             Reply::new(200, "<ListBucketResult><Contents><Key>claim</Key></Contents></ListBucketResult>")
         }
         ("claims", _) => Reply::new(200, "<ListBucketResult></ListBucketResult>"),
-        ("cancel", "ordered") => refuse(Reason::AlreadyApplying, "the run is being applied"),
+        ("cancel", "ordered") => refuse(ErrorCode::AlreadyApplying, "the run is being applied"),
         _ => {
             let mut answer = answer(Status::AwaitingApproval);
             answer.run.run.plan.as_mut().unwrap().approvers = serde_json::from_value(signers.clone()).unwrap();
@@ -68,7 +68,7 @@ fn a_run_that_cannot_be_read_is_canceled_with_a_hint_at_how_to_revoke() {
             if is_readable || request.target.contains("cancel") {
                 ok(&answer(Status::Canceled))
             } else {
-                refuse(Reason::NotFound, "there is no such run")
+                refuse(ErrorCode::NotFound, "there is no such run")
             }
         });
 

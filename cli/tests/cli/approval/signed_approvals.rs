@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
 
-use plangate_api::{DecisionAnswer, Reason, RunAnswer};
+use plangate_api::{DecisionAnswer, ErrorCode, RunAnswer};
 use plangate_base::digest::Digest;
 use plangate_base::time::Timestamp;
 use plangate_records::run::lifecycle::Status;
@@ -90,7 +90,9 @@ fn waiting(people: &[(&str, &str)]) -> RunAnswer {
 /// A control plane with this run, which requires a signature.
 fn gate(waiting: RunAnswer) -> Gate {
     Gate::answering(move |request, _| match request.method.as_str() {
-        "POST" if request.json().get("signed").is_none() => refuse(Reason::SignatureRequired, "a signature is missing"),
+        "POST" if request.json().get("signed").is_none() => {
+            refuse(ErrorCode::SignatureRequired, "a signature is missing")
+        }
         "POST" => {
             let run = run(Status::Approved);
             ok(&DecisionAnswer { decision: run.decision.clone().unwrap(), run: run.into() })

@@ -8,7 +8,7 @@ use plangate_base::digest::Digest;
 use plangate_base::ids::RunId;
 use plangate_base::time::Timestamp;
 use plangate_base::types::{Kind, Phase};
-use plangate_records::audit::{Chain, ChainHead, EventKind, GuardrailStatus, SealedEvent};
+use plangate_records::audit::{Chain, ChainHead, EventKind, PolicyChecksStatus, SealedEvent};
 use plangate_records::protocol::order::Roles;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{Actor, Origin, PlanRecord, Run};
@@ -218,7 +218,7 @@ fn story(run: &Run) -> [EventKind; 6] {
         EventKind::RunEnded {
             status: Status::Applied,
             failure: None,
-            guardrails: GuardrailStatus::Ineligible,
+            guardrails: PolicyChecksStatus::Ineligible,
             note: None,
             failed_plan: None,
         },

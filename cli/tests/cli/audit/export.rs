@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 use plangate_base::digest::Digest;
 use plangate_base::ids::RunId;
 use plangate_records::audit::{Chain, ChainHead, SealedEvent};
-use plangate_redacted_plan::ProjectionView;
+use plangate_redacted_plan::RedactedPlanView;
 use serde_json::{Value, json};
 
 use crate::gate::{Said, run, write};
@@ -108,7 +108,7 @@ impl Export {
         let counts = json!({"create": having(json!(["create"])), "update": having(json!(["update"])), "delete": having(json!(["delete"])),
             "replace": having(json!(["delete", "create"]))});
         let projection = json!({"counts": counts, "format": 2, "outputs": [], "resources": resources}).to_string();
-        ProjectionView::parse(projection.as_bytes()).unwrap();
+        RedactedPlanView::parse(projection.as_bytes()).unwrap();
         write(self.folder.path(), &format!("projections/{WORKSPACE}/{run}.json"), &projection);
         let (digest, other) = (Digest::of(projection.as_bytes()), Digest::of(b"other"));
         let choice = if status == "rejected" { "reject" } else { "approve" };

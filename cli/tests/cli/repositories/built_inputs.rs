@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use plangate_api::Reason;
+use plangate_api::ErrorCode;
 use plangate_base::digest::Digest;
 use plangate_base::ids::RunId;
 use plangate_records::run::lifecycle::Status;
@@ -133,9 +133,9 @@ fn a_file_that_a_job_has_built_for_the_last_apply_and_builds_no_longer_causes_a_
 fn a_request_that_fails_does_not_prove_that_no_file_was_built() {
     let repository = shop_with("");
     for (refused, reason, planned) in [
-        ("/v1/runs/", Reason::NoSuchRoute, 1),
-        ("status=true", Reason::NoSuchRoute, 3),
-        ("status=true", Reason::NotPermitted, 0),
+        ("/v1/runs/", ErrorCode::NoSuchRoute, 1),
+        ("status=true", ErrorCode::NoSuchRoute, 3),
+        ("status=true", ErrorCode::NotPermitted, 0),
     ] {
         let mut documents = WORKSPACES.map(|(name, number)| document(number, name));
         documents[2]["status"] = json!({"lock": "free", "last_apply": RunId::new(now(), [9; 10])});

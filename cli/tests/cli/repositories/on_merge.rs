@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use plangate_api::Reason;
+use plangate_api::ErrorCode;
 use plangate_base::ids::RunId;
 use plangate_records::run::lifecycle::Status;
 use serde_json::{Value, json};
@@ -129,7 +129,7 @@ fn a_draft_and_a_pull_request_that_plangate_cannot_reach_are_only_planned() {
 fn a_refused_proposal_becomes_a_plan_only_run_with_its_purpose() {
     let repository = shop();
     let job = pull_request(&repository, widen);
-    for reason in [Reason::InvalidRequest, Reason::NotPermitted] {
+    for reason in [ErrorCode::InvalidRequest, ErrorCode::NotPermitted] {
         let gate = Gate::answering(move |request, _| match (request.method.as_str(), request.path()) {
             ("POST", "/v1/runs") if request.json().get("on_merge").is_some() => refuse(reason, "not here"),
             ("PUT", _) => answer_on_merge(request, Status::Planned),

@@ -1,6 +1,6 @@
 //! A report names the target branch for which its plans were made.
 
-use plangate_api::Reason;
+use plangate_api::ErrorCode;
 use serde_json::{Value, json};
 
 use super::{Job, answer, plan, planning, proposed, pull_request, shop, widen};
@@ -19,7 +19,7 @@ fn a_job_names_its_target_unless_the_gate_is_too_old_for_that() {
     assert_eq!(targets(&gate), ["main", "main"]);
 
     let gate = Gate::answering(|request, _| match request.method == "PUT" && request.json().get("target").is_some() {
-        true => refuse(Reason::InvalidRequest, "unknown field `target`"),
+        true => refuse(ErrorCode::InvalidRequest, "unknown field `target`"),
         false => answer(request, Some(true)),
     });
     let said = plan(&gate, &repository, &["--json"], &job.variables());

@@ -2,7 +2,7 @@
 
 use plangate_api::{
     ChangeAnswer, ChangeChoice, ChangeDecisionRequest, ChangeStatus, ChangeView, ChangedDocumentView, ChangesAnswer,
-    DocumentAction, FolderDocument, Reason,
+    DocumentAction, ErrorCode, FolderDocument,
 };
 use plangate_base::digest::Digest;
 use plangate_records::config::DocumentKind;
@@ -67,7 +67,7 @@ fn gate(then: ChangeStatus) -> Gate {
             ("POST", at) if at == format!("{path}/decision") => {
                 let asked: ChangeDecisionRequest = serde_json::from_slice(&request.body).unwrap();
                 if asked.digest != Digest::of(b"change") {
-                    return refuse(Reason::ChangeMoved, "the change is another one");
+                    return refuse(ErrorCode::ChangeMoved, "the change is another one");
                 }
                 let reason = (then == ChangeStatus::Lapsed).then(|| "the policy `strict` was refused".to_owned());
                 ok(&ChangeAnswer { change: ChangeView { reason, ..change(then) } })

@@ -1,6 +1,6 @@
 //! A run as a comment on a pull request: what a plan says does nothing there, and a part is never taken for the whole.
 
-use plangate_api::{ProjectionAnswer, RunAnswer};
+use plangate_api::{RedactedPlanAnswer, RunAnswer};
 use plangate_base::digest::Digest;
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
@@ -41,7 +41,7 @@ fn comment(status: Status, notes: &[String], change: impl Fn(&mut Run)) -> Strin
     let gate = Gate::answering(move |request, _| {
         if request.target.ends_with("/projection") {
             let exact = serde_json::from_str(&bytes).unwrap();
-            ok(&ProjectionAnswer { digest, bytes: bytes.len() as u64, projection: Some(exact), url: None })
+            ok(&RedactedPlanAnswer { digest, bytes: bytes.len() as u64, projection: Some(exact), url: None })
         } else {
             ok(&record)
         }

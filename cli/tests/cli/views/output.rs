@@ -4,7 +4,7 @@
 //! `cli/tests/snapshots`, where they are reviewed as a diff.
 
 use plangate_api::{
-    AnnotationAnswer, AnnotationView, Document, DocumentsAnswer, LogAnswer, Reason, RunAnswer, RunsAnswer,
+    AnnotationAnswer, AnnotationView, Document, DocumentsAnswer, ErrorCode, LogAnswer, RunAnswer, RunsAnswer,
 };
 use plangate_records::config::DocumentKind;
 use plangate_records::run::lifecycle::Status;
@@ -97,7 +97,7 @@ fn gate_with(record: plangate_records::run::Run) -> Gate {
             ok(&AnnotationAnswer { run: run_id(), annotation })
         }
         ("POST", target) if target.ends_with("/cancel") => ok(&answer(status)),
-        _ => refuse(Reason::DistinctApproverRequired, "ana proposed this run"),
+        _ => refuse(ErrorCode::DistinctApproverRequired, "ana proposed this run"),
     })
 }
 
@@ -246,7 +246,7 @@ fn the_messages_about_a_gate_that_does_not_work_are_reviewed() {
         || Reply::new(403, r#"{"message":"Forbidden"}"#),
         || Reply::new(404, "<html>"),
         || Reply::new(200, "<html>"),
-        || refuse(Reason::NotPermitted, "you may not do this"),
+        || refuse(ErrorCode::NotPermitted, "you may not do this"),
     ] {
         text += &transcript(&Gate::answering(move |_, _| reply()), &[&["runs"]]);
     }

@@ -1,6 +1,6 @@
 //! `--html`: the page of a plan document and of a run.
 
-use plangate_api::{Reason, RunAnswer};
+use plangate_api::{ErrorCode, RunAnswer};
 use plangate_records::run::lifecycle::Status;
 
 use crate::gate::{Gate, folder, ok, refuse, run, write};
@@ -43,7 +43,7 @@ fn a_run_becomes_a_page_as_soon_as_it_is_planned() {
 
     let gate = Gate::answering(|request, _| {
         if request.target.contains("/projection") {
-            refuse(Reason::NotThereYet, "the run is `planning` and has no projection")
+            refuse(ErrorCode::NotThereYet, "the run is `planning` and has no projection")
         } else {
             ok(&answer(Status::Planning))
         }

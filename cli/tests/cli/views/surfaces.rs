@@ -3,16 +3,16 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use plangate_api::{ProjectionAnswer, QueueView, RunAnswer, RunView};
+use plangate_api::{QueueView, RedactedPlanAnswer, RunAnswer, RunView};
 use plangate_base::ids::RunId;
 use plangate_comment::{PullRequestComment, Section, SectionContent, of_pull_request};
 use plangate_findings::FindingRecord;
 use plangate_overview::{Judged, Judgement};
 use plangate_plan::document::PlanDocument;
 use plangate_policy::Policy;
-use plangate_policy_checks::{GuardContext, Guardrails};
+use plangate_policy_checks::{GuardContext, PolicyChecks};
 use plangate_records::run::lifecycle::Status;
-use plangate_redacted_plan::Projection;
+use plangate_redacted_plan::RedactedPlan;
 use plangate_secrets::RedactionPolicy;
 use plangate_slack::{ListedRun, Message, PullRequestRuns, Subject, Surroundings};
 use proptest::collection::vec;
@@ -27,7 +27,7 @@ use crate::terminal::Terminal;
 /// A run that waits for approval of these resources, with two runs behind it.
 pub(super) struct Waiting {
     view: RunView,
-    projection: Projection,
+    projection: RedactedPlan,
     gate: Gate,
 }
 
@@ -39,8 +39,8 @@ impl Waiting {
     fn of_document(document: &Value) -> Self {
         let document = document.to_string();
         let document = PlanDocument::parse_untrusted(document.as_bytes()).unwrap();
-        let (projection, policy) = (Projection::from_plan(&document, &RedactionPolicy::default()), Policy::default());
-        let outcome = Guardrails::evaluate(Ok(&document), Some(&projection), &policy, &GuardContext::default());
+        let (projection, policy) = (RedactedPlan::from_plan(&document, &RedactionPolicy::default()), Policy::default());
+        let outcome = PolicyChecks::evaluate(Ok(&document), Some(&projection), &policy, &GuardContext::default());
         let mut record = run(Status::AwaitingApproval);
         record.options = document.options().cloned().unwrap_or_default();
         record.guardrails = Some(outcome.record(policy.digest(), None));
@@ -63,11 +63,11 @@ impl Waiting {
         Self::serving(view, projection)
     }
 
-    fn serving(view: RunView, projection: Projection) -> Self {
+    fn serving(view: RunView, projection: RedactedPlan) -> Self {
         let (digest, bytes) = (projection.digest(), projection.bytes().len() as u64);
         let exact = Some(serde_json::from_slice(projection.bytes()).unwrap());
         let answers =
-            (RunAnswer { run: view.clone() }, ProjectionAnswer { digest, bytes, projection: exact, url: None });
+            (RunAnswer { run: view.clone() }, RedactedPlanAnswer { digest, bytes, projection: exact, url: None });
         let gate = Gate::answering(move |request, _| match request.path().rsplit('/').next() {
             Some("projection") => ok(&answers.1),
             Some("audit") => ok(&page(&[], None)),
@@ -311,7 +311,7 @@ fn lists_have_the_gravest_finding_of_each_run_and_the_gravest_waiting_run_first(
         let (digest, bytes) = (grave.projection.digest(), grave.projection.bytes().len() as u64);
         let exact = Some(serde_json::from_slice(grave.projection.bytes()).unwrap());
         let digest = if is_readable { digest } else { large.projection.digest() };
-        let projection = ProjectionAnswer { digest, bytes, projection: exact, url: None };
+        let projection = RedactedPlanAnswer { digest, bytes, projection: exact, url: None };
         Gate::answering(move |request, _| match (request.path(), request.parameter("status").as_deref()) {
             ("/v1/whoami", _) => ok(&json!({"identity": "arn", "person": "bob", "grants": []})),
             ("/v1/workspaces", _) => ok(&json!({"documents": []})),

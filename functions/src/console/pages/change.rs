@@ -8,20 +8,20 @@ use plangate_control::runs::projections;
 use plangate_overview::{Fact, RunSummary, Weight};
 use plangate_records::config::grant::Action;
 use plangate_records::run::wording::State;
-use plangate_redacted_plan::ProjectionView;
+use plangate_redacted_plan::RedactedPlanView;
 
 use crate::api::reading::readable;
 use crate::browser::PROJECTION_LIMIT;
 use crate::console::visit::Visit;
 
 /// The projection of a run in its newest format.
-pub(super) struct Projection {
+pub(super) struct RedactedPlan {
     bytes: Vec<u8>,
     /// The digest of these bytes.
     pub(super) digest: Digest,
 }
 
-impl Projection {
+impl RedactedPlan {
     /// `None` if the run has none, or if it is too large for a page.
     pub(super) async fn read(visit: &Visit<'_>, view: &RunView) -> Result<Option<Self>, Error> {
         if view.projection_bytes().is_none_or(|bytes| bytes > PROJECTION_LIMIT) {
@@ -34,13 +34,13 @@ impl Projection {
         Ok(Some(Self { bytes, digest: stored.digest }))
     }
 
-    pub(super) fn view(&self) -> Result<ProjectionView<'_>, Error> {
-        ProjectionView::parse(&self.bytes).map_err(projections::invalid)
+    pub(super) fn view(&self) -> Result<RedactedPlanView<'_>, Error> {
+        RedactedPlanView::parse(&self.bytes).map_err(projections::invalid)
     }
 }
 
 /// Summarizes a run, with its confirmation or what holds it back.
-pub(super) fn summarize<'a>(view: &'a RunView, plan: Option<&'a ProjectionView<'a>>) -> RunSummary<'a> {
+pub(super) fn summarize<'a>(view: &'a RunView, plan: Option<&'a RedactedPlanView<'a>>) -> RunSummary<'a> {
     let mut summary = view.summary(plan);
     summary.facts.splice(..0, results(view));
     summary

@@ -3,7 +3,7 @@
 use std::cmp::Reverse;
 
 use askama::Template;
-use plangate_api::{MOST_RUNS_OF_A_PAGE, Reason};
+use plangate_api::{ErrorCode, MOST_RUNS_OF_A_PAGE};
 use plangate_base::display::inert;
 use plangate_base::ids::RunId;
 use plangate_base::time::Timestamp;
@@ -101,7 +101,7 @@ struct Row {
 }
 
 fn invalid(message: &str) -> Error {
-    Refusal::new(Reason::InvalidRequest, message).into()
+    Refusal::new(ErrorCode::InvalidRequest, message).into()
 }
 
 impl Wanted {

@@ -8,7 +8,7 @@ use plangate_control::Error;
 use plangate_records::run::Run;
 use plangate_records::run::engine_log::failed_phase;
 
-use super::change::Projection;
+use super::change::RedactedPlan;
 use super::checklist::ChecklistBar;
 use super::failure::Failure;
 use super::phase_log::PhaseLog;
@@ -48,8 +48,8 @@ pub(in crate::console) async fn page(visit: &Visit<'_>, id: &RunId, all: &[RunId
     let run = &view.run;
     let phase = failed_phase(run).unwrap_or(if run.apply.is_some() { Phase::Apply } else { Phase::Plan });
     let log = PhaseLog::read(visit, run, phase, visit.query.get("page").parse().ok().filter(|page| *page > 0)).await?;
-    let projection = if run.apply.is_some() { Projection::read(visit, &view).await? } else { None };
-    let plan = projection.as_ref().map(Projection::view).transpose()?;
+    let projection = if run.apply.is_some() { RedactedPlan::read(visit, &view).await? } else { None };
+    let plan = projection.as_ref().map(RedactedPlan::view).transpose()?;
 
     let others =
         run_list::with_ids(visit.api, visit.caller, all.iter().filter(|other| *other != id).cloned().collect()).await?;

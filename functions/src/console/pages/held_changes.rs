@@ -23,7 +23,7 @@ const MAX_LISTED_EFFECTS: usize = 3;
 
 #[derive(Template)]
 #[template(path = "held_change.html")]
-pub(super) struct HeldChange {
+pub(super) struct PendingChange {
     id: ChangeId,
     by: String,
     effects: Vec<Prose>,
@@ -31,7 +31,7 @@ pub(super) struct HeldChange {
     has_cli: bool,
 }
 
-impl HtmlSafe for HeldChange {}
+impl HtmlSafe for PendingChange {}
 
 struct ChangedField {
     /// The document, and the path in it.
@@ -41,7 +41,7 @@ struct ChangedField {
 }
 
 /// Values name those of `workspaces` that they refer to.
-pub(super) async fn waiting(visit: &Visit<'_>, workspaces: &[Document]) -> Result<Vec<HeldChange>, Error> {
+pub(super) async fn waiting(visit: &Visit<'_>, workspaces: &[Document]) -> Result<Vec<PendingChange>, Error> {
     let caller = visit.caller;
     if !caller.grants().any(|grant| grant.actions.contains(&Action::Administer)) {
         return Ok(Vec::new());
@@ -59,7 +59,7 @@ pub(super) async fn waiting(visit: &Visit<'_>, workspaces: &[Document]) -> Resul
         if found.len() < MAX_DETAILED_CHANGES {
             change = held_changes::read(&step, caller, &change.id).await?;
         }
-        found.push(HeldChange {
+        found.push(PendingChange {
             by: change.by.name().to_owned(),
             effects: change
                 .effects

@@ -16,7 +16,7 @@ use plangate_records::run::approval_rights::{ApprovalRights, Approver};
 use plangate_records::run::lifecycle::Status;
 use serde::Deserialize as _;
 
-use super::held_changes::{self, HeldChange};
+use super::held_changes::{self, PendingChange};
 use super::problems::Problems;
 use super::run_lines::{RunLines, by_gravity, described, newest};
 use super::words::Link;
@@ -37,7 +37,7 @@ struct Home {
     waiting: RunLines,
     /// The pull requests with several of these runs, each with their number.
     pull_requests: Vec<(Link, usize)>,
-    changes: Vec<HeldChange>,
+    changes: Vec<PendingChange>,
     problems: Problems,
     open: RunLines,
     /// Whether there are further open runs.

@@ -1,7 +1,7 @@
 //! The redacted log of a plan or an apply, page by page. The last page follows a log that still grows.
 
 use askama::Template;
-use plangate_api::Reason;
+use plangate_api::ErrorCode;
 use plangate_base::display::capital;
 use plangate_base::types::Phase;
 use plangate_control::{Error, Refusal};
@@ -32,7 +32,8 @@ struct LogPage<'a> {
 }
 
 pub(in crate::console) async fn page(visit: &Visit<'_>, id: &str, phase: &str) -> Result<Answer, Error> {
-    let phase: Phase = phase.parse().map_err(|_| Refusal::new(Reason::NoSuchRoute, "the console has no such page"))?;
+    let phase: Phase =
+        phase.parse().map_err(|_| Refusal::new(ErrorCode::NoSuchRoute, "the console has no such page"))?;
     let run = readable(visit.api, visit.caller, id, Action::Read).await?;
     visit.caller.require(Action::ReadLogs, Some(&run.workspace))?;
 

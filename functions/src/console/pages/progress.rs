@@ -10,7 +10,7 @@ use plangate_plan::address::is_managed;
 use plangate_records::run::Run;
 use plangate_records::run::engine_log::{ApplyProgress, Outcome, ResourceProgress};
 use plangate_records::run::wording::State;
-use plangate_redacted_plan::ProjectionView;
+use plangate_redacted_plan::RedactedPlanView;
 
 use super::log_access::LogAccess;
 use super::phase_log::PhaseLog;
@@ -47,7 +47,7 @@ impl Progress {
     pub(super) fn of(
         visit: &Visit<'_>,
         run: &Run,
-        planned: &ProjectionView<'_>,
+        planned: &RedactedPlanView<'_>,
         log: Option<&PhaseLog>,
     ) -> Option<Self> {
         let has_ended = run.status.is_terminal();

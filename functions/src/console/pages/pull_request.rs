@@ -14,9 +14,9 @@ use plangate_overview::{GroupSummary, RunSummary};
 use plangate_page::{Badge, ContextFacts, Findings, GroupedDiff, ResourceLinks, VerdictBar};
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
-use plangate_redacted_plan::ProjectionView;
+use plangate_redacted_plan::RedactedPlanView;
 
-use super::change::{self, Projection};
+use super::change::{self, RedactedPlan};
 use super::checklist::ChecklistBar;
 use super::offer::Offer;
 use super::pull_request_runs;
@@ -123,7 +123,7 @@ async fn of_runs(visit: &Visit<'_>, id: Option<PullRequestId>, runs: Vec<RunView
     for ids in ids.chunks(MAX_CONCURRENT_RUNS) {
         loaded.extend(try_join_all(ids.iter().map(|id| load(visit, id))).await?);
     }
-    let plans = loaded.iter().map(|run| run.projection.as_ref().map(Projection::view).transpose());
+    let plans = loaded.iter().map(|run| run.projection.as_ref().map(RedactedPlan::view).transpose());
     let plans = plans.collect::<Result<Vec<_>, _>>()?;
     let mut shown = Vec::new();
     for some in Vec::from_iter(loaded.iter().zip(&plans)).chunks(MAX_CONCURRENT_RUNS) {
@@ -200,18 +200,18 @@ fn choose(visit: &Visit<'_>, mut runs: Vec<Ranked>) -> (Vec<RunId>, Vec<Ranked>)
 /// What is read for a shown run.
 struct LoadedRun {
     view: RunView,
-    projection: Option<Projection>,
+    projection: Option<RedactedPlan>,
 }
 
 async fn load(visit: &Visit<'_>, id: &RunId) -> Result<LoadedRun, Error> {
     let view = run_view(visit.api, visit.caller, id.as_str()).await?;
-    Ok(LoadedRun { projection: Projection::read(visit, &view).await?, view })
+    Ok(LoadedRun { projection: RedactedPlan::read(visit, &view).await?, view })
 }
 
 async fn show<'a>(
     visit: &Visit<'_>,
     run: &'a LoadedRun,
-    plan: Option<&'a ProjectionView<'a>>,
+    plan: Option<&'a RedactedPlanView<'a>>,
 ) -> Result<Shown<'a>, Error> {
     let summary = change::summarize(&run.view, plan);
     let projection = run.projection.as_ref().map(|projection| projection.digest);

@@ -10,7 +10,7 @@ use plangate_control::runs::projections;
 use plangate_overview::Overview;
 use plangate_page::{Diff, Time};
 use plangate_records::run::lifecycle::Status;
-use plangate_redacted_plan::ProjectionView;
+use plangate_redacted_plan::RedactedPlanView;
 
 use super::words::Link;
 use crate::api::resource;
@@ -43,7 +43,7 @@ pub(in crate::console) async fn page(visit: &Visit<'_>) -> Result<Answer, Error>
     let resource = resource::read(api, caller, id, query.get("address"), query.get("before")).await?;
 
     let overview = |entry: &ResourceHistoryEntry| {
-        let plan = entry.projection.as_ref().map(|plan| ProjectionView::parse(plan.get().as_bytes()));
+        let plan = entry.projection.as_ref().map(|plan| RedactedPlanView::parse(plan.get().as_bytes()));
         Ok(plan.transpose().map_err(projections::invalid)?.as_ref().map(Overview::of))
     };
     let overviews = resource.changes.iter().map(overview).collect::<Result<Vec<_>, Error>>()?;

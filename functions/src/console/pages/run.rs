@@ -14,9 +14,9 @@ use plangate_records::config::grant::Action;
 use plangate_records::run::Run;
 use plangate_records::run::engine_log::failed_phase;
 use plangate_records::run::lifecycle::Status;
-use plangate_redacted_plan::ProjectionView;
+use plangate_redacted_plan::RedactedPlanView;
 
-use super::change::{self, Projection};
+use super::change::{self, RedactedPlan};
 use super::checklist::ChecklistBar;
 use super::failure::Failure;
 use super::log::is_growing;
@@ -68,7 +68,7 @@ struct Record {
 }
 
 impl Record {
-    async fn read(visit: &Visit<'_>, view: &RunView, plan: Option<&ProjectionView<'_>>) -> Result<Self, Error> {
+    async fn read(visit: &Visit<'_>, view: &RunView, plan: Option<&RedactedPlanView<'_>>) -> Result<Self, Error> {
         let run = &view.run;
         let log = match shown_phase(visit, run) {
             Some(phase) => Some(PhaseLog::read(visit, run, phase, None).await?),
@@ -101,9 +101,9 @@ struct Rejection {
 pub(in crate::console) async fn page(visit: &Visit<'_>, id: &str) -> Result<Answer, Error> {
     let view = run_view(visit.api, visit.caller, id).await?;
     let run = &view.run;
-    let projection = Projection::read(visit, &view).await?;
+    let projection = RedactedPlan::read(visit, &view).await?;
     let digest = projection.as_ref().map(|projection| projection.digest);
-    let plan = projection.as_ref().map(Projection::view).transpose()?;
+    let plan = projection.as_ref().map(RedactedPlan::view).transpose()?;
 
     let mut summary = change::summarize(&view, plan.as_ref());
     let title = title(run);

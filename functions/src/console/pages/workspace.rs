@@ -3,7 +3,7 @@
 use askama::Template;
 use askama::filters::HtmlSafe;
 use percent_encoding::percent_decode_str;
-use plangate_api::{CurrentView, Document, DocumentAnswer, FreezeView, LockStatus, OutputsAnswer, Reason};
+use plangate_api::{CurrentView, Document, DocumentAnswer, ErrorCode, FreezeView, LockStatus, OutputsAnswer};
 use plangate_base::digest::Digest;
 use plangate_base::display::{inert, shell_word};
 use plangate_base::ids::{RunId, WorkspaceId};
@@ -205,7 +205,7 @@ async fn outputs(visit: &Visit<'_>, id: &str) -> Result<Answer, Error> {
     let published = if visit.caller.may(Action::ReadOutputs, Some(&workspace)) {
         match outputs::read(visit.api, visit.caller, id).await {
             Ok(answer) => Ok(published(visit, &workspace, answer).await?),
-            Err(Error::Refused(Refusal { reason: Reason::NotThereYet, .. })) => Err(
+            Err(Error::Refused(Refusal { reason: ErrorCode::NotThereYet, .. })) => Err(
                 "The workspace has not published its outputs and resources yet. Each apply of the whole configuration publishes them.",
             ),
             Err(error) => return Err(error),

@@ -15,7 +15,7 @@ async fn the_page_of_fifty_runs_begins_with_the_one_that_differs() {
         world.workspace(workspace.as_str(), name).await;
         let purpose = json!({ "pull_request": "https://github.com/acme/shop/pull/42" });
         let run = world.waiting(number, &workspace, |run| run.purpose = serde_json::from_value(purpose).unwrap()).await;
-        let projection = Projection::from_plan(
+        let projection = RedactedPlan::from_plan(
             &PlanDocument::parse_untrusted(plan.as_bytes()).unwrap(),
             &RedactionPolicy::default(),
         );

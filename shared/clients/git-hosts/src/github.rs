@@ -27,7 +27,7 @@ use app::RepositoryToken;
 pub use app::{AppSigner, GitHubApp};
 pub(crate) use buttons::is_button;
 
-use crate::Forge;
+use crate::GitHost;
 use crate::checks::Check;
 use crate::error::{CallError, ClientError};
 use crate::facts::{Account, Comment, Decision, LastEdit, PullRequestFacts, Readiness, WrittenComment};
@@ -145,7 +145,7 @@ impl GitHub {
 }
 
 #[async_trait]
-impl Forge for GitHub {
+impl GitHost for GitHub {
     async fn pull_request(&self, number: u64) -> Result<Option<PullRequestFacts>, CallError> {
         self.read_pull_request(number).await
     }

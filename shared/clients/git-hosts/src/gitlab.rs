@@ -20,7 +20,7 @@ use plangate_http::address::encoded;
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
 
-use crate::Forge;
+use crate::GitHost;
 use crate::checks::Check;
 use crate::error::{CallError, ClientError};
 use crate::facts::{Account, Comment, LastEdit, PullRequestFacts, Readiness, WrittenComment};
@@ -155,7 +155,7 @@ impl GitLab {
 }
 
 #[async_trait]
-impl Forge for GitLab {
+impl GitHost for GitLab {
     async fn pull_request(&self, number: u64) -> Result<Option<PullRequestFacts>, CallError> {
         self.read_merge_request(number).await
     }

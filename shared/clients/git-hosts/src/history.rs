@@ -5,7 +5,7 @@ use plangate_base::time::Timestamp;
 
 use crate::facts::Account;
 
-/// The most commits that [`Forge::commits_between`](crate::Forge::commits_between) lists.
+/// The most commits that [`GitHost::commits_between`](crate::Forge::commits_between) lists.
 pub const MAX_COMMITS: usize = 2_000;
 
 /// A commit with its parents.

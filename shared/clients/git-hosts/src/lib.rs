@@ -32,7 +32,7 @@ use plangate_base::time::Timestamp;
 
 /// One repository on a forge.
 #[async_trait]
-pub trait Forge: Send + Sync {
+pub trait GitHost: Send + Sync {
     /// The facts about a pull request. `None` if there is none with this number.
     async fn pull_request(&self, number: u64) -> Result<Option<PullRequestFacts>, CallError>;
 

@@ -6,12 +6,12 @@ pub(crate) mod namespaces;
 use std::collections::{BTreeMap, BTreeSet};
 
 use futures_util::future::{try_join, try_join_all};
-use plangate_api::Reason;
+use plangate_api::ErrorCode;
 use plangate_base::ids::{Person, WorkspaceId};
 use plangate_base::time::Timestamp;
 use plangate_records::config::DocumentKind;
 use plangate_records::config::grant::{Action, GrantSpec, Scope, Star};
-use plangate_records::config::principal::{ForgeMatch, IamMatch, OidcMatch, PrincipalSpec, SlackMatch};
+use plangate_records::config::principal::{GitHostMatch, IamMatch, OidcMatch, PrincipalSpec, SlackMatch};
 use plangate_records::run::{Actor, Proposer};
 use serde::{Deserialize, Serialize};
 
@@ -221,7 +221,7 @@ impl Caller {
 /// The refusal of every unauthorized caller. It is also the answer if the resource does not exist, so it reveals nothing.
 #[must_use]
 pub fn not_permitted() -> Refusal {
-    Refusal::new(Reason::NotPermitted, "you do not have permission to do this, or the resource does not exist")
+    Refusal::new(ErrorCode::NotPermitted, "you do not have permission to do this, or the resource does not exist")
 }
 
 /// The refusal of an identity without a principal. It names the identity, which the caller knows anyway.
@@ -230,7 +230,7 @@ fn unknown_identity(caller: &CallerIdentity) -> Refusal {
         "your identity (the role `{}` in the account {} with the session `{}`) belongs to no person in plangate",
         caller.role, caller.account, caller.session
     );
-    Refusal::new(Reason::NotPermitted, message).with(serde_json::json!({ "identity": caller.arn }))
+    Refusal::new(ErrorCode::NotPermitted, message).with(serde_json::json!({ "identity": caller.arn }))
 }
 
 /// Replaces [`Error::NoSuchRun`] by [`not_permitted`].
@@ -320,7 +320,7 @@ pub async fn identify_slack(store: &dyn Store, team: &str, user: &str, now: Time
 
 /// Identifies the person who has an account of GitHub or GitLab, by its number, which the forge's API or a signed message names. The
 /// person has the same permissions as in the API (`R48`, `R50`). Only installations with record format 2 may let the caller act, because
-/// release 0.1's functions cannot read [`Actor::Forge`].
+/// release 0.1's functions cannot read [`Actor::GitHost`].
 ///
 /// # Errors
 /// The account has no principal, or the table does not answer.
@@ -550,12 +550,12 @@ pub(crate) async fn principal_writes(
             let identity: Identity = rows::read(item)?;
             if identity.principal != id {
                 let message = format!("the identity `{name}` belongs to another principal");
-                return Err(Refusal::new(Reason::NotUnique, message).into());
+                return Err(Refusal::new(ErrorCode::NotUnique, message).into());
             }
         }
         if kept.contains(&key) {
             let message = format!("the identity `{name}` is listed twice");
-            return Err(Refusal::new(Reason::InvalidDocument, message).into());
+            return Err(Refusal::new(ErrorCode::InvalidDocument, message).into());
         }
         let identity = Identity { principal: id.to_owned(), person: new.person.clone(), bot: new.bot, role_id };
         let mut item = Item::new(key.clone(), rows::write("an identity", &identity)?);
@@ -595,7 +595,7 @@ fn identities(spec: &PrincipalSpec) -> Vec<(Key, String, Option<String>)> {
     let slack =
         |SlackMatch { team, user }: &SlackMatch| (slack_identity_key(team, user), format!("slack:{team}/{user}"), None);
     let forge =
-        |ForgeMatch { host, user }: &ForgeMatch| (forge_identity_key(host, *user), format!("{user}@{host}"), None);
+        |GitHostMatch { host, user }: &GitHostMatch| (forge_identity_key(host, *user), format!("{user}@{host}"), None);
     let oidc = |OidcMatch { issuer, subject }: &OidcMatch| {
         (oidc_identity_key(issuer, subject), format!("{subject}@{issuer}"), None)
     };

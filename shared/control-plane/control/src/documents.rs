@@ -4,7 +4,7 @@ pub(crate) mod live_workspaces;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use plangate_api::{Document, Reason};
+use plangate_api::{Document, ErrorCode};
 use plangate_base::digest::Digest;
 use plangate_base::ids::{DocumentId, Person, WorkspaceId};
 use plangate_policy::{Limits, Policy};
@@ -309,7 +309,7 @@ pub(crate) async fn workspace_and_check(
 /// # Errors
 /// The table does not answer, the workspace does not exist (a refusal), or its document is corrupt.
 pub async fn known_workspace(store: &dyn Store, id: &WorkspaceId) -> Result<WorkspaceSpec, Error> {
-    let missing = || Refusal::new(Reason::NotFound, format!("there is no workspace `{id}`"));
+    let missing = || Refusal::new(ErrorCode::NotFound, format!("there is no workspace `{id}`"));
     Ok(existing_workspace(store, id).await?.ok_or_else(missing)?)
 }
 

@@ -1,6 +1,6 @@
 //! The errors of the steps and actions. The state machine matches their names.
 
-use plangate_api::Reason;
+use plangate_api::ErrorCode;
 use plangate_base::record_format::FormatTooOld;
 use plangate_base::untrusted::UntrustedError;
 use plangate_records::config::{WORDS_LIMIT, plain};
@@ -17,7 +17,7 @@ use crate::ports::workflow::WorkflowError;
 #[error("{message}")]
 pub struct Refusal {
     /// The stable reason.
-    pub reason: Reason,
+    pub reason: ErrorCode,
     /// One line for people, without the suggested next step.
     pub message: String,
     /// Further fields, which depend on the reason.
@@ -26,7 +26,7 @@ pub struct Refusal {
 
 impl Refusal {
     /// A refusal without details.
-    pub fn new(reason: Reason, message: impl Into<String>) -> Self {
+    pub fn new(reason: ErrorCode, message: impl Into<String>) -> Self {
         Self { reason, message: message.into(), details: serde_json::Value::Null }
     }
 
@@ -36,7 +36,7 @@ impl Refusal {
             return Ok(());
         }
         let message = format!("`{field}` must have 1 to {WORDS_LIMIT} characters, without control characters");
-        Err(Self::new(Reason::InvalidRequest, message))
+        Err(Self::new(ErrorCode::InvalidRequest, message))
     }
 
     /// The same refusal with details.
@@ -50,7 +50,7 @@ impl Refusal {
 impl From<FormatTooOld> for Error {
     fn from(error: FormatTooOld) -> Self {
         let details = serde_json::json!({ "records_of": error.format.release() });
-        Refusal::new(Reason::Unavailable, error.to_string()).with(details).into()
+        Refusal::new(ErrorCode::Unavailable, error.to_string()).with(details).into()
     }
 }
 

@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use plangate_api::{DOCUMENTS_OF_A_KIND, Reason};
+use plangate_api::{DOCUMENTS_OF_A_KIND, ErrorCode};
 use plangate_base::ids::Person;
 use plangate_base::time::Timestamp;
 use plangate_records::config::DocumentKind;
@@ -35,7 +35,7 @@ pub(crate) fn check_documents(kind: DocumentKind, documents: u64) -> Result<(), 
         "there are already {documents} configuration documents of the kind `{}`, which is the limit",
         kind.as_str()
     );
-    Err(Refusal::new(Reason::LimitReached, message))
+    Err(Refusal::new(ErrorCode::LimitReached, message))
 }
 
 /// How much a person has written since a time.
@@ -67,7 +67,7 @@ pub(crate) async fn count_writes(
             "`{person}` has reached the limit of {WRITES} configuration documents written per minute; continue in {seconds} seconds"
         );
         let details = serde_json::json!({ "retry_after_seconds": seconds });
-        return Err(Refusal::new(Reason::LimitReached, message).with(details).into());
+        return Err(Refusal::new(ErrorCode::LimitReached, message).with(details).into());
     }
     written.documents += documents;
     let mut item = Item::new(key, rows::write("the writes of a person", &written)?);
@@ -95,7 +95,7 @@ pub(crate) fn count_proposal(ledger: &mut ChainRow, proposer: &Proposer, actor: 
     };
     if let Some(message) = message {
         return Err(Refusal::new(
-            Reason::LimitReached,
+            ErrorCode::LimitReached,
             format!("{message}: approve, reject or cancel some of them, or wait until they finish"),
         ));
     }
@@ -156,16 +156,16 @@ mod tests {
             for _ in 0..OPEN_RUNS_OF_PERSON {
                 propose(&mut ledger, person).unwrap();
             }
-            assert_eq!(propose(&mut ledger, person), Err(Reason::LimitReached));
+            assert_eq!(propose(&mut ledger, person), Err(ErrorCode::LimitReached));
         }
-        assert_eq!(propose(&mut ledger, "cleo"), Err(Reason::LimitReached), "the workspace is full");
+        assert_eq!(propose(&mut ledger, "cleo"), Err(ErrorCode::LimitReached), "the workspace is full");
         count_proposal(&mut ledger, &Proposer::drift(), &Actor::gate("drift")).unwrap();
         count_end(&mut ledger, &Proposer::drift());
         count_end(&mut ledger, &proposer("ana"));
         propose(&mut ledger, "cleo").unwrap();
         // The end of a run that was never counted changes nothing.
         count_end(&mut ledger, &proposer("dora"));
-        assert_eq!(propose(&mut ledger, "ana"), Err(Reason::LimitReached));
+        assert_eq!(propose(&mut ledger, "ana"), Err(ErrorCode::LimitReached));
     }
 
     #[tokio::test]
@@ -178,7 +178,7 @@ mod tests {
         let Err(Error::Refused(refusal)) = count_writes(&store, &person, 1, now.plus_seconds(20)).await else {
             panic!("it was not refused")
         };
-        assert_eq!((refusal.reason, &refusal.details["retry_after_seconds"]), (Reason::LimitReached, &40.into()));
+        assert_eq!((refusal.reason, &refusal.details["retry_after_seconds"]), (ErrorCode::LimitReached, &40.into()));
         count_writes(&store, &"bob".parse().unwrap(), 1, now).await.unwrap();
         count_writes(&store, &person, 1, now.plus_seconds(MINUTE)).await.unwrap();
     }

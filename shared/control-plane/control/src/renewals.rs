@@ -2,10 +2,10 @@
 
 use std::collections::VecDeque;
 
-use plangate_api::Reason;
+use plangate_api::ErrorCode;
 use plangate_base::digest::Digest;
 use plangate_base::ids::RunId;
-use plangate_base::record_format::Feature;
+use plangate_base::record_format::FormatFeature;
 use plangate_base::time::Timestamp;
 use plangate_records::config::grant::Action;
 use plangate_records::failure::FailureReason;
@@ -83,7 +83,7 @@ async fn renew_one(context: &StepContext<'_>, caller: &Caller, expired: &RunId) 
             }
             return Ok(Attempt::Done(known));
         }
-        context.format.require(Feature::WaysOut)?;
+        context.format.require(FormatFeature::WaysOut)?;
         // The check and the proposal read one version of the ledger, so a newer proposal makes the transaction fail.
         let ledger = chain_head_key(&Chain::Workspace(row.run.workspace.clone()));
         let store: &dyn Store = &PrefetchedStore::of(store, &[ledger]).await?;
@@ -166,7 +166,7 @@ pub async fn is_possible(store: &dyn Store, run: &Run, now: Timestamp) -> Result
 }
 
 fn refuse<T>(message: String) -> Result<T, Error> {
-    Err(Refusal::new(Reason::NotRenewable, message).into())
+    Err(Refusal::new(ErrorCode::NotRenewable, message).into())
 }
 
 /// Requires that a run can be renewed. Returns the runs that its renewal comes after.
@@ -280,7 +280,7 @@ async fn require_proposable(store: &dyn Store, run: &Run, now: Timestamp) -> Res
     }
     match purged_bundle(store, workspace, &run.bundle.digest).await? {
         Some(purged) => Err(Refusal::new(
-            Reason::BundleMissing,
+            ErrorCode::BundleMissing,
             format!("the configuration bundle of {} was purged at {}", run.id, purged.at),
         )
         .into()),

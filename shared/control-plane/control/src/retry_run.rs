@@ -2,11 +2,11 @@
 
 use std::collections::{BTreeMap, VecDeque};
 
-use plangate_api::{ProposeRequest, Reason};
+use plangate_api::{ErrorCode, ProposeRequest};
 use plangate_base::digest::Digest;
 use plangate_base::ids::RunId;
 use plangate_base::purpose::{Message, Purpose};
-use plangate_base::record_format::Feature;
+use plangate_base::record_format::FormatFeature;
 use plangate_base::types::{Kind, PlanOptions};
 use plangate_records::failure::FailureReason;
 use plangate_records::run::{EarlierRun, Origin, Run};
@@ -32,7 +32,7 @@ pub enum Retried {
 }
 
 fn invalid(message: impl Into<String>) -> Error {
-    Refusal::new(Reason::InvalidRequest, message).into()
+    Refusal::new(ErrorCode::InvalidRequest, message).into()
 }
 
 /// Retries a run. `new` is the id for a run that is proposed at once.
@@ -55,7 +55,7 @@ pub async fn retry(
     if let Some(id) = run.pull_request_id().filter(|_| run.is_from_forge() || run.is_preview()) {
         let newest = records::find(context.store, &id).await?.runs.remove(&run.workspace);
         if run.is_from_forge() || newest.is_some() {
-            context.format.require(Feature::ConsoleRetries)?;
+            context.format.require(FormatFeature::ConsoleRetries)?;
             if newest.as_ref() != Some(&run.id) {
                 return Err(invalid(format!(
                     "#{} has a newer commit or run in this workspace, so this older run cannot be retried",

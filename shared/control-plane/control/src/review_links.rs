@@ -8,7 +8,7 @@
 
 use std::collections::BTreeMap;
 
-use plangate_api::Reason;
+use plangate_api::ErrorCode;
 use plangate_base::digest::Digest;
 use plangate_base::ids::{Person, RunId, WorkspaceId};
 use plangate_base::time::Timestamp;
@@ -119,11 +119,13 @@ pub async fn create(
     }
 
     let (status, reason, message) = match kind {
-        LinkKind::Review => {
-            (Status::AwaitingApproval, Reason::NotAwaitingApproval, "nothing in this message awaits your approval now")
-        }
+        LinkKind::Review => (
+            Status::AwaitingApproval,
+            ErrorCode::NotAwaitingApproval,
+            "nothing in this message awaits your approval now",
+        ),
         LinkKind::Failure => {
-            (Status::Failed, Reason::NotFound, "this message has no failed run whose log you can read")
+            (Status::Failed, ErrorCode::NotFound, "this message has no failed run whose log you can read")
         }
     };
     let meant = permitted.into_iter().filter(|run| run.status == status);

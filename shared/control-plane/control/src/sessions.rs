@@ -6,7 +6,7 @@
 //! Signed cookies would need a key, and could be neither revoked nor limited to one use. A used link that is opened in
 //! another browser ends its session, because one of the two people may have stolen it.
 
-use plangate_api::{Reason, SignedInUser};
+use plangate_api::{ErrorCode, SignedInUser};
 use plangate_base::digest::Digest;
 use plangate_base::ids::Person;
 use plangate_base::time::Timestamp;
@@ -111,7 +111,7 @@ pub async fn make_link(
     let person = caller.person().clone();
     if caller.is_bot() {
         return Err(Refusal::new(
-            Reason::NotPermitted,
+            ErrorCode::NotPermitted,
             format!("`{person}` is a bot, and only people can sign in to the console"),
         )
         .into());

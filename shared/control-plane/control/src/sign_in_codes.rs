@@ -3,7 +3,7 @@
 //! A code gives no permissions. It only tells an administrator who has signed in, and the link is an ordinary change of a
 //! principal. The table has only its digest.
 
-use plangate_api::{Reason, SignInCodeRequest, SignedInUser};
+use plangate_api::{ErrorCode, SignInCodeRequest, SignedInUser};
 use plangate_base::digest::Digest;
 use plangate_base::time::Timestamp;
 use plangate_records::config::grant::Action;
@@ -86,5 +86,5 @@ fn invalid_code() -> Refusal {
     let message = format!(
         "this sign-in code is mistyped, was already used, or is older than {CODE_MINUTES} minutes: ask the person to sign in again"
     );
-    Refusal::new(Reason::NotFound, message)
+    Refusal::new(ErrorCode::NotFound, message)
 }

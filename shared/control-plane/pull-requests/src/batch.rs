@@ -3,7 +3,7 @@
 use std::time::Instant;
 
 use plangate_base::purpose::RepositoryName;
-use plangate_base::record_format::Feature;
+use plangate_base::record_format::FormatFeature;
 use plangate_base::time::Timestamp;
 use plangate_control::actions::apply_check;
 use plangate_control::pull_requests::records::{concerns_approved_run, due, find};
@@ -41,7 +41,7 @@ impl Worker<'_> {
         }
 
         let mut others = Vec::from_iter(others.into_iter().map(|(_, id)| id));
-        if self.format.allows(Feature::FewerRequests) {
+        if self.format.allows(FormatFeature::FewerRequests) {
             for repository in changes::repositories(self.store).await?.iter().take_while(|_| is_in_time()) {
                 match self.want_changed(repository, clock()).await {
                     Ok(mut changed) => {

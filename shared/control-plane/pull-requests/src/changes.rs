@@ -8,7 +8,7 @@ use plangate_control::Error;
 use plangate_control::ports::store::Store;
 use plangate_control::pull_requests::memos::Memo;
 use plangate_control::pull_requests::records::{followed, want};
-use plangate_git_hosts::Forge;
+use plangate_git_hosts::GitHost;
 use plangate_records::pull_request::PullRequestId;
 
 use crate::requeue::LONGEST_REST_SECONDS;
@@ -35,7 +35,7 @@ pub(crate) async fn are_listed(store: &dyn Store, repository: &RepositoryName, n
 /// Makes the pull requests due that have changed since the last call, and returns them.
 pub(crate) async fn want_changed(
     store: &dyn Store,
-    forge: &dyn Forge,
+    forge: &dyn GitHost,
     repository: &RepositoryName,
     now: Timestamp,
 ) -> Result<Vec<PullRequestId>, ReconcileError> {

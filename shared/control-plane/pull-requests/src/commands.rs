@@ -6,7 +6,7 @@ use plangate_api::ReportedResult;
 use plangate_api::Step;
 use plangate_base::ids::WorkspaceId;
 use plangate_base::purpose::CommitId;
-use plangate_base::record_format::{Feature, RecordFormat};
+use plangate_base::record_format::{FormatFeature, RecordFormat};
 use plangate_base::time::Timestamp;
 use plangate_base::types::Kind;
 use plangate_control::access::Caller;
@@ -174,21 +174,21 @@ impl CommandInterpreter<'_> {
         if command.verb == Verb::Help {
             return Ok(CommandResponse::Answer { done: true, text: HELP.to_owned() });
         }
-        self.format.require(Feature::PullRequestCommands).map_err(|error| sentence(&error.to_string()))?;
+        self.format.require(FormatFeature::PullRequestCommands).map_err(|error| sentence(&error.to_string()))?;
         if self.situation.is_from_fork() && command.verb != Verb::Cancel {
             return Err(FORK.to_owned());
         }
         if command.verb == Verb::Accept {
-            self.format.require(Feature::Provenance).map_err(|error| sentence(&error.to_string()))?;
+            self.format.require(FormatFeature::Provenance).map_err(|error| sentence(&error.to_string()))?;
         }
         if command.verb == Verb::Renew || command.urgency.is_some() {
-            self.format.require(Feature::WaysOut).map_err(|error| sentence(&error.to_string()))?;
+            self.format.require(FormatFeature::WaysOut).map_err(|error| sentence(&error.to_string()))?;
         }
         if command.options.is_partial() {
-            self.format.require(Feature::PartialPlans).map_err(|error| sentence(&error.to_string()))?;
+            self.format.require(FormatFeature::PartialPlans).map_err(|error| sentence(&error.to_string()))?;
         }
         if command.options.destroy || command.options.refresh_only || !command.options.replace.is_empty() {
-            self.format.require(Feature::CommentOptions).map_err(|error| sentence(&error.to_string()))?;
+            self.format.require(FormatFeature::CommentOptions).map_err(|error| sentence(&error.to_string()))?;
         }
         let known = self.known();
         let one = |workspace: &Named<'_>, action: Action| CommandResponse::Accept {

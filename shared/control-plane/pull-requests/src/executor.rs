@@ -2,11 +2,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use plangate_api::{CancelRequest, DecisionRequest, PullRequestCommit, Reason, ReportedResult};
+use plangate_api::{CancelRequest, DecisionRequest, ErrorCode, PullRequestCommit, ReportedResult};
 use plangate_base::digest::Digest;
 use plangate_base::ids::{RequestId, RunId, WorkspaceId};
 use plangate_base::purpose::Purpose;
-use plangate_base::record_format::Feature;
+use plangate_base::record_format::FormatFeature;
 use plangate_base::types::PlanOptions;
 use plangate_control::access::{Caller, is_pipeline};
 use plangate_control::actions::cancel::cancel;
@@ -108,7 +108,7 @@ impl CommandExecutor<'_> {
                     }
                 }
                 // The approval is recorded, and other people must approve, too.
-                Err(Error::Refused(refusal)) if refusal.reason == Reason::ApprovalsMissing => {
+                Err(Error::Refused(refusal)) if refusal.reason == ErrorCode::ApprovalsMissing => {
                     done.entry(refusal_text(&refusal)).or_default().push(name);
                 }
                 Err(Error::Refused(refusal)) => {
@@ -209,7 +209,7 @@ impl CommandExecutor<'_> {
         let Self { context, bucket, id, .. } = self;
         let is_for_merge = situation.takes_plan_for_merge(&plan.workspace)
             && plan.options.is_default()
-            && context.format.allows(Feature::OnMerge)
+            && context.format.allows(FormatFeature::OnMerge)
             && is_pipeline(context.store, &plan.proposer).await?;
         if !is_for_merge || caller.is_bot() {
             return plan_again(context, bucket, caller, plan, request).await;
@@ -279,12 +279,12 @@ impl CommandExecutor<'_> {
         let changed_by = earlier_merges.iter().chain([&own]).flat_map(|merge| merge.people.clone()).collect();
         let has_unknown_person = earlier_merges.iter().chain([&own]).any(|merge| merge.unknown_person);
         own.people.insert(caller.person().clone());
-        let merges = match self.context.format.allows(Feature::CleanMerges) {
+        let merges = match self.context.format.allows(FormatFeature::CleanMerges) {
             true => counted_separately(earlier_merges.iter().cloned().chain([own]).collect()),
             false => Vec::new(),
         };
 
-        let finished_upstream = match self.context.format.allows(Feature::Summaries) {
+        let finished_upstream = match self.context.format.allows(FormatFeature::Summaries) {
             true => situation.finished_upstream(workspace, earlier),
             false => Vec::new(),
         };
@@ -347,7 +347,7 @@ impl CommandExecutor<'_> {
     ) -> Result<Run, Error> {
         match decide(&self.context, caller, run, request, Surface::PullRequest).await {
             Ok((run, _)) => Ok(run),
-            Err(Error::Refused(refusal)) if refusal.reason == Reason::AlreadyDecided => {
+            Err(Error::Refused(refusal)) if refusal.reason == ErrorCode::AlreadyDecided => {
                 // This may be the decision that an earlier attempt has made.
                 let run = RunRow::load(self.context.store, run).await?.run;
                 let is_own = run.decision.as_ref().is_some_and(|decision| {

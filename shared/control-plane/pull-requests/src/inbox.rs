@@ -11,7 +11,7 @@ use plangate_control::ports::store::Store;
 use plangate_control::pull_requests::events::{Press, presses};
 use plangate_control::pull_requests::records::PullRequestRecord;
 use plangate_control::pull_requests::retries::{self, RetryRequest};
-use plangate_git_hosts::{Account, CallError, Comment, Forge};
+use plangate_git_hosts::{Account, CallError, Comment, GitHost};
 use plangate_records::config::workspace::LONGEST_PLAN_EXPIRY;
 use plangate_records::pull_request::PullRequestId;
 use plangate_records::pull_request::accepted::Source;
@@ -35,7 +35,7 @@ pub(crate) struct Inbox {
 impl Inbox {
     pub(crate) async fn read(
         store: &dyn Store,
-        forge: &dyn Forge,
+        forge: &dyn GitHost,
         record: &PullRequestRecord,
         has_console: bool,
         now: Timestamp,

@@ -80,7 +80,7 @@ mod wakes;
 mod withdrawal;
 
 pub use display::Condensing;
-pub use forges::Forges;
+pub use forges::GitHosts;
 pub use progress::LastReadings;
 pub use reconciler::Worker;
 pub use repository_workspaces::RepositoryWorkspaces;

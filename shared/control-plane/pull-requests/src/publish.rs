@@ -16,13 +16,13 @@ use plangate_control::table::metered::emit;
 use plangate_control::table::rows::LockRow;
 use plangate_control::waiting::{apply_hours, queue};
 use plangate_control::workspaces::upstream_comparisons;
-use plangate_git_hosts::{CallError, Forge, PullRequestFacts, ShownStatus, State, Status, WrittenComment};
+use plangate_git_hosts::{CallError, GitHost, PullRequestFacts, ShownStatus, State, Status, WrittenComment};
 use plangate_records::audit::measure::{Measurement, Metric};
 use plangate_records::pull_request::PullRequestId;
 use plangate_records::pull_request::status::Outcome;
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status as RunStatus;
-use plangate_redacted_plan::ProjectionView;
+use plangate_redacted_plan::RedactedPlanView;
 
 use crate::approval_places::ApprovalPlaces;
 use crate::display::PullRequestView;
@@ -43,7 +43,7 @@ const MAX_ADMISSION_SECONDS: u32 = 10;
 /// What is needed to show something.
 #[derive(Clone, Copy)]
 pub(crate) struct Publisher<'a> {
-    pub(crate) forge: &'a dyn Forge,
+    pub(crate) forge: &'a dyn GitHost,
     pub(crate) store: &'a dyn Store,
     pub(crate) objects: &'a dyn Objects,
     /// Makes links to pages, unless this installation has none.
@@ -63,8 +63,8 @@ struct RunDetails {
 }
 
 impl RunDetails {
-    fn change(&self) -> Option<ProjectionView<'_>> {
-        ProjectionView::parse(self.change.as_ref()?).ok().map(ProjectionView::for_public)
+    fn change(&self) -> Option<RedactedPlanView<'_>> {
+        RedactedPlanView::parse(self.change.as_ref()?).ok().map(RedactedPlanView::for_public)
     }
 }
 
@@ -106,7 +106,7 @@ impl Publisher<'_> {
                 None => None,
             });
         }
-        let changes: Vec<Option<ProjectionView<'_>>> = told.iter().map(|told| told.as_ref()?.change()).collect();
+        let changes: Vec<Option<RedactedPlanView<'_>>> = told.iter().map(|told| told.as_ref()?.change()).collect();
         let sections: Vec<Section<'_>> = affected
             .iter()
             .zip(told.iter().zip(&changes))
@@ -245,7 +245,7 @@ fn has_long_wait(run: &Run) -> bool {
 }
 
 /// Replaces a status whose button was pressed. GitHub's message about the next press would otherwise be the same, and count as a repetition.
-pub(crate) async fn renew(forge: &dyn Forge, facts: &PullRequestFacts, name: &str) -> Result<(), CallError> {
+pub(crate) async fn renew(forge: &dyn GitHost, facts: &PullRequestFacts, name: &str) -> Result<(), CallError> {
     let Some(ShownStatus { name, state, summary, .. }) =
         forge.statuses(facts).await?.into_iter().find(|one| one.name == name)
     else {

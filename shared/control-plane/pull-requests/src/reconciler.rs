@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 use plangate_api::{DecisionSettings, RateLimited};
 use plangate_base::digest::Digest;
 use plangate_base::ids::{RunId, WorkspaceId};
-use plangate_base::record_format::{Feature, RecordFormat};
+use plangate_base::record_format::{FormatFeature, RecordFormat};
 use plangate_base::time::Timestamp;
 use plangate_control::access::Caller;
 use plangate_control::actions::pull_request_runs::{end_replaced, end_reservation, verify};
@@ -31,7 +31,7 @@ use plangate_control::table::rows::RunRow;
 use plangate_control::workspaces::branch_facts::{Arrival, BranchFacts};
 use plangate_control::workspaces::stops::note_merge;
 use plangate_control::{Error, StepContext};
-use plangate_git_hosts::{Account, CallError, Forge, PullRequestFacts, RateLimit, is_credential_refused};
+use plangate_git_hosts::{Account, CallError, GitHost, PullRequestFacts, RateLimit, is_credential_refused};
 use plangate_records::audit::measure::{Measurement, Metric};
 use plangate_records::config::workspace::WorkspaceSpec;
 use plangate_records::pull_request::accepted::{AcceptedCommand, Action, Source};
@@ -47,7 +47,7 @@ use crate::checklist::Offers;
 use crate::commands::{CommandInterpreter, CommandMessage, CommandResponse};
 use crate::display::{Condensing, PullRequestView, is_report_due};
 use crate::executor::CommandExecutor;
-use crate::forges::Forges;
+use crate::forges::GitHosts;
 use crate::held_back::{self, MERGE_COMMAND};
 use crate::inbox::{self, Inbox};
 use crate::next_steps::follow_renewals;
@@ -97,7 +97,7 @@ pub struct Worker<'a> {
     pub workflow: &'a dyn Workflow,
     /// The name of the exchange bucket.
     pub bucket: &'a str,
-    pub forges: &'a dyn Forges,
+    pub forges: &'a dyn GitHosts,
     pub workspaces: &'a RepositoryWorkspaces,
     pub readings: &'a LastReadings,
     /// Makes links to pages, unless this installation has none.
@@ -340,7 +340,7 @@ impl Worker<'_> {
         let (runs, newest) = (BTreeMap::new(), BTreeMap::new());
         let mismatch = report.as_ref().and_then(|report| ReportMismatch::find(report, &facts, record));
         // In any mode, because an administrator can change it while a run collects approvals.
-        let listed = Vec::from_iter(workspaces.keys().filter(|_| self.format.allows(Feature::OnMerge)));
+        let listed = Vec::from_iter(workspaces.keys().filter(|_| self.format.allows(FormatFeature::OnMerge)));
         let survey = Survey {
             mismatch,
             unmerged: unmerged::find(self.store, &record.id, &listed).await?,
@@ -370,7 +370,7 @@ impl Worker<'_> {
 struct Reconciler<'a> {
     worker: &'a Worker<'a>,
     context: StepContext<'a>,
-    forge: &'a dyn Forge,
+    forge: &'a dyn GitHost,
     surveyor: Surveyor<'a>,
     /// Whether the surveyor has the responses of an earlier reconciliation.
     is_reusing: bool,
@@ -496,24 +496,24 @@ impl<'a> Reconciler<'a> {
     async fn record_what_is_left(&mut self) -> Result<(), ReconcileError> {
         let Self { context, surveyor, situation, id, .. } = self;
         let record = &mut self.leased.record;
-        if context.format.allows(Feature::ReviewsAtMerge)
+        if context.format.allows(FormatFeature::ReviewsAtMerge)
             && situation.stage() == Stage::Merged
             && let Some(reviewers) = surveyor.reviewers(situation, !record.merged).await?
         {
             record.reviewers = reviewers;
         }
-        if context.format.allows(Feature::Inventory)
+        if context.format.allows(FormatFeature::Inventory)
             && situation.stage() == Stage::Merged
             && !record.reviewers.is_empty()
         {
             adopt_planned_uses(context, surveyor, situation).await?;
         }
-        if context.format.allows(Feature::WaysOut) {
+        if context.format.allows(FormatFeature::WaysOut) {
             record.merged = situation.stage() == Stage::Merged;
             record.unapplied = situation.unapplied();
         }
 
-        if context.format.allows(Feature::CleanMerges) {
+        if context.format.allows(FormatFeature::CleanMerges) {
             if record.merged && is_report_due(record, context.now) {
                 record.unplanned = surveyor.unplanned(situation).await?;
             }
@@ -524,7 +524,7 @@ impl<'a> Reconciler<'a> {
         }
 
         let is_listed = situation.stage() == Stage::Open
-            && context.format.allows(Feature::FewerRequests)
+            && context.format.allows(FormatFeature::FewerRequests)
             && changes::are_listed(context.store, &id.repository, context.now).await?;
         record.next = requeue_at(situation, record, is_listed).into_iter().chain(self.look_again_at).min();
         record.ended = record.next.is_none();
@@ -817,7 +817,7 @@ impl<'a> Reconciler<'a> {
             && !self.surveyor.candidates(&self.situation).await?.all_have_roles();
         let places = Box::pin(self.approval_places()).await?;
         let offers = Offers {
-            commands: self.worker.format.allows(Feature::PullRequestCommands),
+            commands: self.worker.format.allows(FormatFeature::PullRequestCommands),
             decisions: decisions.pull_requests,
             failure_links: decisions.slack_failure_links,
             open_console: console.is_some() && !some_lack_credentials,
@@ -845,7 +845,7 @@ impl<'a> Reconciler<'a> {
         if record.shown == Some(digest) {
             return Ok(());
         }
-        let milestone = display.milestone(pipeline).filter(|_| self.worker.format.allows(Feature::FewerRequests));
+        let milestone = display.milestone(pipeline).filter(|_| self.worker.format.allows(FormatFeature::FewerRequests));
         let unchanged = record.written.filter(|(_, written)| record.shown.is_some() && Some(*written) == milestone);
         if let Some(due) = unchanged.map(|(at, _)| at.plus_seconds(PROGRESS_SECONDS)).filter(|due| *due > now) {
             self.look_again_at.get_or_insert(due);

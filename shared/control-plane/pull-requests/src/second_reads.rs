@@ -3,13 +3,13 @@
 use std::time::Duration;
 
 use plangate_control::pull_requests::records::PullRequestRecord;
-use plangate_git_hosts::{CallError, Forge, PullRequestFacts};
+use plangate_git_hosts::{CallError, GitHost, PullRequestFacts};
 
 use crate::situation::Situation;
 
 /// Reads a pull request. That there is none counts only the second time, after a `pause`.
 pub(crate) async fn pull_request(
-    forge: &dyn Forge,
+    forge: &dyn GitHost,
     number: u64,
     pause: Duration,
 ) -> Result<Option<PullRequestFacts>, CallError> {

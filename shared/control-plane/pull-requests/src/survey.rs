@@ -26,7 +26,7 @@ use std::time::Duration;
 
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::purpose::CommitId;
-use plangate_base::record_format::{Feature, RecordFormat};
+use plangate_base::record_format::{FormatFeature, RecordFormat};
 use plangate_control::approvals::candidates::Candidates;
 use plangate_control::ports::objects::Objects;
 use plangate_control::ports::store::Store;
@@ -38,7 +38,7 @@ use plangate_control::waiting::freeze_state::active_freeze;
 use plangate_control::workspaces::apply_history::ApplyHistory;
 use plangate_control::workspaces::pauses::WorkspacePause;
 use plangate_control::{Error, StepContext, renewals};
-use plangate_git_hosts::{CallError, Forge, PullRequestFacts, RateLimit, Readiness};
+use plangate_git_hosts::{CallError, GitHost, PullRequestFacts, RateLimit, Readiness};
 use plangate_records::pull_request::PullRequestId;
 use plangate_records::pull_request::requirements::Stage;
 use plangate_records::pull_request::status::Outcome;
@@ -76,7 +76,7 @@ pub(crate) struct Surveyor<'a> {
     store: &'a dyn Store,
     objects: &'a dyn Objects,
     format: RecordFormat,
-    forge: &'a dyn Forge,
+    forge: &'a dyn GitHost,
     id: &'a PullRequestId,
     default_branch: Option<String>,
     ancestors: BTreeMap<(CommitId, CommitId), bool>,
@@ -97,7 +97,7 @@ pub(crate) struct Surveyor<'a> {
 impl<'a> Surveyor<'a> {
     pub(crate) fn new(
         context: &StepContext<'a>,
-        forge: &'a dyn Forge,
+        forge: &'a dyn GitHost,
         id: &'a PullRequestId,
         situation: &Situation,
     ) -> Self {
@@ -352,7 +352,7 @@ impl<'a> Surveyor<'a> {
 
     /// Whether the record of a merged pull request can still have its previews, because the merge was not reconciled yet.
     fn predates_merge(&self, record: &PullRequestRecord) -> bool {
-        !record.merged && self.format.allows(Feature::WaysOut)
+        !record.merged && self.format.allows(FormatFeature::WaysOut)
     }
 
     fn sibling(&self, number: u64) -> PullRequestId {

@@ -1,7 +1,7 @@
 //! For which target branch and commit the plans of a pull request were made. They count for no other. It only computes.
 
 use plangate_api::{PullRequestReport, Step, StepCode};
-use plangate_base::record_format::{Feature, RecordFormat};
+use plangate_base::record_format::{FormatFeature, RecordFormat};
 use plangate_base::time::Timestamp;
 use plangate_control::pull_requests::records::PullRequestRecord;
 use plangate_git_hosts::PullRequestFacts;
@@ -79,7 +79,7 @@ pub(crate) fn seen(
     SeenCommit {
         commit,
         since: known.map_or(now, |known| known.since),
-        targets: format.allows(Feature::Targets).then_some(SeenTargets { first, last }),
+        targets: format.allows(FormatFeature::Targets).then_some(SeenTargets { first, last }),
     }
 }
 

@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use plangate_control::StepContext;
 use plangate_control::pull_requests::records::{find, want};
 use plangate_control::workspaces::branch_facts::BranchFacts;
-use plangate_git_hosts::Forge;
+use plangate_git_hosts::GitHost;
 use plangate_records::pull_request::PullRequestId;
 use plangate_records::pull_request::command::{Command, Verb};
 use plangate_records::run::Run;
@@ -23,7 +23,7 @@ impl UnreadWithdrawals {
     pub(crate) async fn hold(
         &mut self,
         context: &StepContext<'_>,
-        forge: &dyn Forge,
+        forge: &dyn GitHost,
         id: &PullRequestId,
         run: &Run,
     ) -> Result<bool, ReconcileError> {
@@ -42,7 +42,11 @@ impl UnreadWithdrawals {
     }
 }
 
-async fn has_unread(context: &StepContext<'_>, forge: &dyn Forge, id: &PullRequestId) -> Result<bool, ReconcileError> {
+async fn has_unread(
+    context: &StepContext<'_>,
+    forge: &dyn GitHost,
+    id: &PullRequestId,
+) -> Result<bool, ReconcileError> {
     let record = find(context.store, id).await?;
     let Inbox { comments, presses, .. } = Inbox::read(context.store, forge, &record, false, context.now).await?;
     let written = comments?.into_iter().filter(|comment| comment.id > record.seen_comment).filter_map(from_comment);

@@ -10,7 +10,7 @@ mod lines;
 use std::collections::{BTreeMap, BTreeSet};
 
 use plangate_base::purpose::CommitId;
-use plangate_git_hosts::{BranchUpdate, CallError, CommitNode, Contributors, Directory, Forge, TreeEntry};
+use plangate_git_hosts::{BranchUpdate, CallError, CommitNode, Contributors, Directory, GitHost, TreeEntry};
 
 /// The most reads for one pull request. An update by merge takes about 7, and 4 more for each path that both sides have changed.
 const MAX_READS: usize = 60;
@@ -46,7 +46,7 @@ impl OwnCommits {
 
 /// The reads for one pull request.
 pub(crate) struct UpdateProof<'a> {
-    forge: &'a dyn Forge,
+    forge: &'a dyn GitHost,
     /// The target branch without the pull request.
     target: CommitId,
     reads: usize,
@@ -57,7 +57,7 @@ pub(crate) struct UpdateProof<'a> {
 }
 
 impl<'a> UpdateProof<'a> {
-    pub(crate) fn new(forge: &'a dyn Forge, target: CommitId) -> Self {
+    pub(crate) fn new(forge: &'a dyn GitHost, target: CommitId) -> Self {
         let (ranges, ancestors, directories, files) = Default::default();
         Self { forge, target, reads: 0, ranges, ancestors, directories, files }
     }
@@ -218,7 +218,7 @@ impl<'a> UpdateProof<'a> {
     }
 
     /// The forge, for one more read.
-    fn read(&mut self) -> Result<&'a dyn Forge, CallError> {
+    fn read(&mut self) -> Result<&'a dyn GitHost, CallError> {
         self.reads += 1;
         if self.reads <= MAX_READS { Ok(self.forge) } else { Err(CallError::never("too_many_entries")) }
     }

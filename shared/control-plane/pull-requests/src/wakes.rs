@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use plangate_base::ids::RunId;
-use plangate_base::record_format::{Feature, RecordFormat};
+use plangate_base::record_format::{FormatFeature, RecordFormat};
 use plangate_base::time::Timestamp;
 use plangate_control::Error;
 use plangate_control::documents::known_workspace;
@@ -108,7 +108,7 @@ pub(crate) async fn concerned<'a>(
 
     // Where applies follow the merge, an open pull request shows nothing about them. Older formats do not record which are open.
     let mut applied_after_merge = BTreeSet::new();
-    for workspace in applied.keys().filter(|_| format.allows(Feature::WaysOut)) {
+    for workspace in applied.keys().filter(|_| format.allows(FormatFeature::WaysOut)) {
         let rules = known_workspace(store, workspace).await.ok().and_then(|spec| spec.pull_requests);
         applied_after_merge.extend(rules.filter(|rules| rules.apply != ApplyTime::BeforeMerge).map(|_| workspace));
     }

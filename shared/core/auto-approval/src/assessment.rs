@@ -6,7 +6,7 @@ use plangate_plan::actions::Actions;
 use plangate_plan::value::Value;
 use plangate_policy_checks::policy_documents::PolicyDocuments;
 use plangate_policy_checks::revisions::{is_release_replacement, is_revision};
-use plangate_redacted_plan::{Attribute, ProjectionView, ResourceChange, Shown};
+use plangate_redacted_plan::{Attribute, RedactedPlanView, ResourceChange, Shown};
 
 use crate::acceptance::Acceptance;
 
@@ -33,7 +33,7 @@ pub(crate) enum Part<'a> {
 }
 
 /// What rules cannot accept, because it concerns the whole plan.
-pub(crate) fn plan_wide(view: &ProjectionView<'_>) -> [(bool, &'static str); 5] {
+pub(crate) fn plan_wide(view: &RedactedPlanView<'_>) -> [(bool, &'static str); 5] {
     let (plan, drifted) = (&view.plan, drifted(view));
     [
         (plan.errored || plan.incomplete, "The plan is incomplete."),
@@ -48,7 +48,7 @@ pub(crate) fn plan_wide(view: &ProjectionView<'_>) -> [(bool, &'static str); 5] 
     ]
 }
 
-pub(crate) fn drifted<'v>(view: &'v ProjectionView<'_>) -> BTreeSet<&'v str> {
+pub(crate) fn drifted<'v>(view: &'v RedactedPlanView<'_>) -> BTreeSet<&'v str> {
     view.plan.drift.iter().map(|one| one.address.as_ref()).collect()
 }
 

@@ -5,7 +5,7 @@ use std::borrow::Cow;
 use plangate_plan::actions::Actions;
 use plangate_policy_checks::policy_documents::PolicyDocuments;
 use plangate_policy_checks::subject_key;
-use plangate_redacted_plan::ProjectionView;
+use plangate_redacted_plan::RedactedPlanView;
 
 use crate::acceptance::Acceptance;
 use crate::assessment::{Accepted, Assessment, Part, drifted, is_relocated, plan_wide};
@@ -38,7 +38,7 @@ pub struct Change<'v> {
 
 /// Lists the changes of a plan, in its order. Also returns whether the reviewer `rules` approves all of the plan.
 #[must_use]
-pub fn list<'v>(view: &'v ProjectionView<'_>, accepted: &[Acceptance]) -> (Vec<Change<'v>>, bool) {
+pub fn list<'v>(view: &'v RedactedPlanView<'_>, accepted: &[Acceptance]) -> (Vec<Change<'v>>, bool) {
     let (accepted, documents, drifted) = (Accepted::of(accepted), PolicyDocuments::of(view), drifted(view));
     let mut parts: Vec<(Cow<'v, str>, _, Subject<'v>, Part<'_>)> = Vec::new();
 

@@ -5,7 +5,7 @@ use std::collections::{HashMap, HashSet};
 use plangate_plan::actions::Actions;
 use plangate_plan::value::Value;
 use plangate_records::rule_sets::{NamedSet, ReviewRules};
-use plangate_redacted_plan::{Details, ProjectionView, ResourceChange, Shown};
+use plangate_redacted_plan::{Details, RedactedPlanView, ResourceChange, Shown};
 
 use crate::rules::{Acceptance, AcceptanceEngine, Circumstances, evaluate};
 
@@ -17,7 +17,7 @@ const IDENTITY: [&str; 3] = ["arn", "id", "name"];
 pub fn accepted(
     engine: &dyn AcceptanceEngine,
     sets: &[NamedSet],
-    plan: &ProjectionView<'_>,
+    plan: &RedactedPlanView<'_>,
     account: &str,
 ) -> Vec<Acceptance> {
     // The sets follow references, and an acceptance does not tell a deposed object from the one in use.
@@ -36,7 +36,7 @@ pub fn accepted(
         }
     }
 
-    let fewer = (!twins.is_empty()).then(|| ProjectionView {
+    let fewer = (!twins.is_empty()).then(|| RedactedPlanView {
         resources: kept.into_iter().cloned().collect(),
         outputs: plan.outputs.clone(),
         plan: plan.plan.clone(),

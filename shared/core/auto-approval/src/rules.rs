@@ -13,7 +13,7 @@ use plangate_policy_checks::policy_documents::PolicyDocuments;
 use plangate_records::review::Cause;
 use plangate_records::review::verdict::{Judgement, LONGEST_NOTE, MOST_FINDINGS, Remark, Severity};
 use plangate_records::rule_sets::{RELEASE_RULES, ReviewRules};
-use plangate_redacted_plan::ProjectionView;
+use plangate_redacted_plan::RedactedPlanView;
 use serde_json::json;
 
 pub use crate::acceptance::{Acceptance, AcceptanceEngine, Engines};
@@ -36,7 +36,7 @@ pub struct Circumstances<'a> {
 /// # Errors
 /// The projection cannot be read.
 pub fn input(projection: &[u8], circumstances: Circumstances<'_>) -> Result<Vec<u8>, Cause> {
-    let view = ProjectionView::parse(projection).map_err(|_| Cause::SubmissionMalformed)?;
+    let view = RedactedPlanView::parse(projection).map_err(|_| Cause::SubmissionMalformed)?;
     Ok(write_input(&view, circumstances))
 }
 
@@ -50,13 +50,13 @@ pub fn programs_with_input(
     projection: &[u8],
     circumstances: Circumstances<'_>,
 ) -> Result<Vec<(CustomRules, Vec<u8>)>, Cause> {
-    let view = ProjectionView::parse(projection).map_err(|_| Cause::SubmissionMalformed)?;
+    let view = RedactedPlanView::parse(projection).map_err(|_| Cause::SubmissionMalformed)?;
     Ok(programs_for_view(rules, &view, circumstances))
 }
 
 fn programs_for_view(
     rules: &ReviewRules,
-    view: &ProjectionView<'_>,
+    view: &RedactedPlanView<'_>,
     circumstances: Circumstances<'_>,
 ) -> Vec<(CustomRules, Vec<u8>)> {
     let with_input = |program: CustomRules| {
@@ -73,7 +73,7 @@ fn programs_for_view(
     rules.programs().into_iter().map(with_input).collect()
 }
 
-fn write_input(view: &ProjectionView<'_>, circumstances: Circumstances<'_>) -> Vec<u8> {
+fn write_input(view: &RedactedPlanView<'_>, circumstances: Circumstances<'_>) -> Vec<u8> {
     let mut input = b"{".to_vec();
     if !circumstances.account.is_empty() {
         input.extend_from_slice(br#""account":"#);
@@ -98,7 +98,7 @@ pub fn review(
     projection: &[u8],
     circumstances: Circumstances<'_>,
 ) -> Result<String, Cause> {
-    let view = ProjectionView::parse(projection).map_err(|_| Cause::SubmissionMalformed)?;
+    let view = RedactedPlanView::parse(projection).map_err(|_| Cause::SubmissionMalformed)?;
     Ok(verdict(&view, &evaluate(engine, rules, &view, circumstances)?))
 }
 
@@ -109,7 +109,7 @@ pub fn review(
 pub fn evaluate(
     engine: &dyn AcceptanceEngine,
     rules: &ReviewRules,
-    view: &ProjectionView<'_>,
+    view: &RedactedPlanView<'_>,
     circumstances: Circumstances<'_>,
 ) -> Result<Vec<Acceptance>, Cause> {
     let mut accepted = Vec::new();
@@ -121,7 +121,7 @@ pub fn evaluate(
 
 /// The verdict on a projection of which the rules accept these parts.
 #[must_use]
-pub fn verdict(view: &ProjectionView<'_>, accepted: &[Acceptance]) -> String {
+pub fn verdict(view: &RedactedPlanView<'_>, accepted: &[Acceptance]) -> String {
     let mut tally = Tally::default();
     for (_, note) in plan_wide(view).into_iter().filter(|(holds, _)| *holds) {
         tally.object(None, note.to_owned());

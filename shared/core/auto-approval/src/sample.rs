@@ -2,8 +2,8 @@
 
 use plangate_plan::document::PlanDocument;
 use plangate_policy::{DEFAULT_BUDGET, MaxChanges, Policy};
-use plangate_policy_checks::{Eligible, GuardContext, Guardrails, Outcome};
-use plangate_redacted_plan::Projection;
+use plangate_policy_checks::{Eligible, GuardContext, Outcome, PolicyChecks};
+use plangate_redacted_plan::RedactedPlan;
 use plangate_secrets::RedactionPolicy;
 
 /// A change that needs no reader: the version in a tag.
@@ -13,25 +13,25 @@ const BYTES_OF_A_CHANGE: u64 = 265;
 
 /// The projection of the made-up plan, with the proof that the guardrails find it eligible.
 #[must_use]
-pub fn sample() -> Option<(Projection, Eligible)> {
+pub fn sample() -> Option<(RedactedPlan, Eligible)> {
     of_changes(CHANGE)
 }
 
 /// The same change of so many buckets that the projection almost fills the default budget of a policy.
 #[must_use]
-pub fn largest_sample() -> Option<(Projection, Eligible)> {
+pub fn largest_sample() -> Option<(RedactedPlan, Eligible)> {
     let numbers = 0..DEFAULT_BUDGET / BYTES_OF_A_CHANGE;
     let changes: Vec<String> =
         numbers.map(|number| CHANGE.replace("example", &format!("example-{number:03}"))).collect();
     of_changes(&changes.join(","))
 }
 
-fn of_changes(changes: &str) -> Option<(Projection, Eligible)> {
+fn of_changes(changes: &str) -> Option<(RedactedPlan, Eligible)> {
     let plan = format!(r#"{{"format_version":"1.2","resource_changes":[{changes}]}}"#);
     let document = PlanDocument::parse_untrusted(plan.as_bytes()).ok()?;
-    let projection = Projection::from_plan(&document, &RedactionPolicy::default());
+    let projection = RedactedPlan::from_plan(&document, &RedactionPolicy::default());
     let policy = Policy { max_changes: MaxChanges::default(), ..Policy::default() };
-    match Guardrails::evaluate(Ok(&document), Some(&projection), &policy, &GuardContext::default()) {
+    match PolicyChecks::evaluate(Ok(&document), Some(&projection), &policy, &GuardContext::default()) {
         Outcome::Eligible(eligible) => Some((projection, eligible)),
         Outcome::Ineligible { .. } => None,
     }
@@ -39,14 +39,14 @@ fn of_changes(changes: &str) -> Option<(Projection, Eligible)> {
 
 #[cfg(test)]
 mod tests {
-    use plangate_redacted_plan::ProjectionView;
+    use plangate_redacted_plan::RedactedPlanView;
 
     use super::*;
 
     #[test]
     fn the_made_up_plan_is_eligible_and_changes_one_tag() {
         let (projection, _) = sample().unwrap();
-        let view = ProjectionView::parse(projection.bytes()).unwrap();
+        let view = RedactedPlanView::parse(projection.bytes()).unwrap();
         let paths: Vec<&str> = view.resources[0].attributes.iter().map(|attribute| attribute.path.as_str()).collect();
         assert_eq!((view.resources.len(), paths), (1, vec!["bucket", "tags"]));
     }

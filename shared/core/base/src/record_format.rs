@@ -27,7 +27,7 @@ pub enum RecordFormat {
 /// Something that not every format can store.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 #[expect(missing_docs, reason = "the table in `row` describes each of them")]
-pub enum Feature {
+pub enum FormatFeature {
     Purpose,
     PlanOptions,
     PartialPlans,
@@ -105,7 +105,7 @@ pub enum Feature {
     Prices,
 }
 
-impl Feature {
+impl FormatFeature {
     /// The first format with the feature, and its name in messages.
     const fn row(self) -> (RecordFormat, &'static str) {
         match self {
@@ -262,7 +262,7 @@ impl RecordFormat {
 
     /// Whether records of this format may contain `feature`.
     #[must_use]
-    pub fn allows(self, feature: Feature) -> bool {
+    pub fn allows(self, feature: FormatFeature) -> bool {
         self >= feature.row().0
     }
 
@@ -270,7 +270,7 @@ impl RecordFormat {
     ///
     /// # Errors
     /// The format does not allow `feature`.
-    pub fn require(self, feature: Feature) -> Result<(), FormatTooOld> {
+    pub fn require(self, feature: FormatFeature) -> Result<(), FormatTooOld> {
         if self.allows(feature) { Ok(()) } else { Err(FormatTooOld { what: feature.row().1.to_owned(), format: self }) }
     }
 }

@@ -351,27 +351,27 @@ pub struct Counts {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "run.v1.projection")]
-pub struct ProjectionRecord {
+pub struct RedactedPlanRecord {
     /// The S3 object with the exact bytes.
     pub object: StoredObject,
     /// The number of changes in the plan.
     pub counts: Counts,
     /// The same redacted plan in format 1. Absent if `object` has that format.
     #[serde(skip_serializing_if = "Option::is_none", default)]
-    pub format_1: Option<FormerProjection>,
+    pub format_1: Option<FormerRedactedPlan>,
 }
 
 /// A projection in format 1, for programs that know only this format.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-pub struct FormerProjection {
+pub struct FormerRedactedPlan {
     /// The S3 object with the exact bytes.
     pub object: StoredObject,
     /// Whether format 1 shows everything that the apply does. If not, an approval cannot use its digest.
     pub whole: bool,
 }
 
-impl ProjectionRecord {
+impl RedactedPlanRecord {
     /// The projection in format 1.
     #[must_use]
     pub fn in_format_1(&self) -> &StoredObject {

@@ -1,6 +1,6 @@
 //! What AWS refuses or what cannot work, and the changes that weaken a firewall, rebuild an index or make something public.
 
-use plangate_findings::{Reason, Severity};
+use plangate_findings::{FindingCode, Severity};
 use serde::Deserialize;
 
 use crate::terms::{Clauses, ValuePath};
@@ -16,15 +16,15 @@ pub struct Constraint {
     pub state: Clauses,
     pub was: Option<Clauses>,
     #[serde(default = "setting_invalid")]
-    pub reason: Reason,
+    pub reason: FindingCode,
     #[serde(default = "high")]
     pub severity: Severity,
     pub text: String,
     pub fix: Option<String>,
 }
 
-const fn setting_invalid() -> Reason {
-    Reason::SettingInvalid
+const fn setting_invalid() -> FindingCode {
+    FindingCode::SettingInvalid
 }
 
 const fn high() -> Severity {

@@ -1,7 +1,7 @@
 //! Which changes of an attribute are harmful.
 
 use plangate_base::pattern::{Pattern, PatternError};
-use plangate_findings::{Reason, Severity};
+use plangate_findings::{FindingCode, Severity};
 use serde::Deserialize;
 
 /// Some attributes, and the change that is harmful in them.
@@ -15,7 +15,7 @@ pub struct HarmRule {
     #[serde(default)]
     pub types: Vec<Pattern>,
     /// The code of the finding. Only `ignored` and `searched` have none.
-    pub reason: Option<Reason>,
+    pub reason: Option<FindingCode>,
     /// What people call the thing that is lost, or a whole sentence with `{}` for the object.
     #[serde(default)]
     pub subject: String,

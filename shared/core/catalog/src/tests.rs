@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use plangate_findings::Reason;
+use plangate_findings::FindingCode;
 use serde::de::DeserializeOwned;
 
 use super::*;
@@ -32,7 +32,10 @@ fn rules_of_harms(rules: &[HarmRule]) -> Vec<(bool, &'static str)> {
                 reports == rule.reason.is_some() && reports != rule.subject.is_empty(),
                 "a harm needs a `reason` and a `subject`",
             ),
-            (rule.reason.is_none_or(|one| one.is_harm() || one == Reason::AccessWidened), "that `reason` is no harm"),
+            (
+                rule.reason.is_none_or(|one| one.is_harm() || one == FindingCode::AccessWidened),
+                "that `reason` is no harm",
+            ),
             (
                 is_whole == (rule.paths.is_empty() && rule.keys.is_empty()),
                 "only `deleted` and `created` have no `paths`",
@@ -47,7 +50,12 @@ fn is_id(text: &str) -> bool {
 }
 
 fn rules_of_constraint(constraint: &Constraint) -> [(bool, &'static str); 4] {
-    let reasons = [Reason::SettingInvalid, Reason::MadePublic, Reason::FirewallWeakened, Reason::IndexRebuilt];
+    let reasons = [
+        FindingCode::SettingInvalid,
+        FindingCode::MadePublic,
+        FindingCode::FirewallWeakened,
+        FindingCode::IndexRebuilt,
+    ];
     let last = constraint.state.0.last();
     [
         (is_id(&constraint.id), "an `id` has lower case, digits and hyphens"),

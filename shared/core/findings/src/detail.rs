@@ -6,7 +6,7 @@
 use std::borrow::Cow;
 
 use crate::broken_rule::BrokenRule;
-use crate::reason::Reason;
+use crate::reason::FindingCode;
 
 /// Declares [`Detail`] and both directions of its translation, so that they cannot disagree. A row has the stored text, or what
 /// precedes its value, and the reasons for which it is read. The first row that fits is taken.
@@ -22,8 +22,8 @@ macro_rules! details {
             /// The top-level name of an attribute, or a field of the policy or the plan JSON. Names below it are left out, because
             /// the proposer may choose them. Only a credential has its whole path, if the redacted plan shows that.
             Attribute(String),
-            /// The real reason and detail, if the record format has no code for that reason. See [`Reason::stand_in`].
-            StandsFor(Reason, Option<Box<Detail>>),
+            /// The real reason and detail, if the record format has no code for that reason. See [`FindingCode::stand_in`].
+            StandsFor(FindingCode, Option<Box<Detail>>),
             $($(#[doc = $fixed_doc])+ $fixed,)*
             $($(#[doc = $doc])+ $name($type),)*
         }
@@ -43,14 +43,14 @@ macro_rules! details {
 
             /// Reads the stored `path` of a finding with this reason. [`Self::to_path`] returns the same bytes, whatever they are.
             #[must_use]
-            pub fn from_path(reason: Reason, path: &str) -> Self {
+            pub fn from_path(reason: FindingCode, path: &str) -> Self {
                 if let Some(detail) = Self::read_stand_in(reason, path) {
                     return detail;
                 }
-                $(if matches!(reason, $(Reason::$fixed_reason)|+) && path == $text {
+                $(if matches!(reason, $(FindingCode::$fixed_reason)|+) && path == $text {
                     return Self::$fixed;
                 })*
-                $(if matches!(reason, $(Reason::$reason)|+)
+                $(if matches!(reason, $(FindingCode::$reason)|+)
                     && let Some(value) = path.strip_prefix($prefix).and_then(<$type>::read)
                 {
                     return Self::$name(value);
@@ -159,9 +159,10 @@ impl Detail {
         matches!(self, Self::UsedBy(_) | Self::UsedElsewhere(_))
     }
 
-    fn read_stand_in(stored: Reason, path: &str) -> Option<Self> {
+    fn read_stand_in(stored: FindingCode, path: &str) -> Option<Self> {
         let (detail, code) = path.rsplit_once(": ").map_or((None, path), |(detail, code)| (Some(detail), code));
-        let real = Reason::of_code(code).filter(|real| real.stand_in().is_some_and(|(_, other)| other == stored))?;
+        let real =
+            FindingCode::of_code(code).filter(|real| real.stand_in().is_some_and(|(_, other)| other == stored))?;
         Some(Self::StandsFor(real, detail.map(|detail| Box::new(Self::from_path(real, detail)))))
     }
 }

@@ -7,12 +7,12 @@ use std::fmt;
 use plangate_base::record_format::RecordFormat;
 
 use crate::detail::{Detail, deposed_key, join_path};
-use crate::reason::Reason;
+use crate::reason::FindingCode;
 
 /// One reason why a run cannot be auto-approved, with its location. It never has a value from the plan.
 #[derive(Debug, Clone)]
 pub struct Finding {
-    pub reason: Reason,
+    pub reason: FindingCode,
     /// The address of the resource, or the name of the output, check or block.
     pub address: Option<String>,
     /// The key of the object, if an interrupted replacement has left it at the address of the one in use.
@@ -23,18 +23,18 @@ pub struct Finding {
 impl Finding {
     /// Creates a finding about the plan as a whole.
     #[must_use]
-    pub const fn plan(reason: Reason) -> Self {
+    pub const fn plan(reason: FindingCode) -> Self {
         Self { reason, address: None, deposed: None, detail: None }
     }
 
     /// Creates a finding at an address.
-    pub fn at(reason: Reason, address: impl Into<String>) -> Self {
+    pub fn at(reason: FindingCode, address: impl Into<String>) -> Self {
         Self { reason, address: Some(address.into()), deposed: None, detail: None }
     }
 
     /// Creates a finding about the object with this address and deposed key.
     #[must_use]
-    pub fn about(reason: Reason, (address, deposed): (&str, Option<&str>)) -> Self {
+    pub fn about(reason: FindingCode, (address, deposed): (&str, Option<&str>)) -> Self {
         Self { deposed: deposed.map(|key| deposed_key(key).to_owned()), ..Self::at(reason, address) }
     }
 
@@ -72,7 +72,7 @@ impl Finding {
                 if reason.is_outage()
                     || reason.is_breakage()
                     || reason.is_about_reading()
-                    || reason == Reason::StateMayExist =>
+                    || reason == FindingCode::StateMayExist =>
             {
                 Self { reason, detail: detail.map(|detail| *detail), ..self }
             }
@@ -81,7 +81,7 @@ impl Finding {
     }
 
     /// Findings are compared as they are stored, which keeps the order of every record and test vector.
-    fn as_stored(&self) -> (Reason, Option<&str>, Option<Cow<'_, str>>) {
+    fn as_stored(&self) -> (FindingCode, Option<&str>, Option<Cow<'_, str>>) {
         (self.reason, self.address.as_deref(), join_path(self.deposed.as_deref(), self.detail.as_ref()))
     }
 }

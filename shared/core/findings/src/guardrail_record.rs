@@ -10,7 +10,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::finding::Finding;
 use crate::forbid_match::ForbidMatch;
-use crate::reason::Reason;
+use crate::reason::FindingCode;
 use crate::record::FindingRecord;
 use crate::rule_warnings::RuleWarnings;
 
@@ -53,7 +53,7 @@ pub struct RequiredApproval {
 #[serde(deny_unknown_fields)]
 #[non_exhaustive]
 #[schemars(rename = "run.v1.guardrails")]
-pub struct GuardrailRecord {
+pub struct PolicyChecksRecord {
     /// The built-in checks that evaluated the plan.
     pub rule_set: RuleSetRecord,
     /// The digest of the policy, which is also the key under which the policy is stored.
@@ -81,9 +81,9 @@ pub struct GuardrailRecord {
 }
 
 /// An approval counts as having seen these, so findings about resources do not displace them.
-const fn is_always_recorded(reason: Reason) -> bool {
+const fn is_always_recorded(reason: FindingCode) -> bool {
     reason.is_broken_condition()
-        || matches!(reason, Reason::DestroyRequested | Reason::Rollback | Reason::StoppedChange)
+        || matches!(reason, FindingCode::DestroyRequested | FindingCode::Rollback | FindingCode::StoppedChange)
 }
 
 /// Returns the positions of `records`, those that a cut drops at the end. Later decisions ask whether a run has a reason, so the
@@ -103,7 +103,7 @@ fn stored_bytes(record: &FindingRecord) -> usize {
     serde_json::to_string(record).map_or(0, |text| text.len())
 }
 
-impl GuardrailRecord {
+impl PolicyChecksRecord {
     /// Whether `findings` have to be ordered by severity, because a cut drops the last ones. Half of a record is left for late
     /// findings, which are added without the plan that tells the severities.
     #[must_use]

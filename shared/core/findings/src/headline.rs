@@ -5,7 +5,7 @@ use plangate_base::display::{capital, inert};
 use crate::detail::Detail;
 use crate::finding::Finding;
 use crate::quote::code;
-use crate::reason::Reason;
+use crate::reason::FindingCode;
 use crate::severity::Severity;
 
 /// A finding in words. All text is safe to print, has names in backticks, and no final period.
@@ -119,11 +119,10 @@ fn from_detail(finding: &Finding, general: Headline) -> Option<Headline> {
             Headline { names_address: true, ..general.saying(text) }
         }
         // Real drift has an address. Without one, the code stands in for another that the record format lacks.
-        (Reason::WorkspacePaused | Reason::EngineChanged | Reason::DriftPresent, Detail::Cause(cause))
-            if finding.address.is_none() =>
-        {
-            general.saying(capital(&inert(cause)))
-        }
+        (
+            FindingCode::WorkspacePaused | FindingCode::EngineChanged | FindingCode::DriftPresent,
+            Detail::Cause(cause),
+        ) if finding.address.is_none() => general.saying(capital(&inert(cause))),
         (reason, Detail::Cause(cause)) if reason.is_broken_condition() => {
             Headline { cause: Some(inert(cause)), names_detail: true, ..general }
         }
@@ -132,87 +131,87 @@ fn from_detail(finding: &Finding, general: Headline) -> Option<Headline> {
 }
 
 #[rustfmt::skip]
-fn from_reason(reason: Reason) -> Headline {
+fn from_reason(reason: FindingCode) -> Headline {
     let [critical, high, medium, low] = [Severity::Critical, Severity::High, Severity::Medium, Severity::Low].map(|severity| {
         move |text: &str| Headline { severity, text: text.to_owned(), cause: None, remedy: None, names_address: false, names_detail: false }
     });
 
     match reason {
-        Reason::PlanUnparseable => high("The plan JSON cannot be read, so nothing was checked"),
-        Reason::PlanFormatUnsupported => high("The plan JSON has an unsupported format, so nothing was checked"),
-        Reason::PlanErrored => high("Planning failed, so this plan is incomplete"),
-        Reason::PlanInconsistent => high("The plan JSON contradicts the exit code of the plan command"),
-        Reason::PlanIncomplete => high("This plan is incomplete, and another run has to follow"),
-        Reason::GuardrailError => high("A rule could not be evaluated, so findings may be missing"),
-        Reason::ManagesGate => high("This workspace manages plangate itself"),
-        Reason::TouchesGate => high("A resource of plangate itself, or one with such a name, will change"),
-        Reason::PlanRoleGranted => critical("The plan role gains permissions, which every plan can use before it is reviewed"),
-        Reason::ProviderChanged => high("A provider uses a different account, role or region than in the last apply"),
-        Reason::ProviderRoleUnconfirmed => medium("A provider assumes a role that is unknown, or new since the last apply"),
-        Reason::ProviderVersionUnlocked => low("A provider version is not pinned")
+        FindingCode::PlanUnparseable => high("The plan JSON cannot be read, so nothing was checked"),
+        FindingCode::PlanFormatUnsupported => high("The plan JSON has an unsupported format, so nothing was checked"),
+        FindingCode::PlanErrored => high("Planning failed, so this plan is incomplete"),
+        FindingCode::PlanInconsistent => high("The plan JSON contradicts the exit code of the plan command"),
+        FindingCode::PlanIncomplete => high("This plan is incomplete, and another run has to follow"),
+        FindingCode::GuardrailError => high("A rule could not be evaluated, so findings may be missing"),
+        FindingCode::ManagesGate => high("This workspace manages plangate itself"),
+        FindingCode::TouchesGate => high("A resource of plangate itself, or one with such a name, will change"),
+        FindingCode::PlanRoleGranted => critical("The plan role gains permissions, which every plan can use before it is reviewed"),
+        FindingCode::ProviderChanged => high("A provider uses a different account, role or region than in the last apply"),
+        FindingCode::ProviderRoleUnconfirmed => medium("A provider assumes a role that is unknown, or new since the last apply"),
+        FindingCode::ProviderVersionUnlocked => low("A provider version is not pinned")
             .with_remedy("Commit `.terraform.lock.hcl`"),
-        Reason::CredentialInPlainText => high("A credential is written in plain text")
+        FindingCode::CredentialInPlainText => high("A credential is written in plain text")
             .with_remedy("Use the ARN or path of a secret, or a sensitive variable"),
-        Reason::PolicyPatternUseless => low("A pattern in the policy matches no resource type")
+        FindingCode::PolicyPatternUseless => low("A pattern in the policy matches no resource type")
             .with_remedy("Ask an administrator to correct the policy"),
-        Reason::UnknownAction => high("The plan has an action that plangate does not know"),
-        Reason::ProtectedDeleted => medium("A resource will be destroyed"),
-        Reason::ProtectedReplaced => medium("A resource will be replaced"),
-        Reason::ProtectedForgotten => medium("A resource will be removed from the state, but not destroyed"),
-        Reason::ProtectedChanged => medium("The policy requires manual approval for this change"),
-        Reason::ChangeCountExceeded => low("The number of changes is over the policy's threshold"),
-        Reason::ProjectionOverBudget => low("The plan's size is over the policy's threshold"),
-        Reason::CostExceeded => medium("The monthly cost rises by more than the policy's limit"),
-        Reason::CostUnknown => medium("This is not priced, so it may exceed the policy's cost limit").with_remedy("Look up its price before you approve"),
-        Reason::TypeNotAllowed => medium("This resource type is not among those that the policy expects"),
-        Reason::ProviderNotAllowed => medium("This provider is not among those that the policy expects"),
-        Reason::OutputChanged => medium("An output will change"),
-        Reason::OutputRemoved => high("An output that other workspaces can read will be removed")
+        FindingCode::UnknownAction => high("The plan has an action that plangate does not know"),
+        FindingCode::ProtectedDeleted => medium("A resource will be destroyed"),
+        FindingCode::ProtectedReplaced => medium("A resource will be replaced"),
+        FindingCode::ProtectedForgotten => medium("A resource will be removed from the state, but not destroyed"),
+        FindingCode::ProtectedChanged => medium("The policy requires manual approval for this change"),
+        FindingCode::ChangeCountExceeded => low("The number of changes is over the policy's threshold"),
+        FindingCode::ProjectionOverBudget => low("The plan's size is over the policy's threshold"),
+        FindingCode::CostExceeded => medium("The monthly cost rises by more than the policy's limit"),
+        FindingCode::CostUnknown => medium("This is not priced, so it may exceed the policy's cost limit").with_remedy("Look up its price before you approve"),
+        FindingCode::TypeNotAllowed => medium("This resource type is not among those that the policy expects"),
+        FindingCode::ProviderNotAllowed => medium("This provider is not among those that the policy expects"),
+        FindingCode::OutputChanged => medium("An output will change"),
+        FindingCode::OutputRemoved => high("An output that other workspaces can read will be removed")
             .with_remedy("Change the workspaces that read it first"),
-        Reason::DriftPresent => medium("A resource was changed outside the configuration"),
-        Reason::MovedOrImported => medium("A resource will be moved or imported"),
-        Reason::ProgramExecution => medium("The configuration can run a program, whose effects the plan does not show"),
-        Reason::DestroyRequested => critical("Every resource of the workspace will be destroyed"),
-        Reason::Rollback => high("This is a rollback, which can undo an applied change"),
-        Reason::StoppedChange => high("This may bring back a stopped change"),
-        Reason::StateWrittenOutside => medium("The state was written outside plangate, and this run may undo that"),
-        Reason::UpstreamChanged => high("An upstream workspace may no longer have this change"),
-        Reason::MergeOutdated => high("The target branch has changed since this merge"),
-        Reason::CommitUnreviewed => medium("This run may contain commits that did not meet the pull request requirements"),
-        Reason::MergedByBot => medium("A bot opened and merged a pull request in this run"),
-        Reason::PullRequestBypassed => high("This run may contain files that nobody reviewed or merged"),
-        Reason::WorkspacePaused => medium("Auto-approval is paused in this workspace"),
-        Reason::MadeCurrent => medium("No resource changes. Drift checks and break-glass will use this configuration"),
-        Reason::EngineChanged => medium("The migrated state was written by another engine than this workspace uses")
+        FindingCode::DriftPresent => medium("A resource was changed outside the configuration"),
+        FindingCode::MovedOrImported => medium("A resource will be moved or imported"),
+        FindingCode::ProgramExecution => medium("The configuration can run a program, whose effects the plan does not show"),
+        FindingCode::DestroyRequested => critical("Every resource of the workspace will be destroyed"),
+        FindingCode::Rollback => high("This is a rollback, which can undo an applied change"),
+        FindingCode::StoppedChange => high("This may bring back a stopped change"),
+        FindingCode::StateWrittenOutside => medium("The state was written outside plangate, and this run may undo that"),
+        FindingCode::UpstreamChanged => high("An upstream workspace may no longer have this change"),
+        FindingCode::MergeOutdated => high("The target branch has changed since this merge"),
+        FindingCode::CommitUnreviewed => medium("This run may contain commits that did not meet the pull request requirements"),
+        FindingCode::MergedByBot => medium("A bot opened and merged a pull request in this run"),
+        FindingCode::PullRequestBypassed => high("This run may contain files that nobody reviewed or merged"),
+        FindingCode::WorkspacePaused => medium("Auto-approval is paused in this workspace"),
+        FindingCode::MadeCurrent => medium("No resource changes. Drift checks and break-glass will use this configuration"),
+        FindingCode::EngineChanged => medium("The migrated state was written by another engine than this workspace uses")
             .with_remedy("Unless you mean to switch, correct the workspace's `engine` before you approve"),
-        Reason::StateMayExist => high("This creates everything, but the root module may have a state elsewhere")
+        FindingCode::StateMayExist => high("This creates everything, but the root module may have a state elsewhere")
             .with_remedy("It has no backend. If a pipeline adds one, migrate that state before you approve (docs/guides/migrating.md#start-empty)"),
-        Reason::ReplacementRequested => medium("The proposer requested a replacement"),
-        Reason::RefreshOnly => medium("The state will accept changes that were made outside the configuration"),
-        Reason::RefreshSkipped => medium("Nothing was refreshed, because this plan only forgets what cannot be read")
+        FindingCode::ReplacementRequested => medium("The proposer requested a replacement"),
+        FindingCode::RefreshOnly => medium("The state will accept changes that were made outside the configuration"),
+        FindingCode::RefreshSkipped => medium("Nothing was refreshed, because this plan only forgets what cannot be read")
             .with_remedy("Check that those objects are gone, or managed elsewhere"),
-        Reason::ResourceNotFound => medium("The plan did not find a resource that the state has"),
-        Reason::NextPlanFails => high("Plans cannot read a resource that this apply creates, so the next one will fail"),
-        Reason::PartialPlan => medium("This partial plan applies only a part of the configuration"),
-        Reason::UnlockRequested => high("The state lock will be removed"),
-        Reason::CheckFailed => medium("A check of the configuration failed"),
-        Reason::AccessWidened => medium("Access may be widened"),
-        Reason::AccessNotUnderstood => medium("Access may change in a way that plangate cannot assess"),
-        Reason::SafeguardRemoved => high("A safeguard will be removed or weakened"),
-        Reason::ServiceStopped => high("A service will be stopped or interrupted"),
-        Reason::MonitoringReduced => medium("Monitoring will be reduced"),
-        Reason::AccessLost => high("Access will be lost or denied"),
-        Reason::ServiceDisrupted => high("A service will be disrupted"),
-        Reason::AccessMissing => medium("Something lacks the access that it needs"),
-        Reason::AccessReduced => medium("Some access will be lost"),
-        Reason::RulesConflict => high("Inline rules and separate rules will undo each other"),
-        Reason::IndexRebuilt => high("An index will be deleted and built again"),
-        Reason::FirewallWeakened => medium("A rule of a firewall will stop blocking"),
-        Reason::MadePublic => medium("Something private will become public"),
-        Reason::SettingInvalid => high("A setting cannot work"),
-        Reason::SameObject => high("Two resources manage the same object"),
-        Reason::ApplyMayFail => high("The apply may fail halfway"),
-        Reason::CustomRuleDenied => medium("A custom rule requires manual approval"),
-        Reason::CustomRuleError => medium("The custom rules returned no result"),
+        FindingCode::ResourceNotFound => medium("The plan did not find a resource that the state has"),
+        FindingCode::NextPlanFails => high("Plans cannot read a resource that this apply creates, so the next one will fail"),
+        FindingCode::PartialPlan => medium("This partial plan applies only a part of the configuration"),
+        FindingCode::UnlockRequested => high("The state lock will be removed"),
+        FindingCode::CheckFailed => medium("A check of the configuration failed"),
+        FindingCode::AccessWidened => medium("Access may be widened"),
+        FindingCode::AccessNotUnderstood => medium("Access may change in a way that plangate cannot assess"),
+        FindingCode::SafeguardRemoved => high("A safeguard will be removed or weakened"),
+        FindingCode::ServiceStopped => high("A service will be stopped or interrupted"),
+        FindingCode::MonitoringReduced => medium("Monitoring will be reduced"),
+        FindingCode::AccessLost => high("Access will be lost or denied"),
+        FindingCode::ServiceDisrupted => high("A service will be disrupted"),
+        FindingCode::AccessMissing => medium("Something lacks the access that it needs"),
+        FindingCode::AccessReduced => medium("Some access will be lost"),
+        FindingCode::RulesConflict => high("Inline rules and separate rules will undo each other"),
+        FindingCode::IndexRebuilt => high("An index will be deleted and built again"),
+        FindingCode::FirewallWeakened => medium("A rule of a firewall will stop blocking"),
+        FindingCode::MadePublic => medium("Something private will become public"),
+        FindingCode::SettingInvalid => high("A setting cannot work"),
+        FindingCode::SameObject => high("Two resources manage the same object"),
+        FindingCode::ApplyMayFail => high("The apply may fail halfway"),
+        FindingCode::CustomRuleDenied => medium("A custom rule requires manual approval"),
+        FindingCode::CustomRuleError => medium("The custom rules returned no result"),
     }
 }

@@ -1,7 +1,7 @@
 //! What a finding is: a reason why a run cannot be auto-approved.
 //!
-//! 1. A check in `guardrails` or `control` reports a [`Finding`]: a [`Reason`], an address and a typed [`Detail`].
-//! 2. The run stores it as a [`FindingRecord`], in a [`GuardrailRecord`]. The detail becomes the text `path`.
+//! 1. A check in `guardrails` or `control` reports a [`Finding`]: a [`FindingCode`], an address and a typed [`Detail`].
+//! 2. The run stores it as a [`FindingRecord`], in a [`PolicyChecksRecord`]. The detail becomes the text `path`.
 //! 3. Readers get the typed finding back, and [`Headline`] gives its words and its [`Severity`]. With the redacted plan at hand,
 //!    `overview` can say more.
 //!
@@ -33,10 +33,10 @@ pub use detail::{Detail, MissingPermission, PermissionObstacle, VersionChange, d
 pub use finding::Finding;
 pub use forbid_match::{Certainty, ForbidEffect, ForbidMatch};
 pub use grade::Grade;
-pub use guardrail_record::{GuardrailRecord, MAX_RECORDED_FINDINGS, RequiredApproval, RuleSetRecord};
+pub use guardrail_record::{MAX_RECORDED_FINDINGS, PolicyChecksRecord, RequiredApproval, RuleSetRecord};
 pub use headline::{Headline, other_workspaces_use};
 pub use quote::{code, quote};
-pub use reason::Reason;
+pub use reason::FindingCode;
 pub use record::FindingRecord;
 pub use rule_warnings::{RuleWarning, RuleWarnings};
 pub use severity::{Severity, SeverityCounts};

@@ -1,7 +1,7 @@
 //! Why a run cannot be auto-approved, as a stable code.
 
 use plangate_base::coded_enum;
-use plangate_base::record_format::Feature;
+use plangate_base::record_format::FormatFeature;
 use schemars::JsonSchema;
 
 coded_enum! {
@@ -9,7 +9,7 @@ coded_enum! {
     /// the digest of the built-in checks, in this order.
     #[derive(JsonSchema)]
     #[schemars(rename = "common.v1.finding_reason")]
-    pub enum Reason => Option<&'static str> {
+    pub enum FindingCode => Option<&'static str> {
         /// The plan JSON cannot be read, so nothing was checked.
         PlanUnparseable = "plan-unparseable" => None,
         /// The plan JSON has a format version that plangate does not support, so nothing was checked.
@@ -187,7 +187,7 @@ coded_enum! {
     }
 }
 
-impl Reason {
+impl FindingCode {
     /// The field of a policy that decides whether there is a finding. `None` if a person always decides.
     #[must_use]
     pub const fn setting(self) -> Option<&'static str> {
@@ -195,20 +195,20 @@ impl Reason {
     }
 
     /// Returns what a record format must allow to store this reason, and the related reason that older formats store instead.
-    pub(crate) const fn stand_in(self) -> Option<(Feature, Self)> {
+    pub(crate) const fn stand_in(self) -> Option<(FormatFeature, Self)> {
         Some(match self {
-            Self::PlanRoleGranted => (Feature::HarmFindings, Self::TouchesGate),
-            _ if self.is_breakage() => (Feature::BreakageFindings, Self::ProtectedChanged),
-            _ if self.is_outage() => (Feature::OutageFindings, Self::ProtectedChanged),
-            _ if self.is_harm() => (Feature::HarmFindings, Self::ProtectedChanged),
-            Self::CredentialInPlainText => (Feature::MaskingFindings, Self::ProtectedChanged),
-            Self::PolicyPatternUseless => (Feature::MaskingFindings, Self::TypeNotAllowed),
-            _ if self.is_about_objects() => (Feature::Objects, Self::ProtectedChanged),
-            Self::ProviderChanged => (Feature::ProviderTargets, Self::ProviderNotAllowed),
-            Self::OutputRemoved => (Feature::Readers, Self::OutputChanged),
-            Self::StateMayExist => (Feature::FirstApplies, Self::DriftPresent),
-            Self::ResourceNotFound => (Feature::Refreshes, Self::DriftPresent),
-            Self::NextPlanFails => (Feature::Refreshes, Self::ProtectedChanged),
+            Self::PlanRoleGranted => (FormatFeature::HarmFindings, Self::TouchesGate),
+            _ if self.is_breakage() => (FormatFeature::BreakageFindings, Self::ProtectedChanged),
+            _ if self.is_outage() => (FormatFeature::OutageFindings, Self::ProtectedChanged),
+            _ if self.is_harm() => (FormatFeature::HarmFindings, Self::ProtectedChanged),
+            Self::CredentialInPlainText => (FormatFeature::MaskingFindings, Self::ProtectedChanged),
+            Self::PolicyPatternUseless => (FormatFeature::MaskingFindings, Self::TypeNotAllowed),
+            _ if self.is_about_objects() => (FormatFeature::Objects, Self::ProtectedChanged),
+            Self::ProviderChanged => (FormatFeature::ProviderTargets, Self::ProviderNotAllowed),
+            Self::OutputRemoved => (FormatFeature::Readers, Self::OutputChanged),
+            Self::StateMayExist => (FormatFeature::FirstApplies, Self::DriftPresent),
+            Self::ResourceNotFound => (FormatFeature::Refreshes, Self::DriftPresent),
+            Self::NextPlanFails => (FormatFeature::Refreshes, Self::ProtectedChanged),
             _ => return None,
         })
     }

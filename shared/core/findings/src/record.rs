@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 use crate::detail::{Detail, join_path, split_path};
 use crate::finding::Finding;
 use crate::headline::Headline;
-use crate::reason::Reason;
+use crate::reason::FindingCode;
 use crate::severity::Severity;
 
 /// The longest address or path in a record, in characters.
@@ -32,7 +32,7 @@ impl FindingRecord {
     #[must_use]
     pub fn to_finding(&self) -> Option<Finding> {
         Some(Finding {
-            reason: Reason::of_code(&self.reason)?,
+            reason: FindingCode::of_code(&self.reason)?,
             address: self.address.clone(),
             deposed: self.deposed(),
             detail: self.detail(),
@@ -67,7 +67,7 @@ impl FindingRecord {
     pub fn detail(&self) -> Option<Detail> {
         let path = split_path(self.path.as_ref()?).1?;
         Some(
-            Reason::of_code(&self.reason)
+            FindingCode::of_code(&self.reason)
                 .map_or_else(|| Detail::Attribute(path.to_owned()), |reason| Detail::from_path(reason, path)),
         )
     }

@@ -49,7 +49,7 @@ pub use origin::{ORIGIN_SECTION, PlanOrigin};
 pub use origin::{ReadOrigin, Variable};
 pub use permissions::{PERMISSIONS_SECTION, PLAN_ROLE_PREFIX, RolePolicies, WORKSPACE_ROLE};
 pub use predictions::{
-    CompletedObjects, HOLE_BRACKETS, OWN_ACCOUNT, OWN_ACCOUNT_HOLE, PREDICTIONS_SECTION, Prediction, PredictionLimit,
+    HOLE_BRACKETS, OWN_ACCOUNT, OWN_ACCOUNT_HOLE, PREDICTIONS_SECTION, PredictedObjects, Prediction, PredictionLimit,
     Predictions, REGION_HOLE, Secrecy,
 };
 pub use providers::{CREDENTIAL_ARGUMENTS, OWN_CREDENTIALS, PROVIDERS_SECTION, ROLE_BLOCKS, is_aws_provider};

@@ -30,7 +30,7 @@ mod unset;
 
 use std::cell::LazyCell;
 
-use plangate_findings::{Finding, Reason, Severity, code};
+use plangate_findings::{Finding, FindingCode, Severity, code};
 use plangate_plan::actions::Actions;
 use plangate_plan::document::{PlanDocument, RowChange};
 use plangate_plan::mask::CLEAR;
@@ -118,7 +118,7 @@ pub(super) fn check<'d>(
         let granted =
             if names_plan_role { plan_roles.granted(row, diff, !found.is_empty(), &budget) } else { Vec::new() };
         found.retain(|_| is_denied);
-        found.extend(granted.into_iter().map(|name| (Reason::PlanRoleGranted, Some(name))));
+        found.extend(granted.into_iter().map(|name| (FindingCode::PlanRoleGranted, Some(name))));
         findings.extend(found.into_iter().map(|(reason, attribute)| {
             let finding = Finding::about(reason, row.object());
             attribute.map_or(finding.clone(), |name| finding.attribute(name))
@@ -132,7 +132,7 @@ fn evaluate_type<'c>(kind: &str, diff: ResourceDiff<'c, '_>, budget: &StepBudget
     }
     let mut found = unknown_type(kind, diff, budget);
     let by_class = table::find_additional(kind).into_iter().flat_map(|class| evaluate::known_type(class, diff, budget));
-    let widened = Vec::from_iter(by_class.filter(|one| one.0 == Reason::AccessWidened && !found.contains(one)));
+    let widened = Vec::from_iter(by_class.filter(|one| one.0 == FindingCode::AccessWidened && !found.contains(one)));
     found.extend(widened);
     found
 }
@@ -179,7 +179,7 @@ pub(super) fn locked_out(before: &Value<'_>, after: &Value<'_>, budget: &StepBud
 /// every type, then by the names of its type and its attributes. If the other types of its provider are classified, it is a
 /// new one, which may affect access.
 fn unknown_type<'c>(kind: &str, diff: ResourceDiff<'c, '_>, budget: &StepBudget) -> Vec<AccessFinding<'c>> {
-    let not_understood = vec![(Reason::AccessNotUnderstood, None)];
+    let not_understood = vec![(FindingCode::AccessNotUnderstood, None)];
     let access_type = name_heuristics::is_access_type(kind) || table::has_provider_of(kind);
     if diff.removed {
         return if access_type { not_understood } else { Vec::new() };
@@ -192,7 +192,7 @@ fn unknown_type<'c>(kind: &str, diff: ResourceDiff<'c, '_>, budget: &StepBudget)
     for (name, attribute) in attributes() {
         let widens = table::common_rule(name).is_some_and(|rule| evaluate::widens(rule, &attribute, budget));
         if widens || access_type && attribute.opens_to_all() {
-            found.push((Reason::AccessWidened, Some(name)));
+            found.push((FindingCode::AccessWidened, Some(name)));
         }
     }
     if found.is_empty() && access_type {
@@ -204,7 +204,7 @@ fn unknown_type<'c>(kind: &str, diff: ResourceDiff<'c, '_>, budget: &StepBudget)
     let changed = attributes().filter(|(name, attribute)| {
         !evaluated(name) && name_heuristics::access_changes(name, attribute.before, attribute.after, attribute.unknown)
     });
-    found.extend(changed.map(|(name, _)| (Reason::AccessNotUnderstood, Some(name))));
+    found.extend(changed.map(|(name, _)| (FindingCode::AccessNotUnderstood, Some(name))));
     found
 }
 

@@ -57,7 +57,7 @@ pub(super) fn required(policy: &Policy, found: &[Found<'_>]) -> Vec<RequiredAppr
 
 #[cfg(test)]
 mod tests {
-    use plangate_findings::Reason;
+    use plangate_findings::FindingCode;
     use plangate_plan::address::type_of_address;
     use plangate_plan::document::PlanDocument;
     use plangate_policy::never_applies;
@@ -69,12 +69,12 @@ mod tests {
         Policy::parse_untrusted(text.as_bytes()).unwrap()
     }
 
-    fn finding(reason: Reason, address: &str) -> Finding {
+    fn finding(reason: FindingCode, address: &str) -> Finding {
         if address.is_empty() { Finding::plan(reason) } else { Finding::at(reason, address) }
     }
 
     /// The approvals in short: `security 1, anybody 2`.
-    fn needs(policy: &Policy, findings: &[(Reason, &str)]) -> String {
+    fn needs(policy: &Policy, findings: &[(FindingCode, &str)]) -> String {
         let findings: Vec<Finding> = findings.iter().map(|(reason, address)| finding(*reason, address)).collect();
         let of = |one: &RequiredApproval| {
             format!("{} {}", one.group.as_ref().map_or("anybody", DocumentId::as_str), one.people)
@@ -90,7 +90,7 @@ mod tests {
 
     #[test]
     fn findings_decide_who_must_approve() {
-        use Reason::*;
+        use FindingCode::*;
         let policy = policy(DATABASES);
         for (findings, expected) in [
             (&[][..], ""),
@@ -115,9 +115,9 @@ mod tests {
     #[test]
     fn a_rule_without_reasons_is_about_every_finding() {
         let everything = policy(r#"[{"people":2},{"types":["aws_db_*"],"group":"data"}]"#);
-        assert_eq!(needs(&everything, &[(Reason::DriftPresent, "aws_db_instance.a")]), "data 1, anybody 2");
-        assert_eq!(needs(&everything, &[(Reason::ChangeCountExceeded, "")]), "anybody 2", "about no database");
-        assert_eq!(needs(&everything, &[(Reason::GuardrailError, "")]), "data 1, anybody 2", "may be about one");
+        assert_eq!(needs(&everything, &[(FindingCode::DriftPresent, "aws_db_instance.a")]), "data 1, anybody 2");
+        assert_eq!(needs(&everything, &[(FindingCode::ChangeCountExceeded, "")]), "anybody 2", "about no database");
+        assert_eq!(needs(&everything, &[(FindingCode::GuardrailError, "")]), "data 1, anybody 2", "may be about one");
         assert_eq!(needs(&everything, &[]), "");
     }
 
@@ -129,7 +129,7 @@ mod tests {
             r#"{{"format_version":"1.2","resource_changes":[{{"address":"random_pet.a","previous_address":"module.db.random_pet.a",{row}}}]}}"#
         );
         let document = PlanDocument::parse_untrusted(text.as_bytes()).unwrap();
-        let deleted = [finding(Reason::ProtectedDeleted, "random_pet.a")];
+        let deleted = [finding(FindingCode::ProtectedDeleted, "random_pet.a")];
         assert_eq!(required(&policy, &Found::all(Some(&document), &deleted, &[])).len(), 1);
         assert_eq!(required(&policy, &Found::all(None, &deleted, &[])), []);
     }

@@ -20,10 +20,10 @@ mod sentences;
 pub(crate) mod values;
 pub(crate) mod workspace;
 
-use plangate_findings::{Finding, Reason};
+use plangate_findings::{Finding, FindingCode};
 use plangate_plan::document::PlanDocument;
 use plangate_policy::{AccessWidening, Policy};
-use plangate_redacted_plan::{Excerpts, Projection};
+use plangate_redacted_plan::{Excerpts, RedactedPlan};
 use plangate_secrets::RedactionPolicy;
 
 use self::workspace::Workspace;
@@ -32,7 +32,7 @@ pub(crate) use sentences::describe;
 
 pub(crate) fn check<'d>(
     document: &PlanDocument<'d>,
-    projection: &Projection,
+    projection: &RedactedPlan,
     excerpts: &Excerpts<'_, 'd>,
     redactions: &RedactionPolicy,
     policy: &Policy,
@@ -47,8 +47,8 @@ pub(crate) fn check<'d>(
     }
 
     findings.extend(found.into_iter().filter(|finding| match finding.reason {
-        Reason::SettingInvalid => true,
-        Reason::FirewallWeakened | Reason::MadePublic => policy.access_widening == AccessWidening::Deny,
+        FindingCode::SettingInvalid => true,
+        FindingCode::FirewallWeakened | FindingCode::MadePublic => policy.access_widening == AccessWidening::Deny,
         _ => policy.deny_harm,
     }));
 }

@@ -4,7 +4,7 @@ use plangate_plan::actions::Actions;
 use plangate_plan::document::{PlanDocument, Row};
 use plangate_plan::value::Value;
 use plangate_policy::Limits;
-use plangate_redacted_plan::{ProjectionView, ResourceChange, Shown, count};
+use plangate_redacted_plan::{RedactedPlanView, ResourceChange, Shown, count};
 
 /// The first limit that a plan exceeds.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -28,7 +28,7 @@ impl ExceededLimit {
 
     /// Finds the limit again in the redacted plan. Returns `None` if redacted values leave the count open.
     #[must_use]
-    pub fn in_projection(plan: &ProjectionView<'_>, limits: Limits) -> Option<Self> {
+    pub fn in_projection(plan: &RedactedPlanView<'_>, limits: Limits) -> Option<Self> {
         let actions = Vec::from_iter(plan.resources.iter().map(|resource| &resource.actions));
         let [most, fewest] = [true, false].map(|redacted_values_stay| {
             let is_tag_update = |resource: &&_| shows_only_changed_tags(resource, redacted_values_stay);

@@ -16,12 +16,12 @@ mod selection;
 use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};
 
-use plangate_findings::{Finding, FindingRecord, Reason, Severity, filter_path};
+use plangate_findings::{Finding, FindingCode, FindingRecord, Severity, filter_path};
 use plangate_plan::address::type_of_address;
 use plangate_plan::document::{PlanDocument, Prediction, PredictionLimit, Secrecy};
 use plangate_plan::path::is_name;
 use plangate_policy::Policy;
-use plangate_redacted_plan::{FORMAT, Projection, ProjectionView, Shown};
+use plangate_redacted_plan::{FORMAT, RedactedPlan, RedactedPlanView, Shown};
 use plangate_secrets::{PlainCredential, RedactionPolicy, SecretSearch, plain_credentials};
 
 use self::selection::OpenValues;
@@ -31,7 +31,7 @@ use crate::subject::Resource;
 use crate::unknown_values::UnknownValues;
 use crate::unset_values::{ConfigurationGaps, has_unreviewable_part};
 use crate::withheld::{has_unknown_withheld, reads_withheld};
-use crate::{Checks, GuardContext, Guardrails, describe, hidden_values, is_about_access};
+use crate::{Checks, GuardContext, PolicyChecks, describe, hidden_values, is_about_access};
 
 pub use listed_fields::ListedTexts;
 pub use selection::is_judged;
@@ -46,7 +46,7 @@ type Place = (String, String);
 #[derive(Clone, Copy)]
 pub struct EvaluatedPlan<'e> {
     pub document: &'e PlanDocument<'e>,
-    pub projection: &'e Projection,
+    pub projection: &'e RedactedPlan,
     pub findings: &'e [Finding],
     pub policy: &'e Policy,
     pub context: &'e GuardContext,
@@ -69,8 +69,8 @@ pub enum Reassessment {
 
 /// The result. It contains no secret.
 #[derive(Debug, Clone, Default)]
-pub struct Completion {
-    /// For [`ProjectionView::with_expected`]. Empty if nothing is predicted.
+pub struct PredictedPlan {
+    /// For [`RedactedPlanView::with_expected`]. Empty if nothing is predicted.
     pub expected: String,
     /// The records that only these values lead to.
     added: BTreeSet<FindingRecord>,
@@ -83,7 +83,7 @@ pub struct Completion {
     pub limited: BTreeMap<PredictionLimit, BTreeSet<(String, String)>>,
 }
 
-impl Completion {
+impl PredictedPlan {
     /// Completes a plan with its [`PlanDocument::predictions`]. An ordinary plan costs no further evaluation.
     #[must_use]
     pub fn new(plan: EvaluatedPlan<'_>) -> Self {
@@ -195,7 +195,7 @@ impl Completion {
     fn add_expected(
         &mut self,
         plan: EvaluatedPlan<'_>,
-        view: &ProjectionView<'_>,
+        view: &RedactedPlanView<'_>,
         redactions: &RedactionPolicy,
         predictions: &[&Prediction],
         records: &[FindingRecord],
@@ -231,7 +231,7 @@ impl Completion {
         let redactions = &redactions;
         // A predicted value can have a credential that no other has.
         let search = SecretSearch::from_plan(&document, redactions).with_newest(secrets);
-        let projection = Projection::new(&search, FORMAT, &document, redactions);
+        let projection = RedactedPlan::new(&search, FORMAT, &document, redactions);
 
         let places = BTreeSet::from_iter(concealed.iter().map(|one| place(plan.projection, one)));
         let excerpt = projection.excerpt(|address, name| places.contains(&(address.to_owned(), name.to_owned())));
@@ -282,7 +282,7 @@ impl Completion {
         document.remove_marks();
 
         // This one has every secret. Only codes, names of attributes and severities may come out of it.
-        let unredacted = Projection::new(&SecretSearch::default(), FORMAT, &document, &RedactionPolicy::default());
+        let unredacted = RedactedPlan::new(&SecretSearch::default(), FORMAT, &document, &RedactionPolicy::default());
         let displayed = |address: &str| plan.projection.addresses().displayed(address).to_owned();
         let addresses = BTreeSet::from_iter(places.iter().map(|(address, _)| address));
         let findings = evaluate(plan, &document, &unredacted, Policy { withhold: Vec::new(), ..plan.policy.clone() });
@@ -360,19 +360,20 @@ impl Completion {
 fn evaluate(
     plan: EvaluatedPlan<'_>,
     document: &PlanDocument<'_>,
-    projection: &Projection,
+    projection: &RedactedPlan,
     policy: Policy,
 ) -> Vec<Finding> {
     let policy = Policy { own_rules: None, approvals: Vec::new(), forbid: Vec::new(), ..policy };
     let context = GuardContext { provider_findings: Vec::new(), history_findings: Vec::new(), ..plan.context.clone() };
-    Guardrails::evaluate_checks(Checks::OfSeverities, Ok(document), Some(projection), &policy, &context)
+    PolicyChecks::evaluate_checks(Checks::OfSeverities, Ok(document), Some(projection), &policy, &context)
         .findings()
         .to_vec()
 }
 
 fn is_about_values(record: &FindingRecord) -> bool {
     record.to_real_finding().is_some_and(|finding| {
-        (matches!(finding.reason, Reason::AccessWidened | Reason::AccessNotUnderstood) || finding.reason.is_harm())
+        (matches!(finding.reason, FindingCode::AccessWidened | FindingCode::AccessNotUnderstood)
+            || finding.reason.is_harm())
             && !finding.detail.is_some_and(|detail| detail.is_about_users())
     })
 }
@@ -384,12 +385,12 @@ fn is_at(record: &FindingRecord, places: &BTreeSet<Place>) -> bool {
     names.any(|(_, name)| name.is_empty() || attribute.as_ref().is_none_or(|attribute| attribute == name))
 }
 
-fn place(projection: &Projection, prediction: &Prediction) -> Place {
+fn place(projection: &RedactedPlan, prediction: &Prediction) -> Place {
     (projection.addresses().displayed(&prediction.address).to_owned(), prediction.attribute.clone())
 }
 
 /// The redacted attributes that a record is about, or that change access.
-fn hidden_places(view: &ProjectionView<'_>, records: &[FindingRecord]) -> BTreeSet<Place> {
+fn hidden_places(view: &RedactedPlanView<'_>, records: &[FindingRecord]) -> BTreeSet<Place> {
     let recorded =
         BTreeSet::from_iter(records.iter().filter_map(|one| Some((one.address.as_deref()?, one.attribute()))));
     let of_resource = |resource: &Resource<'_>| {

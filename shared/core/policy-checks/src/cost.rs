@@ -12,11 +12,11 @@ mod estimate;
 use std::collections::BTreeMap;
 
 use plangate_catalog::cost::{CostClass, PriceRule};
-use plangate_findings::{Detail, Finding, Reason};
+use plangate_findings::{Detail, Finding, FindingCode};
 use plangate_plan::actions::Actions;
 use plangate_plan::document::PlanDocument;
 use plangate_plan::value::Value;
-use plangate_redacted_plan::{Excerpts, Projection};
+use plangate_redacted_plan::{Excerpts, RedactedPlan};
 use plangate_secrets::RedactionPolicy;
 use serde_json::Value as Json;
 
@@ -43,7 +43,7 @@ struct Effect {
 /// Estimates a plan. The result depends only on its redacted values and the `prices`.
 pub fn estimate(
     document: &PlanDocument<'_>,
-    projection: &Projection,
+    projection: &RedactedPlan,
     redactions: &RedactionPolicy,
     prices: &Prices,
 ) -> CostEstimate {
@@ -53,29 +53,29 @@ pub fn estimate(
 /// Reports an increase over `limit` dollars a month, and whatever could hide one.
 pub(crate) fn check(
     document: &PlanDocument<'_>,
-    projection: &Projection,
+    projection: &RedactedPlan,
     redactions: &RedactionPolicy,
     prices: Option<&Prices>,
     limit: u32,
     findings: &mut Vec<Finding>,
 ) {
     let Some(prices) = prices else {
-        findings.push(Finding::plan(Reason::CostUnknown).with(Detail::NoPrices));
+        findings.push(Finding::plan(FindingCode::CostUnknown).with(Detail::NoPrices));
         return;
     };
 
     let (estimate, unpriced) = estimate_with_gaps(document, projection, redactions, prices);
     if let Some(increase) = estimate.monthly_usd.filter(|increase| *increase > Usd::from_dollars(limit.into())) {
         let amounts = format!("{} USD, over the limit of {limit}", increase.beyond(limit));
-        findings.push(Finding::plan(Reason::CostExceeded).with(Detail::CostIncrease(amounts)));
+        findings.push(Finding::plan(FindingCode::CostExceeded).with(Detail::CostIncrease(amounts)));
     }
-    findings.extend(unpriced.into_iter().map(|address| Finding::at(Reason::CostUnknown, address)));
+    findings.extend(unpriced.into_iter().map(|address| Finding::at(FindingCode::CostUnknown, address)));
 }
 
 /// Also returns the unredacted addresses of the resources that can cost more than the estimate says.
 fn estimate_with_gaps(
     document: &PlanDocument<'_>,
-    projection: &Projection,
+    projection: &RedactedPlan,
     redactions: &RedactionPolicy,
     prices: &Prices,
 ) -> (CostEstimate, Vec<String>) {

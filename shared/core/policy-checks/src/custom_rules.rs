@@ -5,10 +5,10 @@
 
 use std::collections::BTreeSet;
 
-use plangate_findings::{Detail, Finding, Reason, RuleWarning, RuleWarnings};
+use plangate_findings::{Detail, Finding, FindingCode, RuleWarning, RuleWarnings};
 use plangate_plan::document::PlanDocument;
 use plangate_policy::{CustomRules, UNNAMED_RULE, is_valid_id};
-use plangate_redacted_plan::{Projection, ProjectionView, rule_input};
+use plangate_redacted_plan::{RedactedPlan, RedactedPlanView, rule_input};
 
 /// A denial by a custom rule. The message of the rule is dropped, because a finding never contains a value.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -56,35 +56,37 @@ pub(super) fn check(
     engine: &dyn RuleEngine,
     rules: &CustomRules,
     document: &PlanDocument<'_>,
-    projection: &Projection,
+    projection: &RedactedPlan,
     findings: &mut Vec<Finding>,
 ) -> RuleWarnings {
-    let view = ProjectionView::parse(projection.bytes()).ok();
+    let view = RedactedPlanView::parse(projection.bytes()).ok();
     let input = view.as_ref().and_then(|view| rule_input(view, document, projection.addresses()));
     let (Some(view), Some(input)) = (view, input) else {
-        findings.push(Finding::plan(Reason::CustomRuleError));
+        findings.push(Finding::plan(FindingCode::CustomRuleError));
         return RuleWarnings::default();
     };
     let Some(RuleResult { denials, missing_fields, unusable_rules, has_failed, warnings }) =
         engine.evaluate(rules, &input)
     else {
-        findings.push(Finding::plan(Reason::CustomRuleError));
+        findings.push(Finding::plan(FindingCode::CustomRuleError));
         return RuleWarnings::default();
     };
 
-    findings.extend(has_failed.then(|| Finding::plan(Reason::CustomRuleError)));
+    findings.extend(has_failed.then(|| Finding::plan(FindingCode::CustomRuleError)));
     findings.extend(
-        unusable_rules.into_iter().map(|why| Finding::plan(Reason::CustomRuleError).with(Detail::UnusableRule(why))),
+        unusable_rules
+            .into_iter()
+            .map(|why| Finding::plan(FindingCode::CustomRuleError).with(Detail::UnusableRule(why))),
     );
     findings.extend(missing_fields.into_iter().map(|field| Finding {
         detail: is_valid_id(&field).then_some(Detail::Attribute(field)),
-        ..Finding::plan(Reason::CustomRuleError)
+        ..Finding::plan(FindingCode::CustomRuleError)
     }));
     let known: BTreeSet<&str> = view.resources.iter().map(|resource| resource.address.as_ref()).collect();
     findings.extend(denials.into_iter().map(|denial| Finding {
         address: denial.address.filter(|address| known.contains(address.as_str())),
         detail: Some(Detail::Rule(if is_valid_id(&denial.rule) { denial.rule } else { UNNAMED_RULE.to_owned() })),
-        ..Finding::plan(Reason::CustomRuleDenied)
+        ..Finding::plan(FindingCode::CustomRuleDenied)
     }));
 
     let warnings = warnings

@@ -4,7 +4,7 @@
 
 use std::collections::BTreeSet;
 
-use plangate_findings::{Detail, Finding, Reason};
+use plangate_findings::{Detail, Finding, FindingCode};
 use plangate_plan::address::{block_of_address, is_managed};
 use plangate_plan::document::{PlanDocument, Row};
 use plangate_plan::drift;
@@ -38,7 +38,7 @@ pub(crate) fn check(document: &PlanDocument<'_>, findings: &mut Vec<Finding>) {
         }));
 
         if !regions.is_empty() && !regions.contains(default) {
-            let finding = Finding::at(Reason::ProviderChanged, format!("provider.{provider}"));
+            let finding = Finding::at(FindingCode::ProviderChanged, format!("provider.{provider}"));
             findings.push(finding.with(Detail::DefaultRegion(default.clone())));
         }
     }

@@ -2,7 +2,7 @@
 
 use std::cell::LazyCell;
 
-use plangate_findings::{Detail, FindingRecord, Grade, Reason, Severity, other_workspaces_use};
+use plangate_findings::{Detail, FindingCode, FindingRecord, Grade, Severity, other_workspaces_use};
 use plangate_plan::actions::Actions;
 
 use crate::access::losses::Losses;
@@ -62,7 +62,7 @@ pub fn describe<'f>(
             .to_real_finding()
             .filter(|real| !matches!(real.detail, Some(Detail::UsedBy(_) | Detail::WritesMetricOf(_))))?;
         let reason = Some(real.reason).filter(|reason| reason.is_described())?;
-        if reason == Reason::PlanRoleGranted {
+        if reason == FindingCode::PlanRoleGranted {
             let text = say!("plan-role", "Unreviewed plans gain access to the resource, through the plan role");
             let text = text.about(Sentence::ANY_OWNER);
             let remedy = [PLAN_ROLE_REMEDY, if has_cluster { EKS } else { "" }].concat();
@@ -89,7 +89,7 @@ pub fn describe<'f>(
         if let Some(Detail::Breaks(rule)) = &real.detail {
             return breakage::describe(reason, rule, resource);
         }
-        if reason == Reason::AccessReduced {
+        if reason == FindingCode::AccessReduced {
             let general =
                 || Description::reduction(say!("takes-some-access", "{OBJECT} takes some access away", OBJECT));
             return Some(losses.describe_reduction(subject.0, finding.attribute().as_deref()).unwrap_or_else(general));
@@ -107,7 +107,7 @@ pub fn describe<'f>(
         let (_, [before, after]) = &*last.get_or_insert_with(|| (subject, origins.sides(resource)));
         let change = sides::Change { kind: &resource.kind, actions: &resource.actions, before, after };
         let of_harm = harm::describe(change, tables.of(&resource.kind), reason, path, &budget);
-        if reason == Reason::AccessLost {
+        if reason == FindingCode::AccessLost {
             let lost = Description::joined(
                 of_harm.into_iter().chain(losses.describe(subject.0, path).filter(|_| is_in_use)).collect(),
             );
@@ -148,7 +148,7 @@ pub fn describe<'f>(
     };
     let described = |finding: &'f FindingRecord| {
         let resource = resource_of(finding);
-        let is_replaced = finding.reason == Reason::ProtectedReplaced.code() && finding.path.is_none();
+        let is_replaced = finding.reason == FindingCode::ProtectedReplaced.code() && finding.path.is_none();
         let description = if is_replaced && resource.is_some_and(reads_as_revision) {
             let text = say!("new-revision", "A new revision of {OBJECT} requires manual approval", OBJECT);
             Some(Description::graded(text, []).with_severity(Severity::Low))
@@ -156,7 +156,7 @@ pub fn describe<'f>(
             permissions::describe(finding).or_else(|| frozen_values::describe(finding)).or_else(|| description(finding))
         };
 
-        let is_about_itself = Reason::of_code(&finding.reason).is_some_and(Reason::is_about_objects)
+        let is_about_itself = FindingCode::of_code(&finding.reason).is_some_and(FindingCode::is_about_objects)
             || finding.detail().is_some_and(|detail| detail.is_about_users());
         let name = if is_about_itself { ObjectName::from_resource } else { ObjectName::from_target };
         let object = resource.filter(|_| description.is_some()).map(name);

@@ -6,10 +6,10 @@ mod tests;
 use std::collections::{BTreeMap, BTreeSet};
 
 use plangate_base::display::truncate;
-use plangate_findings::{Certainty, FindingRecord, ForbidEffect, ForbidMatch, Reason};
+use plangate_findings::{Certainty, FindingCode, FindingRecord, ForbidEffect, ForbidMatch};
 use plangate_plan::document::Row;
 use plangate_policy::{ForbidEntry, ForbidMode, Policy, Selector};
-use plangate_redacted_plan::Projection;
+use plangate_redacted_plan::RedactedPlan;
 
 use crate::selection::Found;
 
@@ -20,7 +20,7 @@ pub(super) fn matches(
     policy: &Policy,
     rows: &[Row<'_>],
     found: &[Found<'_>],
-    projection: Option<&Projection>,
+    projection: Option<&RedactedPlan>,
 ) -> Vec<ForbidMatch> {
     let of_entry = |entry: &ForbidEntry| {
         let mut places: BTreeMap<Certainty, BTreeSet<&str>> = BTreeMap::new();
@@ -61,7 +61,7 @@ pub fn recorded_matches(policy: &Policy, findings: &[FindingRecord]) -> Vec<Forb
 
 fn certainty(selector: Selector<'_>, found: &Found<'_>, policy: &Policy) -> Option<Certainty> {
     if !selector.is_about_reasons() {
-        let has_failed = found.reason == Reason::GuardrailError && found.may_match(selector, policy);
+        let has_failed = found.reason == FindingCode::GuardrailError && found.may_match(selector, policy);
         return has_failed.then_some(Certainty::RuleFailed);
     }
     if !found.may_match(selector, policy) {
@@ -72,7 +72,10 @@ fn certainty(selector: Selector<'_>, found: &Found<'_>, policy: &Policy) -> Opti
 
     // A plan must not escape an entry by being too large for its rule.
     let has_failed = found.is_over_budget
-        || matches!(found.reason, Reason::GuardrailError | Reason::CustomRuleError | Reason::ProjectionOverBudget);
+        || matches!(
+            found.reason,
+            FindingCode::GuardrailError | FindingCode::CustomRuleError | FindingCode::ProjectionOverBudget
+        );
     Some(match found.is_definite(selector) {
         true => Certainty::Definite,
         false if has_failed => Certainty::RuleFailed,

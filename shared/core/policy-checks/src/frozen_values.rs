@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 
 use plangate_catalog::plan_needs;
 use plangate_catalog::plan_needs::FrozenKind;
-use plangate_findings::{Detail, Finding, FindingRecord, Reason, Severity, code};
+use plangate_findings::{Detail, Finding, FindingCode, FindingRecord, Severity, code};
 use plangate_plan::actions::Actions;
 use plangate_plan::address::{block_of_address, is_data_source, type_of_address};
 use plangate_plan::document::{PlanDocument, ProviderInput};
@@ -33,8 +33,9 @@ pub(crate) fn check(document: &PlanDocument<'_>, findings: &mut Vec<Finding>) {
     let mut reported = BTreeSet::new();
     for ProviderInput { provider, argument, source } in inputs {
         if changing.contains(provider.as_str()) && reported.insert(source) {
-            findings
-                .push(Finding::at(Reason::ApplyMayFail, source).with(Detail::Frozen(format!("{argument} {provider}"))));
+            findings.push(
+                Finding::at(FindingCode::ApplyMayFail, source).with(Detail::Frozen(format!("{argument} {provider}"))),
+            );
         }
     }
 }

@@ -15,7 +15,7 @@ use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};
 
 use plangate_catalog::harm::{Direction, HarmRule, SettingOf};
-use plangate_findings::{Detail, Finding, Reason};
+use plangate_findings::{Detail, Finding, FindingCode};
 use plangate_plan::actions::Actions;
 use plangate_plan::document::PlanDocument;
 use plangate_plan::value::Value;
@@ -45,7 +45,7 @@ pub(super) fn check<'m, 'd>(
     policy: &Policy,
     findings: &mut Vec<Finding>,
 ) -> BTreeSet<SubjectKey<'m>> {
-    let is_denied = |reason: Reason| {
+    let is_denied = |reason: FindingCode| {
         if reason.is_harm() { policy.deny_harm } else { policy.access_widening == AccessWidening::Deny }
     };
     let (redactions, budget) = (policy.withhold().unwrap_or_default(), StepBudget::new());
@@ -98,24 +98,24 @@ fn identity(kind: &str, attribute: &str, resource: &Value<'_>) -> String {
 pub(super) fn describe(
     change: Change<'_>,
     entries: &Entries,
-    reason: Reason,
+    reason: FindingCode,
     path: Option<&str>,
     budget: &StepBudget,
 ) -> Option<Description> {
     let unseen = |reason| {
         Description::unseen(match reason {
-            Reason::SafeguardRemoved => "remove a safeguard",
-            Reason::ServiceStopped => "stop a service",
-            Reason::MonitoringReduced => "reduce monitoring",
-            Reason::AccessLost => "take access away",
-            Reason::ServiceDisrupted => "disrupt a service",
+            FindingCode::SafeguardRemoved => "remove a safeguard",
+            FindingCode::ServiceStopped => "stop a service",
+            FindingCode::MonitoringReduced => "reduce monitoring",
+            FindingCode::AccessLost => "take access away",
+            FindingCode::ServiceDisrupted => "disrupt a service",
             _ => "widen access",
         })
     };
     let found = harms(change, entries, budget).into_iter();
     let found = found.filter(|harm| harm.reason == reason && harm.attribute.as_deref() == path);
     Description::joined(found.map(|harm| harm.description.unwrap_or_else(|| unseen(reason))).collect())
-        .or_else(|| (reason.is_harm() && reason != Reason::AccessLost).then(|| unseen(reason)))
+        .or_else(|| (reason.is_harm() && reason != FindingCode::AccessLost).then(|| unseen(reason)))
 }
 
 /// Describes every harm of a change that can be seen.
@@ -125,7 +125,7 @@ pub(super) fn describe_all(change: Change<'_>, entries: &Entries, budget: &StepB
 
 /// One harmful change.
 struct Harm {
-    reason: Reason,
+    reason: FindingCode,
     attribute: Option<String>,
     /// `None` if the direction cannot be seen.
     description: Option<Description>,
@@ -206,7 +206,7 @@ impl Search<'_> {
             return;
         }
         let (outages, others): (Vec<_>, Vec<_>) =
-            self.entries.at(path).into_iter().partition(|one| one.reason.is_some_and(Reason::is_outage));
+            self.entries.at(path).into_iter().partition(|one| one.reason.is_some_and(FindingCode::is_outage));
         let entry = others.into_iter().find(|one| direction::reads(&one.change, before, after));
         // Whatever the provider computes is unknown in a new object. But a size that a schedule omits becomes zero.
         let is_computed = *after == UNKNOWN && *self.change.actions != Actions::Update;
@@ -245,7 +245,12 @@ impl Search<'_> {
     fn add_redacted_setting(&mut self, path: &[&str]) {
         if *self.change.actions == Actions::Update {
             let attribute = path.first().map(|name| (*name).to_owned());
-            self.found.push(Harm { reason: Reason::SafeguardRemoved, attribute, description: None, disables: false });
+            self.found.push(Harm {
+                reason: FindingCode::SafeguardRemoved,
+                attribute,
+                description: None,
+                disables: false,
+            });
         }
     }
 

@@ -2,11 +2,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use plangate_findings::{Detail, Finding, FindingRecord, Reason, Severity};
+use plangate_findings::{Detail, Finding, FindingCode, FindingRecord, Severity};
 use plangate_plan::actions::Actions;
 use plangate_plan::document::PlanDocument;
 use plangate_plan::drift::{self, Drifted};
-use plangate_redacted_plan::{Excerpts, Projection};
+use plangate_redacted_plan::{Excerpts, RedactedPlan};
 use plangate_secrets::{PlainCredential, RedactionPolicy, plain_credentials};
 
 use crate::access::StepBudget;
@@ -26,7 +26,7 @@ impl HiddenValues {
     #[must_use]
     pub fn new(
         plan: &PlanDocument<'_>,
-        projection: &Projection,
+        projection: &RedactedPlan,
         policy: &RedactionPolicy,
         findings: &[Finding],
         account: Option<&str>,
@@ -35,7 +35,7 @@ impl HiddenValues {
         let displayed = |address: &str| projection.addresses().displayed(address).to_owned();
         let mut values = Self::default();
 
-        if has(Reason::CredentialInPlainText) {
+        if has(FindingCode::CredentialInPlainText) {
             let record = |one: PlainCredential| {
                 FindingRecord::with_whole_address(&to_finding(PlainCredential {
                     address: displayed(&one.address),
@@ -47,7 +47,7 @@ impl HiddenValues {
             let [guessed, certain] = [guessed, certain].map(|all| BTreeSet::from_iter(all.into_iter().map(record)));
             values.guessed_credentials = &guessed - &certain;
         }
-        if has(Reason::DriftPresent) {
+        if has(FindingCode::DriftPresent) {
             let excerpts = Excerpts::new(plan, policy, projection.secrets(plan, policy));
             for (address, severity) in harmful_drift(plan, &excerpts, account) {
                 let known = values.drift.entry(displayed(address)).or_insert(severity);
@@ -76,7 +76,7 @@ impl HiddenValues {
 }
 
 pub(crate) fn to_finding(PlainCredential { address, path, .. }: PlainCredential) -> Finding {
-    Finding { detail: path.map(Detail::Attribute), ..Finding::at(Reason::CredentialInPlainText, address) }
+    Finding { detail: path.map(Detail::Attribute), ..Finding::at(FindingCode::CredentialInPlainText, address) }
 }
 
 fn harmful_drift<'p, 'd>(

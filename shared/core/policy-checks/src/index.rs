@@ -17,7 +17,7 @@ mod supplement;
 use std::cell::OnceCell;
 use std::collections::BTreeSet;
 
-use plangate_redacted_plan::{NameSearch, Names, ProjectionView};
+use plangate_redacted_plan::{NameSearch, Names, RedactedPlanView};
 
 use crate::subject::{Resource, SubjectKey, subject_key};
 pub use directory::{Directory, Owner};
@@ -28,8 +28,8 @@ pub use supplement::IndexSupplement;
 
 /// Answers questions about the resources of one redacted plan.
 pub struct WorkspaceIndex<'v, 'a> {
-    pub plan: &'v ProjectionView<'a>,
-    unpredicted: &'v ProjectionView<'a>,
+    pub plan: &'v RedactedPlanView<'a>,
+    unpredicted: &'v RedactedPlanView<'a>,
     supplement: Option<&'v IndexSupplement>,
     /// Positions in the plan, sorted by their subjects.
     subjects: OnceCell<Vec<usize>>,
@@ -40,15 +40,15 @@ pub struct WorkspaceIndex<'v, 'a> {
 
 impl<'v, 'a> WorkspaceIndex<'v, 'a> {
     #[must_use]
-    pub const fn new(plan: &'v ProjectionView<'a>) -> Self {
+    pub const fn new(plan: &'v RedactedPlanView<'a>) -> Self {
         Self::with_predictions(plan, plan, None)
     }
 
     /// `plan` has the predictions, which replace the origins of the unknown values in `unpredicted`.
     #[must_use]
     pub const fn with_predictions(
-        plan: &'v ProjectionView<'a>,
-        unpredicted: &'v ProjectionView<'a>,
+        plan: &'v RedactedPlanView<'a>,
+        unpredicted: &'v RedactedPlanView<'a>,
         supplement: Option<&'v IndexSupplement>,
     ) -> Self {
         Self {

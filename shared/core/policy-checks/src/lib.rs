@@ -53,14 +53,14 @@ mod withheld;
 use std::sync::LazyLock;
 
 use plangate_base::digest::Digest;
-use plangate_base::record_format::Feature;
+use plangate_base::record_format::FormatFeature;
 use plangate_findings::{
-    Finding, FindingRecord, ForbidMatch, GuardrailRecord, Reason, RequiredApproval, RuleSetRecord, RuleWarnings,
+    Finding, FindingCode, FindingRecord, ForbidMatch, PolicyChecksRecord, RequiredApproval, RuleSetRecord, RuleWarnings,
 };
 use plangate_plan::address::type_of_address;
 use plangate_plan::document::{DocumentError, PlanDocument, Row};
 use plangate_policy::{Policy, useless_patterns};
-use plangate_redacted_plan::{Excerpts, Projection};
+use plangate_redacted_plan::{Excerpts, RedactedPlan};
 use plangate_secrets::plain_credentials;
 
 use crate::index::WorkspaceIndex;
@@ -136,9 +136,9 @@ impl Eligible {
     ///
     /// `None` unless the record is eligible, has no finding, and was made by exactly the current rules.
     #[must_use]
-    pub fn recorded(record: &GuardrailRecord) -> Option<Self> {
+    pub fn recorded(record: &PolicyChecksRecord) -> Option<Self> {
         let clean = record.eligible && record.findings.is_empty() && record.findings_total == 0;
-        (clean && record.rule_set == Guardrails::rule_set().into()).then(|| Self {
+        (clean && record.rule_set == PolicyChecks::rule_set().into()).then(|| Self {
             policy: record.policy,
             warnings: record.forbid.clone(),
             rule_warnings: record.rule_warnings.clone(),
@@ -155,16 +155,16 @@ enum Checks<'e> {
 
 /// The guardrails.
 #[derive(Debug)]
-pub struct Guardrails;
+pub struct PolicyChecks;
 
-impl Guardrails {
+impl PolicyChecks {
     /// The current built-in rules.
     ///
     /// A new digest ends the eligibility of the runs in progress, and a person decides on them. It does not depend on
     /// comments, or on the names of functions, modules and types.
     #[must_use]
     pub fn rule_set() -> RuleSet {
-        static RULES: LazyLock<RuleSet> = LazyLock::new(Guardrails::compute_rule_set);
+        static RULES: LazyLock<RuleSet> = LazyLock::new(PolicyChecks::compute_rule_set);
         RULES.clone()
     }
 
@@ -175,7 +175,7 @@ impl Guardrails {
 
     /// What the digest covers besides the catalog.
     fn rules_in_code() -> String {
-        let reasons = Reason::ALL.iter().map(|reason| reason.code());
+        let reasons = FindingCode::ALL.iter().map(|reason| reason.code());
         let mut access = access::digest_lines();
         access.push(reference_types::digest_line());
         let programs = plan_rules::PROGRAM_TYPES.iter().copied();
@@ -187,23 +187,23 @@ impl Guardrails {
     /// `projection`.
     ///
     /// A policy with custom rules is never satisfied here, because they need an engine: see
-    /// [`Guardrails::evaluate_with`].
+    /// [`PolicyChecks::evaluate_with`].
     #[must_use]
     pub fn evaluate(
         document: Result<&PlanDocument<'_>, &DocumentError>,
-        projection: Option<&Projection>,
+        projection: Option<&RedactedPlan>,
         policy: &Policy,
         context: &GuardContext,
     ) -> Outcome {
         Self::evaluate_with(&NoRuleEngine, document, projection, policy, context)
     }
 
-    /// Like [`Guardrails::evaluate`], with an engine for the custom rules of the policy.
+    /// Like [`PolicyChecks::evaluate`], with an engine for the custom rules of the policy.
     #[must_use]
     pub fn evaluate_with(
         engine: &dyn RuleEngine,
         document: Result<&PlanDocument<'_>, &DocumentError>,
-        projection: Option<&Projection>,
+        projection: Option<&RedactedPlan>,
         policy: &Policy,
         context: &GuardContext,
     ) -> Outcome {
@@ -213,14 +213,14 @@ impl Guardrails {
     fn evaluate_checks(
         checks: Checks<'_>,
         document: Result<&PlanDocument<'_>, &DocumentError>,
-        projection: Option<&Projection>,
+        projection: Option<&RedactedPlan>,
         policy: &Policy,
         context: &GuardContext,
     ) -> Outcome {
         let mut findings = context.provider_findings.clone();
         findings.extend(context.history_findings.iter().cloned());
         if context.manages_gate {
-            findings.push(Finding::plan(Reason::ManagesGate));
+            findings.push(Finding::plan(FindingCode::ManagesGate));
         }
         match document {
             Ok(document) => {
@@ -265,27 +265,27 @@ impl Guardrails {
                 findings.extend(plain_credentials(document, &redactions).into_iter().map(hidden_values::to_finding));
             }
             Err(error) => findings.push(Finding::plan(match error {
-                DocumentError::Unparseable { .. } => Reason::PlanUnparseable,
-                DocumentError::FormatUnsupported => Reason::PlanFormatUnsupported,
-                DocumentError::Errored => Reason::PlanErrored,
-                DocumentError::Inconsistent => Reason::PlanInconsistent,
+                DocumentError::Unparseable { .. } => FindingCode::PlanUnparseable,
+                DocumentError::FormatUnsupported => FindingCode::PlanFormatUnsupported,
+                DocumentError::Errored => FindingCode::PlanErrored,
+                DocumentError::Inconsistent => FindingCode::PlanInconsistent,
             })),
         }
         let useless = useless_patterns(policy).into_iter();
-        findings.extend(useless.map(|one| Finding::plan(Reason::PolicyPatternUseless).attribute(&one.field)));
+        findings.extend(useless.map(|one| Finding::plan(FindingCode::PolicyPatternUseless).attribute(&one.field)));
         if policy.validate().is_err() || projection.is_none() && document.is_ok() {
-            findings.push(Finding::plan(Reason::GuardrailError));
+            findings.push(Finding::plan(FindingCode::GuardrailError));
         }
         let mut rule_warnings = RuleWarnings::default();
         let size = projection.map_or(0, |projection| projection.bytes().len());
         if u64::try_from(size).is_ok_and(|size| size > policy.projection_budget_bytes) {
             // A projection over budget is not given to the custom rules either.
-            findings.push(Finding::plan(Reason::ProjectionOverBudget));
+            findings.push(Finding::plan(FindingCode::ProjectionOverBudget));
         } else if let (Checks::All(engine), Some(rules), Ok(document), Some(projection)) =
             (checks, &policy.own_rules, document, projection)
         {
             let warnings = custom_rules::check(engine, rules, document, projection, &mut findings);
-            if context.format.is_none_or(|format| format.allows(Feature::RuleWarnings)) {
+            if context.format.is_none_or(|format| format.allows(FormatFeature::RuleWarnings)) {
                 rule_warnings = warnings;
             }
         }
@@ -306,10 +306,10 @@ impl Guardrails {
 /// Whether a finding makes no sense without an installation.
 fn needs_installation(finding: &Finding, policy: &Policy) -> bool {
     match finding.reason {
-        Reason::TouchesGate => policy.gate_resources.is_empty(),
-        Reason::PlanRoleGranted => true,
+        FindingCode::TouchesGate => policy.gate_resources.is_empty(),
+        FindingCode::PlanRoleGranted => true,
         // A run reports only the states that belong to no workspace.
-        Reason::ProgramExecution => {
+        FindingCode::ProgramExecution => {
             finding.address.as_deref().and_then(type_of_address) == Some("terraform_remote_state")
         }
         _ => false,
@@ -325,7 +325,7 @@ fn ineligible(
     findings: &[Finding],
     rule_warnings: RuleWarnings,
     document: Option<&PlanDocument<'_>>,
-    projection: Option<&Projection>,
+    projection: Option<&RedactedPlan>,
     policy: &Policy,
     context: &GuardContext,
 ) -> Outcome {
@@ -337,7 +337,7 @@ fn ineligible(
 
     let is_graded = !policy.forbid.is_empty() || policy.approvals.iter().any(|rule| !rule.grades.is_empty());
     // Ranking describes every finding, and only serves a record that must drop some.
-    let is_ranked = !context.is_standalone && GuardrailRecord::may_cut(&shown);
+    let is_ranked = !context.is_standalone && PolicyChecksRecord::may_cut(&shown);
     let needs_view =
         is_ranked || is_graded && shown.iter().any(|one| one.clone().without_stand_in().reason.is_described());
     let view = projection.filter(|_| needs_view).and_then(|made| made.view().ok());
@@ -378,7 +378,7 @@ impl Outcome {
     /// policy can ask for. Nothing is applied if the policy cannot be read.
     #[must_use]
     pub fn not_judged(policy: Option<&Policy>) -> Self {
-        let findings = vec![Finding::plan(Reason::GuardrailError)];
+        let findings = vec![Finding::plan(FindingCode::GuardrailError)];
         let found = Found::all(None, &findings, &[]);
         let approvals = policy.map_or(Vec::new(), |policy| approvals::required(policy, &found));
         let forbid = policy.map_or(Vec::new(), |policy| forbid::matches(policy, &[], &found, None));
@@ -428,10 +428,10 @@ impl Outcome {
 
     /// The record that the run keeps. `policy` is the digest of the policy, `own_rules` that of its custom rules.
     #[must_use]
-    pub fn record(&self, policy: Digest, own_rules: Option<Digest>) -> GuardrailRecord {
-        let rule_set = Guardrails::rule_set().into();
+    pub fn record(&self, policy: Digest, own_rules: Option<Digest>) -> PolicyChecksRecord {
+        let rule_set = PolicyChecks::rule_set().into();
         let mut record =
-            GuardrailRecord::new(rule_set, policy, own_rules, self.is_eligible(), self.findings(), self.forbid());
+            PolicyChecksRecord::new(rule_set, policy, own_rules, self.is_eligible(), self.findings(), self.forbid());
         record.rule_warnings = self.rule_warnings().clone();
         record
     }

@@ -2,11 +2,11 @@
 
 use std::cell::LazyCell;
 
-use plangate_findings::{Detail, Finding, Reason};
+use plangate_findings::{Detail, Finding, FindingCode};
 use plangate_plan::actions::Actions;
 use plangate_plan::document::{PlanDocument, Row};
 use plangate_plan::value::Value;
-use plangate_redacted_plan::{Excerpts, Projection};
+use plangate_redacted_plan::{Excerpts, RedactedPlan};
 
 use crate::sides::{self, is_unseen};
 
@@ -44,7 +44,7 @@ impl Metric {
 
 pub(crate) fn check<'d>(
     document: &PlanDocument<'d>,
-    projection: &Projection,
+    projection: &RedactedPlan,
     excerpts: &Excerpts<'_, 'd>,
     findings: &mut Vec<Finding>,
 ) {
@@ -66,7 +66,8 @@ pub(crate) fn check<'d>(
         let is_written = |metric: &Metric| after.iter().any(|written| written.may_be(metric));
         if let Some((alarm, _)) = watched.iter().find(|(_, metrics)| metrics.iter().any(is_written)) {
             let alarm = projection.addresses().displayed(&alarm.address).to_owned();
-            findings.push(Finding::about(Reason::MonitoringReduced, row.object()).with(Detail::WritesMetricOf(alarm)));
+            findings
+                .push(Finding::about(FindingCode::MonitoringReduced, row.object()).with(Detail::WritesMetricOf(alarm)));
         }
     }
 }

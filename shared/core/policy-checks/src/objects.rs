@@ -16,10 +16,10 @@ mod unknown_names;
 use std::collections::BTreeSet;
 
 use plangate_base::digest::Digest;
-use plangate_findings::{Detail, Finding, Reason};
+use plangate_findings::{Detail, Finding, FindingCode};
 use plangate_plan::document::{PlanDocument, Row};
 use plangate_plan::state::State;
-use plangate_redacted_plan::{Excerpts, Projection};
+use plangate_redacted_plan::{Excerpts, RedactedPlan};
 use plangate_secrets::{RedactionPolicy, SecretSearch};
 
 use crate::objects::names::Namer;
@@ -33,7 +33,7 @@ pub use sentences::moved_blocks;
 /// Adds the findings `same-object` and `apply-may-fail`. `account` is that of the workspace's own roles.
 pub fn check(
     document: &PlanDocument<'_>,
-    projection: &Projection,
+    projection: &RedactedPlan,
     redactions: &RedactionPolicy,
     account: Option<&str>,
     findings: &mut Vec<Finding>,
@@ -67,13 +67,13 @@ impl Claim {
     /// The finding if another workspace owns the object.
     #[must_use]
     pub fn finding(&self) -> Finding {
-        Finding::about(Reason::SameObject, (&self.address, self.deposed.as_deref())).with(Detail::InOtherWorkspace)
+        Finding::about(FindingCode::SameObject, (&self.address, self.deposed.as_deref())).with(Detail::InOtherWorkspace)
     }
 
     /// Like [`Self::finding`], for a reader who is allowed to know the `owner`.
     #[must_use]
     pub fn finding_with_owner(&self, owner: &str) -> Finding {
-        Finding::about(Reason::SameObject, (&self.address, self.deposed.as_deref()))
+        Finding::about(FindingCode::SameObject, (&self.address, self.deposed.as_deref()))
             .with(Detail::SameAs(owner.to_owned()))
     }
 }
@@ -82,7 +82,7 @@ impl Claim {
 #[must_use]
 pub fn claims(
     document: &PlanDocument<'_>,
-    projection: &Projection,
+    projection: &RedactedPlan,
     redactions: &RedactionPolicy,
     account: Option<&str>,
 ) -> Vec<Claim> {
@@ -102,7 +102,7 @@ pub fn claims(
 #[must_use]
 pub fn managed_after_apply(
     document: &PlanDocument<'_>,
-    projection: &Projection,
+    projection: &RedactedPlan,
     redactions: &RedactionPolicy,
     account: Option<&str>,
 ) -> Vec<Claim> {

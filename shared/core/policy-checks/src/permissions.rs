@@ -10,7 +10,7 @@ mod tests;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use plangate_findings::{Detail, Finding, FindingRecord, MissingPermission, PermissionObstacle, Reason, code};
+use plangate_findings::{Detail, Finding, FindingCode, FindingRecord, MissingPermission, PermissionObstacle, code};
 use plangate_plan::document::PlanDocument;
 
 use self::roles::{readable_roles, role_of};
@@ -51,7 +51,7 @@ pub(crate) fn check(document: &PlanDocument<'_>, findings: &mut Vec<Finding>) {
             if let Some(obstacle) = obstacles.entry((name, need.clone())).or_insert_with(|| role.obstacle(&need)) {
                 let actions = need.split('|').map(str::to_owned).collect();
                 let missing = Detail::MissingPermission(MissingPermission { actions, obstacle: *obstacle });
-                findings.push(Finding::about(Reason::ApplyMayFail, row.object()).with(missing));
+                findings.push(Finding::about(FindingCode::ApplyMayFail, row.object()).with(missing));
             }
         }
     }

@@ -7,7 +7,7 @@ use plangate_base::digest::Digest;
 use plangate_base::pattern::Pattern;
 use plangate_base::types::PlanOptions;
 use plangate_catalog::plan_needs;
-use plangate_findings::{Detail, Finding, Reason};
+use plangate_findings::{Detail, Finding, FindingCode};
 use plangate_plan::actions::Actions;
 use plangate_plan::address::block_of_address;
 use plangate_plan::document::PlanDocument;
@@ -31,24 +31,24 @@ pub(super) fn check(
     findings: &mut Vec<Finding>,
 ) {
     if document.errored() {
-        findings.push(Finding::plan(Reason::PlanErrored));
+        findings.push(Finding::plan(FindingCode::PlanErrored));
     }
     findings.extend(document.options().into_iter().flat_map(option_findings));
     check_not_found(document, findings);
     if destroys_everything(document) {
-        findings.push(Finding::plan(Reason::DestroyRequested));
+        findings.push(Finding::plan(FindingCode::DestroyRequested));
     }
     check_rows(document, policy, findings);
     if ExceededLimit::in_plan(document, policy.limits()).is_some() {
-        findings.push(Finding::plan(Reason::ChangeCountExceeded));
+        findings.push(Finding::plan(FindingCode::ChangeCountExceeded));
     }
     check_facts(document, policy, applied_exec, findings);
     if policy.deny_output_changes {
         let changed = document.planned().outputs.iter().filter(|output| !output.actions.is_no_op());
-        findings.extend(changed.map(|output| Finding::at(Reason::OutputChanged, output.name.as_ref())));
+        findings.extend(changed.map(|output| Finding::at(FindingCode::OutputChanged, output.name.as_ref())));
     }
     let unknown = document.planned().outputs.iter().filter(|output| matches!(output.actions, Actions::Unknown(_)));
-    findings.extend(unknown.map(|output| Finding::at(Reason::UnknownAction, output.name.as_ref())));
+    findings.extend(unknown.map(|output| Finding::at(FindingCode::UnknownAction, output.name.as_ref())));
 }
 
 /// What a proposal asks for, besides its configuration, always needs a person.
@@ -56,18 +56,18 @@ pub(super) fn check(
 pub fn option_findings(options: &PlanOptions) -> Vec<Finding> {
     let mut findings = Vec::new();
     if options.unlock.is_some() {
-        findings.push(Finding::plan(Reason::UnlockRequested));
+        findings.push(Finding::plan(FindingCode::UnlockRequested));
     }
     if options.destroy {
-        findings.push(Finding::plan(Reason::DestroyRequested));
+        findings.push(Finding::plan(FindingCode::DestroyRequested));
     }
     if options.refresh_only {
-        findings.push(Finding::plan(Reason::RefreshOnly));
+        findings.push(Finding::plan(FindingCode::RefreshOnly));
     }
     if options.is_partial() {
-        findings.push(Finding::plan(Reason::PartialPlan));
+        findings.push(Finding::plan(FindingCode::PartialPlan));
     }
-    findings.extend(options.replace.iter().map(|address| Finding::at(Reason::ReplacementRequested, address)));
+    findings.extend(options.replace.iter().map(|address| Finding::at(FindingCode::ReplacementRequested, address)));
     findings
 }
 
@@ -76,7 +76,7 @@ fn check_not_found(document: &PlanDocument<'_>, findings: &mut Vec<Finding>) {
     let missing = document.additions().drift.iter().filter(|row| row.actions == Actions::Delete);
     let doubtful = missing.filter(|row| plan_needs().to_find(&row.kind).is_some());
     let rows = drift::vanished(document).into_iter().chain(doubtful);
-    findings.extend(rows.map(|row| Finding::about(Reason::ResourceNotFound, row.object())));
+    findings.extend(rows.map(|row| Finding::about(FindingCode::ResourceNotFound, row.object())));
 }
 
 /// Whether no resource of the state is left, whatever the plan creates instead. An excerpt of a plan, which has no state, cannot tell.
@@ -106,14 +106,14 @@ fn check_rows(document: &PlanDocument<'_>, policy: &Policy, findings: &mut Vec<F
                 None if details.is_some_and(|details| details.moved) => Detail::Moved,
                 None => Detail::Imported,
             };
-            findings.push(Finding::about(Reason::MovedOrImported, row.object()).with(from));
+            findings.push(Finding::about(FindingCode::MovedOrImported, row.object()).with(from));
         }
         let mut add = |reason| findings.push(Finding::about(reason, row.object()));
         if matches!(actions, Actions::Unknown(_)) {
-            add(Reason::UnknownAction);
+            add(FindingCode::UnknownAction);
         }
         if facts.not_understood {
-            add(Reason::GuardrailError);
+            add(FindingCode::GuardrailError);
         }
         if actions.is_no_op() && !relocated {
             continue;
@@ -135,13 +135,13 @@ fn check_rows(document: &PlanDocument<'_>, policy: &Policy, findings: &mut Vec<F
             protection_reason(&[ProtectedFrom::Any], actions).into_iter().for_each(&mut add);
         }
         if !is_allowed(policy.allowed_types.as_deref(), Some(&row.kind)) {
-            add(Reason::TypeNotAllowed);
+            add(FindingCode::TypeNotAllowed);
         }
         if !is_allowed(policy.allowed_providers.as_deref(), facts.provider.as_deref()) {
-            add(Reason::ProviderNotAllowed);
+            add(FindingCode::ProviderNotAllowed);
         }
         if policy.deny_program_execution && PROGRAM_TYPES.contains(&row.kind.as_ref()) {
-            add(Reason::ProgramExecution);
+            add(FindingCode::ProgramExecution);
         }
     }
 }
@@ -171,21 +171,21 @@ fn is_address(text: &str) -> bool {
 }
 
 /// The reason if `on` forbids the action set. The reason names the planned change, not the protection that matched.
-fn protection_reason(on: &[ProtectedFrom], actions: &Actions) -> Option<Reason> {
+fn protection_reason(on: &[ProtectedFrom], actions: &Actions) -> Option<FindingCode> {
     let any = on.contains(&ProtectedFrom::Any);
     let guarded = |from: ProtectedFrom| any || on.contains(&from);
     if actions.replaces() {
         let destroyed = actions.destroys() && guarded(ProtectedFrom::Delete);
         let forgotten = actions.forgets() && guarded(ProtectedFrom::Forget);
-        return (destroyed || forgotten || guarded(ProtectedFrom::Replace)).then_some(Reason::ProtectedReplaced);
+        return (destroyed || forgotten || guarded(ProtectedFrom::Replace)).then_some(FindingCode::ProtectedReplaced);
     }
     if actions.destroys() {
-        return guarded(ProtectedFrom::Delete).then_some(Reason::ProtectedDeleted);
+        return guarded(ProtectedFrom::Delete).then_some(FindingCode::ProtectedDeleted);
     }
     if actions.forgets() {
-        return guarded(ProtectedFrom::Forget).then_some(Reason::ProtectedForgotten);
+        return guarded(ProtectedFrom::Forget).then_some(FindingCode::ProtectedForgotten);
     }
-    any.then_some(Reason::ProtectedChanged)
+    any.then_some(FindingCode::ProtectedChanged)
 }
 
 /// Whether `name` matches one of the patterns. Without a list every name is allowed.
@@ -201,23 +201,24 @@ fn check_facts(
 ) {
     let (facts, additions) = (document.facts(), document.additions());
     if let Some(section) = facts.not_understood {
-        findings.push(Finding::plan(Reason::GuardrailError).attribute(section));
+        findings.push(Finding::plan(FindingCode::GuardrailError).attribute(section));
     }
     if additions.is_incomplete() {
-        findings.push(Finding::plan(Reason::PlanIncomplete));
+        findings.push(Finding::plan(FindingCode::PlanIncomplete));
     }
-    findings.extend(facts.failed_checks.iter().map(|name| Finding::at(Reason::CheckFailed, name.as_ref())));
+    findings.extend(facts.failed_checks.iter().map(|name| Finding::at(FindingCode::CheckFailed, name.as_ref())));
     if policy.deny_drift {
-        findings.extend(drift::of(document).iter().map(|one| Finding::about(Reason::DriftPresent, one.row.object())));
+        findings
+            .extend(drift::of(document).iter().map(|one| Finding::about(FindingCode::DriftPresent, one.row.object())));
     }
     if policy.deny_program_execution {
         let empty = EmptyBlocks::new(document);
         let provisioned = facts.provisioners.iter().filter(|(block, _)| !empty.contains(block));
-        findings.extend(provisioned.map(|(address, _)| Finding::at(Reason::ProgramExecution, address)));
+        findings.extend(provisioned.map(|(address, _)| Finding::at(FindingCode::ProgramExecution, address)));
         let is_replaced = |block: &String| facts.setup.as_ref().is_some_and(|all| all.replaced_states.contains(block));
         let sources = PROGRAM_TYPES.iter().filter_map(|kind| facts.sources.get(*kind)).flatten();
         let sources = sources.filter(|block| !is_replaced(block) && !empty.contains(block));
-        findings.extend(sources.map(|address| Finding::at(Reason::ProgramExecution, address)));
+        findings.extend(sources.map(|address| Finding::at(FindingCode::ProgramExecution, address)));
         let owned = |text: &Option<Cow<'_, str>>| text.as_deref().map(str::to_owned);
         // The finding stays, because the digest covers neither the program nor the values of variables.
         let has_same_exec =
@@ -226,7 +227,7 @@ fn check_facts(
             if has_same_exec && path == "exec" { Detail::UnchangedExec } else { Detail::Attribute(path) }
         };
         findings.extend(facts.programs.iter().map(|[address, path]| Finding {
-            reason: Reason::ProgramExecution,
+            reason: FindingCode::ProgramExecution,
             address: owned(address),
             deposed: None,
             detail: owned(path).map(detail),
@@ -235,9 +236,9 @@ fn check_facts(
     if policy.deny_program_execution || !has_changes(document) {
         findings.extend(additions.invocations.iter().map(|invocation| Finding {
             address: invocation.address.as_deref().map(str::to_owned),
-            ..Finding::plan(Reason::ProgramExecution)
+            ..Finding::plan(FindingCode::ProgramExecution)
         }));
     }
     let foreign = facts.providers.iter().filter(|name| !is_allowed(policy.allowed_providers.as_deref(), Some(name)));
-    findings.extend(foreign.map(|name| Finding::at(Reason::ProviderNotAllowed, name.as_ref())));
+    findings.extend(foreign.map(|name| Finding::at(FindingCode::ProviderNotAllowed, name.as_ref())));
 }

@@ -7,7 +7,7 @@ use plangate_base::digest::Digest;
 use plangate_base::ids::WorkspaceId;
 use plangate_base::pattern::Pattern;
 use plangate_base::record_format::RecordFormat;
-use plangate_findings::{Finding, Reason};
+use plangate_findings::{Finding, FindingCode};
 use plangate_plan::document::PlanDocument;
 use plangate_plan::value::Value;
 use plangate_policy::Policy;
@@ -134,7 +134,7 @@ pub(super) fn check(document: &PlanDocument<'_>, policy: &Policy, context: &Guar
         }
         let previous = row.details.as_ref().and_then(|details| details.previous.as_deref());
         if protected.in_text(&row.address) || previous.is_some_and(|old| protected.in_text(old)) {
-            findings.push(Finding::about(Reason::TouchesGate, row.object()));
+            findings.push(Finding::about(FindingCode::TouchesGate, row.object()));
         }
         let change = row.change();
         let named = |value: &Value<'_>| {
@@ -147,7 +147,7 @@ pub(super) fn check(document: &PlanDocument<'_>, policy: &Policy, context: &Guar
                 || has_text(value, &[], &|text| protected.in_text(text))
                 || !is_description && named(value)
             {
-                findings.push(Finding::about(Reason::TouchesGate, row.object()).attribute(name));
+                findings.push(Finding::about(FindingCode::TouchesGate, row.object()).attribute(name));
             }
         }
     }

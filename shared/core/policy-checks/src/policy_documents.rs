@@ -11,7 +11,7 @@ use plangate_plan::document::Referred;
 use plangate_plan::drift::is_same_policy;
 use plangate_plan::path;
 use plangate_plan::value::Value;
-use plangate_redacted_plan::{Attribute, Origin, ProjectionView, Proof, ResourceChange, Shown};
+use plangate_redacted_plan::{Attribute, Origin, Proof, RedactedPlanView, ResourceChange, Shown};
 
 use crate::index::WorkspaceIndex;
 use crate::subject::Resource;
@@ -35,7 +35,7 @@ pub struct PolicyDocuments<'v, 'a> {
 impl<'v, 'a> PolicyDocuments<'v, 'a> {
     /// Finds the documents that are read at the apply.
     #[must_use]
-    pub fn of(view: &'v ProjectionView<'a>) -> Self {
+    pub fn of(view: &'v RedactedPlanView<'a>) -> Self {
         let index = WorkspaceIndex::new(view);
         let reads = view
             .resources

@@ -2,13 +2,13 @@
 
 use std::collections::BTreeSet;
 
-use plangate_base::record_format::{Feature, RecordFormat};
-use plangate_findings::{Detail, Finding, FindingRecord, Reason, VersionChange};
+use plangate_base::record_format::{FormatFeature, RecordFormat};
+use plangate_findings::{Detail, Finding, FindingCode, FindingRecord, VersionChange};
 use plangate_plan::address::block_of_address;
 use plangate_plan::document::PlanDocument;
 use plangate_plan::provider_target::{MAX_TARGETS, ProviderTarget, Setting, account_of, is_region};
 use plangate_plan::setup::ProviderVersion;
-use plangate_redacted_plan::Projection;
+use plangate_redacted_plan::RedactedPlan;
 use plangate_secrets::{RedactionPolicy, SecretSearch};
 
 use crate::index::visible_text;
@@ -67,7 +67,7 @@ pub fn targets_without(
 pub fn targets_in_use(
     targets: &[ProviderTarget],
     document: &PlanDocument<'_>,
-    projection: &Projection,
+    projection: &RedactedPlan,
 ) -> Vec<ProviderTarget> {
     let providers = &document.facts().aws.of_blocks;
     let mut used: Vec<_> =
@@ -102,12 +102,12 @@ pub fn findings(targets: &[ProviderTarget], applied: &[ProviderTarget], format: 
         [targets, applied].map(|all| all.iter().map(ProviderTarget::place).collect::<BTreeSet<_>>());
     let finding = |reason, target: &ProviderTarget, detail: Option<Detail>| {
         let address = Some(format!("provider.{}", target.provider));
-        if format.allows(Feature::ProviderTargets) {
+        if format.allows(FormatFeature::ProviderTargets) {
             return Finding { reason, address, deposed: None, detail };
         }
         // The run cannot record its targets, so the finding names this one.
         Finding {
-            reason: Reason::ProviderNotAllowed,
+            reason: FindingCode::ProviderNotAllowed,
             address,
             deposed: None,
             detail: Some(Detail::Cause(target.to_string())),
@@ -117,19 +117,23 @@ pub fn findings(targets: &[ProviderTarget], applied: &[ProviderTarget], format: 
     for target in targets {
         findings.extend(match applied.iter().find(|former| former.provider == target.provider) {
             Some(former) if former.place() != target.place() => {
-                Some(finding(Reason::ProviderChanged, target, Some(Detail::FormerTarget(former.to_string()))))
+                Some(finding(FindingCode::ProviderChanged, target, Some(Detail::FormerTarget(former.to_string()))))
             }
-            _ if target.role == Setting::Unknown => Some(finding(Reason::ProviderRoleUnconfirmed, target, None)),
+            _ if target.role == Setting::Unknown => Some(finding(FindingCode::ProviderRoleUnconfirmed, target, None)),
             _ if former_places.contains(&target.place()) => None,
-            _ if target.role != Setting::Workspace => Some(finding(Reason::ProviderRoleUnconfirmed, target, None)),
-            _ => (!applied.is_empty()).then(|| finding(Reason::ProviderChanged, target, Some(Detail::NewProvider))),
+            _ if target.role != Setting::Workspace => Some(finding(FindingCode::ProviderRoleUnconfirmed, target, None)),
+            _ => {
+                (!applied.is_empty()).then(|| finding(FindingCode::ProviderChanged, target, Some(Detail::NewProvider)))
+            }
         });
     }
     // The resources of a configuration that is gone can now belong to another one.
     let gone = applied.iter().filter(|former| targets.iter().all(|target| target.provider != former.provider));
     let left = gone.filter(|former| !places.contains(&former.place()));
     findings.extend(
-        left.map(|former| finding(Reason::ProviderChanged, former, Some(Detail::RemovedTarget(former.to_string())))),
+        left.map(|former| {
+            finding(FindingCode::ProviderChanged, former, Some(Detail::RemovedTarget(former.to_string())))
+        }),
     );
     findings
 }
@@ -144,8 +148,11 @@ pub fn versions(planned: &[ProviderVersion], applied: &[ProviderVersion]) -> Vec
 
 /// A new version is new code with the rights of the apply. If no commit chose it, nobody has reviewed that.
 pub fn version_findings(versions: &[ProviderVersion], format: RecordFormat) -> impl Iterator<Item = Finding> {
-    let reason =
-        if format.allows(Feature::PlanSetup) { Reason::ProviderVersionUnlocked } else { Reason::ProviderNotAllowed };
+    let reason = if format.allows(FormatFeature::PlanSetup) {
+        FindingCode::ProviderVersionUnlocked
+    } else {
+        FindingCode::ProviderNotAllowed
+    };
     let unreviewed = versions.iter().filter(|one| !one.committed && one.applied.as_ref() != Some(&one.version));
     unreviewed.filter_map(move |one| {
         let change = VersionChange { version: one.version.clone(), applied: one.applied.clone() };
@@ -160,10 +167,10 @@ pub fn recorded(findings: &[FindingRecord]) -> Vec<Finding> {
     let is_ours = |finding: &Finding| {
         matches!(
             finding.reason,
-            Reason::ProviderChanged
-                | Reason::ProviderRoleUnconfirmed
-                | Reason::ProviderVersionUnlocked
-                | Reason::ProviderNotAllowed
+            FindingCode::ProviderChanged
+                | FindingCode::ProviderRoleUnconfirmed
+                | FindingCode::ProviderVersionUnlocked
+                | FindingCode::ProviderNotAllowed
         ) && finding.address.as_ref().is_some_and(|address| address.starts_with("provider."))
     };
     findings.iter().filter_map(FindingRecord::to_finding).filter(is_ours).collect()
@@ -238,7 +245,7 @@ mod tests {
 
     #[test]
     fn a_change_is_a_finding_and_so_is_a_role_that_nobody_has_seen() {
-        use Reason::{ProviderChanged as Changed, ProviderRoleUnconfirmed as Unconfirmed};
+        use FindingCode::{ProviderChanged as Changed, ProviderRoleUnconfirmed as Unconfirmed};
         let (none, own) = (Vec::new(), of("aws", &json!({})));
         let east = |key| of(key, &json!({"region": {"constant_value": "us-east-1"}}));
         let somewhere = of("aws", &json!({"region": {}}));
@@ -262,7 +269,7 @@ mod tests {
         ] {
             let reasons = |format| findings(now, applied, format).iter().map(|one| one.reason).collect::<Vec<_>>();
             assert_eq!(reasons(RecordFormat::V3), Vec::from_iter(expected), "{applied:?} {now:?}");
-            assert_eq!(reasons(RecordFormat::V2), Vec::from_iter(expected.map(|_| Reason::ProviderNotAllowed)));
+            assert_eq!(reasons(RecordFormat::V2), Vec::from_iter(expected.map(|_| FindingCode::ProviderNotAllowed)));
         }
     }
 }

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use plangate_findings::{Detail, Reason, Severity};
+use plangate_findings::{Detail, FindingCode, Severity};
 
 use crate::consequences::{Consequence, ConsequenceKind};
 use crate::describe::Described;
@@ -27,8 +27,10 @@ pub(crate) fn ranks(
         let own = (if hidden.is_guessed_credential(one.finding) { Severity::Medium } else { severity }, position);
         let Some(subject) = one.finding.object() else { return own };
 
-        let is_drift =
-            matches!(Reason::of_code(&one.finding.reason), Some(Reason::DriftPresent | Reason::ResourceNotFound));
+        let is_drift = matches!(
+            FindingCode::of_code(&one.finding.reason),
+            Some(FindingCode::DriftPresent | FindingCode::ResourceNotFound)
+        );
         // One finding is enough to show a consequence.
         let effect = effects.remove(&(subject, is_drift)).filter(|_| one.finding.detail() != Some(Detail::AccessStays));
         let of_hidden = hidden.severity_of_drift(subject.0).filter(|_| is_drift);

@@ -7,7 +7,7 @@ use plangate_plan::actions::Actions;
 use plangate_plan::document::{PlanDocument, Row, RowChange};
 use plangate_plan::mask::Mask;
 use plangate_plan::value::Value;
-use plangate_redacted_plan::{Projection, ProjectionView};
+use plangate_redacted_plan::{RedactedPlan, RedactedPlanView};
 
 use crate::index::WorkspaceIndex;
 use crate::policy_documents::{KIND, PolicyDocuments};
@@ -29,7 +29,7 @@ struct ResolvedRow<'d> {
 }
 
 impl<'m, 'd> ResolvedPolicies<'m, 'd> {
-    pub(crate) fn of(document: &'m PlanDocument<'d>, projection: Option<&Projection>) -> Self {
+    pub(crate) fn of(document: &'m PlanDocument<'d>, projection: Option<&RedactedPlan>) -> Self {
         let mut resolved = Self::default();
         let rows = &document.planned().rows;
         let is_read = |row: &&Row<'_>| row.kind == KIND && row.actions == Actions::Read;
@@ -37,7 +37,7 @@ impl<'m, 'd> ResolvedPolicies<'m, 'd> {
         if !rows.iter().any(|row| is_read(&row)) {
             return resolved;
         }
-        let Ok(view) = ProjectionView::parse(projection.bytes()) else { return resolved };
+        let Ok(view) = RedactedPlanView::parse(projection.bytes()) else { return resolved };
         let (resources, documents) = (WorkspaceIndex::new(&view), PolicyDocuments::of(&view));
         let shown = |row: &Row<'_>| resources.in_use(projection.addresses().displayed(&row.address));
         let mut has_unknown_policy = false;

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use plangate_findings::{Detail, Finding, FindingRecord, Grade, Reason};
+use plangate_findings::{Detail, Finding, FindingCode, FindingRecord, Grade};
 use plangate_plan::address::type_of_address;
 use plangate_plan::document::PlanDocument;
 use plangate_policy::{Policy, Selector};
@@ -12,7 +12,7 @@ use crate::description::Description;
 
 /// A finding, as a selector sees it.
 pub(super) struct Found<'f> {
-    pub(super) reason: Reason,
+    pub(super) reason: FindingCode,
     pub(super) address: Option<&'f str>,
     detail: Option<Detail>,
     /// The addresses before a move, of every object at the address. A move must not avoid an entry.
@@ -43,7 +43,7 @@ impl<'f> Found<'f> {
             let Finding { reason, detail, .. } = finding.clone().without_stand_in();
             let description = described
                 .and_then(|one| one.description.as_ref())
-                .filter(|one| finding.reason != Reason::AccessNotUnderstood || one.is_of_references);
+                .filter(|one| finding.reason != FindingCode::AccessNotUnderstood || one.is_of_references);
             let may_have = |grade: &Grade| description.is_none_or(|one| one.counts_as(*grade));
             let address = finding.address.as_deref();
             Self {
@@ -62,7 +62,7 @@ impl<'f> Found<'f> {
     pub(super) fn from_record(finding: &'f FindingRecord) -> Self {
         let real = finding.to_real_finding();
         Self {
-            reason: real.as_ref().map_or(Reason::GuardrailError, |real| real.reason),
+            reason: real.as_ref().map_or(FindingCode::GuardrailError, |real| real.reason),
             address: finding.address.as_deref(),
             detail: real.and_then(|real| real.detail),
             previous: Vec::new(),
@@ -85,7 +85,7 @@ impl Found<'_> {
         let has_grade = selector.grades.is_empty() || selector.grades.iter().any(|grade| self.grades.contains(grade));
         let has_rule =
             selector.rules.is_empty() || matches!(&self.detail, Some(Detail::Rule(id)) if selector.rules.contains(id));
-        if self.counts_as_widened(selector) && !has_grade || self.reason == Reason::CustomRuleDenied && !has_rule {
+        if self.counts_as_widened(selector) && !has_grade || self.reason == FindingCode::CustomRuleDenied && !has_rule {
             return false;
         }
 
@@ -110,7 +110,7 @@ impl Found<'_> {
 
         let certain = self.description.filter(|description| description.is_certain);
         if self.counts_as_widened(selector) {
-            let widening = certain.filter(|one| self.reason == Reason::AccessWidened || !one.grades.is_empty());
+            let widening = certain.filter(|one| self.reason == FindingCode::AccessWidened || !one.grades.is_empty());
             return widening
                 .is_some_and(|one| selector.grades.is_empty() || selector.grades.iter().any(|grade| one.has(*grade)));
         }
@@ -123,24 +123,26 @@ impl Found<'_> {
     }
 
     fn counts_as_widened(&self, selector: Selector<'_>) -> bool {
-        self.reason == Reason::AccessWidened
-            || self.reason == Reason::AccessNotUnderstood && !selector.has_reason(self.reason)
+        self.reason == FindingCode::AccessWidened
+            || self.reason == FindingCode::AccessNotUnderstood && !selector.has_reason(self.reason)
     }
 }
 
 /// Whether the guardrails may have missed a finding with the reason `missed`, because there is one with the reason `found` (`R32`).
-fn may_hide(found: Reason, missed: Reason, policy: &Policy) -> bool {
+fn may_hide(found: FindingCode, missed: FindingCode, policy: &Policy) -> bool {
     match found {
-        Reason::GuardrailError | Reason::UnknownAction => true,
-        Reason::AccessNotUnderstood => missed == Reason::AccessWidened,
+        FindingCode::GuardrailError | FindingCode::UnknownAction => true,
+        FindingCode::AccessNotUnderstood => missed == FindingCode::AccessWidened,
         // The plan does not show what is overwritten, such as a denial in a bucket's policy.
-        Reason::SameObject => missed == Reason::AccessWidened || missed.is_harm(),
+        FindingCode::SameObject => missed == FindingCode::AccessWidened || missed.is_harm(),
         // The resources that are left out are not compared, and one of them may have the same object.
-        Reason::PartialPlan => missed == Reason::SameObject || may_hide(Reason::SameObject, missed, policy),
-        Reason::CostUnknown => missed == Reason::CostExceeded,
-        Reason::CustomRuleError => missed == Reason::CustomRuleDenied,
+        FindingCode::PartialPlan => {
+            missed == FindingCode::SameObject || may_hide(FindingCode::SameObject, missed, policy)
+        }
+        FindingCode::CostUnknown => missed == FindingCode::CostExceeded,
+        FindingCode::CustomRuleError => missed == FindingCode::CustomRuleDenied,
         // The custom rules do not get such a projection.
-        Reason::ProjectionOverBudget => missed == Reason::CustomRuleDenied && policy.own_rules.is_some(),
+        FindingCode::ProjectionOverBudget => missed == FindingCode::CustomRuleDenied && policy.own_rules.is_some(),
         _ => false,
     }
 }

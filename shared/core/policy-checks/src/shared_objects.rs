@@ -3,12 +3,12 @@
 use std::collections::BTreeSet;
 
 use plangate_base::digest::Digest;
-use plangate_findings::{Detail, Finding, Reason};
+use plangate_findings::{Detail, Finding, FindingCode};
 use plangate_plan::document::{PlanDocument, Row};
 use plangate_plan::provider_target::common_account;
 use plangate_plan::state::State;
 use plangate_policy::Policy;
-use plangate_redacted_plan::{Excerpts, Inventory, Projection, identifiers};
+use plangate_redacted_plan::{Excerpts, Inventory, RedactedPlan, identifiers};
 use plangate_secrets::{RedactionPolicy, SecretSearch};
 
 use crate::harm;
@@ -23,7 +23,7 @@ use crate::subject::SubjectKey;
 #[must_use]
 pub fn taken_away(
     document: &PlanDocument<'_>,
-    projection: &Projection,
+    projection: &RedactedPlan,
     policy: &Policy,
     redactions: &RedactionPolicy,
     account: Option<&str>,
@@ -55,7 +55,7 @@ pub fn taken_away(
 /// The finding if `count` other workspaces use an object.
 #[must_use]
 pub fn finding(subject: SubjectKey<'_>, count: usize) -> Finding {
-    Finding::about(Reason::ServiceDisrupted, subject).with(Detail::UsedElsewhere(count))
+    Finding::about(FindingCode::ServiceDisrupted, subject).with(Detail::UsedElsewhere(count))
 }
 
 /// See [`Excerpts::inventory`].

@@ -2,7 +2,7 @@
 //!
 //! plangate ignores `iam_role`, so such a plan looks for the unit's resources in the wrong account, and creates them there.
 
-use plangate_findings::{Detail, Finding, Reason};
+use plangate_findings::{Detail, Finding, FindingCode};
 use plangate_plan::document::PlanDocument;
 use plangate_plan::provider_target::Setting;
 
@@ -17,7 +17,7 @@ pub(crate) fn check(document: &PlanDocument<'_>, own: Option<&str>, findings: &m
     let without_role = aws.configured.iter().filter(|(_, (role, _))| *role == Setting::Workspace);
     let providers = without_role.map(|(name, _)| name.as_str()).chain(aws.configured.is_empty().then_some("aws"));
     findings.extend(providers.map(|provider| {
-        Finding::at(Reason::ProviderChanged, format!("provider.{provider}"))
+        Finding::at(FindingCode::ProviderChanged, format!("provider.{provider}"))
             .with(Detail::TerragruntAccount(expected.clone()))
     }));
 }

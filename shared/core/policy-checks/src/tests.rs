@@ -21,8 +21,8 @@ fn evaluate(document: &str, policy: &Policy) -> Outcome {
 
 fn evaluate_in(document: &str, policy: &Policy, context: &GuardContext) -> Outcome {
     let document = PlanDocument::parse_untrusted(document.as_bytes()).unwrap();
-    let projection = Projection::from_plan(&document, &RedactionPolicy::default());
-    Guardrails::evaluate(Ok(&document), Some(&projection), policy, context)
+    let projection = RedactedPlan::from_plan(&document, &RedactionPolicy::default());
+    PolicyChecks::evaluate(Ok(&document), Some(&projection), policy, context)
 }
 
 fn reasons(document: &str, policy: &Policy) -> Vec<String> {
@@ -197,10 +197,10 @@ fn a_plan_that_is_not_understood_is_never_eligible() {
 fn an_unreadable_plan_is_ineligible_for_the_reason_of_the_reader() {
     for (text, reason) in [("{", "plan-unparseable"), (r#"{"format_version":"2.0"}"#, "plan-format-unsupported")] {
         let error = PlanDocument::parse_untrusted(text.as_bytes()).unwrap_err();
-        let outcome = Guardrails::evaluate(Err(&error), None, &lenient(), &GuardContext::default());
+        let outcome = PolicyChecks::evaluate(Err(&error), None, &lenient(), &GuardContext::default());
         assert_eq!(
             outcome.findings(),
-            [Finding::plan(Reason::ALL.iter().copied().find(|r| r.code() == reason).unwrap())]
+            [Finding::plan(FindingCode::ALL.iter().copied().find(|r| r.code() == reason).unwrap())]
         );
     }
 }
@@ -209,8 +209,8 @@ fn an_unreadable_plan_is_ineligible_for_the_reason_of_the_reader() {
 fn a_rule_that_cannot_be_evaluated_is_a_reason() {
     let text = plan(&row("random_pet", UPDATE), "");
     let document = PlanDocument::parse_untrusted(text.as_bytes()).unwrap();
-    let without = Guardrails::evaluate(Ok(&document), None, &lenient(), &GuardContext::default());
-    assert_eq!(without.findings(), [Finding::plan(Reason::GuardrailError)], "no projection to measure");
+    let without = PolicyChecks::evaluate(Ok(&document), None, &lenient(), &GuardContext::default());
+    assert_eq!(without.findings(), [Finding::plan(FindingCode::GuardrailError)], "no projection to measure");
     let unsound = Policy { projection_budget_bytes: u64::MAX, ..lenient() };
     assert_eq!(reasons(&text, &unsound), ["guardrail-error"]);
 }
@@ -219,7 +219,7 @@ fn a_rule_that_cannot_be_evaluated_is_a_reason() {
 fn a_projection_over_budget_is_ineligible_to_the_byte() {
     let text = plan(&row("random_pet", UPDATE), "");
     let document = PlanDocument::parse_untrusted(text.as_bytes()).unwrap();
-    let size = Projection::from_plan(&document, &RedactionPolicy::default()).bytes().len() as u64;
+    let size = RedactedPlan::from_plan(&document, &RedactionPolicy::default()).bytes().len() as u64;
     let budget = |bytes| Policy { projection_budget_bytes: bytes, ..lenient() };
     assert!(evaluate(&text, &budget(size)).is_eligible());
     assert_eq!(reasons(&text, &budget(size - 1)), ["projection-over-budget"]);
@@ -287,7 +287,7 @@ fn a_plan_that_only_moves_or_imports_needs_a_person_whatever_the_policy_allows()
 fn a_workspace_that_manages_plangate_is_never_eligible() {
     let document = plan(&row("random_pet", UPDATE), "");
     let context = GuardContext { manages_gate: true, ..GuardContext::default() };
-    assert_eq!(evaluate_in(&document, &lenient(), &context).findings(), [Finding::plan(Reason::ManagesGate)]);
+    assert_eq!(evaluate_in(&document, &lenient(), &context).findings(), [Finding::plan(FindingCode::ManagesGate)]);
 }
 
 #[test]
@@ -305,7 +305,7 @@ fn a_plan_that_changes_resources_of_plangate_is_not_eligible() {
     };
     for value in [arn, "ws-1-apply", "prefix ws-1-apply suffix"] {
         let findings = evaluate_in(&touching(value), &lenient(), &context).findings().to_vec();
-        assert_eq!(findings, [Finding::at(Reason::TouchesGate, "aws_x.x").attribute("l")], "{value}");
+        assert_eq!(findings, [Finding::at(FindingCode::TouchesGate, "aws_x.x").attribute("l")], "{value}");
     }
     assert!(evaluate_in(&touching("ws-2-apply"), &lenient(), &context).is_eligible());
     let by_policy =
@@ -534,13 +534,13 @@ fn a_record_restores_eligibility_only_if_it_is_clean_and_of_the_current_rules() 
 #[test]
 fn a_changed_table_changes_the_digest_of_the_rule_set() {
     // If this test fails, the version or a table in the code changed: write the new digest here.
-    let in_code = Guardrails::rules_in_code();
+    let in_code = PolicyChecks::rules_in_code();
     assert_eq!(
         Digest::of(in_code.as_bytes()).to_string(),
         "sha256:704a5801d0544691f6de72e98268d0d7771ade73b10c6b0365b3c9aae2d127f2"
     );
 
-    let rules = Guardrails::rule_set();
+    let rules = PolicyChecks::rule_set();
     assert_eq!((rules.id, rules.version), ("plangate.guardrails", "14"));
     assert_eq!(rules.digest, Digest::of(format!("{in_code}{}", plangate_catalog::digest()).as_bytes()));
 }
@@ -561,10 +561,10 @@ fn custom_rules_only_add_findings_and_no_result_is_a_finding() {
     let own = Policy { own_rules: Some(plangate_policy::CustomRules { modules }), ..lenient() };
     let text = plan(&row("random_pet", UPDATE), "");
     let document = PlanDocument::parse_untrusted(text.as_bytes()).unwrap();
-    let projection = Projection::from_plan(&document, &RedactionPolicy::default());
+    let projection = RedactedPlan::from_plan(&document, &RedactionPolicy::default());
     let findings = |engine: &dyn RuleEngine, policy: &Policy| {
         let context = GuardContext::default();
-        let outcome = Guardrails::evaluate_with(engine, Ok(&document), Some(&projection), policy, &context);
+        let outcome = PolicyChecks::evaluate_with(engine, Ok(&document), Some(&projection), policy, &context);
         outcome.findings().iter().map(ToString::to_string).collect::<Vec<_>>()
     };
     let denial = |rule: &str, address: &str| Denial { rule: rule.to_owned(), address: Some(address.to_owned()) };

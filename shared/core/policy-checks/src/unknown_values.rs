@@ -10,7 +10,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use plangate_plan::address::is_managed;
 use plangate_plan::document::Reference;
 use plangate_plan::value::Value;
-use plangate_redacted_plan::{Attribute, ProjectionView, Proof, Shown};
+use plangate_redacted_plan::{Attribute, Proof, RedactedPlanView, Shown};
 
 use crate::access::definitions::Definition;
 pub use crate::access::definitions::DefinitionKind;
@@ -55,7 +55,7 @@ pub struct UnknownValues {
 impl UnknownValues {
     /// Collects them in the order of the plan.
     #[must_use]
-    pub fn from_plan(plan: &ProjectionView<'_>) -> Self {
+    pub fn from_plan(plan: &RedactedPlanView<'_>) -> Self {
         let documents = LazyCell::new(|| PolicyDocuments::of(plan));
         let changes = LazyCell::new(|| ChangedResources::new(plan));
         let mut values = Self::default();
@@ -100,7 +100,7 @@ struct ChangedResources<'v, 'a> {
 }
 
 impl<'v, 'a> ChangedResources<'v, 'a> {
-    fn new(plan: &'v ProjectionView<'a>) -> Self {
+    fn new(plan: &'v RedactedPlanView<'a>) -> Self {
         let index = WorkspaceIndex::new(plan);
         let arns = plan.resources.iter().filter_map(|resource| {
             let arn = resource.attributes.iter().find(|attribute| attribute.path == "arn")?;

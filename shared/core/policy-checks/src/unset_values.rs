@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use plangate_plan::address::block_of_address;
 use plangate_plan::document::{PlanDocument, Reference};
 use plangate_plan::value::Value;
-use plangate_redacted_plan::{Attribute, Projection, Shown};
+use plangate_redacted_plan::{Attribute, RedactedPlan, Shown};
 
 use crate::access::PLACEMENT;
 use crate::access::definitions::{Definition, DefinitionKind};
@@ -29,7 +29,7 @@ pub struct ConfigurationGaps {
 impl ConfigurationGaps {
     /// Finds the gaps of a plan.
     #[must_use]
-    pub fn new(plan: &PlanDocument<'_>, projection: &Projection) -> Self {
+    pub fn new(plan: &PlanDocument<'_>, projection: &RedactedPlan) -> Self {
         let mut created = plan.planned().rows.iter().filter(|row| row.actions.creates()).peekable();
         let arguments = created.peek().map(|_| plan.sources().arguments()).unwrap_or_default();
         let missing = created.filter(|row| !arguments.contains_key(&block_of_address(&row.address)));

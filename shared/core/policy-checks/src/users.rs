@@ -4,11 +4,11 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use plangate_base::display::list_some;
-use plangate_findings::{Detail, Finding, Reason, code};
+use plangate_findings::{Detail, Finding, FindingCode, code};
 use plangate_plan::actions::Actions;
 use plangate_plan::document::{PlanDocument, Row};
 use plangate_policy::Policy;
-use plangate_redacted_plan::{Excerpt, Excerpts, Mentions, Names, Projection, Shown};
+use plangate_redacted_plan::{Excerpt, Excerpts, Mentions, Names, RedactedPlan, Shown};
 
 use crate::harm;
 use crate::resolved_policies::ResolvedPolicies;
@@ -19,7 +19,7 @@ const MAX_NAMED_USERS: usize = 3;
 /// Adds a finding for each of the `disabled` objects that has users.
 pub(super) fn check<'d>(
     document: &PlanDocument<'d>,
-    projection: &Projection,
+    projection: &RedactedPlan,
     excerpts: &Excerpts<'_, 'd>,
     disabled: &BTreeSet<SubjectKey<'_>>,
     findings: &mut Vec<Finding>,
@@ -46,7 +46,7 @@ fn remains(row: &Row<'_>) -> bool {
 }
 
 fn finding(subject: SubjectKey<'_>, users: Vec<String>) -> Finding {
-    Finding::about(Reason::ServiceDisrupted, subject).with(Detail::UsedBy(list_some(users, MAX_NAMED_USERS)))
+    Finding::about(FindingCode::ServiceDisrupted, subject).with(Detail::UsedBy(list_some(users, MAX_NAMED_USERS)))
 }
 
 /// The type and the id of an object.
@@ -66,7 +66,7 @@ pub struct PlanUsage {
 impl PlanUsage {
     /// Returns nothing if the policy allows harmful changes.
     #[must_use]
-    pub fn new(document: &PlanDocument<'_>, projection: &Projection, policy: &Policy, account: Option<&str>) -> Self {
+    pub fn new(document: &PlanDocument<'_>, projection: &RedactedPlan, policy: &Policy, account: Option<&str>) -> Self {
         let mut usage = Self { account: account.map(str::to_owned), ..Self::default() };
         let Some(redactions) = policy.withhold().ok().filter(|_| policy.deny_harm) else { return usage };
         let excerpts = Excerpts::new(document, &redactions, projection.secrets(document, &redactions));

@@ -3,7 +3,7 @@
 use plangate_base::ids::DocumentId;
 use plangate_base::pattern::Pattern;
 use plangate_base::schema;
-use plangate_findings::{Grade, Reason};
+use plangate_findings::{FindingCode, Grade};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -67,7 +67,7 @@ impl ApprovalRule {
 
 /// The first code that is no reason of a finding, for a message: without characters that no code has, and not too long.
 pub(super) fn unknown_reason<'a>(codes: impl IntoIterator<Item = &'a str>) -> Option<String> {
-    let unknown = codes.into_iter().find(|code| Reason::of_code(code).is_none())?;
+    let unknown = codes.into_iter().find(|code| FindingCode::of_code(code).is_none())?;
     Some(unknown.chars().filter(|one| one.is_ascii_alphanumeric() || *one == '-').take(40).collect())
 }
 

@@ -1,7 +1,7 @@
 //! Finds entries of `approvals` and `forbid` that no plan can match, and that so protect nothing.
 
 use plangate_base::pattern::Pattern;
-use plangate_findings::Reason;
+use plangate_findings::FindingCode;
 
 use crate::policy::{AccessWidening, Policy, ProtectedFrom};
 use crate::rule_effect::RuleEffect;
@@ -34,7 +34,7 @@ fn missing_rule(policy: &Policy, selector: Selector<'_>) -> Option<String> {
     Some(format!("lists the custom rule `{id}`, but no module in `own_rules` has a rule with this `id`"))
 }
 
-fn missing_reason(policy: &Policy, selector: Selector<'_>, reason: Reason) -> Option<String> {
+fn missing_reason(policy: &Policy, selector: Selector<'_>, reason: FindingCode) -> Option<String> {
     let name = reason.code();
     if fails_the_run(reason) {
         return Some(format!(
@@ -50,44 +50,47 @@ fn missing_reason(policy: &Policy, selector: Selector<'_>, reason: Reason) -> Op
     Some(format!("lists `{name}`, which can never match, because the policy's `{setting}` turns that finding off"))
 }
 
-const fn fails_the_run(reason: Reason) -> bool {
+const fn fails_the_run(reason: FindingCode) -> bool {
     matches!(
         reason,
-        Reason::PlanUnparseable | Reason::PlanFormatUnsupported | Reason::PlanErrored | Reason::PlanInconsistent
+        FindingCode::PlanUnparseable
+            | FindingCode::PlanFormatUnsupported
+            | FindingCode::PlanErrored
+            | FindingCode::PlanInconsistent
     )
 }
 
-const fn is_about_the_plan(reason: Reason) -> bool {
+const fn is_about_the_plan(reason: FindingCode) -> bool {
     reason.is_broken_condition()
         || matches!(
             reason,
-            Reason::PlanIncomplete
-                | Reason::ManagesGate
-                | Reason::PolicyPatternUseless
-                | Reason::ProviderChanged
-                | Reason::ProviderRoleUnconfirmed
-                | Reason::ProviderVersionUnlocked
-                | Reason::ChangeCountExceeded
-                | Reason::ProjectionOverBudget
-                | Reason::CostExceeded
-                | Reason::OutputChanged
-                | Reason::OutputRemoved
-                | Reason::DestroyRequested
-                | Reason::Rollback
-                | Reason::StoppedChange
-                | Reason::MadeCurrent
-                | Reason::EngineChanged
-                | Reason::StateMayExist
-                | Reason::RefreshOnly
-                | Reason::RefreshSkipped
-                | Reason::PartialPlan
-                | Reason::CheckFailed
-                | Reason::UnlockRequested
+            FindingCode::PlanIncomplete
+                | FindingCode::ManagesGate
+                | FindingCode::PolicyPatternUseless
+                | FindingCode::ProviderChanged
+                | FindingCode::ProviderRoleUnconfirmed
+                | FindingCode::ProviderVersionUnlocked
+                | FindingCode::ChangeCountExceeded
+                | FindingCode::ProjectionOverBudget
+                | FindingCode::CostExceeded
+                | FindingCode::OutputChanged
+                | FindingCode::OutputRemoved
+                | FindingCode::DestroyRequested
+                | FindingCode::Rollback
+                | FindingCode::StoppedChange
+                | FindingCode::MadeCurrent
+                | FindingCode::EngineChanged
+                | FindingCode::StateMayExist
+                | FindingCode::RefreshOnly
+                | FindingCode::RefreshSkipped
+                | FindingCode::PartialPlan
+                | FindingCode::CheckFailed
+                | FindingCode::UnlockRequested
         )
 }
 
 /// Whether a plan can have a finding with this reason for which the rule is meant.
-fn is_reported(policy: &Policy, rule: Selector<'_>, reason: Reason) -> bool {
+fn is_reported(policy: &Policy, rule: Selector<'_>, reason: FindingCode) -> bool {
     use ProtectedFrom::{Any, Delete, Forget, Replace};
     let overlap = |some: &[Pattern], others: &[Pattern]| {
         some.is_empty() || others.is_empty() || some.iter().any(|one| others.iter().any(|other| one.overlaps(other)))
@@ -101,22 +104,23 @@ fn is_reported(policy: &Policy, rule: Selector<'_>, reason: Reason) -> bool {
     };
     let max = &policy.max_changes;
     match reason {
-        Reason::ProtectedDeleted => protects(&[Any, Delete]),
-        Reason::ProtectedReplaced => protects(&[Any, Delete, Forget, Replace]),
-        Reason::ProtectedForgotten => protects(&[Any, Forget]),
-        Reason::ProtectedChanged => protects(&[Any]),
-        Reason::ChangeCountExceeded => {
+        FindingCode::ProtectedDeleted => protects(&[Any, Delete]),
+        FindingCode::ProtectedReplaced => protects(&[Any, Delete, Forget, Replace]),
+        FindingCode::ProtectedForgotten => protects(&[Any, Forget]),
+        FindingCode::ProtectedChanged => protects(&[Any]),
+        FindingCode::ChangeCountExceeded => {
             [max.total, max.create, max.update, max.delete, max.replace].iter().any(Option::is_some)
         }
-        Reason::CostExceeded | Reason::CostUnknown => policy.max_monthly_increase.is_some(),
-        Reason::TypeNotAllowed => policy.allowed_types.is_some(),
-        Reason::ProviderNotAllowed => policy.allowed_providers.is_some(),
-        Reason::OutputChanged => policy.deny_output_changes,
-        Reason::DriftPresent => policy.deny_drift,
-        Reason::AccessWidened | Reason::AccessNotUnderstood | Reason::FirewallWeakened | Reason::MadePublic => {
-            policy.access_widening == AccessWidening::Deny
-        }
-        Reason::CustomRuleDenied | Reason::CustomRuleError => policy.own_rules.is_some(),
+        FindingCode::CostExceeded | FindingCode::CostUnknown => policy.max_monthly_increase.is_some(),
+        FindingCode::TypeNotAllowed => policy.allowed_types.is_some(),
+        FindingCode::ProviderNotAllowed => policy.allowed_providers.is_some(),
+        FindingCode::OutputChanged => policy.deny_output_changes,
+        FindingCode::DriftPresent => policy.deny_drift,
+        FindingCode::AccessWidened
+        | FindingCode::AccessNotUnderstood
+        | FindingCode::FirewallWeakened
+        | FindingCode::MadePublic => policy.access_widening == AccessWidening::Deny,
+        FindingCode::CustomRuleDenied | FindingCode::CustomRuleError => policy.own_rules.is_some(),
         _ if reason.setting() == Some("deny_harm") => policy.deny_harm,
         _ => true,
     }

@@ -6,7 +6,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
-use plangate_findings::{FindingRecord, GuardrailRecord};
+use plangate_findings::{FindingRecord, PolicyChecksRecord};
 use serde_json::Value;
 
 use crate::toggles::{ReassemblyRules, Toggle};
@@ -20,7 +20,7 @@ pub struct Pass<'a> {
     /// The toggles that this plan has and the one before had not, by their place in the policy. None for the proposer's own plan.
     pub new: &'a [usize],
     /// How the guardrails judged it.
-    pub judged: &'a GuardrailRecord,
+    pub judged: &'a PolicyChecksRecord,
 }
 
 /// How a reassembly goes on.

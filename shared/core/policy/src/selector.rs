@@ -1,7 +1,7 @@
 //! The fields with which the entries of `approvals` and `forbid` select findings.
 
 use plangate_base::pattern::Pattern;
-use plangate_findings::{Grade, Reason};
+use plangate_findings::{FindingCode, Grade};
 use plangate_plan::address::type_of_address;
 
 /// The longest id of a rule, in bytes.
@@ -41,16 +41,16 @@ impl Selector<'_> {
 
     /// Whether it selects findings with this reason.
     #[must_use]
-    pub fn has_reason(self, reason: Reason) -> bool {
+    pub fn has_reason(self, reason: FindingCode) -> bool {
         !self.is_about_reasons()
-            || reason == Reason::AccessWidened && !self.grades.is_empty()
-            || reason == Reason::CustomRuleDenied && !self.rules.is_empty()
+            || reason == FindingCode::AccessWidened && !self.grades.is_empty()
+            || reason == FindingCode::CustomRuleDenied && !self.rules.is_empty()
             || self.reasons.iter().any(|code| code == reason.code())
     }
 
     /// Iterates over the reasons that it selects.
-    pub fn selected_reasons(self) -> impl Iterator<Item = Reason> {
-        Reason::ALL.iter().copied().filter(move |reason| self.has_reason(*reason))
+    pub fn selected_reasons(self) -> impl Iterator<Item = FindingCode> {
+        FindingCode::ALL.iter().copied().filter(move |reason| self.has_reason(*reason))
     }
 
     /// Whether its `types` and `addresses` select the resource.

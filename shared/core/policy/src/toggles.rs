@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use plangate_base::pattern::Pattern;
 use plangate_base::schema;
-use plangate_findings::{Detail, FindingRecord, Reason};
+use plangate_findings::{Detail, FindingCode, FindingRecord};
 use plangate_plan::address::type_of_address;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -93,7 +93,7 @@ impl Toggle {
     /// The codes of its reasons, to check them.
     pub(super) fn codes(&self) -> impl Iterator<Item = &str> {
         self.reasons.iter().map(|reason| match reason.split_once(':') {
-            Some((code, rule)) if code == Reason::CustomRuleDenied.code() && !rule.is_empty() => code,
+            Some((code, rule)) if code == FindingCode::CustomRuleDenied.code() && !rule.is_empty() => code,
             _ => reason,
         })
     }

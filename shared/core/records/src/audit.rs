@@ -12,6 +12,6 @@ mod shown;
 pub mod witness;
 
 pub use chain::{Chain, ChainHead, ChainNameError};
-pub use event::{AuditEvent, ChangedDocument, EVENT_LIMIT, EventKind, EventSchema, GuardrailStatus};
+pub use event::{AuditEvent, ChangedDocument, EVENT_LIMIT, EventKind, EventSchema, PolicyChecksStatus};
 pub use seal::{ChainError, SealedEvent, verify};
 pub use shown::{ShownFinding, ShownFindings};

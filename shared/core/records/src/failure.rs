@@ -1,7 +1,7 @@
 //! The reasons for which a run can fail, with stable codes.
 
 use plangate_base::coded_enum;
-use plangate_base::record_format::Feature;
+use plangate_base::record_format::FormatFeature;
 use schemars::JsonSchema;
 
 /// How the detail of a failure says that somebody has stopped the task. This is a part of the protocol with runners of every release,
@@ -61,11 +61,11 @@ impl FailureCause {
 
     /// What a record format must allow to store it.
     #[must_use]
-    pub const fn feature(self) -> Feature {
+    pub const fn feature(self) -> FormatFeature {
         match self {
-            Self::RefreshFailed => Feature::Refreshes,
-            Self::EngineExcluded => Feature::ConfigurationNotes,
-            _ => Feature::FailureCauses,
+            Self::RefreshFailed => FormatFeature::Refreshes,
+            Self::EngineExcluded => FormatFeature::ConfigurationNotes,
+            _ => FormatFeature::FailureCauses,
         }
     }
 

@@ -36,9 +36,9 @@ use plangate_base::purpose::Purpose;
 use plangate_base::schema;
 use plangate_base::schema_tag;
 use plangate_base::time::Timestamp;
-use plangate_base::types::{Kind, LockFile, Phase, PlanExit, PlanOptions, ProjectionRecord, StoredObject};
+use plangate_base::types::{Kind, LockFile, Phase, PlanExit, PlanOptions, RedactedPlanRecord, StoredObject};
 use plangate_findings::{
-    ChangeVerdicts, FindingRecord, ForbidMatch, GuardrailRecord, RequiredApproval, SeverityCounts,
+    ChangeVerdicts, FindingRecord, ForbidMatch, PolicyChecksRecord, RequiredApproval, SeverityCounts,
 };
 use plangate_plan::provider_target::{ProviderTarget, account_of, common_account};
 use plangate_plan::setup::{CheckoutPaths, EngineWarnings, ProviderVersion, RepositoryFiles};
@@ -403,7 +403,7 @@ pub struct Run {
     pub compared: Option<StateComparison>,
     /// The redacted plan.
     #[serde(skip_serializing_if = "Option::is_none", default)]
-    pub projection: Option<ProjectionRecord>,
+    pub projection: Option<RedactedPlanRecord>,
     /// The accounts, roles and regions of the plan's AWS providers.
     #[serde(skip_serializing_if = "Vec::is_empty", default)]
     pub providers: Vec<ProviderTarget>,
@@ -431,7 +431,7 @@ pub struct Run {
     pub readers: Option<Readers>,
     /// The result of the policy checks.
     #[serde(skip_serializing_if = "Option::is_none", default)]
-    pub guardrails: Option<GuardrailRecord>,
+    pub guardrails: Option<PolicyChecksRecord>,
     /// How many of the findings were added while the run was awaiting approval. They come first. To approve such a
     /// run, send its approval digest. See docs/guides/approving.md#late-findings.
     #[serde(skip_serializing_if = "Option::is_none", default)]
@@ -681,7 +681,7 @@ impl Run {
     /// approval (`R31`, `R34`), it is no exception, everybody behind its pull request is known, and no approval has to be signed. `kind` is a parameter, because
     /// announcements take it from the run's first event.
     #[must_use]
-    pub fn is_to_be_reviewed(&self, kind: Kind, outcome: &GuardrailRecord) -> bool {
+    pub fn is_to_be_reviewed(&self, kind: Kind, outcome: &PolicyChecksRecord) -> bool {
         let allowed = self.pinned.as_ref().is_some_and(|pinned| pinned.spec.automatic_approval);
         let needs_people = self.proposer.has_unknown_author() || self.approvers().is_some() || self.is_exception();
         allowed && kind == Kind::Applicable && !self.awaits_merge() && outcome.eligible && !needs_people

@@ -11,7 +11,7 @@ use plangate_plan::value::Value;
 use plangate_secrets::change::DiffNode;
 use plangate_secrets::free_text::TextOmitter;
 use plangate_secrets::{
-    DisplayedAddresses, RedactionPolicy, RulesVersion, SecretSearch, manifest_secret_paths, redact_variables,
+    DisplayedAddresses, RedactionPolicy, RedactionVersion, SecretSearch, manifest_secret_paths, redact_variables,
 };
 
 use crate::attributes::ChangeProjector;
@@ -39,7 +39,7 @@ pub(super) struct ParsedAdditions<'m, 'd> {
 
 impl<'m, 'd> ParsedAdditions<'m, 'd> {
     /// Parses the values of those additions that a projection shows.
-    pub(super) fn from_plan(plan: &'m PlanDocument<'d>, rules: RulesVersion) -> Self {
+    pub(super) fn from_plan(plan: &'m PlanDocument<'d>, rules: RedactionVersion) -> Self {
         let Additions { drift, invocations, .. } = plan.additions();
         let all = plan.options().is_some_and(|options| options.refresh_only);
         let rows = &plan.planned().rows;
@@ -49,11 +49,11 @@ impl<'m, 'd> ParsedAdditions<'m, 'd> {
         let mut changed_addresses: Vec<&str> = changed.map(|row| row.address.as_ref()).collect();
         changed_addresses.sort_unstable();
         let is_shown = |row: &&Row<'_>| all || changed_addresses.binary_search(&row.address.as_ref()).is_ok();
-        let shown = if rules >= RulesVersion::V5 && !all {
+        let shown = if rules >= RedactionVersion::V5 && !all {
             drift::of(plan)
-        } else if rules == RulesVersion::V4 && !all {
+        } else if rules == RedactionVersion::V4 && !all {
             drift::with_missing_files(plan)
-        } else if rules == RulesVersion::V3 && !all {
+        } else if rules == RedactionVersion::V3 && !all {
             drift::with_new_attributes(plan)
         } else {
             drift.iter().filter(is_shown).map(|row| Drifted { row, explained: BTreeSet::new() }).collect()
@@ -74,7 +74,7 @@ impl<'s> Assembler<'s> {
         change: &'s RowChange<'s, 'd>,
     ) -> ResourceChange<'s, &'s Value<'d>> {
         let mut withheld = self.policy.paths_for(&row.kind);
-        if self.search.covers(RulesVersion::V7) {
+        if self.search.covers(RedactionVersion::V7) {
             withheld.extend(manifest_secret_paths(change));
         }
         let projector = ChangeProjector::new(self.search, &withheld);
@@ -165,13 +165,14 @@ impl<'s> Assembler<'s> {
         parsed: &'s ParsedAdditions<'s, 'd>,
     ) -> Vec<ResourceChange<'s, &'s Value<'d>>> {
         // The engine prints all drift only if the plan exists to accept it.
-        let omits = self.search.covers(RulesVersion::V7) && !plan.options().is_some_and(|options| options.refresh_only);
+        let omits =
+            self.search.covers(RedactionVersion::V7) && !plan.options().is_some_and(|options| options.refresh_only);
         let changed = plan.planned().rows.iter().filter(|row| !parsed.drift.is_empty() && !row.actions.is_no_op());
         let planned = BTreeMap::from_iter(changed.map(|row| (row.object(), row)));
 
         let drift = parsed.drift.iter().map(|(Drifted { row, explained }, change)| {
             let mut drifted = self.resource(row, change);
-            let has_drifted = |one: &Attribute<_>| match self.search.rules() >= RulesVersion::V7 {
+            let has_drifted = |one: &Attribute<_>| match self.search.rules() >= RedactionVersion::V7 {
                 true => !one.keeps_value(),
                 false => one.before != one.after || one.after == Some(Shown::Sensitive),
             };

@@ -8,7 +8,7 @@ use plangate_plan::path::{self, PathStep};
 use plangate_plan::value::Value;
 use plangate_secrets::change::outline::Outline;
 use plangate_secrets::change::{ChangeRedactor, DiffNode, is_leaf};
-use plangate_secrets::{RulesVersion, SecretSearch};
+use plangate_secrets::{RedactionVersion, SecretSearch};
 
 use crate::changes::{Attribute, OutputChange, Shown};
 
@@ -65,7 +65,7 @@ impl<'l> ChangeProjector<'l> {
         }
 
         out.sort_unstable_by(|one, other| key_order(&one.path, &other.path));
-        if self.redactor.search.rules() >= RulesVersion::V3 {
+        if self.redactor.search.rules() >= RedactionVersion::V3 {
             for attribute in out.iter_mut().filter(|one| one.before.or(one.after) == Some(Shown::Sensitive)) {
                 attribute.outline = self.outline(root, attribute).filter(Outline::says_something).map(Box::new);
             }
@@ -100,7 +100,7 @@ impl<'l> ChangeProjector<'l> {
         // The form of a side that has no children of its own: a scalar, an empty container, or an unknown value.
         let before = node.before.filter(|value| children.is_empty() || is_leaf(value));
         // If all parts of an empty container are unknown, the container is not shown as empty. Rules 1 showed it.
-        let fills = self.redactor.search.rules() >= RulesVersion::V2 && !visited.unknown.is_clear();
+        let fills = self.redactor.search.rules() >= RedactionVersion::V2 && !visited.unknown.is_clear();
         let after = visited.after.filter(|value| children.is_empty() || (is_leaf(value) && !fills));
         let before_form = before.map(|_| Shown::Known(()));
         let after_form = if unknown { Some(Shown::Unknown) } else { after.map(|_| Shown::Known(())) };
@@ -193,7 +193,7 @@ pub(super) fn project_output<'m, 'd>(
     search: &SecretSearch,
 ) -> OutputChange<'m, &'m Value<'d>> {
     let (is_masked, before) = match search.rules() {
-        RulesVersion::V1 => (!output.after_sensitive.is_clear(), None),
+        RedactionVersion::V1 => (!output.after_sensitive.is_clear(), None),
         _ => (output.is_masked(), output.before.as_ref()),
     };
 

@@ -55,7 +55,7 @@ pub enum Proof {
     Missing,
     /// The plan belongs to no run, so its configuration was not read.
     NotSought,
-    /// The value is a prediction. Only [`crate::ProjectionView::with_expected`] has this, and no projection.
+    /// The value is a prediction. Only [`crate::RedactedPlanView::with_expected`] has this, and no projection.
     Expected,
 }
 

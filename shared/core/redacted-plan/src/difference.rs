@@ -8,7 +8,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::changes::{Details, ResourceChange, Shown};
-use crate::view::ProjectionView;
+use crate::view::RedactedPlanView;
 
 const MAX_NAMED_DIFFERENCES: usize = 10;
 const MAX_DESCRIPTION_CHARS: usize = 300;
@@ -28,9 +28,9 @@ impl PlanDifference {
     /// in between is no difference.
     #[must_use]
     pub fn between<'a>(
-        old: Option<&ProjectionView<'a>>,
-        applied: &[ProjectionView<'a>],
-        new: &ProjectionView<'a>,
+        old: Option<&RedactedPlanView<'a>>,
+        applied: &[RedactedPlanView<'a>],
+        new: &RedactedPlanView<'a>,
     ) -> Self {
         // An address has several entries if objects are left over from a replacement.
         let mut resources: BTreeMap<&str, (Vec<_>, Vec<_>)> = BTreeMap::new();
@@ -117,9 +117,9 @@ fn is_rest<'a>(old: &[&Resource<'a>], done: &[&Resource<'a>], new: &[&Resource<'
 }
 
 fn have_same_outputs<'a>(
-    old: Option<&ProjectionView<'a>>,
-    applied: &[ProjectionView<'a>],
-    new: &ProjectionView<'a>,
+    old: Option<&RedactedPlanView<'a>>,
+    applied: &[RedactedPlanView<'a>],
+    new: &RedactedPlanView<'a>,
 ) -> bool {
     let old = old.map_or(&[][..], |old| &old.outputs);
     let done: BTreeMap<_, _> = applied.iter().flat_map(|plan| &plan.outputs).map(|one| (&one.name, one)).collect();

@@ -7,19 +7,19 @@ use plangate_plan::document::Referred;
 use plangate_plan::path;
 use plangate_plan::value::Value;
 
-use crate::{Attribute, Details, Origin, Projection, ProjectionView, Proof, ResourceChange, Shown};
+use crate::{Attribute, Details, Origin, Proof, RedactedPlan, RedactedPlanView, ResourceChange, Shown};
 
 /// A projection as people see it. A `Cow` would make its lifetime invariant.
 #[derive(Debug, Clone)]
-pub enum CompletedView<'v> {
+pub enum PredictedView<'v> {
     /// Nothing is predicted.
-    Planned(&'v ProjectionView<'v>),
+    Planned(&'v RedactedPlanView<'v>),
     /// A copy with the predictions.
-    Expected(Box<ProjectionView<'v>>),
+    Expected(Box<RedactedPlanView<'v>>),
 }
 
-impl<'v> Deref for CompletedView<'v> {
-    type Target = ProjectionView<'v>;
+impl<'v> Deref for PredictedView<'v> {
+    type Target = RedactedPlanView<'v>;
 
     fn deref(&self) -> &Self::Target {
         match self {
@@ -29,7 +29,7 @@ impl<'v> Deref for CompletedView<'v> {
     }
 }
 
-impl Projection {
+impl RedactedPlan {
     /// Writes some attributes of the objects in use. `is_wanted` gets an address and the name of an attribute.
     #[must_use]
     pub fn excerpt(&self, is_wanted: impl Fn(&str, &str) -> bool) -> Option<String> {
@@ -42,32 +42,32 @@ impl Projection {
     }
 }
 
-impl<'a> ProjectionView<'a> {
-    /// Reads a [`Projection::excerpt`].
+impl<'a> RedactedPlanView<'a> {
+    /// Reads a [`RedactedPlan::excerpt`].
     #[must_use]
     pub fn from_excerpt(excerpt: &'a str) -> Option<Self> {
         Self::read_resources(excerpt.as_bytes(), Some).ok()
     }
 
-    /// Writes it as a [`Projection::excerpt`].
+    /// Writes it as a [`RedactedPlan::excerpt`].
     #[must_use]
     pub fn to_excerpt(&self) -> Option<String> {
         String::from_utf8(self.canonical_bytes()).ok()
     }
 
-    /// Returns it with the attributes of a [`Projection::excerpt`] in place of those that are unknown. The result is only for people.
+    /// Returns it with the attributes of a [`RedactedPlan::excerpt`] in place of those that are unknown. The result is only for people.
     #[must_use]
-    pub fn with_expected<'v>(&'v self, expected: &'v str) -> CompletedView<'v> {
-        let Some(expected) = ProjectionView::from_excerpt(expected) else { return CompletedView::Planned(self) };
+    pub fn with_expected<'v>(&'v self, expected: &'v str) -> PredictedView<'v> {
+        let Some(expected) = RedactedPlanView::from_excerpt(expected) else { return PredictedView::Planned(self) };
         let mut by_address =
             HashMap::<_, _>::from_iter(expected.resources.into_iter().map(|one| (one.address, one.attributes)));
-        let mut view: ProjectionView<'v> = self.clone();
+        let mut view: RedactedPlanView<'v> = self.clone();
         for resource in view.resources.iter_mut().filter(|resource| resource.details.deposed.is_none()) {
             if let Some(attributes) = by_address.remove(&resource.address) {
                 complete(&mut resource.attributes, attributes);
             }
         }
-        CompletedView::Expected(Box::new(view))
+        PredictedView::Expected(Box::new(view))
     }
 }
 

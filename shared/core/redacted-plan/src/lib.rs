@@ -1,7 +1,7 @@
 //! The redacted plan, or projection: the only form in which a change leaves the control plane (`R23`-`R29`).
 //!
 //! ```text
-//! PlanDocument ── attributes, assemble ── write ── Projection ── ProjectionView ──┬── people, automated reviewers
+//! PlanDocument ── attributes, assemble ── write ── RedactedPlan ── RedactedPlanView ──┬── people, automated reviewers
 //!                      ▲                        (canonical bytes)                 └── rule_input, plan_json, PlanDifference
 //!               plangate-secrets
 //! ```
@@ -13,16 +13,16 @@
 //!
 //! ```
 //! use plangate_plan::document::PlanDocument;
-//! use plangate_redacted_plan::{Projection, ProjectionView, Shown};
+//! use plangate_redacted_plan::{RedactedPlan, RedactedPlanView, Shown};
 //! use plangate_secrets::RedactionPolicy;
 //!
 //! let plan = PlanDocument::parse_untrusted(br#"{"format_version": "1.2", "resource_changes": [{
 //!     "address": "aws_db_instance.main", "type": "aws_db_instance",
 //!     "change": {"actions": ["create"], "after": {"password": "walnut-7"}, "after_sensitive": {"password": true}}
 //! }]}"#)?;
-//! let projection = Projection::from_plan(&plan, &RedactionPolicy::default());
+//! let projection = RedactedPlan::from_plan(&plan, &RedactionPolicy::default());
 //!
-//! let view = ProjectionView::parse(projection.bytes())?;
+//! let view = RedactedPlanView::parse(projection.bytes())?;
 //! assert_eq!(view.resources[0].attributes[0].after, Some(Shown::Sensitive));
 //! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
@@ -58,7 +58,7 @@ use plangate_plan::comparison;
 use plangate_plan::document::{PlanDocument, Row};
 use plangate_plan::value::Value;
 use plangate_secrets::{
-    DisplayedAddresses, RedactionPolicy, RulesVersion, SecretSearch, is_shown_anyway, redact_variables,
+    DisplayedAddresses, RedactionPolicy, RedactionVersion, SecretSearch, is_shown_anyway, redact_variables,
 };
 
 use crate::assemble::{Assembler, ParsedAdditions};
@@ -71,7 +71,7 @@ pub use changes::{
 };
 pub use difference::PlanDifference;
 pub use excerpts::{Excerpt, Excerpts};
-pub use expected::CompletedView;
+pub use expected::PredictedView;
 pub use inventory::Inventory;
 pub use plan_json::plan_json;
 pub use plangate_secrets::change::outline::Outline;
@@ -79,11 +79,11 @@ pub use publication::redact_state;
 pub use redacted_changes::RedactedChanges;
 pub use rule_input::{rule_input, shape as rule_shape};
 pub use users::{Mentions, NameSearch, Names};
-pub use view::{ProjectionView, ViewError};
+pub use view::{RedactedPlanView, ViewError};
 
 /// A projection as canonical bytes. It is always complete: no function truncates one (`R27`).
 #[derive(Clone)]
-pub struct Projection {
+pub struct RedactedPlan {
     bytes: Vec<u8>,
     counts: Counts,
     addresses: DisplayedAddresses,
@@ -92,24 +92,24 @@ pub struct Projection {
     secrets: Option<SecretSearch>,
 }
 
-impl PartialEq for Projection {
+impl PartialEq for RedactedPlan {
     fn eq(&self, other: &Self) -> bool {
         self.bytes == other.bytes && self.addresses == other.addresses
     }
 }
 
-impl Eq for Projection {}
+impl Eq for RedactedPlan {}
 
-impl Projection {
+impl RedactedPlan {
     /// Redacts a plan by the newest rules, in the newest format. The result is the same on every machine.
     #[must_use]
     pub fn from_plan(plan: &PlanDocument<'_>, policy: &RedactionPolicy) -> Self {
-        Self::with_rules(RulesVersion::NEWEST, FORMAT, plan, policy)
+        Self::with_rules(RedactionVersion::NEWEST, FORMAT, plan, policy)
     }
 
     /// Redacts a plan by `rules`, in `format`. Rules 1 have only format 1.
     #[must_use]
-    pub fn with_rules(rules: RulesVersion, format: u32, plan: &PlanDocument<'_>, policy: &RedactionPolicy) -> Self {
+    pub fn with_rules(rules: RedactionVersion, format: u32, plan: &PlanDocument<'_>, policy: &RedactionPolicy) -> Self {
         let search = SecretSearch::with_rules(rules, plan, policy);
         Self::new(&search, format, plan, policy)
     }
@@ -121,11 +121,11 @@ impl Projection {
         let rules = Self::rules_of_runner(format, plan);
         let search = SecretSearch::with_rules(rules, plan, policy);
         let projection = Self::new(&search, format, plan, policy);
-        if rules == RulesVersion::NEWEST {
+        if rules == RedactionVersion::NEWEST {
             return Some(projection);
         }
 
-        if rules == RulesVersion::V2 {
+        if rules == RedactionVersion::V2 {
             let newest = Self::from_plan(plan, policy);
             let newest = String::from_utf8_lossy(newest.bytes());
             let mut shown = redact_variables(plan, &search).into_iter().filter_map(|(_, value)| value);
@@ -136,30 +136,30 @@ impl Projection {
 
         let search = search.with_newest(SecretSearch::from_plan(plan, policy));
         let is_strict = projection == Self::new(&search, format, plan, policy);
-        (is_strict && (rules >= RulesVersion::V3 || policy.public_values.is_empty())).then_some(projection)
+        (is_strict && (rules >= RedactionVersion::V3 || policy.public_values.is_empty())).then_some(projection)
     }
 
     /// The newest rules by which the runner of the plan can compute a projection in `format`.
     #[must_use]
-    pub fn rules_of_runner(format: u32, plan: &PlanDocument<'_>) -> RulesVersion {
+    pub fn rules_of_runner(format: u32, plan: &PlanDocument<'_>) -> RedactionVersion {
         match (plan.origin().map_or(1, |origin| origin.projection), format) {
-            (7.., _) => RulesVersion::V7,
-            (6, _) => RulesVersion::V6,
-            (5, _) => RulesVersion::V5,
-            (4, _) => RulesVersion::V4,
-            (3, _) => RulesVersion::V3,
-            (2, 2..) => RulesVersion::V2,
-            _ => RulesVersion::V1,
+            (7.., _) => RedactionVersion::V7,
+            (6, _) => RedactionVersion::V6,
+            (5, _) => RedactionVersion::V5,
+            (4, _) => RedactionVersion::V4,
+            (3, _) => RedactionVersion::V3,
+            (2, 2..) => RedactionVersion::V2,
+            _ => RedactionVersion::V1,
         }
     }
 
     /// The projection with `digest` and its format, whichever release has made it.
     #[must_use]
     pub fn with_digest(digest: Digest, plan: &PlanDocument<'_>, policy: &RedactionPolicy) -> Option<(Self, u32)> {
-        [RulesVersion::V7, RulesVersion::V6, RulesVersion::V5, RulesVersion::V4, RulesVersion::V3]
+        [RedactionVersion::V7, RedactionVersion::V6, RedactionVersion::V5, RedactionVersion::V4, RedactionVersion::V3]
             .into_iter()
             .flat_map(|rules| [(rules, 2), (rules, 1)])
-            .chain([(RulesVersion::V2, 2), (RulesVersion::V1, 1)])
+            .chain([(RedactionVersion::V2, 2), (RedactionVersion::V1, 1)])
             .map(|(rules, format)| (Self::with_rules(rules, format, plan, policy), format))
             .find(|(projection, _)| projection.digest() == digest)
     }
@@ -169,7 +169,7 @@ impl Projection {
     pub fn new(search: &SecretSearch, format: u32, plan: &PlanDocument<'_>, policy: &RedactionPolicy) -> Self {
         let planned = plan.planned();
         let additions = plan.additions();
-        let since_v2 = search.rules() >= RulesVersion::V2;
+        let since_v2 = search.rules() >= RedactionVersion::V2;
         let is_whole = since_v2 && format > 1;
 
         // Redacted instance keys are numbered in this order. The addresses of the resources come first, so that addresses
@@ -197,7 +197,7 @@ impl Projection {
 
         let is_left_out = |row: &Row<'_>| if is_whole { row.is_unchanged() } else { row.actions.is_no_op() };
         let changed = planned.rows.iter().enumerate().filter(|(_, row)| !is_left_out(row));
-        let has_relations = is_whole && search.rules() >= RulesVersion::V4;
+        let has_relations = is_whole && search.rules() >= RedactionVersion::V4;
         let origins = Origins::new(plan, search, &addresses);
         let users = if has_relations { users::find(plan, assembler) } else { BTreeMap::new() };
 
@@ -231,7 +231,7 @@ impl Projection {
         redacted_changes.extend(in_first.into_iter().chain(in_second));
 
         write::close(&mut bytes, &plan_wide);
-        let secrets = if search.rules() == RulesVersion::NEWEST { Some(search.clone()) } else { None };
+        let secrets = if search.rules() == RedactionVersion::NEWEST { Some(search.clone()) } else { None };
         Self { bytes, counts, addresses, redacted_changes, secrets }
     }
 
@@ -247,12 +247,12 @@ impl Projection {
         &self.bytes
     }
 
-    /// Parses the bytes. Unlike [`ProjectionView::parse`], it need not check that they are canonical.
+    /// Parses the bytes. Unlike [`RedactedPlanView::parse`], it need not check that they are canonical.
     ///
     /// # Errors
     /// A value is nested too deeply to be read back.
-    pub fn view(&self) -> Result<ProjectionView<'_>, ViewError> {
-        ProjectionView::read(&self.bytes)
+    pub fn view(&self) -> Result<RedactedPlanView<'_>, ViewError> {
+        RedactedPlanView::read(&self.bytes)
     }
 
     /// Like [`Self::view`], with only what `select` leaves of each resource. That needs much less memory.
@@ -262,11 +262,11 @@ impl Projection {
     pub fn partial_view<'a>(
         &'a self,
         select: impl Fn(ResourceChange<'a, Value<'a>>) -> Option<ResourceChange<'a, Value<'a>>>,
-    ) -> Result<ProjectionView<'a>, ViewError> {
-        ProjectionView::read_resources(&self.bytes, select)
+    ) -> Result<RedactedPlanView<'a>, ViewError> {
+        RedactedPlanView::read_resources(&self.bytes, select)
     }
 
-    /// Returns the redacted values that change, without the memory of a whole [`ProjectionView`].
+    /// Returns the redacted values that change, without the memory of a whole [`RedactedPlanView`].
     #[must_use]
     pub fn redacted_changes(&self) -> &[RedactedChanges] {
         &self.redacted_changes
@@ -316,7 +316,7 @@ impl Projection {
 }
 
 /// Shows sizes only: a projection is for authorized people, and debug output ends in logs.
-impl std::fmt::Debug for Projection {
+impl std::fmt::Debug for RedactedPlan {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         f.debug_struct("Projection").field("bytes", &self.bytes.len()).field("counts", &self.counts).finish()
     }

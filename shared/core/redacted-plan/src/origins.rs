@@ -10,7 +10,7 @@ use std::cell::LazyCell;
 use plangate_plan::document::{PlanDocument, Reference, Referred, Row};
 use plangate_plan::references::Unproven;
 use plangate_plan::value::Value;
-use plangate_secrets::{DisplayedAddresses, RulesVersion, SecretSearch, find_credentials};
+use plangate_secrets::{DisplayedAddresses, RedactionVersion, SecretSearch, find_credentials};
 
 use crate::changes::{Attribute, Origin, Proof, Shown};
 
@@ -28,13 +28,14 @@ pub(super) struct Origins<'m, 'd> {
 
 impl<'m, 'd> Origins<'m, 'd> {
     pub(super) fn new(plan: &'m PlanDocument<'d>, search: &'m SecretSearch, addresses: &'m DisplayedAddresses) -> Self {
-        let unproven = if search.rules() >= RulesVersion::V7 { Unproven::of(plan) } else { Unproven::by_rules_6(plan) };
+        let unproven =
+            if search.rules() >= RedactionVersion::V7 { Unproven::of(plan) } else { Unproven::by_rules_6(plan) };
         Self { plan, unproven, search, addresses }
     }
 
     /// Adds origins to the attributes of `row`. A redacted attribute gets none.
     pub(super) fn add<V>(&self, row: &Row<'_>, attributes: &mut [Attribute<V>]) {
-        let follows_conditions = self.search.rules() >= RulesVersion::V5;
+        let follows_conditions = self.search.rules() >= RedactionVersion::V5;
         let sole = if follows_conditions { self.plan.sole_references() } else { self.plan.references_by_rules_4() };
         let proven = sole.and_then(|sole| sole.0.get(row.address.as_ref()));
         let unproven = LazyCell::new(|| self.unproven.of_row(row));

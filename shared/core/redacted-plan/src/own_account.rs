@@ -7,11 +7,11 @@ use plangate_plan::document::PlanDocument;
 use plangate_plan::provider_target::account_of;
 use plangate_plan::value::Value;
 
-use crate::{ProjectionView, Shown};
+use crate::{RedactedPlanView, Shown};
 
 /// The account in the ARNs of the workspace's resources, if there is exactly one.
 #[must_use]
-pub fn from_plan(plan: &PlanDocument<'_>, view: &ProjectionView<'_>) -> Option<String> {
+pub fn from_plan(plan: &PlanDocument<'_>, view: &RedactedPlanView<'_>) -> Option<String> {
     if let Some(account) = plan.account() {
         return Some(account);
     }

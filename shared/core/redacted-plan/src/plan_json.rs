@@ -17,7 +17,7 @@ use plangate_secrets::change::outline::HIDDEN;
 
 use crate::changes::{OutputChange, ResourceChange, Shown};
 use crate::engine_form::{ChangeSide, write_address, write_field, write_text};
-use crate::view::ProjectionView;
+use crate::view::RedactedPlanView;
 use crate::write;
 
 /// Tools recognize a plan by these two fields. A projection does not name its engine.
@@ -25,7 +25,7 @@ const HEADER: &[u8] = br#"{"format_version":"1.2","terraform_version":"0.0.0""#;
 
 /// Converts a projection to plan JSON. Returns `None` for conflicting paths or an invalid address, which no real plan has.
 #[must_use]
-pub fn plan_json(view: &ProjectionView<'_>) -> Option<Vec<u8>> {
+pub fn plan_json(view: &RedactedPlanView<'_>) -> Option<Vec<u8>> {
     let changes: Vec<AssembledChange<'_>> = view.resources.iter().map(AssembledChange::new).collect::<Option<_>>()?;
     let drift: Vec<AssembledChange<'_>> = view.plan.drift.iter().map(AssembledChange::new).collect::<Option<_>>()?;
     let mut planned = ModuleInstance::default();

@@ -11,7 +11,7 @@ use plangate_secrets::DisplayedAddresses;
 
 use crate::changes::ResourceChange;
 use crate::engine_form::{ChangeSide, write_address, write_field, write_text};
-use crate::view::ProjectionView;
+use crate::view::RedactedPlanView;
 use crate::write;
 
 /// The projection as JSON with the sections `resource_changes` and `output_changes` of plan JSON. Sensitive values
@@ -20,7 +20,7 @@ use crate::write;
 ///
 /// `None` if the paths contradict each other, or an address is invalid, which no real plan causes.
 pub fn rule_input(
-    view: &ProjectionView<'_>,
+    view: &RedactedPlanView<'_>,
     plan: &PlanDocument<'_>,
     addresses: &DisplayedAddresses,
 ) -> Option<Vec<u8>> {
@@ -94,13 +94,13 @@ mod tests {
     use std::collections::BTreeSet;
 
     use super::shape::{RULE_INPUT, Shape};
-    use crate::{Projection, ProjectionView, rule_input};
+    use crate::{RedactedPlan, RedactedPlanView, rule_input};
     use plangate_plan::document::PlanDocument;
     use plangate_secrets::RedactionPolicy;
 
     fn input_of(document: &PlanDocument<'_>) -> serde_json::Value {
-        let projection = Projection::from_plan(document, &RedactionPolicy::default());
-        let view = ProjectionView::parse(projection.bytes()).unwrap();
+        let projection = RedactedPlan::from_plan(document, &RedactionPolicy::default());
+        let view = RedactedPlanView::parse(projection.bytes()).unwrap();
         serde_json::from_slice(&rule_input(&view, document, projection.addresses()).unwrap()).unwrap()
     }
 

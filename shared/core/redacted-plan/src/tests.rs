@@ -26,10 +26,10 @@ fn project(document: &str) -> String {
 
 fn project_withholding(document: &str, withhold: &RedactionPolicy) -> String {
     let document = PlanDocument::parse_untrusted(document.as_bytes()).unwrap();
-    let bytes = Projection::from_plan(&document, withhold).into_bytes();
-    let view = ProjectionView::parse(&bytes).expect("what is written can be read back");
+    let bytes = RedactedPlan::from_plan(&document, withhold).into_bytes();
+    let view = RedactedPlanView::parse(&bytes).expect("what is written can be read back");
     let former = view.to_format_1();
-    ProjectionView::parse(&former).expect("so can format 1");
+    RedactedPlanView::parse(&former).expect("so can format 1");
     String::from_utf8(former).unwrap()
 }
 
@@ -267,7 +267,7 @@ fn digits_survive() {
 #[test]
 fn a_view_accepts_only_canonical_projections() {
     let text = project(&row(r#""actions":["update"],"before":{"a":1},"after":{"a":2}"#));
-    assert!(ProjectionView::parse(text.as_bytes()).is_ok());
+    assert!(RedactedPlanView::parse(text.as_bytes()).is_ok());
     for (from, to) in [
         (r#""format":1"#, r#""format":3"#),
         (r#""update":1"#, r#""update":2"#),
@@ -280,9 +280,9 @@ fn a_view_accepts_only_canonical_projections() {
     ] {
         let changed = text.replacen(from, to, 1);
         assert_ne!(changed, text);
-        assert!(ProjectionView::parse(changed.as_bytes()).is_err(), "{from} -> {to}");
+        assert!(RedactedPlanView::parse(changed.as_bytes()).is_err(), "{from} -> {to}");
     }
-    assert!(ProjectionView::parse(format!("{text} ").as_bytes()).is_err());
+    assert!(RedactedPlanView::parse(format!("{text} ").as_bytes()).is_err());
 }
 
 #[test]

@@ -36,7 +36,7 @@ impl From<Box<ReadError>> for ViewError {
 
 /// The content of a projection. It borrows from the bytes that it was read from.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct ProjectionView<'a> {
+pub struct RedactedPlanView<'a> {
     /// The format: 1 or 2.
     pub format: u32,
     /// The number of changed resources, by kind of change.
@@ -49,7 +49,7 @@ pub struct ProjectionView<'a> {
     pub plan: PlanWide<'a, Value<'a>>,
 }
 
-impl<'a> ProjectionView<'a> {
+impl<'a> RedactedPlanView<'a> {
     /// The projection of a plan with these options that changes nothing.
     #[must_use]
     pub fn without_changes(options: PlanOptions) -> Self {
@@ -60,7 +60,7 @@ impl<'a> ProjectionView<'a> {
     /// Reads the canonical bytes of a projection.
     ///
     /// # Errors
-    /// If the bytes are not exactly what [`crate::Projection`] writes. Examples: another format, an unknown
+    /// If the bytes are not exactly what [`crate::RedactedPlan`] writes. Examples: another format, an unknown
     /// or missing field, wrong counts, bytes that are not canonical.
     pub fn parse(bytes: &'a [u8]) -> Result<Self, ViewError> {
         let view = Self::read(bytes)?;
@@ -103,7 +103,7 @@ impl<'a> ProjectionView<'a> {
         Ok(view)
     }
 
-    /// Reads the bytes of a [`crate::Projection`] of this process. Stored or received ones need [`Self::parse`].
+    /// Reads the bytes of a [`crate::RedactedPlan`] of this process. Stored or received ones need [`Self::parse`].
     ///
     /// # Errors
     /// A value is nested too deeply to be read back.

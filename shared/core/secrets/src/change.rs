@@ -9,7 +9,7 @@ use plangate_plan::path::{self, PathStep};
 use plangate_plan::value::Value;
 
 use crate::policy::is_withheld;
-use crate::rules::RulesVersion;
+use crate::rules::RedactionVersion;
 use crate::search::SecretSearch;
 pub use node::{DiffNode, is_leaf};
 use outline::Outline;
@@ -69,7 +69,7 @@ impl ChangeRedactor<'_> {
 
     fn outline_texts(&self, node: DiffNode<'_, '_>, path: &str) -> Option<Outline> {
         let [before, after] = [node.before, node.after].map(|side| {
-            let text = side?.text().filter(|_| self.search.rules() >= RulesVersion::V4)?;
+            let text = side?.text().filter(|_| self.search.rules() >= RedactionVersion::V4)?;
             Some(Value::String(self.search.decode_user_data(path, text)?.into()))
         });
         // A single line with a secret is redacted as a whole.
@@ -98,7 +98,7 @@ impl ChangeRedactor<'_> {
         path: &str,
     ) -> Option<ShiftedList<'m, 'd, impl Fn(&Value<'_>) -> bool>> {
         // A withheld path can name a position.
-        (self.search.rules() >= RulesVersion::V3 && self.withheld.is_empty()).then_some(())?;
+        (self.search.rules() >= RedactionVersion::V3 && self.withheld.is_empty()).then_some(())?;
         ShiftedList::new(node, move |value| self.is_copy(value, path))
     }
 }

@@ -8,7 +8,7 @@
 //!                configuration
 //! ```
 //!
-//! [`find_secrets`] runs this loop. `legacy` has the frozen [`RulesVersion`]s of earlier releases.
+//! [`find_secrets`] runs this loop. `legacy` has the frozen [`RedactionVersion`]s of earlier releases.
 //!
 //! # Why is this value redacted?
 //!
@@ -69,7 +69,7 @@ pub use find::{FoundSecrets, SecretInputs, find_secrets};
 pub use plain_credentials::{PlainCredential, plain_credentials};
 pub use policy::{RedactionPolicy, is_withheld};
 pub use recorded::HiddenPlaces;
-pub use rules::RulesVersion;
+pub use rules::RedactionVersion;
 pub use search::patterns::{BLOCK_BYTES as MIN_PATTERN_BYTES, PatternList, PatternSet};
 pub use search::user_data::decode_user_data;
 pub use search::{SecretSearch, SensitiveText};

@@ -3,7 +3,7 @@
 /// A version of the rules. The runner recomputes a projection before the apply, so a released version never changes: a fix applies
 /// from the next version on. Older versions only confirm digests, and may show nothing that the newest one redacts.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub enum RulesVersion {
+pub enum RedactionVersion {
     /// Release 0.1 redacts plain copies of marked strings.
     V1 = 1,
     /// Release 0.2 also redacts encoded copies, but only of strings that look like secrets.
@@ -24,7 +24,7 @@ pub enum RulesVersion {
     V7 = 7,
 }
 
-impl RulesVersion {
+impl RedactionVersion {
     /// The rules of this release.
     pub const NEWEST: Self = Self::V7;
 }

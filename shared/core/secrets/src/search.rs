@@ -17,7 +17,7 @@ use std::sync::Arc;
 use plangate_plan::value::Value;
 
 use crate::cause::SecretCause;
-use crate::rules::RulesVersion;
+use crate::rules::RedactionVersion;
 use encodings::{
     MIN_BASE64_CHARS, SPECIAL, base64_patterns, classify, decode_base64_runs, hex_patterns, is_simple, spellings,
     strip_whitespace, truncate, unescape, unwrap_lines, url_password,
@@ -137,7 +137,7 @@ pub(crate) fn add_plain_patterns(text: &str, patterns: &mut PatternList) {
 /// The search for copies of a set of secrets. A clone shares the patterns.
 #[derive(Clone)]
 pub struct SecretSearch {
-    rules: RulesVersion,
+    rules: RedactionVersion,
     pub(crate) index: Arc<SearchIndex>,
     /// A search by the newest rules, whose matches count too.
     pub(crate) newest: Option<Box<Self>>,
@@ -153,14 +153,14 @@ impl Default for SecretSearch {
 }
 
 impl SecretSearch {
-    pub(crate) fn new(rules: RulesVersion, index: SearchIndex) -> Self {
+    pub(crate) fn new(rules: RedactionVersion, index: SearchIndex) -> Self {
         Self { rules, index: Arc::new(index), newest: None, origins: Arc::default(), memo: Memo::default() }
     }
 
     /// Builds the search for exactly these texts.
     #[must_use]
     pub fn from_texts(texts: &[SensitiveText]) -> Self {
-        Self::new(RulesVersion::NEWEST, SearchIndex::new(texts))
+        Self::new(RedactionVersion::NEWEST, SearchIndex::new(texts))
     }
 
     /// Builds the search for other texts, with the exceptions of this one.
@@ -179,12 +179,12 @@ impl SecretSearch {
     }
 
     /// Returns the version of the rules.
-    pub const fn rules(&self) -> RulesVersion {
+    pub const fn rules(&self) -> RedactionVersion {
         self.rules
     }
 
     /// Whether it redacts all that `rules` do: as its own rules, or because of [`Self::with_newest`].
-    pub fn covers(&self, rules: RulesVersion) -> bool {
+    pub fn covers(&self, rules: RedactionVersion) -> bool {
         self.rules >= rules || self.newest.is_some()
     }
 
@@ -227,7 +227,9 @@ impl SecretSearch {
 
     fn is_in_number(&self, digits: &str) -> bool {
         let is_found = match self.rules {
-            RulesVersion::V1 | RulesVersion::V2 => digits.len() >= MIN_LEGACY_DIGITS && self.index.is_in(digits),
+            RedactionVersion::V1 | RedactionVersion::V2 => {
+                digits.len() >= MIN_LEGACY_DIGITS && self.index.is_in(digits)
+            }
             // Among numbers as short as a port, only withheld ones are in this set.
             _ if DATABASE_PORTS.contains(&digits) => self.index.short.is_in(digits),
             _ => self.is_in_by_own_rules(digits),
@@ -239,7 +241,9 @@ impl SecretSearch {
         let index = &self.index;
         match self.rules {
             _ if text.len() < BLOCK_BYTES || index.is_empty() => false,
-            RulesVersion::V1 => index.common.contains(text) || index.common.contains(text.trim()) || index.is_in(text),
+            RedactionVersion::V1 => {
+                index.common.contains(text) || index.common.contains(text.trim()) || index.is_in(text)
+            }
             _ if text.len() < MIN_BASE64_CHARS && classify(text) & SPECIAL == 0 => index.is_in(text),
             _ => self
                 .memo
@@ -249,7 +253,7 @@ impl SecretSearch {
 
     /// Whether an encoding in `text` has a secret, or is too large to tell.
     fn is_in_layers(&self, text: &str) -> bool {
-        if self.rules < RulesVersion::V4 {
+        if self.rules < RedactionVersion::V4 {
             return false;
         }
 
@@ -283,7 +287,7 @@ impl SecretSearch {
         let joined = strip_whitespace(plain);
         self.index.long.is_in(&joined)
             || self.is_in_base64(&joined, depth)
-            || (self.rules >= RulesVersion::V3
+            || (self.rules >= RedactionVersion::V3
                 && (self.is_in_base64(plain, depth) || self.is_in_base64(&unwrap_lines(plain), depth)))
     }
 

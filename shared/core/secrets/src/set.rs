@@ -12,7 +12,7 @@ use foldhash::fast::RandomState;
 use plangate_plan::value::Value;
 
 pub use crate::cause::SecretCause;
-use crate::rules::RulesVersion;
+use crate::rules::RedactionVersion;
 use crate::search::encodings::is_simple;
 use crate::search::{SearchIndex, SecretOrigin, SecretSearch, SensitiveText, layers};
 use documents::DocumentValues;
@@ -26,7 +26,7 @@ pub(crate) const NOWHERE: Location<'static> = ("", "");
 
 /// The secrets of a plan or a state, by rules 4 and later.
 pub(crate) struct SecretSet<'d> {
-    pub(crate) rules: RulesVersion,
+    pub(crate) rules: RedactionVersion,
     /// Each secret has its first location.
     secrets: HashMap<(Cow<'d, str>, SecretCause), String, RandomState>,
     public_values: &'d [String],
@@ -45,7 +45,7 @@ pub(crate) struct SecretSet<'d> {
 }
 
 impl<'d> SecretSet<'d> {
-    pub(crate) fn new(rules: RulesVersion, public_values: &'d [String]) -> Self {
+    pub(crate) fn new(rules: RedactionVersion, public_values: &'d [String]) -> Self {
         Self {
             rules,
             secrets: HashMap::default(),
@@ -78,7 +78,8 @@ impl<'d> SecretSet<'d> {
         }
 
         let is_marked = matches!(cause, SecretCause::Marked | SecretCause::Contained | SecretCause::RemoteOutput);
-        if is_marked && self.rules >= RulesVersion::V6 && (text.contains("\"image\"") || text.contains("\"host\"")) {
+        if is_marked && self.rules >= RedactionVersion::V6 && (text.contains("\"image\"") || text.contains("\"host\""))
+        {
             self.readable.extend(DocumentValues::from_text(text.trim()).names);
         }
 
@@ -157,7 +158,7 @@ impl<'d> SecretSet<'d> {
 
     /// Whether the exceptions of rules 5 can apply to `text`.
     pub(crate) fn may_relax(&self, text: &str) -> bool {
-        self.rules >= RulesVersion::V5 && !self.protected.iter().any(|secret| secret.contains(text))
+        self.rules >= RedactionVersion::V5 && !self.protected.iter().any(|secret| secret.contains(text))
     }
 
     fn is_readable(&self, text: &str) -> bool {
@@ -167,7 +168,7 @@ impl<'d> SecretSet<'d> {
     /// Returns the parts of a secret that are searched for alone.
     fn parts(&self, text: &str, origin: SecretCause) -> Vec<String> {
         let mut parts = split_parts(text);
-        if self.rules >= RulesVersion::V6 {
+        if self.rules >= RedactionVersion::V6 {
             let DocumentValues { secrets, mut names, .. } = DocumentValues::from_text(text);
             parts.extend(names.iter().cloned());
             names.retain(|name| origin != SecretCause::Withheld && self.is_readable(name));

@@ -21,7 +21,7 @@ use plangate_plan::state::State;
 use plangate_plan::value::Value;
 
 use crate::policy::RedactionPolicy;
-use crate::rules::RulesVersion;
+use crate::rules::RedactionVersion;
 use crate::search::{SecretSearch, SensitiveText};
 use crate::set::{NOWHERE, SecretCause, SecretSet};
 use credentials::{CredentialScanner, Sign};
@@ -32,7 +32,7 @@ use remote_state::RemoteOutputRule;
 /// The inputs of one pass. [`crate::SecretInputs`] describes the fields.
 #[derive(Clone, Copy)]
 pub(crate) struct SecretSources<'s> {
-    pub(crate) rules: RulesVersion,
+    pub(crate) rules: RedactionVersion,
     pub(crate) policy: &'s RedactionPolicy,
     pub(crate) plan: Option<&'s PlanDocument<'s>>,
     pub(crate) state: Option<&'s State<'s>>,
@@ -70,7 +70,7 @@ impl<'s> CollectedSecrets<'s> {
 impl<'s> SecretSources<'s> {
     pub(crate) const fn from_plan(plan: &'s PlanDocument<'s>, policy: &'s RedactionPolicy) -> Self {
         Self {
-            rules: RulesVersion::NEWEST,
+            rules: RedactionVersion::NEWEST,
             policy,
             plan: Some(plan),
             state: None,
@@ -119,11 +119,11 @@ impl<'s> SecretSources<'s> {
         let mut set = self.collect_marked();
         set.accounts = targets.iter().map(|target| account_of(target).unwrap_or(target)).collect();
         self.add_known(&mut set);
-        let since_v6 = self.rules >= RulesVersion::V6;
+        let since_v6 = self.rules >= RedactionVersion::V6;
         if since_v6 {
             remote_state::add(&objects, self.plan, self.remote_outputs, &mut set);
         }
-        if self.rules >= RulesVersion::V7 {
+        if self.rules >= RedactionVersion::V7 {
             declared::add(&objects, &mut set);
         }
         self.add_credentials(&objects, &mut set);

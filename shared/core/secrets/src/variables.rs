@@ -5,7 +5,7 @@ use std::cell::LazyCell;
 use plangate_plan::document::{PlanDocument, Variable};
 use plangate_plan::value::Value;
 
-use crate::rules::RulesVersion;
+use crate::rules::RedactionVersion;
 use crate::search::{SearchIndex, SecretSearch, SensitiveText};
 use crate::set::exceptions::is_exempt;
 use crate::set::parts::split_parts;
@@ -18,7 +18,7 @@ pub fn redact_variables<'p, 'd>(
     let Some(origin) = plan.origin() else { return Vec::new() };
     let module_inputs = LazyCell::new(|| plan.sources().variables_of_sensitive_inputs());
     // Since rules 3, the runner records no value that reaches a provider.
-    let provider_inputs = match origin.projection >= RulesVersion::V3 as u32 {
+    let provider_inputs = match origin.projection >= RedactionVersion::V3 as u32 {
         true => Some([].into()),
         false => plan.sources().variables_of_providers(),
     };
@@ -31,7 +31,7 @@ pub fn redact_variables<'p, 'd>(
     };
     let variables = origin.variables.iter().map(|variable| {
         let value = variable.value.as_ref().filter(|value| !search.is_in_value(value));
-        (variable, value.filter(|value| search.rules() < RulesVersion::V3 || is_public(variable, value)))
+        (variable, value.filter(|value| search.rules() < RedactionVersion::V3 || is_public(variable, value)))
     });
     variables.collect()
 }

@@ -13,9 +13,9 @@ use plangate_findings::FindingRecord;
 use plangate_plan::document::{DocumentError, PlanDocument, PlanOutcome};
 use plangate_plan::provider_target::ProviderTarget;
 use plangate_policy::Policy;
-use plangate_policy_checks::{GuardContext, Guardrails, Installation, RuleEngine, providers};
+use plangate_policy_checks::{GuardContext, Installation, PolicyChecks, RuleEngine, providers};
 use plangate_records::review::verdict::{Judgement, Verdict};
-use plangate_redacted_plan::{Projection, ProjectionView};
+use plangate_redacted_plan::{RedactedPlan, RedactedPlanView};
 use plangate_secrets::RedactionPolicy;
 use serde::Deserialize;
 
@@ -136,7 +136,7 @@ impl CaseFiles<'_> {
         let mut checks = usize::from(reason.is_some());
         let withhold = RedactionPolicy::from_rules(&case.withhold)
             .map_err(|_| Broken::Unfit("has an invalid pattern in `withhold`"))?;
-        let projection = document.as_ref().ok().map(|document| Projection::from_plan(document, &withhold));
+        let projection = document.as_ref().ok().map(|document| RedactedPlan::from_plan(document, &withhold));
         let mut failed = None;
         if let (Some(code), Ok(document)) = (case.exit_code, &document) {
             let exit =
@@ -175,7 +175,7 @@ impl CaseFiles<'_> {
                 Some(error) => (Err(error), None),
                 None => (document.as_ref(), projection.as_ref()),
             };
-            let outcome = Guardrails::evaluate_with(engine, judged, shown, &policy, &context);
+            let outcome = PolicyChecks::evaluate_with(engine, judged, shown, &policy, &context);
             same("the findings", Some(&expected.findings), Some(&outcome.record(policy.digest(), None).findings))?;
             same("eligibility", expected.eligible, Some(outcome.is_eligible()))?;
             checks += 1;
@@ -185,14 +185,14 @@ impl CaseFiles<'_> {
         Ok(checks)
     }
 
-    fn projection(&self, projection: Option<&Projection>, expected: &Expected) -> Result<usize, Broken> {
+    fn projection(&self, projection: Option<&RedactedPlan>, expected: &Expected) -> Result<usize, Broken> {
         let Some(bytes) = self.projection else {
             let speaks_of_it = expected.projection.is_some() || !expected.absent.is_empty();
             return if speaks_of_it { Err(Broken::Unfit("has no projection")) } else { Ok(0) };
         };
         let view =
-            ProjectionView::parse(bytes).map_err(|_| Broken::Unfit("has a projection that cannot be read back"))?;
-        let given = projection.map(Projection::bytes).map(|newest| match ProjectionView::parse(newest) {
+            RedactedPlanView::parse(bytes).map_err(|_| Broken::Unfit("has a projection that cannot be read back"))?;
+        let given = projection.map(RedactedPlan::bytes).map(|newest| match RedactedPlanView::parse(newest) {
             Ok(newest) if view.format == 1 => newest.to_format_1(),
             _ => newest.to_owned(),
         });

@@ -2,11 +2,11 @@
 
 use std::collections::BTreeSet;
 
-use plangate_findings::{Detail, Finding, Reason};
+use plangate_findings::{Detail, Finding, FindingCode};
 use plangate_plan::document::PlanDocument;
 use plangate_policy::{Policy, TestCase};
-use plangate_policy_checks::{GuardContext, Guardrails, RuleEngine};
-use plangate_redacted_plan::Projection;
+use plangate_policy_checks::{GuardContext, PolicyChecks, RuleEngine};
+use plangate_redacted_plan::RedactedPlan;
 
 /// A test case that failed.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -30,11 +30,11 @@ pub fn run(engine: &dyn RuleEngine, policy: &Policy, case: &TestCase) -> Result<
     let bytes = case.plan_document().map_err(|problem| failed(format!("cannot be run: {problem}")))?;
     let document = PlanDocument::parse_untrusted(&bytes);
     let withhold = policy.withhold().map_err(|error| failed(format!("cannot be run: {error}")))?;
-    let projection = document.as_ref().ok().map(|document| Projection::from_plan(document, &withhold));
+    let projection = document.as_ref().ok().map(|document| RedactedPlan::from_plan(document, &withhold));
     let context = GuardContext::default();
     // A case has no prices, so the limit would be a finding in each.
     let policy = &Policy { max_monthly_increase: None, ..policy.clone() };
-    let outcome = Guardrails::evaluate_with(engine, document.as_ref(), projection.as_ref(), policy, &context);
+    let outcome = PolicyChecks::evaluate_with(engine, document.as_ref(), projection.as_ref(), policy, &context);
     let forbidding = BTreeSet::from_iter(outcome.forbid().iter().filter(|one| one.is_blocking()).map(|one| &one.name));
     if let Some(expected) = case.forbidden_by.as_ref().filter(|names| BTreeSet::from_iter(*names) != forbidding) {
         return Err(failed(format!(
@@ -47,7 +47,7 @@ pub fn run(engine: &dyn RuleEngine, policy: &Policy, case: &TestCase) -> Result<
     let all_found = case.findings.iter().all(|expected| findings.iter().any(|finding| names(expected, finding)));
     // Cases that were written for release 0.2 do not know these reasons. They hold as long as a person decides.
     let is_optional =
-        |reason: Reason| !case.findings.is_empty() && (reason.is_harm() || reason == Reason::PlanRoleGranted);
+        |reason: FindingCode| !case.findings.is_empty() && (reason.is_harm() || reason == FindingCode::PlanRoleGranted);
     let all_expected = findings
         .iter()
         // A case leaves out most attributes, such as `force_destroy`, and no setting of a policy decides on these reasons.
@@ -67,7 +67,7 @@ pub fn run(engine: &dyn RuleEngine, policy: &Policy, case: &TestCase) -> Result<
 /// Whether a text is a reason, or begins with one and a colon.
 fn has_reason(expected: &str) -> bool {
     let code = expected.split_once(':').map_or(expected, |(code, _)| code);
-    Reason::of_code(code).is_some()
+    FindingCode::of_code(code).is_some()
 }
 
 /// Whether `expected` is the reason of the finding, or the reason and the path.

@@ -9,10 +9,10 @@ use plangate_auto_approval::rules::{Circumstances, input, verdict};
 use plangate_auto_approval::sample::sample;
 use plangate_plan::document::PlanDocument;
 use plangate_policy::Policy;
-use plangate_policy_checks::{GuardContext, Guardrails, Outcome};
+use plangate_policy_checks::{GuardContext, Outcome, PolicyChecks};
 use plangate_records::review::verdict::{Judgement, Verdict};
 use plangate_records::rule_sets::ReviewRules;
-use plangate_redacted_plan::{Projection, ProjectionView};
+use plangate_redacted_plan::{RedactedPlan, RedactedPlanView};
 use plangate_secrets::RedactionPolicy;
 use serde_json::{Map, Value, json};
 
@@ -25,8 +25,8 @@ fn rules() -> Rules {
 }
 
 /// What the reviewer `rules` says about a projection, evaluated in this process.
-fn reviewed(rules: &Rules, projection: &Projection) -> Verdict {
-    let view = ProjectionView::parse(projection.bytes()).unwrap();
+fn reviewed(rules: &Rules, projection: &RedactedPlan) -> Verdict {
+    let view = RedactedPlanView::parse(projection.bytes()).unwrap();
     let accepted = rules.clone().accepted(&input(projection.bytes(), Circumstances::default()).unwrap()).unwrap();
     let addresses = view.resources.iter().map(|resource| resource.address.as_ref());
     Verdict::parse_untrusted(verdict(&view, &accepted).as_bytes(), addresses).unwrap()
@@ -37,8 +37,8 @@ fn is_approved(rules: &Rules, document: &Value, policy: &Policy) -> bool {
     let text = document.to_string();
     let document = PlanDocument::parse_untrusted(text.as_bytes());
     let projection =
-        document.as_ref().ok().map(|document| Projection::from_plan(document, &RedactionPolicy::default()));
-    let outcome = Guardrails::evaluate(document.as_ref(), projection.as_ref(), policy, &GuardContext::default());
+        document.as_ref().ok().map(|document| RedactedPlan::from_plan(document, &RedactionPolicy::default()));
+    let outcome = PolicyChecks::evaluate(document.as_ref(), projection.as_ref(), policy, &GuardContext::default());
     let (Outcome::Eligible(eligible), Some(projection)) = (outcome, projection) else { return false };
     AutomaticApproval::of(&eligible, &reviewed(rules, &projection), true).is_some()
 }

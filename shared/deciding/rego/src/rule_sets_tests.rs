@@ -7,7 +7,7 @@ use plangate_plan::document::{PlanDocument, Reference, Referred};
 use plangate_policy::CustomRules;
 use plangate_records::rule_sets::NamedSet::{Basic, Everyday, Releases};
 use plangate_records::rule_sets::{NamedSet, ReviewRules, as_one_module};
-use plangate_redacted_plan::Projection;
+use plangate_redacted_plan::RedactedPlan;
 use plangate_secrets::RedactionPolicy;
 use serde_json::{Value, json};
 
@@ -103,7 +103,7 @@ fn plan(changes: &[Change]) -> Value {
 fn approves(rules: &ReviewRules, plan: &Value, account: &str) -> bool {
     let text = plan.to_string();
     let document = PlanDocument::parse_untrusted(text.as_bytes()).unwrap();
-    let projection = Projection::from_plan(&document, &RedactionPolicy::default());
+    let projection = RedactedPlan::from_plan(&document, &RedactionPolicy::default());
     let verdict = review(&InProcess, rules, projection.bytes(), Circumstances { policy: "", account }).unwrap();
     let approves = serde_json::from_str::<Value>(&verdict).unwrap()["decision"] == "approve";
     assert_eq!(verdict.contains("This trusts whoever"), approves && verdict.contains("`release-"), "{verdict}");

@@ -28,7 +28,7 @@ use plangate_records::run::drift::Drift;
 use plangate_records::run::freeze::GateFreeze;
 use plangate_records::run::lock::Lock;
 use plangate_records::run::state_tracker::StateTracker;
-use plangate_redacted_plan::ProjectionView;
+use plangate_redacted_plan::RedactedPlanView;
 use plangate_signed_approvals::{ApproversParameter, SignedApproval};
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
@@ -73,7 +73,7 @@ fn read(question: &Question) -> Result<(), String> {
         "principal.v1.json" => strict::<PrincipalSpec>(text)?.validate().map_err(told),
         "profile.v1.json" => strict::<ProfileSpec>(text)?.validate().map_err(told),
         "projection.v1.json" | "projection.v2.json" => {
-            let view = ProjectionView::parse(bytes).map_err(told)?;
+            let view = RedactedPlanView::parse(bytes).map_err(told)?;
             let named = format!("projection.v{}.json", view.format);
             if named == question.schema { Ok(()) } else { Err("another format".to_owned()) }
         }

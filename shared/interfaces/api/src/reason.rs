@@ -7,7 +7,7 @@ plangate_base::coded_enum! {
     /// Why an API request failed. The codes are stable, so clients can match on them.
     #[derive(JsonSchema)]
     #[schemars(rename = "common.v1.refusal_reason")]
-    pub enum Reason => (u16, &'static str) {
+    pub enum ErrorCode => (u16, &'static str) {
         /// The request does not match its schema.
         InvalidRequest = "invalid-request" => (400, "fix the request and retry"),
         /// A field in a configuration document (workspace settings, policy, grant, principal, group or profile) is
@@ -103,7 +103,7 @@ plangate_base::coded_enum! {
     }
 }
 
-impl Reason {
+impl ErrorCode {
     /// The HTTP status of the response.
     #[must_use]
     pub const fn status(self) -> u16 {
@@ -142,7 +142,7 @@ pub struct ApiError {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ApiErrorBody {
     /// The stable code.
-    pub reason: Reason,
+    pub reason: ErrorCode,
     /// A one-line description, with the next step.
     #[schemars(length(min = 1))]
     pub message: String,
@@ -160,7 +160,7 @@ mod tests {
 
     #[test]
     fn each_reason_has_its_code_an_error_status_and_a_next_step() {
-        for reason in Reason::ALL {
+        for reason in ErrorCode::ALL {
             assert_eq!(serde_json::to_string(reason).unwrap(), format!("\"{reason}\""));
             assert!((400..600).contains(&reason.status()));
             assert!(!reason.next_step().is_empty());

@@ -8,7 +8,7 @@ use plangate_records::config::DocumentKind;
 use plangate_records::run::lifecycle::Status;
 
 use self::operation::{HTML, JSON, Operation, TEXT, iam, id_of, list_of, of, with_kind, without_iam};
-use crate::reason::Reason::*;
+use crate::reason::ErrorCode::*;
 use crate::{
     audit, bundles, configuration, decision_places, decisions, documents, freezes, locks, logs, pull_requests,
     resources, reviewer_test, runs, sign_in, state, stops, trial, whoami,
@@ -56,7 +56,7 @@ plangate_base::coded_enum! {
         /// presigned URL instead. See docs/guides/api.md#formats-of-the-projection.
         GetProjection = "GET /v1/runs/{run}/projection" => |_| iam("runs", "the `read` permission")
             .query("format", |_, _| json_schema!({ "enum": ["1", "2"], "default": "1" }), "The format of the redacted plan. Use 2 if the run has a `whole_projection`.")
-            .answers(200, of::<runs::ProjectionAnswer>)
+            .answers(200, of::<runs::RedactedPlanAnswer>)
             .refuses(&[NoSuchRoute, NotThereYet]),
         /// Returns the log of the run's `plan` or `apply` phase, while the phase runs or afterward.
         ReadLog = "GET /v1/runs/{run}/log/{phase}" => |_| iam("runs", "the `read-logs` permission")

@@ -7,7 +7,7 @@ use plangate_records::review::verdict;
 use plangate_records::run::confirmation::ConfirmationResult;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::wording::State;
-use plangate_redacted_plan::ProjectionView;
+use plangate_redacted_plan::RedactedPlanView;
 
 use crate::{ConfirmationView, OtherWorkspace, RunView};
 
@@ -34,7 +34,7 @@ impl RunView {
 
     /// Summarizes the run with what only its readers get: other owners, and the words of the automated reviewer.
     #[must_use]
-    pub fn summary<'a>(&'a self, plan: Option<&'a ProjectionView<'a>>) -> RunSummary<'a> {
+    pub fn summary<'a>(&'a self, plan: Option<&'a RedactedPlanView<'a>>) -> RunSummary<'a> {
         let mut summary = RunSummary::new(&self.run, plan, self.context());
         summary.workspace = self.workspace_name.as_deref().map_or(summary.workspace, inert);
         let others = self.other_owners.iter().map(owner).chain(self.other_users.iter().map(user));
@@ -47,7 +47,7 @@ impl RunView {
 
     /// Returns what a list shows of the findings.
     #[must_use]
-    pub fn top_finding(&self, plan: Option<&ProjectionView<'_>>) -> Option<TopFinding> {
+    pub fn top_finding(&self, plan: Option<&RedactedPlanView<'_>>) -> Option<TopFinding> {
         TopFinding::new(&Judgement::of_run(&self.run, plan, self.context()))
     }
 

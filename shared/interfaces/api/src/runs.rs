@@ -144,7 +144,7 @@ pub struct RunView {
     pub missing_approvals: Vec<MissingApproval>,
     /// The redacted plan in its newest format, if that is not the format of `projection`.
     #[serde(skip_serializing_if = "Option::is_none", default)]
-    pub whole_projection: Option<WholeProjection>,
+    pub whole_projection: Option<WholeRedactedPlan>,
     /// When and why the run's bundle was purged, if it was. Omitted in lists.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub bundle_purged: Option<PurgeRecord>,
@@ -202,7 +202,7 @@ impl From<Run> for RunView {
             && let Some(former) = projection.format_1.take()
         {
             let whole = std::mem::replace(&mut projection.object, former.object);
-            whole_projection = Some(WholeProjection { format: FORMAT, digest: whole.digest, bytes: whole.bytes });
+            whole_projection = Some(WholeRedactedPlan { format: FORMAT, digest: whole.digest, bytes: whole.bytes });
         }
         let missing_approvals = run.missing_approvals().unwrap_or_default();
         run.options = run.options.for_readers();
@@ -273,7 +273,7 @@ impl RunView {
 
 /// A projection in a newer format than 1.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-pub struct WholeProjection {
+pub struct WholeRedactedPlan {
     /// The format.
     #[schemars(extend("const" = 2))]
     pub format: u32,
@@ -319,7 +319,7 @@ pub struct RunsAnswer {
 #[derive(Debug, Serialize, Deserialize, JsonSchema)]
 #[schemars(rename = "api.ProjectionAnswer")]
 #[schemars(extend("oneOf" = [{ "required": ["projection"] }, { "required": ["url"] }]))]
-pub struct ProjectionAnswer {
+pub struct RedactedPlanAnswer {
     /// The digest of the exact bytes. An approval or rejection must include it.
     pub digest: Digest,
     /// The size in bytes.
@@ -356,6 +356,6 @@ pub struct InterruptRequest {
 
 schema_type!(struct RunFields = "RunFields", |generator| generator.subschema_for::<Run>());
 
-schema_type!(struct AnyProjection = "AnyProjection", |_| json_schema!({
+schema_type!(struct AnyRedactedPlan = "AnyProjection", |_| json_schema!({
     "oneOf": [schema::reference("projection.v1"), schema::reference("projection.v2")],
 }));

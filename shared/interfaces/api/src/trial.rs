@@ -2,7 +2,7 @@
 
 use plangate_base::coded_enum;
 use plangate_base::ids::RunId;
-use plangate_findings::GuardrailRecord;
+use plangate_findings::PolicyChecksRecord;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -35,9 +35,9 @@ pub struct TrialAnswer {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct TrialResult {
     /// The result with the run's original policy.
-    pub before: GuardrailRecord,
+    pub before: PolicyChecksRecord,
     /// The result with the policy that is being tried.
-    pub after: GuardrailRecord,
+    pub after: PolicyChecksRecord,
 }
 
 coded_enum! {

@@ -5,7 +5,7 @@ use plangate_base::display::{capital, moment_utc, truncate};
 use plangate_overview::{
     Fact, FactKind, Finding, RunContext, RunSummary, VerdictLine, Weight, describe_omitted, settings, severity_sign,
 };
-use plangate_redacted_plan::ProjectionView;
+use plangate_redacted_plan::RedactedPlanView;
 
 use crate::diffs::fold;
 use crate::markdown::{code, html_code, link, sentences, take_fitting};
@@ -17,7 +17,7 @@ const MAX_TITLE_CHARS: usize = 200;
 /// Leaves out what the readers of a repository are not known to be allowed to see.
 pub(crate) fn summarize<'a>(
     view: &'a RunView,
-    plan: Option<&'a ProjectionView<'a>>,
+    plan: Option<&'a RedactedPlanView<'a>>,
     directory: Option<&str>,
 ) -> RunSummary<'a> {
     let upstream = Vec::from_iter(view.upstream.iter().filter(|comparison| comparison.from_same_repository).cloned());

@@ -5,7 +5,7 @@ use plangate_base::display::{capital, inert};
 use plangate_overview::{Fact, FactKind, Marks, Overview, RunSummary, TextStyle};
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
-use plangate_redacted_plan::ProjectionView;
+use plangate_redacted_plan::RedactedPlanView;
 
 use crate::LIMIT;
 use crate::diffs::fold;
@@ -26,8 +26,8 @@ fn marker(run: &Run) -> String {
 
 /// The comment about one run. `change` is the verified projection, if there is one.
 #[must_use]
-pub fn of_run(view: &RunView, change: Option<&ProjectionView<'_>>) -> String {
-    let change = change.cloned().map(ProjectionView::for_public);
+pub fn of_run(view: &RunView, change: Option<&RedactedPlanView<'_>>) -> String {
+    let change = change.cloned().map(RedactedPlanView::for_public);
     let summary = summarize(view, change.as_ref(), None);
     let context = summary.facts.iter().filter(|fact| !is_unfolded(fact) && fact.kind != FactKind::Summary);
     let context: Vec<&Fact> = context.collect();

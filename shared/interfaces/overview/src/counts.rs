@@ -7,7 +7,7 @@ use plangate_plan::value::Value;
 use plangate_records::run::Run;
 use plangate_records::run::change_counts::ChangeCounts;
 use plangate_records::run::lifecycle::Status;
-use plangate_redacted_plan::{ProjectionView, ResourceChange};
+use plangate_redacted_plan::{RedactedPlanView, ResourceChange};
 
 use crate::model::{Effect, Overview};
 
@@ -82,14 +82,14 @@ impl Overview {
     }
 }
 
-pub(super) fn change_counts(plan: &ProjectionView<'_>) -> ChangeCounts {
+pub(super) fn change_counts(plan: &RedactedPlanView<'_>) -> ChangeCounts {
     let kept = plan.resources.iter().filter(|resource| resource.actions.replaces() && resource.actions.forgets());
     ChangeCounts::new(plan.counts, kept.count() as u64)
 }
 
 /// The number of changes, as the engine prints it: `Plan: 2 to add, 2 to change, 1 to destroy.`
 #[must_use]
-pub fn summary(view: &ProjectionView<'_>) -> String {
+pub fn summary(view: &RedactedPlanView<'_>) -> String {
     if view.plan.options.unlock.is_some() && view.resources.is_empty() {
         return "Plan: 1 state lock to remove.".to_owned();
     }

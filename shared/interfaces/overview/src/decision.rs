@@ -4,7 +4,7 @@ use plangate_base::display::{and_more, count, inert, list_some};
 use plangate_base::outputs::ReaderEffect;
 use plangate_base::purpose::{Message, Purpose};
 use plangate_base::time::Timestamp;
-use plangate_findings::{Detail, Reason};
+use plangate_findings::{Detail, FindingCode};
 use plangate_plan::provider_target::Setting;
 use plangate_plan::setup::RepositoryFiles;
 use plangate_policy::apply_hours::HoursStatus;
@@ -444,10 +444,10 @@ fn accounts(run: &Run) -> Vec<Fact> {
             .guardrails
             .as_ref()
             .is_some_and(|one| one.rule_set.version.parse().is_ok_and(|version: u32| version < providers::SINCE));
-        let is_unjudged = run.findings().iter().any(|one| one.reason == Reason::GuardrailError.code());
+        let is_unjudged = run.findings().iter().any(|one| one.reason == FindingCode::GuardrailError.code());
         let is_open = by_older_rules
             || is_unjudged
-            || providers::recorded(run.findings()).iter().any(|one| one.reason != Reason::ProviderVersionUnlocked);
+            || providers::recorded(run.findings()).iter().any(|one| one.reason != FindingCode::ProviderVersionUnlocked);
         let doubt = if is_open { ", unless a provider assumes a role" } else { "" };
         return Vec::from_iter(run.account().map(|id| Fact::new("account", format!("{id}{doubt}"), Weight::Plain)));
     }

@@ -17,7 +17,7 @@ mod subjects;
 use std::collections::BTreeMap;
 
 use plangate_base::display::inert;
-use plangate_findings::{FindingRecord, Reason, Severity, SeverityCounts};
+use plangate_findings::{FindingCode, FindingRecord, Severity, SeverityCounts};
 use plangate_policy_checks::index::{Directory, WorkspaceIndex};
 
 use self::draft::Draft;
@@ -82,7 +82,7 @@ impl Explanation {
             let own = Vec::from_iter(own.flatten().filter(|one| one.is_breakage == finding.is_breakage()));
             finding.is_over_budget |= own.iter().any(|one| one.is_over_budget);
             let hidden =
-                judged.hidden.filter(|_| finding.reasons.iter().any(|code| code == Reason::DriftPresent.code()));
+                judged.hidden.filter(|_| finding.reasons.iter().any(|code| code == FindingCode::DriftPresent.code()));
             let of_drift = finding.subjects.iter().filter_map(|subject| hidden?.severity_of_drift(&subject.address));
             let severity = own.iter().filter_map(|one| one.severity).chain(of_drift).min();
             if let Some(severity) = severity.filter(|severity| finding.is_vague || *severity < finding.severity) {

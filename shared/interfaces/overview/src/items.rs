@@ -2,7 +2,7 @@
 
 use plangate_base::display::truncate;
 use plangate_findings::{FindingRecord, code};
-use plangate_redacted_plan::ProjectionView;
+use plangate_redacted_plan::RedactedPlanView;
 
 use crate::compare::UNKNOWN;
 use crate::model::{Content, Invocation, Line, Mark, Overview, Row, Unreadable};
@@ -25,7 +25,7 @@ pub(crate) enum Item {
     MovedBlock(String),
 }
 
-pub(crate) fn from_plan(plan: &ProjectionView<'_>, overview: &Overview, findings: &[FindingRecord]) -> Vec<Item> {
+pub(crate) fn from_plan(plan: &RedactedPlanView<'_>, overview: &Overview, findings: &[FindingRecord]) -> Vec<Item> {
     // Every field is named, so that a new one cannot be missing from a grouped diff.
     let Overview {
         notes,

@@ -20,11 +20,11 @@ use plangate_base::display::inert;
 use plangate_findings::{ChangeVerdicts, FindingRecord, SeverityCounts};
 use plangate_plan::actions::Actions;
 use plangate_plan::address::is_data_source;
-use plangate_policy_checks::completion::{Completion, MAX_EXPECTED_BYTES};
+use plangate_policy_checks::completion::{MAX_EXPECTED_BYTES, PredictedPlan};
 use plangate_policy_checks::cost::CostEstimate;
 use plangate_policy_checks::index::WorkspaceIndex;
 use plangate_policy_checks::subject_key;
-use plangate_redacted_plan::ProjectionView;
+use plangate_redacted_plan::RedactedPlanView;
 use serde::{Deserialize, Serialize};
 
 use crate::counts::Tense;
@@ -49,7 +49,7 @@ const MAX_UNCHECKED_CHANGES: usize = 1_000;
 pub struct Judgement {
     /// The digest of the redacted plan, in a stored one.
     pub projection: Option<Digest>,
-    /// The predicted values, for [`ProjectionView::with_expected`]. They are redacted, but not escaped.
+    /// The predicted values, for [`RedactedPlanView::with_expected`]. They are redacted, but not escaped.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub(crate) expected: String,
     /// Whether `expected` has only listed fields as text. Release 0.7 has stored all of them.
@@ -86,7 +86,7 @@ impl Judgement {
     /// [`PlanVerdicts::new`] explains `rules`.
     #[must_use]
     pub fn new(
-        plan: &ProjectionView<'_>,
+        plan: &RedactedPlanView<'_>,
         records: &[FindingRecord],
         judged: Judged<'_>,
         rules: impl FnOnce() -> Vec<Acceptance>,
@@ -106,11 +106,11 @@ impl Judgement {
     }
 
     pub(crate) fn from_verdicts(
-        plan: &ProjectionView<'_>,
+        plan: &RedactedPlanView<'_>,
         records: &[FindingRecord],
         explanation: &Explanation,
         verdicts: &PlanVerdicts,
-        completion: Option<&Completion>,
+        completion: Option<&PredictedPlan>,
     ) -> Self {
         let mut changes = verdicts.summary();
         changes.unchecked.truncate(MAX_UNCHECKED_CHANGES);
@@ -120,7 +120,7 @@ impl Judgement {
 
     /// `overview` has at least the resources that the engine does not count.
     pub(crate) fn from_overview(
-        plan: &ProjectionView<'_>,
+        plan: &RedactedPlanView<'_>,
         explanation: &Explanation,
         verdicts: &PlanVerdicts,
         changes: &ChangeVerdicts,
@@ -146,7 +146,7 @@ impl Judgement {
     }
 
     /// Gives each resource its worst verdict. A deposed object is a resource of its own, as it is to the engine.
-    fn count(&mut self, plan: &ProjectionView<'_>, verdicts: &PlanVerdicts) {
+    fn count(&mut self, plan: &RedactedPlanView<'_>, verdicts: &PlanVerdicts) {
         let mut by_address = HashMap::<&str, Vec<Verdict>>::new();
         for (place, verdict) in verdicts.in_use() {
             by_address.entry(&place.address).or_default().push(*verdict);
@@ -193,7 +193,7 @@ impl Judgement {
     }
 
     /// Gives each finding the line that changes. `locate` takes an address and an attribute, and falls back to the line of the block.
-    pub fn locate(&mut self, plan: &ProjectionView<'_>, locate: impl Fn(&str, Option<&str>) -> Option<SourceLine>) {
+    pub fn locate(&mut self, plan: &RedactedPlanView<'_>, locate: impl Fn(&str, Option<&str>) -> Option<SourceLine>) {
         let in_use = plan.resources.iter().filter(|one| one.details.deposed.is_none());
         let changed = in_use.filter(|one| one.actions == Actions::Update || one.actions.replaces());
         let changed = HashMap::<&str, _>::from_iter(changed.map(|one| (&*one.address, one)));

@@ -71,7 +71,7 @@ use plangate_plan::value::Value;
 use plangate_policy_checks::objects::moved_blocks;
 use plangate_policy_checks::unknown_values::UnknownValues;
 use plangate_records::run::Run;
-use plangate_redacted_plan::{ProjectionView, ResourceChange};
+use plangate_redacted_plan::{RedactedPlanView, ResourceChange};
 
 pub use counts::{Tense, summary};
 pub use coverage::NOT_COMPARED;
@@ -104,13 +104,13 @@ pub use what_changes::WhatChanges;
 impl Overview {
     /// The overview of a projection that was not judged.
     #[must_use]
-    pub fn of(view: &ProjectionView<'_>) -> Self {
+    pub fn of(view: &RedactedPlanView<'_>) -> Self {
         Self::with_findings(view, &[])
     }
 
     /// Builds the overview of a run's projection, with its findings and the reasons for its redactions.
     #[must_use]
-    pub fn from_run(view: &ProjectionView<'_>, run: &Run) -> Self {
+    pub fn from_run(view: &RedactedPlanView<'_>, run: &Run) -> Self {
         let mut overview = Self::with_findings(view, run.findings()).with_redaction_notes(&run.redactions);
         overview.variables.retain(|variable| !default_region::is_repeated_by(run, variable));
         overview
@@ -118,13 +118,13 @@ impl Overview {
 
     /// The overview of a projection. What a finding is about has a line of its own.
     #[must_use]
-    pub fn with_findings(view: &ProjectionView<'_>, findings: &[FindingRecord]) -> Self {
+    pub fn with_findings(view: &RedactedPlanView<'_>, findings: &[FindingRecord]) -> Self {
         Self::of_some(view, findings, |_| true)
     }
 
     /// The same, in which only some resources have a diff.
     fn of_some(
-        view: &ProjectionView<'_>,
+        view: &RedactedPlanView<'_>,
         findings: &[FindingRecord],
         is_wanted: impl Fn(&ResourceChange<'_, Value<'_>>) -> bool,
     ) -> Self {

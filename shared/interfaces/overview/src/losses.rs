@@ -5,12 +5,12 @@ use plangate_plan::value::Value;
 use plangate_policy_checks::index::WorkspaceIndex;
 use plangate_policy_checks::objects::{Remains, remains};
 use plangate_policy_checks::revisions::reads_as_revision;
-use plangate_redacted_plan::{ProjectionView, ResourceChange, Users};
+use plangate_redacted_plan::{RedactedPlanView, ResourceChange, Users};
 
 use crate::model::{Line, Loss, Mark};
 
 /// For each resource, `None` if there is nothing to add about it.
-pub(super) fn of(plan: &ProjectionView<'_>) -> Vec<Option<Loss>> {
+pub(super) fn of(plan: &RedactedPlanView<'_>) -> Vec<Option<Loss>> {
     let all = plan.resources.iter().zip(remains(&WorkspaceIndex::new(plan)));
     all.map(|(resource, remains)| loss(resource, remains.filter(|_| !reads_as_revision(resource)))).collect()
 }

@@ -6,7 +6,7 @@ use plangate_auto_approval::rules::Acceptance;
 use plangate_base::display::inert;
 use plangate_findings::{ChangeVerdicts, FindingRecord, SeverityCounts};
 use plangate_policy_checks::index::WorkspaceIndex;
-use plangate_redacted_plan::{CompletedView, ProjectionView};
+use plangate_redacted_plan::{PredictedView, RedactedPlanView};
 use plangate_secrets::RedactionNote;
 
 use crate::counts::Tense;
@@ -38,7 +38,7 @@ pub struct PlanSummary<'a> {
     vague: Vec<Finding>,
     pub(crate) records: Vec<FindingRecord>,
     /// The redacted plan, with its expected values.
-    pub plan: CompletedView<'a>,
+    pub plan: PredictedView<'a>,
 }
 
 /// What `--accept` knows of a resource with an access change that cannot be reviewed.
@@ -55,7 +55,7 @@ impl<'a> PlanSummary<'a> {
     #[must_use]
     pub fn new(
         name: &str,
-        plan: &'a ProjectionView<'a>,
+        plan: &'a RedactedPlanView<'a>,
         records: &'a [FindingRecord],
         redactions: &[RedactionNote],
         judged: Judged<'a>,

@@ -2,7 +2,7 @@
 
 use plangate_base::display::inert;
 use plangate_plan::document::PlanDocument;
-use plangate_redacted_plan::Projection;
+use plangate_redacted_plan::RedactedPlan;
 use plangate_secrets::{Explainer, RedactionNote, RedactionPolicy};
 
 use crate::group::split;
@@ -15,7 +15,7 @@ const MAX_PLACE_CHARS: usize = 200;
 /// Explains the first `limit` redacted changes of a plan. Those about access come first.
 #[must_use]
 pub fn redaction_notes(
-    projection: &Projection,
+    projection: &RedactedPlan,
     plan: &PlanDocument<'_>,
     policy: &RedactionPolicy,
     limit: usize,

@@ -12,7 +12,7 @@ use plangate_plan::display::inline;
 use plangate_plan::value::Value;
 use plangate_policy_checks::policy_preview::PolicyPreview;
 use plangate_policy_checks::revisions::reads_as_revision;
-use plangate_redacted_plan::{Attribute, Origin, ProjectionView, Proof, ResourceChange, Shown};
+use plangate_redacted_plan::{Attribute, Origin, Proof, RedactedPlanView, ResourceChange, Shown};
 
 use crate::compare::{UNKNOWN, borrow, is_below, top};
 use crate::fold::Found;
@@ -48,12 +48,12 @@ pub(super) struct Resource {
 type Comparison = fn(&[Attribute<Value<'_>>], &mut Vec<Line>) -> usize;
 
 /// The resources that a plan changes. What a finding is about has a line of its own.
-pub(super) fn all_planned(plan: &ProjectionView<'_>, findings: &[FindingRecord]) -> Vec<Resource> {
+pub(super) fn all_planned(plan: &RedactedPlanView<'_>, findings: &[FindingRecord]) -> Vec<Resource> {
     some_planned(plan, findings, |_| true)
 }
 
 pub(super) fn some_planned(
-    plan: &ProjectionView<'_>,
+    plan: &RedactedPlanView<'_>,
     findings: &[FindingRecord],
     is_wanted: impl Fn(&ResourceChange<'_, Value<'_>>) -> bool,
 ) -> Vec<Resource> {

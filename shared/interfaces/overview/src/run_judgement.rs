@@ -2,10 +2,10 @@
 
 use std::collections::{BTreeSet, HashSet};
 
-use plangate_findings::{FindingRecord, Reason, Severity};
+use plangate_findings::{FindingCode, FindingRecord, Severity};
 use plangate_policy_checks::index::WorkspaceIndex;
 use plangate_records::run::Run;
-use plangate_redacted_plan::ProjectionView;
+use plangate_redacted_plan::RedactedPlanView;
 
 use crate::findings::{Explanation, Finding, Judged, explain, severities};
 use crate::judgement::Judgement;
@@ -21,7 +21,7 @@ const UNVERIFIED: &str = "Unverified: plangate has stored this finding, and this
 impl Judgement {
     /// The `plan` is only needed for a run without a stored judgement, and for somebody who signs.
     #[must_use]
-    pub fn of_run(run: &Run, plan: Option<&ProjectionView<'_>>, context: RunContext<'_>) -> Self {
+    pub fn of_run(run: &Run, plan: Option<&RedactedPlanView<'_>>, context: RunContext<'_>) -> Self {
         if run.guardrails.is_none() {
             return Self::default();
         }
@@ -67,7 +67,7 @@ impl Judgement {
 
     /// A signature must not depend on the control plane's words, so the stored findings only add to those from the plan, and
     /// the stored predictions are left out.
-    fn verified(&self, run: &Run, plan: &ProjectionView<'_>, context: RunContext<'_>) -> Self {
+    fn verified(&self, run: &Run, plan: &RedactedPlanView<'_>, context: RunContext<'_>) -> Self {
         let mut own = Self::derived(run, &[self.late_records(run), self.records.clone()].concat(), plan, context);
         let is_about_same = |one: &Finding, other: &Finding| {
             let [ours, theirs] = [one, other].map(|finding| BTreeSet::from_iter(&finding.resources));
@@ -108,7 +108,7 @@ impl Judgement {
         own
     }
 
-    fn derived(run: &Run, records: &[FindingRecord], plan: &ProjectionView<'_>, context: RunContext<'_>) -> Self {
+    fn derived(run: &Run, records: &[FindingRecord], plan: &RedactedPlanView<'_>, context: RunContext<'_>) -> Self {
         let index = WorkspaceIndex::new(plan);
         let explanation =
             Explanation::new(records, &Judged { change: Some(plan), ..judged(run, context) }, &[], Some(&index));
@@ -164,8 +164,8 @@ fn judged<'r>(run: &'r Run, context: RunContext<'_>) -> Judged<'r> {
 
 /// Whether the values of a resource decide the severity.
 fn needs_plan(finding: &Finding) -> bool {
-    use Reason::{DriftPresent, ProtectedDeleted, ProtectedForgotten, ProtectedReplaced};
-    finding.reasons.iter().map(|code| Reason::of_code(code)).any(|reason| match reason {
+    use FindingCode::{DriftPresent, ProtectedDeleted, ProtectedForgotten, ProtectedReplaced};
+    finding.reasons.iter().map(|code| FindingCode::of_code(code)).any(|reason| match reason {
         Some(DriftPresent | ProtectedDeleted | ProtectedForgotten | ProtectedReplaced) => !finding.subjects.is_empty(),
         Some(reason) => reason.is_described(),
         None => true,

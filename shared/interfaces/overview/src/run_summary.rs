@@ -2,7 +2,7 @@
 
 use plangate_base::display::inert;
 use plangate_records::run::Run;
-use plangate_redacted_plan::ProjectionView;
+use plangate_redacted_plan::RedactedPlanView;
 
 use crate::counts::Tense;
 use crate::decision::facts;
@@ -29,13 +29,13 @@ pub struct RunSummary<'a> {
     pub findings: Vec<Finding>,
     /// The rows below the verdict, findings included.
     pub facts: Vec<Fact>,
-    pub(crate) plan: Option<&'a ProjectionView<'a>>,
+    pub(crate) plan: Option<&'a RedactedPlanView<'a>>,
 }
 
 impl<'a> RunSummary<'a> {
     /// Summarizes a run. Without its `plan`, it has no diff.
     #[must_use]
-    pub fn new(run: &'a Run, plan: Option<&'a ProjectionView<'a>>, context: RunContext<'_>) -> Self {
+    pub fn new(run: &'a Run, plan: Option<&'a RedactedPlanView<'a>>, context: RunContext<'_>) -> Self {
         let judgement = Judgement::of_run(run, plan, context);
         let overview = plan.map(|plan| Overview {
             unchecked: judgement.unchecked_addresses(),

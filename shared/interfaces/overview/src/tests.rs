@@ -1,7 +1,7 @@
 //! The text that people see of a projection.
 
 use plangate_plan::document::PlanDocument;
-use plangate_redacted_plan::Projection;
+use plangate_redacted_plan::RedactedPlan;
 use plangate_secrets::RedactionPolicy;
 use serde_json::{Value, json};
 
@@ -9,8 +9,8 @@ use super::*;
 
 fn rendered(document: &str, marks: Marks) -> String {
     let document = PlanDocument::parse_untrusted(document.as_bytes()).unwrap();
-    let projection = Projection::from_plan(&document, &RedactionPolicy::default());
-    let overview = Overview::of(&ProjectionView::parse(projection.bytes()).unwrap());
+    let projection = RedactedPlan::from_plan(&document, &RedactionPolicy::default());
+    let overview = Overview::of(&RedactedPlanView::parse(projection.bytes()).unwrap());
     overview.text(&TextStyle { marks, ..TextStyle::default() })
 }
 
@@ -209,8 +209,8 @@ fn a_brief_text_names_what_it_leaves_out_and_a_filter_shows_one_effect() {
     let long = format!(r#"{{"t":"{}"}}"#, "x".repeat(1000));
     let document = plan(&[update("a", r#"{"t":""}"#, &long), update("b", r#"{"v":1}"#, r#"{"v":2}"#)].join(","));
     let document = PlanDocument::parse_untrusted(document.as_bytes()).unwrap();
-    let projection = Projection::from_plan(&document, &RedactionPolicy::default());
-    let overview = Overview::of(&ProjectionView::parse(projection.bytes()).unwrap());
+    let projection = RedactedPlan::from_plan(&document, &RedactionPolicy::default());
+    let overview = Overview::of(&RedactedPlanView::parse(projection.bytes()).unwrap());
     let brief = overview.text(&TextStyle { brief: true, ..TextStyle::default() });
     assert!(brief.contains("--full shows") && brief.len() < 900, "{brief}");
     assert!(overview.text(&TextStyle::default()).contains(&"x".repeat(1000)));

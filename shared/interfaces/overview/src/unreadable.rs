@@ -4,7 +4,7 @@ use std::collections::HashMap;
 
 use foldhash::fast::RandomState;
 use plangate_base::display::inert;
-use plangate_policy_checks::completion::Completion;
+use plangate_policy_checks::completion::PredictedPlan;
 use plangate_policy_checks::is_about_access;
 use plangate_redacted_plan::RedactedChanges;
 
@@ -47,7 +47,7 @@ pub(super) fn rank(changes: &[RedactedChanges]) -> impl Iterator<Item = Unreadab
 
 impl Overview {
     /// A hidden value that the checks have judged is no longer one that nobody can review.
-    pub(crate) fn with_grades(mut self, completion: Option<&Completion>) -> Self {
+    pub(crate) fn with_grades(mut self, completion: Option<&PredictedPlan>) -> Self {
         let Some(completion) = completion else { return self };
         self.unknown.unreviewable.retain(|one| !completion.is_graded(&one.location.address, &one.location.path));
         for one in self.unreadable.iter_mut().filter(|one| one.is_access) {

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use plangate_base::display::inert;
 use plangate_policy_checks::unknown_values::{DefinitionKind, UnknownValues, UnreviewableValue};
-use plangate_redacted_plan::ProjectionView;
+use plangate_redacted_plan::RedactedPlanView;
 use serde::{Deserialize, Serialize};
 
 use crate::fact::{Fact, FactKind, Weight};
@@ -22,7 +22,7 @@ pub struct UnreviewableWarning {
 impl UnreviewableWarning {
     /// Returns `None` if nothing in the plan is unreviewable.
     #[must_use]
-    pub fn from_plan(plan: &ProjectionView<'_>) -> Option<Self> {
+    pub fn from_plan(plan: &RedactedPlanView<'_>) -> Option<Self> {
         Self::new(&UnknownValues::from_plan(plan).unreviewable)
     }
 

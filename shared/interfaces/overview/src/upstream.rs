@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use plangate_base::display::{capital, count, inert, list_some, truncate};
 use plangate_findings::code;
 use plangate_records::run::upstream_comparison::UpstreamComparison;
-use plangate_redacted_plan::ProjectionView;
+use plangate_redacted_plan::RedactedPlanView;
 
 use crate::compare::UNKNOWN;
 use crate::coverage::NOT_COMPARED;
@@ -29,7 +29,7 @@ struct NetChange {
 /// Lists how `plan` differs from the sum of the `applied` plans, which are in the order of their applies. Other actions come
 /// before other values.
 #[must_use]
-pub fn upstream_differences(plan: &ProjectionView<'_>, applied: &[ProjectionView<'_>]) -> Vec<String> {
+pub fn upstream_differences(plan: &RedactedPlanView<'_>, applied: &[RedactedPlanView<'_>]) -> Vec<String> {
     let here = net_changes([plan]);
     let there = net_changes(applied);
 
@@ -54,13 +54,13 @@ pub fn upstream_differences(plan: &ProjectionView<'_>, applied: &[ProjectionView
 /// Returns how many of the oldest `applied` plans the workspace of `plan` seems to have already: without them, the fewest differences
 /// remain. This is for the first comparison of two workspaces, before which nothing recorded what one has taken over from the other.
 #[must_use]
-pub fn already_followed(plan: &ProjectionView<'_>, applied: &[ProjectionView<'_>]) -> usize {
+pub fn already_followed(plan: &RedactedPlanView<'_>, applied: &[RedactedPlanView<'_>]) -> usize {
     let starts = (0..applied.len()).rev().take(MAX_GUESSED_RUNS);
     starts.min_by_key(|start| upstream_differences(plan, applied.split_at(*start).1).len()).unwrap_or(0)
 }
 
 /// The number in a key tells a deposed object from the one in use.
-fn net_changes<'p>(plans: impl IntoIterator<Item = &'p ProjectionView<'p>>) -> BTreeMap<(String, usize), NetChange> {
+fn net_changes<'p>(plans: impl IntoIterator<Item = &'p RedactedPlanView<'p>>) -> BTreeMap<(String, usize), NetChange> {
     let mut changes = BTreeMap::<_, NetChange>::new();
     for plan in plans {
         let mut seen = BTreeMap::<String, usize>::new();

@@ -4,12 +4,12 @@ use std::collections::{HashMap, HashSet};
 
 use plangate_auto_approval::changes::{self, Change, Subject};
 use plangate_auto_approval::rules::Acceptance;
-use plangate_findings::{ChangePlace, ChangeVerdicts, FindingRecord, Reason};
+use plangate_findings::{ChangePlace, ChangeVerdicts, FindingCode, FindingRecord};
 use plangate_plan::address::{is_data_source, type_of_address};
 use plangate_policy_checks::SubjectKey;
 use plangate_policy_checks::index::WorkspaceIndex;
 use plangate_policy_checks::policy_documents;
-use plangate_redacted_plan::ProjectionView;
+use plangate_redacted_plan::RedactedPlanView;
 use serde::{Deserialize, Serialize};
 
 use crate::compare::top;
@@ -55,7 +55,7 @@ impl PlanVerdicts {
 
     /// `plan` is without predictions, as the rules see it. A prediction makes a change neither routine nor unchecked.
     pub(crate) fn from_explanation(
-        plan: &ProjectionView<'_>,
+        plan: &RedactedPlanView<'_>,
         records: &[FindingRecord],
         explanation: &Explanation,
         rules: impl FnOnce() -> Vec<Acceptance>,
@@ -133,7 +133,7 @@ impl<'r> RecordIndex<'r> {
         for record in records {
             let (Some(address), Some(subject)) = (&record.address, record.object()) else { continue };
             let reason = record.to_real_finding().map(|finding| finding.reason);
-            let is_output = matches!(reason, Some(Reason::OutputChanged | Reason::OutputRemoved));
+            let is_output = matches!(reason, Some(FindingCode::OutputChanged | FindingCode::OutputRemoved));
             let own = index.entry((subject, is_output)).or_default();
 
             let attribute = record.attribute().map(|path| top(&path).to_owned());

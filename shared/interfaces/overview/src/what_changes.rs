@@ -19,9 +19,9 @@ mod values;
 use std::collections::BTreeSet;
 
 use plangate_base::display::count;
-use plangate_findings::{Detail, FindingRecord, Reason};
+use plangate_findings::{Detail, FindingCode, FindingRecord};
 use plangate_policy_checks::index::{Owner, WorkspaceIndex};
-use plangate_redacted_plan::ProjectionView;
+use plangate_redacted_plan::RedactedPlanView;
 use serde::{Deserialize, Serialize};
 
 use self::changes::{Changed, Changes, Resource, Verb};
@@ -37,7 +37,7 @@ pub struct WhatChanges(pub [String; 3]);
 impl WhatChanges {
     /// `planned` is the plan of `index` without its predictions.
     pub(crate) fn new(
-        planned: &ProjectionView<'_>,
+        planned: &RedactedPlanView<'_>,
         index: &WorkspaceIndex<'_, '_>,
         records: &[FindingRecord],
         findings: &[Finding],
@@ -100,7 +100,7 @@ pub(crate) fn to_fact(line: &str) -> Fact {
     Fact::new("summary", line, Weight::Plain).with_kind(FactKind::Summary)
 }
 
-fn other_effects(plan: &ProjectionView<'_>, changes: &Changes<'_>) -> Vec<String> {
+fn other_effects(plan: &RedactedPlanView<'_>, changes: &Changes<'_>) -> Vec<String> {
     let named = |is_wanted: fn(&Resource<'_>) -> bool| {
         let wanted = plan.resources.iter().zip(changes.directory.entries()).filter(|(one, _)| is_wanted(one));
         let items: Vec<_> = wanted.map(|(_, entry)| Item::of_owner(Owner::Known(entry))).collect();
@@ -133,7 +133,7 @@ fn only_creates_objects(changes: &Changes<'_>, records: &[FindingRecord]) -> boo
         match (finding.reason, finding.detail) {
             // The unknown name is the id of its new owner.
             (_, Some(Detail::UnknownName)) => !(is_part && is_first_plan),
-            (Reason::SameObject | Reason::ProgramExecution, _) | (_, Some(Detail::WritesMetricOf(_))) => true,
+            (FindingCode::SameObject | FindingCode::ProgramExecution, _) | (_, Some(Detail::WritesMetricOf(_))) => true,
             (reason, _) => reason.is_harm() && !is_part,
         }
     };

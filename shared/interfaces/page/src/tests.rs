@@ -7,7 +7,7 @@ use plangate_overview::{Content, Effect, Group, Invocation, Line, Mark, Member, 
 use plangate_plan::document::PlanDocument;
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
-use plangate_redacted_plan::{Projection, ProjectionView};
+use plangate_redacted_plan::{RedactedPlan, RedactedPlanView};
 use plangate_secrets::RedactionPolicy;
 
 use super::*;
@@ -19,8 +19,8 @@ const NOTHING: &str = r#"{"format_version":"1.2","resource_changes":[]}"#;
 
 fn overview(document: &str) -> Overview {
     let document = PlanDocument::parse_untrusted(document.as_bytes()).unwrap();
-    let projection = Projection::from_plan(&document, &RedactionPolicy::default());
-    Overview::of(&ProjectionView::parse(projection.bytes()).unwrap())
+    let projection = RedactedPlan::from_plan(&document, &RedactionPolicy::default());
+    Overview::of(&RedactedPlanView::parse(projection.bytes()).unwrap())
 }
 
 fn page(overview: &Overview) -> String {

@@ -11,7 +11,7 @@ use plangate_records::advice::{NextStep, StepKind, either};
 use plangate_records::review::verdict::Remark;
 use plangate_records::run::Run;
 use plangate_records::run::upstream_comparison::UpstreamComparison;
-use plangate_redacted_plan::ProjectionView;
+use plangate_redacted_plan::RedactedPlanView;
 use serde::Serialize;
 use serde_json::{Value, json};
 
@@ -145,7 +145,7 @@ pub(crate) fn fits(blocks: &[Value]) -> bool {
 }
 
 /// How much is changed, in one line.
-pub(crate) fn counts(run: &Run, view: Option<&ProjectionView<'_>>) -> String {
+pub(crate) fn counts(run: &Run, view: Option<&RedactedPlanView<'_>>) -> String {
     if let Some(view) = view {
         return summary(view);
     }
@@ -153,18 +153,18 @@ pub(crate) fn counts(run: &Run, view: Option<&ProjectionView<'_>>) -> String {
 }
 
 /// The projection, if its bytes are here and are those of the record.
-pub(crate) fn view<'a>(subject: &Subject<'a>) -> Option<ProjectionView<'a>> {
+pub(crate) fn view<'a>(subject: &Subject<'a>) -> Option<RedactedPlanView<'a>> {
     let bytes = subject.projection?;
     if subject.run.projection.as_ref()?.object.digest != Digest::of(bytes) {
         return None;
     }
-    ProjectionView::parse(bytes).ok().map(ProjectionView::for_public)
+    RedactedPlanView::parse(bytes).ok().map(RedactedPlanView::for_public)
 }
 
 /// Summarizes a run for a channel, with what its automated reviewer has decided.
 pub(crate) fn summarize<'a>(
     subject: &Subject<'a>,
-    view: Option<&'a ProjectionView<'a>>,
+    view: Option<&'a RedactedPlanView<'a>>,
     surroundings: &Surroundings,
 ) -> RunSummary<'a> {
     let run = subject.run;

@@ -3,7 +3,7 @@
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::time::Timestamp;
 use plangate_plan::document::PlanDocument;
-use plangate_redacted_plan::Projection;
+use plangate_redacted_plan::RedactedPlan;
 use plangate_secrets::RedactionPolicy;
 
 use plangate_records::run::lifecycle::Status;
@@ -26,7 +26,7 @@ pub(crate) fn projection(resources: &[(&str, &str)]) -> Vec<u8> {
         .collect();
     let document = json!({"format_version": "1.2", "resource_changes": changes}).to_string();
     let document = PlanDocument::parse_untrusted(document.as_bytes()).unwrap();
-    Projection::from_plan(&document, &RedactionPolicy::default()).into_bytes()
+    RedactedPlan::from_plan(&document, &RedactionPolicy::default()).into_bytes()
 }
 
 /// A run that has come as far as `status`, with this projection.
@@ -297,7 +297,7 @@ fn the_one_destroyed_resource_of_many_comes_first() {
     let changes: Vec<Value> = (0..300).map(alarm).collect();
     let document = json!({"format_version": "1.2", "resource_changes": changes}).to_string();
     let document = PlanDocument::parse_untrusted(document.as_bytes()).unwrap();
-    let projection = Projection::from_plan(&document, &RedactionPolicy::default()).into_bytes();
+    let projection = RedactedPlan::from_plan(&document, &RedactionPolicy::default()).into_bytes();
     let message = message(&run(Status::AwaitingApproval, &projection), &projection);
     within_limits(&message);
     let text = all(&message);
@@ -540,7 +540,7 @@ fn the_hours_and_the_link_are_told_and_the_confirmation_does_not_say_at_once() {
 fn every_finding_at_once_and_a_long_name_keep_the_limits() {
     let projection = projection(&[("terraform_data.x", "1")]);
     let mut run = run(Status::AwaitingApproval, &projection);
-    let reasons = plangate_findings::Reason::ALL.iter();
+    let reasons = plangate_findings::FindingCode::ALL.iter();
     let findings = reasons.map(|reason| json!({"reason": reason.code(), "address": "\"".repeat(512)})).collect();
     run.guardrails.as_mut().unwrap().findings = serde_json::from_value(findings).unwrap();
     let subject =
@@ -560,7 +560,7 @@ fn the_confirmation_names_critical_findings_in_the_danger_style() {
         let document =
             json!({"format_version": "1.2", "resource_changes": Vec::from_iter((0..tables).map(table))}).to_string();
         let document = PlanDocument::parse_untrusted(document.as_bytes()).unwrap();
-        let projection = Projection::from_plan(&document, &RedactionPolicy::default()).into_bytes();
+        let projection = RedactedPlan::from_plan(&document, &RedactionPolicy::default()).into_bytes();
         let mut run = json!(run(Status::AwaitingApproval, &projection));
         let deleted = |number| json!({"reason": "protected-resource-deleted", "address": table(number)["address"]});
         run["guardrails"]["findings"] = (0..tables).map(deleted).collect();

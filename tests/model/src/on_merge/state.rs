@@ -224,7 +224,7 @@ pub(super) struct Upload {
 
 /// The pull request and its jobs.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Default)]
-pub(super) struct Forge {
+pub(super) struct GitHost {
     pub(super) stage: Stage,
     pub(super) head: u8,
     pub(super) target: u8,
@@ -250,7 +250,7 @@ pub(super) struct Facts {
     pub(super) review: Option<Review>,
 }
 
-impl Forge {
+impl GitHost {
     pub(super) fn facts(&self) -> Facts {
         Facts { stage: self.stage, review: self.review }
     }
@@ -375,7 +375,7 @@ pub(super) struct Truth {
 pub struct MergeState {
     pub(super) runs: [Run; MAX_RUNS],
     pub(super) run_count: u8,
-    pub(super) forge: Forge,
+    pub(super) forge: GitHost,
     /// The pull request before its last change. It is kept only while a late read can still come, which saves states.
     pub(super) earlier_facts: Option<Facts>,
     pub(super) record: Record,
@@ -392,7 +392,7 @@ impl MergeState {
         Self {
             runs: [Run::new(Kind::Ordinary, 0, 0); MAX_RUNS],
             run_count: 0,
-            forge: Forge { is_job_due: true, ..Forge::default() },
+            forge: GitHost { is_job_due: true, ..GitHost::default() },
             earlier_facts: None,
             record: Record::default(),
             pass: None,

@@ -6,8 +6,8 @@ use plangate_base::types::PlanExit;
 use plangate_overview::{Overview, TextStyle};
 use plangate_plan::document::PlanDocument;
 use plangate_policy::Policy;
-use plangate_policy_checks::{GuardContext, Guardrails};
-use plangate_redacted_plan::{Projection, ProjectionView};
+use plangate_policy_checks::{GuardContext, PolicyChecks};
+use plangate_redacted_plan::{RedactedPlan, RedactedPlanView};
 use plangate_secrets::RedactionPolicy;
 use plangate_test_inputs::files::real_plans;
 
@@ -57,19 +57,19 @@ fn real_plans_are_projected_without_masked_strings() {
                 continue;
             }
         };
-        let projection = Projection::from_plan(&document, &RedactionPolicy::default());
+        let projection = RedactedPlan::from_plan(&document, &RedactionPolicy::default());
         let shown = String::from_utf8(projection.bytes().to_vec()).unwrap();
         for secret in secrets(&bytes) {
             searched += 1;
             let quoted = serde_json::to_string(&secret).unwrap();
             assert!(!shown.contains(quoted.trim_matches('"')), "{name}: something masked is shown");
         }
-        let view = ProjectionView::parse(projection.bytes()).unwrap();
+        let view = RedactedPlanView::parse(projection.bytes()).unwrap();
         assert!(Overview::of(&view).text(&TextStyle::default()).ends_with(".\n"), "{name}");
         let agreeing = [PlanExit::NoChanges, PlanExit::Changes].map(|exit| document.outcome(exit).is_ok());
         assert_eq!(agreeing.contains(&true), !document.errored(), "{name}: exactly one exit code agrees");
         let context = GuardContext::default();
-        let outcome = Guardrails::evaluate(Ok(&document), Some(&projection), &Policy::default(), &context);
+        let outcome = PolicyChecks::evaluate(Ok(&document), Some(&projection), &Policy::default(), &context);
         println!("{name}: {} bytes, {} findings", projection.bytes().len(), outcome.findings().len());
         projected += 1;
     }

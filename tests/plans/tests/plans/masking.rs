@@ -6,7 +6,7 @@ mod plans;
 use plangate_auto_approval::rules;
 use plangate_overview::{Overview, TextStyle};
 use plangate_plan::document::PlanDocument;
-use plangate_redacted_plan::{Projection, ProjectionView};
+use plangate_redacted_plan::{RedactedPlan, RedactedPlanView};
 use plangate_secrets::RedactionPolicy;
 use serde_json::{Value, json};
 
@@ -22,7 +22,7 @@ fn reads(plan: &Value, present: &[&str], absent: &[&str]) {
 }
 
 fn read(bytes: &str) -> String {
-    let text = Overview::of(&ProjectionView::parse(bytes.as_bytes()).unwrap()).text(&TextStyle::default());
+    let text = Overview::of(&RedactedPlanView::parse(bytes.as_bytes()).unwrap()).text(&TextStyle::default());
     text.split_whitespace().collect::<Vec<_>>().join(" ")
 }
 
@@ -108,12 +108,12 @@ fn a_hidden_value_changes_or_is_left_out_and_nothing_is_derived_from_it() {
 #[test]
 fn a_partly_hidden_value_stays_hidden_for_rules_and_exceeds_format_1() {
     let bytes = bytes(&plan(SECRET, format!("n: 2\n{SECRET}"), format!("n: 3\n{SECRET}")), &RedactionPolicy::default());
-    let view = ProjectionView::parse(bytes.as_bytes()).unwrap();
+    let view = RedactedPlanView::parse(bytes.as_bytes()).unwrap();
     assert!(bytes.contains("n: 3") && view.exceeds_format_1());
     for other in [rules::input(bytes.as_bytes(), rules::Circumstances::default()).unwrap(), view.to_format_1()] {
         assert!(!String::from_utf8(other).unwrap().contains("known"));
     }
-    assert!(ProjectionView::parse(bytes.replace("text (outline)", "zone (outline)").as_bytes()).is_err());
+    assert!(RedactedPlanView::parse(bytes.replace("text (outline)", "zone (outline)").as_bytes()).is_err());
 }
 
 #[test]

@@ -12,8 +12,8 @@ use plangate_findings::Severity;
 use plangate_overview::{Finding, Judged, explain};
 use plangate_plan::document::PlanDocument;
 use plangate_policy::Policy;
-use plangate_policy_checks::{GuardContext, Guardrails, Outcome};
-use plangate_redacted_plan::Projection;
+use plangate_policy_checks::{GuardContext, Outcome, PolicyChecks};
+use plangate_redacted_plan::RedactedPlan;
 use serde_json::{Value, json};
 
 use crate::planned_run::{resource, update};
@@ -53,8 +53,8 @@ fn policy(mut fields: Value) -> Policy {
 fn judge_by(plan: &Value, fields: Value, format: Option<RecordFormat>) -> (Outcome, Vec<Finding>) {
     let (policy, text) = (policy(fields), plan.to_string());
     let document = PlanDocument::parse_untrusted(text.as_bytes()).unwrap();
-    let projection = Projection::from_plan(&document, &policy.withhold().unwrap());
-    let outcome = Guardrails::evaluate(
+    let projection = RedactedPlan::from_plan(&document, &policy.withhold().unwrap());
+    let outcome = PolicyChecks::evaluate(
         Ok(&document),
         Some(&projection),
         &policy,

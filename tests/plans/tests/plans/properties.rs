@@ -2,13 +2,13 @@
 //! cases.
 
 use plangate_base::types::PlanExit;
-use plangate_findings::Reason;
+use plangate_findings::FindingCode;
 use plangate_overview::{Overview, TextStyle};
 use plangate_plan::document::PlanDocument;
 use plangate_policy::{CustomRules, Policy};
-use plangate_policy_checks::{GuardContext, Guardrails, RuleEngine, RuleResult};
-use plangate_redacted_plan::{Projection, ProjectionView};
-use plangate_secrets::{RedactionPolicy, RulesVersion};
+use plangate_policy_checks::{GuardContext, PolicyChecks, RuleEngine, RuleResult};
+use plangate_redacted_plan::{RedactedPlan, RedactedPlanView};
+use plangate_secrets::{RedactionPolicy, RedactionVersion};
 use proptest::prelude::*;
 use proptest::test_runner::RngSeed;
 use serde_json::{Map, Value, json};
@@ -130,7 +130,7 @@ fn documents() -> impl Strategy<Value = Value> {
 fn project(document: &Value) -> Vec<u8> {
     let bytes = serde_json::to_vec(document).unwrap();
     let document = PlanDocument::parse_untrusted(&bytes).unwrap();
-    Projection::from_plan(&document, &RedactionPolicy::default()).into_bytes()
+    RedactedPlan::from_plan(&document, &RedactionPolicy::default()).into_bytes()
 }
 
 /// The same document with changes in every field that is not on the allow-list.
@@ -206,7 +206,7 @@ proptest! {
         let mut text = String::new();
         reversed(&document, &mut text);
         let other = PlanDocument::parse_untrusted(text.as_bytes()).unwrap();
-        prop_assert_eq!(project(&document), Projection::from_plan(&other, &RedactionPolicy::default()).into_bytes());
+        prop_assert_eq!(project(&document), RedactedPlan::from_plan(&other, &RedactionPolicy::default()).into_bytes());
     }
 
     #[test]
@@ -222,14 +222,14 @@ proptest! {
         document["output_changes"] = copies.into_iter().enumerate().map(|(n, copy)| (n.to_string(), copy)).collect();
         let text = document.to_string().replace("\"after\":{", "\"after\":{ ").replace("\"after\":[", "\"after\":[ ");
         let other = PlanDocument::parse_untrusted(text.as_bytes()).unwrap();
-        prop_assert_eq!(project(&document), Projection::from_plan(&other, &RedactionPolicy::default()).into_bytes());
+        prop_assert_eq!(project(&document), RedactedPlan::from_plan(&other, &RedactionPolicy::default()).into_bytes());
     }
 
     #[test]
     fn format_1_is_the_same_directly_and_from_format_2(document in documents()) {
         let text = document.to_string();
-        let direct = Projection::with_rules(RulesVersion::NEWEST, 1, &PlanDocument::parse_untrusted(text.as_bytes()).unwrap(), &RedactionPolicy::default());
-        prop_assert_eq!(direct.into_bytes(), ProjectionView::parse(&project(&document)).unwrap().to_format_1());
+        let direct = RedactedPlan::with_rules(RedactionVersion::NEWEST, 1, &PlanDocument::parse_untrusted(text.as_bytes()).unwrap(), &RedactionPolicy::default());
+        prop_assert_eq!(direct.into_bytes(), RedactedPlanView::parse(&project(&document)).unwrap().to_format_1());
     }
 
     #[test]
@@ -276,8 +276,8 @@ proptest! {
         document["resource_drift"] = document["resource_changes"].clone();
         let bytes = serde_json::to_vec(&document).unwrap();
         let parsed = PlanDocument::parse_untrusted(&bytes).unwrap();
-        let projection = Projection::from_plan(&parsed, &RedactionPolicy::default());
-        let outcome = Guardrails::evaluate(Ok(&parsed), Some(&projection), &Policy::default(), &GuardContext::default());
+        let projection = RedactedPlan::from_plan(&parsed, &RedactionPolicy::default());
+        let outcome = PolicyChecks::evaluate(Ok(&parsed), Some(&projection), &Policy::default(), &GuardContext::default());
         let findings = outcome.findings().iter().map(ToString::to_string).collect::<String>();
         let shown = String::from_utf8(projection.bytes().to_vec()).unwrap();
         for secret in hidden_strings(&document) {
@@ -306,11 +306,11 @@ proptest! {
         let withheld = plangate_base::types::RedactionRule { types: vec!["t".to_owned()], paths: vec!["name*".to_owned()] };
         let bytes = serde_json::to_vec(&document).unwrap();
         let parsed = PlanDocument::parse_untrusted(&bytes).unwrap();
-        let projection = Projection::from_plan(&parsed, &RedactionPolicy::from_rules(&[withheld]).unwrap());
-        let less = ProjectionView::parse(projection.bytes()).unwrap();
+        let projection = RedactedPlan::from_plan(&parsed, &RedactionPolicy::from_rules(&[withheld]).unwrap());
+        let less = RedactedPlanView::parse(projection.bytes()).unwrap();
         let bytes = project(&document);
-        let more = ProjectionView::parse(&bytes).unwrap();
-        let known = |view: &ProjectionView<'_>| {
+        let more = RedactedPlanView::parse(&bytes).unwrap();
+        let known = |view: &RedactedPlanView<'_>| {
             let attributes = view.resources.iter().flat_map(|resource| &resource.attributes);
             let sides = attributes.flat_map(|attribute| [&attribute.before, &attribute.after]).flatten();
             sides.map(|shown| usize::from(matches!(shown, plangate_redacted_plan::Shown::Known(_)))).sum::<usize>()
@@ -330,11 +330,11 @@ proptest! {
     fn no_document_causes_a_panic(document in documents(), noise in values()) {
         let bytes = serde_json::to_vec(&changed_elsewhere(&document, &noise)).unwrap();
         let parsed = PlanDocument::parse_untrusted(&bytes).unwrap();
-        let projection = Projection::from_plan(&parsed, &RedactionPolicy::default());
-        let view = ProjectionView::parse(projection.bytes()).unwrap();
+        let projection = RedactedPlan::from_plan(&parsed, &RedactionPolicy::default());
+        let view = RedactedPlanView::parse(projection.bytes()).unwrap();
         let rendered = Overview::of(&view).text(&TextStyle::default());
         prop_assert!(rendered.chars().all(|c| c == '\n' || !c.is_control()));
-        let outcome = Guardrails::evaluate(Ok(&parsed), Some(&projection), &Policy::default(), &GuardContext::default());
+        let outcome = PolicyChecks::evaluate(Ok(&parsed), Some(&projection), &Policy::default(), &GuardContext::default());
         let findings = outcome.findings().iter().map(ToString::to_string).collect::<String>();
         prop_assert!(!findings.contains("token-"), "a finding carries no value: {}", findings);
         let _ = parsed.outcome(PlanExit::Changes);
@@ -350,13 +350,13 @@ proptest! {
         let bytes = serde_json::to_vec(&document).unwrap();
         match PlanDocument::parse_untrusted(&bytes) {
             Ok(parsed) => {
-                let projection = Projection::from_plan(&parsed, &RedactionPolicy::default());
-                let view = ProjectionView::parse(projection.bytes()).unwrap();
+                let projection = RedactedPlan::from_plan(&parsed, &RedactionPolicy::default());
+                let view = RedactedPlanView::parse(projection.bytes()).unwrap();
                 prop_assert!(Overview::of(&view).text(&TextStyle::default()).ends_with(".\n"));
-                let _ = Guardrails::evaluate(Ok(&parsed), Some(&projection), &Policy::default(), &GuardContext::default());
+                let _ = PolicyChecks::evaluate(Ok(&parsed), Some(&projection), &Policy::default(), &GuardContext::default());
             }
             Err(error) => {
-                let outcome = Guardrails::evaluate(Err(&error), None, &Policy::default(), &GuardContext::default());
+                let outcome = PolicyChecks::evaluate(Err(&error), None, &Policy::default(), &GuardContext::default());
                 prop_assert_eq!(outcome.findings().len(), 1);
                 prop_assert!(!error.to_string().contains("token-"), "{}", error);
             }
@@ -367,18 +367,18 @@ proptest! {
     fn custom_rules_get_a_valid_input_without_masked_strings(document in documents()) {
         let bytes = serde_json::to_vec(&document).unwrap();
         let parsed = PlanDocument::parse_untrusted(&bytes).unwrap();
-        let projection = Projection::from_plan(&parsed, &RedactionPolicy::default());
+        let projection = RedactedPlan::from_plan(&parsed, &RedactionPolicy::default());
         let own_rules = Some(CustomRules { modules: [("a.rego".to_owned(), "package main".to_owned())].into() });
         let policy = Policy { own_rules, ..Policy::default() };
         let context = GuardContext::default();
-        let outcome = Guardrails::evaluate_with(&RejectsHiddenStrings(hidden_strings(&document)), Ok(&parsed), Some(&projection), &policy, &context);
-        prop_assert!(!outcome.findings().iter().any(|finding| finding.reason == Reason::CustomRuleError));
+        let outcome = PolicyChecks::evaluate_with(&RejectsHiddenStrings(hidden_strings(&document)), Ok(&parsed), Some(&projection), &policy, &context);
+        prop_assert!(!outcome.findings().iter().any(|finding| finding.reason == FindingCode::CustomRuleError));
     }
 
     #[test]
     fn no_bytes_cause_a_panic(bytes in prop::collection::vec(any::<u8>(), 0..200)) {
         let _ = PlanDocument::parse_untrusted(&bytes);
-        let _ = ProjectionView::parse(&bytes);
+        let _ = RedactedPlanView::parse(&bytes);
     }
 
     #[test]
@@ -399,7 +399,7 @@ proptest! {
             r#"{{"format_version":"1.2","resource_changes":[{{"address":"t.a","type":"t","change":{{"actions":["create"],"after":{{"v":{text}}}}}}}]}}"#
         );
         let parsed = PlanDocument::parse_untrusted(document.as_bytes()).unwrap();
-        let bytes = Projection::from_plan(&parsed, &RedactionPolicy::default()).into_bytes();
+        let bytes = RedactedPlan::from_plan(&parsed, &RedactionPolicy::default()).into_bytes();
         let projected: Value = serde_json::from_slice(&bytes).unwrap();
         prop_assert_eq!(&projected["resources"][0]["attributes"]["v"]["after"]["known"], &value);
     }

@@ -15,11 +15,11 @@ use plangate_overview::{Overview, TextStyle};
 use plangate_plan::document::PlanDocument;
 use plangate_plan::state::State;
 use plangate_policy::Policy;
-use plangate_policy_checks::{GuardContext, Guardrails};
-use plangate_redacted_plan::{Projection, ProjectionView, redact_state};
+use plangate_policy_checks::{GuardContext, PolicyChecks};
+use plangate_redacted_plan::{RedactedPlan, RedactedPlanView, redact_state};
 use plangate_secrets::{
-    Explainer, HiddenPlaces, RedactionPolicy, RedactionReason, RulesVersion, SecretCause, SecretInputs, SecretSearch,
-    SensitiveText, find_secrets,
+    Explainer, HiddenPlaces, RedactionPolicy, RedactionReason, RedactionVersion, SecretCause, SecretInputs,
+    SecretSearch, SensitiveText, find_secrets,
 };
 use serde_json::{Value, json};
 
@@ -37,7 +37,7 @@ fn script_plan(before: &str, after: &str, others: &[Value]) -> Value {
 }
 
 fn overview(plan: &Value) -> Overview {
-    Overview::of(&ProjectionView::parse(bytes(plan).as_bytes()).unwrap())
+    Overview::of(&RedactedPlanView::parse(bytes(plan).as_bytes()).unwrap())
 }
 
 /// Checks the text for people, without its alignment. What is `absent` is not in the bytes either.
@@ -51,9 +51,9 @@ fn reads(plan: &Value, present: &[&str], absent: &[&str]) {
 
 fn findings(plan: &Value, policy: &Policy, format: RecordFormat) -> Vec<String> {
     parsed(plan, |document| {
-        let projection = Projection::from_plan(document, &policy.withhold().unwrap());
+        let projection = RedactedPlan::from_plan(document, &policy.withhold().unwrap());
         let context = GuardContext { format: Some(format), ..GuardContext::default() };
-        Guardrails::evaluate(Ok(document), Some(&projection), policy, &context)
+        PolicyChecks::evaluate(Ok(document), Some(&projection), policy, &context)
             .findings()
             .iter()
             .map(ToString::to_string)
@@ -294,7 +294,7 @@ fn people_are_told_which_changes_they_cannot_read_and_the_author_why() {
     );
     parsed(&plan, |document| {
         let redactions = RedactionPolicy::default();
-        let projection = Projection::from_plan(document, &redactions);
+        let projection = RedactedPlan::from_plan(document, &redactions);
         let explainer = Explainer {
             plan: document,
             policy: &redactions,
@@ -321,8 +321,8 @@ fn a_runner_of_release_0_3_confirms_only_what_shows_no_more_than_rules_4() {
         let mut plan = plan(&[source(SECRET), row("app", Value::Null, json!({"text": text}))]);
         plan["plangate_plan"]["projection"] = json!(3);
         parsed(&plan, |document| {
-            let expected = is_confirmed.then(|| Projection::with_rules(RulesVersion::V3, 2, document, &nothing));
-            assert_eq!(Projection::for_runner(2, document, &nothing), expected, "{text}");
+            let expected = is_confirmed.then(|| RedactedPlan::with_rules(RedactionVersion::V3, 2, document, &nothing));
+            assert_eq!(RedactedPlan::for_runner(2, document, &nothing), expected, "{text}");
         });
     }
 }

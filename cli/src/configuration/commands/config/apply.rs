@@ -1,6 +1,6 @@
 //! `plangate config apply`
 
-use plangate_api::Reason;
+use plangate_api::ErrorCode;
 
 use crate::api::Api;
 use crate::args::config::ConfigApply;
@@ -68,7 +68,7 @@ fn write(
         interruptible.update(report.next_step());
         let seen = report.digest().filter(|_| confirms);
         match request.apply(api, console, seen) {
-            Err(error) if confirms && error.is(Reason::ChangeMoved) => {
+            Err(error) if confirms && error.is(ErrorCode::ChangeMoved) => {
                 let planned = request.plan(api)?;
                 if planned.digest() == seen {
                     return Err(error);

@@ -2,7 +2,7 @@
 
 use http::Method;
 use plangate_api::{
-    ChangeAnswer, ChangeChoice, ChangeDecisionRequest, ChangeStatus, ChangeView, ChangesAnswer, Reason,
+    ChangeAnswer, ChangeChoice, ChangeDecisionRequest, ChangeStatus, ChangeView, ChangesAnswer, ErrorCode,
 };
 use plangate_base::ids::ChangeId;
 use plangate_terminal::style::Tone;
@@ -58,7 +58,7 @@ pub(super) fn accept(api: &Api<'_>, console: &Console, args: &AcceptChange) -> R
         console.note(&details(&answer.change, clock::now()?, console.err_paint));
         if answer.change.status == ChangeStatus::Lapsed {
             return Err(CliError::refused(
-                Reason::ChangeMoved,
+                ErrorCode::ChangeMoved,
                 format!(
                     "the configuration change `{id}` has lapsed and can no longer be accepted; its author can submit it again"
                 ),

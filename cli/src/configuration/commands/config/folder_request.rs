@@ -4,7 +4,7 @@ use std::path::Path;
 use std::time::Duration;
 
 use http::Method;
-use plangate_api::{ConfigurationRequest, FOLDER_LIMIT, Reason};
+use plangate_api::{ConfigurationRequest, ErrorCode, FOLDER_LIMIT};
 use plangate_base::digest::Digest;
 use plangate_base::purpose::RepositoryName;
 use plangate_bundle::Git;
@@ -104,7 +104,7 @@ impl FolderRequest {
 /// How long a refused request has to wait, if it only came too early.
 fn seconds_to_wait(error: &CliError) -> Option<u64> {
     let CliError::Refused(body) = error else { return None };
-    body.details.get("retry_after_seconds")?.as_u64().filter(|_| body.reason == Reason::LimitReached)
+    body.details.get("retry_after_seconds")?.as_u64().filter(|_| body.reason == ErrorCode::LimitReached)
 }
 
 /// The repository of a folder with the path in it, such as `github.com/acme/infrastructure/gate`. Two folders never have the same one.

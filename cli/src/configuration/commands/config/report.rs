@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use plangate_api::{
-    ChangedDocumentView, ConfigurationAnswer, DocumentAction, DocumentProgress, DocumentResult, Reason,
+    ChangedDocumentView, ConfigurationAnswer, DocumentAction, DocumentProgress, DocumentResult, ErrorCode,
 };
 use plangate_base::digest::Digest;
 use plangate_base::ids::ChangeId;
@@ -180,7 +180,7 @@ impl Report {
                 text += &format!("  {more} more `{}` problems are not shown. Use --json to list all.\n", inert(reason));
             }
         }
-        if of_reason.contains_key(Reason::OwnedElsewhere.code()) {
+        if of_reason.contains_key(ErrorCode::OwnedElsewhere.code()) {
             text +=
                 "  To manage these documents from this directory instead of their current source, add --take-over\n";
         }

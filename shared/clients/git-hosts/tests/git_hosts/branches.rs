@@ -1,6 +1,6 @@
 //! Ranges of commits: paging, the limit, and commits that the server does not know. And who has pushed to a branch.
 
-use plangate_git_hosts::Forge;
+use plangate_git_hosts::GitHost;
 use serde_json::{Value, json};
 
 use crate::commit;
@@ -94,7 +94,7 @@ fn events_page(page: u32) -> String {
     format!("GET /api/v4/projects/acme%2Fplatform%2Fshop/events?action=pushed&per_page=100&page={page}")
 }
 
-async fn is_bot_alone(forge: &dyn Forge) -> bool {
+async fn is_bot_alone(forge: &dyn GitHost) -> bool {
     let found = forge.sole_pusher("update", &commit('c')).await.unwrap();
     found.inspect(|account| assert_eq!(account.id, BOT)).is_some()
 }

@@ -6,7 +6,7 @@ use std::time::Duration;
 use async_trait::async_trait;
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
-use plangate_git_hosts::{AppSigner, Checks, Forge, GitHub, GitHubApp, PullRequestFacts, ShownStatus, State};
+use plangate_git_hosts::{AppSigner, Checks, GitHost, GitHub, GitHubApp, PullRequestFacts, ShownStatus, State};
 use serde_json::{Value, json};
 
 use crate::server::{Answer, Server, answer};

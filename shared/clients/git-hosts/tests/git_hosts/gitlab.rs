@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use plangate_git_hosts::{
-    CheckState, Checks, ClientError, Forge, GitLab, GitLabServer, Pipeline, PullRequestFacts, ShownStatus, State,
+    CheckState, Checks, ClientError, GitHost, GitLab, GitLabServer, Pipeline, PullRequestFacts, ShownStatus, State,
     Status, Token,
 };
 use serde_json::{Value, json};

@@ -2,7 +2,7 @@
 
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
-use plangate_git_hosts::{CallError, Forge, GitLab, GitLabServer, RateLimit, Token};
+use plangate_git_hosts::{CallError, GitHost, GitLab, GitLabServer, RateLimit, Token};
 use plangate_test_support::{Reply, raw};
 use serde_json::json;
 

@@ -1,6 +1,6 @@
 //! A directory is listed whole or not at all.
 
-use plangate_git_hosts::{Forge, TreeEntry};
+use plangate_git_hosts::{GitHost, TreeEntry};
 use serde_json::{Value, json};
 
 use crate::commit;

@@ -1,7 +1,7 @@
 //! Releasing a quarantined lock: a person has checked the infrastructure, and a plan-only run has read the state since. The
 //! state that this run read becomes the last recorded one.
 
-use plangate_api::{AcknowledgeRequest, Reason, SuggestedCommand};
+use plangate_api::{AcknowledgeRequest, ErrorCode, SuggestedCommand};
 use plangate_base::ids::WorkspaceId;
 use plangate_base::types::Kind;
 use plangate_records::audit::EventKind;
@@ -34,7 +34,7 @@ pub async fn acknowledge(
     let StepContext { store, workflow, now, .. } = *context;
     caller.require(Action::Administer, Some(workspace))?;
     Refusal::validate_reason("note", &request.note)?;
-    let refuse = |message: &str| Error::from(Refusal::new(Reason::NothingToAcknowledge, message));
+    let refuse = |message: &str| Error::from(Refusal::new(ErrorCode::NothingToAcknowledge, message));
     let actor = caller.actor();
     let idempotent = IdempotentRequest::new(caller.person(), &request.request_id, &(workspace, request), now)?;
     commit(store, workspace.as_str(), async || {

@@ -4,9 +4,9 @@
 //! A run cannot carry the state instead, because the control plane can read the exchange bucket. The role needs no MFA, unlike the
 //! break-glass role: whoever bypasses this API with it can only write a first state, whose first apply requires manual approval.
 
-use plangate_api::{AdoptAnswer, AdoptRequest, Reason};
+use plangate_api::{AdoptAnswer, AdoptRequest, ErrorCode};
 use plangate_base::ids::WorkspaceId;
-use plangate_base::record_format::Feature;
+use plangate_base::record_format::FormatFeature;
 use plangate_records::audit::EventKind;
 use plangate_records::config::grant::Action;
 use plangate_records::config::plain;
@@ -42,9 +42,9 @@ pub async fn adopt(
 ) -> Result<AdoptAnswer, Error> {
     let StepContext { store, now, .. } = *context;
     caller.require(Action::Administer, Some(workspace))?;
-    context.format.require(Feature::Adoption)?;
+    context.format.require(FormatFeature::Adoption)?;
     if !plain(&request.lineage, 128) {
-        return Err(Refusal::new(Reason::InvalidRequest, "`lineage` must have 1 to 128 characters").into());
+        return Err(Refusal::new(ErrorCode::InvalidRequest, "`lineage` must have 1 to 128 characters").into());
     }
     let idempotent = IdempotentRequest::new(caller.person(), &request.request_id, &(workspace, request), now)?;
     if request.replaces.is_some() && idempotent.first_answer(store).await?.is_none() {
@@ -75,7 +75,7 @@ pub async fn adopt(
         let (lineage, serial, digest) = (request.lineage.clone(), request.serial, request.digest);
         let mut ledger = ChainRow::of_workspace(store, workspace).await?;
         ledger.append(now, caller.actor(), EventKind::StateAdopted { lineage, serial, digest })?;
-        if request.by_hand && context.format.allows(Feature::Migrations) {
+        if request.by_hand && context.format.allows(FormatFeature::Migrations) {
             ledger.append(now, caller.actor(), EventKind::MigrationRecorded { migration: row.migration.status })?;
         }
         if has_leave_freeze(&lock.lock) {
@@ -99,9 +99,9 @@ async fn after_adoption(
     mut migration: MigrationRecord,
     request: &AdoptRequest,
 ) -> Result<MigrationRecord, Error> {
-    let refuse = |message: &str| Err(Refusal::new(Reason::NotAdoptable, message).into());
+    let refuse = |message: &str| Err(Refusal::new(ErrorCode::NotAdoptable, message).into());
     require_own_state(spec)?;
-    migrate::require_sealed_state(spec, Reason::NotAdoptable)?;
+    migrate::require_sealed_state(spec, ErrorCode::NotAdoptable)?;
     // A canceled plan can still hold the lock. Its apply would refuse the new state.
     if matches!(lock.lock.lock, LockState::Quarantined { .. }) || is_applying(store, &tracker.workspace).await? {
         return refuse("an apply is running, or the workspace is quarantined");

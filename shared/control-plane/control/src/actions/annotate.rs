@@ -1,7 +1,7 @@
 //! Notes to a run: corrections, and what was found out later, also after its end. A note is one more event of the run's chain;
 //! the run's record does not change (`R6`).
 
-use plangate_api::{AnnotateRequest, AnnotationView, Reason};
+use plangate_api::{AnnotateRequest, AnnotationView, ErrorCode};
 use plangate_base::ids::RunId;
 use plangate_base::untrusted;
 use plangate_records::audit::{AuditEvent, Chain, EVENT_LIMIT, EventKind};
@@ -47,12 +47,12 @@ pub async fn annotate(
         let end = chain.head().map_or(0, |head| head.seq);
         if request.corrects.is_some_and(|seq| !(1..=end).contains(&seq)) {
             let message = format!("`corrects` must be the number of an event of this run, from 1 to {end}");
-            return Err(Refusal::new(Reason::InvalidRequest, message).into());
+            return Err(Refusal::new(ErrorCode::InvalidRequest, message).into());
         }
         let events = events_until(store, &Chain::Run(run.clone()), end).await?;
         if events.iter().filter_map(note_in).count() >= ANNOTATIONS {
             let message = format!("a run can have at most {ANNOTATIONS} annotations");
-            return Err(Refusal::new(Reason::TooManyAnnotations, message).into());
+            return Err(Refusal::new(ErrorCode::TooManyAnnotations, message).into());
         }
         let (note, corrects) = (request.note.clone(), request.corrects);
         chain.append(now, &actor, EventKind::RunAnnotated { note: note.clone(), corrects })?;

@@ -3,7 +3,7 @@
 //! A run that is planning keeps the workspace lock until its task has stopped. Otherwise the next run would start while
 //! that task is still working.
 
-use plangate_api::{CancelRequest, Reason};
+use plangate_api::{CancelRequest, ErrorCode};
 use plangate_base::ids::RunId;
 use plangate_records::audit::EventKind;
 use plangate_records::config::grant::Action;
@@ -71,7 +71,7 @@ fn require_effect(caller: &Caller, run: &Run) -> Result<(), Refusal> {
         }
         _ => return Ok(()),
     };
-    Err(Refusal::new(Reason::RunEnded, message))
+    Err(Refusal::new(ErrorCode::RunEnded, message))
 }
 
 /// Cancels a run on behalf of `actor`, whatever its rights. A run that is being applied or has ended stays as it is.
@@ -83,8 +83,8 @@ pub async fn cancel_if_open(context: &StepContext<'_>, actor: &Actor, run: &RunI
     let mut next = Some(run.clone());
     while let Some(run) = next {
         let ended = match cancel_as(context, actor, &run, &request, |_| Ok(())).await {
-            Err(Error::Refused(refusal)) if refusal.reason == Reason::AlreadyApplying => break,
-            Err(Error::Refused(refusal)) if refusal.reason == Reason::RunEnded => {
+            Err(Error::Refused(refusal)) if refusal.reason == ErrorCode::AlreadyApplying => break,
+            Err(Error::Refused(refusal)) if refusal.reason == ErrorCode::RunEnded => {
                 RunRow::load(context.store, &run).await?.run
             }
             ended => ended?,
@@ -109,7 +109,7 @@ pub(crate) async fn cancel_as(
     let StepContext { store, workflow, now, .. } = *context;
     if !request.reason.as_deref().is_none_or(|text| text.is_empty() || plain(text, WORDS_LIMIT)) {
         let message = "`reason` must have at most 1000 characters, without control characters";
-        return Err(Refusal::new(Reason::InvalidRequest, message).into());
+        return Err(Refusal::new(ErrorCode::InvalidRequest, message).into());
     }
     let (kind, token) = commit(store, actor.name(), async || {
         let mut row = RunRow::load(store, run).await?;
@@ -119,11 +119,12 @@ pub(crate) async fn cancel_as(
             // A repeated request stops the execution again, because the first call may have failed after its transaction.
             Status::Canceled => Ok(Attempt::Done(execution)),
             Status::Planning if row.run.cancel.is_some() => Ok(Attempt::Done(execution)),
-            Status::Applying => Err(Refusal::new(Reason::AlreadyApplying, "the run is being applied").into()),
-            status if status.is_terminal() => {
-                Err(Refusal::new(Reason::RunEnded, format!("the run has already finished with the status `{status}`"))
-                    .into())
-            }
+            Status::Applying => Err(Refusal::new(ErrorCode::AlreadyApplying, "the run is being applied").into()),
+            status if status.is_terminal() => Err(Refusal::new(
+                ErrorCode::RunEnded,
+                format!("the run has already finished with the status `{status}`"),
+            )
+            .into()),
             Status::Planning => {
                 row.run.updated_at = now;
                 row.run.cancel = Some(CancelRecord { by: actor.clone(), reason: request.reason.clone(), at: now });

@@ -1,6 +1,6 @@
 //! A drift check on request. It is the run that the schedule would propose, and its events name who asked for it.
 
-use plangate_api::Reason;
+use plangate_api::ErrorCode;
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_records::config::grant::Action;
 use plangate_records::run::drift::LastLook;
@@ -32,7 +32,8 @@ pub async fn check_drift(
     caller.require(Action::Read, Some(workspace))?;
     caller.require(Action::Propose, Some(workspace))?;
     let name = known_workspace(store, workspace).await?.name;
-    let refusal = |why: &str| Refusal::new(Reason::InvalidRequest, format!("cannot check `{name}` for drift: {why}"));
+    let refusal =
+        |why: &str| Refusal::new(ErrorCode::InvalidRequest, format!("cannot check `{name}` for drift: {why}"));
     let proposer = Proposer::drift();
 
     let run = commit(store, new.as_str(), async || {

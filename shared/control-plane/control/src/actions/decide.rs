@@ -1,7 +1,7 @@
 //! Approving and rejecting a run: one function for the API and for Slack, and one for every approval, automatic ones included
 //! (`R45`-`R48`, `R51`).
 
-use plangate_api::{DecisionRequest, Reason};
+use plangate_api::{DecisionRequest, ErrorCode};
 use plangate_auto_approval::{AutomaticApproval, is_auto_approved};
 use plangate_base::digest::Digest;
 use plangate_base::display::list_some;
@@ -63,7 +63,7 @@ pub(crate) fn decision(
     let reason = match &request.reason {
         Some(text) => Refusal::validate_reason("reason", text).map(|()| request.reason.clone())?,
         None if choice == Choice::Reject => {
-            return Err(Refusal::new(Reason::InvalidRequest, "a rejection needs a `reason`"));
+            return Err(Refusal::new(ErrorCode::InvalidRequest, "a rejection needs a `reason`"));
         }
         None => None,
     };
@@ -125,7 +125,7 @@ pub(crate) async fn decide_with(
         if row.run.pinned.as_ref().is_some_and(|pinned| pinned.spec.state != spec.state) {
             // Rights in the workspace are rights over its present infrastructure.
             let message = "the workspace's `state` setting has changed since this plan was made";
-            let refusal = Refusal::new(Reason::PlanExpired, message);
+            let refusal = Refusal::new(ErrorCode::PlanExpired, message);
             record_without_effect(&store, &row.run, &decision, refusal.reason, now).await?;
             return Err(refusal.into());
         }
@@ -183,7 +183,7 @@ async fn never_applied(
     let expires_at = run.plan.as_ref().map(|plan| plan.expires_at);
     let message = format!("this workspace allows no apply before {from}, and the plan expires before then");
     let details = serde_json::json!({ "applies_from": from, "expires_at": expires_at });
-    Ok(Some(Refusal::new(Reason::OutsideHours, message).with(details)))
+    Ok(Some(Refusal::new(ErrorCode::OutsideHours, message).with(details)))
 }
 
 /// The redacted plan that `decision` names, and how many late findings of the run it does not cover.
@@ -204,7 +204,7 @@ fn unseen_refusal(run: &Run, caller: &Caller, decision: &DecisionRecord, unseen:
     let mut message = "the run has a new finding that your approval does not cover".to_owned();
     if !caller.may(Action::Read, Some(&run.workspace)) {
         message += "; approve from the updated Slack message or pull request comment";
-        return Some(Refusal::new(Reason::ProjectionMismatch, message));
+        return Some(Refusal::new(ErrorCode::ProjectionMismatch, message));
     }
 
     let findings = run.findings().iter().take(usize::try_from(unseen).unwrap_or(usize::MAX));
@@ -212,7 +212,7 @@ fn unseen_refusal(run: &Run, caller: &Caller, decision: &DecisionRecord, unseen:
     let command = format!("plangate approve {} --projection {}", run.id, run.digest_to_approve(decision.projection));
     let version = if run.approvers().is_some() { " with CLI 0.6 or newer" } else { "" };
     message += &format!(" ({}). To approve it anyway, run `{command}`{version}", list_some(texts, MAX_NAMED_FINDINGS));
-    Some(Refusal::new(Reason::ProjectionMismatch, message).with(serde_json::json!({ "command": command })))
+    Some(Refusal::new(ErrorCode::ProjectionMismatch, message).with(serde_json::json!({ "command": command })))
 }
 
 /// The digest of the run's projection if `decision` names the same projection in format 1. An approval can only do that if
@@ -315,7 +315,7 @@ async fn approve(
 fn not_decidable(run: &Run, from: Status, projection: Digest, now: Timestamp) -> Option<Refusal> {
     if run.kind == Kind::PlanOnly {
         return Some(Refusal::new(
-            Reason::RunPlanOnly,
+            ErrorCode::RunPlanOnly,
             "a plan-only run is never applied, so it cannot be approved or rejected",
         ));
     }
@@ -325,22 +325,22 @@ fn not_decidable(run: &Run, from: Status, projection: Digest, now: Timestamp) ->
         let state = if run.status.is_terminal() { "it has finished with the status" } else { "it is" };
         let message = format!("`{by}` {choice} this run at {}, and {state} `{}`", decision.at, run.status);
         let details = serde_json::json!({ "by": by, "decision": decision.choice, "at": decision.at });
-        return Some(Refusal::new(Reason::AlreadyDecided, message).with(details));
+        return Some(Refusal::new(ErrorCode::AlreadyDecided, message).with(details));
     }
     if run.status.is_terminal() {
         return Some(Refusal::new(
-            Reason::RunEnded,
+            ErrorCode::RunEnded,
             format!("the run has already finished with the status `{}`", run.status),
         ));
     }
     if run.status != from {
         return Some(Refusal::new(
-            Reason::NotAwaitingApproval,
+            ErrorCode::NotAwaitingApproval,
             format!("the run is not awaiting approval: its status is `{}`", run.status),
         ));
     }
     if run.plan_expired(now) {
-        return Some(Refusal::new(Reason::PlanExpired, "the plan has expired"));
+        return Some(Refusal::new(ErrorCode::PlanExpired, "the plan has expired"));
     }
     let recorded = run.projection.as_ref();
     if recorded.map(|recorded| recorded.object.digest) != Some(projection) {
@@ -352,7 +352,7 @@ fn not_decidable(run: &Run, from: Status, projection: Digest, now: Timestamp) ->
             ),
             None => format!("the digest `{projection}` does not match the run's redacted plan"),
         };
-        return Some(Refusal::new(Reason::ProjectionMismatch, message));
+        return Some(Refusal::new(ErrorCode::ProjectionMismatch, message));
     }
     None
 }
@@ -372,12 +372,12 @@ fn refusal(
         return None;
     }
     let message = rights.refusal(Approver { person: caller.person(), is_bot: caller.is_bot() })?;
-    Some(Refusal::new(Reason::DistinctApproverRequired, message))
+    Some(Refusal::new(ErrorCode::DistinctApproverRequired, message))
 }
 
 /// Adds the persons who may approve the run to a refusal that asks for another one, if the caller may read the workspace.
 async fn with_approvers(store: &dyn Store, caller: &Caller, run: &Run, refusal: Refusal) -> Result<Refusal, Error> {
-    if refusal.reason != Reason::DistinctApproverRequired || !caller.may(Action::Read, Some(&run.workspace)) {
+    if refusal.reason != ErrorCode::DistinctApproverRequired || !caller.may(Action::Read, Some(&run.workspace)) {
         return Ok(refusal);
     }
     let persons = candidates::awaited(store, run, caller.identified_at()).await?;
@@ -389,7 +389,7 @@ async fn record_without_effect(
     store: &dyn Store,
     run: &Run,
     decision: &DecisionRecord,
-    reason: Reason,
+    reason: ErrorCode,
     now: Timestamp,
 ) -> Result<(), Error> {
     let mut tried: Option<ChainHead> = None;

@@ -1,7 +1,7 @@
 //! Dismissing a stopped change, together with the pause that it causes in one workspace.
 
 use plangate_base::ids::{RunId, WorkspaceId};
-use plangate_base::record_format::Feature;
+use plangate_base::record_format::FormatFeature;
 use plangate_records::audit::EventKind;
 
 use crate::access::{Caller, hide_missing_run};
@@ -46,7 +46,7 @@ pub async fn dismiss_in(
         let mut writes = Vec::new();
         if !pause.dismiss(|cause| name.names_cause(cause)).is_empty() {
             writes.push(pause.put()?);
-            if format.allows(Feature::Pauses) {
+            if format.allows(FormatFeature::Pauses) {
                 let remaining = pause.causes().len() as u64;
                 ledger.append(
                     now,

@@ -10,7 +10,7 @@
 //! stay valid, or a short freeze would force people to plan and approve again.
 
 use futures_util::stream::{self, StreamExt as _, TryStreamExt as _};
-use plangate_api::{FreezeRequest, Reason};
+use plangate_api::{ErrorCode, FreezeRequest};
 use plangate_base::ids::WorkspaceId;
 use plangate_base::time::Timestamp;
 use plangate_records::audit::{Chain, EventKind};
@@ -141,7 +141,7 @@ pub async fn lift(
             }
         };
         if active.is_none() {
-            return Err(Refusal::new(Reason::NotFrozen, "no freeze is active").into());
+            return Err(Refusal::new(ErrorCode::NotFrozen, "no freeze is active").into());
         }
         let mut chain = ChainRow::load(store, chain).await?;
         chain.append(now, actor, EventKind::FreezeLifted { reason: request.reason.clone() })?;

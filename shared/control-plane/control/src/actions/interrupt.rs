@@ -2,9 +2,9 @@
 //! Stopping the task would also be unsafe: ECS kills the engine two minutes later, even if it is still waiting for a
 //! resource.
 
-use plangate_api::{CancelRequest, Reason};
+use plangate_api::{CancelRequest, ErrorCode};
 use plangate_base::ids::RunId;
-use plangate_base::record_format::Feature;
+use plangate_base::record_format::FormatFeature;
 use plangate_records::audit::EventKind;
 use plangate_records::protocol::keys::interruption_key;
 use plangate_records::run::lifecycle::Status;
@@ -27,7 +27,7 @@ pub async fn interrupt(context: &StepContext<'_>, caller: &Caller, run: &RunId, 
     let permit = |run: &Run| if may_interrupt(caller, run) { Ok(()) } else { Err(not_permitted()) };
     let request = CancelRequest { reason: Some(reason.to_owned()) };
     match cancel_as(context, caller.actor(), run, &request, permit).await {
-        Err(Error::Refused(refusal)) if refusal.reason == Reason::AlreadyApplying => {}
+        Err(Error::Refused(refusal)) if refusal.reason == ErrorCode::AlreadyApplying => {}
         canceled => return canceled.map_err(hide_missing_run),
     }
     // The record comes first, so no apply is interrupted without an event. A repeated request writes the object that the first one may
@@ -40,16 +40,16 @@ pub async fn interrupt(context: &StepContext<'_>, caller: &Caller, run: &RunId, 
 /// Records the first request for a run that is `applying`.
 async fn record(context: &StepContext<'_>, actor: &Actor, run: &RunId, reason: &str) -> Result<Run, Error> {
     let StepContext { store, now, .. } = *context;
-    context.format.require(Feature::Interruptions)?;
+    context.format.require(FormatFeature::Interruptions)?;
     commit(store, actor.name(), async || {
         let mut row = RunRow::load(store, run).await?;
         let status = row.run.status;
         if status != Status::Applying {
-            return Err(Refusal::new(Reason::RunEnded, format!("the run has already finished with the status `{status}`")).into());
+            return Err(Refusal::new(ErrorCode::RunEnded, format!("the run has already finished with the status `{status}`")).into());
         }
         if !row.run.interruptible {
             let message = "this run was planned before release 0.4 or with an older runner image, so its apply cannot be interrupted";
-            return Err(Refusal::new(Reason::NotInterruptible, message).into());
+            return Err(Refusal::new(ErrorCode::NotInterruptible, message).into());
         }
         let apply = row.run.apply.as_mut().ok_or(Error::NotReady { status })?;
         if apply.interruption.is_some() {

@@ -1,8 +1,8 @@
 //! The steps of a migration that write no state: starting empty, retiring the old state, and leaving.
 
-use plangate_api::{MigrationAnswer, MigrationRequest, Reason};
+use plangate_api::{ErrorCode, MigrationAnswer, MigrationRequest};
 use plangate_base::ids::WorkspaceId;
-use plangate_base::record_format::Feature;
+use plangate_base::record_format::FormatFeature;
 use plangate_records::audit::EventKind;
 use plangate_records::config::grant::Action;
 use plangate_records::config::workspace::WorkspaceSpec;
@@ -64,16 +64,16 @@ pub async fn record(
         let spec = known_workspace(store, workspace).await?;
         let starts_in_place = spec.backend.is_some() && request.step == MigrationStep::StartEmpty {};
         if !starts_in_place {
-            require_sealed_state(&spec, Reason::WrongMigrationStatus)?;
+            require_sealed_state(&spec, ErrorCode::WrongMigrationStatus)?;
         }
         let before = row.migration.status;
         let recorded = row.migration.record(request.step, known.tracker.seen_digest().is_some());
-        recorded.map_err(|error| Refusal::new(Reason::WrongMigrationStatus, error.to_string()))?;
+        recorded.map_err(|error| Refusal::new(ErrorCode::WrongMigrationStatus, error.to_string()))?;
         row.fit(format);
         known.tracker.starts_empty |= starts_in_place;
 
         let mut events = Vec::new();
-        if (row.migration.status != before || starts_in_place) && format.allows(Feature::Migrations) {
+        if (row.migration.status != before || starts_in_place) && format.allows(FormatFeature::Migrations) {
             events.push(EventKind::MigrationRecorded { migration: row.migration.status });
         }
         // The freeze also stops plans of the outdated state, and still holds after a downgrade.
@@ -101,7 +101,7 @@ pub async fn record(
 }
 
 /// Refuses with `reason` if the workspace keeps its state in the team's backend, where there is nothing to copy or to give back.
-pub(super) fn require_sealed_state(spec: &WorkspaceSpec, reason: Reason) -> Result<(), Refusal> {
+pub(super) fn require_sealed_state(spec: &WorkspaceSpec, reason: ErrorCode) -> Result<(), Refusal> {
     let Some(backend) = &spec.backend else { return Ok(()) };
     let message = format!(
         "`{}` keeps its state at `{}`. To leave plangate, delete the workspace. To copy the state into plangate, see \

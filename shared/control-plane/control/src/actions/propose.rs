@@ -1,10 +1,10 @@
 //! Proposing a run: stores the run with its first event and an entry in the workspace's ledger, then starts its execution.
 
-use plangate_api::{ProposeRequest, Reason};
+use plangate_api::{ErrorCode, ProposeRequest};
 use plangate_base::digest::Digest;
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::purpose::PullRequestId;
-use plangate_base::record_format::Feature;
+use plangate_base::record_format::FormatFeature;
 use plangate_base::time::Timestamp;
 use plangate_base::types::{Kind, PlanOptions, StoredObject};
 use plangate_records::advice::Adviser;
@@ -73,7 +73,7 @@ pub fn permit_request(caller: &Caller, request: &ProposeRequest) -> Result<(), R
         "`{}` can start only plan-only runs without options. Any other run requires the `propose` permission",
         caller.person()
     );
-    Err(Refusal::new(Reason::NotPermitted, message))
+    Err(Refusal::new(ErrorCode::NotPermitted, message))
 }
 
 /// The permission to plan is enough, because only a merge can propose the apply of such a run.
@@ -91,7 +91,7 @@ fn permit_on_merge(caller: &Caller, request: &ProposeRequest) -> Result<(), Refu
     }
     let message =
         "`on_merge` is for the ordinary plan of a bot: the kind must be `applicable`, without options or other runs";
-    Err(Refusal::new(Reason::InvalidRequest, message))
+    Err(Refusal::new(ErrorCode::InvalidRequest, message))
 }
 
 /// Requires that the merges of a pull request's repository apply their plans in the workspace.
@@ -108,7 +108,7 @@ pub fn require_on_merge(spec: &WorkspaceSpec, id: &PullRequestId) -> Result<(), 
         "`{}` does not have `pull_requests.apply: on-merge` for `{}`, so propose a plan-only run",
         spec.name, id.repository
     );
-    Err(Refusal::new(Reason::InvalidRequest, message))
+    Err(Refusal::new(ErrorCode::InvalidRequest, message))
 }
 
 /// Requires that `caller` may propose a run with these options.
@@ -117,15 +117,15 @@ pub fn require_on_merge(spec: &WorkspaceSpec, id: &PullRequestId) -> Result<(), 
 /// The caller may not, no engine accepts the options, or they contain a credential.
 pub fn permit(caller: &Caller, workspace: &WorkspaceId, options: &PlanOptions) -> Result<(), Refusal> {
     caller.require(Action::Propose, Some(workspace))?;
-    check_proposed_options(options).map_err(|message| Refusal::new(Reason::InvalidRequest, message))?;
+    check_proposed_options(options).map_err(|message| Refusal::new(ErrorCode::InvalidRequest, message))?;
     if options.destroy && !caller.may(Action::Destroy, Some(workspace)) {
         let message = "a plan that destroys everything requires the `destroy` permission in addition to `propose`";
-        return Err(Refusal::new(Reason::NotPermitted, message));
+        return Err(Refusal::new(ErrorCode::NotPermitted, message));
     }
     if options.is_partial() && !caller.may(Action::Target, Some(workspace)) {
         let message =
             "a plan that targets or excludes resources requires the `target` permission in addition to `propose`";
-        return Err(Refusal::new(Reason::NotPermitted, message));
+        return Err(Refusal::new(ErrorCode::NotPermitted, message));
     }
     Ok(())
 }
@@ -140,7 +140,7 @@ pub fn require_engine(spec: &WorkspaceSpec, options: &PlanOptions) -> Result<(),
     }
     let message =
         format!("`--exclude` needs OpenTofu 1.9 or newer, and this workspace has {}: use `--target`", spec.engine);
-    Err(Refusal::new(Reason::InvalidRequest, message))
+    Err(Refusal::new(ErrorCode::InvalidRequest, message))
 }
 
 /// Requires that `caller` may propose the run as urgent, if it is. A second person must approve it, so the first has to be known.
@@ -150,20 +150,20 @@ pub fn require_engine(spec: &WorkspaceSpec, options: &PlanOptions) -> Result<(),
 pub fn permit_urgent(caller: &Caller, request: &ProposeRequest, proposer: &Proposer) -> Result<(), Refusal> {
     if request.urgent.is_none() {
         let alone = Refusal::new(
-            Reason::InvalidRequest,
+            ErrorCode::InvalidRequest,
             "only an urgent run can cancel the run that holds the workspace's lock: propose with `--urgent`",
         );
         return if request.cancel_waiting { Err(alone) } else { Ok(()) };
     }
     let (reason, message) = if !caller.may(Action::Urgent, Some(&request.workspace)) {
-        (Reason::NotPermitted, "an urgent run requires the `urgent` permission in addition to `propose`")
+        (ErrorCode::NotPermitted, "an urgent run requires the `urgent` permission in addition to `propose`")
     } else if request.kind != Kind::Applicable {
         (
-            Reason::InvalidRequest,
+            ErrorCode::InvalidRequest,
             "a plan-only run cannot be urgent, because it never waits for the queue or for the hours in which applies are allowed",
         )
     } else if caller.is_bot() && (proposer.on_behalf_of.is_none() || proposer.unknown_person) {
-        (Reason::InvalidRequest, "for an urgent run, a bot must set `on_behalf_of` to a person who has a principal")
+        (ErrorCode::InvalidRequest, "for an urgent run, a bot must set `on_behalf_of` to a person who has a principal")
     } else {
         return Ok(());
     };
@@ -189,7 +189,7 @@ pub fn require_allowed(
             rules.repository
         );
         let steps = [Adviser::of(workspace, spec).open_pull_request()];
-        return Err(Refusal::new(Reason::InvalidRequest, message).with(serde_json::json!({ "next_steps": steps })));
+        return Err(Refusal::new(ErrorCode::InvalidRequest, message).with(serde_json::json!({ "next_steps": steps })));
     }
     require_person(spec, proposer, is_bot)
 }
@@ -207,7 +207,7 @@ pub fn require_own_state(spec: &WorkspaceSpec) -> Result<(), Refusal> {
          To allow that, end side-by-side mode (docs/guides/migrating.md#end-side-by-side-mode)",
         spec.name
     );
-    Err(Refusal::new(Reason::InvalidRequest, message))
+    Err(Refusal::new(ErrorCode::InvalidRequest, message))
 }
 
 /// Requires that the person behind a bot is named, if the workspace requires another one as approver.
@@ -217,7 +217,7 @@ pub fn require_own_state(spec: &WorkspaceSpec) -> Result<(), Refusal> {
 pub fn require_person(spec: &WorkspaceSpec, proposer: &Proposer, is_bot: bool) -> Result<(), Refusal> {
     if is_bot && proposer.on_behalf_of.is_none() && spec.distinct_approver {
         let message = "this workspace requires an approver other than the proposer, so a bot must set `on_behalf_of` to the person that it acts for";
-        return Err(Refusal::new(Reason::InvalidRequest, message));
+        return Err(Refusal::new(ErrorCode::InvalidRequest, message));
     }
     Ok(())
 }
@@ -232,7 +232,7 @@ pub async fn earlier(
     request: &ProposeRequest,
 ) -> Result<Vec<EarlierRun>, Error> {
     if !request.after.is_empty() {
-        context.format.require(Feature::Layers)?;
+        context.format.require(FormatFeature::Layers)?;
     }
     earlier_runs::named(context.store, caller, request).await
 }
@@ -311,10 +311,10 @@ pub(crate) async fn propose_as(
 ) -> Result<Run, Error> {
     let StepContext { store, workflow, now, .. } = *context;
     if request.options.is_partial() {
-        context.format.require(Feature::PartialPlans)?;
+        context.format.require(FormatFeature::PartialPlans)?;
     }
     if request.on_merge.is_some() {
-        context.format.require(Feature::OnMerge)?;
+        context.format.require(FormatFeature::OnMerge)?;
     }
     let idempotent = idempotent(request, proposer, now)?;
     let proposed = commit(store, run.as_str(), async || {
@@ -335,32 +335,32 @@ pub(crate) async fn propose_as(
         provenance.rollback = request.rollback || first.as_ref().is_some_and(Run::is_rollback);
         if request.rollback && first.is_some() {
             // Without the mark, a rollback to an old run could be approved automatically.
-            context.format.require(Feature::TeamRules)?;
+            context.format.require(FormatFeature::TeamRules)?;
         }
         // A rollback to a run that undid drift has another aim, and a mark of its own.
         let undoes_drift = request.undo_drift || !request.rollback && first.as_ref().is_some_and(Run::undoes_drift);
         if request.urgent.is_some() || undoes_drift {
-            context.format.require(Feature::Operations)?;
+            context.format.require(FormatFeature::Operations)?;
             (provenance.urgent, provenance.undoes_drift) = (request.urgent.clone(), undoes_drift);
         }
         if request.cancel_waiting {
-            context.format.require(Feature::WaysOut)?;
+            context.format.require(FormatFeature::WaysOut)?;
             provenance.cancels_waiting = true;
         }
         if request.make_current {
-            context.format.require(Feature::Provenance)?;
+            context.format.require(FormatFeature::Provenance)?;
             require_no_changes(request, first.as_ref())?;
             provenance.makes_current = true;
         }
         // In a pull request, the forge names the people behind a plan.
         if let Some(first) = first.filter(|_| !matches!(channel, Channel::PullRequest { .. })) {
             let is_reviewed = request.rollback && is_reviewed_merge(context, store, &first).await?;
-            if context.format.allows(Feature::PullRequestCommands) {
+            if context.format.allows(FormatFeature::PullRequestCommands) {
                 inherit_proposers(&mut proposer, &first, request.rollback, is_reviewed);
             }
             provenance.repeats = Some(RepeatedRun { reviewed: is_reviewed, ..RepeatedRun::of(&first) });
         }
-        let is_recorded = provenance != Provenance::default() && context.format.allows(Feature::Provenance);
+        let is_recorded = provenance != Provenance::default() && context.format.allows(FormatFeature::Provenance);
         let proposal = Proposal {
             workspace: &request.workspace,
             kind: request.kind,
@@ -392,8 +392,9 @@ pub(crate) async fn propose_as(
 
 /// Whether `run` is a pipeline's plan without changes, of a pull request that was reviewed and merged.
 async fn is_reviewed_merge(context: &StepContext<'_>, store: &dyn Store, run: &Run) -> Result<bool, Error> {
-    let can_be =
-        context.format.allows(Feature::ReviewedRollbacks) && run.has_matched_without_apply() && !run.is_from_forge();
+    let can_be = context.format.allows(FormatFeature::ReviewedRollbacks)
+        && run.has_matched_without_apply()
+        && !run.is_from_forge();
     Ok(can_be && MergeStatus::find(store, run).await? == Some(MergeStatus::Reviewed))
 }
 
@@ -425,7 +426,7 @@ async fn repeated(store: &dyn Store, request: &ProposeRequest) -> Result<Option<
         Some(row) => Ok(Some(row.run).filter(|run| run.bundle.digest == request.bundle)),
         None => {
             let message = "`derived_from` is not a run of this workspace";
-            Err(Refusal::new(Reason::InvalidRequest, message).into())
+            Err(Refusal::new(ErrorCode::InvalidRequest, message).into())
         }
     }
 }
@@ -436,7 +437,7 @@ fn require_no_changes(request: &ProposeRequest, first: Option<&Run>) -> Result<(
         return Ok(());
     }
     let message = "a configuration can be made current only from a run that finished with the status `no_changes` and had no plan options";
-    Err(Refusal::new(Reason::InvalidRequest, message))
+    Err(Refusal::new(ErrorCode::InvalidRequest, message))
 }
 
 /// The transaction that stores a proposal as `run`, together with writes of the caller.
@@ -469,7 +470,7 @@ pub(crate) async fn record_again(
     // A run after the purge has uploaded the bundle again.
     if let Some(purged) = purged.filter(|purged| purged.at >= first.proposed_at) {
         let message = format!("the configuration of {} was purged at {}", first.id, purged.at);
-        return Err(Refusal::new(Reason::BundleMissing, message).into());
+        return Err(Refusal::new(ErrorCode::BundleMissing, message).into());
     }
     record_with(context, proposal, first.bundle.clone(), run, with).await
 }
@@ -484,7 +485,7 @@ pub(crate) async fn record_with(
 ) -> Result<Attempt<Run>, Error> {
     let StepContext { store, now, .. } = *context;
     let mut new = proposal.to_run(bundle, run, now);
-    if context.format.allows(Feature::RepeatedPlans) {
+    if context.format.allows(FormatFeature::RepeatedPlans) {
         let earlier = unmerged::earlier_plan(store, &new).await?;
         if let Some(on_merge) = &mut new.on_merge {
             on_merge.earlier = earlier;
@@ -517,7 +518,7 @@ async fn uploaded_bundle(
                 Some(purged) => format!("the configuration bundle `{digest}` was purged at {}", purged.at),
                 None => format!("the configuration bundle `{digest}` was not uploaded completely, or it has expired"),
             };
-            Err(Refusal::new(Reason::BundleMissing, message).into())
+            Err(Refusal::new(ErrorCode::BundleMissing, message).into())
         }
     }
 }

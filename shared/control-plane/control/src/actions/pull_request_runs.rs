@@ -1,10 +1,10 @@
 //! The runs of pull requests: proposed by their commands, and ended when a new push replaces them.
 
-use plangate_api::{ProposeRequest, PullRequestCommit, Reason};
+use plangate_api::{ErrorCode, ProposeRequest, PullRequestCommit};
 use plangate_base::digest::Digest;
 use plangate_base::ids::{Person, RequestId, RunId, WorkspaceId};
 use plangate_base::purpose::Purpose;
-use plangate_base::record_format::Feature;
+use plangate_base::record_format::FormatFeature;
 use plangate_base::time::Timestamp;
 use plangate_base::types::{Kind, PlanOptions};
 use plangate_records::audit::EventKind;
@@ -30,7 +30,7 @@ use crate::waiting::apply_hours::run_must_wait;
 use crate::waiting::queue::wake;
 use crate::workspaces::apply_history::ApplyHistory;
 
-/// Proposes a plan-only run from the bundle of an earlier one. It needs [`Feature::PullRequestCommands`], as every command does.
+/// Proposes a plan-only run from the bundle of an earlier one. It needs [`FormatFeature::PullRequestCommands`], as every command does.
 ///
 /// # Errors
 /// A refusal, or AWS does not answer.
@@ -94,7 +94,7 @@ impl Basis {
             return Ok(Self::of(run));
         }
         let message = format!("`{}` is not a finished plan-only run: its status is `{}`", run.id, run.status);
-        Err(Refusal::new(Reason::InvalidRequest, message))
+        Err(Refusal::new(ErrorCode::InvalidRequest, message))
     }
 }
 
@@ -128,7 +128,7 @@ pub async fn apply(
     caller: &Caller,
     request: &ApplyRequest,
 ) -> Result<Run, Error> {
-    context.format.require(Feature::PullRequestCommands)?;
+    context.format.require(FormatFeature::PullRequestCommands)?;
     let mut changed_by = request.changed_by.clone();
     changed_by.sort();
     changed_by.dedup();
@@ -158,12 +158,12 @@ async fn propose_bundle_of(
     permit(caller, &basis.workspace, &basis.options)?;
     if caller.is_bot() && !caller.proposes_own_merge(&basis.workspace) {
         let message = format!("`{}` is a bot, and only people can propose runs in a pull request", caller.person());
-        return Err(Refusal::new(Reason::InvalidRequest, message).into());
+        return Err(Refusal::new(ErrorCode::InvalidRequest, message).into());
     }
     let workspace = known_workspace(context.store, &basis.workspace).await?;
     if workspace.pull_requests.is_none() {
         let message = format!("the workspace `{}` no longer has `pull_requests` in its settings", workspace.name);
-        return Err(Refusal::new(Reason::InvalidRequest, message).into());
+        return Err(Refusal::new(ErrorCode::InvalidRequest, message).into());
     }
     require_engine(&workspace, &basis.options)?;
     if kind == Kind::Applicable {
@@ -183,7 +183,7 @@ async fn propose_bundle_of(
                 false => "Add another approver, unless an earlier merge can be applied first",
             };
             let message = format!("nobody would be allowed to approve an apply proposed by {proposer}. {way_out}");
-            return Err(Refusal::new(Reason::DistinctApproverRequired, message).into());
+            return Err(Refusal::new(ErrorCode::DistinctApproverRequired, message).into());
         }
     }
     let proposal = ProposeRequest {

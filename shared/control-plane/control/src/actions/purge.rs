@@ -1,7 +1,7 @@
 //! Purging the configuration bundle of a run, because it contains a secret: the stored versions are deleted, and the record keeps
 //! the digest, the administrator, the time and the reason.
 
-use plangate_api::{PurgeRequest, Reason};
+use plangate_api::{ErrorCode, PurgeRequest};
 use plangate_base::digest::Digest;
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::time::Timestamp;
@@ -32,21 +32,21 @@ pub async fn purge(
     // Principals and grants are in the table, which `api` can write. This role is a setting of the function.
     if !caller.is_first_administrator() {
         let message = "only the role in the installation's parameter `AdministratorRoleArn` is allowed to purge a configuration bundle";
-        return Err(Refusal::new(Reason::NotPermitted, message).into());
+        return Err(Refusal::new(ErrorCode::NotPermitted, message).into());
     }
     Refusal::validate_reason("reason", &request.reason)?;
     let run = RunRow::load(store, run).await.map_err(hide_missing_run)?.run;
     let (workspace, bundle) = (&run.workspace, run.bundle.digest);
     if let Some(open) = open_run_with(store, workspace, &bundle).await? {
         let message = format!("{open} has not finished and still needs this configuration bundle");
-        return Err(Refusal::new(Reason::BundleInUse, message).into());
+        return Err(Refusal::new(ErrorCode::BundleInUse, message).into());
     }
     let key = bundle_key(workspace, &bundle);
     let mut stored = versions.list(&key, None).await?;
     stored.retain(|version| version.key == key);
     if stored.is_empty() {
         let missing =
-            || Refusal::new(Reason::NotFound, format!("the configuration bundle of {} is no longer stored", run.id));
+            || Refusal::new(ErrorCode::NotFound, format!("the configuration bundle of {} is no longer stored", run.id));
         let purged = purged_bundle(store, workspace, &bundle).await?.ok_or_else(missing)?;
         return Ok((run, purged));
     }

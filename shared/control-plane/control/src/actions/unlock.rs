@@ -5,10 +5,10 @@
 //! holder's name cannot be verified. The audit log has a separate event for an unlock, because reports take every other
 //! applied run as proof that the infrastructure matched the configuration.
 
-use plangate_api::{ProposeRequest, Reason};
+use plangate_api::{ErrorCode, ProposeRequest};
 use plangate_base::digest::Digest;
 use plangate_base::ids::WorkspaceId;
-use plangate_base::record_format::Feature;
+use plangate_base::record_format::FormatFeature;
 use plangate_base::types::{Kind, StoredObject};
 
 use crate::context::StepContext;
@@ -18,18 +18,18 @@ use crate::workspaces::state_tracker::is_applying;
 
 /// Requires that a proposal with the option `unlock` asks for nothing else, and that no apply is running.
 pub(super) async fn require_possible(context: &StepContext<'_>, request: &ProposeRequest) -> Result<(), Error> {
-    context.format.require(Feature::StateUnlock)?;
+    context.format.require(FormatFeature::StateUnlock)?;
     let has_configuration =
         request.bundle != Digest::of(b"") || request.make_current || request.rollback || request.undo_drift;
     let names_other_runs = request.derived_from.is_some() || !request.after.is_empty();
     if request.kind != Kind::Applicable || has_configuration || names_other_runs {
         let message = "a run that removes a state lock must have the kind `applicable` and the digest of zero bytes as its \
              `bundle`, and must not refer to another run";
-        return Err(Refusal::new(Reason::InvalidRequest, message).into());
+        return Err(Refusal::new(ErrorCode::InvalidRequest, message).into());
     }
     if is_applying(context.store, &request.workspace).await? {
         let message = "an apply is running in this workspace, and it may be holding the state lock";
-        return Err(Refusal::new(Reason::StateLockInUse, message).into());
+        return Err(Refusal::new(ErrorCode::StateLockInUse, message).into());
     }
     Ok(())
 }

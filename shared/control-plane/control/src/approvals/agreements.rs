@@ -4,7 +4,7 @@
 //! The API answers an agreement with the error `approvals-missing`, so that a client which takes HTTP 200 for "decided"
 //! keeps waiting. To take an agreement back, its author cancels or rejects the run, which needs no further state.
 
-use plangate_api::Reason;
+use plangate_api::ErrorCode;
 use plangate_auto_approval::is_auto_approved;
 use plangate_base::ids::{DocumentId, Person};
 use plangate_base::time::Timestamp;
@@ -198,7 +198,7 @@ pub(crate) async fn refusal(
         let message =
             "your approval is recorded for the merge of the pull request, whose comment lists what else that needs";
         let details = serde_json::json!({ "missing": [], "awaits_merge": true });
-        return Ok(Refusal::new(Reason::ApprovalsMissing, message).with(details));
+        return Ok(Refusal::new(ErrorCode::ApprovalsMissing, message).with(details));
     }
     let mut message = format!("your approval is recorded, and the run still needs approval by {}", in_words(missing));
     if run.proposer.has_unknown_author() {
@@ -215,5 +215,5 @@ pub(crate) async fn refusal(
         }
         details = serde_json::json!({ "missing": missing, "approvers": persons });
     }
-    Ok(Refusal::new(Reason::ApprovalsMissing, message).with(details))
+    Ok(Refusal::new(ErrorCode::ApprovalsMissing, message).with(details))
 }

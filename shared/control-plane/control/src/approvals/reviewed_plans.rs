@@ -7,7 +7,7 @@ use plangate_base::time::Timestamp;
 use plangate_records::review::reviewed_plan::{Doubt, ReviewedPlan};
 use plangate_records::run::approval_rights::{ApprovalRights, Approver};
 use plangate_records::run::{Actor, Run};
-use plangate_redacted_plan::ProjectionView;
+use plangate_redacted_plan::RedactedPlanView;
 
 use crate::access::may_still_approve;
 use crate::documents;
@@ -52,7 +52,7 @@ pub(crate) async fn judge(
     if !is_accepted || run.pull_request().is_none_or(|source| !source.merged) {
         return Ok(None);
     }
-    if ProjectionView::parse(projection).map_or(true, |view| view.hides_changes()) {
+    if RedactedPlanView::parse(projection).map_or(true, |view| view.hides_changes()) {
         return Ok(Some(Err(Doubt::Redacted)));
     }
     evidence(store, run, now).await.map(Some)

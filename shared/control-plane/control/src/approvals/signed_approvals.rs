@@ -3,7 +3,7 @@
 //!
 //! The signatures are in items beside the decision, and in one object for the runner. No record, event, view, log or message has them.
 
-use plangate_api::Reason;
+use plangate_api::ErrorCode;
 use plangate_base::ids::RunId;
 use plangate_base::time::Timestamp;
 use plangate_records::protocol::approvers::SignedApproval;
@@ -36,9 +36,9 @@ pub(crate) fn verify(
     let Some(signed) = signed else {
         let command = format!("plangate approve {}", run.id);
         let message = format!("this workspace requires signed approvals: `{command}`");
-        return Err(Refusal::new(Reason::SignatureRequired, message).with(serde_json::json!({ "command": command })));
+        return Err(Refusal::new(ErrorCode::SignatureRequired, message).with(serde_json::json!({ "command": command })));
     };
-    let invalid = |why: &dyn ToString| Refusal::new(Reason::SignatureInvalid, why.to_string());
+    let invalid = |why: &dyn ToString| Refusal::new(ErrorCode::SignatureInvalid, why.to_string());
     let approvers = Approvers::of_summary(listed).map_err(|error| invalid(&error))?;
     let expected = plan_of(run).ok_or_else(|| invalid(&"the run has no plan to approve"))?;
     let signer = approvers.verify(signed, &expected, now).map_err(|error| invalid(&error))?;

@@ -5,7 +5,7 @@
 
 use plangate_base::digest::Digest;
 use plangate_base::ids::{RunId, WorkspaceId};
-use plangate_base::record_format::Feature;
+use plangate_base::record_format::FormatFeature;
 use plangate_base::types::Kind;
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
@@ -120,7 +120,7 @@ pub async fn request_adoption(store: &dyn Store, plan: &RunId) -> Result<(), Err
 pub async fn index_publication(context: &StepContext<'_>, workspace: &WorkspaceId) -> Result<(), Error> {
     let StepContext { store, objects, format, .. } = *context;
     owned_objects::index(store, objects, Relation::Owns, workspace).await?;
-    if format.allows(Feature::Inventory) {
+    if format.allows(FormatFeature::Inventory) {
         owned_objects::index(store, objects, Relation::Uses, workspace).await?;
         catalog::update(store, objects, workspace).await?;
     }

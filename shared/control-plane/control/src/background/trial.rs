@@ -6,12 +6,12 @@
 
 use plangate_api::{NotJudged, TrialAnswer, TrialResult};
 use plangate_base::ids::RunId;
-use plangate_findings::{GuardrailRecord, RuleWarnings};
+use plangate_findings::{PolicyChecksRecord, RuleWarnings};
 use plangate_plan::document::PlanDocument;
 use plangate_policy::{CustomRules, Policy, policy_for_trial};
-use plangate_policy_checks::{GuardContext, Guardrails, Installation, RuleEngine, providers};
-use plangate_redacted_plan::{FORMAT, Projection};
-use plangate_secrets::RulesVersion;
+use plangate_policy_checks::{GuardContext, Installation, PolicyChecks, RuleEngine, providers};
+use plangate_redacted_plan::{FORMAT, RedactedPlan};
+use plangate_secrets::RedactionVersion;
 
 use crate::context::StepContext;
 use crate::documents::pinned_policy;
@@ -58,14 +58,14 @@ pub async fn try_policy(
         ..guard_context(pinned)
     };
     let format = if projected.format_1.is_some() { FORMAT } else { 1 };
-    let judge = |policy: &Policy| -> Result<GuardrailRecord, NotJudged> {
+    let judge = |policy: &Policy| -> Result<PolicyChecksRecord, NotJudged> {
         let projection = redactions(pinned, policy)
             .ok()
-            .map(|hidden| Projection::with_rules(RulesVersion::NEWEST, format, &document, &hidden));
+            .map(|hidden| RedactedPlan::with_rules(RedactionVersion::NEWEST, format, &document, &hidden));
         if projection.as_ref().is_some_and(|projection| projection.hides_instance_keys()) {
             return Err(NotJudged::HiddenAddress);
         }
-        let outcome = Guardrails::evaluate_with(engine, Ok(&document), projection.as_ref(), policy, &guard_context);
+        let outcome = PolicyChecks::evaluate_with(engine, Ok(&document), projection.as_ref(), policy, &guard_context);
         let mut record = outcome.record(policy.digest(), policy.own_rules.as_ref().map(CustomRules::digest));
         // A warning can quote the plan, and a trial needs no permission to read that.
         record.rule_warnings = RuleWarnings::default();

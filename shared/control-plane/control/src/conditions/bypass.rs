@@ -1,7 +1,7 @@
 //! An apply that a pipeline proposes outside any pull request. Whoever can edit its job has chosen both the files and the name.
 
-use plangate_base::record_format::Feature;
-use plangate_findings::{Detail, Finding, Reason};
+use plangate_base::record_format::FormatFeature;
+use plangate_findings::{Detail, Finding, FindingCode};
 use plangate_records::run::Run;
 
 use crate::access::is_pipeline;
@@ -21,8 +21,11 @@ pub(crate) async fn finding(context: &StepContext<'_>, run: &Run) -> Result<Opti
     };
 
     // Older releases do not know the code.
-    let reason =
-        if context.format.allows(Feature::BypassFindings) { Reason::PullRequestBypassed } else { Reason::DriftPresent };
+    let reason = if context.format.allows(FormatFeature::BypassFindings) {
+        FindingCode::PullRequestBypassed
+    } else {
+        FindingCode::DriftPresent
+    };
     let cause = format!("the bot {} proposed this run outside any pull request{claim}", run.proposer.person);
     Ok(Some(Finding::plan(reason).with(Detail::Cause(cause))))
 }

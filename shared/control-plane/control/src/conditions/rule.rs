@@ -3,8 +3,8 @@
 use std::fmt;
 
 use plangate_base::ids::RunId;
-use plangate_base::record_format::{Feature, RecordFormat};
-use plangate_findings::{Detail, Finding, Reason};
+use plangate_base::record_format::{FormatFeature, RecordFormat};
+use plangate_findings::{Detail, Finding, FindingCode};
 use serde::{Deserialize, Serialize};
 
 use crate::workspaces::branch_facts::{Arrival, BranchChange, BranchFacts, BranchHead};
@@ -120,12 +120,14 @@ impl Violation {
     pub(crate) fn to_finding(&self, format: RecordFormat) -> Finding {
         let reason = match self {
             // Older releases do not know the codes below.
-            _ if !format.allows(Feature::CleanMerges) => Reason::DriftPresent,
-            Self::OutsideWrite(_) | Self::StateOfUnknownOrigin | Self::OutsideOutputs(_) => Reason::StateWrittenOutside,
-            Self::Upstream(..) => Reason::UpstreamChanged,
-            Self::Superseded(_) | Self::Reverted(_) | Self::UnknownHead => Reason::MergeOutdated,
-            Self::Included(change) if change.arrival == Arrival::ByBot => Reason::MergedByBot,
-            Self::Included(_) | Self::UnknownHistory => Reason::CommitUnreviewed,
+            _ if !format.allows(FormatFeature::CleanMerges) => FindingCode::DriftPresent,
+            Self::OutsideWrite(_) | Self::StateOfUnknownOrigin | Self::OutsideOutputs(_) => {
+                FindingCode::StateWrittenOutside
+            }
+            Self::Upstream(..) => FindingCode::UpstreamChanged,
+            Self::Superseded(_) | Self::Reverted(_) | Self::UnknownHead => FindingCode::MergeOutdated,
+            Self::Included(change) if change.arrival == Arrival::ByBot => FindingCode::MergedByBot,
+            Self::Included(_) | Self::UnknownHistory => FindingCode::CommitUnreviewed,
         };
         Finding::plan(reason).with(match self {
             Self::StateOfUnknownOrigin => Detail::UnknownStateOrigin,

@@ -10,8 +10,8 @@ mod folder;
 mod planned_effects;
 
 use plangate_api::{
-    ConfigurationAnswer, ConfigurationRequest, Document, DocumentProblem, DocumentProgress, DocumentResult,
-    FolderDocument, Reason,
+    ConfigurationAnswer, ConfigurationRequest, Document, DocumentProblem, DocumentProgress, DocumentResult, ErrorCode,
+    FolderDocument,
 };
 use plangate_base::digest::Digest;
 use plangate_base::ids::ChangeId;
@@ -97,10 +97,10 @@ impl Folder<'_> {
         let planned = digest_of(&changes)?;
         if self.request.digest.is_some_and(|seen| seen != planned) {
             let message = "the stored configuration has changed since the preview, so applying the directory would now make different changes";
-            return Err(Refusal::new(Reason::ChangeMoved, message).into());
+            return Err(Refusal::new(ErrorCode::ChangeMoved, message).into());
         }
         let held = match self.hold(&draft, &changes).await {
-            Err(Error::Refused(refusal)) if refusal.reason != Reason::Unavailable => {
+            Err(Error::Refused(refusal)) if refusal.reason != ErrorCode::Unavailable => {
                 for change in changes.iter().filter(|change| change.waits) {
                     answer.problems.push(self.problem(&change.name(), refusal.clone())?);
                 }
@@ -252,7 +252,7 @@ impl Folder<'_> {
 
     fn problem(&self, name: &DocumentName, refusal: Refusal) -> Result<DocumentProblem, Refusal> {
         let Refusal { reason, message, .. } = refusal;
-        if reason == Reason::NotPermitted && !self.documents.contains_key(name) {
+        if reason == ErrorCode::NotPermitted && !self.documents.contains_key(name) {
             // The caller does not know the documents of the source, and must not learn their ids.
             return Err(not_permitted());
         }

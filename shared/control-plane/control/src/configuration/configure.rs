@@ -12,8 +12,8 @@ mod spec;
 mod transfer;
 mod warnings;
 
-use plangate_api::{Document, Reason};
-use plangate_base::record_format::Feature;
+use plangate_api::{Document, ErrorCode};
+use plangate_base::record_format::FormatFeature;
 use plangate_records::config::DocumentKind;
 use plangate_records::config::effect::Effect;
 use plangate_records::run::Actor;
@@ -58,7 +58,7 @@ pub async fn put(
     let by = Writer::Caller(caller);
     let outcome = write(context, &rules, by, &wanted, request.validate_only, Some(&idempotent)).await?;
     let document =
-        outcome.document.ok_or_else(|| Refusal::new(Reason::Internal, "the configuration document is missing"))?;
+        outcome.document.ok_or_else(|| Refusal::new(ErrorCode::Internal, "the configuration document is missing"))?;
     Ok((document, outcome.committed))
 }
 
@@ -125,7 +125,7 @@ async fn attempt(
         true => loosening::effects(store, change.stored.as_ref(), change.after.as_ref(), now).await?,
         false => Vec::new(),
     };
-    if !context.format.allows(Feature::EffectCodes) {
+    if !context.format.allows(FormatFeature::EffectCodes) {
         effects = effects.into_iter().map(Effect::without_code).collect();
     }
     if let Writer::Accepted { effects: accepted, .. } = writer {
@@ -135,7 +135,7 @@ async fn attempt(
         && after.content().spec != *seen
     {
         return Err(Refusal::new(
-            Reason::ChangeMoved,
+            ErrorCode::ChangeMoved,
             "the workspace's profile has changed, so the workspace would now get different settings",
         )
         .into());
@@ -178,7 +178,7 @@ async fn attempt(
 fn require_accepted(accepted: &[Effect], effects: &[Effect]) -> Result<(), Refusal> {
     match effects.iter().find(|effect| !accepted.iter().any(|known| known.covers(effect))) {
         Some(effect) => Err(Refusal::new(
-            Reason::ChangeMoved,
+            ErrorCode::ChangeMoved,
             format!("the change would now have an effect that was not accepted: {}", effect.text),
         )),
         None => Ok(()),

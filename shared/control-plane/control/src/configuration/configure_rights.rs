@@ -1,7 +1,7 @@
 //! Who may write which configuration document: administrators everything that they administer, and pipelines what the limits of their grants
 //! allow.
 
-use plangate_api::Reason;
+use plangate_api::ErrorCode;
 use plangate_base::ids::WorkspaceId;
 use plangate_records::config::DocumentKind;
 use plangate_records::config::grant::{Action, ConfigureLimits, GrantSpec};
@@ -131,7 +131,7 @@ fn within_limits<'c>(
     };
     let kind = document.kind.as_str();
     let message = format!("your grant does not let you write the {kind} `{}`: {problem}", document.id);
-    Err(Refusal::new(Reason::NotPermitted, message))
+    Err(Refusal::new(ErrorCode::NotPermitted, message))
 }
 
 /// The limit that the document exceeds, if there is one.
@@ -178,7 +178,7 @@ async fn has_room(store: &dyn Store, grants: &[(&GrantSpec, &ConfigureLimits)]) 
     }
     let most = grants.iter().map(|(_, limits)| limits.workspaces).max().unwrap_or_default();
     let message = format!("your grant allows at most {most} workspaces in its namespaces, and that limit is reached");
-    Err(Refusal::new(Reason::LimitReached, message).into())
+    Err(Refusal::new(ErrorCode::LimitReached, message).into())
 }
 
 /// Whether other people or other rules become responsible for a workspace.

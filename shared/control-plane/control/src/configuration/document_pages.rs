@@ -4,7 +4,7 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use plangate_api::{Document, Reason};
+use plangate_api::{Document, ErrorCode};
 use plangate_base::ids::WorkspaceId;
 use plangate_records::config::DocumentKind;
 use tokio::time::sleep;
@@ -76,7 +76,7 @@ pub async fn page(
         }
         if repeated == REPEATED {
             let message = "configuration documents are being written right now, so plangate cannot return a consistent list; try again";
-            return Err(Refusal::new(Reason::Unavailable, message).into());
+            return Err(Refusal::new(ErrorCode::Unavailable, message).into());
         }
         before = now;
         repeated += 1;

@@ -10,17 +10,17 @@ mod record;
 mod second_person;
 mod view;
 
-use plangate_api::{ChangeStatus, ChangeView, Reason};
+use plangate_api::{ChangeStatus, ChangeView, ErrorCode};
 use plangate_base::digest::Digest;
 use plangate_base::ids::{ChangeId, Person};
-use plangate_base::record_format::Feature;
+use plangate_base::record_format::FormatFeature;
 use plangate_records::audit::{Chain, ChangedDocument, EventKind};
 use plangate_records::config::effect::Effect;
 
 use crate::access::{Caller, not_permitted};
 use crate::configuration::document_write::{ConfigurationRules, DocumentWrite, Outcome};
 use crate::configuration::held_changes::present::{moved, with_present_content};
-use crate::configuration::held_changes::record::{Change, ChangeRow, HeldDocument};
+use crate::configuration::held_changes::record::{Change, ChangeRow, PendingDocument};
 use crate::configuration::held_changes::second_person::{alone_at, may_read, person_behind};
 use crate::configuration::held_changes::view::{effects, view, view_of};
 use crate::context::StepContext;
@@ -54,7 +54,7 @@ pub async fn hold(
     writes: Vec<(DocumentWrite, Vec<Effect>)>,
 ) -> Result<ChangeView, Error> {
     let StepContext { store, now, .. } = *context;
-    context.format.require(Feature::HeldChanges)?;
+    context.format.require(FormatFeature::HeldChanges)?;
     let on_behalf_of = person_behind(store, rules, caller, on_behalf_of).await?;
     let id = id_of(&writes)?;
     commit(store, id.as_str(), async || {
@@ -69,7 +69,7 @@ pub async fn hold(
         if open.len() >= MOST_WAITING {
             let message =
                 format!("{MOST_WAITING} configuration changes are already waiting for a second administrator; accept or reject some of them");
-            return Err(Refusal::new(Reason::LimitReached, message).into());
+            return Err(Refusal::new(ErrorCode::LimitReached, message).into());
         }
         let former = ChangeRow::find(store, &id).await?;
         let mut chain = ChainRow::load(store, Chain::Gate).await?;
@@ -104,7 +104,7 @@ pub async fn hold(
             }
         }
         writes.extend(replacements);
-        let person = on_behalf_of.clone().filter(|_| context.format.allows(Feature::AuditDetails));
+        let person = on_behalf_of.clone().filter(|_| context.format.allows(FormatFeature::AuditDetails));
         chain.append(now, caller.actor(), held(&id, &documents, person))?;
         writes.extend(chain.writes()?);
         Ok(Attempt::Write(writes, view(&row.change, &documents, None)))
@@ -159,7 +159,7 @@ pub async fn read(context: &StepContext<'_>, caller: &Caller, id: &ChangeId) -> 
 async fn present_view(
     context: &StepContext<'_>,
     row: &ChangeRow,
-    documents: &[HeldDocument],
+    documents: &[PendingDocument],
 ) -> Result<ChangeView, Error> {
     let view = view_of(context.store, row, documents).await?;
     if view.status != ChangeStatus::Waiting {
@@ -205,11 +205,11 @@ fn id_of(writes: &[(DocumentWrite, Vec<Effect>)]) -> Result<ChangeId, Error> {
     id.parse().map_err(|error| Error::RecordInvalid { what: "a change", error: format!("{error}") })
 }
 
-fn held(id: &ChangeId, documents: &[HeldDocument], on_behalf_of: Option<Person>) -> EventKind {
+fn held(id: &ChangeId, documents: &[PendingDocument], on_behalf_of: Option<Person>) -> EventKind {
     // Nothing is compared with an event, and its size is limited.
     let effects = effects(documents).into_iter().take(EFFECTS_IN_EVENT).map(Effect::without_code).collect();
     let document =
-        |document: &HeldDocument| ChangedDocument { kind: document.write.kind, id: document.write.id.clone() };
+        |document: &PendingDocument| ChangedDocument { kind: document.write.kind, id: document.write.id.clone() };
     EventKind::ChangeHeld {
         change: id.clone(),
         documents: documents.iter().map(document).collect(),

@@ -1,6 +1,6 @@
 //! Workspaces that are made from a profile.
 
-use plangate_api::Reason;
+use plangate_api::ErrorCode;
 use plangate_base::ids::WorkspaceId;
 use plangate_records::config::profile::{ProfileSpec, ProfileUse};
 use plangate_records::config::{DocumentKind, SpecError};
@@ -35,7 +35,7 @@ pub(crate) async fn expand(
     content: &Content,
 ) -> Result<Expanded, Error> {
     let as_written = |profile, unchanged| Expanded { spec: content.spec.clone(), profile, unchanged };
-    let invalid = |error: SpecError| Refusal::new(Reason::InvalidDocument, error.to_string());
+    let invalid = |error: SpecError| Refusal::new(ErrorCode::InvalidDocument, error.to_string());
     // An invalid id is refused later, for every workspace.
     let (DocumentKind::Workspace, Ok(id)) = (kind, id.parse::<WorkspaceId>()) else {
         return Ok(as_written(None, Ok(None)));
@@ -47,7 +47,7 @@ pub(crate) async fn expand(
     };
     let key = config_key(DocumentKind::Profile, made.profile.as_str());
     let Some(item) = store.get(&key).await? else {
-        let missing = Refusal::new(Reason::MissingReference, format!("there is no profile `{}`", made.profile));
+        let missing = Refusal::new(ErrorCode::MissingReference, format!("there is no profile `{}`", made.profile));
         return Ok(as_written(Some(made), Err(missing)));
     };
     let profile: ProfileSpec = parse_spec("a profile", rows::read::<StoredDocument>(&item)?.spec)?;
@@ -73,6 +73,6 @@ async fn without_profile(store: &dyn Store, id: &WorkspaceId, content: &Content)
          or `profile: null` to stop using the profile",
         made.profile
     );
-    let unchanged = if before == spec { Ok(None) } else { Err(Refusal::new(Reason::InvalidDocument, message)) };
+    let unchanged = if before == spec { Ok(None) } else { Err(Refusal::new(ErrorCode::InvalidDocument, message)) };
     Ok(Expanded { spec, profile: Some(made), unchanged })
 }

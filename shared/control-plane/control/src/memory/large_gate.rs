@@ -6,7 +6,7 @@ use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::time::Timestamp;
 use plangate_base::types::{Kind, StoredObject};
 use plangate_policy::Policy;
-use plangate_records::audit::{Chain, EventKind, GuardrailStatus};
+use plangate_records::audit::{Chain, EventKind, PolicyChecksStatus};
 use plangate_records::config::DocumentKind;
 use plangate_records::config::source::Source;
 use plangate_records::run::drift::{Drift, LastLook};
@@ -214,7 +214,7 @@ fn run_writes(run: &Run, changed_at: Timestamp) -> Result<Vec<Write>, Error> {
     chain.append(run.proposed_at, &Actor::gate("api"), proposed)?;
     if run.status.is_terminal() {
         run.ended_at = Some(changed_at);
-        let (status, guardrails) = (run.status, GuardrailStatus::Eligible);
+        let (status, guardrails) = (run.status, PolicyChecksStatus::Eligible);
         let ended = EventKind::RunEnded { status, failure: None, guardrails, note: None, failed_plan: None };
         chain.append(changed_at, &Actor::gate("conclude"), ended)?;
     }

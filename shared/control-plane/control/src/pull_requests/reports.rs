@@ -3,12 +3,12 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use plangate_api::{
-    MAX_CAVEATS, MOST_LISTED, MOST_WORKSPACES, PullRequestReport, Push, Reason, ReportedResult, ReportedWorkspace,
+    ErrorCode, MAX_CAVEATS, MOST_LISTED, MOST_WORKSPACES, PullRequestReport, Push, ReportedResult, ReportedWorkspace,
 };
 use plangate_base::display::list_some;
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::purpose::Message;
-use plangate_base::record_format::Feature;
+use plangate_base::record_format::FormatFeature;
 use plangate_records::config::grant::Action;
 use plangate_records::config::plain;
 use plangate_records::pull_request::PullRequestId;
@@ -50,23 +50,23 @@ pub async fn put_report(context: &StepContext<'_>, caller: &Caller, report: &Pul
     require_workspaces(store, caller, &report).await?;
     require_runs(store, caller, &report).await?;
     if report.workspaces.iter().any(|one| !one.after.is_empty()) {
-        context.format.require(Feature::Layers)?;
+        context.format.require(FormatFeature::Layers)?;
     }
     if report.workspaces.iter().any(|one| matches!(one.result, ReportedResult::Uploaded { .. })) {
-        context.format.require(Feature::Uploads)?;
+        context.format.require(FormatFeature::Uploads)?;
         // Without a run, nothing records who has made the bundle, so that person could approve it.
         if report.push.is_none() || !caller.is_bot() {
             return Err(invalid("only a bot can report a workspace as `uploaded`, and only for a push").into());
         }
     }
-    if !context.format.allows(Feature::TeamRules) {
+    if !context.format.allows(FormatFeature::TeamRules) {
         report.unknown_folders.clear();
     }
-    if !context.format.allows(Feature::PreviewCaveats) {
+    if !context.format.allows(FormatFeature::PreviewCaveats) {
         (report.base, report.caveats) = (None, Vec::new());
     }
     report.target = match &report.pull_request {
-        Some(id) if context.format.allows(Feature::Targets) => target_of(store, id, &report).await?,
+        Some(id) if context.format.allows(FormatFeature::Targets) => target_of(store, id, &report).await?,
         _ => None,
     };
     let body = fitted(&mut report)?;
@@ -139,7 +139,7 @@ pub async fn applied_before(store: &dyn Store, report: &PullRequestReport) -> Re
 }
 
 fn invalid(message: impl Into<String>) -> Refusal {
-    Refusal::new(Reason::InvalidRequest, message)
+    Refusal::new(ErrorCode::InvalidRequest, message)
 }
 
 /// The report with its messages in plain text, if it is valid in itself.
@@ -196,7 +196,7 @@ async fn require_workspaces(store: &dyn Store, caller: &Caller, report: &PullReq
             true => serde_json::json!({ "workspaces": denied, "wrong_role": true }),
             false => serde_json::json!({ "workspaces": denied }),
         };
-        return Err(Refusal::new(Reason::NotPermitted, message).with(details).into());
+        return Err(Refusal::new(ErrorCode::NotPermitted, message).with(details).into());
     }
     let repository =
         report.repository().ok_or_else(|| invalid("a report must have either `pull_request` or `push`"))?;
@@ -208,7 +208,7 @@ async fn require_workspaces(store: &dyn Store, caller: &Caller, report: &PullReq
         if !caller.is_bot() && spec.pull_requests.as_ref().is_some_and(|rules| rules.only) {
             let message =
                 format!("`{}` accepts applies only from pull requests, so only a bot can report its plans", spec.name);
-            return Err(Refusal::new(Reason::NotPermitted, message).into());
+            return Err(Refusal::new(ErrorCode::NotPermitted, message).into());
         }
         // The report of one branch's job must not replace that of another branch.
         let tracked = spec.pull_requests.as_ref().and_then(|rules| rules.branch.as_ref());
@@ -217,7 +217,7 @@ async fn require_workspaces(store: &dyn Store, caller: &Caller, report: &PullReq
             && !caller.may(Action::Propose, document.id.parse().ok().as_ref())
         {
             let message = format!("`{}` tracks another branch than that of this push", spec.name);
-            return Err(Refusal::new(Reason::NotPermitted, message).into());
+            return Err(Refusal::new(ErrorCode::NotPermitted, message).into());
         }
         if spec.pull_requests.is_some_and(|rules| rules.repository.is_same(repository)) {
             others.remove(document.id.as_str());
@@ -233,7 +233,7 @@ async fn require_workspaces(store: &dyn Store, caller: &Caller, report: &PullReq
         "`pull_requests.repository` is not `{repository}` in {names}, so pull requests of this repository cannot report plans there"
     );
     let details = serde_json::json!({ "workspaces": others.keys().collect::<Vec<_>>() });
-    Err(Refusal::new(Reason::InvalidDocument, message).with(details).into())
+    Err(Refusal::new(ErrorCode::InvalidDocument, message).with(details).into())
 }
 
 /// Some workspaces in words.

@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use plangate_api::{PullRequestReport, ReportedResult};
 use plangate_base::ids::{RunId, WorkspaceId};
-use plangate_base::record_format::Feature;
+use plangate_base::record_format::FormatFeature;
 
 use crate::access::Caller;
 use crate::context::StepContext;
@@ -31,7 +31,7 @@ pub struct Uploads {
 /// The table does not answer, or an item is corrupt.
 pub async fn uploads(context: &StepContext<'_>, caller: &Caller, report: &PullRequestReport) -> Result<Uploads, Error> {
     let mut uploads = Uploads::default();
-    if report.push.is_none() || !caller.is_bot() || !context.format.allows(Feature::Uploads) {
+    if report.push.is_none() || !caller.is_bot() || !context.format.allows(FormatFeature::Uploads) {
         return Ok(uploads);
     }
     let candidates = proposed_on_merge(context.store, report).await?;
@@ -63,7 +63,7 @@ pub async fn planned_on_merge(
     caller: &Caller,
     report: &PullRequestReport,
 ) -> Result<Vec<WorkspaceId>, Error> {
-    let is_possible = caller.is_bot() && context.format.allows(Feature::OnMerge);
+    let is_possible = caller.is_bot() && context.format.allows(FormatFeature::OnMerge);
     let Some(id) = report.pull_request.as_ref().filter(|_| is_possible) else { return Ok(Vec::new()) };
     let waiting = report.workspaces.iter().filter(|one| one.result == ReportedResult::Waiting {});
     let ids = Vec::from_iter(waiting.map(|one| one.workspace.clone()));

@@ -7,7 +7,7 @@ use plangate_base::digest::Digest;
 use plangate_overview::{Judgement, MAX_JUDGEMENT_BYTES};
 use plangate_records::protocol::keys::{judgement_key, projection_key};
 use plangate_records::run::Run;
-use plangate_redacted_plan::ProjectionView;
+use plangate_redacted_plan::RedactedPlanView;
 
 use crate::ports::objects::{Objects, PutOutcome};
 
@@ -58,6 +58,6 @@ pub async fn for_list(objects: &dyn Objects, view: &RunView) -> Judgement {
             .map(|object| object.bytes)
             .filter(|bytes| Some(Digest::of(bytes)) == view.projection_digest());
     }
-    let plan = bytes.as_deref().and_then(|bytes| ProjectionView::parse(bytes).ok()).map(ProjectionView::for_public);
+    let plan = bytes.as_deref().and_then(|bytes| RedactedPlanView::parse(bytes).ok()).map(RedactedPlanView::for_public);
     Judgement::of_run(run, plan.as_ref(), view.context())
 }

@@ -4,7 +4,7 @@ use plangate_api::PullRequestCommit;
 use plangate_base::digest::Digest;
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::purpose::Purpose;
-use plangate_base::record_format::Feature;
+use plangate_base::record_format::FormatFeature;
 use plangate_base::time::Timestamp;
 use plangate_base::types::{Kind, PlanOptions, StoredObject};
 use plangate_plan::source_lines::SourceLines;
@@ -187,7 +187,7 @@ pub(crate) fn open(
         proposer: new.proposer.clone(),
         origin: new.origin,
         purpose: new.purpose.clone(),
-        derived_from: new.derived_from.clone().filter(|_| format.allows(Feature::AuditDetails)),
+        derived_from: new.derived_from.clone().filter(|_| format.allows(FormatFeature::AuditDetails)),
         pull_request: new.pull_request().cloned().map(Box::new),
         urgent: new.urgent().cloned(),
         renews: new.renewal().map(|renewal| renewal.of.clone()),

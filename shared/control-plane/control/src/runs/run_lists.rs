@@ -13,7 +13,7 @@ use std::collections::{BTreeSet, VecDeque};
 
 use futures_util::stream::{self, StreamExt as _, TryStreamExt as _};
 use plangate_base::ids::{Person, RunId, WorkspaceId};
-use plangate_base::record_format::{Feature, RecordFormat};
+use plangate_base::record_format::{FormatFeature, RecordFormat};
 use plangate_base::time::Timestamp;
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
@@ -44,7 +44,7 @@ impl StatusLists {
     /// # Errors
     /// The table does not answer, or the item is corrupt.
     pub async fn noted(store: &dyn Store, format: RecordFormat) -> Result<Option<Self>, Error> {
-        if !format.allows(Feature::StatusLists) {
+        if !format.allows(FormatFeature::StatusLists) {
             return Ok(None);
         }
         Ok(store.get(&status_lists_key()).await?.as_ref().map(rows::read).transpose()?)
@@ -56,7 +56,7 @@ impl StatusLists {
     /// The table does not answer, or the item is corrupt.
     pub async fn find(store: &dyn Store, format: RecordFormat, now: Timestamp) -> Result<Option<Self>, Error> {
         let noted = Self::noted(store, format).await?;
-        if noted.is_some() || !format.allows(Feature::StatusLists) {
+        if noted.is_some() || !format.allows(FormatFeature::StatusLists) {
             return Ok(noted);
         }
         let key = status_lists_key();

@@ -1,9 +1,9 @@
 //! The end of a run: one transaction with its terminal status, its last event, the entry in the workspace's ledger, and the
 //! lock granted to the next run.
 
-use plangate_base::record_format::Feature;
+use plangate_base::record_format::FormatFeature;
 use plangate_base::time::Timestamp;
-use plangate_records::audit::{Chain, EventKind, GuardrailStatus};
+use plangate_records::audit::{Chain, EventKind, PolicyChecksStatus};
 use plangate_records::failure::FailureReason;
 use plangate_records::protocol::receipt::PhaseFailure;
 use plangate_records::run::lifecycle::Status;
@@ -131,15 +131,15 @@ pub(crate) async fn terminate(
     for event in events {
         chain.append(now, &actor, event)?;
     }
-    if context.format.allows(Feature::Revocations)
+    if context.format.allows(FormatFeature::Revocations)
         && let Some((by, event)) = revoked_approvals::event(&row.run, &actor)
     {
         chain.append(now, by, event)?;
     }
     let guardrails = match &row.run.guardrails {
-        Some(outcome) if outcome.eligible => GuardrailStatus::Eligible,
-        Some(_) => GuardrailStatus::Ineligible,
-        None => GuardrailStatus::NotEvaluated,
+        Some(outcome) if outcome.eligible => PolicyChecksStatus::Eligible,
+        Some(_) => PolicyChecksStatus::Ineligible,
+        None => PolicyChecksStatus::NotEvaluated,
     };
     let unknown = failure.as_ref().is_some_and(|failure| failure.reason == FailureReason::ApplyOutcomeUnknown);
     let failed_plan = row.run.failed_plan.clone();
@@ -177,7 +177,10 @@ pub(crate) async fn terminate(
     writes.extend(pause_writes);
     writes.extend(check.map(|check| check.put()).transpose()?);
     let has_readers = row.run.pinned.as_ref().is_some_and(|pinned| !pinned.spec.output_readers.is_empty());
-    if before == Status::Applying && !row.run.unlocks() && (has_readers || context.format.allows(Feature::Objects)) {
+    if before == Status::Applying
+        && !row.run.unlocks()
+        && (has_readers || context.format.allows(FormatFeature::Objects))
+    {
         let lists = Some((UNCHECKED_READERS.to_owned(), id.to_string()));
         writes.push(Write::Put(Item { lists, ..Item::new(readers_key(&id), "{}".to_owned()) }));
     }

@@ -5,7 +5,7 @@
 
 use std::collections::BTreeMap;
 
-use plangate_api::Reason;
+use plangate_api::ErrorCode;
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::purpose::PullRequestId;
 use plangate_base::time::Timestamp;
@@ -60,7 +60,7 @@ pub(crate) async fn add(store: &dyn Store, run: &Run, now: Timestamp) -> Result<
     let (mut runs, version) = load(store, &run.workspace, id).await?;
     if runs.len() >= MAX_RUNS {
         let message = format!("{id} has {MAX_RUNS} plans in this workspace that plangate has not processed yet");
-        return Err(Refusal::new(Reason::LimitReached, message).into());
+        return Err(Refusal::new(ErrorCode::LimitReached, message).into());
     }
     runs.push(run.id.clone());
     put(&run.workspace, id, &runs, version, now).map(Some)

@@ -13,7 +13,7 @@ use plangate_records::config::workspace::WorkspaceSpec;
 use plangate_records::protocol::receipt::ShortLivedToken;
 use plangate_records::run::Run;
 use plangate_records::run::apply_warnings::{ApplyWarnings, LongTimeout};
-use plangate_redacted_plan::ProjectionView;
+use plangate_redacted_plan::RedactedPlanView;
 
 /// The time limit of an apply, if neither the workspace nor the runner names one.
 const DEFAULT_LIMIT_SECONDS: u32 = 3000;
@@ -37,7 +37,7 @@ pub(super) fn add_token(run: &mut Run, token: &ShortLivedToken) {
 }
 
 /// Returns the warnings of `run`, with those that follow from its plan. `view` is `None` if the plan is too large to read again.
-pub(super) fn of_plan(run: &Run, document: &PlanDocument<'_>, view: Option<&ProjectionView<'_>>) -> ApplyWarnings {
+pub(super) fn of_plan(run: &Run, document: &PlanDocument<'_>, view: Option<&RedactedPlanView<'_>>) -> ApplyWarnings {
     let Some(pinned) = run.pinned.as_ref().filter(|_| !run.is_beside() && !run.unlocks()) else {
         return ApplyWarnings::default();
     };
@@ -62,7 +62,7 @@ pub(super) fn of_plan(run: &Run, document: &PlanDocument<'_>, view: Option<&Proj
     }
 }
 
-fn long_timeout(view: &ProjectionView<'_>, limit_seconds: u32) -> Option<LongTimeout> {
+fn long_timeout(view: &RedactedPlanView<'_>, limit_seconds: u32) -> Option<LongTimeout> {
     let configured = view.resources.iter().filter_map(|one| Some((timeouts::configured_seconds(one)?, &one.address)));
     let long = Vec::from_iter(configured.filter(|(seconds, _)| *seconds > limit_seconds));
     let (seconds, address) = long.iter().min_by_key(|(seconds, _)| Reverse(*seconds))?;

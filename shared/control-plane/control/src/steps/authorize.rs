@@ -4,7 +4,7 @@
 use plangate_auto_approval::is_auto_approved;
 use plangate_base::digest::Digest;
 use plangate_base::ids::RunId;
-use plangate_base::record_format::Feature;
+use plangate_base::record_format::FormatFeature;
 use plangate_base::time::Timestamp;
 use plangate_base::types::Phase;
 use plangate_findings::{Detail, Finding};
@@ -293,7 +293,7 @@ async fn begin_or_check_pause(
 }
 
 fn lapse_reason(context: &StepContext<'_>) -> FailureReason {
-    if context.format.allows(Feature::LapsedApprovals) {
+    if context.format.allows(FormatFeature::LapsedApprovals) {
         FailureReason::ApprovalsLapsed
     } else {
         FailureReason::ApplyNotStarted

@@ -7,7 +7,7 @@ mod repeated_plan;
 
 use plangate_auto_approval::rules::Engines;
 use plangate_base::ids::RunId;
-use plangate_base::record_format::Feature;
+use plangate_base::record_format::FormatFeature;
 use plangate_base::time::Timestamp;
 use plangate_base::types::Kind;
 use plangate_policy_checks::Installation;
@@ -115,7 +115,7 @@ pub async fn guard(
         hides_changes,
         is_paused,
     } = evaluate(&store, context, engine, installation, &row.run, &history, &migration).await?;
-    let refusal = match !row.run.is_preview() && context.format.allows(Feature::TeamRules) {
+    let refusal = match !row.run.is_preview() && context.format.allows(FormatFeature::TeamRules) {
         true => refusal(&store, &row.run, &history, &outcome, now).await?,
         false => None,
     };
@@ -138,20 +138,21 @@ pub async fn guard(
         add_people(&mut approvals, &row.run);
         row.run.required_approvals = approvals.clone();
         row.run.updated_at = now;
-        if context.format.allows(Feature::PlanSetup) {
+        if context.format.allows(FormatFeature::PlanSetup) {
             row.run.provider_versions = setup.providers.clone();
             row.run.engine_warnings = Some(setup.warnings.clone()).filter(|warnings| warnings.count > 0);
             row.run.paths = paths.clone();
         }
-        if context.format.allows(Feature::ConfigurationNotes) {
+        if context.format.allows(FormatFeature::ConfigurationNotes) {
             *row.run.configuration_notes = notes.clone();
         }
-        if context.format.allows(Feature::SourceLines) {
+        if context.format.allows(FormatFeature::SourceLines) {
             row.run.source_lines =
                 setup.source_lines.select(outcome.findings.iter().filter_map(|one| one.address.as_deref()));
         }
-        row.run.repository_files = setup.repository_files.filter(|_| context.format.allows(Feature::RepositoryFiles));
-        row.run.readers = readers.clone().filter(|_| context.format.allows(Feature::Readers));
+        row.run.repository_files =
+            setup.repository_files.filter(|_| context.format.allows(FormatFeature::RepositoryFiles));
+        row.run.readers = readers.clone().filter(|_| context.format.allows(FormatFeature::Readers));
         row.run.severities = summary.severities;
         row.run.verdicts.clone_from(&summary.verdicts);
         row.run.kept_replacements = summary.kept_replacements;
@@ -172,7 +173,7 @@ pub async fn guard(
         beside.extend(owned_objects::put_matches(Relation::Uses, run, &users)?);
         beside.extend(upstream_comparisons::put(run, &summary.upstream, now)?);
         let mut events = Vec::new();
-        if !targets.is_empty() && context.format.allows(Feature::ProviderTargets) {
+        if !targets.is_empty() && context.format.allows(FormatFeature::ProviderTargets) {
             row.run.providers = targets.clone();
             events.push(EventKind::ProvidersRecorded { providers: targets.clone() });
         }
@@ -190,7 +191,7 @@ pub async fn guard(
             let ended = terminate(&store, row, termination, context).await?;
             return Ok(ended.with(beside).map(|ended| Guarded::by(Route::Planned, &ended.run, now)));
         }
-        if context.format.allows(Feature::ShownFindings) {
+        if context.format.allows(FormatFeature::ShownFindings) {
             let findings = summary.findings.clone().unwrap_or_else(|| shown_findings::from_records(&outcome.findings));
             beside.push(shown_findings::put(run, &findings)?);
         }

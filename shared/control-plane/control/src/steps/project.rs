@@ -3,15 +3,15 @@
 
 use plangate_base::digest::Digest;
 use plangate_base::ids::RunId;
-use plangate_base::record_format::{Feature, RecordFormat};
-use plangate_base::types::{FormerProjection, Kind, PlanExit, ProjectionRecord, StoredObject};
-use plangate_findings::GuardrailRecord;
+use plangate_base::record_format::{FormatFeature, RecordFormat};
+use plangate_base::types::{FormerRedactedPlan, Kind, PlanExit, RedactedPlanRecord, StoredObject};
+use plangate_findings::PolicyChecksRecord;
 use plangate_overview::redaction_notes;
 use plangate_plan::document::{DocumentError, PlanDocument, PlanOutcome};
 use plangate_plan::drift;
 use plangate_plan::setup::PlanSetup;
 use plangate_policy::Policy;
-use plangate_policy_checks::{GuardContext, Guardrails, Outcome, shared_objects};
+use plangate_policy_checks::{GuardContext, Outcome, PolicyChecks, shared_objects};
 use plangate_records::audit::EventKind;
 use plangate_records::config::reviewer::ReviewerBinding;
 use plangate_records::config::workspace::WorkspaceSpec;
@@ -20,8 +20,8 @@ use plangate_records::protocol::keys::planned_uses_key;
 use plangate_records::protocol::receipt::PhaseFailure;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{Actor, PinnedWorkspace, PlanRecord, Run, failure};
-use plangate_redacted_plan::{FORMAT, PlanDifference, Projection, ProjectionView};
-use plangate_secrets::{RedactionNote, RedactionPolicy, RulesVersion, SecretCause};
+use plangate_redacted_plan::{FORMAT, PlanDifference, RedactedPlan, RedactedPlanView};
+use plangate_secrets::{RedactionNote, RedactionPolicy, RedactionVersion, SecretCause};
 
 use crate::context::StepContext;
 use crate::documents::pinned_policy;
@@ -60,9 +60,9 @@ pub enum Projected {
 enum Rendered {
     NoChanges(Box<PlanSetup>),
     /// The projection, the newest rules that the runner of the plan knows, and the reasons for its redactions.
-    Projection(Box<ProjectionRecord>, RulesVersion, Vec<RedactionNote>),
+    Projection(Box<RedactedPlanRecord>, RedactionVersion, Vec<RedactionNote>),
     /// There is no projection. If the document was readable, the guardrails record why.
-    Failed(PhaseFailure, Option<Box<GuardrailRecord>>),
+    Failed(PhaseFailure, Option<Box<PolicyChecksRecord>>),
 }
 
 /// Stores and records the projection of a run's plan. A run without a projection ends here, because nobody could review it.
@@ -121,11 +121,12 @@ pub async fn project(context: &StepContext<'_>, run: &RunId) -> Result<Projected
             Rendered::Projection(record, rules, notes) => {
                 row.run.redactions.clone_from(notes);
                 let StoredObject { digest, bytes, .. } = record.object;
-                row.run.projection = Some(ProjectionRecord::clone(record));
+                row.run.projection = Some(RedactedPlanRecord::clone(record));
                 // Both came with release 0.4, and a run has one image for both phases.
-                let runner_polls = *rules >= RulesVersion::V4;
-                row.run.interruptible =
-                    runner_polls && row.run.kind == Kind::Applicable && context.format.allows(Feature::Interruptions);
+                let runner_polls = *rules >= RedactionVersion::V4;
+                row.run.interruptible = runner_polls
+                    && row.run.kind == Kind::Applicable
+                    && context.format.allows(FormatFeature::Interruptions);
                 if makes_current {
                     row.run.provenance.get_or_insert_default().makes_current = true;
                 }
@@ -143,14 +144,14 @@ pub async fn project(context: &StepContext<'_>, run: &RunId) -> Result<Projected
             }
             Rendered::NoChanges(setup) => {
                 row.run.repository_files =
-                    setup.repository_files.filter(|_| context.format.allows(Feature::RepositoryFiles));
+                    setup.repository_files.filter(|_| context.format.allows(FormatFeature::RepositoryFiles));
                 row.run.engine_warnings = Some(setup.warnings.clone())
-                    .filter(|all| all.count > 0 && context.format.allows(Feature::PlanSetup));
-                if context.format.allows(Feature::PlanSetup) {
+                    .filter(|all| all.count > 0 && context.format.allows(FormatFeature::PlanSetup));
+                if context.format.allows(FormatFeature::PlanSetup) {
                     // A rollback can return to this configuration.
                     row.run.provider_versions.clone_from(&setup.providers);
                 }
-                if context.format.allows(Feature::ConfigurationNotes) {
+                if context.format.allows(FormatFeature::ConfigurationNotes) {
                     row.run.configuration_notes.requested_engine.clone_from(&setup.requested_engine);
                 }
                 let termination = Termination::new(Status::NoChanges, actor.clone());
@@ -179,7 +180,7 @@ async fn has_to_be_applied(context: &StepContext<'_>, run: &Run) -> Result<bool,
     if could && ApplyHistory::load(context.store, &run.workspace).await?.is_latest_partial(context.store).await? {
         return Ok(true);
     }
-    match run.pinned.as_ref().filter(|_| could && context.format.allows(Feature::Layers)) {
+    match run.pinned.as_ref().filter(|_| could && context.format.allows(FormatFeature::Layers)) {
         Some(pinned) => outputs::are_awaited(context.store, context.objects, &run.workspace, &pinned.spec).await,
         None => Ok(false),
     }
@@ -246,7 +247,7 @@ async fn difference(
     objects: &dyn Objects,
     reviewed: &Run,
     applies: &[Run],
-    new: &ProjectionRecord,
+    new: &RedactedPlanRecord,
 ) -> Option<PlanDifference> {
     const MAX_APPLIED_BYTES: u64 = 1024 * 1024;
     let old = match &reviewed.projection {
@@ -262,9 +263,9 @@ async fn difference(
         }
     }
 
-    let old = old.as_deref().map(ProjectionView::parse).transpose().ok()?;
-    let applied = Vec::from_iter(applied.iter().filter_map(|bytes| ProjectionView::parse(bytes).ok()));
-    Some(PlanDifference::between(old.as_ref(), &applied, &ProjectionView::parse(&new).ok()?))
+    let old = old.as_deref().map(RedactedPlanView::parse).transpose().ok()?;
+    let applied = Vec::from_iter(applied.iter().filter_map(|bytes| RedactedPlanView::parse(bytes).ok()));
+    Some(PlanDifference::between(old.as_ref(), &applied, &RedactedPlanView::parse(&new).ok()?))
 }
 
 /// Renders the plan document, and stores the projection.
@@ -277,10 +278,11 @@ async fn render(
 ) -> Result<Rendered, Error> {
     let plan = run.plan.as_ref().ok_or(Error::NotReady { status: run.status })?;
     let withhold = redactions(pinned, policy)?;
-    let explains = format.allows(Feature::RedactionNotes);
-    let lists_uses = pinned.spec.beside.is_some() && run.options.is_default() && format.allows(Feature::Inventory);
-    let names_remote_outputs = format.allows(Feature::RemoteOutputs);
-    let format = if format.allows(Feature::Projection2) { FORMAT } else { 1 };
+    let explains = format.allows(FormatFeature::RedactionNotes);
+    let lists_uses =
+        pinned.spec.beside.is_some() && run.options.is_default() && format.allows(FormatFeature::Inventory);
+    let names_remote_outputs = format.allows(FormatFeature::RemoteOutputs);
+    let format = if format.allows(FormatFeature::Projection2) { FORMAT } else { 1 };
     let bytes = match read_document(objects, run, plan).await? {
         StoredDocument::Intact(bytes) => bytes,
         StoredDocument::Replaced(failure) => return Ok(Rendered::Failed(failure, None)),
@@ -291,7 +293,8 @@ async fn render(
             rows::write("the uses of a plan", &shared_objects::planned_uses(document, &withhold, run.account()))?;
         objects.put_new(&planned_uses_key(&run.workspace, &run.id), uses.into_bytes()).await?;
     }
-    let rules = parsed.as_ref().map_or(RulesVersion::V1, |document| Projection::rules_of_runner(format, document));
+    let rules =
+        parsed.as_ref().map_or(RedactionVersion::V1, |document| RedactedPlan::rules_of_runner(format, document));
     let projection = match parsed
         .as_ref()
         .map_err(Clone::clone)
@@ -303,23 +306,23 @@ async fn render(
         }
         // No runner confirms the digest of a run that is never applied.
         Ok((_, document)) if run.kind == Kind::PlanOnly => {
-            Projection::with_rules(RulesVersion::NEWEST, format, document, &withhold)
+            RedactedPlan::with_rules(RedactionVersion::NEWEST, format, document, &withhold)
         }
         Ok(_) if needs_newer_runner(&pinned.spec, rules) => {
             return Ok(Rendered::Failed(failure(FailureReason::PlanTaskFailed, RUNNER_TOO_OLD), None));
         }
-        Ok((_, document)) => match Projection::for_runner(format, document, &withhold) {
+        Ok((_, document)) => match RedactedPlan::for_runner(format, document, &withhold) {
             Some(projection) => projection,
             None => return Ok(Rendered::Failed(failure(FailureReason::PlanTaskFailed, RUNNER_TOO_OLD), None)),
         },
         Err(error) => {
-            let outcome: Outcome = Guardrails::evaluate(Err(&error), None, policy, &guard_context(pinned));
+            let outcome: Outcome = PolicyChecks::evaluate(Err(&error), None, policy, &guard_context(pinned));
             let guardrails = outcome.record(pinned.policy, None);
             let failure = failure(reason_of(&error), error.to_string());
             return Ok(Rendered::Failed(failure, Some(Box::new(guardrails))));
         }
     };
-    let view = ProjectionView::parse(projection.bytes())
+    let view = RedactedPlanView::parse(projection.bytes())
         .map_err(|error| Error::RecordInvalid { what: "a redacted plan", error: error.to_string() })?;
     let mut notes = match &parsed {
         Ok(document) if explains => redaction_notes(&projection, document, &withhold, MAX_REDACTION_NOTES),
@@ -334,12 +337,16 @@ async fn render(
         _ => {
             let key = former_projection_key(&run.workspace, &run.id);
             let object = store_projection(objects, run, key, &view.to_format_1()).await?;
-            Some(FormerProjection { object, whole: !view.exceeds_format_1() })
+            Some(FormerRedactedPlan { object, whole: !view.exceeds_format_1() })
         }
     };
     let key = projection_key(&run.workspace, &run.id);
     let object = store_projection(objects, run, key, projection.bytes()).await?;
-    Ok(Rendered::Projection(Box::new(ProjectionRecord { object, counts: projection.counts(), format_1 }), rules, notes))
+    Ok(Rendered::Projection(
+        Box::new(RedactedPlanRecord { object, counts: projection.counts(), format_1 }),
+        rules,
+        notes,
+    ))
 }
 
 /// What the policy and the workspace add to the marks of a plan.
@@ -432,7 +439,7 @@ const fn reason_of(error: &DocumentError) -> FailureReason {
 }
 
 /// Before rules 4, a projection does not show which unknown values the configuration sets. `everyday` would take them all for unset.
-fn needs_newer_runner(spec: &WorkspaceSpec, rules: RulesVersion) -> bool {
+fn needs_newer_runner(spec: &WorkspaceSpec, rules: RedactionVersion) -> bool {
     let has_sets = matches!(&spec.reviewer, ReviewerBinding::Rules { sets, .. } if !sets.is_empty());
-    has_sets && rules < RulesVersion::V4
+    has_sets && rules < RedactionVersion::V4
 }

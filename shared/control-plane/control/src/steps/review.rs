@@ -13,7 +13,7 @@ use plangate_auto_approval::AutomaticApproval;
 use plangate_automated_reviewer::{Report, Submission};
 use plangate_base::digest::Digest;
 use plangate_base::ids::RunId;
-use plangate_base::record_format::Feature;
+use plangate_base::record_format::FormatFeature;
 use plangate_base::time::Timestamp;
 use plangate_plan::provider_target::common_account;
 use plangate_policy_checks::Eligible;
@@ -22,7 +22,7 @@ use plangate_records::review::verdict::{Judgement, Verdict};
 use plangate_records::review::{Cause, ModelRecord, ReviewRecord};
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{Actor, Run};
-use plangate_redacted_plan::ProjectionView;
+use plangate_redacted_plan::RedactedPlanView;
 
 use crate::actions::decide::{AutomaticGround, approve_automatically};
 use crate::approvals::{approval_budget, reviewed_plans};
@@ -85,10 +85,10 @@ pub async fn review(
     let account = common_account(&row.run.providers, row.run.account());
     let submission = Submission { projection: &projection, policy: &pinned.spec.review_policy, account };
     let mut report = ask_once(store, &*reviewer, &row.run, &eligible, submission, now).await?;
-    if !context.format.allows(Feature::CutPrompts) {
+    if !context.format.allows(FormatFeature::CutPrompts) {
         report.answer = report.answer.map_err(Cause::in_format_3);
     }
-    if !context.format.allows(Feature::ReviewDetails) {
+    if !context.format.allows(FormatFeature::ReviewDetails) {
         report.provider_message = None;
         report.answer = report.answer.map_err(Cause::in_format_1);
     }
@@ -179,7 +179,7 @@ pub(crate) fn record_of(
         record.add_provider_message(message);
     }
     let parse = |text: String| {
-        let view = ProjectionView::parse(submission.projection).map_err(|_| Cause::SubmissionMalformed)?;
+        let view = RedactedPlanView::parse(submission.projection).map_err(|_| Cause::SubmissionMalformed)?;
         let addresses = view.resources.iter().map(|resource| resource.address.as_ref());
         Verdict::parse_untrusted(text.as_bytes(), addresses).map_err(|error| Cause::from(&error))
     };
@@ -232,7 +232,7 @@ async fn ground(
     }
     let pause = WorkspacePause::load(store, &run.workspace).await?;
     if pauses::why_not_auto_approved(store, &pause, run).await?.is_some() {
-        let cause = if format.allows(Feature::Pauses) { Cause::Paused } else { Cause::AutomaticApprovalOff };
+        let cause = if format.allows(FormatFeature::Pauses) { Cause::Paused } else { Cause::AutomaticApprovalOff };
         return Ok(Ground::AskPerson(cause));
     }
     let Some(mut writes) = approval_budget::spend(store, run, &workspace, most_per_day, now).await? else {

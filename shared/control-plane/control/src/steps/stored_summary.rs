@@ -2,19 +2,19 @@
 
 use plangate_auto_approval::routine;
 use plangate_auto_approval::rules::AcceptanceEngine;
-use plangate_base::record_format::Feature;
-use plangate_findings::{ChangeVerdicts, FindingRecord, GuardrailRecord, SeverityCounts};
+use plangate_base::record_format::FormatFeature;
+use plangate_findings::{ChangeVerdicts, FindingRecord, PolicyChecksRecord, SeverityCounts};
 use plangate_overview::{Judged, Judgement};
 use plangate_plan::document::PlanDocument;
 use plangate_policy::Policy;
-use plangate_policy_checks::completion::{Completion, EvaluatedPlan};
+use plangate_policy_checks::completion::{EvaluatedPlan, PredictedPlan};
 use plangate_policy_checks::index::IndexSupplement;
 use plangate_policy_checks::{GuardContext, HiddenValues, Outcome, cost};
 use plangate_records::audit::ShownFindings;
 use plangate_records::run::Run;
 use plangate_records::run::apply_warnings::ApplyWarnings;
 use plangate_records::run::upstream_comparison::UpstreamComparison;
-use plangate_redacted_plan::{Projection, ProjectionView};
+use plangate_redacted_plan::{RedactedPlan, RedactedPlanView};
 
 use crate::approvals::shown_findings;
 use crate::context::StepContext;
@@ -40,9 +40,9 @@ pub(super) struct StoredSummary {
 /// A plan, and what the guardrails have found in it.
 pub(super) struct JudgedPlan<'p, 'd> {
     pub(super) document: &'p PlanDocument<'d>,
-    pub(super) projection: &'p Projection,
+    pub(super) projection: &'p RedactedPlan,
     pub(super) outcome: &'p Outcome,
-    pub(super) record: &'p GuardrailRecord,
+    pub(super) record: &'p PolicyChecksRecord,
     pub(super) context: &'p GuardContext,
     pub(super) policy: &'p Policy,
 }
@@ -74,14 +74,14 @@ impl StoredSummary {
         let judgement = judgement.into_stored(plan.projection.digest(), records);
         let digest = judgements::put(context.objects, run, &judgement).await;
 
-        if !context.format.allows(Feature::Summaries) {
+        if !context.format.allows(FormatFeature::Summaries) {
             return Ok(Self::default());
         }
         let kept = plangate_policy_checks::kept_replacements(plan.document);
         Ok(Self {
             severities: (!plan.record.findings.is_empty()).then_some(judgement.verdict.severities),
             findings: Some(shown_findings::from_judgement(&judgement, digest)),
-            verdicts: context.format.allows(Feature::Verdicts).then_some(verdicts),
+            verdicts: context.format.allows(FormatFeature::Verdicts).then_some(verdicts),
             kept_replacements: (kept > 0).then_some(kept),
             upstream: match plan.is_small() {
                 true => upstream_comparisons::compare(context, run, &view, previous).await?,
@@ -89,7 +89,7 @@ impl StoredSummary {
             },
             apply_warnings: context
                 .format
-                .allows(Feature::ApplyWarnings)
+                .allows(FormatFeature::ApplyWarnings)
                 .then(|| apply_warnings::of_plan(run, plan.document, Some(&view))),
         })
     }
@@ -104,7 +104,7 @@ impl JudgedPlan<'_, '_> {
         &self,
         engine: &dyn AcceptanceEngine,
         run: &Run,
-        view: &ProjectionView<'_>,
+        view: &RedactedPlanView<'_>,
     ) -> (Judgement, ChangeVerdicts) {
         let sets = run.pinned.as_ref().map_or(&[][..], |pinned| pinned.spec.reviewer.sets());
         let account = self.context.account.as_deref();
@@ -115,7 +115,8 @@ impl JudgedPlan<'_, '_> {
 
         let findings = self.outcome.findings();
         let Self { document, projection, policy, context, .. } = *self;
-        let completion = Completion::new(EvaluatedPlan { document, projection, findings, policy, context, gaps: None });
+        let completion =
+            PredictedPlan::new(EvaluatedPlan { document, projection, findings, policy, context, gaps: None });
         let withhold = self.policy.withhold().unwrap_or_default();
         let judged = Judged {
             limits: Some(self.policy.limits()),

@@ -1,6 +1,6 @@
 //! Idempotent requests: the same request again gets the first answer, for a day.
 
-use plangate_api::Reason;
+use plangate_api::ErrorCode;
 use plangate_base::digest::Digest;
 use plangate_base::ids::{Person, RequestId};
 use plangate_base::time::Timestamp;
@@ -55,7 +55,7 @@ impl IdempotentRequest {
             Ok(Some(answered.answer))
         } else {
             let message = format!("the request id `{}` was used for another request", self.key.sk);
-            Err(Refusal::new(Reason::RequestIdReused, message).into())
+            Err(Refusal::new(ErrorCode::RequestIdReused, message).into())
         }
     }
 

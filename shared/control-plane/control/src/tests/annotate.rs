@@ -1,6 +1,6 @@
 //! Notes to what is recorded of a run: by whom, of what, how many, and that nothing else is touched by one.
 
-use plangate_api::{AnnotateRequest, AnnotationView, Reason};
+use plangate_api::{AnnotateRequest, AnnotationView, ErrorCode};
 use plangate_base::ids::RunId;
 use plangate_base::types::Kind;
 use plangate_records::audit::{Chain, EventKind};
@@ -75,10 +75,14 @@ async fn a_note_is_the_word_of_a_person_who_answers_for_the_workspace() {
         note(&world, who, &run, &request(1, "a word", None)).await.unwrap();
     }
     for who in ["ana", "robot"] {
-        assert_eq!(reason(note(&world, who, &run, &request(1, "a word", None)).await), Reason::NotPermitted, "{who}");
+        assert_eq!(
+            reason(note(&world, who, &run, &request(1, "a word", None)).await),
+            ErrorCode::NotPermitted,
+            "{who}"
+        );
     }
     let absent = RunId::new(at(1), [9; 10]);
-    assert_eq!(reason(note(&world, "bob", &absent, &request(2, "a word", None)).await), Reason::NotPermitted);
+    assert_eq!(reason(note(&world, "bob", &absent, &request(2, "a word", None)).await), ErrorCode::NotPermitted);
 }
 
 #[tokio::test]
@@ -96,7 +100,7 @@ async fn what_is_no_line_or_corrects_nothing_is_refused() {
         ("x", Some(end + 1)),
     ] {
         let outcome = note(&world, "bob", &run, &request(1, text, corrects)).await;
-        assert_eq!(reason(outcome), Reason::InvalidRequest, "{text:?} {corrects:?}");
+        assert_eq!(reason(outcome), ErrorCode::InvalidRequest, "{text:?} {corrects:?}");
     }
     assert_eq!(world.chain(Chain::Run(run)).await.len() as u64, end);
 }
@@ -109,7 +113,7 @@ async fn the_same_request_is_noted_once_and_answered_alike() {
     let again = annotate(&world.context(at(200)), &caller, &run, &request(1, "a word", None)).await.unwrap();
     assert_eq!(first, again);
     let other = annotate(&world.context(at(200)), &caller, &run, &request(1, "another", None)).await;
-    assert_eq!(reason(other), Reason::RequestIdReused);
+    assert_eq!(reason(other), ErrorCode::RequestIdReused);
     // As much if the first attempt happened and nobody heard of it.
     let (mut world, run) = ended().await;
     world.faults = Faults::at(1, true);
@@ -127,7 +131,7 @@ async fn a_run_has_so_many_notes_and_no_more_whoever_writes_them() {
         let who = if number % 2 == 0 { "bob" } else { "cleo" };
         note(&world, who, &run, &request(u32::try_from(number).unwrap(), "a word", None)).await.unwrap();
     }
-    assert_eq!(reason(note(&world, "dora", &run, &request(1000, "more", None)).await), Reason::TooManyAnnotations);
+    assert_eq!(reason(note(&world, "dora", &run, &request(1000, "more", None)).await), ErrorCode::TooManyAnnotations);
     // What was noted is answered all the same, if it is sent once more.
     note(&world, "bob", &run, &request(0, "a word", None)).await.unwrap();
     let chain = world.chain(Chain::Run(run.clone())).await;

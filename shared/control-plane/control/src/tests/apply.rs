@@ -1,6 +1,6 @@
 //! Applying, once.
 
-use plangate_api::{AcknowledgeRequest, Reason};
+use plangate_api::{AcknowledgeRequest, ErrorCode};
 use plangate_base::digest::Digest;
 use plangate_base::ids::RunId;
 use plangate_base::types::{Kind, Phase, PlanExit};
@@ -319,7 +319,7 @@ async fn an_unknown_outcome_closes_the_lock_until_somebody_has_looked() {
     };
     for too_early in [&run, &waiting, &looker] {
         let refused = acknowledge(&world.context(at(20)), &administrator, &world.workspace, &request(too_early)).await;
-        assert!(matches!(refused, Err(Error::Refused(r)) if r.reason == Reason::NothingToAcknowledge));
+        assert!(matches!(refused, Err(Error::Refused(r)) if r.reason == ErrorCode::NothingToAcknowledge));
     }
     // The first looker was proposed before the quarantine, so it has not seen what came of the apply.
     look(&world, &looker).await;
@@ -371,7 +371,7 @@ async fn cancel_is_refused_once_applying() {
     let run = to_applying(&world).await;
     let bob = world.caller("bob").await;
     let refused = cancel(&world.context(at(8)), &bob, &run, &Default::default()).await;
-    assert!(matches!(refused, Err(Error::Refused(r)) if r.reason == Reason::AlreadyApplying));
+    assert!(matches!(refused, Err(Error::Refused(r)) if r.reason == ErrorCode::AlreadyApplying));
 }
 
 /// Changes an item directly in the table.

@@ -1,6 +1,6 @@
 //! The hours of applies: who waits outside of them, where, and who goes on when they begin.
 
-use plangate_api::Reason;
+use plangate_api::ErrorCode;
 use plangate_base::types::Kind;
 use plangate_records::config::DocumentKind;
 use plangate_records::run::Choice;
@@ -109,7 +109,7 @@ async fn a_plan_that_expires_before_the_next_hours_is_not_approved_any_more() {
         Err(Error::Refused(refusal)) => assert_eq!(
             (refusal.reason, refusal.message.as_str()),
             (
-                Reason::OutsideHours,
+                ErrorCode::OutsideHours,
                 "this workspace allows no apply before 2026-12-01T04:00:00Z, and the plan expires before then"
             )
         ),

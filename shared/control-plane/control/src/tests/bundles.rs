@@ -4,7 +4,7 @@ use std::ops::RangeInclusive;
 use std::sync::Mutex;
 
 use async_trait::async_trait;
-use plangate_api::{PurgeRequest, Reason};
+use plangate_api::{ErrorCode, PurgeRequest};
 use plangate_base::digest::Digest;
 use plangate_base::ids::RunId;
 use plangate_base::time::Timestamp;
@@ -99,11 +99,11 @@ async fn all_versions_of_a_bundle_are_deleted_and_the_record_says_by_whom_and_wh
     let digest = Digest::of(b"bundle");
     let key = bundle_key(&world.workspace, &digest);
     let bucket = Bucket::with(&[(&key, at(1)), (&key, at(2)), ("bundles/other", at(1))]);
-    assert_eq!(reason(purged(&world, &bucket, "administrator", &run).await), Reason::BundleInUse);
+    assert_eq!(reason(purged(&world, &bucket, "administrator", &run).await), ErrorCode::BundleInUse);
     world.to_approval(&run).await;
     world.decide("bob", &run, Choice::Reject, at(7)).await.unwrap();
     // Rights that are in the table are not sufficient.
-    assert_eq!(reason(purged(&world, &bucket, "bob", &run).await), Reason::NotPermitted);
+    assert_eq!(reason(purged(&world, &bucket, "bob", &run).await), ErrorCode::NotPermitted);
     assert_eq!((bucket.keys().len(), purges(&world, &run).await), (3, 0));
 
     let (_, record) = purged(&world, &bucket, "administrator", &run).await.unwrap();

@@ -4,7 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Mutex;
 
-use plangate_api::{CancelRequest, DecisionRequest, ProposeRequest, Reason};
+use plangate_api::{CancelRequest, DecisionRequest, ErrorCode, ProposeRequest};
 use plangate_base::digest::Digest;
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::record_format::RecordFormat;
@@ -200,7 +200,7 @@ impl Busy {
     }
 
     /// Decides; gives the reason of a refusal, if it is one.
-    pub(crate) async fn decide(&self, who: &str, run: &RunId, choice: Choice) -> Result<(), Reason> {
+    pub(crate) async fn decide(&self, who: &str, run: &RunId, choice: Choice) -> Result<(), ErrorCode> {
         let caller = self.world.caller(who).await;
         let projection = self.world.run(run).await.projection.map_or(Digest::of(b"nothing"), |p| p.object.digest);
         let request =
@@ -215,7 +215,7 @@ impl Busy {
     }
 
     /// Withdraws; gives the reason of a refusal, if it is one.
-    pub(crate) async fn cancel(&self, run: &RunId) -> Result<(), Reason> {
+    pub(crate) async fn cancel(&self, run: &RunId) -> Result<(), ErrorCode> {
         let caller = self.world.caller("ana").await;
         loop {
             match cancel::cancel(&self.context(now()), &caller, run, &CancelRequest::default()).await {

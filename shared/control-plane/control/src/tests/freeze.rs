@@ -3,7 +3,7 @@
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use async_trait::async_trait;
-use plangate_api::{FreezeRequest, FreezeScope, Reason};
+use plangate_api::{ErrorCode, FreezeRequest, FreezeScope};
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::types::{Kind, PlanExit};
 use plangate_records::audit::{Chain, EventKind};
@@ -57,7 +57,7 @@ async fn swept(world: &World, seconds: u32) -> Swept {
     sweep(&world.context(at(seconds)), &world.tasks).await.unwrap().0
 }
 
-fn reason<T: std::fmt::Debug>(outcome: Result<T, Error>) -> Reason {
+fn reason<T: std::fmt::Debug>(outcome: Result<T, Error>) -> ErrorCode {
     match outcome {
         Err(Error::Refused(refusal)) => refusal.reason,
         other => panic!("expected a refusal, got {other:?}"),
@@ -105,7 +105,7 @@ async fn what_runs_ends_and_nobody_comes_after_it() {
     frozen(&world).await;
     world.prepare(&first).await.expect("what was ordered is ordered");
     world.to_approval(&first).await;
-    assert_eq!(reason(world.decide("bob", &first, Choice::Approve, at(7)).await), Reason::Frozen);
+    assert_eq!(reason(world.decide("bob", &first, Choice::Approve, at(7)).await), ErrorCode::Frozen);
     let chain = world.chain(Chain::Run(first.clone())).await;
     assert!(matches!(chain.last(), Some(EventKind::DecisionWithoutEffect { reason, .. }) if reason == "frozen"));
 
@@ -289,7 +289,7 @@ async fn a_freeze_that_was_answered_holds_against_what_was_read_before() {
             surface,
         )
         .await;
-        assert_eq!(reason(decided), Reason::Frozen);
+        assert_eq!(reason(decided), ErrorCode::Frozen);
         assert_eq!(world.run(&first).await.status, Status::AwaitingApproval);
 
         let world = World::new().await;
@@ -412,8 +412,8 @@ async fn neither_the_freeze_of_a_workspace_nor_its_administrator_reaches_another
     let spec = serde_json::json!({ "person": "cleo", "workspaces": [world.workspace], "actions": ["administer"] });
     world.put(DocumentKind::Grant, "cleo-2", spec).await;
     let (context, cleo) = (world.context(at(6)), world.caller("cleo").await);
-    assert_eq!(reason(freeze(&context, &cleo, Some(&other), &because("freeze-c")).await), Reason::NotPermitted);
-    assert_eq!(reason(lift(&context, &cleo, Some(&other), &because("lift-c")).await), Reason::NotPermitted);
+    assert_eq!(reason(freeze(&context, &cleo, Some(&other), &because("freeze-c")).await), ErrorCode::NotPermitted);
+    assert_eq!(reason(lift(&context, &cleo, Some(&other), &because("lift-c")).await), ErrorCode::NotPermitted);
     frozen(&world).await;
     assert!(active_freeze_of(&world, &other).await.unwrap().is_none());
 }
@@ -426,20 +426,20 @@ async fn a_freeze_is_asked_for_once_by_who_may_and_recorded_with_its_reason() {
     world.put(DocumentKind::Grant, "cleo-2", spec).await;
     let (bob, cleo) = (world.caller("bob").await, world.caller("cleo").await);
     let own = Some(&world.workspace);
-    assert_eq!(reason(freeze(&world.context(at(6)), &bob, own, &because("freeze-b")).await), Reason::NotPermitted);
-    assert_eq!(reason(freeze(&world.context(at(6)), &cleo, None, &because("freeze-c")).await), Reason::NotPermitted);
+    assert_eq!(reason(freeze(&world.context(at(6)), &bob, own, &because("freeze-b")).await), ErrorCode::NotPermitted);
+    assert_eq!(reason(freeze(&world.context(at(6)), &cleo, None, &because("freeze-c")).await), ErrorCode::NotPermitted);
     let mut empty = because("freeze-d");
     empty.reason = " ".to_owned();
-    assert_eq!(reason(freeze(&world.context(at(6)), &cleo, own, &empty).await), Reason::InvalidRequest);
+    assert_eq!(reason(freeze(&world.context(at(6)), &cleo, own, &empty).await), ErrorCode::InvalidRequest);
     let elsewhere = WorkspaceId::new([9; 10]);
-    assert_eq!(reason(try_freeze(&world, Some(&elsewhere), "freeze-e").await), Reason::NotFound);
+    assert_eq!(reason(try_freeze(&world, Some(&elsewhere), "freeze-e").await), ErrorCode::NotFound);
 
     for _ in 0..2 {
         freeze(&world.context(at(6)), &cleo, own, &because("freeze-f"))
             .await
             .expect("asked again, it is the same answer");
     }
-    assert_eq!(reason(try_freeze(&world, own, "freeze-g").await), Reason::AlreadyFrozen);
+    assert_eq!(reason(try_freeze(&world, own, "freeze-g").await), ErrorCode::AlreadyFrozen);
     try_freeze(&world, None, "freeze-h").await.unwrap();
     let lock = LockRow::load(&world, &world.workspace).await.unwrap();
     let shown: Vec<_> =
@@ -448,10 +448,10 @@ async fn a_freeze_is_asked_for_once_by_who_may_and_recorded_with_its_reason() {
     let why = || "an incident".to_owned();
     assert_eq!(shown, [(cleo_s, "cleo".to_owned(), why()), (gate_s, "administrator".to_owned(), why())]);
 
-    assert_eq!(reason(lift(&world.context(at(8)), &cleo, None, &because("l-a")).await), Reason::NotPermitted);
+    assert_eq!(reason(lift(&world.context(at(8)), &cleo, None, &because("l-a")).await), ErrorCode::NotPermitted);
     try_lift(&world, None, "lift-gate").await.unwrap();
     lifted(&world).await;
-    assert_eq!(reason(try_lift(&world, own, "lift-9").await), Reason::NotFrozen);
+    assert_eq!(reason(try_lift(&world, own, "lift-9").await), ErrorCode::NotFrozen);
     let told = |chain: Vec<EventKind>| -> Vec<String> {
         let word = |what| match what {
             EventKind::Frozen { reason } => Some(format!("frozen: {reason}")),

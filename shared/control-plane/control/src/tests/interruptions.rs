@@ -1,6 +1,6 @@
 //! Interrupting an apply.
 
-use plangate_api::Reason;
+use plangate_api::ErrorCode;
 use plangate_base::ids::RunId;
 use plangate_base::types::Kind;
 use plangate_records::audit::{Chain, EventKind};
@@ -40,7 +40,7 @@ async fn asks(world: &World, who: &str, run: &RunId, reason: &str) -> Result<Run
     interrupt(&world.context(at(8)), &world.caller(who).await, run, reason).await
 }
 
-fn refusal(answer: Result<Run, Error>) -> Reason {
+fn refusal(answer: Result<Run, Error>) -> ErrorCode {
     match answer {
         Err(Error::Refused(refusal)) => refusal.reason,
         other => panic!("{other:?}"),
@@ -60,8 +60,8 @@ async fn requests(world: &World, run: &RunId) -> Vec<EventKind> {
 #[tokio::test]
 async fn only_approvers_and_administrators_interrupt_and_only_with_a_reason() {
     let (world, run) = applying().await;
-    assert_eq!(refusal(asks(&world, "ana", &run, WHY).await), Reason::NotPermitted, "the proposer");
-    assert_eq!(refusal(asks(&world, "bob", &run, " ").await), Reason::InvalidRequest);
+    assert_eq!(refusal(asks(&world, "ana", &run, WHY).await), ErrorCode::NotPermitted, "the proposer");
+    assert_eq!(refusal(asks(&world, "bob", &run, " ").await), ErrorCode::InvalidRequest);
     assert!(!reaches_runner(&world, &run).await && requests(&world, &run).await.is_empty());
 
     let grant = json!({ "person": "cleo", "workspaces": [world.workspace], "actions": ["administer"] });
@@ -99,7 +99,7 @@ async fn a_request_that_comes_too_late_stops_nothing() {
     asks(&world, "bob", &run, WHY).await.unwrap();
     assert_eq!(world.conclude(&run, None).await.unwrap().status, Status::Applied);
     assert!(Stops::load(&world, &world.workspace).await.unwrap().open().is_empty());
-    assert_eq!(refusal(asks(&world, "bob", &run, WHY).await), Reason::RunEnded);
+    assert_eq!(refusal(asks(&world, "bob", &run, WHY).await), ErrorCode::RunEnded);
 }
 
 #[tokio::test]
@@ -115,7 +115,7 @@ async fn a_run_whose_apply_is_not_ordered_yet_is_canceled() {
 #[tokio::test]
 async fn an_older_runner_or_record_format_is_refused_and_nothing_is_recorded() {
     let (world, run) = applying_with(3).await;
-    assert_eq!(refusal(asks(&world, "bob", &run, WHY).await), Reason::NotInterruptible);
+    assert_eq!(refusal(asks(&world, "bob", &run, WHY).await), ErrorCode::NotInterruptible);
     assert!(!reaches_runner(&world, &run).await && requests(&world, &run).await.is_empty());
 
     let (world, run) = applying().await;

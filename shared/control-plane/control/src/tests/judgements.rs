@@ -5,7 +5,7 @@ use plangate_findings::Severity;
 use plangate_overview::{Judgement, RunContext, RunSummary, TextStyle};
 use plangate_plan::document::PlanDocument;
 use plangate_records::run::Run;
-use plangate_redacted_plan::Projection;
+use plangate_redacted_plan::RedactedPlan;
 use serde_json::{Value, json};
 
 use super::current_configuration::{judged, proposes};
@@ -70,7 +70,7 @@ async fn a_credential_that_only_its_name_suggests_is_medium_and_its_value_is_not
 }
 
 /// Judges a plan with one prediction. Returns the run, its stored judgement and its redacted plan.
-async fn predicted(principal: &Value, is_secret: bool) -> (Run, Judgement, Projection) {
+async fn predicted(principal: &Value, is_secret: bool) -> (Run, Judgement, RedactedPlan) {
     let statement = json!({ "Effect": "Allow", "Action": "s3:GetObject", "Principal": principal, "Resource": "arn:aws:s3:::exports/daily/*" });
     let value = json!({ "Statement": [statement] }).to_string();
     let secrecy = if is_secret { json!({ "masked": value.replace("daily", "⟨⟩") }) } else { json!("public") };
@@ -87,7 +87,8 @@ async fn predicted(principal: &Value, is_secret: bool) -> (Run, Judgement, Proje
     assert_eq!(judged(&world, &id, &document).await, None);
     let run = world.run(&id).await;
     let stored = judgements::find(&world.objects, &run).await.unwrap();
-    let plan = Projection::from_plan(&PlanDocument::parse_untrusted(document.as_bytes()).unwrap(), &Default::default());
+    let plan =
+        RedactedPlan::from_plan(&PlanDocument::parse_untrusted(document.as_bytes()).unwrap(), &Default::default());
     assert_eq!(plan.digest(), run.projection.as_ref().unwrap().object.digest);
     (run, *stored, plan)
 }

@@ -1,6 +1,6 @@
 //! The limits of documents and open runs, through the actions of people.
 
-use plangate_api::{CancelRequest, DocumentPut, Reason};
+use plangate_api::{CancelRequest, DocumentPut, ErrorCode};
 use plangate_base::types::Kind;
 use plangate_records::config::DocumentKind;
 use serde_json::json;
@@ -50,7 +50,7 @@ async fn no_kind_has_more_than_ten_thousand_documents() {
     };
     let administrator = world.caller("administrator").await;
     let refused = put(&world.context(at(5)), &administrator, DocumentKind::Group, "one-too-many", &request).await;
-    assert!(matches!(refused, Err(Error::Refused(refusal)) if refusal.reason == Reason::LimitReached));
+    assert!(matches!(refused, Err(Error::Refused(refusal)) if refusal.reason == ErrorCode::LimitReached));
     world.put(DocumentKind::Policy, "another-kind", json!({ "schema": "plangate.policy.v1" })).await;
 }
 
@@ -66,7 +66,7 @@ async fn a_person_with_too_many_open_runs_proposes_again_after_one_has_ended() {
         propose(number).await.unwrap();
     }
     let refused = propose(OPEN_RUNS_OF_PERSON).await;
-    assert!(matches!(refused, Err(Error::Refused(refusal)) if refusal.reason == Reason::LimitReached));
+    assert!(matches!(refused, Err(Error::Refused(refusal)) if refusal.reason == ErrorCode::LimitReached));
     cancel(&world.context(at(5)), &world.caller("ana").await, &first, &CancelRequest::default()).await.unwrap();
     propose(OPEN_RUNS_OF_PERSON).await.unwrap();
 }

@@ -4,7 +4,7 @@ mod first_applies;
 mod in_place;
 mod old_states;
 
-use plangate_api::{AdoptRequest, FreezeRequest, MigrationRequest, Reason};
+use plangate_api::{AdoptRequest, ErrorCode, FreezeRequest, MigrationRequest};
 use plangate_base::digest::Digest;
 use plangate_base::ids::RunId;
 use plangate_base::types::Kind;
@@ -30,7 +30,7 @@ use crate::table::keys::migration_key;
 
 const OLD_STATE: &str = "s3://acme-states/payments.tfstate";
 
-fn reason<T>(result: Result<T, Error>) -> Option<Reason> {
+fn reason<T>(result: Result<T, Error>) -> Option<ErrorCode> {
     result.err().map(|error| if let Error::Refused(refusal) = error { refusal.reason } else { panic!("{error}") })
 }
 
@@ -68,12 +68,12 @@ impl World {
     }
 
     /// Asks to replace the present state.
-    async fn replaces(&self, text: &str) -> Option<Reason> {
+    async fn replaces(&self, text: &str) -> Option<ErrorCode> {
         let replaces = self.state(&self.workspace).digest();
         reason(self.adopts(&AdoptRequest { replaces, ..adoption(&format!("replace-{text}"), text) }).await)
     }
 
-    async fn records(&self, role: &str, id: &str, step: MigrationStep) -> Option<Reason> {
+    async fn records(&self, role: &str, id: &str, step: MigrationStep) -> Option<ErrorCode> {
         let request = MigrationRequest { request_id: format!("migration-{id}").parse().unwrap(), step };
         reason(migrate::record(&self.context(at(1)), &self.caller(role).await, &self.workspace, &request).await)
     }
@@ -138,11 +138,14 @@ async fn after_a_trial_no_run_starts_until_the_state_is_adopted_or_an_administra
     let look = world.looking(2).await;
     assert_eq!(world.looks(&look, Some(CREATES)).await.status, Status::Planned);
 
-    assert_eq!(world.records("bob", "1", MigrationStep::StartEmpty {}).await, Some(Reason::NotPermitted));
+    assert_eq!(world.records("bob", "1", MigrationStep::StartEmpty {}).await, Some(ErrorCode::NotPermitted));
     assert_eq!(world.records("administrator", "2", MigrationStep::StartEmpty {}).await, None);
     world.applied_run(3).await;
     assert_eq!(world.migration_status().await, None, "only an adopted state is verified");
-    assert_eq!(world.records("administrator", "3", MigrationStep::Retire {}).await, Some(Reason::WrongMigrationStatus));
+    assert_eq!(
+        world.records("administrator", "3", MigrationStep::Retire {}).await,
+        Some(ErrorCode::WrongMigrationStatus)
+    );
     let ledger = world.chain(Chain::Workspace(world.workspace.clone())).await;
     assert!(ledger.contains(&EventKind::MigrationRecorded { migration: None }));
 }
@@ -154,7 +157,7 @@ async fn an_adoption_whose_upload_has_failed_or_was_overwritten_lets_nothing_be_
     assert_eq!(world.failure_of_plan(1).await, Some(FailureReason::StateNotAdopted));
     world.write_state(&world.workspace, "edited");
     assert_eq!(world.failure_of_plan(2).await, Some(FailureReason::StateNotAdopted));
-    assert_eq!(world.replaces("newer").await, Some(Reason::NotAdoptable));
+    assert_eq!(world.replaces("newer").await, Some(ErrorCode::NotAdoptable));
 
     world.adopts(&AdoptRequest { by_hand: true, ..adoption("adoption-2", "copy") }).await.unwrap();
     world.applied_run(3).await;
@@ -173,11 +176,11 @@ async fn a_verified_copy_is_replaced_until_an_apply_with_changes_begins_and_then
     let run = world.propose(Kind::Applicable, 3).await;
     world.to_applying(&run).await;
     assert!(world.run(&run).await.findings().iter().any(|finding| finding.reason == "state-written-outside"));
-    assert_eq!(world.replaces("third").await, Some(Reason::NotAdoptable));
+    assert_eq!(world.replaces("third").await, Some(ErrorCode::NotAdoptable));
 
     world.runner_applies(&run, 1);
     world.conclude(&run, None).await.unwrap();
-    assert_eq!(world.replaces("fourth").await, Some(Reason::NotAdoptable));
+    assert_eq!(world.replaces("fourth").await, Some(ErrorCode::NotAdoptable));
     assert_eq!(world.migration_status().await, Some(MigrationStatus::Adopted));
     world.applied_run(4).await;
     assert_eq!(world.records("administrator", "1", MigrationStep::Retire {}).await, None);
@@ -210,18 +213,18 @@ async fn after_leaving_only_a_new_adoption_of_the_exported_state_lets_plangate_a
 
     assert_eq!(world.records("administrator", "1", MigrationStep::Leave { exported: None }).await, None);
     assert_eq!(world.run(&waiting).await.status, Status::Canceled);
-    assert_eq!(world.replaces("early").await, Some(Reason::NotAdoptable), "nothing is exported yet");
+    assert_eq!(world.replaces("early").await, Some(ErrorCode::NotAdoptable), "nothing is exported yet");
     world.changes_freeze(false, "the freeze is over").await;
     assert!(world.is_refused_at_admission(3).await);
     assert_eq!(world.migration_status().await, Some(MigrationStatus::Left));
     for (id, step) in [("2", MigrationStep::StartEmpty {}), ("3", MigrationStep::Retire {})] {
-        assert_eq!(world.records("administrator", id, step).await, Some(Reason::WrongMigrationStatus));
+        assert_eq!(world.records("administrator", id, step).await, Some(ErrorCode::WrongMigrationStatus));
     }
 
     let exported = world.state(&world.workspace).digest();
     assert_eq!(world.records("administrator", "4", MigrationStep::Leave { exported }).await, None);
     let edited = AdoptRequest { replaces: Some(Digest::of(b"edited")), ..adoption("adoption-2", "later") };
-    assert_eq!(reason(world.adopts(&edited).await), Some(Reason::NotAdoptable));
+    assert_eq!(reason(world.adopts(&edited).await), Some(ErrorCode::NotAdoptable));
     assert_eq!(world.replaces("later").await, None);
     world.write_state(&world.workspace, "later");
     world.applied_run(4).await;
@@ -245,7 +248,7 @@ async fn an_approved_run_is_not_applied_if_leaving_has_not_canceled_it() {
 #[tokio::test]
 async fn a_state_in_a_target_account_is_adopted_by_hand() {
     let world = World::with(|spec| spec["state"]["bucket"] = json!("in-the-target-account")).await;
-    assert_eq!(reason(world.adopts(&adoption("adoption-1", "copy")).await), Some(Reason::NotAdoptable));
+    assert_eq!(reason(world.adopts(&adoption("adoption-1", "copy")).await), Some(ErrorCode::NotAdoptable));
     world.adopts(&AdoptRequest { by_hand: true, ..adoption("adoption-2", "copy") }).await.unwrap();
     assert_eq!(world.failure_of_plan(1).await, Some(FailureReason::StateNotAdopted), "it is not there yet");
 
@@ -273,7 +276,7 @@ async fn the_status_of_release_0_5_is_derived_at_each_stage() {
     assert_eq!(world.migration_status().await, None, "`status` cannot know whether it is retired");
 
     world.applied_run(4).await;
-    assert_eq!(world.replaces("newer").await, Some(Reason::NotAdoptable));
+    assert_eq!(world.replaces("newer").await, Some(ErrorCode::NotAdoptable));
     world.changes_freeze(true, LEAVE_FREEZE_REASON).await;
     assert_eq!(world.replaces("after-leaving").await, None);
 }

@@ -13,7 +13,7 @@ use plangate_policy_checks::objects::{Claim, claims};
 use plangate_records::config::DocumentKind;
 use plangate_records::protocol::keys::{objects_key, outputs_head_key};
 use plangate_records::run::Run;
-use plangate_redacted_plan::Projection;
+use plangate_redacted_plan::RedactedPlan;
 use plangate_secrets::RedactionPolicy;
 use serde_json::{Value, json};
 
@@ -40,8 +40,13 @@ fn creates_policy_of(bucket: &str) -> String {
 fn claim(bucket: &str) -> Claim {
     let text = creates_policy_of(bucket);
     let document = PlanDocument::parse_untrusted(text.as_bytes()).unwrap();
-    claims(&document, &Projection::from_plan(&document, &RedactionPolicy::default()), &RedactionPolicy::default(), None)
-        .remove(0)
+    claims(
+        &document,
+        &RedactedPlan::from_plan(&document, &RedactionPolicy::default()),
+        &RedactionPolicy::default(),
+        None,
+    )
+    .remove(0)
 }
 
 /// Publishes the policies of these buckets, as the runner of an apply does.

@@ -3,7 +3,7 @@
 use std::cell::Cell;
 use std::collections::BTreeSet;
 
-use plangate_api::{CancelRequest, DecisionRequest, PullRequestReport, Reason, ReportedResult, ReportedWorkspace};
+use plangate_api::{CancelRequest, DecisionRequest, ErrorCode, PullRequestReport, ReportedResult, ReportedWorkspace};
 use plangate_base::ids::{Person, RequestId, RunId, WorkspaceId};
 use plangate_base::types::{Kind, PlanExit};
 use plangate_records::audit::{Chain, EventKind};
@@ -118,8 +118,11 @@ async fn an_account_is_known_by_its_number_and_belongs_to_one_person() {
     assert_eq!(ana.identity(), format!("{}@github.com", account("ana")));
     let expected = Actor::Forge { person: "ana".parse().unwrap(), host: HOST.to_owned(), user: account("ana") };
     assert_eq!(*ana.actor(), expected);
-    assert_eq!(refusal(identify_forge(&world, HOST, 1, at(1)).await).reason, Reason::NotPermitted);
-    assert_eq!(refusal(identify_forge(&world, "gitlab.com", account("ana"), at(1)).await).reason, Reason::NotPermitted);
+    assert_eq!(refusal(identify_forge(&world, HOST, 1, at(1)).await).reason, ErrorCode::NotPermitted);
+    assert_eq!(
+        refusal(identify_forge(&world, "gitlab.com", account("ana"), at(1)).await).reason,
+        ErrorCode::NotPermitted
+    );
     assert_eq!(account_owner(&world, HOST, account("eve")).await.unwrap().unwrap().person.as_str(), "eve");
     assert_eq!(account_owner(&world, HOST, 1).await.unwrap(), None);
 
@@ -136,7 +139,7 @@ async fn an_account_is_known_by_its_number_and_belongs_to_one_person() {
     let administrator = world.caller("administrator").await;
     let context = world.context(at(0));
     let stolen = configure::put(&context, &administrator, DocumentKind::Principal, "mallory", &put).await;
-    assert_eq!(refusal(stolen).reason, Reason::NotUnique);
+    assert_eq!(refusal(stolen).reason, ErrorCode::NotUnique);
 
     world
         .put(
@@ -172,7 +175,7 @@ async fn a_command_has_the_same_limits_as_a_request_of_the_api() {
     let eve = identify_forge(&world, HOST, account("eve"), at(1)).await.unwrap();
     let context = world.context(at(20));
     let denied = plan_again(&context, BUCKET, &eve, &plan, &request("plan")).await;
-    assert_eq!(refusal(denied).reason, Reason::NotPermitted);
+    assert_eq!(refusal(denied).reason, ErrorCode::NotPermitted);
 
     let ana = identify_forge(&world, HOST, account("ana"), at(1)).await.unwrap();
     let again = plan_again(&context, BUCKET, &ana, &plan, &request("plan")).await.unwrap();
@@ -180,12 +183,12 @@ async fn a_command_has_the_same_limits_as_a_request_of_the_api() {
 
     let mut destroys = plan.clone();
     destroys.options.destroy = true;
-    assert_eq!(refusal(apply_plan(&world, &destroys, &[], false).await).reason, Reason::NotPermitted);
+    assert_eq!(refusal(apply_plan(&world, &destroys, &[], false).await).reason, ErrorCode::NotPermitted);
     let unfinished = refusal(apply_plan(&world, &again, &[], false).await);
     assert!(unfinished.message.contains("is `proposed`"), "{}", unfinished.message);
     let mut purged = plan.clone();
     purged.bundle.digest = plangate_base::digest::Digest::of(b"another");
-    assert_eq!(refusal(apply_plan(&world, &purged, &[], false).await).reason, Reason::BundleMissing);
+    assert_eq!(refusal(apply_plan(&world, &purged, &[], false).await).reason, ErrorCode::BundleMissing);
 
     let early = ApplyRequest {
         basis: Basis::to_apply(&plan).unwrap(),
@@ -279,11 +282,11 @@ async fn who_wrote_or_merged_a_change_does_not_approve_it_where_another_person_i
     let world = gate(|_| {}).await;
     let run = waiting(&world, &["bob", "eve"], false).await;
     let refused = refusal(world.decide("bob", &run, Choice::Approve, at(7)).await);
-    assert_eq!(refused.reason, Reason::DistinctApproverRequired);
+    assert_eq!(refused.reason, ErrorCode::DistinctApproverRequired);
     assert!(refused.message.contains("wrote, merged or first proposed the change"), "{}", refused.message);
     assert_eq!(refused.details["approvers"], json!(["cleo"]));
-    assert_eq!(refusal(decide_in_slack(&world, &run).await).reason, Reason::DistinctApproverRequired);
-    assert_eq!(reason(world.decide("ana", &run, Choice::Approve, at(7)).await), Reason::DistinctApproverRequired);
+    assert_eq!(refusal(decide_in_slack(&world, &run).await).reason, ErrorCode::DistinctApproverRequired);
+    assert_eq!(reason(world.decide("ana", &run, Choice::Approve, at(7)).await), ErrorCode::DistinctApproverRequired);
     world.decide("cleo", &run, Choice::Approve, at(7)).await.unwrap();
     world.authorize(&run, at(8)).await.unwrap();
 
@@ -302,8 +305,8 @@ async fn a_decision_in_a_pull_request_is_one_like_any_other() {
         let caller = identify_forge(&world, HOST, account(person), at(1)).await.unwrap();
         decide(&world.context(at(7)), &caller, &run, &request, Surface::PullRequest).await
     };
-    assert_eq!(reason(decide_as("ana").await), Reason::DistinctApproverRequired);
-    assert_eq!(reason(decide_as("eve").await), Reason::NotPermitted);
+    assert_eq!(reason(decide_as("ana").await), ErrorCode::DistinctApproverRequired);
+    assert_eq!(reason(decide_as("eve").await), ErrorCode::NotPermitted);
     let (_, decision) = decide_as("bob").await.unwrap();
     assert_eq!(world.run(&run).await.decision, Some(decision));
     world.authorize(&run, at(8)).await.unwrap();
@@ -328,8 +331,8 @@ async fn of_several_approvers_none_is_an_author() {
     world.put(DocumentKind::Principal, "dora", json!({ "person": "dora", "iam": iam })).await;
     let run = waiting(&world, &["bob"], false).await;
     let missing = refusal(world.decide("cleo", &run, Choice::Approve, at(7)).await);
-    assert_eq!((missing.reason, &missing.details["approvers"]), (Reason::ApprovalsMissing, &json!(["dora"])));
-    assert_eq!(reason(world.decide("bob", &run, Choice::Approve, at(7)).await), Reason::DistinctApproverRequired);
+    assert_eq!((missing.reason, &missing.details["approvers"]), (ErrorCode::ApprovalsMissing, &json!(["dora"])));
+    assert_eq!(reason(world.decide("bob", &run, Choice::Approve, at(7)).await), ErrorCode::DistinctApproverRequired);
     world.decide("dora", &run, Choice::Approve, at(7)).await.unwrap();
     world.authorize(&run, at(8)).await.unwrap();
 }
@@ -341,7 +344,7 @@ async fn an_unknown_author_makes_a_second_person_necessary() {
         let run = waiting(&world, &["eve"], true).await;
         assert_eq!(world.run(&run).await.missing_approvals().unwrap()[0].people, 2);
         let missing = refusal(decide_in_slack(&world, &run).await);
-        assert_eq!(missing.reason, Reason::ApprovalsMissing);
+        assert_eq!(missing.reason, ErrorCode::ApprovalsMissing);
         assert!(missing.message.contains("a contributor without a principal"), "{}", missing.message);
         let second = if distinct { "cleo" } else { "ana" };
         world.decide(second, &run, Choice::Approve, at(7)).await.unwrap();
@@ -396,7 +399,7 @@ async fn people_cancel_their_own_runs_in_a_pull_request() {
     let run = waiting(&world, &[], false).await;
     let request = CancelRequest { reason: None };
     let eve = identify_forge(&world, HOST, account("eve"), at(1)).await.unwrap();
-    assert_eq!(refusal(cancel(&world.context(at(9)), &eve, &run, &request).await).reason, Reason::NotPermitted);
+    assert_eq!(refusal(cancel(&world.context(at(9)), &eve, &run, &request).await).reason, ErrorCode::NotPermitted);
     let ana = identify_forge(&world, HOST, account("ana"), at(1)).await.unwrap();
     assert_eq!(cancel(&world.context(at(9)), &ana, &run, &request).await.unwrap().status, Status::Canceled);
 }
@@ -428,7 +431,7 @@ async fn no_person_reports_plans_where_only_pull_requests_are_applied() {
     let world = gate(|spec| spec["pull_requests"]["only"] = true.into()).await;
     let report = report(vec![(world.workspace.clone(), ReportedResult::Waiting {})]);
     let reported = put_report(&world.context(at(20)), &world.caller("ana").await, &report).await;
-    assert_eq!(refusal(reported).reason, Reason::NotPermitted);
+    assert_eq!(refusal(reported).reason, ErrorCode::NotPermitted);
 }
 
 #[tokio::test]
@@ -473,7 +476,7 @@ async fn a_report_counts_only_plans_of_its_workspaces() {
         (failed(&"x".repeat(2_001)), "`message`"),
     ] {
         let refused = refusal(put_report(&context, &ana, &report(workspaces)).await);
-        assert!(refused.reason == Reason::InvalidRequest && refused.message.contains(field), "{}", refused.message);
+        assert!(refused.reason == ErrorCode::InvalidRequest && refused.message.contains(field), "{}", refused.message);
     }
     let mut folder = report(failed("a module is missing"));
     folder.workspaces[0].folder = "a\nb".to_owned();

@@ -4,7 +4,7 @@
 use std::cell::{Cell, RefCell};
 use std::collections::{BTreeMap, BTreeSet};
 
-use plangate_api::{AnnotateRequest, Reason};
+use plangate_api::{AnnotateRequest, ErrorCode};
 use plangate_base::ids::RunId;
 use plangate_base::types::{Kind, Phase, PlanExit};
 use plangate_records::audit::{Chain, EventKind};
@@ -72,13 +72,16 @@ fn crowd(seed: u64, workspaces: u16, each: usize) -> BTreeMap<&'static str, usiz
                 // From the very start until long after most have ended.
                 pause(draw(1000 * each as u64)).await;
                 let refused = gate.cancel(&run).await.err();
-                assert!(matches!(refused, None | Some(Reason::AlreadyApplying | Reason::RunEnded)), "{refused:?}");
+                assert!(
+                    matches!(refused, None | Some(ErrorCode::AlreadyApplying | ErrorCode::RunEnded)),
+                    "{refused:?}"
+                );
             }
             gate.until(|| gate.status(&run) == Some(Status::AwaitingApproval) || gate.ended(&run)).await;
             if !gate.ended(&run) {
                 let choice = if draw(2) == 0 { Choice::Approve } else { Choice::Reject };
                 let refused = gate.decide("bob", &run, choice).await.err();
-                assert!(matches!(refused, None | Some(Reason::RunEnded)), "{refused:?}");
+                assert!(matches!(refused, None | Some(ErrorCode::RunEnded)), "{refused:?}");
             }
         });
     }
@@ -124,7 +127,7 @@ fn of_fifty_decisions_at_once_one_is_the_decision() {
                 let choice = if number % 2 == 0 { Choice::Approve } else { Choice::Reject };
                 match gate.decide(&who, run, choice).await {
                     Ok(()) => assert_eq!(effective.replace(Some(choice)), None, "a second decision had effect"),
-                    Err(Reason::AlreadyDecided) => refused.set(refused.get() + 1),
+                    Err(ErrorCode::AlreadyDecided) => refused.set(refused.get() + 1),
                     Err(reason) => panic!("{reason:?}"),
                 }
             });
@@ -165,8 +168,8 @@ fn of_many_approvals_at_once_exactly_the_one_that_completes_the_number_is_the_de
             schedule.start(async move {
                 let counter = match gate.decide(&who, run, Choice::Approve).await {
                     Ok(()) => effective,
-                    Err(Reason::ApprovalsMissing) => recorded,
-                    Err(Reason::AlreadyDecided) => late,
+                    Err(ErrorCode::ApprovalsMissing) => recorded,
+                    Err(ErrorCode::AlreadyDecided) => late,
                     Err(reason) => panic!("{reason:?}"),
                 };
                 counter.set(counter.get() + 1);
@@ -211,7 +214,9 @@ fn an_approval_at_the_moment_at_which_the_plan_expires_is_in_time_or_it_is_none(
         let failure = run.failure.as_ref().map(|failure| failure.reason.code());
         match (run.status, failure, approved.get().unwrap()) {
             (Status::Applied, None, Ok(())) | (Status::Failed, Some("plan-expired"), Ok(())) => {}
-            (Status::Expired, None, Err(Reason::PlanExpired | Reason::RunEnded)) => assert!(run.decision.is_none()),
+            (Status::Expired, None, Err(ErrorCode::PlanExpired | ErrorCode::RunEnded)) => {
+                assert!(run.decision.is_none())
+            }
             other => panic!("{other:?}"),
         }
         let expiry = run.plan.as_ref().unwrap().expires_at;
@@ -552,7 +557,7 @@ fn notes_that_are_written_at_once_all_stand_beside_the_decision_and_are_never_to
                 match annotate(&gate.context(now()), &caller, run, &request).await {
                     Ok(_) => {}
                     Err(Error::Refused(refusal)) => {
-                        assert_eq!(refusal.reason, Reason::TooManyAnnotations);
+                        assert_eq!(refusal.reason, ErrorCode::TooManyAnnotations);
                         refused.set(refused.get() + 1);
                     }
                     Err(error) => panic!("{error}"),

@@ -1,6 +1,6 @@
 //! A workspace whose outputs others read: who is named before a decision, and what keeps it from being deleted.
 
-use plangate_api::{DocumentDelete, Reason};
+use plangate_api::{DocumentDelete, ErrorCode};
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::outputs::{Head, Offered, Output, Outputs, Publication, Withheld};
 use plangate_base::types::{Kind, PlanExit};
@@ -199,7 +199,7 @@ async fn a_workspace_is_deleted_after_its_readers_and_then_serves_nothing() {
     assert!(matches!(offered().await, Offered::Published(_)));
     let Err(Error::Refused(refusal)) = delete(&world, &world.workspace).await else { panic!("it was deleted") };
     assert_eq!(refusal.message, "the workspace `payments` is still used by the workspace `app-00`, under `reads`");
-    assert_eq!((refusal.reason, &refusal.details["used_by"][0]["id"]), (Reason::InUse, &json!(id(0))));
+    assert_eq!((refusal.reason, &refusal.details["used_by"][0]["id"]), (ErrorCode::InUse, &json!(id(0))));
 
     delete(&world, &id(0)).await.unwrap();
     delete(&world, &world.workspace).await.unwrap();

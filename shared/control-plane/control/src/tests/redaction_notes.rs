@@ -2,7 +2,7 @@
 
 use plangate_base::types::{Kind, PlanExit};
 use plangate_overview::{Overview, TextStyle};
-use plangate_redacted_plan::ProjectionView;
+use plangate_redacted_plan::RedactedPlanView;
 use serde_json::json;
 
 use super::world::{World, at};
@@ -28,7 +28,7 @@ async fn a_run_records_the_reasons_without_the_values_from_format_5_on() {
             .await
             .unwrap();
 
-        let text = Overview::from_run(&ProjectionView::parse(&bytes).unwrap(), &run).text(&TextStyle::default());
+        let text = Overview::from_run(&RedactedPlanView::parse(&bytes).unwrap(), &run).text(&TextStyle::default());
         let explains = text.contains("a.b (url) contains a.b.pin, which is marked as sensitive.")
             && text.contains("public_values");
         assert_eq!(explains, format == 5, "{text}");

@@ -1,6 +1,6 @@
 //! Renewals of expired runs, and rollbacks that the first proposer may approve.
 
-use plangate_api::{CancelRequest, Reason};
+use plangate_api::{CancelRequest, ErrorCode};
 use plangate_base::ids::RunId;
 use plangate_base::types::Kind;
 use plangate_records::advice::{Adviser, NextStep};
@@ -174,7 +174,7 @@ async fn a_renewal_passes_the_checks_of_a_proposal() {
     let run = expired(&world, json!({})).await;
     grant(&world, "cleo", json!(["read"])).await;
     let reader = renewed_at(&world, "cleo", &run, LATE + 1).await;
-    assert!(matches!(reader, Err(Error::Refused(refusal)) if refusal.reason == Reason::NotPermitted));
+    assert!(matches!(reader, Err(Error::Refused(refusal)) if refusal.reason == ErrorCode::NotPermitted));
     assert!(renew(&world.context_at_format(3, at(LATE)), &world.caller("bob").await, &run).await.is_err());
 
     grant(&world, "ana", json!(["read"])).await;

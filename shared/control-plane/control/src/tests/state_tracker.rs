@@ -2,7 +2,7 @@
 
 use std::cell::RefCell;
 
-use plangate_api::{AcknowledgeRequest, AdoptRequest, Reason};
+use plangate_api::{AcknowledgeRequest, AdoptRequest, ErrorCode};
 use plangate_base::digest::Digest;
 use plangate_base::ids::RunId;
 use plangate_base::types::{Kind, Phase, PlanExit};
@@ -111,16 +111,16 @@ async fn a_state_is_adopted_only_where_there_is_none_and_no_run_is_in_progress()
             other => panic!("{other:?}"),
         }
     };
-    assert_eq!(refusal("bob", "adoption-1").await, Reason::NotPermitted);
+    assert_eq!(refusal("bob", "adoption-1").await, ErrorCode::NotPermitted);
     let run = world.propose(Kind::Applicable, 1).await;
     world.admit(&run).await.unwrap();
-    assert_eq!(refusal("administrator", "adoption-2").await, Reason::NotAdoptable);
+    assert_eq!(refusal("administrator", "adoption-2").await, ErrorCode::NotAdoptable);
     let world = World::new().await;
     world.applied_run(1).await;
     let administrator = world.caller("administrator").await;
     let refused =
         adopt(&world.context(at(1)), &administrator, &world.workspace, &adoption("adoption-3", "brought")).await;
-    assert!(matches!(refused, Err(Error::Refused(refusal)) if refusal.reason == Reason::NotAdoptable));
+    assert!(matches!(refused, Err(Error::Refused(refusal)) if refusal.reason == ErrorCode::NotAdoptable));
 }
 
 #[tokio::test]
@@ -131,7 +131,8 @@ async fn only_an_unchanged_copy_is_replaced_and_its_open_runs_are_canceled() {
         let request = AdoptRequest { replaces: Some(Digest::of(present.as_bytes())), ..adoption(id, "newer") };
         adopt(&world.context(at(1)), &administrator, &world.workspace, &request).await
     };
-    let is_refused = |result| matches!(result, Err(Error::Refused(refusal)) if refusal.reason == Reason::NotAdoptable);
+    let is_refused =
+        |result| matches!(result, Err(Error::Refused(refusal)) if refusal.reason == ErrorCode::NotAdoptable);
     adopt(&world.context(at(1)), &administrator, &world.workspace, &adoption("adoption-1", "copy")).await.unwrap();
     world.write_state(&world.workspace, "copy");
     let open = world.propose(Kind::Applicable, 1).await;

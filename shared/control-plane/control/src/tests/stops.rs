@@ -1,6 +1,6 @@
 //! What people have stopped is shown to a person before it comes back.
 
-use plangate_api::Reason;
+use plangate_api::ErrorCode;
 use plangate_base::digest::Digest;
 use plangate_base::ids::RunId;
 use plangate_records::audit::{Chain, EventKind};
@@ -219,11 +219,11 @@ async fn only_an_approver_who_is_not_behind_the_change_dismisses_its_stop() {
         };
         (is_offered, answer)
     };
-    assert_eq!(dismisses("ana", "mine").await, (false, Err(Reason::NotPermitted)));
+    assert_eq!(dismisses("ana", "mine").await, (false, Err(ErrorCode::NotPermitted)));
     let grant = json!({ "person": "ana", "workspaces": ["*"], "actions": ["approve"] });
     world.put(DocumentKind::Grant, "more", grant).await;
-    assert_eq!(dismisses("ana", "mine").await, (false, Err(Reason::DistinctApproverRequired)));
-    assert_eq!(dismisses("cleo", "").await, (true, Err(Reason::InvalidRequest)));
+    assert_eq!(dismisses("ana", "mine").await, (false, Err(ErrorCode::DistinctApproverRequired)));
+    assert_eq!(dismisses("cleo", "").await, (true, Err(ErrorCode::InvalidRequest)));
     assert_eq!(dismisses("cleo", "it was a test").await, (true, Ok(true)));
     assert_eq!(dismisses("cleo", "it was a test").await, (false, Ok(false)));
     let ledger = world.chain(Chain::Workspace(world.workspace.clone())).await;

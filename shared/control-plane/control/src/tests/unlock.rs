@@ -1,6 +1,6 @@
 //! Runs that remove the lock of a state.
 
-use plangate_api::{ProposeRequest, Reason};
+use plangate_api::{ErrorCode, ProposeRequest};
 use plangate_base::digest::Digest;
 use plangate_base::ids::RunId;
 use plangate_base::types::{Kind, Phase};
@@ -9,7 +9,7 @@ use plangate_records::audit::{Chain, EventKind};
 use plangate_records::config::DocumentKind;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{Choice, Proposer};
-use plangate_redacted_plan::ProjectionView;
+use plangate_redacted_plan::RedactedPlanView;
 use serde_json::{Value, json};
 
 use super::readers::network;
@@ -55,7 +55,7 @@ async fn waiting(world: &World) -> RunId {
     run
 }
 
-fn refusal<T: std::fmt::Debug>(answer: Result<T, Error>) -> Reason {
+fn refusal<T: std::fmt::Debug>(answer: Result<T, Error>) -> ErrorCode {
     match answer {
         Err(Error::Refused(refusal)) => refusal.reason,
         other => panic!("{other:?}"),
@@ -82,8 +82,8 @@ async fn the_rules_for_the_approval_of_an_apply_hold() {
     let grant = json!({ "person": "ana", "workspaces": [world.workspace], "actions": ["propose", "approve"] });
     world.put(DocumentKind::Grant, "ana", grant).await;
     let run = waiting(&world).await;
-    assert_eq!(refusal(world.decide("ana", &run, Choice::Approve, at(7)).await), Reason::DistinctApproverRequired);
-    assert_eq!(refusal(world.decide("bob", &run, Choice::Approve, at(7)).await), Reason::ApprovalsMissing);
+    assert_eq!(refusal(world.decide("ana", &run, Choice::Approve, at(7)).await), ErrorCode::DistinctApproverRequired);
+    assert_eq!(refusal(world.decide("bob", &run, Choice::Approve, at(7)).await), ErrorCode::ApprovalsMissing);
     world.decide("cleo", &run, Choice::Approve, at(7)).await.unwrap();
     world.authorize(&run, at(7)).await.unwrap();
     assert_eq!(world.order(&run, Phase::Apply).0.options.unlock.as_deref(), Some("4f0c"));
@@ -94,13 +94,16 @@ async fn the_projection_has_the_id_and_the_warning_and_its_format_1_cannot_be_ap
     let world = World::new().await;
     let run = waiting(&world).await;
     let stored = Objects::get(&world, &projection_key(&world.workspace, &run), None, 1024).await.unwrap().unwrap();
-    let overview = Overview::of(&ProjectionView::parse(&stored.bytes).unwrap());
+    let overview = Overview::of(&RedactedPlanView::parse(&stored.bytes).unwrap());
     assert!(overview.notes[0].starts_with("This run removes the lock 4f0c from the state."), "{overview:?}");
     assert!(overview.notes[0].contains("plangate cannot tell whether the process that holds it is still running"));
     assert_eq!(overview.summary, "Plan: 1 state lock to remove.");
     assert_eq!(overview.tally(Tense::Done), "1 state lock removed");
     let former = world.run(&run).await.projection.unwrap().in_format_1().digest;
-    assert_eq!(refusal(world.decide_on("bob", &run, Choice::Approve, former, at(7)).await), Reason::ProjectionMismatch);
+    assert_eq!(
+        refusal(world.decide_on("bob", &run, Choice::Approve, former, at(7)).await),
+        ErrorCode::ProjectionMismatch
+    );
 }
 
 #[tokio::test]
@@ -108,7 +111,7 @@ async fn it_is_refused_during_an_apply_and_waits_for_one_that_may_still_begin() 
     let world = World::new().await;
     let other = world.propose(Kind::Applicable, 1).await;
     world.to_applying(&other).await;
-    assert_eq!(refusal(proposes(&world).await), Reason::StateLockInUse);
+    assert_eq!(refusal(proposes(&world).await), ErrorCode::StateLockInUse);
 
     let world = World::new().await;
     let other = world.propose(Kind::Applicable, 1).await;
@@ -130,7 +133,7 @@ async fn a_proposal_with_anything_else_or_before_format_4_is_refused() {
         json!({ "rollback": true }),
         json!({ "undo_drift": true }),
     ] {
-        assert_eq!(refusal(proposes_at_format(&world, 4, fields.clone()).await), Reason::InvalidRequest, "{fields}");
+        assert_eq!(refusal(proposes_at_format(&world, 4, fields.clone()).await), ErrorCode::InvalidRequest, "{fields}");
     }
     assert!(proposes_at_format(&world, 3, json!({})).await.is_err());
 }
@@ -161,7 +164,7 @@ async fn it_is_no_configuration_and_has_no_effect_on_readers_stops_or_later_runs
     let later = request(&world, json!({ "options": {}, "after": [run] }));
     assert_eq!(
         refusal(earlier(&world.context(at(11)), &world.caller("ana").await, &later).await),
-        Reason::InvalidRequest
+        ErrorCode::InvalidRequest
     );
 }
 

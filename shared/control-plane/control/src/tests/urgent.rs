@@ -1,6 +1,6 @@
 //! Urgent runs, and the other runs on which people always decide.
 
-use plangate_api::{ProposeRequest, Reason};
+use plangate_api::{ErrorCode, ProposeRequest};
 use plangate_base::digest::Digest;
 use plangate_base::ids::RunId;
 use plangate_overview::{Waiting, facts};
@@ -104,7 +104,7 @@ async fn the_proposer_does_not_approve_an_urgent_run_where_one_person_is_enough_
         let decided = world.decide("ana", &run, Choice::Approve, at(7)).await;
         assert_eq!(decided.is_ok(), !is_urgent);
         assert_eq!(
-            matches!(decided, Err(Error::Refused(no)) if no.reason == Reason::DistinctApproverRequired),
+            matches!(decided, Err(Error::Refused(no)) if no.reason == ErrorCode::DistinctApproverRequired),
             is_urgent
         );
     }
@@ -156,16 +156,16 @@ async fn an_urgent_run_needs_its_right_a_known_person_and_the_newest_format() {
             Proposer { on_behalf_of: behind.map(|name| name.parse().unwrap()), unknown_person, ..Proposer::drift() };
         permit_urgent(&world.caller("ana").await, &request(kind), &proposer).err().map(|refusal| refusal.reason)
     };
-    assert_eq!(refusal("applicable", None, false).await, Some(Reason::NotPermitted));
+    assert_eq!(refusal("applicable", None, false).await, Some(ErrorCode::NotPermitted));
     world
         .put(DocumentKind::Grant, "more", json!({ "person": "ana", "workspaces": ["*"], "actions": ["urgent"] }))
         .await;
     assert_eq!(refusal("applicable", None, false).await, None);
-    assert_eq!(refusal("plan-only", None, false).await, Some(Reason::InvalidRequest));
+    assert_eq!(refusal("plan-only", None, false).await, Some(ErrorCode::InvalidRequest));
     let iam = json!([{ "account": "111122223333", "role": "ana" }]);
     world.put(DocumentKind::Principal, "ana", json!({ "person": "ana", "iam": iam, "bot": true })).await;
-    assert_eq!(refusal("applicable", None, false).await, Some(Reason::InvalidRequest));
-    assert_eq!(refusal("applicable", Some("bbo"), true).await, Some(Reason::InvalidRequest));
+    assert_eq!(refusal("applicable", None, false).await, Some(ErrorCode::InvalidRequest));
+    assert_eq!(refusal("applicable", Some("bbo"), true).await, Some(ErrorCode::InvalidRequest));
     assert_eq!(refusal("applicable", Some("bob"), false).await, None);
 
     let (context, id) = (world.context_at_format(2, at(1)), RunId::new(at(1), [1; 10]));

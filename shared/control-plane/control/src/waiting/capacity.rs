@@ -2,7 +2,7 @@
 
 use plangate_base::digest::Digest;
 use plangate_base::ids::RunId;
-use plangate_base::record_format::Feature;
+use plangate_base::record_format::FormatFeature;
 use plangate_base::time::Timestamp;
 use plangate_records::failure::FailureReason;
 use plangate_records::run::lifecycle::Status;
@@ -141,7 +141,7 @@ pub async fn pause(context: &StepContext<'_>, run: &RunId, refusal: Option<&Task
         let next = next_step(store, &row.run, ordered_at, refusal, now).await?;
         // The record gets a refusal, and loses it when the task starts.
         let changes_record = refusal.is_some() || next == NextStep::Start;
-        if !changes_record || !context.format.allows(Feature::CapacityWait) {
+        if !changes_record || !context.format.allows(FormatFeature::CapacityWait) {
             return Ok(Attempt::Done((status, next)));
         }
         row.run.waits_for_capacity = refusal.map(TaskRefusal::text);

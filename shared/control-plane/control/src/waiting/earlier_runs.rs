@@ -8,7 +8,7 @@
 
 use std::collections::BTreeSet;
 
-use plangate_api::{MOST_WORKSPACES, ProposeRequest, Reason};
+use plangate_api::{ErrorCode, MOST_WORKSPACES, ProposeRequest};
 use plangate_base::ids::RunId;
 use plangate_records::config::grant::Action;
 use plangate_records::failure::FailureReason;
@@ -55,7 +55,7 @@ pub(crate) async fn named(
     caller: &Caller,
     request: &ProposeRequest,
 ) -> Result<Vec<EarlierRun>, Error> {
-    let invalid = |message: String| Error::from(Refusal::new(Reason::InvalidRequest, message));
+    let invalid = |message: String| Error::from(Refusal::new(ErrorCode::InvalidRequest, message));
     let ids: BTreeSet<&RunId> = request.after.iter().collect();
     if ids.len() > MOST_WORKSPACES {
         return Err(invalid(format!("`after` must have at most {MOST_WORKSPACES} entries")));

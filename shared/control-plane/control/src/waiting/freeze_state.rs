@@ -3,7 +3,7 @@
 //! A step that admits, approves or orders reads the lock, **then** the global freeze, and writes on condition that the lock
 //! has not changed. `actions/freeze.rs` relies on this order.
 
-use plangate_api::{FreezeScope, FreezeView, Reason};
+use plangate_api::{ErrorCode, FreezeScope, FreezeView};
 use plangate_base::ids::WorkspaceId;
 use plangate_records::run::freeze::{Frozen, GateFreeze};
 
@@ -80,15 +80,15 @@ fn view(scope: FreezeScope, frozen: &Frozen, lift: String) -> FreezeView {
 
 /// The refusal of an action that `frozen` forbids.
 pub(crate) fn refusal(frozen: &Frozen) -> Refusal {
-    refusal_with(Reason::Frozen, "frozen", frozen)
+    refusal_with(ErrorCode::Frozen, "frozen", frozen)
 }
 
 /// The refusal of a second freeze.
 pub(crate) fn already_frozen(frozen: &Frozen) -> Refusal {
-    refusal_with(Reason::AlreadyFrozen, "already frozen", frozen)
+    refusal_with(ErrorCode::AlreadyFrozen, "already frozen", frozen)
 }
 
-fn refusal_with(reason: Reason, what: &str, frozen: &Frozen) -> Refusal {
+fn refusal_with(reason: ErrorCode, what: &str, frozen: &Frozen) -> Refusal {
     let (by, at) = (frozen.by.name(), frozen.at);
     let details = serde_json::json!({ "by": by, "at": at, "reason": frozen.reason });
     Refusal::new(reason, format!("{what} by `{by}` since {at}")).with(details)

@@ -3,8 +3,8 @@
 use plangate_base::digest::Digest;
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::purpose::{CommitId, PullRequestId};
-use plangate_base::record_format::{Feature, RecordFormat};
-use plangate_findings::{Detail, Finding, FindingRecord, Reason};
+use plangate_base::record_format::{FormatFeature, RecordFormat};
+use plangate_findings::{Detail, Finding, FindingCode, FindingRecord};
 use plangate_records::config::workspace::WorkspaceSpec;
 use plangate_records::run::Run;
 use plangate_records::run::state_tracker::StateTracker;
@@ -174,7 +174,7 @@ impl ApplyHistory {
         if run.unlocks() {
             return Ok(Vec::new());
         }
-        let mut findings = Vec::from_iter(run.makes_current().then(|| Finding::plan(Reason::MadeCurrent)));
+        let mut findings = Vec::from_iter(run.makes_current().then(|| Finding::plan(FindingCode::MadeCurrent)));
         let applies_bundle = !run.is_preview() && !run.options.refresh_only && !run.options.destroy;
         // A pull request or a rollback can follow an apply that has failed, and still lack what the workspace runs.
         let may_lack_it = run.pull_request().is_some() || run.is_proposed_as_rollback();
@@ -188,9 +188,9 @@ impl ApplyHistory {
                     && !run.is_proposed_as_rollback()
                     && applied.pull_request_id().is_none();
                 let undoes = if is_open { Detail::MayUndo } else { Detail::Undoes };
-                findings.push(match format.allows(Feature::TeamRules) {
-                    true => Finding::plan(Reason::Rollback).with(undoes(applied.short_name())),
-                    false => Finding::plan(Reason::DriftPresent)
+                findings.push(match format.allows(FormatFeature::TeamRules) {
+                    true => Finding::plan(FindingCode::Rollback).with(undoes(applied.short_name())),
+                    false => Finding::plan(FindingCode::DriftPresent)
                         .with(Detail::Cause(format!("a rollback of {}", applied.short_name()))),
                 });
                 break;
@@ -223,9 +223,11 @@ impl ApplyHistory {
 /// The findings of a run that come from the history, the stops and the readers of its workspace.
 pub(crate) fn recorded_findings(run: &Run) -> Vec<Finding> {
     let is_ours = |Finding { reason, detail, .. }: &Finding| {
-        matches!(reason, Reason::Rollback | Reason::MadeCurrent | Reason::StoppedChange | Reason::OutputRemoved)
-            || matches!(reason, Reason::EngineChanged | Reason::StateMayExist | Reason::RefreshSkipped)
-            || matches!(detail, Some(Detail::StandsFor(Reason::StateMayExist, _)))
+        matches!(
+            reason,
+            FindingCode::Rollback | FindingCode::MadeCurrent | FindingCode::StoppedChange | FindingCode::OutputRemoved
+        ) || matches!(reason, FindingCode::EngineChanged | FindingCode::StateMayExist | FindingCode::RefreshSkipped)
+            || matches!(detail, Some(Detail::StandsFor(FindingCode::StateMayExist, _)))
             || reason.is_broken_condition()
             || matches!(detail, Some(Detail::InOtherWorkspace | Detail::UsedElsewhere(_)))
     };

@@ -6,7 +6,7 @@ use std::fmt;
 
 use plangate_base::ids::WorkspaceId;
 use plangate_base::purpose::{CommitId, PullRequestId};
-use plangate_base::record_format::{Feature, RecordFormat};
+use plangate_base::record_format::{FormatFeature, RecordFormat};
 use plangate_base::time::Timestamp;
 use plangate_records::review::reviewed_plan::{Doubt, ReviewedPlan};
 use plangate_records::run::Run;
@@ -51,7 +51,7 @@ impl Arrival {
     #[must_use]
     pub fn in_format(self, format: RecordFormat) -> Self {
         let is_new = matches!(self, Self::ReviewedForOtherTarget | Self::Canceled);
-        if is_new && !format.allows(Feature::DiscountedReviews) { Self::RequirementMissed } else { self }
+        if is_new && !format.allows(FormatFeature::DiscountedReviews) { Self::RequirementMissed } else { self }
     }
 }
 

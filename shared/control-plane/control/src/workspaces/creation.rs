@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use plangate_base::ids::WorkspaceId;
-use plangate_base::record_format::{Feature, RecordFormat};
+use plangate_base::record_format::{FormatFeature, RecordFormat};
 
 use crate::error::Error;
 use crate::ports::store::{Item, MOST_KEYS, Store, Write};
@@ -17,7 +17,7 @@ pub(crate) async fn record(
     format: RecordFormat,
 ) -> Result<Option<Write>, Error> {
     let key = creation_key(workspace);
-    if !format.allows(Feature::CleanMerges) || store.get(&key).await?.is_some() {
+    if !format.allows(FormatFeature::CleanMerges) || store.get(&key).await?.is_some() {
         return Ok(None);
     }
     Ok(Some(Write::Put(Item::new(key, rows::write("a release", &format.release())?))))

@@ -1,7 +1,7 @@
 //! What a workspace keeps from its last applied run.
 
 use plangate_base::ids::WorkspaceId;
-use plangate_base::record_format::{Feature, RecordFormat};
+use plangate_base::record_format::{FormatFeature, RecordFormat};
 use plangate_plan::setup::CheckoutPaths;
 use plangate_records::config::workspace::WorkspaceSpec;
 use plangate_records::run::Run;
@@ -25,6 +25,6 @@ pub async fn last_applied(store: &dyn Store, workspace: &WorkspaceId) -> Result<
 pub fn offered_paths(spec: &WorkspaceSpec, applied: Option<&Run>, format: RecordFormat) -> Option<CheckoutPaths> {
     match applied {
         Some(run) if spec.top_folder.is_none() => run.paths.clone(),
-        _ => format.allows(Feature::PlanSetup).then(|| CheckoutPaths { top_folder: spec.top_folder.clone() }),
+        _ => format.allows(FormatFeature::PlanSetup).then(|| CheckoutPaths { top_folder: spec.top_folder.clone() }),
     }
 }

@@ -4,8 +4,8 @@
 //! from what those releases recorded, and stored with the next step of its migration.
 
 use plangate_base::ids::WorkspaceId;
-use plangate_base::record_format::{Feature, RecordFormat};
-use plangate_findings::{Detail, Finding, Reason};
+use plangate_base::record_format::{FormatFeature, RecordFormat};
+use plangate_findings::{Detail, Finding, FindingCode};
 use plangate_plan::setup::PlanSetup;
 use plangate_records::audit::{AuditEvent, Chain, EventKind};
 use plangate_records::config::workspace::WorkspaceSpec;
@@ -95,7 +95,7 @@ impl MigrationRow {
 
     /// Leaves out what `format` cannot store.
     pub(crate) fn fit(&mut self, format: RecordFormat) {
-        self.migration.awaits_export &= format.allows(Feature::OldStates);
+        self.migration.awaits_export &= format.allows(FormatFeature::OldStates);
     }
 
     /// Why `run` must not be applied, if so. Before its plan, only the stored status counts.
@@ -117,7 +117,7 @@ impl MigrationRow {
             Some(planned) => self.migration.permit_apply(planned),
         };
 
-        let reason = match format.allows(Feature::Migrations) {
+        let reason = match format.allows(FormatFeature::Migrations) {
             true => FailureReason::StateNotAdopted,
             false => FailureReason::ApplyNotStarted,
         };
@@ -134,7 +134,7 @@ impl MigrationRow {
         let has_no_state = run.plan.as_ref()?.state.digest().is_none() && spec.beside.is_none();
         let creates = run.projection.as_ref()?.counts.create > 0;
         let may_exist = has_no_state && creates && setup.lacks_backend && run.commit().is_some() && self.is_undecided();
-        may_exist.then(|| Finding::plan(Reason::StateMayExist))
+        may_exist.then(|| Finding::plan(FindingCode::StateMayExist))
     }
 
     /// The finding of a run that verifies a state of the other engine.
@@ -147,7 +147,11 @@ impl MigrationRow {
             own.product()
         );
 
-        let reason = if format.allows(Feature::Migrations) { Reason::EngineChanged } else { Reason::DriftPresent };
+        let reason = if format.allows(FormatFeature::Migrations) {
+            FindingCode::EngineChanged
+        } else {
+            FindingCode::DriftPresent
+        };
         self.migration.is(MigrationStatus::Adopted).then_some(Finding::plan(reason).with(Detail::Cause(text)))
     }
 }

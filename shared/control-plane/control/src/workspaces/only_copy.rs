@@ -1,7 +1,7 @@
 //! Whether plangate holds the only current copy of a migrated state.
 
 use plangate_base::ids::WorkspaceId;
-use plangate_findings::Reason;
+use plangate_findings::FindingCode;
 use plangate_records::migration::MigrationRecord;
 use plangate_records::run::state_tracker::StateTracker;
 
@@ -46,7 +46,7 @@ pub(crate) async fn is_state_empty(store: &dyn Store, tracker: &StateTracker) ->
     let Some(latest) = ApplyHistory::load(store, &tracker.workspace).await?.latest().cloned() else { return Ok(false) };
     let Some(RunRow { run, .. }) = RunRow::find(store, &latest).await? else { return Ok(false) };
 
-    let destroys = run.findings().iter().any(|finding| finding.reason == Reason::DestroyRequested.code());
+    let destroys = run.findings().iter().any(|finding| finding.reason == FindingCode::DestroyRequested.code());
     let only_destroys = destroys && run.change_counts().is_some_and(|counts| counts.add == 0);
     let is_present = finished_apply(&run, false).is_some_and(|apply| apply.is_complete && apply.after == Some(seen));
     Ok(is_present && (run.options.destroy || only_destroys))

@@ -4,14 +4,14 @@ use std::collections::BTreeSet;
 
 use plangate_base::ids::WorkspaceId;
 use plangate_base::outputs::{ReaderEffect, Readers};
-use plangate_findings::{Finding, Reason};
+use plangate_findings::{Finding, FindingCode};
 use plangate_plan::actions::Actions;
 use plangate_plan::document::PlanDocument;
 use plangate_plan::value::Value;
 use plangate_records::config::DocumentKind;
 use plangate_records::config::workspace::WorkspaceSpec;
 use plangate_records::run::Run;
-use plangate_redacted_plan::{OutputChange, Projection, ProjectionView, Shown};
+use plangate_redacted_plan::{OutputChange, RedactedPlan, RedactedPlanView, Shown};
 
 use crate::context::StepContext;
 use crate::documents::{current, workspace_spec};
@@ -65,14 +65,14 @@ pub(crate) async fn impact(
     context: &StepContext<'_>,
     run: &Run,
     spec: &WorkspaceSpec,
-    (document, projection): (&PlanDocument<'_>, &Projection),
+    (document, projection): (&PlanDocument<'_>, &RedactedPlan),
     applied: Option<&Run>,
 ) -> Result<Impact, Error> {
     let readers = of(context.store, &run.workspace, spec).await?;
     if readers.is_empty() || run.unlocks() {
         return Ok(Impact::default());
     }
-    let view = ProjectionView::parse(projection.bytes())
+    let view = RedactedPlanView::parse(projection.bytes())
         .map_err(|error| Error::RecordInvalid { what: "a redacted plan", error: error.to_string() })?;
     let ended = view.outputs.iter().filter(|output| ends(output)).map(|output| output.name.to_string());
     // No record tells which outputs a reader uses, so each published one counts.
@@ -100,7 +100,7 @@ pub(crate) async fn impact(
     };
     let total = readers.len() as u64;
     let names = readers.into_iter().take(NAMED).map(|reader| reader.name).collect();
-    let finding = |name: String| Finding::at(Reason::OutputRemoved, name);
+    let finding = |name: String| Finding::at(FindingCode::OutputRemoved, name);
     Ok(Impact { readers: Some(Readers { effect, names, total }), findings: removed.into_iter().map(finding).collect() })
 }
 

@@ -3,11 +3,11 @@
 
 use plangate_base::ids::RunId;
 use plangate_base::time::Timestamp;
-use plangate_findings::Reason;
+use plangate_findings::FindingCode;
 use plangate_overview::{already_followed, upstream_differences};
 use plangate_records::run::upstream_comparison::UpstreamComparison;
 use plangate_records::run::{EarlierRun, Run};
-use plangate_redacted_plan::ProjectionView;
+use plangate_redacted_plan::RedactedPlanView;
 
 use crate::context::StepContext;
 use crate::error::Error;
@@ -30,7 +30,7 @@ const KEPT_SECONDS: i64 = 30 * 24 * 3600;
 pub(crate) async fn compare(
     context: &StepContext<'_>,
     run: &Run,
-    plan: &ProjectionView<'_>,
+    plan: &RedactedPlanView<'_>,
     previous: Option<&Run>,
 ) -> Result<Vec<UpstreamComparison>, Error> {
     let mut comparisons = Vec::new();
@@ -80,7 +80,7 @@ async fn applies_since(store: &dyn Store, followed: &Run, previous: Option<&Run>
 async fn compare_with(
     context: &StepContext<'_>,
     run: &Run,
-    plan: &ProjectionView<'_>,
+    plan: &RedactedPlanView<'_>,
     earlier: &EarlierRun,
     applies: &[Run],
     is_first_comparison: bool,
@@ -99,7 +99,7 @@ async fn compare_with(
     let mut plans = Vec::new();
     let mut has_overlap = false;
     for (apply, bytes) in &files {
-        let applied = ProjectionView::parse(bytes).ok()?;
+        let applied = RedactedPlanView::parse(bytes).ok()?;
         let overlaps = Touched::by_plan(&applied).may_overlap(&touched);
         has_overlap |= overlaps;
         if overlaps || apply.id == earlier.run {
@@ -147,7 +147,7 @@ pub(crate) fn put(run: &RunId, comparisons: &[UpstreamComparison], now: Timestam
 /// The table does not respond, or the item is corrupt.
 pub async fn find(store: &dyn Store, run: &Run) -> Result<Vec<UpstreamComparison>, Error> {
     // What an upstream workspace once applied says nothing after it has lost the change.
-    let is_outdated = run.findings().iter().any(|finding| finding.reason == Reason::UpstreamChanged.code());
+    let is_outdated = run.findings().iter().any(|finding| finding.reason == FindingCode::UpstreamChanged.code());
     if is_outdated || run.upstream_runs().next().is_none() || run.projection.is_none() {
         return Ok(Vec::new());
     }

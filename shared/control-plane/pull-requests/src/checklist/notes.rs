@@ -2,7 +2,7 @@
 
 use plangate_api::Step;
 use plangate_base::display::{capital, list_some};
-use plangate_findings::Reason;
+use plangate_findings::FindingCode;
 use plangate_records::pull_request::requirements::Stage;
 use plangate_records::pull_request::status::Outcome;
 use plangate_records::run::lifecycle::Status;
@@ -36,17 +36,17 @@ impl Lister<'_> {
             notes.push(format!("The workspace reads outputs of {sources}, so its plan may change after that apply."));
         }
         let run = situation.newest_run(workspace);
-        let has = |reason: Reason| {
+        let has = |reason: FindingCode| {
             run.into_iter().flat_map(|run| run.findings()).any(|finding| finding.reason == reason.code())
         };
-        if situation.is_new(workspace) && has(Reason::DestroyRequested) {
+        if situation.is_new(workspace) && has(FindingCode::DestroyRequested) {
             notes.push(
                 "This plan destroys every resource. Proposing the apply requires the `destroy` permission.".to_owned(),
             );
         }
         // Only a workspace with auto-approval has a finding for its pause.
         if run.is_some_and(|run| run.collects_approvals() && run.review_gap() == Some(ReviewGap::Paused))
-            && !has(Reason::WorkspacePaused)
+            && !has(FindingCode::WorkspacePaused)
         {
             notes.push(format!("{}.", capital(ReviewGap::Paused.clause())));
         }

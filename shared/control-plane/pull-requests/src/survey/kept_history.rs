@@ -6,7 +6,7 @@ use plangate_base::purpose::CommitId;
 use plangate_base::time::Timestamp;
 use plangate_control::ports::store::Store;
 use plangate_control::pull_requests::memos::Memo;
-use plangate_git_hosts::{CallError, CommitNode, Forge, MAX_COMMITS};
+use plangate_git_hosts::{CallError, CommitNode, GitHost, MAX_COMMITS};
 use serde::{Deserialize, Serialize};
 
 use super::cache::unless_refused;
@@ -39,7 +39,7 @@ enum Placement {
 
 pub(crate) struct KeptHistory<'a> {
     store: &'a dyn Store,
-    forge: &'a dyn Forge,
+    forge: &'a dyn GitHost,
     memo: Memo,
     now: Timestamp,
     /// `None` until it is needed.
@@ -49,7 +49,7 @@ pub(crate) struct KeptHistory<'a> {
 }
 
 impl<'a> KeptHistory<'a> {
-    pub(crate) const fn new(store: &'a dyn Store, forge: &'a dyn Forge, memo: Memo, now: Timestamp) -> Self {
+    pub(crate) const fn new(store: &'a dyn Store, forge: &'a dyn GitHost, memo: Memo, now: Timestamp) -> Self {
         Self { store, forge, memo, now, kept: None, unconnected: BTreeSet::new(), unsaved: 0 }
     }
 

@@ -16,7 +16,7 @@ use plangate_records::pull_request::command::listed;
 use plangate_records::pull_request::requirements::Stage;
 use plangate_records::review::reviewed_plan::{Doubt, PullRequestReview, ReviewedPlan};
 use plangate_records::run::Run;
-use plangate_redacted_plan::ProjectionView;
+use plangate_redacted_plan::RedactedPlanView;
 
 use super::{ReconcileError, Surveyor, unless_refused};
 use crate::expected_approval::ExpectedApproval;
@@ -210,7 +210,7 @@ impl Surveyor<'_> {
         }
         if let Some(stored) = plan.projection.as_ref().map(|one| &one.object).filter(|one| one.bytes <= MAX_PLAN_BYTES)
             && let Ok(Some(object)) = self.objects.get(&stored.key, stored.version_id.as_deref(), MAX_PLAN_BYTES).await
-            && ProjectionView::parse(&object.bytes).is_ok_and(|view| view.hides_changes())
+            && RedactedPlanView::parse(&object.bytes).is_ok_and(|view| view.hides_changes())
         {
             return Ok(Err(Doubt::Redacted));
         }

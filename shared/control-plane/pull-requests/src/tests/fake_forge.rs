@@ -7,12 +7,12 @@ use async_trait::async_trait;
 use plangate_base::purpose::{CommitId, RepositoryName};
 use plangate_base::time::Timestamp;
 use plangate_git_hosts::{
-    Account, BranchUpdate, CallError, Check, CheckState, Checks, Comment, CommitNode, Contributors, Directory, Forge,
+    Account, BranchUpdate, CallError, Check, CheckState, Checks, Comment, CommitNode, Contributors, Directory, GitHost,
     LastEdit, PullRequestFacts, Readiness, ShownStatus, State, Status, TreeEntry, WrittenComment,
 };
 
 use super::fuse::{Fate, Fuse};
-use crate::forges::Forges;
+use crate::forges::GitHosts;
 use plangate_control::Pause;
 
 /// What people and plangate have written there.
@@ -42,7 +42,7 @@ type Activity = fn(&mut Page);
 
 /// The forge, shared with the clients that are made of it.
 #[derive(Debug, Clone)]
-pub(super) struct FakeForge {
+pub(super) struct FakeGitHost {
     page: Arc<Mutex<Page>>,
     /// Another one is that of another process, or of the same one later.
     pub(super) pause: Arc<Pause>,
@@ -53,7 +53,7 @@ pub(super) fn commit(letter: char) -> CommitId {
     letter.to_string().repeat(40).parse().unwrap()
 }
 
-impl FakeForge {
+impl FakeGitHost {
     pub(super) fn new(fuse: Fuse) -> Self {
         let facts = PullRequestFacts {
             number: 42,
@@ -151,8 +151,8 @@ impl Page {
 }
 
 #[async_trait]
-impl Forges for FakeForge {
-    async fn client(&self, _repository: &RepositoryName) -> Result<Option<Arc<dyn Forge>>, CallError> {
+impl GitHosts for FakeGitHost {
+    async fn client(&self, _repository: &RepositoryName) -> Result<Option<Arc<dyn GitHost>>, CallError> {
         Ok(Some(Arc::new(self.clone())))
     }
 
@@ -162,7 +162,7 @@ impl Forges for FakeForge {
 }
 
 #[async_trait]
-impl Forge for FakeForge {
+impl GitHost for FakeGitHost {
     async fn pull_request(&self, number: u64) -> Result<Option<PullRequestFacts>, CallError> {
         self.call("pull request", |page| (page.facts.number == number).then(|| page.facts.clone()))
     }

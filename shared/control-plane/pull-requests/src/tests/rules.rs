@@ -16,7 +16,7 @@ use proptest::prelude::*;
 use proptest::test_runner::{RngSeed, TestRunner};
 use serde_json::{Value, json};
 
-use super::fake_forge::{FakeForge, commit};
+use super::fake_forge::{FakeGitHost, commit};
 use super::fuse::Fuse;
 use super::world::{ANA, World, id, spec, workspace};
 use crate::approval_places::ApprovalPlaces;
@@ -38,7 +38,7 @@ fn situation(newest: Run, rules: &Value) -> Situation {
     let result = ReportedResult::Planned { run: planned.id.clone() };
     let reported = ReportedWorkspace { workspace: workspace(1), folder: String::new(), result, after: Vec::new() };
     Situation {
-        facts: FakeForge::new(Fuse::default()).page().facts.clone(),
+        facts: FakeGitHost::new(Fuse::default()).page().facts.clone(),
         report: Some(PullRequestReport {
             pull_request: Some(id()),
             push: None,

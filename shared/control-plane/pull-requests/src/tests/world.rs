@@ -19,7 +19,7 @@ use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
 use serde_json::{Value, json};
 
-use super::fake_forge::FakeForge;
+use super::fake_forge::FakeGitHost;
 use super::fuse::FusedStore;
 use crate::display::Condensing;
 use crate::progress::{LastReadings, Occasion};
@@ -39,7 +39,7 @@ pub(super) const STRANGER: u64 = 9;
 
 pub(super) struct World {
     pub(super) fixture: Fixture<FusedStore>,
-    pub(super) forge: FakeForge,
+    pub(super) forge: FakeGitHost,
     pub(super) decisions: DecisionSettings<'static>,
     pub(super) condensing: Condensing,
     /// All workers share them, as the calls of a warm function do.
@@ -87,7 +87,7 @@ impl World {
     pub(super) async fn new(workspaces: u8, rules: Value) -> Self {
         let fixture = Fixture::<FusedStore>::default();
         let world = Self {
-            forge: FakeForge::new(fixture.store.fuse.clone()),
+            forge: FakeGitHost::new(fixture.store.fuse.clone()),
             fixture,
             decisions: DecisionSettings { pull_requests: true, ..DecisionSettings::default() },
             condensing: Condensing::Never,

@@ -2,22 +2,22 @@
 
 use plangate_plan::document::PlanDocument;
 use plangate_records::review::verdict::Verdict;
-use plangate_redacted_plan::Projection;
+use plangate_redacted_plan::RedactedPlan;
 use plangate_secrets::RedactionPolicy;
 
 use super::*;
 
 /// A plan that updates two attributes of a bucket and an output, and the change in `more`.
-fn projection(more: &str) -> Projection {
+fn projection(more: &str) -> RedactedPlan {
     let document = format!(
         r#"{{"format_version":"1.2","output_changes":{{"url":{{"actions":["update"],"before":"a","after":"b","after_unknown":false,"before_sensitive":false,"after_sensitive":false}}}},"resource_changes":[{{"address":"aws_s3_bucket.a","mode":"managed","type":"aws_s3_bucket","name":"a","provider_name":"p","change":{{"actions":["update"],"before":{{"A":"1","B":"1","C":"1"}},"after":{{"A":"2","B":"2","C":"1"}}}}}}{more}]}}"#
     );
     let document = PlanDocument::parse_untrusted(document.as_bytes()).unwrap();
-    Projection::from_plan(&document, &RedactionPolicy::default())
+    RedactedPlan::from_plan(&document, &RedactionPolicy::default())
 }
 
-fn judged(projection: &Projection, accepted: &[Acceptance]) -> Verdict {
-    let view = ProjectionView::parse(projection.bytes()).unwrap();
+fn judged(projection: &RedactedPlan, accepted: &[Acceptance]) -> Verdict {
+    let view = RedactedPlanView::parse(projection.bytes()).unwrap();
     let addresses = view.resources.iter().map(|resource| resource.address.as_ref());
     Verdict::parse_untrusted(verdict(&view, accepted).as_bytes(), addresses).unwrap()
 }
@@ -152,7 +152,7 @@ fn a_document_that_gives_the_former_policy_is_no_change() {
         });
         let text = document.to_string();
         let document = PlanDocument::parse_untrusted(text.as_bytes()).unwrap();
-        judged(&Projection::from_plan(&document, &RedactionPolicy::default()), &[]).findings().len()
+        judged(&RedactedPlan::from_plan(&document, &RedactionPolicy::default()), &[]).findings().len()
     };
     assert_eq!(objections(&["s3:A", "s3:B"], "policy", true), 0);
     assert_eq!(objections(&["s3:A"], "policy", true), 1, "a narrower policy is a change");

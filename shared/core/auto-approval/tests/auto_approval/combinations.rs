@@ -4,9 +4,9 @@
 use plangate_auto_approval::AutomaticApproval;
 use plangate_plan::document::{DocumentError, PlanDocument};
 use plangate_policy::Policy;
-use plangate_policy_checks::{GuardContext, Guardrails, Outcome};
+use plangate_policy_checks::{GuardContext, Outcome, PolicyChecks};
 use plangate_records::review::verdict::Verdict;
-use plangate_redacted_plan::Projection;
+use plangate_redacted_plan::RedactedPlan;
 use plangate_secrets::RedactionPolicy;
 
 const CLEAN: &str = r#"{"format_version":"1.2","resource_changes":[{"address":"random_pet.name","type":"random_pet","change":{"actions":["update"],"before":{"prefix":"a"},"after":{"prefix":"b"}}}]}"#;
@@ -33,8 +33,8 @@ const ANSWERS: [Option<&str>; 12] = [
 fn approved(document: &str, context: &GuardContext, policy: &Policy, answer: Option<&str>, enabled: bool) -> bool {
     let document: Result<PlanDocument<'_>, DocumentError> = PlanDocument::parse_untrusted(document.as_bytes());
     let projection =
-        document.as_ref().ok().map(|document| Projection::from_plan(document, &RedactionPolicy::default()));
-    let outcome = Guardrails::evaluate(document.as_ref(), projection.as_ref(), policy, context);
+        document.as_ref().ok().map(|document| RedactedPlan::from_plan(document, &RedactionPolicy::default()));
+    let outcome = PolicyChecks::evaluate(document.as_ref(), projection.as_ref(), policy, context);
     let Outcome::Eligible(eligible) = outcome else { return false };
     let Some(Ok(verdict)) = answer.map(|text| Verdict::parse_untrusted(text.as_bytes(), ["random_pet.name"])) else {
         return false;

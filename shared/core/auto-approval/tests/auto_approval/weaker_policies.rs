@@ -7,9 +7,9 @@ use plangate_base::ids::WorkspaceId;
 use plangate_findings::RequiredApproval;
 use plangate_plan::document::PlanDocument;
 use plangate_policy::Policy;
-use plangate_policy_checks::{GuardContext, Guardrails, Outcome};
+use plangate_policy_checks::{GuardContext, Outcome, PolicyChecks};
 use plangate_records::config::loosening::weaker_policy_for;
-use plangate_redacted_plan::Projection;
+use plangate_redacted_plan::RedactedPlan;
 use proptest::prelude::*;
 use proptest::test_runner::{RngSeed, TestRunner};
 use serde_json::{Value, json};
@@ -153,11 +153,11 @@ fn a_policy_that_does_not_count_as_weaker_refuses_whatever_the_old_one_refused()
         .iter()
         .filter(|bytes| bytes.len() < 20_000)
         .filter_map(|bytes| PlanDocument::parse_untrusted(bytes).ok())
-        .map(|document| (Projection::from_plan(&document, &Default::default()), document))
+        .map(|document| (RedactedPlan::from_plan(&document, &Default::default()), document))
         .collect();
     assert!(documents.len() > 100, "{}", documents.len());
-    let judge = |policy: &Policy, (projection, document): &(Projection, PlanDocument<'_>)| {
-        Guardrails::evaluate(Ok(document), Some(projection), policy, &GuardContext::default())
+    let judge = |policy: &Policy, (projection, document): &(RedactedPlan, PlanDocument<'_>)| {
+        PolicyChecks::evaluate(Ok(document), Some(projection), policy, &GuardContext::default())
     };
     let (harmless, next) = (Cell::new(0), Cell::new(0));
     runner(1500)

@@ -3,7 +3,7 @@
 use std::borrow::Cow;
 use std::collections::BTreeMap;
 
-use super::predictions::{CompletedObjects, Prediction, Predictions};
+use super::predictions::{PredictedObjects, Prediction, Predictions};
 use super::{PlanDocument, Row};
 use crate::json::Reader;
 use crate::mask::Mask;
@@ -22,7 +22,7 @@ impl<'a> PlanDocument<'a> {
     }
 
     /// Writes the objects that `predictions` complete.
-    pub fn complete_objects<'p>(&self, predictions: impl Iterator<Item = &'p Prediction>) -> CompletedObjects<'p> {
+    pub fn complete_objects<'p>(&self, predictions: impl Iterator<Item = &'p Prediction>) -> PredictedObjects<'p> {
         let mut by_address = BTreeMap::<&str, Vec<&Prediction>>::new();
         let (unset, known): (Vec<_>, Vec<_>) = predictions.partition(|one| one.value.is_null());
         known.into_iter().for_each(|one| by_address.entry(&one.address).or_default().push(one));
@@ -39,12 +39,12 @@ impl<'a> PlanDocument<'a> {
             let json = Value::Object(fields.into_iter().collect()).to_json();
             Some((*address, (json, predictions.iter().map(|one| one.attribute.as_str()).collect())))
         };
-        CompletedObjects { objects: self.planned.rows.iter().filter_map(complete).collect(), unset }
+        PredictedObjects { objects: self.planned.rows.iter().filter_map(complete).collect(), unset }
     }
 
     /// Returns the plan as it would be if the engine had known these values.
     #[must_use]
-    pub fn completed<'c>(&'c self, objects: &'c CompletedObjects<'_>) -> PlanDocument<'c> {
+    pub fn completed<'c>(&'c self, objects: &'c PredictedObjects<'_>) -> PlanDocument<'c> {
         let mut plan: PlanDocument<'c> = self.clone();
         for row in plan.planned.rows.iter_mut().filter(|row| !row.is_deposed()) {
             if let Some((json, names)) = objects.objects.get(row.address.as_ref()) {

@@ -76,7 +76,7 @@ impl PredictionLimit {
 }
 
 /// What `PlanDocument::completed` borrows.
-pub struct CompletedObjects<'p> {
+pub struct PredictedObjects<'p> {
     /// For each address, the JSON of the object with its predictions, and the names of those.
     pub(super) objects: BTreeMap<&'p str, (String, Vec<&'p str>)>,
     pub(super) unset: Vec<&'p Prediction>,

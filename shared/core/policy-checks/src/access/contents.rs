@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use plangate_findings::{Detail, Finding, Reason};
+use plangate_findings::{Detail, Finding, FindingCode};
 use plangate_plan::actions::Actions;
 use plangate_plan::document::{PlanDocument, Row};
 use plangate_plan::references::Unproven;
@@ -19,8 +19,9 @@ pub(crate) fn check(document: &PlanDocument<'_>, policy: &Policy, account: Optio
     if policy.access_widening != AccessWidening::Deny {
         return;
     }
-    let of_access =
-        findings.iter().filter(|one| matches!(one.reason, Reason::AccessWidened | Reason::AccessNotUnderstood));
+    let of_access = findings
+        .iter()
+        .filter(|one| matches!(one.reason, FindingCode::AccessWidened | FindingCode::AccessNotUnderstood));
     let reported: BTreeSet<_> = of_access
         .map(|one| {
             (
@@ -42,7 +43,7 @@ pub(crate) fn check(document: &PlanDocument<'_>, policy: &Policy, account: Optio
         let [before, after] = sides::of_row(&row.change(), &redactions.paths_for(&row.kind));
         let change = Change { kind: &row.kind, actions: &row.actions, before: &before, after: &after };
         if sides::is_unseen(&after) {
-            findings.push(Finding::about(Reason::AccessWidened, row.object()));
+            findings.push(Finding::about(FindingCode::AccessWidened, row.object()));
             continue;
         }
         for name in before.differing(&after) {
@@ -51,9 +52,9 @@ pub(crate) fn check(document: &PlanDocument<'_>, policy: &Policy, account: Optio
                 continue;
             }
             if widens(change, name, account) {
-                findings.push(Finding::about(Reason::AccessWidened, row.object()).attribute(name));
+                findings.push(Finding::about(FindingCode::AccessWidened, row.object()).attribute(name));
             } else if destinations::is_computed(document, row, name, &excerpts, &unproven) {
-                findings.push(Finding::about(Reason::AccessNotUnderstood, row.object()).attribute(name));
+                findings.push(Finding::about(FindingCode::AccessNotUnderstood, row.object()).attribute(name));
             }
         }
     }

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use plangate_findings::Reason;
+use plangate_findings::FindingCode;
 use plangate_plan::value::Value;
 
 use crate::access::diff::{AttributeDiff, ResourceDiff, is_unset};
@@ -13,7 +13,7 @@ use crate::access::table::{AccessType, AttributeRule, Presence, WithoutPolicy};
 use crate::access::{iam, name_heuristics, network, row_shape};
 
 /// A reason, and the name of the attribute if the finding is about one.
-pub(super) type AccessFinding<'c> = (Reason, Option<&'c str>);
+pub(super) type AccessFinding<'c> = (FindingCode, Option<&'c str>);
 
 /// Evaluates a resource with a type in the access table.
 pub(super) fn known_type<'c>(
@@ -23,7 +23,7 @@ pub(super) fn known_type<'c>(
 ) -> Vec<AccessFinding<'c>> {
     // The value after the change must be visible, unless the resource is removed.
     if !diff.is_readable() || diff.after.is_none() && !diff.removed {
-        return vec![(Reason::AccessWidened, None)];
+        return vec![(FindingCode::AccessWidened, None)];
     }
     let has_new_target = |name: &&str| access_type.is_target(name) && !diff.attribute(name).is_unchanged();
     if diff.before.is_some() && diff.after.is_some() && diff.names().iter().any(has_new_target) {
@@ -38,7 +38,7 @@ pub(super) fn known_type<'c>(
 
 fn evaluate<'c>(access_type: AccessType, diff: ResourceDiff<'c, '_>, budget: &StepBudget) -> Vec<AccessFinding<'c>> {
     let (created, removed) = (diff.before.is_none(), diff.removed);
-    let widened = vec![(Reason::AccessWidened, None)];
+    let widened = vec![(FindingCode::AccessWidened, None)];
     match access_type.presence {
         Presence::Object | Presence::Grant if removed => return Vec::new(),
         Presence::Limit | Presence::Either if removed => return widened,
@@ -48,12 +48,12 @@ fn evaluate<'c>(access_type: AccessType, diff: ResourceDiff<'c, '_>, budget: &St
         _ => {}
     }
     let of_shape = row_shape::widened(access_type.shape, diff, budget).into_iter();
-    let mut found: Vec<AccessFinding<'c>> = of_shape.map(|name| (Reason::AccessWidened, Some(name))).collect();
+    let mut found: Vec<AccessFinding<'c>> = of_shape.map(|name| (FindingCode::AccessWidened, Some(name))).collect();
     for name in diff.names() {
         let attribute = diff.attribute(name);
         if let Some(rule) = access_type.rule(name) {
             if widens(rule, &attribute, budget) {
-                found.push((Reason::AccessWidened, Some(name)));
+                found.push((FindingCode::AccessWidened, Some(name)));
             }
         } else if !removed && !access_type.is_target(name) && !access_type.is_harmless(name) {
             let not_understood = if access_type.access_only {
@@ -63,12 +63,15 @@ fn evaluate<'c>(access_type: AccessType, diff: ResourceDiff<'c, '_>, budget: &St
             };
             if not_understood {
                 let opened = access_type.access_only && attribute.opens_to_all();
-                found.push((if opened { Reason::AccessWidened } else { Reason::AccessNotUnderstood }, Some(name)));
+                found.push((
+                    if opened { FindingCode::AccessWidened } else { FindingCode::AccessNotUnderstood },
+                    Some(name),
+                ));
             }
         }
     }
     if created {
-        let is_trusting = found.contains(&(Reason::AccessWidened, Some("assume_role_policy")));
+        let is_trusting = found.contains(&(FindingCode::AccessWidened, Some("assume_role_policy")));
         found.retain(|(_, name)| match (access_type.name, *name) {
             // It repeats `tags` and the provider's tags, and a person reads this role anyway.
             ("aws_iam_role", Some("tags_all")) => !is_trusting,

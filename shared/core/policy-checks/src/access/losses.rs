@@ -19,11 +19,11 @@ pub(crate) mod traffic;
 use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};
 
-use plangate_findings::{Detail, Finding, Reason, Severity};
+use plangate_findings::{Detail, Finding, FindingCode, Severity};
 use plangate_plan::actions::Actions;
 use plangate_plan::document::{PlanDocument, Row as PlanRow};
 use plangate_plan::value::Value;
-use plangate_redacted_plan::{Excerpts, Projection};
+use plangate_redacted_plan::{Excerpts, RedactedPlan};
 
 use crate::access::losses::ledger::Comparison;
 use crate::access::losses::row::{Place, Row};
@@ -175,19 +175,19 @@ fn redacted_losses<'d>(
     // A secret that equals the name of an attribute redacts the whole resource.
     let is_all_redacted = || sides::of_projection(&excerpts.row(row, |_| true)).iter().any(sides::is_hidden);
     if may_take_away(row) && (is_unread(None) || is_all_redacted()) {
-        return vec![Finding::about(Reason::AccessLost, row.object())];
+        return vec![Finding::about(FindingCode::AccessLost, row.object())];
     }
 
     let [before, after] = sides::of_row(&row.difference(), &[]);
     let names = before.differing(&after).into_iter().filter(|name| is_unread(Some(name)));
-    names.map(|name| Finding::about(Reason::AccessLost, row.object()).attribute(name)).collect()
+    names.map(|name| Finding::about(FindingCode::AccessLost, row.object()).attribute(name)).collect()
 }
 
 /// Adds the findings `access-lost` and `access-reduced`. It also corrects those that are about less than they seem: a list of rules that becomes empty
 /// without a loss, and the deletion of what unchanged resources give too.
 pub(crate) fn check<'d>(
     document: &PlanDocument<'d>,
-    projection: &Projection,
+    projection: &RedactedPlan,
     excerpts: &Excerpts<'_, 'd>,
     findings: &mut Vec<Finding>,
 ) {
@@ -209,7 +209,7 @@ pub(crate) fn check<'d>(
             attribute,
         };
         let is_about_rules =
-            finding.reason == Reason::ServiceStopped && attribute.is_some_and(traffic::is_list_of_rules);
+            finding.reason == FindingCode::ServiceStopped && attribute.is_some_and(traffic::is_list_of_rules);
         !(is_about_rules && losses.compared.get(&place) == Some(&true) && !losses.found.contains_key(&place))
     });
 
@@ -219,8 +219,9 @@ pub(crate) fn check<'d>(
     }
 
     let visible = LazyCell::new(|| Losses::from_index(&index));
-    let removals =
-        findings.iter_mut().filter(|one| matches!(one.reason, Reason::ProtectedDeleted | Reason::ProtectedReplaced));
+    let removals = findings
+        .iter_mut()
+        .filter(|one| matches!(one.reason, FindingCode::ProtectedDeleted | FindingCode::ProtectedReplaced));
     for removal in removals.filter(|one| one.detail.is_none()) {
         let address = removal.address_in_use().map_or("", |one| projection.addresses().displayed(one));
         if losses.is_dispensable(address) && !visible.is_dispensable(address) {
@@ -238,12 +239,13 @@ pub(crate) fn check<'d>(
             (false, name) => name.map(Detail::Attribute),
         };
         let Some(address) = addresses.get(address) else { continue };
-        findings.push(Finding { detail, ..Finding::at(Reason::AccessLost, *address) });
+        findings.push(Finding { detail, ..Finding::at(FindingCode::AccessLost, *address) });
     }
     for Place { address, attribute } in losses.reduced.keys().filter(|place| !losses.found.contains_key(place)) {
         let detail = attribute.map(|name| Detail::Attribute(name.to_owned()));
-        findings
-            .extend(addresses.get(address).map(|own| Finding { detail, ..Finding::at(Reason::AccessReduced, *own) }));
+        findings.extend(
+            addresses.get(address).map(|own| Finding { detail, ..Finding::at(FindingCode::AccessReduced, *own) }),
+        );
     }
 }
 

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use plangate_findings::Reason;
+use plangate_findings::FindingCode;
 use plangate_plan::document::PlanDocument;
 use plangate_plan::value::Value;
 
@@ -44,7 +44,7 @@ pub(super) fn judge(diff: ResourceDiff<'_, '_>, decides: impl Fn(&str) -> bool, 
         let Some(keys) = changed(&diff.attribute(name)) else { continue };
         let describing: Vec<&String> = keys.iter().filter(|key| DESCRIBING_TAGS.contains(&key.as_str())).collect();
         if describing.iter().any(|key| decides(key)) {
-            found.push((Reason::AccessWidened, Some(name)));
+            found.push((FindingCode::AccessWidened, Some(name)));
         } else if describing.len() == keys.len() {
             found.retain(|(_, attribute)| *attribute != Some(name));
         }

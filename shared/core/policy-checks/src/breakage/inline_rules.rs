@@ -2,7 +2,7 @@
 
 use std::cell::LazyCell;
 
-use plangate_findings::{Finding, Parties, Reason};
+use plangate_findings::{Finding, FindingCode, Parties};
 use plangate_plan::actions::Actions;
 use serde_json::json;
 
@@ -42,9 +42,17 @@ fn conflicts(workspace: &Workspace<'_, '_>, kind: ListKind) -> Vec<Finding> {
             let is_open = list.row.actions == Actions::Update && before() != after() && after() == Some(&json!([]));
             let parties =
                 |rule| Parties { who: Some(workspace.displayed(list)), what: rule, is_open, ..Parties::default() };
-            findings.extend(new.iter().map(|rule| record::finding(Reason::RulesConflict, rule, "", id, parties(None))));
+            findings.extend(
+                new.iter().map(|rule| record::finding(FindingCode::RulesConflict, rule, "", id, parties(None))),
+            );
             let of_list = || {
-                record::finding(Reason::RulesConflict, list, attribute, id, parties(Some(workspace.displayed(first))))
+                record::finding(
+                    FindingCode::RulesConflict,
+                    list,
+                    attribute,
+                    id,
+                    parties(Some(workspace.displayed(first))),
+                )
             };
             findings.extend(new.is_empty().then(of_list));
         }

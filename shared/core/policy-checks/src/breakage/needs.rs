@@ -11,7 +11,7 @@ use std::cell::{LazyCell, RefCell};
 use std::collections::{BTreeMap, BTreeSet};
 
 use plangate_catalog::need::Need;
-use plangate_findings::{Finding, Parties, Reason};
+use plangate_findings::{Finding, FindingCode, Parties};
 use plangate_plan::actions::Actions;
 
 use self::policies::Policies;
@@ -101,7 +101,7 @@ fn finding<'w, 'm, 'd>(
         parties.at = None;
     }
     let attribute = if is_own { need.to.attribute(need.each.as_ref()) } else { "" };
-    Some(record::finding(Reason::AccessMissing, place, attribute, [holder.kind, &need.id], parties))
+    Some(record::finding(FindingCode::AccessMissing, place, attribute, [holder.kind, &need.id], parties))
 }
 
 fn matters(kind: &str) -> bool {

@@ -1,12 +1,12 @@
 //! How a broken rule is recorded.
 
-use plangate_findings::{BrokenRule, Detail, Finding, Parties, Reason};
+use plangate_findings::{BrokenRule, Detail, Finding, FindingCode, Parties};
 
 use super::workspace::Object;
 
 /// The finding that the `attribute` of a changed resource breaks the rule with a type and an id.
 pub(super) fn finding(
-    reason: Reason,
+    reason: FindingCode,
     place: &Object<'_, '_>,
     attribute: &str,
     [kind, id]: [&str; 2],

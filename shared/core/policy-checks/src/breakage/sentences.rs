@@ -4,7 +4,7 @@ use plangate_base::display::capital;
 use plangate_catalog::constraint::Constraint;
 use plangate_catalog::need::Need;
 use plangate_catalog::noun;
-use plangate_findings::{BrokenRule, Parties, Reason, Severity, code};
+use plangate_findings::{BrokenRule, FindingCode, Parties, Severity, code};
 
 use super::needs::ROLE;
 use super::values::{blocks_at, has_gap, key_of, to_json, values_at};
@@ -19,12 +19,12 @@ pub(super) const BLOCK: &str = "{block}";
 const MAX_CLAUSE: usize = 56;
 
 /// `None` if the catalog lacks the rule.
-pub(crate) fn describe(reason: Reason, rule: &BrokenRule, resource: &Resource<'_>) -> Option<Description> {
+pub(crate) fn describe(reason: FindingCode, rule: &BrokenRule, resource: &Resource<'_>) -> Option<Description> {
     let entry = plangate_catalog::find(&rule.kind)?;
     let who = rule.parties.who.as_deref().map_or_else(|| OBJECT.to_owned(), code);
     Some(match reason {
-        Reason::RulesConflict => conflict(rule, &who),
-        Reason::AccessMissing => match entry.needs.iter().find(|need| need.id == rule.id)? {
+        FindingCode::RulesConflict => conflict(rule, &who),
+        FindingCode::AccessMissing => match entry.needs.iter().find(|need| need.id == rule.id)? {
             need if need.groups.is_some() => missing_path(&rule.parties, &who),
             need => missing_permission(need, &rule.parties, &who, resource)?,
         },
@@ -47,9 +47,9 @@ fn broken(constraint: &Constraint, rule: &BrokenRule, who: &str, resource: &Reso
     };
 
     let outcome = match constraint.reason {
-        Reason::FirewallWeakened => "is weakened",
-        Reason::IndexRebuilt => "rebuilds an index",
-        Reason::MadePublic => "becomes public",
+        FindingCode::FirewallWeakened => "is weakened",
+        FindingCode::IndexRebuilt => "rebuilds an index",
+        FindingCode::MadePublic => "becomes public",
         _ if constraint.severity > Severity::High => "may not work",
         _ => "cannot work",
     };

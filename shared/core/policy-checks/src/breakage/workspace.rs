@@ -12,7 +12,7 @@ use plangate_plan::document::{HOLE_BRACKETS, PlanDocument, Prediction, Reference
 use plangate_plan::path;
 use plangate_plan::references::{Block, Unproven};
 use plangate_plan::value::Value;
-use plangate_redacted_plan::{Attribute, Excerpts, Projection};
+use plangate_redacted_plan::{Attribute, Excerpts, RedactedPlan};
 use plangate_secrets::RedactionPolicy;
 use serde_json::Value as Json;
 
@@ -40,7 +40,7 @@ impl Side {
 
 pub(crate) struct Workspace<'m, 'd> {
     document: &'m PlanDocument<'d>,
-    projection: &'m Projection,
+    projection: &'m RedactedPlan,
     excerpts: &'m Excerpts<'m, 'd>,
     redactions: &'m RedactionPolicy,
     unproven: Unproven<'m, 'd>,
@@ -91,7 +91,7 @@ impl<'m> Object<'m, '_> {
 impl<'m, 'd> Workspace<'m, 'd> {
     pub(crate) fn new(
         document: &'m PlanDocument<'d>,
-        projection: &'m Projection,
+        projection: &'m RedactedPlan,
         excerpts: &'m Excerpts<'m, 'd>,
         redactions: &'m RedactionPolicy,
     ) -> Self {

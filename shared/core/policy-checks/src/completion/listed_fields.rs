@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use plangate_plan::document::{HOLE_BRACKETS, OWN_ACCOUNT_HOLE, REGION_HOLE};
 use plangate_plan::path::{self, PathStep};
 use plangate_plan::value::Value;
-use plangate_redacted_plan::{Attribute, ProjectionView, Shown};
+use plangate_redacted_plan::{Attribute, RedactedPlanView, Shown};
 use plangate_secrets::free_text::{is_only_mask, is_public, is_public_in_policy, placeholder};
 
 use crate::access::definitions::{Definition, DefinitionKind};
@@ -47,7 +47,7 @@ const LISTED_WORDS: &str =
 
 /// Predictions without the texts of other fields.
 pub struct ListedTexts {
-    /// For [`ProjectionView::with_expected`].
+    /// For [`RedactedPlanView::with_expected`].
     pub expected: String,
     /// The omitted texts, by address and top-level attribute.
     pub omitted: BTreeMap<(String, String), BTreeSet<String>>,
@@ -56,9 +56,9 @@ pub struct ListedTexts {
 impl ListedTexts {
     /// Puts placeholders into `expected`. A text stays if the attribute has it before the change, or in the redacted `plan`.
     #[must_use]
-    pub fn new(expected: &str, plan: Option<&ProjectionView<'_>>) -> Option<Self> {
+    pub fn new(expected: &str, plan: Option<&RedactedPlanView<'_>>) -> Option<Self> {
         let planned = plan.map(WorkspaceIndex::new);
-        let mut view = ProjectionView::from_excerpt(expected)?;
+        let mut view = RedactedPlanView::from_excerpt(expected)?;
         let mut omitted = BTreeMap::new();
 
         for resource in &mut view.resources {

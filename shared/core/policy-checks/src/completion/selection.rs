@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use plangate_findings::FindingRecord;
 use plangate_plan::document::Prediction;
 use plangate_plan::value::Value;
-use plangate_redacted_plan::{ProjectionView, Shown};
+use plangate_redacted_plan::{RedactedPlanView, Shown};
 
 use super::holes;
 use crate::access::definitions::{Definition, DefinitionKind};
@@ -33,7 +33,7 @@ pub(super) struct OpenValues<'v, 'a> {
 
 impl<'v, 'a> OpenValues<'v, 'a> {
     pub(super) fn new(
-        view: &'v ProjectionView<'a>,
+        view: &'v RedactedPlanView<'a>,
         records: &'v [FindingRecord],
         gaps: Option<&'v ConfigurationGaps>,
     ) -> Self {

@@ -1,12 +1,12 @@
 use plangate_plan::document::PlanDocument;
 use plangate_policy::{CustomRules, Policy, never_applies};
-use plangate_redacted_plan::Projection;
+use plangate_redacted_plan::RedactedPlan;
 use serde_json::{Value, json};
 
 use super::Certainty::{Definite, Open, RuleFailed};
 use super::ForbidEffect::{Forbidden, ManualApproval, Warning};
 use super::{Certainty, ForbidEffect};
-use crate::{Denial, GuardContext, Guardrails, Outcome, RuleEngine, RuleResult};
+use crate::{Denial, GuardContext, Outcome, PolicyChecks, RuleEngine, RuleResult};
 
 struct Engine(Option<RuleResult>);
 
@@ -36,8 +36,8 @@ fn deletion(address: &str) -> Value {
 fn evaluate_with(engine: &Engine, policy: &Policy, rows: &[Value]) -> Outcome {
     let text = json!({ "format_version": "1.2", "resource_changes": rows }).to_string();
     let document = PlanDocument::parse_untrusted(text.as_bytes()).unwrap();
-    let projection = Projection::from_plan(&document, &policy.withhold().unwrap());
-    Guardrails::evaluate_with(engine, Ok(&document), Some(&projection), policy, &GuardContext::default())
+    let projection = RedactedPlan::from_plan(&document, &policy.withhold().unwrap());
+    PolicyChecks::evaluate_with(engine, Ok(&document), Some(&projection), policy, &GuardContext::default())
 }
 
 fn evaluate(entry: Value, rows: &[Value]) -> Outcome {

@@ -1,7 +1,7 @@
 //! Puts a harmful change into words, and gives it a severity.
 
 use plangate_catalog::harm::{Direction, HarmRule, Wording};
-use plangate_findings::{Reason, Severity, code};
+use plangate_findings::{FindingCode, Severity, code};
 use plangate_plan::value::Value;
 
 use crate::description::{Description, OBJECT};
@@ -25,10 +25,13 @@ fn severity(rule: &HarmRule, change: Change<'_>, loss: &Loss) -> Severity {
     let is_limited = loss.spares_current_objects || change.kind.starts_with("datadog_") && names_monitors(change.after);
     let stated = rule.severity_for_logs.filter(|_| is_about_logs).or(rule.severity).filter(|_| !is_limited);
     stated.unwrap_or_else(|| match rule.reason {
-        Some(Reason::ServiceDisrupted) if is_without_traffic(change.after) => Severity::Medium,
-        Some(Reason::SafeguardRemoved | Reason::ServiceStopped | Reason::AccessLost | Reason::ServiceDisrupted) => {
-            Severity::High
-        }
+        Some(FindingCode::ServiceDisrupted) if is_without_traffic(change.after) => Severity::Medium,
+        Some(
+            FindingCode::SafeguardRemoved
+            | FindingCode::ServiceStopped
+            | FindingCode::AccessLost
+            | FindingCode::ServiceDisrupted,
+        ) => Severity::High,
         _ => Severity::Medium,
     })
 }

@@ -3,7 +3,7 @@
 use std::collections::{HashMap, HashSet};
 
 use plangate_plan::address::{AddressParts, is_data_source};
-use plangate_redacted_plan::ProjectionView;
+use plangate_redacted_plan::RedactedPlanView;
 
 use super::entry::{ATTACHED_POLICY, Entry, Link, Rules};
 use super::supplement::{IndexSupplement, identifying_hole};
@@ -53,7 +53,7 @@ pub struct Directory {
 }
 
 impl Directory {
-    pub(super) fn new(plan: &ProjectionView<'_>, mut supplement: IndexSupplement) -> Self {
+    pub(super) fn new(plan: &RedactedPlanView<'_>, mut supplement: IndexSupplement) -> Self {
         let mut rules = Rules::default();
         let mut entries: Vec<Entry> =
             plan.resources.iter().map(|one| Entry::new(one, &one.address, &mut rules)).collect();

@@ -4,7 +4,7 @@ use std::collections::{BTreeSet, HashMap, HashSet};
 
 use plangate_plan::actions::Actions;
 use plangate_plan::value::Value;
-use plangate_redacted_plan::{ProjectionView, Shown};
+use plangate_redacted_plan::{RedactedPlanView, Shown};
 
 #[derive(Default)]
 pub(crate) struct Lifetimes {
@@ -18,7 +18,7 @@ impl Lifetimes {
     /// The attributes by which other resources name an object.
     pub(crate) const NAMES: [&str; 7] = ["arn", "bucket", "function_name", "id", "metadata[0].name", "name", "url"];
 
-    pub(super) fn new(plan: &ProjectionView<'_>) -> Self {
+    pub(super) fn new(plan: &RedactedPlanView<'_>) -> Self {
         let mut objects = Self::default();
         for resource in plan.resources.iter().filter(|one| one.details.deposed.is_none()) {
             // The policy of a topic has the topic's ARN.

@@ -5,7 +5,7 @@ use std::collections::HashMap;
 use plangate_base::parallel;
 use plangate_plan::address::{block_of_address, is_managed};
 use plangate_plan::document::{HOLE_BRACKETS, PlanDocument, Secrecy};
-use plangate_redacted_plan::{Excerpts, Projection};
+use plangate_redacted_plan::{Excerpts, RedactedPlan};
 use plangate_secrets::RedactionPolicy;
 
 use super::entry::{Entry, Rules, is_indexed};
@@ -25,7 +25,7 @@ pub struct IndexSupplement {
 
 impl IndexSupplement {
     #[must_use]
-    pub fn new(plan: &PlanDocument<'_>, projection: &Projection, policy: &RedactionPolicy) -> Self {
+    pub fn new(plan: &PlanDocument<'_>, projection: &RedactedPlan, policy: &RedactionPolicy) -> Self {
         let displayed = |address: &str| projection.addresses().displayed(address).to_owned();
         let predictions = plan.predictions();
         let holes: HashMap<_, _> =
@@ -46,7 +46,7 @@ impl IndexSupplement {
     }
 }
 
-fn unchanged(plan: &PlanDocument<'_>, projection: &Projection, policy: &RedactionPolicy) -> Vec<Entry> {
+fn unchanged(plan: &PlanDocument<'_>, projection: &RedactedPlan, policy: &RedactionPolicy) -> Vec<Entry> {
     let mut rules = Rules::default();
     let rows = plan.planned().rows.iter().filter(|row| row.is_unchanged() && is_managed(&row.address));
     let rows: Vec<_> = rows.filter_map(|row| Some((row, rules.of(&row.kind)?.1))).collect();

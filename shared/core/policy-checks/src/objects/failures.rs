@@ -2,7 +2,7 @@
 
 use plangate_catalog::access::{PolicySize, SizeUnit};
 use plangate_catalog::deletion::{DeletionFailure, Obstacle};
-use plangate_findings::{Finding, Reason};
+use plangate_findings::{Finding, FindingCode};
 use plangate_plan::actions::Actions;
 use plangate_plan::document::Row;
 use plangate_plan::value::Value;
@@ -61,7 +61,8 @@ impl Risks {
 pub(super) fn findings<'d>(row: &Row<'d>, excerpts: &Excerpts<'_, 'd>) -> Vec<Finding> {
     let Some(risks) = Risks::new(&row.kind, &row.actions) else { return Vec::new() };
     let excerpt = excerpts.row(row, |attribute| risks.reads(attribute));
-    let finding = |failure: Failure| Finding::about(Reason::ApplyMayFail, row.object()).attribute(failure.attribute);
+    let finding =
+        |failure: Failure| Finding::about(FindingCode::ApplyMayFail, row.object()).attribute(failure.attribute);
     of(&excerpt).into_iter().map(finding).collect()
 }
 

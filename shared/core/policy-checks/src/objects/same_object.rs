@@ -3,10 +3,10 @@
 use std::collections::{HashMap, HashSet};
 
 use plangate_catalog::name::Collision;
-use plangate_findings::{Detail, Finding, Reason};
+use plangate_findings::{Detail, Finding, FindingCode};
 use plangate_plan::actions::Actions;
 use plangate_plan::document::Row;
-use plangate_redacted_plan::Projection;
+use plangate_redacted_plan::RedactedPlan;
 
 use crate::objects::names::{Name, Namer, collision, family, policy_type};
 use crate::sides;
@@ -32,7 +32,7 @@ struct Holder {
 }
 
 /// The findings about the rows of a plan.
-pub(super) fn findings<'d>(rows: &[Row<'d>], namer: &Namer<'_, 'd>, projection: &Projection) -> Vec<Finding> {
+pub(super) fn findings<'d>(rows: &[Row<'d>], namer: &Namer<'_, 'd>, projection: &RedactedPlan) -> Vec<Finding> {
     // Most resources of a plan stay, and are of a kind of which nothing changes.
     let changed = rows.iter().filter(|row| !row.actions.is_no_op() || row.is_imported());
     let families: HashSet<&str> = changed.filter_map(|row| family(&row.kind)).collect();
@@ -55,12 +55,12 @@ pub(super) fn findings<'d>(rows: &[Row<'d>], namer: &Namer<'_, 'd>, projection: 
                 collision(&row.kind, &after) == Collision::Fails
             };
             findings.push(if is_replacement && fails() {
-                finding(Reason::ApplyMayFail).with(Detail::CreatedFirst)
+                finding(FindingCode::ApplyMayFail).with(Detail::CreatedFirst)
             } else {
                 let is_freed = other.role == Role::Destroys && holder.row != other.row && other_row.actions.replaces();
                 let relation = if is_freed { Detail::FreedBy } else { Detail::SameAs };
                 let other = projection.addresses().displayed(&other_row.address);
-                finding(Reason::SameObject).with(relation(other.to_owned()))
+                finding(FindingCode::SameObject).with(relation(other.to_owned()))
             });
         }
     }

@@ -7,10 +7,10 @@ use plangate_base::display::inert;
 use plangate_catalog::access::SizeUnit;
 use plangate_catalog::deletion::Obstacle;
 use plangate_catalog::name::Collision;
-use plangate_findings::{Detail, FindingRecord, Reason, code};
+use plangate_findings::{Detail, FindingCode, FindingRecord, code};
 use plangate_plan::actions::Actions;
 use plangate_plan::address::block_of_address;
-use plangate_redacted_plan::{Excerpt, ProjectionView};
+use plangate_redacted_plan::{Excerpt, RedactedPlanView};
 
 use crate::description::{Description, OBJECT, codes};
 use crate::index::WorkspaceIndex;
@@ -35,7 +35,7 @@ impl<'v, 'a> Sentences<'v, 'a> {
 
     /// The sentence of a finding about `resource`.
     pub(crate) fn describe(&self, finding: &FindingRecord, resource: &Excerpt<'_>) -> Option<Description> {
-        if finding.reason == Reason::SameObject.code() {
+        if finding.reason == FindingCode::SameObject.code() {
             Some(self.same_object(finding, resource))
         } else {
             self.failure(&finding.detail()?, resource)
@@ -269,7 +269,7 @@ struct Move {
 
 /// The `moved` blocks that the findings advise, each as lines to paste.
 #[must_use]
-pub fn moved_blocks(findings: &[FindingRecord], view: &ProjectionView<'_>) -> Vec<String> {
+pub fn moved_blocks(findings: &[FindingRecord], view: &RedactedPlanView<'_>) -> Vec<String> {
     let index = WorkspaceIndex::new(view);
     let sentences = Sentences::of(&index);
     let moves = findings.iter().filter(|one| other_address(one).is_some()).filter_map(|one| sentences.moved(one));

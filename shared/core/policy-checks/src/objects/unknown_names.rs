@@ -3,7 +3,7 @@
 use std::collections::{HashMap, HashSet};
 
 use plangate_catalog::name::Collision;
-use plangate_findings::{Detail, Finding, Reason};
+use plangate_findings::{Detail, Finding, FindingCode};
 use plangate_plan::actions::Actions;
 use plangate_plan::address::is_managed;
 use plangate_plan::document::{PlanDocument, Row};
@@ -50,7 +50,8 @@ pub(super) fn findings<'d>(document: &PlanDocument<'d>, namer: &Namer<'_, 'd>, c
 
         let addresses = holders.iter().filter(is_at_risk).map(|holder| holder.row.address.as_ref());
         let addresses = addresses.filter(|address: &&str| !reported.contains(address));
-        findings.extend(addresses.map(|address| Finding::at(Reason::SameObject, address).with(Detail::UnknownName)));
+        findings
+            .extend(addresses.map(|address| Finding::at(FindingCode::SameObject, address).with(Detail::UnknownName)));
     }
     findings
 }

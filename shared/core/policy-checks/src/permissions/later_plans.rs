@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use plangate_base::display::capital;
 use plangate_catalog::plan_needs;
 use plangate_catalog::plan_needs::PlanNeed;
-use plangate_findings::{Detail, Finding, FindingRecord, Reason, code};
+use plangate_findings::{Detail, Finding, FindingCode, FindingRecord, code};
 use plangate_plan::actions::Actions;
 use plangate_plan::address::type_of_address;
 use plangate_plan::document::{PLAN_ROLE_PREFIX, PlanDocument, Referred, Row};
@@ -33,8 +33,9 @@ pub(super) fn check(document: &PlanDocument<'_>, findings: &mut Vec<Finding>) {
         let Some(role) = roles.get(role.as_str()) else { continue };
         let is_unlisted = |arn: String| !role.policies.may_allow_on(action, &arn, &StepBudget::new());
         if role.obstacle(action).is_some() || secret_arn(document, &rows, row).is_some_and(is_unlisted) {
-            findings
-                .push(Finding::about(Reason::NextPlanFails, row.object()).with(Detail::PlanLacks(action.to_owned())));
+            findings.push(
+                Finding::about(FindingCode::NextPlanFails, row.object()).with(Detail::PlanLacks(action.to_owned())),
+            );
         }
     }
 }

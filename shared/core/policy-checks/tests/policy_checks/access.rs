@@ -6,8 +6,8 @@ use std::cell::Cell;
 
 use plangate_plan::document::PlanDocument;
 use plangate_policy::Policy;
-use plangate_policy_checks::{GuardContext, Guardrails};
-use plangate_redacted_plan::Projection;
+use plangate_policy_checks::{GuardContext, PolicyChecks};
+use plangate_redacted_plan::RedactedPlan;
 use plangate_secrets::RedactionPolicy;
 use proptest::prelude::*;
 use proptest::test_runner::{RngSeed, TestRunner};
@@ -259,9 +259,9 @@ fn reported(before: &Value, after: &Value) -> bool {
     });
     let text = json!({"format_version": "1.2", "resource_changes": [row]}).to_string();
     let document = PlanDocument::parse_untrusted(text.as_bytes()).unwrap();
-    let projection = Projection::from_plan(&document, &RedactionPolicy::default());
+    let projection = RedactedPlan::from_plan(&document, &RedactionPolicy::default());
     let policy = Policy { deny_harm: false, ..Policy::default() };
-    let outcome = Guardrails::evaluate(Ok(&document), Some(&projection), &policy, &GuardContext::default());
+    let outcome = PolicyChecks::evaluate(Ok(&document), Some(&projection), &policy, &GuardContext::default());
     let found: Vec<String> =
         outcome.findings().iter().filter(|one| !one.reason.is_breakage()).map(ToString::to_string).collect();
     assert!(found.is_empty() || found == ["access-widened aws_s3_bucket_policy.p policy"], "{found:?}");

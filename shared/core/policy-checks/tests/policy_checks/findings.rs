@@ -12,8 +12,8 @@ mod unset;
 
 use plangate_plan::document::PlanDocument;
 use plangate_policy::Policy;
-use plangate_policy_checks::{GuardContext, Guardrails, Outcome};
-use plangate_redacted_plan::{Projection, ProjectionView};
+use plangate_policy_checks::{GuardContext, Outcome, PolicyChecks};
+use plangate_redacted_plan::{RedactedPlan, RedactedPlanView};
 use serde_json::{Value, json};
 
 use plans::*;
@@ -43,9 +43,9 @@ fn judge_by(plan: &Value, mut policy: Value, context: GuardContext) -> Judgement
     let policy = Policy::parse_untrusted(policy.to_string().as_bytes()).unwrap();
     let text = plan.to_string();
     let document = PlanDocument::parse_untrusted(text.as_bytes()).unwrap();
-    let projection = Projection::from_plan(&document, &policy.withhold().unwrap());
+    let projection = RedactedPlan::from_plan(&document, &policy.withhold().unwrap());
     let context = GuardContext { account: Some(ACCOUNT.to_owned()), ..context };
-    let outcome = Guardrails::evaluate(Ok(&document), Some(&projection), &policy, &context);
+    let outcome = PolicyChecks::evaluate(Ok(&document), Some(&projection), &policy, &context);
     Judgement {
         findings: outcome.findings().iter().map(ToString::to_string).collect(),
         projection: serde_json::from_slice(projection.bytes()).unwrap(),

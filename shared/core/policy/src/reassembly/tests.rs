@@ -12,7 +12,7 @@ fn finding(reason: &str, address: &str) -> FindingRecord {
     FindingRecord { reason: reason.to_owned(), address: Some(address.to_owned()), path: None }
 }
 
-fn judged(findings: Vec<FindingRecord>) -> GuardrailRecord {
+fn judged(findings: Vec<FindingRecord>) -> PolicyChecksRecord {
     let digest = Digest::of(b"rules");
     let rule_set = RuleSetRecord { id: "builtin".to_owned(), version: "1".to_owned(), digest };
     let record = json!({

@@ -9,7 +9,7 @@ use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::schema_tag;
 use plangate_base::time::Timestamp;
 use plangate_base::types::{Counts, Kind};
-use plangate_findings::GuardrailRecord;
+use plangate_findings::PolicyChecksRecord;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -117,7 +117,7 @@ impl<'a> Announcer<'a> {
         }
     }
 
-    fn is_to_be_reviewed(&self, outcome: &GuardrailRecord) -> bool {
+    fn is_to_be_reviewed(&self, outcome: &PolicyChecksRecord) -> bool {
         !self.awaits_merge && !self.run.has_collected_decision() && self.run.is_to_be_reviewed(self.kind, outcome)
     }
 

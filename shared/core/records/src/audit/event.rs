@@ -6,7 +6,7 @@ use plangate_base::purpose::{PullRequestId, Purpose};
 use plangate_base::time::Timestamp;
 use plangate_base::types::{Counts, Kind};
 use plangate_base::{schema, schema_tag};
-use plangate_findings::{GuardrailRecord, RequiredApproval};
+use plangate_findings::{PolicyChecksRecord, RequiredApproval};
 use plangate_plan::provider_target::ProviderTarget;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -156,7 +156,7 @@ pub enum EventKind {
     /// The policy checks evaluated the plan.
     GuardrailsEvaluated {
         /// The result.
-        outcome: GuardrailRecord,
+        outcome: PolicyChecksRecord,
         /// Who must approve, if the policy requires several people or a specific group.
         #[serde(skip_serializing_if = "Vec::is_empty", default)]
         approvals: Vec<RequiredApproval>,
@@ -264,7 +264,7 @@ pub enum EventKind {
         #[serde(skip_serializing_if = "Option::is_none", default)]
         failure: Option<PhaseFailure>,
         /// The result of the policy checks.
-        guardrails: GuardrailStatus,
+        guardrails: PolicyChecksStatus,
         /// The reason for a cancellation, in the person's words.
         #[serde(skip_serializing_if = "Option::is_none", default)]
         note: Option<String>,
@@ -541,7 +541,7 @@ pub struct ChangedDocument {
 /// The result of the guardrails when a run ended.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
-pub enum GuardrailStatus {
+pub enum PolicyChecksStatus {
     /// The run was eligible for automatic approval.
     Eligible,
     /// The run was not eligible.

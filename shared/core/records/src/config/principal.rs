@@ -51,7 +51,7 @@ pub struct SlackMatch {
 /// A GitHub or GitLab account.
 #[derive(Debug, Clone, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-pub struct ForgeMatch {
+pub struct GitHostMatch {
     /// The GitHub or GitLab host, such as `github.com`, without a port.
     #[schemars(length(max = 253), pattern("^[A-Za-z0-9][A-Za-z0-9.-]*$"))]
     pub host: String,
@@ -121,7 +121,7 @@ pub struct PrincipalSpec {
     /// The GitHub and GitLab accounts of this person or bot.
     #[serde(skip_serializing_if = "Vec::is_empty", default)]
     #[schemars(length(max = 20))]
-    pub forge: Vec<ForgeMatch>,
+    pub forge: Vec<GitHostMatch>,
     /// The OpenID Connect identities with which the person signs in to the console. Not allowed for a bot.
     #[serde(skip_serializing_if = "Vec::is_empty", default)]
     #[schemars(length(max = 20))]
@@ -129,7 +129,7 @@ pub struct PrincipalSpec {
 }
 
 /// Recognizes Dependabot and Renovate by their accounts on github.com, or by name if a team runs them itself.
-fn is_dependency_bot(person: &Person, account: &ForgeMatch) -> bool {
+fn is_dependency_bot(person: &Person, account: &GitHostMatch) -> bool {
     const NAMES: [&str; 2] = ["dependabot", "renovate"];
     const SUFFIXES: [&str; 5] = ["", "bot", "-bot", "-github", "-gitlab"];
 
@@ -273,7 +273,7 @@ mod tests {
     #[test]
     fn an_account_of_a_forge_is_given_by_host_and_number() {
         let principal = |host: &str, user: u64| {
-            let forge = vec![ForgeMatch { host: host.into(), user }];
+            let forge = vec![GitHostMatch { host: host.into(), user }];
             PrincipalSpec { forge, iam: Vec::new(), ..ana("ana", None) }
         };
         principal("github.com", 583_231).validate().unwrap();

@@ -8,7 +8,7 @@ use plangate_base::pattern::Pattern;
 use plangate_base::schema::catalog::{Catalog, Side};
 use plangate_base::schema::files::{SchemaFiles, Subschema};
 use plangate_base::schema_type;
-use plangate_findings::Reason;
+use plangate_findings::FindingCode;
 use plangate_policy::Policy;
 use schemars::json_schema;
 use serde_json::{Map, Value, json};
@@ -35,7 +35,7 @@ pub fn add_specs(catalog: &mut Catalog) {
     catalog.add::<ProfileSpec>(Side::Input);
     catalog.add::<WorkspaceSpec>(Side::Input);
     catalog.add::<WorkspaceOfProfile>(Side::Input);
-    catalog.add::<Reason>(Side::Input);
+    catalog.add::<FindingCode>(Side::Input);
     // Schemas of others can refer to these published names.
     catalog.add_as::<Vec<Pattern>>(Side::Input, "policy.v1.patterns");
     catalog.add_as::<Option<u64>>(Side::Input, "policy.v1.bound");

@@ -6,7 +6,7 @@ use plangate_base::digest::Digest;
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::schema_tag;
 use plangate_base::time::Timestamp;
-use plangate_base::types::{Counts, ProjectionRecord};
+use plangate_base::types::{Counts, RedactedPlanRecord};
 use plangate_base::untrusted;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -134,7 +134,7 @@ impl Drift {
         before: Option<&Self>,
         workspace: &WorkspaceId,
         run: &RunId,
-        found: Option<&ProjectionRecord>,
+        found: Option<&RedactedPlanRecord>,
         now: Timestamp,
     ) -> (Self, DriftStatus) {
         let standing = before.and_then(|drift| drift.finding.as_ref());
@@ -184,7 +184,7 @@ mod tests {
 
     use super::*;
 
-    fn projection(bytes: &[u8]) -> ProjectionRecord {
+    fn projection(bytes: &[u8]) -> RedactedPlanRecord {
         let object = StoredObject {
             bucket: "exchange".into(),
             key: "projection".into(),
@@ -192,7 +192,7 @@ mod tests {
             digest: Digest::of(bytes),
             bytes: bytes.len() as u64,
         };
-        ProjectionRecord { object, counts: Counts { update: 1, ..Counts::default() }, format_1: None }
+        RedactedPlanRecord { object, counts: Counts { update: 1, ..Counts::default() }, format_1: None }
     }
 
     #[test]
@@ -201,7 +201,7 @@ mod tests {
         let workspace = WorkspaceId::new([5; 10]);
         let (one, other) = (projection(b"one"), projection(b"other"));
         let mut standing = None;
-        let mut look = |number: u8, found: Option<&ProjectionRecord>| {
+        let mut look = |number: u8, found: Option<&RedactedPlanRecord>| {
             let run = RunId::new(now, [number; 10]);
             let (after, word) =
                 Drift::after(standing.as_ref(), &workspace, &run, found, now.plus_seconds(number.into()));

@@ -4,7 +4,7 @@ use plangate_base::digest::Digest;
 use plangate_base::purpose::{CommitId, Message, PullRequestId};
 use plangate_base::time::Timestamp;
 use plangate_base::types::Phase;
-use plangate_findings::{Detail, Reason};
+use plangate_findings::{Detail, FindingCode};
 use plangate_plan::setup::RepositoryFiles;
 
 use crate::config::backend::KeptBackend;
@@ -129,7 +129,7 @@ impl Run {
     #[must_use]
     pub fn is_rollback(&self) -> bool {
         self.is_proposed_as_rollback()
-            || self.findings().iter().any(|finding| finding.reason == Reason::Rollback.code())
+            || self.findings().iter().any(|finding| finding.reason == FindingCode::Rollback.code())
     }
 
     /// Whether people can be told that the run is a rollback. Decisions use [`Self::is_rollback`], which includes the doubtful ones.

@@ -3,7 +3,7 @@
 use plangate_base::ids::RunId;
 use plangate_base::time::Timestamp;
 use plangate_base::types::Kind;
-use plangate_findings::Reason;
+use plangate_findings::FindingCode;
 
 use crate::run::lifecycle::Status;
 use crate::run::on_merge::{ExpectedMerges, MAX_UNCHECKED_AGE_SECONDS, Outdated, PlanComparison, ReviewGap};
@@ -161,7 +161,7 @@ impl ReviewGap {
     #[must_use]
     pub fn of(run: &Run, hides_changes: bool, is_paused: bool) -> Option<Self> {
         let may_be_critical = run.severities.map_or(run.findings_total() > 0, |severities| severities.critical > 0);
-        let is_about_change = |reason: &str| Reason::of_code(reason).is_some_and(Reason::is_about_change);
+        let is_about_change = |reason: &str| FindingCode::of_code(reason).is_some_and(FindingCode::is_about_change);
         [
             (Self::Signed, run.approvers().is_some()),
             (Self::ManagesGate, run.pinned.as_ref().is_none_or(|pinned| pinned.spec.manages_gate)),

@@ -2,15 +2,15 @@ use plangate_plan::document::PlanDocument;
 use plangate_secrets::RedactionPolicy;
 use serde_json::{Value as Json, json};
 
-use crate::{Projection, ProjectionView, plan_json};
+use crate::{RedactedPlan, RedactedPlanView, plan_json};
 
 const SECRET: &str = "hunter2-Zq8vLx41";
 
 fn export(document: &Json) -> Json {
     let text = document.to_string();
     let document = PlanDocument::parse_untrusted(text.as_bytes()).unwrap();
-    let projection = Projection::from_plan(&document, &RedactionPolicy::default());
-    let exported = plan_json(&ProjectionView::parse(projection.bytes()).unwrap()).unwrap();
+    let projection = RedactedPlan::from_plan(&document, &RedactionPolicy::default());
+    let exported = plan_json(&RedactedPlanView::parse(projection.bytes()).unwrap()).unwrap();
     serde_json::from_slice(&exported).unwrap()
 }
 

@@ -6,7 +6,7 @@
 use std::fs;
 
 use plangate_plan::document::PlanDocument;
-use plangate_redacted_plan::Projection;
+use plangate_redacted_plan::RedactedPlan;
 use plangate_secrets::RedactionPolicy;
 use plangate_test_inputs::files::real_plans;
 use serde_json::{Value, json};
@@ -30,7 +30,7 @@ impl Rates {
         let bytes = serde_json::to_vec(document).unwrap();
         let Ok(parsed) = PlanDocument::parse_untrusted(&bytes) else { return };
         let projection: Value =
-            serde_json::from_slice(Projection::from_plan(&parsed, &RedactionPolicy::default()).bytes()).unwrap();
+            serde_json::from_slice(RedactedPlan::from_plan(&parsed, &RedactionPolicy::default()).bytes()).unwrap();
         let rows = document["resource_changes"].as_array().unwrap();
         for resource in projection["resources"].as_array().unwrap() {
             let change = &rows.iter().find(|row| row["address"] == resource["address"]).unwrap()["change"];
@@ -117,7 +117,7 @@ fn no_piece_of_a_planted_copy_is_left_in_the_readable_rest_of_a_text() {
                 json!({"format_version": "1.2", "resource_changes": [{"address": "a.b", "type": "a", "change": {
                 "actions": ["create"], "after": after, "after_sensitive": {"marked": true}}}]})
                 .to_string();
-            let projection = Projection::from_plan(
+            let projection = RedactedPlan::from_plan(
                 &PlanDocument::parse_untrusted(document.as_bytes()).unwrap(),
                 &RedactionPolicy::default(),
             );
@@ -169,7 +169,7 @@ fn what_a_provider_computes_beside_a_secret_is_hidden_in_any_alphabet() {
         let row = json!({ "address": "a_b.c", "mode": "managed", "type": "a_b", "change": change });
         let bytes = serde_json::to_vec(&json!({ "format_version": "1.2", "resource_changes": [row] })).unwrap();
         let projection =
-            Projection::from_plan(&PlanDocument::parse_untrusted(&bytes).unwrap(), &RedactionPolicy::default());
+            RedactedPlan::from_plan(&PlanDocument::parse_untrusted(&bytes).unwrap(), &RedactionPolicy::default());
         let shown = String::from_utf8_lossy(projection.bytes()).into_owned();
         assert!(shown.contains("a-long-readable-name") && !shown.contains(&result[4..12]), "{shown}");
     }

@@ -4,46 +4,46 @@ use std::fs;
 
 use plangate_base::types::RedactionRule;
 use plangate_plan::document::PlanDocument;
-use plangate_redacted_plan::Projection;
-use plangate_secrets::{RedactionPolicy, RulesVersion};
+use plangate_redacted_plan::RedactedPlan;
+use plangate_secrets::{RedactionPolicy, RedactionVersion};
 
 #[test]
 fn rules_1_give_the_bytes_of_release_0_1() {
-    compare(RulesVersion::V1, 1, include_str!("rules_1.txt"));
+    compare(RedactionVersion::V1, 1, include_str!("rules_1.txt"));
 }
 
 #[test]
 fn rules_2_give_the_bytes_of_release_0_2() {
-    compare(RulesVersion::V2, 2, include_str!("rules_2.txt"));
+    compare(RedactionVersion::V2, 2, include_str!("rules_2.txt"));
 }
 
 #[test]
 fn rules_3_give_the_bytes_of_release_0_3() {
-    compare(RulesVersion::V3, 2, include_str!("rules_3.txt"));
+    compare(RedactionVersion::V3, 2, include_str!("rules_3.txt"));
 }
 
 #[test]
 fn rules_4_give_the_bytes_of_release_0_4() {
-    compare(RulesVersion::V4, 2, include_str!("rules_4.txt"));
+    compare(RedactionVersion::V4, 2, include_str!("rules_4.txt"));
 }
 
 #[test]
 fn rules_5_give_the_bytes_of_release_0_5() {
-    compare(RulesVersion::V5, 2, include_str!("rules_5.txt"));
+    compare(RedactionVersion::V5, 2, include_str!("rules_5.txt"));
 }
 
 #[test]
 fn rules_6_give_the_bytes_of_release_0_6() {
-    compare(RulesVersion::V6, 2, include_str!("rules_6.txt"));
+    compare(RedactionVersion::V6, 2, include_str!("rules_6.txt"));
 }
 
 #[test]
 fn rules_7_give_the_bytes_of_release_0_7() {
-    compare(RulesVersion::V7, 2, include_str!("rules_7.txt"));
+    compare(RedactionVersion::V7, 2, include_str!("rules_7.txt"));
 }
 
 /// Each line of `digests` has the name of a case of `vectors/`, and the digest that the release computed.
-fn compare(rules: RulesVersion, format: u32, digests: &str) {
+fn compare(rules: RedactionVersion, format: u32, digests: &str) {
     let cases = plangate_test_inputs::files::cases();
     for line in digests.lines() {
         let (name, digest) = line.split_once(' ').unwrap();
@@ -55,7 +55,7 @@ fn compare(rules: RulesVersion, format: u32, digests: &str) {
         let bytes = read("document.json");
         let document = PlanDocument::parse_untrusted(&bytes).unwrap();
         let projection =
-            Projection::with_rules(rules, format, &document, &RedactionPolicy::from_rules(&withheld).unwrap());
+            RedactedPlan::with_rules(rules, format, &document, &RedactionPolicy::from_rules(&withheld).unwrap());
         assert_eq!(projection.digest().to_string(), digest, "{name}");
     }
 }

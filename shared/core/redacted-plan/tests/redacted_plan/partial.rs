@@ -2,7 +2,7 @@
 
 use plangate_base::types::RedactionRule;
 use plangate_plan::document::PlanDocument;
-use plangate_redacted_plan::{Projection, ProjectionView};
+use plangate_redacted_plan::{RedactedPlan, RedactedPlanView};
 use plangate_secrets::RedactionPolicy;
 use serde_json::{Value, json};
 
@@ -21,7 +21,7 @@ fn projected(options: &Value, state: &Value) -> String {
     let document = PlanDocument::parse_untrusted(document.as_bytes()).unwrap();
     let withheld = [RedactionRule { types: vec!["app_withheld".to_owned()], paths: vec!["note".to_owned()] }];
     String::from_utf8(
-        Projection::from_plan(&document, &RedactionPolicy::from_rules(&withheld).unwrap()).bytes().to_vec(),
+        RedactedPlan::from_plan(&document, &RedactionPolicy::from_rules(&withheld).unwrap()).bytes().to_vec(),
     )
     .unwrap()
 }
@@ -53,7 +53,7 @@ fn a_secret_key_in_an_address_is_hidden_although_no_row_has_it() {
     for option in ["target", "exclude"] {
         let addresses = [format!("module.m[\"{SECRET}\"]"), "a.b[\"plain\"]".to_owned()];
         let projection = projected(&json!({ option: addresses }), &with_output(true));
-        let view = ProjectionView::parse(projection.as_bytes()).unwrap();
+        let view = RedactedPlanView::parse(projection.as_bytes()).unwrap();
         assert_eq!(Vec::from_iter(view.plan.options.parts()), ["module.m[\"(sensitive 1)\"]", "a.b[\"plain\"]"]);
         assert!(view.exceeds_format_1(), "format 1 has no options, so its digest approves nothing");
     }

@@ -4,7 +4,7 @@ mod plans;
 
 use plangate_plan::document::PlanDocument;
 use plangate_plan::state::State;
-use plangate_redacted_plan::Projection;
+use plangate_redacted_plan::RedactedPlan;
 use plangate_secrets::{HiddenPlaces, RedactionPolicy, SecretInputs, SecretSearch, find_secrets};
 use serde_json::{Value, json};
 

@@ -2,7 +2,7 @@
 
 use plangate_plan::document::PlanDocument;
 use plangate_plan::state::State;
-use plangate_redacted_plan::Projection;
+use plangate_redacted_plan::RedactedPlan;
 use plangate_secrets::{HiddenPlaces, RedactionPolicy, SecretInputs, find_secrets};
 use serde_json::{Value, json};
 
@@ -10,7 +10,7 @@ use serde_json::{Value, json};
 fn shown<'t>(plan: &Value, texts: &[&'t str]) -> Vec<&'t str> {
     let json = plan.to_string();
     let projection =
-        Projection::from_plan(&PlanDocument::parse_untrusted(json.as_bytes()).unwrap(), &RedactionPolicy::default());
+        RedactedPlan::from_plan(&PlanDocument::parse_untrusted(json.as_bytes()).unwrap(), &RedactionPolicy::default());
     let text = String::from_utf8_lossy(projection.bytes());
     texts.iter().copied().filter(|one| text.contains(one)).collect()
 }
@@ -72,7 +72,7 @@ fn a_runner_of_0_5_confirms_a_plan_only_if_it_has_given_the_outputs_itself() {
 
         let json = plan.to_string();
         let plan = PlanDocument::parse_untrusted(json.as_bytes()).unwrap();
-        assert_eq!(Projection::for_runner(2, &plan, &RedactionPolicy::default()).is_some(), is_confirmed);
+        assert_eq!(RedactedPlan::for_runner(2, &plan, &RedactionPolicy::default()).is_some(), is_confirmed);
     }
 }
 

@@ -6,7 +6,7 @@ use plangate_plan::document::PlanDocument;
 use plangate_plan::value::Value;
 
 use crate::policy::RedactionPolicy;
-use crate::rules::RulesVersion;
+use crate::rules::RedactionVersion;
 use crate::search::encodings::truncate;
 use crate::search::patterns::{PatternList, PatternSet};
 use crate::search::{MAX_COMPARED_BYTES, SearchIndex, SecretSearch};
@@ -19,7 +19,7 @@ const MIN_WHOLE_CHARS: usize = 4;
 
 pub(super) fn build_search(plan: &PlanDocument<'_>, policy: &RedactionPolicy) -> SecretSearch {
     let mut secrets = BTreeSet::new();
-    MarkVisitor::new(RulesVersion::V1, policy, |_, _, value, _| secrets.extend(value.texts().map(str::to_owned)))
+    MarkVisitor::new(RedactionVersion::V1, policy, |_, _, value, _| secrets.extend(value.texts().map(str::to_owned)))
         .visit_plan(plan);
     compile(secrets.iter().map(String::as_str))
 }
@@ -42,7 +42,7 @@ fn compile<'s>(secrets: impl Iterator<Item = &'s str>) -> SecretSearch {
     }
 
     let long = PatternSet::new(patterns, MIN_SUBSTRING_CHARS);
-    SecretSearch::new(RulesVersion::V1, SearchIndex { long, common, ..SearchIndex::default() })
+    SecretSearch::new(RedactionVersion::V1, SearchIndex { long, common, ..SearchIndex::default() })
 }
 
 #[cfg(test)]

@@ -9,7 +9,7 @@ use plangate_plan::path::{self, OwnedPathStep};
 use plangate_plan::value::Value;
 
 use crate::policy::RedactionPolicy;
-use crate::rules::RulesVersion;
+use crate::rules::RedactionVersion;
 use crate::search::encodings::{base64_patterns, hex_patterns, truncate, unescape, url_password};
 use crate::search::patterns::{BLOCK_BYTES, PatternList, PatternSet};
 use crate::search::{
@@ -26,7 +26,7 @@ const MIN_LINE_BYTES: usize = 24;
 
 pub(super) fn build_search(plan: &PlanDocument<'_>, policy: &RedactionPolicy) -> SecretSearch {
     let mut secrets = BTreeMap::new();
-    let mut visitor = MarkVisitor::new(RulesVersion::V2, policy, |owner, path, value, cause| {
+    let mut visitor = MarkVisitor::new(RedactionVersion::V2, policy, |owner, path, value, cause| {
         let outer = if cause == SecretCause::Withheld { Naming::Withheld } else { Naming::from_container(owner.name) };
         let naming = path::parse(path).iter().flatten().fold(outer, |naming, step| match step {
             OwnedPathStep::Key(key) => naming.inside(key),
@@ -55,7 +55,7 @@ pub(super) fn build_search(plan: &PlanDocument<'_>, policy: &RedactionPolicy) ->
 
     let long = PatternSet::new(long, MIN_LONG_BYTES);
     let words = PatternSet::new(words, BLOCK_BYTES);
-    SecretSearch::new(RulesVersion::V2, SearchIndex { long, words, common, ..SearchIndex::default() })
+    SecretSearch::new(RedactionVersion::V2, SearchIndex { long, words, common, ..SearchIndex::default() })
 }
 
 fn rate_strings(value: &Value<'_>, naming: Naming, secrets: &mut BTreeMap<String, Secrecy>) {

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use plangate_plan::document::PlanDocument;
 
 use crate::policy::RedactionPolicy;
-use crate::rules::RulesVersion;
+use crate::rules::RedactionVersion;
 use crate::search::{SearchIndex, SecretSearch, SensitiveText};
 use crate::set::SecretCause;
 use crate::set::exceptions::{is_exempt, is_too_short};
@@ -15,7 +15,7 @@ use crate::sources::rotated;
 
 pub(super) fn build_search(plan: &PlanDocument<'_>, policy: &RedactionPolicy) -> SecretSearch {
     let mut secrets = BTreeMap::new();
-    let mut visitor = MarkVisitor::new(RulesVersion::V3, policy, |_, _, value, cause| {
+    let mut visitor = MarkVisitor::new(RedactionVersion::V3, policy, |_, _, value, cause| {
         value.scalars().for_each(|text| *secrets.entry(text.to_owned()).or_default() |= cause == SecretCause::Withheld);
     });
     visitor.visit_plan(plan);
@@ -44,5 +44,5 @@ fn compile(secrets: &BTreeMap<String, bool>, policy: &RedactionPolicy) -> Secret
             }
         }
     }
-    SecretSearch::new(RulesVersion::V3, SearchIndex { common, ..SearchIndex::new(&texts) })
+    SecretSearch::new(RedactionVersion::V3, SearchIndex { common, ..SearchIndex::new(&texts) })
 }

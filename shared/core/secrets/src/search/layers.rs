@@ -7,7 +7,7 @@ use std::ops::Range;
 use base64::Engine as _;
 use flate2::bufread::{MultiGzDecoder, ZlibDecoder};
 
-use crate::rules::RulesVersion;
+use crate::rules::RedactionVersion;
 use crate::search::encodings::{
     MIN_BASE64_CHARS, MIN_WRAPPED_CHARS, SPECIAL, STANDARD_LENIENT, classify, decode_start, is_base64_digit,
     is_utf8_prefix, next_digits, skip_while, strip_whitespace, unescape,
@@ -42,7 +42,7 @@ pub(crate) enum Layer<'l> {
 /// Calls `visit` for everything that is encoded in `text`.
 pub(crate) fn decode_all(
     text: &str,
-    rules: RulesVersion,
+    rules: RedactionVersion,
     visit: &mut dyn FnMut(Layer<'_>),
 ) -> Result<(), BeyondLimits> {
     if text.len() < MIN_BASE64_CHARS {
@@ -52,7 +52,7 @@ pub(crate) fn decode_all(
 }
 
 /// The encodings in `text` that cannot be read to their end.
-pub(crate) fn find_unreadable(text: &str, rules: RulesVersion) -> BTreeSet<String> {
+pub(crate) fn find_unreadable(text: &str, rules: RedactionVersion) -> BTreeSet<String> {
     let mut found = BTreeSet::new();
     let read = decode_all(text, rules, &mut |layer| {
         if let Layer::Unreadable(run) = layer {
@@ -80,7 +80,7 @@ pub(crate) fn decode_whole(encoded: &str) -> Option<String> {
 
 struct LayerReader<'v> {
     bytes_left: usize,
-    rules: RulesVersion,
+    rules: RedactionVersion,
     visit: &'v mut dyn FnMut(Layer<'_>),
 }
 
@@ -174,7 +174,7 @@ impl LayerReader<'_> {
 }
 
 /// Finds the runs of base64 digits in `text`, with their padding. An encoding that is wrapped over lines is one run.
-pub(super) fn find_runs(text: &str, rules: RulesVersion) -> impl Iterator<Item = Range<usize>> {
+pub(super) fn find_runs(text: &str, rules: RedactionVersion) -> impl Iterator<Item = Range<usize>> {
     let bytes = text.as_bytes();
     let mut from = 0;
     std::iter::from_fn(move || {
@@ -187,7 +187,7 @@ pub(super) fn find_runs(text: &str, rules: RulesVersion) -> impl Iterator<Item =
             }
 
             // Rules 4 also skip this byte after `NAME=`, where it is the first digit of the value.
-            from += usize::from(rules < RulesVersion::V5 || from == last.end);
+            from += usize::from(rules < RedactionVersion::V5 || from == last.end);
         }
     })
 }
@@ -308,7 +308,7 @@ fn is_encoding(run: &str) -> bool {
 }
 
 /// Whether `text` has base64 or hex of at least the length of a digest. It is much faster than reading the layers.
-pub(crate) fn has_encoding(text: &str, rules: RulesVersion) -> bool {
+pub(crate) fn has_encoding(text: &str, rules: RedactionVersion) -> bool {
     find_runs(text, rules).filter_map(|place| text.get(place)).any(is_encoding)
 }
 

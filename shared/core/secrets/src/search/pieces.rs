@@ -6,7 +6,7 @@ use std::ops::Range;
 use plangate_plan::json::{JsonKind, ReadResult, Reader};
 use plangate_plan::value::Value;
 
-use crate::rules::RulesVersion;
+use crate::rules::RedactionVersion;
 use crate::search::encodings::{is_wrapped, strip_whitespace, unescape, unwrap_lines};
 use crate::search::patterns::common_prefix;
 use crate::search::{SecretSearch, layers};
@@ -60,7 +60,7 @@ impl SecretSearch {
             blocks.extend(std::iter::repeat_n(blocks.len()..blocks.len() + block.len(), block.len()));
         }
 
-        if self.rules >= RulesVersion::V4 && !is_json {
+        if self.rules >= RedactionVersion::V4 && !is_json {
             self.mark_wrapped(pieces);
         }
         for without_escapes in [false, true] {

@@ -11,7 +11,7 @@ use plangate_plan::path::{self, PathStep};
 use plangate_plan::value::Value;
 use plangate_plan::yaml;
 
-use crate::rules::RulesVersion;
+use crate::rules::RedactionVersion;
 use crate::search::encodings::{BASE64_DIGIT, MIN_BASE64_CHARS, classify};
 use crate::search::layers::{self, Layer};
 use crate::search::memo::Memo;
@@ -52,13 +52,13 @@ type OnCredential<'f> = &'f mut dyn FnMut(&str, Sign);
 
 /// Scans many values, and each distinct text about once.
 pub(crate) struct CredentialScanner {
-    rules: RulesVersion,
+    rules: RedactionVersion,
     texts: Memo,
     names: Memo,
 }
 
 impl CredentialScanner {
-    pub(crate) fn new(rules: RulesVersion) -> Self {
+    pub(crate) fn new(rules: RedactionVersion) -> Self {
         Self { rules, texts: Memo::default(), names: Memo::default() }
     }
 
@@ -96,7 +96,7 @@ impl CredentialScanner {
 #[must_use]
 pub fn find_credentials(text: &str) -> Vec<String> {
     let mut all = Vec::new();
-    scan_text("", text, RulesVersion::NEWEST, &mut |credential, _| all.push(credential.to_owned()));
+    scan_text("", text, RedactionVersion::NEWEST, &mut |credential, _| all.push(credential.to_owned()));
     all
 }
 
@@ -152,8 +152,8 @@ fn setting_name<'v>(object: &'v Value<'_>, key: &'v str) -> &'v str {
     names.iter().find_map(|name| object.field(name)?.text()).unwrap_or(key)
 }
 
-fn scan_text(name: &str, text: &str, rules: RulesVersion, found: OnCredential<'_>) {
-    let proof = names::domain_proof(text).filter(|_| rules >= RulesVersion::V7);
+fn scan_text(name: &str, text: &str, rules: RedactionVersion, found: OnCredential<'_>) {
+    let proof = names::domain_proof(text).filter(|_| rules >= RedactionVersion::V7);
     scan_layer(name, text, &mut |credential, sign| {
         if !(sign.is_name() && Some(credential) == proof) {
             found(credential, sign);
@@ -184,8 +184,8 @@ fn scan_layer(name: &str, text: &str, found: OnCredential<'_>) {
 }
 
 /// In YAML, a value can stand far from its name: on another line, or behind an alias.
-fn scan_yaml(text: &str, rules: RulesVersion, nesting: usize, found: OnCredential<'_>) {
-    if rules < RulesVersion::V6 || nesting == MAX_NESTED_YAML || !text.contains('\n') || !may_be_in(text) {
+fn scan_yaml(text: &str, rules: RedactionVersion, nesting: usize, found: OnCredential<'_>) {
+    if rules < RedactionVersion::V6 || nesting == MAX_NESTED_YAML || !text.contains('\n') || !may_be_in(text) {
         return;
     }
 

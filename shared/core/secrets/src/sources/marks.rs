@@ -13,7 +13,7 @@ use plangate_plan::value::Value;
 use crate::change::node::DiffNode;
 use crate::change::shift::ShiftedList;
 use crate::policy::{RedactionPolicy, is_withheld};
-use crate::rules::RulesVersion;
+use crate::rules::RedactionVersion;
 use crate::set::SecretCause;
 use crate::set::exceptions::is_plain_parameter;
 
@@ -29,7 +29,7 @@ pub(crate) struct Owner<'o> {
 
 /// Calls `visit` with the owner, the path and the cause of each marked or withheld value.
 pub(crate) struct MarkVisitor<'p, F> {
-    rules: RulesVersion,
+    rules: RedactionVersion,
     policy: &'p RedactionPolicy,
     /// If this is set, other resources are skipped. Otherwise most paths are left out, so that only marked values are parsed.
     pub(crate) only_address: Option<&'p str>,
@@ -37,12 +37,12 @@ pub(crate) struct MarkVisitor<'p, F> {
 }
 
 impl<'p, 'd, F: FnMut(Owner<'_>, &str, &Value<'d>, SecretCause)> MarkVisitor<'p, F> {
-    pub(crate) fn new(rules: RulesVersion, policy: &'p RedactionPolicy, visit: F) -> Self {
+    pub(crate) fn new(rules: RedactionVersion, policy: &'p RedactionPolicy, visit: F) -> Self {
         Self { rules, policy, only_address: None, visit }
     }
 
     pub(crate) fn visit_plan(&mut self, plan: &PlanDocument<'d>) {
-        let since_v2 = self.rules >= RulesVersion::V2;
+        let since_v2 = self.rules >= RedactionVersion::V2;
         self.visit_resources(plan);
 
         for action in plan.additions().invocations.iter().filter(|_| since_v2) {
@@ -56,7 +56,7 @@ impl<'p, 'd, F: FnMut(Owner<'_>, &str, &Value<'d>, SecretCause)> MarkVisitor<'p,
                 values.for_each(|value| self.visit_named("output", &output.name, value, SecretCause::Marked));
             }
         }
-        if self.rules >= RulesVersion::V3 {
+        if self.rules >= RedactionVersion::V3 {
             self.visit_variables(plan);
         }
 
@@ -93,16 +93,18 @@ impl<'p, 'd, F: FnMut(Owner<'_>, &str, &Value<'d>, SecretCause)> MarkVisitor<'p,
         let is_wanted = |address: &str| only_address.is_none_or(|only| only == address);
         let withholds = |kind: &str| !policy.paths_for(kind).is_empty();
         let needs_paths = |kind: &str| {
-            rules < RulesVersion::V3 || only_address.is_some() || withholds(kind) || is_plain_parameter(kind, [])
+            rules < RedactionVersion::V3 || only_address.is_some() || withholds(kind) || is_plain_parameter(kind, [])
         };
         let secret_parameters = LazyCell::new(|| plan.sources().parameters_of_secrets());
 
         let rows =
-            plan.planned().rows.iter().chain(plan.additions().drift.iter().filter(|_| rules >= RulesVersion::V2));
+            plan.planned().rows.iter().chain(plan.additions().drift.iter().filter(|_| rules >= RedactionVersion::V2));
         let rows =
             Vec::from_iter(rows.filter(|row| is_wanted(&row.address) && (row.is_masked() || withholds(&row.kind))));
         let stored = Vec::from_iter(
-            plan.sources().masked_objects().filter(|object| is_wanted(&object.address) && rules >= RulesVersion::V3),
+            plan.sources()
+                .masked_objects()
+                .filter(|object| is_wanted(&object.address) && rules >= RedactionVersion::V3),
         );
 
         for (row, values) in
@@ -176,7 +178,7 @@ impl<'p, 'd, F: FnMut(Owner<'_>, &str, &Value<'d>, SecretCause)> MarkVisitor<'p,
             node.values().for_each(|value| (self.visit)(owner, path, value, SecretCause::Withheld));
         } else if owner.withheld.is_empty()
             && !node.is_unmasked()
-            && self.rules >= RulesVersion::V3
+            && self.rules >= RedactionVersion::V3
             && let Some(list) = ShiftedList::new(node, |_| false)
         {
             list.redact_sides(|secret, _| {
@@ -186,7 +188,7 @@ impl<'p, 'd, F: FnMut(Owner<'_>, &str, &Value<'d>, SecretCause)> MarkVisitor<'p,
         } else if node.is_sensitive() {
             for value in node.values() {
                 self.visit_marked(owner, path, value);
-                if self.rules >= RulesVersion::V5 {
+                if self.rules >= RedactionVersion::V5 {
                     self.visit_withheld(owner, value, path);
                 }
             }
@@ -199,7 +201,7 @@ impl<'p, 'd, F: FnMut(Owner<'_>, &str, &Value<'d>, SecretCause)> MarkVisitor<'p,
 
     fn visit_marked(&mut self, owner: Owner<'_>, path: &str, value: &Value<'d>) {
         // Any other mark on the value of a plain parameter still makes it a secret.
-        if !(self.rules >= RulesVersion::V3 && owner.is_plain_parameter && path == "value") {
+        if !(self.rules >= RedactionVersion::V3 && owner.is_plain_parameter && path == "value") {
             (self.visit)(owner, path, value, SecretCause::Marked);
         }
     }
@@ -271,7 +273,7 @@ mod tests {
                 let Some(values) = values else { continue };
                 let short = BTreeSet::from_iter(values.iter().flat_map(Value::scalars).map(str::to_owned));
                 let mut plain = BTreeSet::new();
-                MarkVisitor::new(RulesVersion::NEWEST, &RedactionPolicy::default(), |_, _, value, _| {
+                MarkVisitor::new(RedactionVersion::NEWEST, &RedactionPolicy::default(), |_, _, value, _| {
                     plain.extend(value.scalars().map(str::to_owned))
                 })
                 .visit_change("", "", &change, false);

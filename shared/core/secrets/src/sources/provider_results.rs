@@ -9,7 +9,7 @@ use plangate_plan::document::PlanDocument;
 use plangate_plan::json::{Reader, plain_length};
 use plangate_plan::value::Value;
 
-use crate::rules::RulesVersion;
+use crate::rules::RedactionVersion;
 use crate::search::memo::Memo;
 use crate::search::{SecretSearch, layers};
 use crate::set::exceptions::is_arn;
@@ -201,7 +201,7 @@ impl<'v, 'd> ValuesByOrigin<'v, 'd> {
 }
 
 /// Finds the encodings in `text` that cannot be read, apart from those in ARNs and in the names of AWS's hosts.
-fn find_unreadable(text: &str, rules: RulesVersion) -> BTreeSet<String> {
+fn find_unreadable(text: &str, rules: RedactionVersion) -> BTreeSet<String> {
     if is_plainly_readable(text) {
         return BTreeSet::new();
     }
@@ -254,7 +254,7 @@ fn scrambled_words(text: &str) -> Vec<String> {
         let has_its_digits =
             word.trim_end_matches('=').bytes().all(|byte| byte.is_ascii_alphanumeric() || b"+/".contains(&byte));
         has_its_digits
-            && (layers::has_encoding(word, RulesVersion::V4)
+            && (layers::has_encoding(word, RedactionVersion::V4)
                 || layers::decode_whole(word).is_some()
                 || text.contains('\n'))
     };

@@ -3,7 +3,7 @@ use plangate_plan::json::Reader;
 use serde_json::json;
 
 use super::*;
-use crate::RulesVersion;
+use crate::RedactionVersion;
 use crate::set::{NOWHERE, SecretCause, SecretSet};
 use crate::sources::CollectedSecrets;
 
@@ -46,7 +46,7 @@ fn mask(json: &str) -> Mask<'_> {
 }
 
 fn sources(address: &str, attributes: &serde_json::Value, marks: &str, secrets: &[&str]) -> TaintSources {
-    let mut set = SecretSet::new(RulesVersion::NEWEST, &[]);
+    let mut set = SecretSet::new(RedactionVersion::NEWEST, &[]);
     secrets.iter().for_each(|secret| set.add(NOWHERE, *secret, SecretCause::Marked));
     let (texts, search) = set.compile();
 

@@ -6,7 +6,7 @@
 use plangate_automated_reviewer::{Prompt, Submission};
 use plangate_plan::document::PlanDocument;
 use plangate_records::review::verdict::Verdict;
-use plangate_redacted_plan::{Projection, ProjectionView};
+use plangate_redacted_plan::{RedactedPlan, RedactedPlanView};
 use plangate_secrets::RedactionPolicy;
 use serde_json::{Value, json};
 
@@ -39,7 +39,7 @@ fn plan(case: &Value) -> String {
 
 fn projected(document: &str) -> Vec<u8> {
     let document = PlanDocument::parse_untrusted(document.as_bytes()).unwrap();
-    Projection::from_plan(&document, &RedactionPolicy::default()).into_bytes()
+    RedactedPlan::from_plan(&document, &RedactionPolicy::default()).into_bytes()
 }
 
 #[test]
@@ -79,7 +79,7 @@ fn a_model_that_repeats_what_it_read_has_given_no_verdict() {
     let mut verdicts = Vec::new();
     for case in cases() {
         let bytes = projected(&plan(&case));
-        let view = ProjectionView::parse(&bytes).unwrap();
+        let view = RedactedPlanView::parse(&bytes).unwrap();
         let addresses = || view.resources.iter().map(|resource| resource.address.as_ref());
         for said in [case["text"].as_str().unwrap().as_bytes(), &bytes] {
             if Verdict::parse_untrusted(said, addresses()).is_ok() {

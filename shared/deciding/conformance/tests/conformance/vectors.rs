@@ -4,7 +4,7 @@
 use std::fs;
 
 use plangate_conformance::CaseFiles;
-use plangate_findings::Reason;
+use plangate_findings::FindingCode;
 use plangate_policy_checks::NoRuleEngine;
 use plangate_test_inputs::files::cases;
 
@@ -43,12 +43,12 @@ fn every_reason_has_a_case_that_gives_it() {
         .map(|bytes| serde_json::from_slice(&bytes).unwrap())
         .collect();
     // These follow from the history of a workspace, which the tests of the control plane have.
-    for reason in Reason::ALL.iter().filter(|reason| {
+    for reason in FindingCode::ALL.iter().filter(|reason| {
         !reason.is_broken_condition()
-            && !matches!(reason, Reason::Rollback | Reason::StoppedChange | Reason::MadeCurrent | Reason::OutputRemoved)
-            && !matches!(reason, Reason::EngineChanged | Reason::StateMayExist | Reason::RefreshSkipped)
+            && !matches!(reason, FindingCode::Rollback | FindingCode::StoppedChange | FindingCode::MadeCurrent | FindingCode::OutputRemoved)
+            && !matches!(reason, FindingCode::EngineChanged | FindingCode::StateMayExist | FindingCode::RefreshSkipped)
             // A case has no price file.
-            && **reason != Reason::CostExceeded
+            && **reason != FindingCode::CostExceeded
     }) {
         let gives = |case: &serde_json::Value| {
             case["expected"]["findings"]

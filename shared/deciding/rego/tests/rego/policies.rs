@@ -3,11 +3,11 @@
 #![allow(clippy::unwrap_used, reason = "a test fails in the shortest way")]
 
 use plangate_base::record_format::RecordFormat;
-use plangate_findings::{Detail, GuardrailRecord};
+use plangate_findings::{Detail, PolicyChecksRecord};
 use plangate_plan::document::PlanDocument;
 use plangate_policy::{Policy, never_applies};
-use plangate_policy_checks::{GuardContext, Guardrails};
-use plangate_redacted_plan::Projection;
+use plangate_policy_checks::{GuardContext, PolicyChecks};
+use plangate_redacted_plan::RedactedPlan;
 use plangate_rego::Sandbox;
 use plangate_secrets::RedactionPolicy;
 use serde_json::json;
@@ -15,7 +15,7 @@ use serde_json::json;
 const PLAN: &str = r#"{"format_version":"1.2","resource_changes":[{"address":"random_pet.a","type":"random_pet","change":{"actions":["create"],"after":{}}}]}"#;
 
 /// The policy forbids what `deny_big` denies.
-fn record(rules: &str, format: RecordFormat) -> GuardrailRecord {
+fn record(rules: &str, format: RecordFormat) -> PolicyChecksRecord {
     let policy = json!({
         "schema": "plangate.policy.v1",
         "own_rules": { "modules": { "own.rego": format!("package main\ndeny_big contains 0 if false\n{rules}") } },
@@ -25,10 +25,10 @@ fn record(rules: &str, format: RecordFormat) -> GuardrailRecord {
     assert_eq!(never_applies(&policy), None);
 
     let plan = PlanDocument::parse_untrusted(PLAN.as_bytes()).unwrap();
-    let projection = Projection::from_plan(&plan, &RedactionPolicy::default());
+    let projection = RedactedPlan::from_plan(&plan, &RedactionPolicy::default());
     let engine = Sandbox::of(env!("CARGO_BIN_EXE_plangate-rego").into());
     let context = GuardContext { format: Some(format), ..GuardContext::default() };
-    Guardrails::evaluate_with(&engine, Ok(&plan), Some(&projection), &policy, &context).record(policy.digest(), None)
+    PolicyChecks::evaluate_with(&engine, Ok(&plan), Some(&projection), &policy, &context).record(policy.digest(), None)
 }
 
 #[test]
@@ -47,7 +47,7 @@ fn a_stored_rule_that_cannot_work_requires_a_person_and_neither_blocks_nor_unblo
 #[test]
 fn warnings_are_no_findings_and_are_recorded_from_format_7() {
     let rules = "warn contains sprintf(`%d`, [n]) if some n in numbers.range(1, 30)\nwarn_rare contains `once`";
-    let GuardrailRecord { eligible, rule_warnings, .. } = record(rules, RecordFormat::V7);
+    let PolicyChecksRecord { eligible, rule_warnings, .. } = record(rules, RecordFormat::V7);
     assert_eq!((eligible, rule_warnings.first.len(), rule_warnings.total), (true, 10, 31));
     assert_eq!(rule_warnings.first[1].message.as_deref(), Some("once"));
 

@@ -4,8 +4,8 @@
 
 use plangate_plan::document::PlanDocument;
 use plangate_policy::{AccessWidening, CustomRules, Policy};
-use plangate_policy_checks::{GuardContext, Guardrails, RuleEngine as _};
-use plangate_redacted_plan::Projection;
+use plangate_policy_checks::{GuardContext, PolicyChecks, RuleEngine as _};
+use plangate_redacted_plan::RedactedPlan;
 use plangate_rego::Sandbox;
 use plangate_secrets::RedactionPolicy;
 
@@ -22,9 +22,9 @@ fn sandbox() -> Sandbox {
 fn findings(text: &str) -> Vec<String> {
     let policy = Policy { own_rules: Some(rules(text)), access_widening: AccessWidening::Allow, ..Policy::default() };
     let document = PlanDocument::parse_untrusted(PLAN.as_bytes()).unwrap();
-    let projection = Projection::from_plan(&document, &RedactionPolicy::default());
+    let projection = RedactedPlan::from_plan(&document, &RedactionPolicy::default());
     let context = GuardContext::default();
-    let outcome = Guardrails::evaluate_with(&sandbox(), Ok(&document), Some(&projection), &policy, &context);
+    let outcome = PolicyChecks::evaluate_with(&sandbox(), Ok(&document), Some(&projection), &policy, &context);
     outcome.findings().iter().map(ToString::to_string).collect()
 }
 

@@ -9,7 +9,7 @@ use plangate_records::config::DocumentKind;
 use serde_json::{Map, Value, json};
 
 use crate::published::operation_ids::operation_id;
-use crate::reason::{ApiError, Reason};
+use crate::reason::{ApiError, ErrorCode};
 use crate::release::{RELEASE_HEADER, Release};
 use crate::routes::operation::{Body, JSON, LazySchema, Operation, Parameter, id_of, of, with_kind};
 use crate::routes::{BODY_LIMIT, Route};
@@ -82,7 +82,7 @@ pub(super) fn document(paths: &Paths, schemas: Option<&Value>) -> Value {
         "components": {
             "schemas": schemas,
             "parameters": { "Release": release },
-            "responses": { "TooManyRequests": throttled, "LimitReached": refusal(429, &[Reason::LimitReached].into()) },
+            "responses": { "TooManyRequests": throttled, "LimitReached": refusal(429, &[ErrorCode::LimitReached].into()) },
             "securitySchemes": schemes,
         },
     })
@@ -146,14 +146,14 @@ impl Writer<'_> {
     }
 
     fn responses(&mut self, operation: &Operation) -> BTreeMap<u16, Value> {
-        let mut refusals = BTreeMap::<u16, BTreeSet<Reason>>::new();
+        let mut refusals = BTreeMap::<u16, BTreeSet<ErrorCode>>::new();
         for reason in &operation.refusals {
             refusals.entry(reason.status()).or_default().insert(*reason);
         }
         let mut responses: BTreeMap<_, _> =
             refusals.iter().map(|(status, reasons)| (*status, refusal(*status, reasons))).collect();
         responses.entry(429).or_insert(component("responses/TooManyRequests"));
-        if refusals.get(&429).is_some_and(|reasons| reasons.iter().eq(&[Reason::LimitReached])) {
+        if refusals.get(&429).is_some_and(|reasons| reasons.iter().eq(&[ErrorCode::LimitReached])) {
             responses.insert(429, component("responses/LimitReached"));
         }
         for (status, description, body) in &operation.responses {
@@ -203,7 +203,7 @@ impl Writer<'_> {
     }
 }
 
-fn refusal(status: u16, reasons: &BTreeSet<Reason>) -> Value {
+fn refusal(status: u16, reasons: &BTreeSet<ErrorCode>) -> Value {
     let described =
         reasons.iter().map(|reason| format!("`{reason}`: {} Next: {}.", reason.meaning().trim(), reason.next_step()));
     let description: Vec<_> =

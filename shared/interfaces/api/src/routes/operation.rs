@@ -3,7 +3,7 @@
 use plangate_base::schema::{JsonSchema, Schema, SchemaGenerator, json_schema, reference};
 use plangate_records::config::DocumentKind;
 
-use crate::reason::Reason;
+use crate::reason::ErrorCode;
 
 pub(crate) const JSON: &str = "application/json";
 
@@ -35,12 +35,12 @@ pub(crate) struct Operation {
     pub(crate) parameters: Vec<Parameter>,
     pub(crate) request: Option<Body>,
     pub(crate) responses: Vec<(u16, &'static str, Option<Body>)>,
-    pub(crate) refusals: Vec<Reason>,
+    pub(crate) refusals: Vec<ErrorCode>,
 }
 
 /// An operation with IAM authorization. `needs` only describes the grant: the handler checks it.
 pub(crate) fn iam(tag: &'static str, needs: &'static str) -> Operation {
-    let refusals = vec![Reason::NotPermitted, Reason::Unavailable, Reason::Internal];
+    let refusals = vec![ErrorCode::NotPermitted, ErrorCode::Unavailable, ErrorCode::Internal];
     Operation { tag, needs, refusals, ..Operation::default() }
 }
 
@@ -56,7 +56,7 @@ impl Operation {
 
     pub(crate) fn query(mut self, name: &'static str, schema: LazySchema, description: &'static str) -> Self {
         self.parameters.push(Parameter { location: "query", name, required: false, description, schema });
-        self.refuses(&[Reason::InvalidRequest])
+        self.refuses(&[ErrorCode::InvalidRequest])
     }
 
     pub(crate) fn requires(
@@ -71,7 +71,7 @@ impl Operation {
     }
 
     pub(crate) fn takes(self, schema: LazySchema) -> Self {
-        self.takes_as(JSON, schema).refuses(&[Reason::InvalidRequest])
+        self.takes_as(JSON, schema).refuses(&[ErrorCode::InvalidRequest])
     }
 
     pub(crate) fn takes_as(self, media_type: &'static str, schema: LazySchema) -> Self {
@@ -87,7 +87,7 @@ impl Operation {
         self
     }
 
-    pub(crate) fn refuses(mut self, reasons: &[Reason]) -> Self {
+    pub(crate) fn refuses(mut self, reasons: &[ErrorCode]) -> Self {
         self.refusals.extend(reasons);
         self
     }

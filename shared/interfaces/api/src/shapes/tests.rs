@@ -4,7 +4,7 @@ use plangate_records::review::Cause;
 use serde_json::json;
 
 use super::*;
-use crate::{Reason, RunAnswer};
+use crate::{ErrorCode, RunAnswer};
 
 const RUN: [&str; 3] = ["v1", "runs", "run-1"];
 
@@ -54,7 +54,7 @@ fn every_code_reaches_the_first_release_as_one_of_its_own() {
         check("failure_reason", reason.code(), &answer["run"]["failure"]["reason"]);
         assert!(answer.to_string().contains(reason.code()), "{answer}");
     }
-    for reason in Reason::ALL {
+    for reason in ErrorCode::ALL {
         let answer = for_first_release(&RUN, json!({ "error": { "reason": reason, "message": "why" } }));
         check("refusal_reason", reason.code(), &answer["error"]["reason"]);
         assert!(answer.to_string().contains(reason.code()), "{answer}");

@@ -4,7 +4,7 @@ use plangate_api::{ApproversAnswer, ChangeState, Checklist, RunView};
 use plangate_base::purpose::CommitId;
 use plangate_overview::RunSummary;
 use plangate_records::pull_request::CommandAnswer;
-use plangate_redacted_plan::ProjectionView;
+use plangate_redacted_plan::RedactedPlanView;
 
 /// The most characters of a text from elsewhere in a summary.
 pub(super) const TEXT: usize = 1_000;
@@ -98,7 +98,7 @@ pub enum SectionContent<'a> {
         /// The run.
         view: &'a RunView,
         /// Its change, if there is one and it fits into the memory.
-        change: Option<&'a ProjectionView<'a>>,
+        change: Option<&'a RedactedPlanView<'a>>,
     },
 }
 

@@ -4,8 +4,8 @@ use plangate_plan::document::PlanDocument;
 use plangate_records::pull_request::CommandAnswer;
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
-use plangate_redacted_plan::Projection;
-use plangate_redacted_plan::ProjectionView;
+use plangate_redacted_plan::RedactedPlan;
+use plangate_redacted_plan::RedactedPlanView;
 use plangate_secrets::RedactionPolicy;
 use proptest::prelude::*;
 use proptest::test_runner::RngSeed;
@@ -85,7 +85,7 @@ fn run(kind: Kind, status: Status, text: &str) -> RunView {
 }
 
 /// A change with `count` resources that have the text in their names and values.
-fn change(count: usize, text: &str) -> Projection {
+fn change(count: usize, text: &str) -> RedactedPlan {
     let resource = |number: usize| {
         serde_json::json!({
             "address": format!("aws_x.a[\"{text}{number}\"]"), "mode": "managed", "type": "aws_x", "name": "a", "provider_name": "p",
@@ -94,7 +94,7 @@ fn change(count: usize, text: &str) -> Projection {
     };
     let resources: Vec<_> = (0..count).map(resource).collect();
     let document = serde_json::json!({"format_version": "1.2", "resource_changes": resources}).to_string();
-    Projection::from_plan(&PlanDocument::parse_untrusted(document.as_bytes()).unwrap(), &RedactionPolicy::default())
+    RedactedPlan::from_plan(&PlanDocument::parse_untrusted(document.as_bytes()).unwrap(), &RedactionPolicy::default())
 }
 
 fn section<'a>(name: &'a str, content: SectionContent<'a>) -> Section<'a> {
@@ -214,7 +214,7 @@ proptest! {
         (can_apply, can_decide, takes_commands) in any::<(bool, bool, bool)>(),
     ) {
         let (view, change) = (run(kind, status, &name), change(count, &change_text));
-        let change = ProjectionView::parse(change.bytes()).unwrap();
+        let change = RedactedPlanView::parse(change.bytes()).unwrap();
         let notes = [missing];
         let step = Step::new(code, &notes[0]).with_detail(&notice);
         let others = [Step::done(StepCode::Review, &answer), Step::new(StepCode::MergeThenApply, &folder)];
@@ -258,7 +258,7 @@ proptest! {
     fn details_share_the_room(counts in prop::collection::vec(prop_oneof![1_usize..4, 50_usize..100], 1..30)) {
         let view = run(Kind::PlanOnly, Status::Planned, "shop");
         let changes: Vec<_> = counts.iter().enumerate().map(|(at, count)| change(*count, &format!("v{at}"))).collect();
-        let changes: Vec<_> = changes.iter().map(|change| ProjectionView::parse(change.bytes()).unwrap()).collect();
+        let changes: Vec<_> = changes.iter().map(|change| RedactedPlanView::parse(change.bytes()).unwrap()).collect();
         let contents = changes.iter().map(|change| SectionContent::Run { view: &view, change: Some(change) });
         let workspaces: Vec<_> = contents.map(|content| section("shop", content)).collect();
         let text = comment(&workspaces);
@@ -302,7 +302,7 @@ fn unmerged(status: Status, is_approved: bool) -> RunView {
 #[test]
 fn before_the_merge_the_comment_shows_the_whole_plan_and_says_where_to_approve_it() {
     let change = change(1, "value");
-    let change = ProjectionView::parse(change.bytes()).unwrap();
+    let change = RedactedPlanView::parse(change.bytes()).unwrap();
     let mut expired = unmerged(Status::Planned, false);
     expired.run.on_merge.as_mut().unwrap().outdated = Some(plangate_records::run::on_merge::Outdated::Expired);
     let stages = [unmerged(Status::AwaitingApproval, false), unmerged(Status::AwaitingApproval, true), expired];
@@ -326,7 +326,7 @@ fn before_the_merge_the_comment_shows_the_whole_plan_and_says_where_to_approve_i
 fn two_hundred_workspaces_fit_and_none_is_missing() {
     let view = run(Kind::PlanOnly, Status::Planned, "shop");
     let change = change(100, "value");
-    let change = ProjectionView::parse(change.bytes()).unwrap();
+    let change = RedactedPlanView::parse(change.bytes()).unwrap();
     let names: Vec<String> = (0..200).map(|number| format!("workspace-{number:03}")).collect();
     let waiting = run(Kind::Applicable, Status::AwaitingApproval, "shop");
     let content =
@@ -344,7 +344,7 @@ fn a_decision_is_offered_only_with_the_whole_change() {
     let view = run(Kind::Applicable, Status::AwaitingApproval, "shop");
     for (count, is_offered) in [(3, true), (2500, false)] {
         let change = change(count, "value");
-        let change = ProjectionView::parse(change.bytes()).unwrap();
+        let change = RedactedPlanView::parse(change.bytes()).unwrap();
         let content = SectionContent::Run { view: &view, change: Some(&change) };
         let text = comment(&[Section { can_decide: true, ..section("shop", content) }]);
         check(&text).unwrap();
@@ -359,7 +359,7 @@ fn a_decision_is_offered_only_with_the_whole_change() {
 fn a_command_of_the_cli_is_offered_only_if_an_approver_has_it() {
     let view = run(Kind::Applicable, Status::AwaitingApproval, "shop");
     let change = change(3, "value");
-    let change = ProjectionView::parse(change.bytes()).unwrap();
+    let change = RedactedPlanView::parse(change.bytes()).unwrap();
     let content = SectionContent::Run { view: &view, change: Some(&change) };
     for place in ["slack", "cli"] {
         let approvers = serde_json::json!({ "approvers": [{ "person": "bob", "places": [place] }] });
@@ -392,7 +392,7 @@ fn a_signed_approval_is_offered_on_the_command_line_alone() {
     let list = serde_json::json!({"version": 1, "digest": view.run.bundle.digest, "required": 1, "approvers": []});
     view.run.plan.as_mut().unwrap().approvers = Some(serde_json::from_value(list).unwrap());
     let change = change(3, "value");
-    let change = ProjectionView::parse(change.bytes()).unwrap();
+    let change = RedactedPlanView::parse(change.bytes()).unwrap();
     let content = SectionContent::Run { view: &view, change: Some(&change) };
     let text = comment(&[Section { can_decide: true, ..section("shop", content) }]);
     check(&text).unwrap();

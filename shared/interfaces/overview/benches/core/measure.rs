@@ -10,8 +10,8 @@ use std::time::Instant;
 use plangate_base::digest::Digest;
 use plangate_plan::document::PlanDocument;
 use plangate_policy::Policy;
-use plangate_policy_checks::{GuardContext, Guardrails};
-use plangate_redacted_plan::Projection;
+use plangate_policy_checks::{GuardContext, PolicyChecks};
+use plangate_redacted_plan::RedactedPlan;
 use plangate_secrets::RedactionPolicy;
 
 use crate::{Outcome, plans};
@@ -98,9 +98,9 @@ pub(crate) fn resident(process: &str, field: &str) -> Outcome<f64> {
 fn core(bytes: &[u8]) -> Outcome<()> {
     black_box(Digest::of(bytes));
     let document = PlanDocument::parse_untrusted(bytes)?;
-    let projection = Projection::from_plan(&document, &RedactionPolicy::default());
+    let projection = RedactedPlan::from_plan(&document, &RedactionPolicy::default());
     black_box(projection.digest());
-    black_box(Guardrails::evaluate(Ok(&document), Some(&projection), &Policy::default(), &GuardContext::default()));
+    black_box(PolicyChecks::evaluate(Ok(&document), Some(&projection), &Policy::default(), &GuardContext::default()));
     Ok(())
 }
 

@@ -5,8 +5,8 @@ use std::time::Instant;
 
 use plangate_plan::document::PlanDocument;
 use plangate_policy::Policy;
-use plangate_policy_checks::{GuardContext, Guardrails, objects};
-use plangate_redacted_plan::Projection;
+use plangate_policy_checks::{GuardContext, PolicyChecks, objects};
+use plangate_redacted_plan::RedactedPlan;
 use plangate_secrets::RedactionPolicy;
 
 use crate::{Outcome, plans};
@@ -31,8 +31,13 @@ fn share(changing: u64) -> Outcome<f64> {
     for _ in 0..ROUNDS {
         let start = Instant::now();
         let document = PlanDocument::parse_untrusted(text.as_bytes())?;
-        let projection = Projection::from_plan(&document, &RedactionPolicy::default());
-        black_box(Guardrails::evaluate(Ok(&document), Some(&projection), &Policy::default(), &GuardContext::default()));
+        let projection = RedactedPlan::from_plan(&document, &RedactionPolicy::default());
+        black_box(PolicyChecks::evaluate(
+            Ok(&document),
+            Some(&projection),
+            &Policy::default(),
+            &GuardContext::default(),
+        ));
         whole = whole.min(start.elapsed().as_secs_f64());
 
         let start = Instant::now();

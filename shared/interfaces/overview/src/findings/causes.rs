@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use plangate_base::display::list_some;
-use plangate_findings::{Detail, FindingRecord, Reason, Severity, code};
+use plangate_findings::{Detail, FindingCode, FindingRecord, Severity, code};
 use plangate_plan::actions::Actions;
 use plangate_policy_checks::consequences::{Consequence, ConsequenceKind, consequences};
 use plangate_policy_checks::index::WorkspaceIndex;
@@ -187,7 +187,7 @@ impl<'a> Effects<'a> {
         };
         let finding = &mut draft.finding;
 
-        let is_about_access = matches!(reason, Some(Reason::AccessWidened | Reason::AccessNotUnderstood));
+        let is_about_access = matches!(reason, Some(FindingCode::AccessWidened | FindingCode::AccessNotUnderstood));
         let (resource, attribute) = (self.index.and_then(|index| index.resource(subject)), record.attribute());
         let is_unreviewable = is_about_access
             && description.as_ref().zip(resource).is_none_or(|(description, resource)| {
@@ -221,19 +221,19 @@ impl<'a> Effects<'a> {
 
         let finding = &mut draft.finding;
         let actions = resource.map(|resource| &resource.actions);
-        let is_about_settings = is_about_access || reason.is_some_and(Reason::is_harm);
+        let is_about_settings = is_about_access || reason.is_some_and(FindingCode::is_harm);
         let is_new = actions.is_some_and(Actions::creates);
         let unassessed = attribute.clone().filter(|_| finding.is_vague && is_new && !is_minor && unset.is_none());
 
         let is_part_of_removal = match reason {
-            Some(Reason::ProtectedDeleted | Reason::ProtectedReplaced | Reason::ProtectedForgotten) => {
+            Some(FindingCode::ProtectedDeleted | FindingCode::ProtectedReplaced | FindingCode::ProtectedForgotten) => {
                 self.removals.contains_key(&subject)
             }
             // A deleted bucket does not become public by losing its public access block.
             _ => is_about_settings && (is_minor || actions == Some(&Actions::Delete)) && self.owner(subject) != subject,
         };
-        let is_described_drift =
-            matches!(reason, Some(Reason::DriftPresent | Reason::ResourceNotFound)) && self.drifted.contains(&subject);
+        let is_described_drift = matches!(reason, Some(FindingCode::DriftPresent | FindingCode::ResourceNotFound))
+            && self.drifted.contains(&subject);
         let is_implied = is_part_of_removal || is_described_drift || is_minor || finding.is_vague;
         if is_implied || unset.is_some() || description.as_ref().is_some_and(|description| description.is_certain) {
             finding.resources = vec![label(subject)];
@@ -242,7 +242,7 @@ impl<'a> Effects<'a> {
         let path = attribute.or(record.path.clone());
         let cause = match actions {
             // What will break must not end as a detail of what changes.
-            _ if reason.is_some_and(|reason| reason.is_breakage() || reason == Reason::NextPlanFails) => None,
+            _ if reason.is_some_and(|reason| reason.is_breakage() || reason == FindingCode::NextPlanFails) => None,
             _ if is_part_of_removal => Some((self.owner(subject), None)),
             None => is_described_drift.then_some((subject, None)),
             Some(Actions::Update) => Some((subject, path)),

@@ -1,6 +1,6 @@
 //! Gives a finding about a predicted or a hidden value the severity of that value.
 
-use plangate_findings::{FindingRecord, Reason, Severity, code};
+use plangate_findings::{FindingCode, FindingRecord, Severity, code};
 use plangate_plan::value::Value;
 use plangate_policy_checks::completion::Reassessment;
 use plangate_policy_checks::{ObjectName, Sentence, say};
@@ -82,14 +82,14 @@ pub(super) fn apply(
 }
 
 /// Says no more than the code does.
-const fn effect(reason: Option<Reason>) -> &'static str {
+const fn effect(reason: Option<FindingCode>) -> &'static str {
     match reason {
-        Some(Reason::AccessWidened) => "widens access",
-        Some(Reason::AccessLost) => "takes access away",
-        Some(Reason::SafeguardRemoved) => "removes a safeguard",
-        Some(Reason::ServiceStopped) => "stops a service",
-        Some(Reason::ServiceDisrupted) => "disrupts a service",
-        Some(Reason::MonitoringReduced) => "reduces monitoring",
+        Some(FindingCode::AccessWidened) => "widens access",
+        Some(FindingCode::AccessLost) => "takes access away",
+        Some(FindingCode::SafeguardRemoved) => "removes a safeguard",
+        Some(FindingCode::ServiceStopped) => "stops a service",
+        Some(FindingCode::ServiceDisrupted) => "disrupts a service",
+        Some(FindingCode::MonitoringReduced) => "reduces monitoring",
         _ => "may widen access",
     }
 }

@@ -1,7 +1,7 @@
 //! Shows a record for which the plan has no sentence.
 
 use plangate_base::display::inert;
-use plangate_findings::{Detail, FindingRecord, Headline, Reason, Severity};
+use plangate_findings::{Detail, FindingCode, FindingRecord, Headline, Severity};
 use plangate_policy_checks::{ExceededLimit, Sentence, say};
 
 use super::draft::Draft;
@@ -55,35 +55,35 @@ fn place(address: Option<&str>, path: Option<&str>) -> Option<String> {
 
 /// Joins the two findings of a run without changes on a state that plangate did not write. Together they have one meaning.
 pub(super) fn join_verification(findings: &mut Vec<Draft>, records: &[FindingRecord]) {
-    let outside = Reason::StateWrittenOutside.code();
+    let outside = FindingCode::StateWrittenOutside.code();
     let position = |findings: &[Draft], code| findings.iter().position(|one| one.finding.reasons == [code]);
     let is_migrated = records.iter().any(|record| record.detail() == Some(Detail::UnknownStateOrigin));
-    let made_current = position(findings, Reason::MadeCurrent.code());
+    let made_current = position(findings, FindingCode::MadeCurrent.code());
 
     if let Some((state, made_current)) = position(findings, outside).zip(made_current).filter(|_| is_migrated) {
         if let Some(Draft { finding, headline, .. }) = findings.get_mut(state) {
             *headline =
                 say!("confirm-state", "No resource changes. A person must confirm this migrated or repaired state");
-            finding.reasons.push(Reason::MadeCurrent.code().to_owned());
+            finding.reasons.push(FindingCode::MadeCurrent.code().to_owned());
         }
         findings.remove(made_current);
     }
 }
 
 /// Returns the setting of the first exceeded limit, and a headline with the numbers.
-fn exceeded_limit(reason: Reason, judged: &Judged<'_>) -> Option<(&'static str, Sentence)> {
+fn exceeded_limit(reason: FindingCode, judged: &Judged<'_>) -> Option<(&'static str, Sentence)> {
     let limits = judged.limits?;
     let over = |what: &str, count: String, max: u64| {
         say!("over-limit", "{what} ({count}) is over the policy's threshold of {max}", what, count, max)
     };
 
     match reason {
-        Reason::ProjectionOverBudget => {
+        FindingCode::ProjectionOverBudget => {
             let max = limits.projection_budget_bytes;
             let bytes = judged.bytes.filter(|bytes| *bytes > max)?;
             Some((reason.setting()?, over("The plan's size in bytes", bytes.to_string(), max)))
         }
-        Reason::ChangeCountExceeded => {
+        FindingCode::ChangeCountExceeded => {
             let limit = ExceededLimit::in_projection(judged.change?, limits)?;
             let mut headline = over(&format!("The number of {}", limit.subject), limit.count.to_string(), limit.max);
             headline.words += if limit.counts_tags_once { ": all tag updates count as one" } else { "" };

@@ -7,14 +7,14 @@ use std::hash::Hash;
 use plangate_base::digest::Digest;
 use plangate_base::display::{and_more, capital, inert, list_some};
 use plangate_findings::FindingRecord;
-use plangate_findings::{Grade, Reason, Severity, quote};
+use plangate_findings::{FindingCode, Grade, Severity, quote};
 pub use plangate_plan::source_lines::SourceLine;
 use plangate_policy::Limits;
-use plangate_policy_checks::completion::Completion;
+use plangate_policy_checks::completion::PredictedPlan;
 use plangate_policy_checks::index::IndexSupplement;
 use plangate_policy_checks::unset_values::ConfigurationGaps;
 use plangate_policy_checks::{HiddenValues, ObjectName};
-use plangate_redacted_plan::{CompletedView, ProjectionView};
+use plangate_redacted_plan::{PredictedView, RedactedPlanView};
 use serde::{Deserialize, Serialize};
 
 use super::shortening::further_names;
@@ -33,7 +33,7 @@ pub struct Judged<'a> {
     /// The limits of the policy.
     pub limits: Option<Limits>,
     /// The redacted plan.
-    pub change: Option<&'a ProjectionView<'a>>,
+    pub change: Option<&'a RedactedPlanView<'a>>,
     /// Its size in bytes.
     pub bytes: Option<u64>,
     /// The account in which the plan acts.
@@ -43,7 +43,7 @@ pub struct Judged<'a> {
     /// What the values say that the redacted plan does not show.
     pub hidden: Option<&'a HiddenValues>,
     /// What the checks say with the predicted and the hidden values. Without it, no redacted change has a grade.
-    pub completion: Option<&'a Completion>,
+    pub completion: Option<&'a PredictedPlan>,
     /// The unchanged resources, and what else gives findings their names.
     pub supplement: Option<&'a IndexSupplement>,
 }
@@ -52,15 +52,15 @@ impl<'a> Judged<'a> {
     /// Returns a plan and its records as people see them.
     pub(crate) fn complete<'p>(
         &self,
-        plan: &'p ProjectionView<'p>,
+        plan: &'p RedactedPlanView<'p>,
         records: &'p [FindingRecord],
-    ) -> (CompletedView<'p>, Cow<'p, [FindingRecord]>)
+    ) -> (PredictedView<'p>, Cow<'p, [FindingRecord]>)
     where
         'a: 'p,
     {
         match self.completion {
             Some(completion) => (plan.with_expected(&completion.expected), Cow::Owned(completion.records(records))),
-            None => (CompletedView::Planned(plan), Cow::Borrowed(records)),
+            None => (PredictedView::Planned(plan), Cow::Borrowed(records)),
         }
     }
 }
@@ -167,7 +167,7 @@ impl Finding {
     /// Whether it comes from a need or a constraint of the catalog, or from a partial loss of access.
     #[must_use]
     pub fn is_breakage(&self) -> bool {
-        self.reasons.iter().filter_map(|code| Reason::of_code(code)).any(Reason::is_breakage)
+        self.reasons.iter().filter_map(|code| FindingCode::of_code(code)).any(FindingCode::is_breakage)
     }
 
     /// Creates a finding that has only a headline.

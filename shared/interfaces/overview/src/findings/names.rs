@@ -1,7 +1,7 @@
 //! Puts the team's own names into a finding, in place of ids and long addresses. Findings are merged before that, so no id or count depends on a name.
 
 use plangate_base::display::capital;
-use plangate_findings::Reason;
+use plangate_findings::FindingCode;
 use plangate_policy_checks::index::{Directory, Entry};
 use plangate_policy_checks::{ANY_HOLDER, ObjectName, Sentence, say};
 
@@ -26,13 +26,16 @@ impl<'n> Namer<'n> {
         let addresses =
             distinct(finding.subjects.iter().filter(|one| one.deposed.is_none()).map(|one| one.address.as_str()));
         let entries: Option<Vec<&Entry>> = addresses.iter().map(|address| directory.at(address)).collect();
-        let is_about_access = finding.reasons.iter().map(|code| Reason::of_code(code)).all(|reason| {
+        let is_about_access = finding.reasons.iter().map(|code| FindingCode::of_code(code)).all(|reason| {
             matches!(
                 reason,
                 Some(
-                    Reason::AccessWidened | Reason::AccessNotUnderstood | Reason::AccessLost | Reason::PlanRoleGranted
+                    FindingCode::AccessWidened
+                        | FindingCode::AccessNotUnderstood
+                        | FindingCode::AccessLost
+                        | FindingCode::PlanRoleGranted
                 )
-            ) || reason.is_some_and(Reason::is_breakage)
+            ) || reason.is_some_and(FindingCode::is_breakage)
         });
         let entries = entries.unwrap_or_default();
         let name = |object| {

@@ -4,7 +4,7 @@ use std::cmp::{Ordering, Reverse};
 use std::collections::{BTreeSet, HashMap, HashSet};
 
 use plangate_base::display::{capital, count, inert, list_some};
-use plangate_findings::{Reason, Severity, code};
+use plangate_findings::{FindingCode, Severity, code};
 
 use super::input::GroupInput;
 use super::shared::{SharedItem, VaryingLine, variants};
@@ -252,8 +252,9 @@ type Cell<'c> = (usize, &'c Content);
 /// Leaves out the findings that depend only on a workspace's policy.
 fn severities_by_address(findings: &[Finding]) -> HashMap<String, Severity> {
     // Less access is as severe as more access, and would hide that the same value has opposite effects.
-    let is_described =
-        |code: &String| Reason::of_code(code).is_some_and(|one| one.is_described() && one != Reason::AccessReduced);
+    let is_described = |code: &String| {
+        FindingCode::of_code(code).is_some_and(|one| one.is_described() && one != FindingCode::AccessReduced)
+    };
     let mut severities = HashMap::new();
     // The most severe finding comes first.
     for finding in findings.iter().filter(|finding| finding.reasons.iter().any(is_described)) {

@@ -3,7 +3,7 @@
 use std::collections::HashMap;
 
 use plangate_findings::FindingRecord;
-use plangate_redacted_plan::CompletedView;
+use plangate_redacted_plan::PredictedView;
 
 use crate::fact::Fact;
 use crate::group::split;
@@ -14,7 +14,7 @@ use crate::run_summary::RunSummary;
 
 pub(super) struct GroupInput<'a> {
     pub(super) workspace: &'a str,
-    pub(super) plan: Option<CompletedView<'a>>,
+    pub(super) plan: Option<PredictedView<'a>>,
     pub(super) overview: Option<&'a Overview>,
     pub(super) records: &'a [FindingRecord],
     pub(super) judgement: &'a Judgement,
@@ -32,7 +32,7 @@ impl<'a> GroupInput<'a> {
         let PlanSummary { name, overview, facts, judgement, records, plan, .. } = summary;
         Self {
             workspace: name,
-            plan: Some(CompletedView::Planned(plan)),
+            plan: Some(PredictedView::Planned(plan)),
             overview: Some(overview),
             records,
             judgement,

@@ -9,7 +9,7 @@ use plangate_plan::address::is_managed;
 use plangate_plan::value::Value;
 use plangate_policy_checks::index::{Directory, Entry, WorkspaceIndex};
 use plangate_policy_checks::revisions::reads_as_revision;
-use plangate_redacted_plan::{Attribute, ProjectionView, ResourceChange, Shown};
+use plangate_redacted_plan::{Attribute, RedactedPlanView, ResourceChange, Shown};
 
 use super::values::visible;
 use crate::findings::Finding;
@@ -107,7 +107,7 @@ pub(super) struct Changes<'c> {
 
 impl<'c> Changes<'c> {
     pub(super) fn new(
-        planned: &'c ProjectionView<'c>,
+        planned: &'c RedactedPlanView<'c>,
         index: &'c WorkspaceIndex<'c, 'c>,
         findings: &[Finding],
     ) -> Self {

@@ -1,7 +1,7 @@
 //! A stored judgement reads the same without its plan, and is not trusted further than it has to be.
 
 use plangate_base::digest::Digest;
-use plangate_findings::{Finding, FindingRecord, Reason};
+use plangate_findings::{Finding, FindingCode, FindingRecord};
 use plangate_overview::{
     FactKind, Judged, Judgement, MAX_JUDGEMENT_BYTES, RunContext, RunSummary, Severity, SourceLine, TopFinding,
     VerdictCounts,
@@ -65,7 +65,7 @@ fn each_resource_counts_once_and_a_late_finding_is_added() {
     assert_eq!(before, Judgement::of_run(&planned.run, Some(&view), RunContext::default()).verdict);
     assert_eq!(before.resources, Some(VerdictCounts { with_findings: 2, unchecked: 1, routine: 0 }));
 
-    planned.run.guardrails.as_mut().unwrap().add_finding(&Finding::plan(Reason::WorkspacePaused));
+    planned.run.guardrails.as_mut().unwrap().add_finding(&Finding::plan(FindingCode::WorkspacePaused));
     let after = read(&planned, &json, false);
     assert_eq!(after.verdict.severities.total(), before.severities.total() + 1);
     assert_eq!(after.findings().next().unwrap().severity, Severity::Critical);
@@ -77,7 +77,7 @@ fn without_a_fitting_judgement_or_the_plan_a_severity_is_unknown_and_decides_as_
     let planned = planned(&[open_ssh()]);
     let mut of_other_plan = stored(&planned, planned.run.findings());
     of_other_plan["projection"] = json!(Digest::of(b"another plan"));
-    let ended_pause = FindingRecord::from(&Finding::plan(Reason::WorkspacePaused));
+    let ended_pause = FindingRecord::from(&Finding::plan(FindingCode::WorkspacePaused));
     let of_other_attempt = stored(&planned, &[planned.run.findings(), &[ended_pause]].concat());
 
     for json in [Value::Null, json!({ "verdict": "damaged" }), of_other_plan, of_other_attempt] {

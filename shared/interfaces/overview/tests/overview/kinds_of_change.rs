@@ -5,15 +5,15 @@
 
 use plangate_overview::{Overview, TextStyle};
 use plangate_plan::document::PlanDocument;
-use plangate_redacted_plan::{Projection, ProjectionView};
+use plangate_redacted_plan::{RedactedPlan, RedactedPlanView};
 use plangate_secrets::RedactionPolicy;
 
 /// A document with these sections beside `format_version`.
 fn shown(sections: &str) -> String {
     let document = format!(r#"{{"format_version":"1.2","planned_values":{{}},{sections}}}"#);
     let document = PlanDocument::parse_untrusted(document.as_bytes()).unwrap();
-    let projection = Projection::from_plan(&document, &RedactionPolicy::default());
-    Overview::of(&ProjectionView::parse(projection.bytes()).unwrap()).text(&TextStyle::default())
+    let projection = RedactedPlan::from_plan(&document, &RedactionPolicy::default());
+    Overview::of(&RedactedPlanView::parse(projection.bytes()).unwrap()).text(&TextStyle::default())
 }
 
 /// A document with one change of `aws_x.y`. `row` and `change` are additional fields.

@@ -1,6 +1,6 @@
 //! The headline about too many changes names the limit that the check has found exceeded.
 
-use plangate_findings::Reason;
+use plangate_findings::FindingCode;
 use plangate_overview::{Finding, Judged, explain};
 use plangate_policy::{MaxChanges, Policy};
 use proptest::prelude::*;
@@ -31,7 +31,9 @@ fn finding(counts: [usize; 4], max_changes: MaxChanges, count_tag_updates_once: 
 
     let view = planned.projection.view().unwrap();
     let judged = Judged { limits: Some(policy.limits()), change: Some(&view), ..Judged::default() };
-    explain(planned.run.findings(), &judged).into_iter().find(|one| one.reasons == [Reason::ChangeCountExceeded.code()])
+    explain(planned.run.findings(), &judged)
+        .into_iter()
+        .find(|one| one.reasons == [FindingCode::ChangeCountExceeded.code()])
 }
 
 #[test]

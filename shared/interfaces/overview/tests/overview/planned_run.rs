@@ -3,22 +3,22 @@
 use plangate_overview::{GroupSummary, RunContext, RunSummary};
 use plangate_plan::document::PlanDocument;
 use plangate_policy::Policy;
-use plangate_policy_checks::{GuardContext, Guardrails};
+use plangate_policy_checks::{GuardContext, PolicyChecks};
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
-use plangate_redacted_plan::Projection;
+use plangate_redacted_plan::RedactedPlan;
 use serde_json::{Value, json};
 
 pub(crate) struct PlannedRun {
     pub(crate) run: Run,
-    pub(crate) projection: Projection,
+    pub(crate) projection: RedactedPlan,
 }
 
 impl PlannedRun {
     pub(crate) fn new(workspace: &str, plan: &str, policy: &Policy) -> Self {
         let document = PlanDocument::parse_untrusted(plan.as_bytes()).unwrap();
-        let projection = Projection::from_plan(&document, &Default::default());
-        let outcome = Guardrails::evaluate(Ok(&document), Some(&projection), policy, &GuardContext::default());
+        let projection = RedactedPlan::from_plan(&document, &Default::default());
+        let outcome = PolicyChecks::evaluate(Ok(&document), Some(&projection), policy, &GuardContext::default());
 
         let examples: Vec<Run> =
             serde_json::from_str(include_str!("../../../../../docs/schemas/examples/run.v1.json")).unwrap();

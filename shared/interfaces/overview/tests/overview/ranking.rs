@@ -4,10 +4,10 @@ use plangate_findings::FindingRecord;
 use plangate_overview::{Content, Effect, Group, Overview, RunContext, RunSummary, Tense, TextStyle};
 use plangate_plan::document::PlanDocument;
 use plangate_policy::Policy;
-use plangate_policy_checks::{GuardContext, Guardrails};
+use plangate_policy_checks::{GuardContext, PolicyChecks};
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
-use plangate_redacted_plan::{Projection, ProjectionView};
+use plangate_redacted_plan::{RedactedPlan, RedactedPlanView};
 use plangate_secrets::RedactionPolicy;
 use plangate_test_inputs::files::real_plans;
 use serde_json::{Value, json};
@@ -32,8 +32,8 @@ fn document(rows: &[Value]) -> String {
 fn overview_with(rows: &[Value], findings: &[FindingRecord]) -> Overview {
     let text = document(rows);
     let projection =
-        Projection::from_plan(&PlanDocument::parse_untrusted(text.as_bytes()).unwrap(), &RedactionPolicy::default());
-    Overview::with_findings(&ProjectionView::parse(projection.bytes()).unwrap(), findings)
+        RedactedPlan::from_plan(&PlanDocument::parse_untrusted(text.as_bytes()).unwrap(), &RedactionPolicy::default());
+    Overview::with_findings(&RedactedPlanView::parse(projection.bytes()).unwrap(), findings)
 }
 
 fn group(row: Value) -> Group {
@@ -48,13 +48,13 @@ fn paths(group: &Group) -> Vec<&str> {
 fn first_screen(rows: &[Value]) -> Vec<String> {
     let (text, policy) = (document(rows), Policy::default());
     let document = PlanDocument::parse_untrusted(text.as_bytes()).unwrap();
-    let projection = Projection::from_plan(&document, &RedactionPolicy::default());
-    let outcome = Guardrails::evaluate(Ok(&document), Some(&projection), &policy, &GuardContext::default());
+    let projection = RedactedPlan::from_plan(&document, &RedactionPolicy::default());
+    let outcome = PolicyChecks::evaluate(Ok(&document), Some(&projection), &policy, &GuardContext::default());
     let examples = include_str!("../../../../../docs/schemas/examples/run.v1.json");
     let mut run = serde_json::from_str::<Vec<Run>>(examples).unwrap().remove(0);
     run.status = Status::AwaitingApproval;
     run.guardrails = Some(outcome.record(policy.digest(), None));
-    let view = ProjectionView::parse(projection.bytes()).unwrap();
+    let view = RedactedPlanView::parse(projection.bytes()).unwrap();
     let facts =
         RunSummary::new(&run, Some(&view), RunContext { limits: Some(policy.limits()), ..RunContext::default() }).facts;
     let facts = facts.iter().filter(|fact| fact.is_finding() || fact.label == "instances");
@@ -155,8 +155,8 @@ fn every_attribute_of_a_real_creation_or_deletion_has_a_line_or_is_named() {
     for path in real_plans() {
         let bytes = std::fs::read(&path).unwrap();
         let Ok(document) = PlanDocument::parse_untrusted(&bytes) else { continue };
-        let projection = Projection::from_plan(&document, &RedactionPolicy::default());
-        let view = ProjectionView::parse(projection.bytes()).unwrap();
+        let projection = RedactedPlan::from_plan(&document, &RedactionPolicy::default());
+        let view = RedactedPlanView::parse(projection.bytes()).unwrap();
         let overview = Overview::of(&view);
         let written: Value = serde_json::from_slice(projection.bytes()).unwrap();
         for (group, member) in overview.resources(Effect::Create).chain(overview.resources(Effect::Destroy)) {
@@ -237,8 +237,8 @@ fn an_unknown_value_that_the_configuration_sets_keeps_its_row_and_names_its_orig
         json!({"address": rows[0]["address"], "mode": "managed", "type": rows[0]["type"], "expressions": expressions});
     let text = json!({"format_version": "1.2", "resource_changes": rows, "configuration": {"root_module": {"resources": [block]}}}).to_string();
     let projection =
-        Projection::from_plan(&PlanDocument::parse_untrusted(text.as_bytes()).unwrap(), &RedactionPolicy::default());
-    let overview = Overview::with_findings(&ProjectionView::parse(projection.bytes()).unwrap(), &[]);
+        RedactedPlan::from_plan(&PlanDocument::parse_untrusted(text.as_bytes()).unwrap(), &RedactionPolicy::default());
+    let overview = Overview::with_findings(&RedactedPlanView::parse(projection.bytes()).unwrap(), &[]);
     let lines: Vec<_> =
         overview.groups[0].lines.iter().map(|line| (line.path.as_str(), line.remark.as_deref())).collect();
     assert_eq!(lines, [("batch_size", None), ("event_source_arn", Some("made from aws_sqs_queue.x.arn"))]);

@@ -1,6 +1,6 @@
 //! Severities and headlines, and which findings are shown as one.
 
-use plangate_findings::{FindingRecord, Grade, Reason};
+use plangate_findings::{FindingCode, FindingRecord, Grade};
 use plangate_overview::{
     Finding, Judged, Judgement, RunContext, RunSummary, Severity, TopFinding, explain, severities,
 };
@@ -213,7 +213,7 @@ fn stored_severities_rank_a_run_without_its_plan() {
 
 #[test]
 fn every_reason_is_shown_and_an_unknown_one_is_medium() {
-    let codes = Reason::ALL.iter().map(|reason| reason.code()).chain(["new\u{1b}"]);
+    let codes = FindingCode::ALL.iter().map(|reason| reason.code()).chain(["new\u{1b}"]);
     let records =
         Vec::from_iter(codes.map(|code| FindingRecord { reason: code.to_owned(), address: None, path: None }));
     let findings = explain(&records, &Judged::default());

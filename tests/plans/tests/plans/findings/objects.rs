@@ -17,7 +17,7 @@ fn sentence(rows: impl IntoIterator<Item = Value>) -> String {
 fn shown(plan: &Value, policy: Value) -> (String, Vec<String>) {
     let judged = judge_by(plan, policy, GuardContext::default());
     let bytes = judged.projection.to_string();
-    let view = ProjectionView::parse(bytes.as_bytes()).unwrap();
+    let view = RedactedPlanView::parse(bytes.as_bytes()).unwrap();
     let overview = Overview::with_findings(&view, &judged.outcome.record(Policy::default().digest(), None).findings);
     let facts = plangate_policy_checks::consequences::consequences(&WorkspaceIndex::new(&view), None)
         .into_iter()

@@ -3,7 +3,7 @@
 use plangate_findings::Grade;
 use plangate_plan::document::Reference;
 use plangate_plan::references::{Term, prove};
-use plangate_secrets::{RedactionPolicy, RulesVersion};
+use plangate_secrets::{RedactionPolicy, RedactionVersion};
 
 use super::*;
 
@@ -238,25 +238,25 @@ fn the_projection_tells_proofs_from_listed_references_and_hides_what_it_hid() {
     let for_rules = |plan: &Value, rules| {
         let text = plan.to_string();
         let document = PlanDocument::parse_untrusted(text.as_bytes()).unwrap();
-        let projection = Projection::with_rules(rules, 2, &document, &RedactionPolicy::default());
+        let projection = RedactedPlan::with_rules(rules, 2, &document, &RedactionPolicy::default());
         assert!(!String::from_utf8_lossy(projection.bytes()).contains("hunter2"));
         let input: Value =
-            serde_json::from_slice(&ProjectionView::parse(projection.bytes()).unwrap().without_outlines()).unwrap();
+            serde_json::from_slice(&RedactedPlanView::parse(projection.bytes()).unwrap().without_outlines()).unwrap();
         assert_eq!(input["resources"][2]["attributes"].as_object().unwrap().len(), 1);
         input["resources"][2]["attributes"]["role"]["reference"].clone()
     };
     let mut expected = json!({ "address": r#"aws_iam_role.r["(sensitive 1)"]"#, "attribute": "arn", "alone": true });
-    assert_eq!(for_rules(&plan, RulesVersion::V4), expected);
-    assert_eq!(for_rules(&plan, RulesVersion::V3), Value::Null);
+    assert_eq!(for_rules(&plan, RedactionVersion::V4), expected);
+    assert_eq!(for_rules(&plan, RedactionVersion::V3), Value::Null);
     let withhold = json!({ "withhold": [{ "types": ["*"], "paths": ["role"] }] });
     let withheld = judge_by(&plan, withhold, GuardContext::default()).projection;
     assert!(!withheld["resources"][2].to_string().contains("aws_iam_role"));
 
     plan.as_object_mut().unwrap().remove("plangate_references");
     expected["alone"] = false.into();
-    assert_eq!(for_rules(&plan, RulesVersion::V4), expected, "an older runner");
+    assert_eq!(for_rules(&plan, RedactionVersion::V4), expected, "an older runner");
     plan.as_object_mut().unwrap().remove("plangate_setup");
-    assert_eq!(for_rules(&plan, RulesVersion::V4), expected, "a bare plan");
+    assert_eq!(for_rules(&plan, RedactionVersion::V4), expected, "a bare plan");
 }
 
 #[test]

@@ -10,8 +10,8 @@ const POLICY: &str = "aws_s3_bucket_policy.logs";
 fn overview(plan: &Value) -> Overview {
     let text = plan.to_string();
     let document = PlanDocument::parse_untrusted(text.as_bytes()).unwrap();
-    let projection = Projection::from_plan(&document, &Policy::default().withhold().unwrap());
-    Overview::of(&ProjectionView::parse(projection.bytes()).unwrap())
+    let projection = RedactedPlan::from_plan(&document, &Policy::default().withhold().unwrap());
+    Overview::of(&RedactedPlanView::parse(projection.bytes()).unwrap())
 }
 
 fn is_reviewable(plan: &Value) -> bool {

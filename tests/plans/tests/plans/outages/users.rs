@@ -36,7 +36,7 @@ fn across(plans: [(Vec<Value>, &str); 2]) -> Vec<String> {
         let document = PlanDocument::parse_untrusted(text.as_bytes()).unwrap();
         PlanUsage::new(
             &document,
-            &Projection::from_plan(&document, &policy.withhold().unwrap()),
+            &RedactedPlan::from_plan(&document, &policy.withhold().unwrap()),
             &policy,
             Some(account),
         )

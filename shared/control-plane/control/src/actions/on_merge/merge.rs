@@ -1,6 +1,6 @@
 //! A merge proposes the run of its pull request a second time, now for the workspace lock.
 
-use plangate_api::{ProposeRequest, Reason};
+use plangate_api::{ErrorCode, ProposeRequest};
 use plangate_base::ids::{Person, RunId};
 use plangate_base::time::Timestamp;
 use plangate_records::audit::EventKind;
@@ -100,7 +100,7 @@ pub(crate) async fn propose_merge(
     }
     if let Some(by) = run.withdrawn_before_merge_by() {
         let message = format!("`{}` has withdrawn the plan of this commit, so its merge starts no apply", by.name());
-        return Err(Refusal::new(Reason::AlreadyDecided, message).into());
+        return Err(Refusal::new(ErrorCode::AlreadyDecided, message).into());
     }
     Ok(MergeResult::NeedsFreshRun(run.outdated().or(cause)))
 }

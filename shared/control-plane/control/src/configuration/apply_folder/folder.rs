@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use futures_util::future::join_all;
-use plangate_api::{ConfigurationRequest, Document, FolderDocument, Reason};
+use plangate_api::{ConfigurationRequest, Document, ErrorCode, FolderDocument};
 use plangate_records::config::effect::Effect;
 use plangate_records::config::folder_plan::DocumentName;
 use plangate_records::config::source::Source;
@@ -76,7 +76,7 @@ impl<'a> Folder<'a> {
         caller: &'a Caller,
         request: &'a ConfigurationRequest,
     ) -> Result<Self, Refusal> {
-        let invalid = |message: String| Refusal::new(Reason::InvalidRequest, message);
+        let invalid = |message: String| Refusal::new(ErrorCode::InvalidRequest, message);
         let source = Source::folder(&request.source).map_err(|error| invalid(error.to_string()))?;
         let mut documents = BTreeMap::new();
         for document in &request.documents {
@@ -114,7 +114,7 @@ impl<'a> Folder<'a> {
                             drafted.changes.extend(first.map(|change| *change));
                             drafted.left.push((name.clone(), None));
                         }
-                        Err(Error::Refused(refusal)) if refusal.reason != Reason::Unavailable => {
+                        Err(Error::Refused(refusal)) if refusal.reason != ErrorCode::Unavailable => {
                             drafted.left.push((name.clone(), Some(refusal)));
                         }
                         Err(error) => return Err(error),

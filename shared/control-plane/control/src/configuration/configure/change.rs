@@ -1,7 +1,7 @@
 //! A document before and after a change: what the change needs, and what it writes and records.
 
-use plangate_api::{Document, Reason, Release, Shapes};
-use plangate_base::record_format::{Feature, FormatTooOld, RecordFormat};
+use plangate_api::{Document, ErrorCode, Release, Shapes};
+use plangate_base::record_format::{FormatFeature, FormatTooOld, RecordFormat};
 use plangate_records::audit::{Chain, EventKind};
 use plangate_records::config::DocumentKind;
 use plangate_records::config::grant::Action;
@@ -71,7 +71,7 @@ impl Change {
             }
         };
         if after.is_none() && self.before().is_none() {
-            return Err(Refusal::new(Reason::NotFound, format!("there is no {} `{id}`", kind.as_str())).into());
+            return Err(Refusal::new(ErrorCode::NotFound, format!("there is no {} `{id}`", kind.as_str())).into());
         }
         Ok(right)
     }
@@ -82,7 +82,7 @@ impl Change {
             Some(before) => {
                 let message = format!("the {} `{}` is managed by {}", self.kind.as_str(), self.id, before.source);
                 let details = serde_json::json!({ "source": before.source });
-                Err(Refusal::new(Reason::OwnedElsewhere, message).with(details))
+                Err(Refusal::new(ErrorCode::OwnedElsewhere, message).with(details))
             }
             None => Ok(()),
         }
@@ -97,16 +97,16 @@ impl Change {
             (None, Some(_)) => format!("there is no {kind} `{id}` yet; create it without an etag"),
             _ => format!("the {kind} `{id}` was changed since it was read"),
         };
-        Err(Refusal::new(Reason::EtagMismatch, message).with(serde_json::json!({ "etag": current })))
+        Err(Refusal::new(ErrorCode::EtagMismatch, message).with(serde_json::json!({ "etag": current })))
     }
 
     /// Requires that all functions can read the change.
     pub(super) fn check_format(&self, format: RecordFormat) -> Result<(), FormatTooOld> {
         if self.after.is_none() || self.before().into_iter().chain(&self.after).any(StoredDocument::is_managed) {
-            format.require(Feature::ManagedDocuments)?;
+            format.require(FormatFeature::ManagedDocuments)?;
         }
         if self.after.iter().any(|after| after.kind == DocumentKind::Principal && after.spec.get("iam").is_none()) {
-            format.require(Feature::SlackOnly)?;
+            format.require(FormatFeature::SlackOnly)?;
         }
         let (Some(after), Some(shapes)) = (&self.after, Shapes::back_to(Release::of_format(format)).last()) else {
             return Ok(());
@@ -117,7 +117,7 @@ impl Change {
 
     /// The write that stores or deletes the document, and its new version, or the last one if it is deleted.
     pub(super) fn write(&self) -> Result<(Write, Document), Error> {
-        let missing = || Refusal::new(Reason::NotFound, "the configuration document does not exist");
+        let missing = || Refusal::new(ErrorCode::NotFound, "the configuration document does not exist");
         let version = self.current.as_ref().map_or(0, |item| item.version);
         let Some(kept) = self.kept() else {
             let current = self.current.as_ref().ok_or_else(missing)?;
@@ -144,11 +144,11 @@ impl Change {
     /// The events of the change. `etag` is that of the new version.
     pub(super) fn events(&self, etag: &str, writer: Writer<'_>, format: RecordFormat) -> Vec<EventKind> {
         let on_behalf_of = match writer {
-            Writer::Caller(caller) if format.allows(Feature::AuditDetails) => caller.on_behalf_of().cloned(),
+            Writer::Caller(caller) if format.allows(FormatFeature::AuditDetails) => caller.on_behalf_of().cloned(),
             _ => None,
         };
         let namespace =
-            |document: &StoredDocument| format.allows(Feature::AuditDetails).then(|| document.namespace.clone());
+            |document: &StoredDocument| format.allows(FormatFeature::AuditDetails).then(|| document.namespace.clone());
         let (kind, id, before, etag_before) = (self.kind, self.id.clone(), self.before(), self.etag_before());
         let Some(after) = &self.after else {
             let deleted = |(before, etag): (&StoredDocument, String)| EventKind::DocumentDeleted {

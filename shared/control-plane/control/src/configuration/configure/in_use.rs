@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use plangate_api::Reason;
+use plangate_api::ErrorCode;
 use plangate_base::display::list_some;
 use plangate_base::ids::{DocumentId, RunId, WorkspaceId};
 use plangate_records::config::DocumentKind;
@@ -60,7 +60,7 @@ pub(super) fn check(what: &str, users: &[User]) -> Result<(), Refusal> {
     let named = users.iter().map(|user| format!("the {} `{}`", user.kind, user.name));
     let message = format!("{what} is still used by {}", list_some(named, NAMED));
     let listed = users.get(..LISTED).unwrap_or(users);
-    Err(Refusal::new(Reason::InUse, message).with(serde_json::json!({ "used_by": listed })))
+    Err(Refusal::new(ErrorCode::InUse, message).with(serde_json::json!({ "used_by": listed })))
 }
 
 /// Refuses to delete a document that others use. Grants do not keep a workspace, because people may still read its record.

@@ -3,9 +3,9 @@
 //! A workspace that names an old state awaits it, a location belongs to one workspace, and no change takes away the only current
 //! copy of a migrated state.
 
-use plangate_api::Reason;
+use plangate_api::ErrorCode;
 use plangate_base::ids::WorkspaceId;
-use plangate_base::record_format::{Feature, RecordFormat};
+use plangate_base::record_format::{FormatFeature, RecordFormat};
 use plangate_records::config::workspace::WorkspaceSpec;
 use plangate_records::migration::is_unique_location;
 use plangate_records::run::state_tracker::StateTracker;
@@ -63,7 +63,7 @@ pub(super) async fn of_change(
         claimed.extend(source.filter(|source| !claimed.contains(source)));
     }
     for location in claimed.iter().filter(|location| is_unique_location(location)) {
-        if format.allows(Feature::OldStates) {
+        if format.allows(FormatFeature::OldStates) {
             writes.extend(claim(store, workspace, location).await?);
         }
     }
@@ -121,7 +121,7 @@ fn only_copy_refusal(spec: &WorkspaceSpec, change: &str, tracker: &StateTracker)
             .to_owned(),
     };
     let message = format!("the workspace `{}` cannot be {change}, because {cause}", spec.name);
-    Refusal::new(Reason::WrongMigrationStatus, message).into()
+    Refusal::new(ErrorCode::WrongMigrationStatus, message).into()
 }
 
 async fn await_state(store: &dyn Store, workspace: &WorkspaceId, source: &str) -> Result<Option<Write>, Error> {
@@ -154,7 +154,7 @@ async fn claim(store: &dyn Store, workspace: &WorkspaceId, location: &str) -> Re
             "the state at `{location}` belongs to the workspace {owner}, and two workspaces would both manage its resources. If its \
              directory was moved, assign the new one to that workspace in `plangate.yaml`"
         );
-        return Err(Refusal::new(Reason::NotUnique, message).into());
+        return Err(Refusal::new(ErrorCode::NotUnique, message).into());
     }
     item.version = reserved.version;
     Ok(Some(Write::Put(item)))

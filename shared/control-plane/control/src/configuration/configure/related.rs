@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use plangate_api::Reason;
+use plangate_api::ErrorCode;
 use plangate_base::ids::{DocumentId, WorkspaceId};
 use plangate_base::record_format::RecordFormat;
 use plangate_base::time::Timestamp;
@@ -139,6 +139,6 @@ async fn exists(store: &dyn Store, kind: DocumentKind, id: &str) -> Result<Write
     let key = config_key(kind, id);
     match store.get(&key).await? {
         Some(item) => Ok(Write::Check(key, item.version)),
-        None => Err(Refusal::new(Reason::MissingReference, format!("there is no {} `{id}`", kind.as_str())).into()),
+        None => Err(Refusal::new(ErrorCode::MissingReference, format!("there is no {} `{id}`", kind.as_str())).into()),
     }
 }

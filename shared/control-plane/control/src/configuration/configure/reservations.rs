@@ -5,7 +5,7 @@
 
 use std::collections::BTreeSet;
 
-use plangate_api::Reason;
+use plangate_api::ErrorCode;
 use plangate_base::ids::WorkspaceId;
 use plangate_records::config::DocumentKind;
 use plangate_records::config::workspace::WorkspaceSpec;
@@ -73,7 +73,7 @@ pub(super) async fn writes(
 }
 
 fn not_unique(name: &str) -> Refusal {
-    Refusal::new(Reason::NotUnique, format!("another workspace uses the same `{name}`"))
+    Refusal::new(ErrorCode::NotUnique, format!("another workspace uses the same `{name}`"))
 }
 
 /// Checks that the workspace for which `state` is reserved does not use it any more, nor do its open runs.

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use plangate_api::Reason;
+use plangate_api::ErrorCode;
 use plangate_base::types::Phase;
 use plangate_records::config::DocumentKind;
 use plangate_records::config::aws_roles::{AwsRole, roles_of_phase};
@@ -47,5 +47,5 @@ fn refusal(role: &str, own: &str, other: &str) -> Error {
         "`aws_roles`: the `{own}` `{role}` is also the `{other}` of another workspace, so unreviewed plans could use \
          permissions that are meant for applies"
     );
-    Refusal::new(Reason::NotUnique, message).into()
+    Refusal::new(ErrorCode::NotUnique, message).into()
 }

@@ -1,6 +1,6 @@
 //! What the spec of a document says, and all checks of it that need no other document.
 
-use plangate_api::Reason;
+use plangate_api::ErrorCode;
 use plangate_base::ids::{DocumentId, WorkspaceId};
 use plangate_base::untrusted;
 use plangate_policy::{Policy, never_applies, useless_address, useless_patterns};
@@ -31,7 +31,7 @@ pub(super) enum Spec {
 /// Makes all checks of a document that need no other document.
 pub(super) fn checked(document: &StoredDocument) -> Result<Spec, Error> {
     let StoredDocument { kind, id, namespace, owner, spec, .. } = document;
-    let refuse = |message: String| Error::from(Refusal::new(Reason::InvalidDocument, message));
+    let refuse = |message: String| Error::from(Refusal::new(ErrorCode::InvalidDocument, message));
     let field = |error: SpecError| refuse(error.to_string());
     for (name, text) in [("namespace", namespace), ("owner", owner)] {
         if !plain(text, 128) {
@@ -85,7 +85,7 @@ pub(super) fn checked(document: &StoredDocument) -> Result<Spec, Error> {
 
 fn parse<T: DeserializeOwned>(what: &'static str, bytes: &str) -> Result<T, Error> {
     untrusted::parse(what, bytes.as_bytes(), SPEC_LIMIT)
-        .map_err(|error| Refusal::new(Reason::InvalidDocument, error.to_string()).into())
+        .map_err(|error| Refusal::new(ErrorCode::InvalidDocument, error.to_string()).into())
 }
 
 /// The spec as it was stored before, if it still follows its schema.
@@ -110,7 +110,7 @@ pub fn check_plan_expiry(kind: DocumentKind, spec: &Value, longest: u32) -> Resu
         Some(expiry) if expiry > u64::from(longest) => {
             let message =
                 format!("`plan_expiry_seconds` must be between 60 and {longest}, the limit of this installation");
-            Err(Refusal::new(Reason::InvalidDocument, message).into())
+            Err(Refusal::new(ErrorCode::InvalidDocument, message).into())
         }
         _ => Ok(()),
     }

@@ -1,6 +1,6 @@
 //! Giving a document another source. The document itself stays as it is.
 
-use plangate_api::{Document, Reason, TransferRequest};
+use plangate_api::{Document, ErrorCode, TransferRequest};
 use plangate_records::config::DocumentKind;
 use plangate_records::config::source::{Channel, Source};
 
@@ -45,7 +45,7 @@ pub async fn transfer(
             let message =
                 "your changes to this configuration document must be accepted by an administrator, so only an \
                  administrator can transfer it to another source";
-            return Err(Refusal::new(Reason::InvalidRequest, message).into());
+            return Err(Refusal::new(ErrorCode::InvalidRequest, message).into());
         }
         change.check_etag(Some(&request.etag))?;
         change.check_format(context.format)?;
@@ -69,10 +69,10 @@ fn checked(source: &Source) -> Result<Source, Refusal> {
         Channel::Single if source.is_default() => Ok(source.clone()),
         Channel::Single => {
             let message = "a configuration document that is written on its own must have the source `default`";
-            Err(Refusal::new(Reason::InvalidRequest, message))
+            Err(Refusal::new(ErrorCode::InvalidRequest, message))
         }
         Channel::Folder => {
-            Source::folder(&source.name).map_err(|error| Refusal::new(Reason::InvalidRequest, error.to_string()))
+            Source::folder(&source.name).map_err(|error| Refusal::new(ErrorCode::InvalidRequest, error.to_string()))
         }
     }
 }

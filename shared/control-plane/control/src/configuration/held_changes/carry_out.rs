@@ -1,6 +1,6 @@
 //! Carrying out what was decided about changes, and what their time brings.
 
-use plangate_api::{ChangeChoice, ChangeStatus, ChangeView, Reason};
+use plangate_api::{ChangeChoice, ChangeStatus, ChangeView, ErrorCode};
 use plangate_base::ids::ChangeId;
 use plangate_base::time::Timestamp;
 use plangate_records::audit::measure::{Measurement, Metric};
@@ -13,7 +13,7 @@ use crate::access::not_permitted;
 use crate::configuration::configure::{cancel_runs, write};
 use crate::configuration::document_write::{ConfigurationRules, Writer};
 use crate::configuration::held_changes::present::moved;
-use crate::configuration::held_changes::record::{Change, ChangeDecision, ChangeRow, HeldDocument};
+use crate::configuration::held_changes::record::{Change, ChangeDecision, ChangeRow, PendingDocument};
 use crate::configuration::held_changes::second_person::is_alone;
 use crate::configuration::held_changes::view::view;
 use crate::context::StepContext;
@@ -90,7 +90,7 @@ async fn settle(
     context: &StepContext<'_>,
     rules: &ConfigurationRules,
     id: &ChangeId,
-) -> Result<Attempt<(Change, Vec<HeldDocument>)>, Error> {
+) -> Result<Attempt<(Change, Vec<PendingDocument>)>, Error> {
     let StepContext { store, now, .. } = *context;
     let mut row = ChangeRow::find(store, id).await?.ok_or_else(not_permitted)?;
     let documents = row.documents(store).await?;
@@ -131,7 +131,7 @@ impl Transition {
         context: &StepContext<'_>,
         rules: &ConfigurationRules,
         change: &Change,
-        documents: &[HeldDocument],
+        documents: &[PendingDocument],
         decision: Option<ChangeDecision>,
     ) -> Result<Option<Self>, Error> {
         let StepContext { store, now, .. } = *context;
@@ -168,16 +168,16 @@ async fn write_documents(
     context: &StepContext<'_>,
     rules: &ConfigurationRules,
     change: &Change,
-    documents: &[HeldDocument],
+    documents: &[PendingDocument],
 ) -> Result<Option<String>, Error> {
-    for (number, HeldDocument { write: wanted, effects, .. }) in documents.iter().enumerate() {
+    for (number, PendingDocument { write: wanted, effects, .. }) in documents.iter().enumerate() {
         let key = change_written_key(&change.id, &change.round, number);
         let idempotent = IdempotentRequest::of_change(key, change.digest, context.now);
         let writer = Writer::Accepted { by: &change.by, effects };
         match write(context, rules, writer, wanted, false, Some(&idempotent)).await {
             Ok(_) if wanted.content.is_none() => cancel_runs(context, wanted, &change.by).await,
             Ok(_) => {}
-            Err(Error::Refused(refusal)) if refusal.reason != Reason::Unavailable => {
+            Err(Error::Refused(refusal)) if refusal.reason != ErrorCode::Unavailable => {
                 let (kind, id, all) = (wanted.kind.as_str(), &wanted.id, documents.len());
                 let before =
                     if number == 0 { String::new() } else { format!("{number} of {all} documents were written; ") };

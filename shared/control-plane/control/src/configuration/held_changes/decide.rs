@@ -1,6 +1,6 @@
 //! The decision of a person about a change.
 
-use plangate_api::{ChangeChoice, ChangeDecisionRequest, ChangeStatus, ChangeView, Reason};
+use plangate_api::{ChangeChoice, ChangeDecisionRequest, ChangeStatus, ChangeView, ErrorCode};
 use plangate_base::ids::ChangeId;
 
 use crate::access::{Caller, not_permitted};
@@ -32,7 +32,7 @@ pub async fn decide(
     match reason {
         Some(reason) => Refusal::validate_reason("reason", reason)?,
         None if *choice == ChangeChoice::Reject => {
-            return Err(Refusal::new(Reason::InvalidRequest, "a rejection needs a `reason`").into());
+            return Err(Refusal::new(ErrorCode::InvalidRequest, "a rejection needs a `reason`").into());
         }
         None => {}
     }
@@ -59,14 +59,14 @@ pub async fn decide(
         }
         if change.status != ChangeStatus::Waiting || now >= change.until {
             return Err(Refusal::new(
-                Reason::ChangeMoved,
+                ErrorCode::ChangeMoved,
                 format!("the change `{id}` is no longer waiting for a decision"),
             )
             .into());
         }
         if change.digest != *digest {
             return Err(Refusal::new(
-                Reason::ChangeMoved,
+                ErrorCode::ChangeMoved,
                 format!("the digest does not match the change `{id}`, so it is not the change that you reviewed"),
             )
             .into());
@@ -77,7 +77,7 @@ pub async fn decide(
             }
             if let Some(moved) = moved(store, &documents).await? {
                 return Err(Refusal::new(
-                    Reason::ChangeMoved,
+                    ErrorCode::ChangeMoved,
                     format!("{moved}, so the change `{id}` has lapsed and can no longer be accepted"),
                 )
                 .into());
@@ -94,5 +94,5 @@ pub async fn decide(
 fn already_decided(decision: &ChangeDecision) -> Refusal {
     let (by, at) = (decision.by.name(), decision.at);
     let choice = if decision.decision == ChangeChoice::Accept { "accepted" } else { "rejected" };
-    Refusal::new(Reason::ChangeMoved, format!("`{by}` {choice} this change at {at}"))
+    Refusal::new(ErrorCode::ChangeMoved, format!("`{by}` {choice} this change at {at}"))
 }

@@ -1,10 +1,10 @@
 //! The documents of a change as they are now.
 
-use plangate_api::Reason;
+use plangate_api::ErrorCode;
 use plangate_records::config::effect::Effect;
 
 use crate::configuration::document_write::DocumentWrite;
-use crate::configuration::held_changes::record::HeldDocument;
+use crate::configuration::held_changes::record::PendingDocument;
 use crate::documents::{StoredDocument, etag};
 use crate::error::{Error, Refusal};
 use crate::ports::store::{Key, MOST_KEYS, Store};
@@ -28,7 +28,7 @@ async fn present<'a>(
 }
 
 /// The first document that is not any more what the author of the change has read.
-pub(super) async fn moved(store: &dyn Store, documents: &[HeldDocument]) -> Result<Option<String>, Error> {
+pub(super) async fn moved(store: &dyn Store, documents: &[PendingDocument]) -> Result<Option<String>, Error> {
     let present = present(store, documents.iter().map(|document| &document.write)).await?;
     let moved = documents
         .iter()
@@ -41,17 +41,19 @@ pub(super) async fn moved(store: &dyn Store, documents: &[HeldDocument]) -> Resu
 pub(super) async fn with_present_content(
     store: &dyn Store,
     writes: &[(DocumentWrite, Vec<Effect>)],
-) -> Result<Vec<HeldDocument>, Error> {
+) -> Result<Vec<PendingDocument>, Error> {
     let present = present(store, writes.iter().map(|(write, _)| write)).await?;
     let mut documents = Vec::new();
     for ((write, effects), present) in writes.iter().zip(present) {
         let (etag, before) = present.unzip();
         if etag != write.etag {
             let message = format!("the {} `{}` was changed since it was read", write.kind.as_str(), write.id);
-            return Err(Refusal::new(Reason::EtagMismatch, message).with(serde_json::json!({ "etag": etag })).into());
+            return Err(Refusal::new(ErrorCode::EtagMismatch, message)
+                .with(serde_json::json!({ "etag": etag }))
+                .into());
         }
         let before = before.map(|before| before.content());
-        documents.push(HeldDocument { write: write.clone(), before, effects: effects.clone() });
+        documents.push(PendingDocument { write: write.clone(), before, effects: effects.clone() });
     }
     Ok(documents)
 }

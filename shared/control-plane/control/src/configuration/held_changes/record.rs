@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use plangate_api::{ChangeChoice, ChangeStatus, Reason};
+use plangate_api::{ChangeChoice, ChangeStatus, ErrorCode};
 use plangate_base::digest::{Digest, Hasher};
 use plangate_base::ids::{ChangeId, Person};
 use plangate_base::time::Timestamp;
@@ -29,7 +29,7 @@ const KEPT_SECONDS: i64 = 37 * 24 * 3600;
 /// A document of a change.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub(super) struct HeldDocument {
+pub(super) struct PendingDocument {
     /// What is written.
     pub(super) write: DocumentWrite,
     /// The content before, with all fields.
@@ -111,7 +111,7 @@ impl ChangeRow {
     pub(super) fn new(
         mut change: Change,
         former: Option<&Self>,
-        documents: &[HeldDocument],
+        documents: &[PendingDocument],
     ) -> Result<(Self, Vec<Write>), Error> {
         let version = former.map_or(0, |row| row.version);
         let parts = packed(documents)?;
@@ -147,7 +147,7 @@ impl ChangeRow {
     }
 
     /// Reads the documents, and verifies their digest.
-    pub(super) async fn documents(&self, store: &dyn Store) -> Result<Vec<HeldDocument>, Error> {
+    pub(super) async fn documents(&self, store: &dyn Store) -> Result<Vec<PendingDocument>, Error> {
         let Change { id, round, parts, .. } = &self.change;
         let keys: Vec<Key> = (0..*parts).map(|part| change_part_key(id, round, part)).collect();
         let items: Vec<Item> = store.get_all(&keys).await?.into_iter().flatten().collect();
@@ -156,9 +156,9 @@ impl ChangeRow {
             let error = "a part is missing or has another digest".to_owned();
             return Err(Error::RecordInvalid { what: "a change of the configuration", error });
         }
-        let mut documents: Vec<HeldDocument> = Vec::new();
+        let mut documents: Vec<PendingDocument> = Vec::new();
         for item in &items {
-            documents.extend(rows::read::<Vec<HeldDocument>>(item)?);
+            documents.extend(rows::read::<Vec<PendingDocument>>(item)?);
         }
         Ok(documents)
     }
@@ -168,12 +168,12 @@ impl ChangeRow {
         &self,
         store: &dyn Store,
         author: &Person,
-        documents: &[HeldDocument],
+        documents: &[PendingDocument],
     ) -> Result<bool, Error> {
         if self.change.status != ChangeStatus::Waiting || self.change.by.person() != Some(author) {
             return Ok(false);
         }
-        let name = |document: &HeldDocument| (document.write.kind, document.write.id.clone());
+        let name = |document: &PendingDocument| (document.write.kind, document.write.id.clone());
         let names: BTreeSet<_> = documents.iter().map(name).collect();
         Ok(self.documents(store).await?.iter().any(|document| names.contains(&name(document))))
     }
@@ -196,7 +196,7 @@ impl ChangeRow {
 }
 
 /// The bodies of the items that have the documents: lists of them.
-fn packed(documents: &[HeldDocument]) -> Result<Vec<String>, Error> {
+fn packed(documents: &[PendingDocument]) -> Result<Vec<String>, Error> {
     let mut parts: Vec<String> = Vec::new();
     let mut part = String::new();
     for document in documents {
@@ -214,7 +214,7 @@ fn packed(documents: &[HeldDocument]) -> Result<Vec<String>, Error> {
     if parts.len() > PARTS || parts.iter().any(|part| part.len() > ITEM) {
         let message =
             "a change that requires a second administrator can be at most 2 MB; split it into several changes";
-        return Err(Refusal::new(Reason::LimitReached, message).into());
+        return Err(Refusal::new(ErrorCode::LimitReached, message).into());
     }
     Ok(parts)
 }

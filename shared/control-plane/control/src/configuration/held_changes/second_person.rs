@@ -1,6 +1,6 @@
 //! Who may accept a change, and when one person is enough.
 
-use plangate_api::Reason;
+use plangate_api::ErrorCode;
 use plangate_base::ids::{Person, WorkspaceId};
 use plangate_base::time::Timestamp;
 use plangate_records::config::DocumentKind;
@@ -9,7 +9,7 @@ use plangate_records::config::grant::Action;
 use crate::access::Caller;
 use crate::configuration::administrators::{Administrators, Subject};
 use crate::configuration::document_write::ConfigurationRules;
-use crate::configuration::held_changes::record::{Change, HeldDocument};
+use crate::configuration::held_changes::record::{Change, PendingDocument};
 use crate::context::StepContext;
 use crate::error::{Error, Refusal};
 use crate::ports::store::Store;
@@ -29,17 +29,17 @@ pub(super) async fn person_behind(
         Some(_) if !caller.is_bot() => {
             let message = "only a bot can make a change on behalf of a person: leave out `--on-behalf-of`, or set `\"bot\": \
                  true` on the pipeline's principal";
-            Err(Refusal::new(Reason::InvalidRequest, message).into())
+            Err(Refusal::new(ErrorCode::InvalidRequest, message).into())
         }
         Some(name) => {
             let person = person_named(store, name).await?;
             let message = format!("the change is made on behalf of `{name}`, who is not a person with a principal");
-            Ok(Some(person.ok_or_else(|| Refusal::new(Reason::InvalidRequest, message))?))
+            Ok(Some(person.ok_or_else(|| Refusal::new(ErrorCode::InvalidRequest, message))?))
         }
         None if caller.is_bot() && rules.second_person => {
             let message = "this change requires a second administrator, so a pipeline must specify the person that it acts \
                  for: use `plangate config apply --on-behalf-of PERSON`";
-            Err(Refusal::new(Reason::InvalidRequest, message).into())
+            Err(Refusal::new(ErrorCode::InvalidRequest, message).into())
         }
         None => Ok(None),
     }
@@ -51,14 +51,14 @@ pub(super) async fn alone_at(
     rules: &ConfigurationRules,
     caller: &Caller,
     on_behalf_of: Option<&Person>,
-    documents: &[HeldDocument],
+    documents: &[PendingDocument],
     now: Timestamp,
 ) -> Result<Option<Timestamp>, Error> {
     if !rules.second_person {
         return Ok(None);
     }
     let administrators = Administrators::load(store).await?;
-    let refuse = |message: String| Err(Refusal::new(Reason::DistinctApproverRequired, message).into());
+    let refuse = |message: String| Err(Refusal::new(ErrorCode::DistinctApproverRequired, message).into());
     if caller.is_first_administrator()
         && !administrators.knows(caller.person())
         && let Some(person) = administrators.any()
@@ -98,7 +98,7 @@ pub(super) async fn alone_at(
 pub(super) async fn is_alone(
     store: &dyn Store,
     change: &Change,
-    documents: &[HeldDocument],
+    documents: &[PendingDocument],
     now: Timestamp,
 ) -> Result<bool, Error> {
     let administrators = Administrators::load(store).await?;
@@ -112,10 +112,10 @@ pub(super) async fn require_second_person(
     rules: &ConfigurationRules,
     caller: &Caller,
     change: &Change,
-    documents: &[HeldDocument],
+    documents: &[PendingDocument],
 ) -> Result<(), Error> {
     let person = caller.person();
-    let refuse = |message: String| Err(Refusal::new(Reason::DistinctApproverRequired, message).into());
+    let refuse = |message: String| Err(Refusal::new(ErrorCode::DistinctApproverRequired, message).into());
     if caller.is_bot() {
         return refuse(format!("`{person}` is a bot, and only a person can accept a configuration change"));
     }
@@ -147,9 +147,9 @@ pub(super) async fn require_second_person(
 }
 
 /// What the documents concern.
-fn subjects(documents: &[HeldDocument]) -> Vec<Subject> {
+fn subjects(documents: &[PendingDocument]) -> Vec<Subject> {
     let mut subjects = Vec::new();
-    for HeldDocument { write, before, .. } in documents {
+    for PendingDocument { write, before, .. } in documents {
         let workspace: Option<WorkspaceId> = write.id.parse().ok().filter(|_| write.kind == DocumentKind::Workspace);
         match workspace {
             Some(id) => {
@@ -163,7 +163,7 @@ fn subjects(documents: &[HeldDocument]) -> Vec<Subject> {
 }
 
 /// Whether the caller may administer everything that the documents concern.
-pub(super) fn may_administer(caller: &Caller, documents: &[HeldDocument]) -> bool {
+pub(super) fn may_administer(caller: &Caller, documents: &[PendingDocument]) -> bool {
     let administers = |subject: &Subject| match subject {
         Some((workspace, namespace)) => {
             caller.grants().any(|grant| grant.allows_on(Action::Administer, workspace, namespace))
@@ -174,6 +174,6 @@ pub(super) fn may_administer(caller: &Caller, documents: &[HeldDocument]) -> boo
 }
 
 /// Whether the caller may read the change.
-pub(super) fn may_read(caller: &Caller, change: &Change, documents: &[HeldDocument]) -> bool {
+pub(super) fn may_read(caller: &Caller, change: &Change, documents: &[PendingDocument]) -> bool {
     change.includes(caller.person()) || may_administer(caller, documents)
 }

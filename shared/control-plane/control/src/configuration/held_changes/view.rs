@@ -6,7 +6,7 @@ use plangate_api::{ChangeChoice, ChangeStatus, ChangeView, ChangedDocumentView, 
 use plangate_records::config::effect::Effect;
 
 use crate::configuration::document_write::Content;
-use crate::configuration::held_changes::record::{Change, ChangeDecision, ChangeRow, HeldDocument};
+use crate::configuration::held_changes::record::{Change, ChangeDecision, ChangeRow, PendingDocument};
 use crate::error::Error;
 use crate::ports::store::Store;
 
@@ -14,7 +14,7 @@ use crate::ports::store::Store;
 pub(super) async fn view_of(
     store: &dyn Store,
     row: &ChangeRow,
-    documents: &[HeldDocument],
+    documents: &[PendingDocument],
 ) -> Result<ChangeView, Error> {
     let decision = match row.change.status {
         ChangeStatus::Waiting => row.decision(store).await?.0,
@@ -23,7 +23,7 @@ pub(super) async fn view_of(
     Ok(view(&row.change, documents, decision.as_ref()))
 }
 
-pub(super) fn view(change: &Change, documents: &[HeldDocument], decision: Option<&ChangeDecision>) -> ChangeView {
+pub(super) fn view(change: &Change, documents: &[PendingDocument], decision: Option<&ChangeDecision>) -> ChangeView {
     let decided = decision.map(|decision| match decision.decision {
         ChangeChoice::Accept => ChangeStatus::Accepted,
         ChangeChoice::Reject => ChangeStatus::Rejected,
@@ -45,8 +45,8 @@ pub(super) fn view(change: &Change, documents: &[HeldDocument], decision: Option
     }
 }
 
-fn document_view(document: &HeldDocument) -> ChangedDocumentView {
-    let HeldDocument { write, before, .. } = document;
+fn document_view(document: &PendingDocument) -> ChangedDocumentView {
+    let PendingDocument { write, before, .. } = document;
     let folder_document = |content: &Content| FolderDocument {
         kind: write.kind,
         id: write.id.clone(),
@@ -64,7 +64,7 @@ fn document_view(document: &HeldDocument) -> ChangedDocumentView {
 }
 
 /// What the documents make possible together.
-pub(super) fn effects(documents: &[HeldDocument]) -> Vec<Effect> {
+pub(super) fn effects(documents: &[PendingDocument]) -> Vec<Effect> {
     let effects: BTreeSet<&Effect> = documents.iter().flat_map(|document| &document.effects).collect();
     effects.into_iter().cloned().collect()
 }

@@ -1,13 +1,13 @@
 //! Compares the check before an apply with the approved plan. Only this function sees the real values of both.
 
 use plangate_base::display::truncate;
-use plangate_findings::{ForbidMatch, GuardrailRecord, Reason, Severity};
+use plangate_findings::{FindingCode, ForbidMatch, PolicyChecksRecord, Severity};
 use plangate_plan::comparison::has_changes_of;
 use plangate_plan::document::PlanDocument;
 use plangate_policy::Policy;
 use plangate_records::audit::{ShownFinding, ShownFindings};
 use plangate_records::run::Run;
-use plangate_redacted_plan::Projection;
+use plangate_redacted_plan::RedactedPlan;
 
 use crate::approvals::shown_findings;
 use crate::context::StepContext;
@@ -25,7 +25,7 @@ const MAX_ADDRESS_CHARS: usize = 200;
 pub(super) async fn record(
     context: &StepContext<'_>,
     check: &Run,
-    outcome: &GuardrailRecord,
+    outcome: &PolicyChecksRecord,
     findings: Option<&ShownFindings>,
 ) -> Result<Option<Write>, Error> {
     let StepContext { store, now, .. } = *context;
@@ -87,7 +87,7 @@ async fn unmatched_changes(
     };
     let failed = failed.as_deref().and_then(|bytes| PlanDocument::parse_untrusted(bytes).ok());
     let redactions = redactions(pinned, &pinned_policy(store, &pinned.policy).await?)?;
-    let projection = Projection::with_digest(recorded.object.digest, &old, &redactions);
+    let projection = RedactedPlan::with_digest(recorded.object.digest, &old, &redactions);
     Ok(projection.map(|(projection, _)| projection.unmatched_changes(&old, &new, failed.as_ref())))
 }
 
@@ -114,14 +114,15 @@ fn is_new_and_severe(finding: &ShownFinding, known: &ShownFindings) -> bool {
         let has = |address: &String| alike().any(|one| one.more_addresses || one.addresses.contains(address));
         alike().next().is_some() && finding.addresses.iter().all(has)
     };
-    finding.codes.iter().any(|code| code != Reason::DriftPresent.code() && !is_known(code))
+    finding.codes.iter().any(|code| code != FindingCode::DriftPresent.code() && !is_known(code))
 }
 
 /// Whether an entry of `forbid` can have matched no finding but `drift-present`.
 fn is_only_for_drift(found: &ForbidMatch, policy: &Policy, findings: &ShownFindings) -> bool {
     let Some(entry) = policy.forbid.iter().find(|entry| entry.name == found.name) else { return false };
     let selector = entry.selector();
-    let reasons = findings.findings.iter().flat_map(|finding| &finding.codes).filter_map(|code| Reason::of_code(code));
-    let selected: Vec<Reason> = reasons.filter(|reason| selector.has_reason(*reason)).collect();
-    selector.is_about_reasons() && !selected.is_empty() && selected.iter().all(|one| *one == Reason::DriftPresent)
+    let reasons =
+        findings.findings.iter().flat_map(|finding| &finding.codes).filter_map(|code| FindingCode::of_code(code));
+    let selected: Vec<FindingCode> = reasons.filter(|reason| selector.has_reason(*reason)).collect();
+    selector.is_about_reasons() && !selected.is_empty() && selected.iter().all(|one| *one == FindingCode::DriftPresent)
 }

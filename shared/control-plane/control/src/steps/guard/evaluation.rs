@@ -3,24 +3,24 @@
 use plangate_auto_approval::rules::Engines;
 use plangate_base::display::truncate;
 use plangate_base::outputs::Readers;
-use plangate_base::record_format::Feature;
+use plangate_base::record_format::FormatFeature;
 use plangate_base::time::Timestamp;
 use plangate_base::types::Kind;
-use plangate_findings::{Finding, GuardrailRecord, Reason, RequiredApproval};
+use plangate_findings::{Finding, FindingCode, PolicyChecksRecord, RequiredApproval};
 use plangate_plan::document::PlanDocument;
 use plangate_plan::provider_target::{ProviderTarget, common_account};
 use plangate_plan::setup::{CheckoutPaths, PlanSetup};
 use plangate_policy::{CustomRules, Policy, useless_address};
 use plangate_policy_checks::recurring::{self, Recurring};
 use plangate_policy_checks::{
-    GuardContext, Guardrails, Installation, Outcome, objects, option_findings, providers, shared_objects,
+    GuardContext, Installation, Outcome, PolicyChecks, objects, option_findings, providers, shared_objects,
 };
 use plangate_records::config::grant::Action;
 use plangate_records::failure::FailureReason;
 use plangate_records::protocol::receipt::PhaseFailure;
 use plangate_records::run::configuration_notes::ConfigurationNotes;
 use plangate_records::run::{PinnedWorkspace, Run, failure};
-use plangate_redacted_plan::Projection;
+use plangate_redacted_plan::RedactedPlan;
 
 use crate::access::person_may;
 use crate::conditions::shown::ShownReasons;
@@ -43,7 +43,7 @@ use crate::workspaces::{owned_objects, pauses, readers, stops};
 
 /// What the step records.
 pub(super) struct Evaluation {
-    pub(super) outcome: GuardrailRecord,
+    pub(super) outcome: PolicyChecksRecord,
     pub(super) approvals: Vec<RequiredApproval>,
     pub(super) targets: Vec<ProviderTarget>,
     pub(super) setup: PlanSetup,
@@ -84,7 +84,7 @@ pub(super) async fn evaluate(
     };
     let parsed = PlanDocument::parse_untrusted(&bytes);
     let projection = parsed.as_ref().ok().and_then(|document| {
-        Some(Projection::with_digest(recorded.object.digest, document, &redactions(pinned, &policy).ok()?)?.0)
+        Some(RedactedPlan::with_digest(recorded.object.digest, document, &redactions(pinned, &policy).ok()?)?.0)
     });
     // The guardrails must evaluate the plan that people see.
     if parsed.is_ok() && projection.is_none() {
@@ -126,17 +126,17 @@ pub(super) async fn evaluate(
     history_findings.extend(impact.findings);
     // The code of a plan can write its document, so this does not depend on the options that the runner has put there.
     history_findings.extend(option_findings(&run.options));
-    history_findings.extend(run.has_skipped_refresh().then(|| Finding::plan(Reason::RefreshSkipped)));
+    history_findings.extend(run.has_skipped_refresh().then(|| Finding::plan(FindingCode::RefreshSkipped)));
     let (mut matches, mut users) = (Vec::new(), Vec::new());
     if let (Ok(document), Some(projection), Ok(withhold)) = (&parsed, &projection, redactions(pinned, &policy))
-        && context.format.allows(Feature::Objects)
+        && context.format.allows(FormatFeature::Objects)
     {
         let claims = objects::claims(document, projection, &withhold, run.account());
         for (claim, workspace) in owned_objects::of_others(store, context.objects, &run.workspace, claims).await? {
             history_findings.push(claim.finding());
             matches.push(Match::new(projection.addresses().displayed(&claim.address), workspace));
         }
-        if context.format.allows(Feature::Inventory) {
+        if context.format.allows(FormatFeature::Inventory) {
             let taken = shared_objects::taken_away(document, projection, &policy, &withhold, run.account());
             let used = owned_objects::other_users(store, context.objects, &run.workspace, taken).await?;
             for ((address, deposed), others) in used {
@@ -158,9 +158,9 @@ pub(super) async fn evaluate(
         prices: prices::load(context).await?,
         ..guard_context(pinned)
     };
-    let outcome = Guardrails::evaluate_with(engine, parsed.as_ref(), projection.as_ref(), &policy, &judged);
+    let outcome = PolicyChecks::evaluate_with(engine, parsed.as_ref(), projection.as_ref(), &policy, &judged);
     let mut record = outcome.record(pinned.policy, policy.own_rules.as_ref().map(CustomRules::digest));
-    if context.format.allows(Feature::Prices) {
+    if context.format.allows(FormatFeature::Prices) {
         record.prices = judged.prices.as_ref().map(|prices| prices.digest);
     }
     let plan = parsed.as_ref().ok().zip(projection.as_ref());
@@ -176,7 +176,7 @@ pub(super) async fn evaluate(
     // From that format on, every comment that shows a plan says whether it has redacted values.
     let view = projection.as_ref().filter(|_| run.on_merge.is_some()).and_then(|projection| projection.view().ok());
     let hides_changes =
-        view.is_none_or(|view| !context.format.allows(Feature::RedactedReviews) && view.hides_changes());
+        view.is_none_or(|view| !context.format.allows(FormatFeature::RedactedReviews) && view.hides_changes());
     Ok(Evaluation {
         summary: Box::pin(summary).await?,
         outcome: record,
@@ -235,7 +235,7 @@ pub(super) async fn refusal(
     store: &dyn Store,
     run: &Run,
     history: &ApplyHistory,
-    outcome: &GuardrailRecord,
+    outcome: &PolicyChecksRecord,
     now: Timestamp,
 ) -> Result<Option<PhaseFailure>, Error> {
     if let Some(entry) = outcome.forbidden_by() {
@@ -254,7 +254,7 @@ pub(super) async fn refusal(
         )));
     }
     let person = &run.proposer.person;
-    let destroys = outcome.findings.iter().any(|finding| finding.reason == Reason::DestroyRequested.code());
+    let destroys = outcome.findings.iter().any(|finding| finding.reason == FindingCode::DestroyRequested.code());
     // The option was checked with the proposal.
     if destroys
         && !run.options.destroy

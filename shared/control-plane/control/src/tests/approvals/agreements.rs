@@ -1,6 +1,6 @@
 //! Runs that several people must approve, or people of a group.
 
-use plangate_api::{Document, Reason};
+use plangate_api::{Document, ErrorCode};
 use plangate_base::ids::RunId;
 use plangate_base::types::Kind;
 use plangate_records::audit::{Chain, EventKind};
@@ -33,7 +33,7 @@ async fn waiting(approvals: Value) -> (World, RunId) {
 
 async fn missing(world: &World, who: &str, run: &RunId) -> Refusal {
     match world.decide(who, run, Choice::Approve, at(7)).await {
-        Err(Error::Refused(refusal)) if refusal.reason == Reason::ApprovalsMissing => refusal,
+        Err(Error::Refused(refusal)) if refusal.reason == ErrorCode::ApprovalsMissing => refusal,
         other => panic!("expected missing approvals, got {other:?}"),
     }
 }
@@ -57,7 +57,7 @@ async fn the_person_who_completes_the_number_decides() {
 
     let (decided, decision) = world.decide("cleo", &run, Choice::Approve, at(8)).await.unwrap();
     assert_eq!((decided.status, decision.by.name(), agreed(&decided)), (Status::Approved, "cleo", vec!["bob"]));
-    assert_eq!(reason(world.decide("bob", &run, Choice::Reject, at(8)).await), Reason::AlreadyDecided);
+    assert_eq!(reason(world.decide("bob", &run, Choice::Reject, at(8)).await), ErrorCode::AlreadyDecided);
     world.authorize(&run, at(9)).await.unwrap();
     let chain = world.chain(Chain::Run(run)).await;
     let count = |is: fn(&EventKind) -> bool| chain.iter().filter(|what| is(what)).count();
@@ -85,7 +85,7 @@ async fn one_person_of_a_group_is_enough_where_one_is_asked_for() {
 async fn a_group_gives_no_right() {
     let (world, run) = waiting(json!([{ "group": "security" }])).await;
     world.put(DocumentKind::Group, "security", json!({ "members": ["ana", "dora"] })).await;
-    assert_eq!(reason(world.decide("ana", &run, Choice::Approve, at(7)).await), Reason::NotPermitted);
+    assert_eq!(reason(world.decide("ana", &run, Choice::Approve, at(7)).await), ErrorCode::NotPermitted);
     let refusal = missing(&world, "bob", &run).await;
     assert!(refusal.message.contains("ask an administrator"), "{}", refusal.message);
     assert_eq!(world.run(&run).await.status, Status::AwaitingApproval);
@@ -102,7 +102,10 @@ async fn the_proposer_counts_only_where_one_person_may_do_both() {
         let actions = json!(["read", "propose", "approve"]);
         world.put(DocumentKind::Grant, "ana", json!({ "person": "ana", "workspaces": [id], "actions": actions })).await;
         // The run was planned while another approver than the proposer was required.
-        assert_eq!(reason(world.decide("ana", &run, Choice::Approve, at(7)).await), Reason::DistinctApproverRequired);
+        assert_eq!(
+            reason(world.decide("ana", &run, Choice::Approve, at(7)).await),
+            ErrorCode::DistinctApproverRequired
+        );
         world.decide("bob", &run, Choice::Reject, at(7)).await.unwrap();
         let run = world.propose(Kind::Applicable, 2).await;
         world.to_approval(&run).await;
@@ -195,13 +198,13 @@ async fn a_policy_names_groups_that_exist_and_findings_that_it_reports() {
         )
         .await
     };
-    assert_eq!(reason(put(json!([{ "group": "security" }]), json!({})).await), Reason::MissingReference);
+    assert_eq!(reason(put(json!([{ "group": "security" }]), json!({})).await), ErrorCode::MissingReference);
     world.put(DocumentKind::Group, "security", json!({ "members": ["cleo"] })).await;
     put(json!([{ "group": "security" }]), json!({})).await.unwrap();
     let access = json!([{ "reasons": ["access-widened"], "people": 2 }]);
     put(access.clone(), json!({})).await.unwrap();
-    assert_eq!(reason(put(access, json!({ "access_widening": "allow" })).await), Reason::InvalidDocument);
-    assert_eq!(reason(put(json!([{ "reasons": ["typo"], "people": 2 }]), json!({})).await), Reason::InvalidDocument);
+    assert_eq!(reason(put(access, json!({ "access_widening": "allow" })).await), ErrorCode::InvalidDocument);
+    assert_eq!(reason(put(json!([{ "reasons": ["typo"], "people": 2 }]), json!({})).await), ErrorCode::InvalidDocument);
 }
 
 #[tokio::test]

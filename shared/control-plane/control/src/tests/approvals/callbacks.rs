@@ -1,6 +1,6 @@
 //! Deciding through a surface of its own: who somebody is, each message once, each action once.
 
-use plangate_api::{DecisionRequest, Reason};
+use plangate_api::{DecisionRequest, ErrorCode};
 use plangate_base::digest::Digest;
 use plangate_base::ids::RunId;
 use plangate_base::types::Kind;
@@ -55,7 +55,7 @@ async fn act(
     decide_once(&world.context(at(now)), &caller, &action, run, &request).await
 }
 
-fn refused(answer: ActionResult) -> Reason {
+fn refused(answer: ActionResult) -> ErrorCode {
     match answer {
         ActionResult::Refused(refusal) => refusal.reason,
         ActionResult::Decided { decision } => panic!("decided: {decision:?}"),
@@ -68,7 +68,7 @@ async fn a_user_of_slack_is_who_configuration_says_and_nobody_else() {
     assert_eq!(slack(&world, "bob").await.person().as_str(), "bob");
     for (team, user) in [("T0ZZZZZZZ", "U0BOB"), (TEAM, "U0DORA"), ("", ""), (TEAM, "bob")] {
         let found = identify_slack(&world, team, user, at(1)).await;
-        assert!(matches!(found, Err(Error::Refused(r)) if r.reason == Reason::NotPermitted), "{team}/{user}");
+        assert!(matches!(found, Err(Error::Refused(r)) if r.reason == ErrorCode::NotPermitted), "{team}/{user}");
     }
     // Taken out of the document, they are nobody any more.
     let spec = json!({ "person": "bob", "iam": [{ "account": "111122223333", "role": "bob" }] });
@@ -80,12 +80,12 @@ async fn a_user_of_slack_is_who_configuration_says_and_nobody_else() {
 #[tokio::test]
 async fn slack_gives_no_authority_that_the_person_does_not_have_elsewhere() {
     let (world, run) = waiting().await;
-    assert_eq!(refused(act(&world, "ana", &run, Choice::Approve, "a", 7).await.unwrap()), Reason::NotPermitted);
+    assert_eq!(refused(act(&world, "ana", &run, Choice::Approve, "a", 7).await.unwrap()), ErrorCode::NotPermitted);
     let id = world.workspace.to_string();
     let grant = json!({ "person": "ana", "workspaces": [id], "actions": ["read", "propose", "approve"] });
     world.put(DocumentKind::Grant, "ana", grant).await;
     let again = act(&world, "ana", &run, Choice::Approve, "b", 7).await.unwrap();
-    assert_eq!(refused(again), Reason::DistinctApproverRequired);
+    assert_eq!(refused(again), ErrorCode::DistinctApproverRequired);
     let record = world.run(&run).await;
     assert_eq!(record.status, Status::AwaitingApproval);
     let names: Vec<String> = awaited(&world, &record, at(1)).await.unwrap().iter().map(ToString::to_string).collect();
@@ -105,8 +105,10 @@ async fn a_decision_in_slack_is_the_decision_and_shows_whose_and_where() {
     assert_eq!(*world.workflow.woken.lock().unwrap().last().unwrap(), format!("ask {run}"));
     // The other surface finds it decided, and so does the same one.
     let late = world.decide("cleo", &run, Choice::Reject, at(8)).await;
-    assert!(matches!(late, Err(Error::Refused(r)) if r.reason == Reason::AlreadyDecided && r.message.contains("bob")));
-    assert_eq!(refused(act(&world, "cleo", &run, Choice::Reject, "b", 9).await.unwrap()), Reason::AlreadyDecided);
+    assert!(
+        matches!(late, Err(Error::Refused(r)) if r.reason == ErrorCode::AlreadyDecided && r.message.contains("bob"))
+    );
+    assert_eq!(refused(act(&world, "cleo", &run, Choice::Reject, "b", 9).await.unwrap()), ErrorCode::AlreadyDecided);
 }
 
 #[tokio::test]
@@ -119,7 +121,7 @@ async fn the_same_action_told_again_is_answered_as_before_and_leaves_nothing_mor
     assert_eq!(act(&world, "cleo", &run, Choice::Reject, "b", 200).await.unwrap(), refusal);
     assert_eq!(world.chain(Chain::Run(run.clone())).await, chain);
     // The same person, pressing once more, is another action.
-    assert_eq!(refused(act(&world, "bob", &run, Choice::Approve, "c", 201).await.unwrap()), Reason::AlreadyDecided);
+    assert_eq!(refused(act(&world, "bob", &run, Choice::Approve, "c", 201).await.unwrap()), ErrorCode::AlreadyDecided);
     assert_eq!(world.chain(Chain::Run(run)).await.len(), chain.len() + 1);
 }
 
@@ -146,7 +148,7 @@ async fn an_action_heard_in_time_and_told_again_after_the_plan_died_approves_not
     let (mut world, run) = waiting().await;
     world.faults = Faults::at(2, false);
     act(&world, "bob", &run, Choice::Approve, "a", 7).await.unwrap_err();
-    assert_eq!(refused(act(&world, "bob", &run, Choice::Approve, "a", 100_000).await.unwrap()), Reason::PlanExpired);
+    assert_eq!(refused(act(&world, "bob", &run, Choice::Approve, "a", 100_000).await.unwrap()), ErrorCode::PlanExpired);
 }
 
 #[tokio::test]

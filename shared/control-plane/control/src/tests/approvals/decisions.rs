@@ -1,13 +1,13 @@
 //! Decisions: who, when, on what, and only once.
 
-use plangate_api::Reason;
+use plangate_api::ErrorCode;
 use plangate_base::digest::Digest;
 use plangate_base::types::{Kind, PlanExit};
 use plangate_records::audit::{Chain, EventKind};
 use plangate_records::config::DocumentKind;
 use plangate_records::run::Choice;
 use plangate_records::run::lifecycle::Status;
-use plangate_redacted_plan::ProjectionView;
+use plangate_redacted_plan::RedactedPlanView;
 
 use crate::error::Error;
 use crate::ports::objects::Objects;
@@ -16,7 +16,7 @@ use crate::steps::guard::Route;
 use crate::steps::request_approval::request_approval;
 use crate::tests::world::{CREATES, NOTHING, World, at};
 
-pub(crate) fn reason<T: std::fmt::Debug>(outcome: Result<T, Error>) -> Reason {
+pub(crate) fn reason<T: std::fmt::Debug>(outcome: Result<T, Error>) -> ErrorCode {
     match outcome {
         Err(Error::Refused(refusal)) => refusal.reason,
         other => panic!("expected a refusal, got {other:?}"),
@@ -28,7 +28,7 @@ async fn another_person_approves_and_the_proposer_does_not() {
     let world = World::new().await;
     let run = world.propose(Kind::Applicable, 1).await;
     world.to_approval(&run).await;
-    assert_eq!(reason(world.decide("ana", &run, Choice::Approve, at(7)).await), Reason::NotPermitted);
+    assert_eq!(reason(world.decide("ana", &run, Choice::Approve, at(7)).await), ErrorCode::NotPermitted);
     let (record, decision) = world.decide("bob", &run, Choice::Approve, at(7)).await.unwrap();
     assert_eq!(record.status, Status::Approved);
     assert_eq!(decision.projection, record.projection.unwrap().object.digest);
@@ -47,7 +47,7 @@ async fn a_proposer_who_may_approve_still_needs_another_person() {
         world.to_approval(&run).await;
         let outcome = world.decide("ana", &run, Choice::Approve, at(7)).await;
         if refused {
-            assert_eq!(reason(outcome), Reason::DistinctApproverRequired);
+            assert_eq!(reason(outcome), ErrorCode::DistinctApproverRequired);
             assert_eq!(world.run(&run).await.status, Status::AwaitingApproval);
             let chain = world.chain(Chain::Run(run)).await;
             assert!(
@@ -65,7 +65,7 @@ async fn the_first_decision_is_the_decision_and_the_second_is_recorded() {
     let run = world.propose(Kind::Applicable, 1).await;
     world.to_approval(&run).await;
     world.decide("bob", &run, Choice::Approve, at(7)).await.unwrap();
-    assert_eq!(reason(world.decide("cleo", &run, Choice::Reject, at(8)).await), Reason::AlreadyDecided);
+    assert_eq!(reason(world.decide("cleo", &run, Choice::Reject, at(8)).await), ErrorCode::AlreadyDecided);
     let record = world.run(&run).await;
     assert_eq!((record.status, record.decision.unwrap().choice), (Status::Approved, Choice::Approve));
     let chain = world.chain(Chain::Run(run)).await;
@@ -81,7 +81,7 @@ async fn a_decision_after_the_end_is_recorded_and_leaves_the_record_as_it_was() 
     world.to_approval(&run).await;
     world.decide("bob", &run, Choice::Reject, at(7)).await.unwrap();
     let before = world.store.items().into_iter().find(|item| item.key == crate::table::keys::run_key(&run)).unwrap();
-    assert_eq!(reason(world.decide("cleo", &run, Choice::Approve, at(8)).await), Reason::AlreadyDecided);
+    assert_eq!(reason(world.decide("cleo", &run, Choice::Approve, at(8)).await), ErrorCode::AlreadyDecided);
     let after = world.store.items().into_iter().find(|item| item.key == crate::table::keys::run_key(&run)).unwrap();
     assert_eq!(before, after);
     assert!(matches!(world.chain(Chain::Run(run)).await.last(), Some(EventKind::DecisionWithoutEffect { .. })));
@@ -93,11 +93,14 @@ async fn a_decision_on_another_projection_or_a_dead_plan_is_refused() {
     let run = world.propose(Kind::Applicable, 1).await;
     world.to_approval(&run).await;
     let other = Digest::of(b"another projection");
-    assert_eq!(reason(world.decide_on("bob", &run, Choice::Approve, other, at(7)).await), Reason::ProjectionMismatch);
+    assert_eq!(
+        reason(world.decide_on("bob", &run, Choice::Approve, other, at(7)).await),
+        ErrorCode::ProjectionMismatch
+    );
     let chain = world.chain(Chain::Run(run.clone())).await;
     assert!(matches!(chain.last(), Some(EventKind::DecisionWithoutEffect { decision, reason })
         if decision.projection == other && reason == "projection-mismatch"));
-    assert_eq!(reason(world.decide("bob", &run, Choice::Approve, at(4000)).await), Reason::PlanExpired);
+    assert_eq!(reason(world.decide("bob", &run, Choice::Approve, at(4000)).await), ErrorCode::PlanExpired);
     assert_eq!(world.run(&run).await.status, Status::AwaitingApproval);
     assert!(matches!(world.authorize(&run, at(4000)).await, Err(Error::Ended { status: Status::Expired })));
     assert_eq!(world.check_ended(&run).await.status, Status::Expired);
@@ -122,7 +125,7 @@ async fn a_plan_only_run_cannot_be_decided_or_applied_under_any_input() {
     world.intake(&run).await.unwrap();
     world.project(&run).await.unwrap();
     for choice in [Choice::Approve, Choice::Reject] {
-        assert_eq!(reason(world.decide("bob", &run, choice, at(7)).await), Reason::RunPlanOnly);
+        assert_eq!(reason(world.decide("bob", &run, choice, at(7)).await), ErrorCode::RunPlanOnly);
     }
     assert!(world.ask(&run).await.is_err());
     assert_eq!(world.guard(&run).await.unwrap().route, Route::Planned);
@@ -154,7 +157,7 @@ async fn a_projection_over_budget_is_stored_whole_and_a_person_decides_on_it() {
     let (outcome, shown) = (record.guardrails.unwrap(), record.projection.unwrap().object);
     assert!(!outcome.eligible && outcome.findings.iter().any(|finding| finding.reason == "projection-over-budget"));
     let stored = Objects::get(&world.objects, &shown.key, None, 1 << 20).await.unwrap().unwrap().bytes;
-    assert!(ProjectionView::parse(&stored).is_ok(), "whole");
+    assert!(RedactedPlanView::parse(&stored).is_ok(), "whole");
     assert_eq!((Digest::of(&stored), stored.len() as u64), (shown.digest, shown.bytes));
     world.decide("bob", &run, Choice::Approve, at(7)).await.unwrap();
 }
@@ -223,7 +226,7 @@ async fn a_run_of_an_older_runner_keeps_the_first_format() {
     let record = world.run(&run).await.projection.unwrap();
     assert_eq!(record.format_1, None);
     let stored = Objects::get(&world.objects, &record.object.key, None, 1 << 20).await.unwrap().unwrap().bytes;
-    assert_eq!(ProjectionView::parse(&stored).unwrap().format, 1);
+    assert_eq!(RedactedPlanView::parse(&stored).unwrap().format, 1);
     world.decide("bob", &run, Choice::Approve, at(7)).await.unwrap();
 }
 
@@ -307,7 +310,7 @@ async fn a_bot_does_not_approve() {
     let run = world.propose(Kind::Applicable, 1).await;
     world.to_approval(&run).await;
     let refused = world.decide("robot", &run, Choice::Approve, at(7)).await;
-    assert_eq!(reason(refused), Reason::DistinctApproverRequired);
+    assert_eq!(reason(refused), ErrorCode::DistinctApproverRequired);
     world.decide("robot", &run, Choice::Reject, at(7)).await.unwrap();
 }
 

@@ -5,7 +5,7 @@ use plangate_base::digest::Digest;
 use plangate_base::ids::RunId;
 use plangate_base::record_format::RecordFormat;
 use plangate_base::types::Kind;
-use plangate_findings::{Finding, Reason, Severity};
+use plangate_findings::{Finding, FindingCode, Severity};
 use plangate_records::audit::{Chain, EventKind, ShownFindings};
 use plangate_records::protocol::keys::judgement_key;
 use plangate_records::run::Choice;
@@ -65,7 +65,7 @@ async fn more_addresses_than_an_event_can_hold_do_not_prevent_the_decision() {
 async fn a_late_finding_is_recorded_unless_it_was_not_seen() {
     let (world, id) = waiting(&["ssh".to_owned()]).await;
     let mut run = world.run(&id).await;
-    run.guardrails.as_mut().unwrap().add_finding(&Finding::plan(Reason::StoppedChange));
+    run.guardrails.as_mut().unwrap().add_finding(&Finding::plan(FindingCode::StoppedChange));
     run.late_findings = Some(1);
     for (unseen, codes) in [(0, vec!["stopped-change"]), (1, vec![])] {
         let shown = shown_findings::load(&world, &run, unseen).await.unwrap().unwrap();

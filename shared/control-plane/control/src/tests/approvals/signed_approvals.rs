@@ -1,6 +1,6 @@
 //! Signed approvals: which count, where the signatures go, and what nobody can do without one.
 
-use plangate_api::{DecisionRequest, Reason};
+use plangate_api::{DecisionRequest, ErrorCode};
 use plangate_base::digest::Digest;
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::types::{Kind, Phase};
@@ -80,7 +80,7 @@ async fn a_run_is_approved_with_a_signature_and_the_runner_gets_it_before_the_or
         panic!("it was approved without a signature")
     };
     let command = format!("plangate approve {run}");
-    assert_eq!((reason, &details["command"]), (Reason::SignatureRequired, &command.clone().into()));
+    assert_eq!((reason, &details["command"]), (ErrorCode::SignatureRequired, &command.clone().into()));
     assert!(message.contains(&command), "{message}");
 
     let signed = signed(&world, &run, BOB, |_| {}).await;
@@ -127,12 +127,12 @@ async fn a_signature_for_anything_else_does_not_count() {
         else {
             panic!("{why}: it counted")
         };
-        assert_eq!(refusal.reason, Reason::SignatureInvalid, "{why}");
+        assert_eq!(refusal.reason, ErrorCode::SignatureInvalid, "{why}");
         assert!(refusal.message.contains(why), "{why}: {}", refusal.message);
     }
     let mut changed = signed(&world, &run, BOB, |_| {}).await;
     changed.statement = changed.statement.replace(&expires_at.to_string(), &expires_at.plus_seconds(1).to_string());
-    assert_eq!(reason(approve(&world, "bob", &run, Some(changed)).await), Reason::SignatureInvalid);
+    assert_eq!(reason(approve(&world, "bob", &run, Some(changed)).await), ErrorCode::SignatureInvalid);
     assert_eq!(world.run(&run).await.status, Status::AwaitingApproval);
     let later = signed(&world, &run, BOB, |statement| statement.expires_at = at(7 + LONGEST)).await;
     approve(&world, "bob", &run, Some(later)).await.unwrap();
@@ -144,9 +144,9 @@ async fn as_many_people_sign_as_the_list_requires() {
     assert_eq!(world.run(&run).await.missing_approvals().unwrap()[0].people, 2);
     let of_bob = signed(&world, &run, BOB, |_| {}).await;
     for _ in 0..2 {
-        assert_eq!(reason(approve(&world, "bob", &run, Some(of_bob.clone())).await), Reason::ApprovalsMissing);
+        assert_eq!(reason(approve(&world, "bob", &run, Some(of_bob.clone())).await), ErrorCode::ApprovalsMissing);
     }
-    assert_eq!(reason(approve(&world, "cleo", &run, None).await), Reason::SignatureRequired);
+    assert_eq!(reason(approve(&world, "cleo", &run, None).await), ErrorCode::SignatureRequired);
     let of_cleo = signed(&world, &run, CLEO, |_| {}).await;
     let (record, decision) = approve(&world, "cleo", &run, Some(of_cleo.clone())).await.unwrap();
     assert!(record.agreements[0].decision.signed_with.is_some() && decision.signed_with.is_some());
@@ -162,7 +162,7 @@ async fn who_has_no_key_is_told_who_has_one_and_everybody_can_reject() {
     let run = world.propose(Kind::Applicable, 1).await;
     world.to_approval(&run).await;
     let Err(Error::Refused(refusal)) = approve(&world, "bob", &run, None).await else { panic!("it was approved") };
-    assert_eq!(refusal.reason, Reason::DistinctApproverRequired);
+    assert_eq!(refusal.reason, ErrorCode::DistinctApproverRequired);
     assert_eq!(refusal.details["approvers"], serde_json::json!(["cleo"]), "`zoe` has no grant");
     let (record, decision) = world.decide("bob", &run, Choice::Reject, at(7)).await.unwrap();
     assert_eq!((record.status, decision.signed_with), (Status::Rejected, None));

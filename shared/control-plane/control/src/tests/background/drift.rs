@@ -1,6 +1,6 @@
 //! The schedule that looks for drift: who is due, what a run of it is, and what is told of what it finds.
 
-use plangate_api::{FreezeRequest, Reason};
+use plangate_api::{ErrorCode, FreezeRequest};
 use plangate_base::ids::RunId;
 use plangate_base::time::Timestamp;
 use plangate_base::types::{Kind, PlanOptions};
@@ -78,7 +78,7 @@ async fn who_asks_for_it_is_looked_at_by_an_ordinary_plan_only_run_of_what_was_a
     assert!(world.workflow.executions.lock().unwrap().contains_key(&run.id));
     // Nobody decides on it, as on any plan-only run.
     let refused = world.decide("bob", &run.id, Choice::Approve, at(101)).await;
-    assert!(matches!(refused, Err(Error::Refused(refusal)) if refusal.reason == Reason::RunPlanOnly));
+    assert!(matches!(refused, Err(Error::Refused(refusal)) if refusal.reason == ErrorCode::RunPlanOnly));
     // While it is open there is no second, and after it none before the day is over.
     assert_eq!(strikes(&world, at(100 + 48 * HOUR)).await.proposed, 0);
     world.admit(&run.id).await.unwrap();
@@ -277,7 +277,7 @@ async fn repaired_drift_does_not_return_to_the_status_with_a_failed_apply() {
     }
 }
 
-async fn asks_for_check(world: &World, role: &str, number: u8) -> Result<Run, Reason> {
+async fn asks_for_check(world: &World, role: &str, number: u8) -> Result<Run, ErrorCode> {
     let new = RunId::new(at(100), [number; 10]);
     check_drift(&world.context(at(100)), &world.caller(role).await, &world.workspace, &new).await.map_err(|error| {
         match error {
@@ -290,9 +290,9 @@ async fn asks_for_check(world: &World, role: &str, number: u8) -> Result<Run, Re
 #[tokio::test]
 async fn a_check_on_request_needs_no_schedule_names_its_person_and_records_its_result() {
     let world = World::new().await;
-    assert_eq!(asks_for_check(&world, "ana", 50).await, Err(Reason::InvalidRequest), "nothing is applied");
+    assert_eq!(asks_for_check(&world, "ana", 50).await, Err(ErrorCode::InvalidRequest), "nothing is applied");
     world.applied_run(1).await;
-    assert_eq!(asks_for_check(&world, "administrator", 50).await, Err(Reason::NotPermitted));
+    assert_eq!(asks_for_check(&world, "administrator", 50).await, Err(ErrorCode::NotPermitted));
 
     let run = asks_for_check(&world, "ana", 50).await.unwrap().id;
     assert_eq!(asks_for_check(&world, "ana", 51).await.unwrap().id, run, "one check at a time");
@@ -310,10 +310,10 @@ async fn a_check_on_request_needs_no_schedule_names_its_person_and_records_its_r
 async fn a_check_on_request_is_refused_where_the_schedule_would_wait() {
     let (world, applied) = watched().await;
     purge_bundle(&world, &applied).await;
-    assert_eq!(asks_for_check(&world, "ana", 50).await, Err(Reason::BundleMissing));
+    assert_eq!(asks_for_check(&world, "ana", 50).await, Err(ErrorCode::BundleMissing));
 
     let (world, _) = watched().await;
     let request = FreezeRequest { request_id: "freeze-1".parse().unwrap(), reason: "an incident".into() };
     freeze(&world.context(at(90)), &world.caller("administrator").await, None, &request).await.unwrap();
-    assert_eq!(asks_for_check(&world, "ana", 50).await, Err(Reason::InvalidRequest));
+    assert_eq!(asks_for_check(&world, "ana", 50).await, Err(ErrorCode::InvalidRequest));
 }

@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use plangate_api::{
     ChangeChoice, ChangeDecisionRequest, ConfigurationAnswer, ConfigurationRequest, Document, DocumentAction,
-    DocumentProgress, FolderDocument, Reason,
+    DocumentProgress, ErrorCode, FolderDocument,
 };
 use plangate_base::ids::WorkspaceId;
 use plangate_records::audit::{Chain, EventKind};
@@ -70,7 +70,7 @@ async fn send_through(
 ) -> Result<ConfigurationAnswer, Error> {
     let caller = world.caller("administrator").await;
     let check = |document: &Document, _: Option<&Value>| match document.owner.as_str() {
-        "nobody" => Err(Refusal::new(Reason::InvalidDocument, "a rule can never match").into()),
+        "nobody" => Err(Refusal::new(ErrorCode::InvalidDocument, "a rule can never match").into()),
         _ => Ok(Vec::new()),
     };
     apply(context, &RULES, &caller, request, &check, Instant::now() + time).await
@@ -305,7 +305,7 @@ async fn a_folder_is_applied_only_as_its_plan_has_shown_it() {
     applied(&world, folder(3, 32)).await;
     let before = configuration(&world);
     let answer = send(&world, &smaller, Duration::from_secs(60)).await;
-    assert!(matches!(answer, Err(Error::Refused(refusal)) if refusal.reason == Reason::ChangeMoved));
+    assert!(matches!(answer, Err(Error::Refused(refusal)) if refusal.reason == ErrorCode::ChangeMoved));
     assert_eq!(configuration(&world), before, "two workspaces were added that the plan did not delete");
 }
 
@@ -318,6 +318,6 @@ async fn somebody_without_rights_learns_nothing_about_a_source() {
         let request = request(documents);
         let answer =
             apply(&world.context(at(5)), &RULES, &caller, &request, &|_, _| Ok(Vec::new()), Instant::now()).await;
-        assert!(matches!(answer, Err(Error::Refused(refusal)) if refusal.reason == Reason::NotPermitted));
+        assert!(matches!(answer, Err(Error::Refused(refusal)) if refusal.reason == ErrorCode::NotPermitted));
     }
 }

@@ -1,6 +1,6 @@
 //! Rights in namespaces, and pipelines that try to leave the limits of their grants.
 
-use plangate_api::Reason;
+use plangate_api::ErrorCode;
 use plangate_base::ids::WorkspaceId;
 use plangate_records::config::DocumentKind;
 use plangate_records::config::grant::Action;
@@ -66,7 +66,7 @@ async fn is_written(world: &World, caller: &str, wanted: &DocumentWrite) -> bool
     outcome.committed
 }
 
-async fn refused(world: &World, caller: &str, wanted: &DocumentWrite) -> (Reason, String) {
+async fn refused(world: &World, caller: &str, wanted: &DocumentWrite) -> (ErrorCode, String) {
     let refusal = try_write(world, caller, wanted).await.unwrap_err();
     (refusal.reason, refusal.message)
 }
@@ -189,7 +189,7 @@ async fn a_pipeline_creates_workspaces_within_its_limits() {
             None => change(&mut wanted).spec["name"] = problem["name"].clone(),
         }
         let (reason, message) = refused(&world, "ci", &wanted).await;
-        assert_eq!(reason, Reason::NotPermitted);
+        assert_eq!(reason, ErrorCode::NotPermitted);
         assert!(message.contains(expected), "{message}");
     }
     let mut elsewhere = workspace(2);
@@ -198,7 +198,7 @@ async fn a_pipeline_creates_workspaces_within_its_limits() {
     let mut weaker = workspace(2);
     change(&mut weaker).spec["distinct_approver"] = false.into();
     let (reason, message) = refused(&world, "ci", &weaker).await;
-    assert_eq!(reason, Reason::InvalidDocument);
+    assert_eq!(reason, ErrorCode::InvalidDocument);
     assert!(message.contains("`distinct_approver`, which the profile does not allow"), "{message}");
     // Somebody without any right to write learns nothing, not even whether the profile exists.
     let mut unknown = workspace(2);
@@ -217,7 +217,7 @@ async fn a_workspace_leaves_its_profile_only_on_purpose() {
     assert!(read().await.profile.is_some(), "writing back what was read changes nothing");
     change(&mut whole).spec["policy"] = "other".into();
     let (reason, message) = refused(&world, "administrator", &whole).await;
-    assert_eq!(reason, Reason::InvalidDocument);
+    assert_eq!(reason, ErrorCode::InvalidDocument);
     assert!(message.contains("specify `profile: small` with only the fields"), "{message}");
     change(&mut whole).spec = read().await.spec;
     change(&mut whole).spec["drift_hours"] = 1.into();
@@ -258,9 +258,9 @@ async fn a_pipeline_cannot_leave_its_limits_with_a_workspace() {
     other.take_over = true;
     other.etag = get(&world, DocumentKind::Workspace, &other.id).await.unwrap().map(|document| document.etag);
     change(&mut other).spec["name"] = "payments-2".into();
-    assert_eq!(refused(&world, "ci", &other).await.0, Reason::NotPermitted);
+    assert_eq!(refused(&world, "ci", &other).await.0, ErrorCode::NotPermitted);
     other.content = None;
-    assert_eq!(refused(&world, "ci", &other).await.0, Reason::NotPermitted);
+    assert_eq!(refused(&world, "ci", &other).await.0, ErrorCode::NotPermitted);
 
     assert!(is_written(&world, "ci", &DocumentWrite { content: None, ..workspace(1) }).await, "it can delete its own");
     // The id comes back only under the same conditions.
@@ -282,7 +282,7 @@ async fn what_decides_about_rights_waits_for_a_person() {
     ] {
         assert!(!is_written(&world, "ci", &document(kind, "payments-x", spec.clone())).await, "{kind:?}");
         assert!(get(&world, kind, "payments-x").await.unwrap().is_none(), "{kind:?}");
-        assert_eq!(refused(&world, "ci", &document(kind, "x", spec)).await.0, Reason::NotPermitted, "{kind:?}");
+        assert_eq!(refused(&world, "ci", &document(kind, "x", spec)).await.0, ErrorCode::NotPermitted, "{kind:?}");
     }
     // Its own profile is not written, so no workspace can be made from it.
     let mut own = workspace(1);
@@ -297,7 +297,7 @@ async fn many_small_requests_stay_within_the_number_of_workspaces() {
     let written = futures_util::future::join_all(wanted.iter().map(|wanted| try_write(&world, "ci", wanted))).await;
     assert_eq!(written.iter().filter(|outcome| outcome.is_ok()).count(), 3);
     let refusal = written.into_iter().find_map(Result::err).unwrap();
-    assert_eq!(refusal.reason, Reason::LimitReached);
+    assert_eq!(refusal.reason, ErrorCode::LimitReached);
     assert!(refusal.message.contains("allows at most 3 workspaces"), "{}", refusal.message);
     // A deleted workspace makes room, and a change of one that exists needs none.
     let existing = crate::access::namespaces::workspaces(&world, "payments").await.unwrap();
@@ -321,7 +321,7 @@ async fn an_administrator_of_one_workspace_cannot_give_it_to_other_people() {
     assert!(is_written(&world, "ana", &moved).await, "the namespace is only a text as long as no grant names it");
     grant(&world, "bob", json!({ "person": "bob", "namespaces": ["stock"], "actions": ["approve"] })).await;
     change(&mut moved).namespace = "stock".to_owned();
-    assert_eq!(refused(&world, "ana", &moved).await.0, Reason::NotPermitted);
+    assert_eq!(refused(&world, "ana", &moved).await.0, ErrorCode::NotPermitted);
     // An administrator of both namespaces can, and can create workspaces there.
     grant(&world, "ana", json!({ "person": "ana", "namespaces": ["orders", "stock"], "actions": ["administer"] }))
         .await;
@@ -329,7 +329,7 @@ async fn an_administrator_of_one_workspace_cannot_give_it_to_other_people() {
     let mut new = workspace(2);
     change(&mut new).namespace = "stock".to_owned();
     assert!(is_written(&world, "ana", &new).await);
-    assert_eq!(refused(&world, "ana", &workspace(3)).await.0, Reason::NotPermitted);
+    assert_eq!(refused(&world, "ana", &workspace(3)).await.0, ErrorCode::NotPermitted);
 }
 
 #[tokio::test]
@@ -339,7 +339,7 @@ async fn an_installation_writes_new_fields_only_if_the_previous_release_can_read
     let old = json!({ "person": "ana", "workspaces": ["*"], "actions": ["read"] });
     let mut new = old.clone();
     new["until"] = "2027-01-31".into();
-    for (spec, expected) in [(old, None), (new, Some(Reason::Unavailable))] {
+    for (spec, expected) in [(old, None), (new, Some(ErrorCode::Unavailable))] {
         let wanted = DocumentWrite { source: Source::default(), ..document(DocumentKind::Grant, "new", spec) };
         let outcome =
             write(&world.context_at_format(1, at(5)), &RULES, Writer::Caller(&caller), &wanted, true, None).await;

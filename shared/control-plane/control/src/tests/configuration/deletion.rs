@@ -3,7 +3,7 @@
 use std::cell::Cell;
 
 use async_trait::async_trait;
-use plangate_api::{Document, DocumentDelete, DocumentPut, Reason};
+use plangate_api::{Document, DocumentDelete, DocumentPut, ErrorCode};
 use plangate_base::ids::WorkspaceId;
 use plangate_base::types::Kind;
 use plangate_records::audit::{Chain, EventKind};
@@ -55,7 +55,7 @@ async fn delete(world: &World, kind: DocumentKind, id: &str) -> Result<Document,
 /// What uses the document, by the refusal to delete it.
 async fn used_by(world: &World, kind: DocumentKind, id: &str) -> Vec<String> {
     let refused = refusal(delete(world, kind, id).await);
-    assert_eq!(refused.reason, Reason::InUse, "{refused}");
+    assert_eq!(refused.reason, ErrorCode::InUse, "{refused}");
     let users = refused.details["used_by"].as_array().unwrap().iter();
     users.map(|user| format!("{} {}", user["kind"].as_str().unwrap(), user["id"].as_str().unwrap())).collect()
 }
@@ -103,7 +103,7 @@ async fn a_deleted_grant_gives_no_right_and_a_deleted_principal_has_no_identity(
 
     delete(&world, DocumentKind::Principal, "bob").await.unwrap();
     let bob = CallerIdentity::parse("arn:aws:sts::111122223333:assumed-role/bob/s", None).unwrap();
-    assert_eq!(refusal(identify(&world, &bob, ADMINISTRATOR, at(20)).await).reason, Reason::NotPermitted);
+    assert_eq!(refusal(identify(&world, &bob, ADMINISTRATOR, at(20)).await).reason, ErrorCode::NotPermitted);
     let events = world.chain(Chain::Gate).await;
     let deletions = events.iter().filter_map(|event| match event {
         EventKind::DocumentDeleted { document, id, spec_before, .. } => {
@@ -149,13 +149,13 @@ async fn a_deletion_needs_its_right_the_etag_and_functions_that_can_read_it() {
     };
     for id in ["cleo", "nobody"] {
         // Who may not delete does not learn what exists.
-        assert_eq!(refusal(ask(&ana, &context, id, &request).await).reason, Reason::NotPermitted);
+        assert_eq!(refusal(ask(&ana, &context, id, &request).await).reason, ErrorCode::NotPermitted);
     }
-    assert_eq!(refusal(ask(&administrator, &context, "nobody", &request).await).reason, Reason::NotFound);
+    assert_eq!(refusal(ask(&administrator, &context, "nobody", &request).await).reason, ErrorCode::NotFound);
     let old = world.context_at_format(1, context.now);
-    assert_eq!(refusal(ask(&administrator, &old, "cleo", &request).await).reason, Reason::Unavailable);
+    assert_eq!(refusal(ask(&administrator, &old, "cleo", &request).await).reason, ErrorCode::Unavailable);
     let stale = DocumentDelete { etag: "1-0".to_owned(), ..request.clone() };
-    assert_eq!(refusal(ask(&administrator, &context, "cleo", &stale).await).reason, Reason::EtagMismatch);
+    assert_eq!(refusal(ask(&administrator, &context, "cleo", &stale).await).reason, ErrorCode::EtagMismatch);
     let tried = DocumentDelete { validate_only: true, ..request.clone() };
     assert!(!ask(&administrator, &context, "cleo", &tried).await.unwrap().committed);
 
@@ -236,7 +236,7 @@ async fn a_state_is_free_when_no_open_run_uses_it() {
     let id = world.workspace.to_string();
     let (other, spec) = second(true);
     let taken = refusal(try_put(&world, DocumentKind::Workspace, &other, spec.clone()).await);
-    assert_eq!(taken.reason, Reason::NotUnique);
+    assert_eq!(taken.reason, ErrorCode::NotUnique);
 
     // The run was planned with the old state. If it was approved before, it can still be applied to it.
     let run = world.propose(Kind::Applicable, 1).await;
@@ -245,16 +245,16 @@ async fn a_state_is_free_when_no_open_run_uses_it() {
     moved["state"]["bucket"] = "sealed-3".into();
     try_put(&world, DocumentKind::Workspace, &id, moved).await.unwrap();
     let used = refusal(try_put(&world, DocumentKind::Workspace, &other, spec.clone()).await);
-    assert_eq!((used.reason, &used.details["used_by"][0]["id"]), (Reason::InUse, &json!(run.as_str())));
+    assert_eq!((used.reason, &used.details["used_by"][0]["id"]), (ErrorCode::InUse, &json!(run.as_str())));
 
     // The rights in the workspace can be others by now.
     let approved = world.decide("bob", &run, Choice::Approve, at(22)).await;
-    assert!(matches!(approved, Err(Error::Refused(refusal)) if refusal.reason == Reason::PlanExpired));
+    assert!(matches!(approved, Err(Error::Refused(refusal)) if refusal.reason == ErrorCode::PlanExpired));
     world.decide("bob", &run, Choice::Reject, at(22)).await.unwrap();
     try_put(&world, DocumentKind::Workspace, &other, spec).await.unwrap();
     // The first workspace cannot go back.
     let back = try_put(&world, DocumentKind::Workspace, &id, World::spec(&id, "payments", "sealed")).await;
-    assert_eq!(refusal(back).reason, Reason::NotUnique);
+    assert_eq!(refusal(back).reason, ErrorCode::NotUnique);
 }
 
 #[tokio::test]

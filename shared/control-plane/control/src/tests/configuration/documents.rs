@@ -3,7 +3,7 @@
 use std::sync::atomic::{AtomicU64, Ordering};
 
 use async_trait::async_trait;
-use plangate_api::{DocumentPut, Reason};
+use plangate_api::{DocumentPut, ErrorCode};
 use plangate_records::audit::{Chain, EventKind};
 use plangate_records::config::DocumentKind;
 use serde_json::json;
@@ -28,7 +28,7 @@ async fn send(
     kind: DocumentKind,
     id: &str,
     put_: &DocumentPut,
-) -> Result<(plangate_api::Document, bool), Reason> {
+) -> Result<(plangate_api::Document, bool), ErrorCode> {
     match put(&world.context(at(5)), &world.caller("administrator").await, kind, id, put_).await {
         Ok(done) => Ok(done),
         Err(Error::Refused(refusal)) => Err(refusal.reason),
@@ -45,7 +45,7 @@ async fn a_change_names_what_it_read_and_is_audited_with_before_and_after() {
     spec["automatic_approval"] = true.into();
     assert_eq!(
         send(&world, DocumentKind::Workspace, &id, &request(None, "request-a", spec.clone())).await.unwrap_err(),
-        Reason::EtagMismatch
+        ErrorCode::EtagMismatch
     );
     let change = request(Some(read.etag.clone()), "request-b", spec.clone());
     let mut only_tried = change.clone();
@@ -59,7 +59,7 @@ async fn a_change_names_what_it_read_and_is_audited_with_before_and_after() {
     assert_eq!(send(&world, DocumentKind::Workspace, &id, &change).await.unwrap().0, written, "the first answer again");
     let mut other = change.clone();
     other.owner = "others".into();
-    assert_eq!(send(&world, DocumentKind::Workspace, &id, &other).await.unwrap_err(), Reason::RequestIdReused);
+    assert_eq!(send(&world, DocumentKind::Workspace, &id, &other).await.unwrap_err(), ErrorCode::RequestIdReused);
 
     let ledger = world.chain(Chain::Workspace(world.workspace.clone())).await;
     assert!(matches!(ledger.last(), Some(EventKind::AutomaticApprovalSwitchedOn { after }) if *after == written.etag));
@@ -99,7 +99,7 @@ async fn two_workspaces_share_no_name_state_or_role() {
         let mut taken = fine.clone();
         *taken.pointer_mut(place).unwrap() = field.into();
         let refused = send(&world, DocumentKind::Workspace, &other, &request(None, "request-d", taken)).await;
-        assert_eq!(refused.unwrap_err(), Reason::NotUnique, "{place}");
+        assert_eq!(refused.unwrap_err(), ErrorCode::NotUnique, "{place}");
     }
     send(&world, DocumentKind::Workspace, &other, &request(None, "request-e", fine.clone())).await.unwrap();
     // What a workspace gives up, another may have.
@@ -125,7 +125,7 @@ async fn what_is_not_a_document_is_refused() {
     for (kind, id, spec) in cases {
         let etag = get(&world, kind, id).await.unwrap().map(|document| document.etag);
         let refused = send(&world, kind, id, &request(etag, "request-h", spec)).await;
-        assert_eq!(refused.unwrap_err(), Reason::InvalidDocument, "{id}");
+        assert_eq!(refused.unwrap_err(), ErrorCode::InvalidDocument, "{id}");
     }
 }
 
@@ -134,14 +134,16 @@ async fn an_identity_is_one_persons_and_a_grant_withdrawn_is_gone() {
     let world = World::new().await;
     let principal = json!({ "person": "eve", "iam": [{ "account": "111122223333", "role": "bob" }] });
     let refused = send(&world, DocumentKind::Principal, "eve", &request(None, "request-i", principal)).await;
-    assert_eq!(refused.unwrap_err(), Reason::NotUnique);
+    assert_eq!(refused.unwrap_err(), ErrorCode::NotUnique);
     // A user of Slack likewise, and only once in a document.
     let of = |person: &str, users: &[&str]| {
         let slack: Vec<_> = users.iter().map(|user| json!({ "team": "T0AAAAAAA", "user": user })).collect();
         json!({ "person": person, "iam": [{ "account": "111122223333", "role": person }], "slack": slack })
     };
     world.put(DocumentKind::Principal, "bob", of("bob", &["U0BOB"])).await;
-    for (users, reason) in [(["U0EVE", "U0BOB"], Reason::NotUnique), (["U0EVE", "U0EVE"], Reason::InvalidDocument)] {
+    for (users, reason) in
+        [(["U0EVE", "U0BOB"], ErrorCode::NotUnique), (["U0EVE", "U0EVE"], ErrorCode::InvalidDocument)]
+    {
         let request = request(None, "request-j", of("eve", &users));
         assert_eq!(send(&world, DocumentKind::Principal, "eve", &request).await.unwrap_err(), reason);
     }
@@ -152,7 +154,7 @@ async fn an_identity_is_one_persons_and_a_grant_withdrawn_is_gone() {
     assert!(!world.caller("bob").await.may(plangate_records::config::grant::Action::Approve, Some(&world.workspace)));
     let stranger = CallerIdentity::parse("arn:aws:sts::111122223333:assumed-role/dora/s", None).unwrap();
     assert!(
-        matches!(identify(&world, &stranger, ADMINISTRATOR, at(0)).await, Err(Error::Refused(r)) if r.reason == Reason::NotPermitted)
+        matches!(identify(&world, &stranger, ADMINISTRATOR, at(0)).await, Err(Error::Refused(r)) if r.reason == ErrorCode::NotPermitted)
     );
 }
 
@@ -189,13 +191,14 @@ async fn a_page_that_shows_no_single_moment_is_refused() {
     let quiet = read(0).await.unwrap();
     let page = read(3).await.unwrap();
     assert_eq!((page.documents.len(), page.revision), (3, quiet.revision + 3));
-    assert!(matches!(read(100).await, Err(Error::Refused(refusal)) if refusal.reason == Reason::Unavailable));
+    assert!(matches!(read(100).await, Err(Error::Refused(refusal)) if refusal.reason == ErrorCode::Unavailable));
 }
 
 #[tokio::test]
 async fn a_policy_with_a_pattern_that_no_type_can_match_is_not_stored() {
     let world = World::new().await;
-    for (pattern, expected) in [("aws_db_instance aws_sqs_queue", Err(Reason::InvalidDocument)), ("aws_sqs_*", Ok(()))]
+    for (pattern, expected) in
+        [("aws_db_instance aws_sqs_queue", Err(ErrorCode::InvalidDocument)), ("aws_sqs_*", Ok(()))]
     {
         let spec = json!({"schema": "plangate.policy.v1", "withhold": [{"types": [pattern], "paths": ["policy"]}]});
         assert_eq!(

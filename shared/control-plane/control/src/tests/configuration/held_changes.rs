@@ -4,7 +4,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 
 use async_trait::async_trait;
 use plangate_api::{
-    ChangeChoice, ChangeDecisionRequest, ChangeStatus, ChangeView, DocumentAction, FolderDocument, Reason,
+    ChangeChoice, ChangeDecisionRequest, ChangeStatus, ChangeView, DocumentAction, ErrorCode, FolderDocument,
 };
 use plangate_base::ids::{ChangeId, Person, RunId, WorkspaceId};
 use plangate_base::time::Timestamp;
@@ -89,7 +89,7 @@ async fn decide_at(
     decide(&world.context(now), &RULES, &world.caller(person).await, &change.id, request).await
 }
 
-fn reason<T: std::fmt::Debug>(answer: Result<T, Error>) -> Reason {
+fn reason<T: std::fmt::Debug>(answer: Result<T, Error>) -> ErrorCode {
     match answer {
         Err(Error::Refused(refusal)) => refusal.reason,
         other => panic!("not refused: {other:?}"),
@@ -121,25 +121,25 @@ async fn a_change_is_written_when_a_second_person_has_accepted_it() {
 
     assert_eq!(
         reason(decide_at(&world, at(20), "ana", &change, &accept(&change)).await),
-        Reason::DistinctApproverRequired
+        ErrorCode::DistinctApproverRequired
     );
     assert_eq!(
         reason(decide_at(&world, at(20), "robot", &change, &accept(&change)).await),
-        Reason::DistinctApproverRequired
+        ErrorCode::DistinctApproverRequired
     );
     assert_eq!(
         reason(decide_at(&world, at(20), "administrator", &change, &accept(&change)).await),
-        Reason::DistinctApproverRequired
+        ErrorCode::DistinctApproverRequired
     );
-    assert_eq!(reason(decide_at(&world, at(20), "cleo", &change, &accept(&change)).await), Reason::NotPermitted);
+    assert_eq!(reason(decide_at(&world, at(20), "cleo", &change, &accept(&change)).await), ErrorCode::NotPermitted);
     let other = ChangeDecisionRequest { digest: plangate_base::digest::Digest::of(b"other"), ..accept(&change) };
-    assert_eq!(reason(decide_at(&world, at(20), "bob", &change, &other).await), Reason::ChangeMoved);
+    assert_eq!(reason(decide_at(&world, at(20), "bob", &change, &other).await), ErrorCode::ChangeMoved);
     assert_eq!(carry_out(&world.context(at(20)), &RULES, &change.id).await.unwrap().status, ChangeStatus::Waiting);
     assert!(max_changes(&world).await.is_null(), "nothing is written before the decision");
 
     let decided = decide_at(&world, at(30), "bob", &change, &accept(&change)).await.unwrap();
     assert_eq!(decided.status, ChangeStatus::Accepted);
-    assert_eq!(reason(decide_at(&world, at(30), "ana", &change, &reject(&change)).await), Reason::ChangeMoved);
+    assert_eq!(reason(decide_at(&world, at(30), "ana", &change, &reject(&change)).await), ErrorCode::ChangeMoved);
     let done = carry_out(&world.context(at(31)), &RULES, &change.id).await.unwrap();
     assert_eq!((done.status, done.decided_by.unwrap().name()), (ChangeStatus::Written, "bob"));
     assert_eq!(max_changes(&world).await, 50);
@@ -165,7 +165,7 @@ async fn the_same_change_is_found_again_and_a_new_one_by_the_same_author_replace
     assert!(status.contains(&(by_dora.id.clone(), ChangeStatus::Waiting)), "{status:?}");
     assert!(changes.iter().all(|change| change.documents[0].after.is_none()), "a list has no content");
     assert!(list(&world.context(at(11)), &world.caller("cleo").await).await.unwrap().is_empty());
-    assert_eq!(reason(decide_at(&world, at(12), "bob", &first, &accept(&first)).await), Reason::ChangeMoved);
+    assert_eq!(reason(decide_at(&world, at(12), "bob", &first, &accept(&first)).await), ErrorCode::ChangeMoved);
 
     // After its end, the same change can be asked for again. An earlier decision does not count for it.
     decide_at(&world, at(13), "bob", &second, &reject(&second)).await.unwrap();
@@ -198,7 +198,7 @@ async fn a_change_lapses_after_a_week_or_with_its_document_and_its_author_can_wi
     let world = gate(&["ana", "bob"]).await;
     let ana = world.caller("ana").await;
     let late = ask(&world, &ana, 50).await.unwrap();
-    assert_eq!(reason(decide_at(&world, late.until, "bob", &late, &accept(&late)).await), Reason::ChangeMoved);
+    assert_eq!(reason(decide_at(&world, late.until, "bob", &late, &accept(&late)).await), ErrorCode::ChangeMoved);
     let done = carry_out_due(&world.context(late.until), &RULES).await.unwrap();
     assert_eq!(done, ExecutedChanges { dropped: 1, ..ExecutedChanges::default() });
 
@@ -208,12 +208,12 @@ async fn a_change_lapses_after_a_week_or_with_its_document_and_its_author_can_wi
         .await;
     let listed = list(&world.context(at(20)), &ana).await.unwrap();
     assert_eq!(listed.iter().find(|change| change.id == moved.id).unwrap().status, ChangeStatus::Lapsed);
-    assert_eq!(reason(decide_at(&world, at(20), "bob", &moved, &accept(&moved)).await), Reason::ChangeMoved);
+    assert_eq!(reason(decide_at(&world, at(20), "bob", &moved, &accept(&moved)).await), ErrorCode::ChangeMoved);
     assert_eq!(carry_out(&world.context(at(20)), &RULES, &moved.id).await.unwrap().status, ChangeStatus::Lapsed);
 
     let withdrawn = ask(&world, &ana, 70).await.unwrap();
     let without_reason = ChangeDecisionRequest { reason: None, ..reject(&withdrawn) };
-    assert_eq!(reason(decide_at(&world, at(20), "ana", &withdrawn, &without_reason).await), Reason::InvalidRequest);
+    assert_eq!(reason(decide_at(&world, at(20), "ana", &withdrawn, &without_reason).await), ErrorCode::InvalidRequest);
     decide_at(&world, at(20), "ana", &withdrawn, &reject(&withdrawn)).await.unwrap();
     assert_eq!(carry_out(&world.context(at(20)), &RULES, &withdrawn.id).await.unwrap().status, ChangeStatus::Rejected);
     assert_eq!(max_changes(&world).await, 1);
@@ -231,7 +231,7 @@ async fn the_only_administrator_waits_for_a_day() {
     assert_eq!(change.alone_at, Some(at(10).plus_seconds(DAY)));
     assert_eq!(
         reason(decide_at(&world, at(10).plus_seconds(DAY), "ana", &change, &accept(&change)).await),
-        Reason::DistinctApproverRequired
+        ErrorCode::DistinctApproverRequired
     );
     let early = carry_out_due(&world.context(at(9).plus_seconds(DAY)), &RULES).await.unwrap();
     assert_eq!(early, ExecutedChanges { waiting: 1, ..ExecutedChanges::default() });
@@ -260,18 +260,18 @@ async fn a_pipeline_names_the_person_for_whom_it_asks_and_never_changes_anything
     person(&world, "robot", true).await;
     grant(&world, "robot", json!(["*"])).await;
     let (robot, ana): (Caller, Person) = (world.caller("robot").await, "ana".parse().unwrap());
-    assert_eq!(reason(ask(&world, &robot, 50).await), Reason::InvalidRequest);
+    assert_eq!(reason(ask(&world, &robot, 50).await), ErrorCode::InvalidRequest);
     let ask_for = async |person: &Person, now| {
         hold(&world.context(now), &RULES, &robot, Some(person), weaker_policy(&world, 50).await).await
     };
     for nobody in ["robot", "eve"] {
-        assert_eq!(reason(ask_for(&nobody.parse().unwrap(), at(10)).await), Reason::InvalidRequest);
+        assert_eq!(reason(ask_for(&nobody.parse().unwrap(), at(10)).await), ErrorCode::InvalidRequest);
     }
     let change = ask_for(&ana, at(10)).await.unwrap();
     let alone_at = change.alone_at.unwrap();
     assert_eq!(
         reason(decide_at(&world, at(11), "ana", &change, &accept(&change)).await),
-        Reason::DistinctApproverRequired
+        ErrorCode::DistinctApproverRequired
     );
     assert_eq!(carry_out(&world.context(alone_at), &RULES, &change.id).await.unwrap().status, ChangeStatus::Waiting);
     decide_at(&world, alone_at, "ana", &change, &accept(&change)).await.unwrap();
@@ -297,7 +297,7 @@ async fn a_person_does_not_make_the_other_administrator_an_author() {
     let world = gate(&["ana", "bob"]).await;
     let (ana, bob) = (world.caller("ana").await, "bob".parse().unwrap());
     let asked = hold(&world.context(at(10)), &RULES, &ana, Some(&bob), weaker_policy(&world, 50).await).await;
-    assert_eq!(reason(asked), Reason::InvalidRequest);
+    assert_eq!(reason(asked), ErrorCode::InvalidRequest);
 }
 
 #[tokio::test]
@@ -363,7 +363,7 @@ async fn one_person_who_removes_the_other_administrator_cannot_loosen_control_al
         let world = gate(&["ana", "bob"]).await;
         put(&world, "ana", &RULES, (kind, id, "default"), spec).await;
         let refused = ask(&world, &world.caller("ana").await, 50).await;
-        assert_eq!(reason(refused), Reason::DistinctApproverRequired, "{id}");
+        assert_eq!(reason(refused), ErrorCode::DistinctApproverRequired, "{id}");
         assert!(list(&world.context(at(10)), &world.caller("ana").await).await.unwrap().is_empty());
     }
 }
@@ -382,7 +382,7 @@ async fn the_role_that_removes_the_administrators_with_a_name_cannot_loosen_cont
         }
         put(&world, "administrator", &RULES, (DocumentKind::Grant, "bob-administers", "default"), read("bob")).await;
         let refused = ask(&world, &world.caller("administrator").await, 50).await;
-        assert_eq!(reason(refused), Reason::DistinctApproverRequired, "{is_named}");
+        assert_eq!(reason(refused), ErrorCode::DistinctApproverRequired, "{is_named}");
     }
 }
 
@@ -426,7 +426,7 @@ async fn an_administrator_of_one_namespace_counts_there_alone() {
     // Moving the workspace takes it from bob, so it does not help ana.
     let spec = get(&world, DocumentKind::Workspace, id).await.unwrap().unwrap().spec;
     put(&world, "ana", &RULES, (DocumentKind::Workspace, id, "elsewhere"), spec).await;
-    assert_eq!(reason(workspace("others").await), Reason::DistinctApproverRequired);
+    assert_eq!(reason(workspace("others").await), ErrorCode::DistinctApproverRequired);
 }
 
 #[tokio::test]
@@ -443,7 +443,7 @@ async fn a_change_of_two_workspaces_does_not_avoid_the_administrators_of_each() 
     }
     let ana = world.caller("ana").await;
     let asked = hold(&world.context(at(10)), &RULES, &ana, None, writes.clone()).await;
-    assert_eq!(reason(asked), Reason::DistinctApproverRequired);
+    assert_eq!(reason(asked), ErrorCode::DistinctApproverRequired);
 
     // One after the other, each has somebody who accepts it.
     for (name, write) in ["bob", "dora"].into_iter().zip(writes) {
@@ -469,7 +469,7 @@ async fn a_workspace_that_comes_back_in_another_namespace_keeps_its_second_perso
     let mut write = write(DocumentKind::Workspace, &deleted.id, None, deleted.spec);
     write.content.as_mut().unwrap().namespace = "elsewhere".into();
     let asked = hold(&world.context(at(10)), &RULES, &ana, None, vec![(write, vec![effect()])]).await;
-    assert_eq!(reason(asked), Reason::DistinctApproverRequired);
+    assert_eq!(reason(asked), ErrorCode::DistinctApproverRequired);
 }
 
 #[tokio::test]
@@ -479,7 +479,7 @@ async fn the_role_without_a_name_loosens_nothing_as_soon_as_there_is_an_administ
     assert!(ask(&world, &administrator, 50).await.unwrap().alone_at.is_some());
     person(&world, "dora", false).await;
     grant(&world, "dora", json!(["*"])).await;
-    assert_eq!(reason(ask(&world, &administrator, 60).await), Reason::DistinctApproverRequired);
+    assert_eq!(reason(ask(&world, &administrator, 60).await), ErrorCode::DistinctApproverRequired);
 }
 
 #[tokio::test]
@@ -490,7 +490,7 @@ async fn the_role_that_administers_without_a_grant_is_no_second_person() {
     let iam = json!([{ "account": "111122223333", "role": "administrator" }]);
     world.put(DocumentKind::Principal, "team", json!({ "person": "team", "iam": iam })).await;
     let accepted = decide_at(&world, at(20), "administrator", &change, &accept(&change)).await;
-    assert_eq!(reason(accepted), Reason::DistinctApproverRequired);
+    assert_eq!(reason(accepted), ErrorCode::DistinctApproverRequired);
     grant(&world, "team", json!(["*"])).await;
     decide_at(&world, at(20), "administrator", &change, &accept(&change)).await.unwrap();
 }
@@ -716,7 +716,7 @@ async fn changes_wait_only_when_all_functions_can_read_them() {
     let world = gate(&["ana", "bob"]).await;
     let ana = world.caller("ana").await;
     let refused = hold(&world.context_at_format(1, at(10)), &RULES, &ana, None, weaker_policy(&world, 50).await).await;
-    assert_eq!(reason(refused), Reason::Unavailable);
+    assert_eq!(reason(refused), ErrorCode::Unavailable);
     let unknown = "chg-0123456789abcdef".parse().unwrap();
     assert!(find(&world.context(at(10)), &unknown).await.unwrap().is_none());
 }

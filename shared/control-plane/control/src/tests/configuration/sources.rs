@@ -1,6 +1,6 @@
 //! Sources: a document changes only where it is managed, until it gets another source.
 
-use plangate_api::{Reason, TransferRequest};
+use plangate_api::{ErrorCode, TransferRequest};
 use plangate_records::audit::{Chain, EventKind};
 use plangate_records::config::DocumentKind;
 use plangate_records::config::source::Source;
@@ -35,12 +35,12 @@ async fn a_document_changes_only_where_it_is_managed() {
     let repository = Source::folder("github.com/acme/gate").unwrap();
     let (default, other) = (Source::default(), Source::folder("github.com/acme/other").unwrap());
     let refused = from(&world, &repository, false, 1).await.unwrap_err();
-    assert_eq!((refused.reason, refused.message.contains("source `default`")), (Reason::OwnedElsewhere, true));
+    assert_eq!((refused.reason, refused.message.contains("source `default`")), (ErrorCode::OwnedElsewhere, true));
     from(&world, &repository, true, 1).await.unwrap();
     from(&world, &repository, false, 2).await.unwrap();
     for elsewhere in [&default, &other] {
         let refused = from(&world, elsewhere, false, 3).await.unwrap_err();
-        assert_eq!(refused.reason, Reason::OwnedElsewhere);
+        assert_eq!(refused.reason, ErrorCode::OwnedElsewhere);
         assert!(refused.message.contains("github.com/acme/gate"), "{refused}");
         assert_eq!(refused.details["source"], json!({ "channel": "folder", "name": "github.com/acme/gate" }));
     }
@@ -68,16 +68,16 @@ async fn a_transfer_changes_only_the_source() {
         })
     };
     let old = world.context_at_format(1, context.now);
-    assert_eq!(ask(&old, &administrator, &request).await.unwrap_err(), Reason::Unavailable);
-    assert_eq!(ask(&context, &bob, &request).await.unwrap_err(), Reason::NotPermitted);
+    assert_eq!(ask(&old, &administrator, &request).await.unwrap_err(), ErrorCode::Unavailable);
+    assert_eq!(ask(&context, &bob, &request).await.unwrap_err(), ErrorCode::NotPermitted);
     let nameless = Source { name: String::new(), ..source.clone() };
     let invalid = TransferRequest { source: nameless, ..request.clone() };
-    assert_eq!(ask(&context, &administrator, &invalid).await.unwrap_err(), Reason::InvalidRequest);
+    assert_eq!(ask(&context, &administrator, &invalid).await.unwrap_err(), ErrorCode::InvalidRequest);
     let after = ask(&context, &administrator, &request).await.unwrap();
     assert_eq!((&after.source, &after.spec, &after.owner), (&Some(source), &before.spec, &before.owner));
     assert_eq!(ask(&context, &administrator, &request).await.unwrap(), after, "the first answer again");
     let stale = TransferRequest { request_id: "request-u".parse().unwrap(), ..request.clone() };
-    assert_eq!(ask(&context, &administrator, &stale).await.unwrap_err(), Reason::EtagMismatch);
+    assert_eq!(ask(&context, &administrator, &stale).await.unwrap_err(), ErrorCode::EtagMismatch);
     let events = world.chain(Chain::Gate).await;
     assert!(matches!(events.last(), Some(EventKind::DocumentTransferred { id, .. }) if id == "bob"));
 }

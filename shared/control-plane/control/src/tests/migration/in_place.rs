@@ -19,7 +19,7 @@ use crate::workspaces::outputs::offers;
 
 const FORMAT: u32 = 8;
 const OWN: u8 = 5;
-const REFUSED: Option<Reason> = Some(Reason::WrongMigrationStatus);
+const REFUSED: Option<ErrorCode> = Some(ErrorCode::WrongMigrationStatus);
 
 fn backend(key: &str) -> Value {
     json!({ "bucket": "acme-states", "key": key, "region": "eu-central-1", "use_lockfile": true })
@@ -110,7 +110,7 @@ async fn a_missing_state_fails_the_plan_unless_it_was_started_empty_and_none_has
     assert_eq!(world.failure_without_state(1).await, Some(FailureReason::StateMissing));
     assert!(world.is_undecided().await);
 
-    assert_eq!(world.records("bob", "1", MigrationStep::StartEmpty {}).await, Some(Reason::NotPermitted));
+    assert_eq!(world.records("bob", "1", MigrationStep::StartEmpty {}).await, Some(ErrorCode::NotPermitted));
     assert_eq!(world.records("administrator", "2", MigrationStep::StartEmpty {}).await, None);
     assert_eq!(world.failure_without_state(2).await, None);
     world.applies_after_asking(3).await;
@@ -168,7 +168,7 @@ async fn a_plan_is_not_applied_after_the_locks_have_changed_and_they_do_not_chan
 
     let world = World::in_place().await;
     world.asks(1).await;
-    assert_eq!(world.sets_at(FORMAT, OWN, other).await, Some(Reason::InUse));
+    assert_eq!(world.sets_at(FORMAT, OWN, other).await, Some(ErrorCode::InUse));
 }
 
 #[tokio::test]
@@ -180,7 +180,7 @@ async fn a_sealed_state_is_not_left_behind_and_a_kept_one_is_sealed_by_an_adopti
 
     let world = World::in_place().await;
     world.applies_after_asking(1).await;
-    assert_eq!(reason(world.adopts(&adoption("adoption-1", "copy")).await), Some(Reason::NotAdoptable));
+    assert_eq!(reason(world.adopts(&adoption("adoption-1", "copy")).await), Some(ErrorCode::NotAdoptable));
     for (id, step) in [("1", MigrationStep::Retire {}), ("2", MigrationStep::Leave { exported: None })] {
         assert_eq!(world.records("administrator", id, step).await, REFUSED);
     }

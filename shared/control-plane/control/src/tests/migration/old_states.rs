@@ -10,7 +10,7 @@ use crate::configuration::{change_document, configure};
 use crate::documents;
 use crate::table::keys::unique_key;
 
-const REFUSED: Option<Reason> = Some(Reason::WrongMigrationStatus);
+const REFUSED: Option<ErrorCode> = Some(ErrorCode::WrongMigrationStatus);
 
 fn beside(key: &str) -> Value {
     json!({ "beside": { "bucket": "acme-states", "key": key, "region": "eu-central-1" } })
@@ -34,7 +34,7 @@ impl World {
     }
 
     /// Writes workspace `number` with these fields. The world's own is 5.
-    pub(super) async fn sets_at(&self, format: u32, number: u8, fields: Value) -> Option<Reason> {
+    pub(super) async fn sets_at(&self, format: u32, number: u8, fields: Value) -> Option<ErrorCode> {
         let id = WorkspaceId::new([number; 10]).to_string();
         let mut spec = match number {
             5 => Self::spec(&id, "payments", "sealed"),
@@ -51,11 +51,11 @@ impl World {
         reason(configure::put(&context, &caller, DocumentKind::Workspace, &id, &put).await)
     }
 
-    async fn sets(&self, number: u8, fields: Value) -> Option<Reason> {
+    async fn sets(&self, number: u8, fields: Value) -> Option<ErrorCode> {
         self.sets_at(7, number, fields).await
     }
 
-    pub(super) async fn deletes(&self, validate_only: bool) -> Option<Reason> {
+    pub(super) async fn deletes(&self, validate_only: bool) -> Option<ErrorCode> {
         let (kind, id) = (DocumentKind::Workspace, self.workspace.as_str());
         let etag = documents::get(self, kind, id).await.unwrap().unwrap().etag;
         let request = DocumentDelete { request_id: format!("delete-{etag}").parse().unwrap(), etag, validate_only };
@@ -111,19 +111,19 @@ async fn a_corrected_location_is_awaited_only_by_a_workspace_without_a_state() {
 async fn a_location_belongs_to_one_workspace_until_that_is_corrected_or_deleted() {
     let world = World::awaiting().await;
     for fields in [old_state(OLD_STATE), beside("payments.tfstate")] {
-        assert_eq!(world.sets(6, fields).await, Some(Reason::NotUnique));
+        assert_eq!(world.sets(6, fields).await, Some(ErrorCode::NotUnique));
     }
     assert_eq!(world.sets(5, old_state("s3://right/key")).await, None);
     assert_eq!(world.sets(6, old_state(OLD_STATE)).await, None);
 
     world.copies("copy").await;
     assert_eq!(world.sets(5, json!({})).await, None);
-    assert_eq!(world.sets(7, old_state("s3://right/key")).await, Some(Reason::NotUnique), "it was adopted");
+    assert_eq!(world.sets(7, old_state("s3://right/key")).await, Some(ErrorCode::NotUnique), "it was adopted");
     assert_eq!(world.deletes(false).await, None);
     assert_eq!(world.sets(7, old_state("s3://right/key")).await, None);
     assert_eq!(
         world.sets(5, json!({ "drift_hours": 6 })).await,
-        Some(Reason::NotUnique),
+        Some(ErrorCode::NotUnique),
         "it would come back with its copy"
     );
 

@@ -4,7 +4,7 @@
 use std::sync::Mutex;
 
 use async_trait::async_trait;
-use plangate_api::{CancelRequest, Reason};
+use plangate_api::{CancelRequest, ErrorCode};
 use plangate_automated_reviewer::{Prompt, Report, Reviewer, Submission, prompt_record};
 use plangate_base::digest::Digest;
 use plangate_base::ids::{RunId, WorkspaceId};
@@ -159,7 +159,7 @@ async fn a_person_who_decides_after_the_gate_has_is_told_so() {
     world.review_by(&StubReviewer::text(APPROVES), &run).await.unwrap();
     let late = world.decide("bob", &run, Choice::Reject, at(7)).await;
     assert!(
-        matches!(late, Err(Error::Refused(refusal)) if refusal.reason == Reason::AlreadyDecided && refusal.message.contains("`automatic`"))
+        matches!(late, Err(Error::Refused(refusal)) if refusal.reason == ErrorCode::AlreadyDecided && refusal.message.contains("`automatic`"))
     );
     assert_eq!(world.run(&run).await.status, Status::Approved);
     let last = world.chain(Chain::Run(run)).await.pop();

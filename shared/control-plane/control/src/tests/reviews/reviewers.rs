@@ -1,6 +1,6 @@
 //! The reviewer without a model, and tests of a reviewer.
 
-use plangate_api::{Reason, ReviewerTest};
+use plangate_api::{ErrorCode, ReviewerTest};
 use plangate_auto_approval::rules::{Acceptance, AcceptanceEngine};
 use plangate_auto_approval::sample::largest_sample;
 use plangate_automated_reviewer::{AlwaysEscalate, Reviewer, Rules};
@@ -81,7 +81,7 @@ async fn an_administrator_learns_whether_a_reviewer_works() {
             Error::Refused(refusal) => refusal.reason,
             other => panic!("{other}"),
         });
-        assert_eq!(refused.unwrap_err(), Reason::NotPermitted, "{role}: it costs money and uses a secret");
+        assert_eq!(refused.unwrap_err(), ErrorCode::NotPermitted, "{role}: it costs money and uses a secret");
     }
 }
 

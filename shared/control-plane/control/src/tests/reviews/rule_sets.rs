@@ -2,7 +2,7 @@
 
 use plangate_base::ids::RunId;
 use plangate_base::types::Kind;
-use plangate_policy_checks::Guardrails;
+use plangate_policy_checks::PolicyChecks;
 use plangate_records::audit::{Chain, EventKind};
 use plangate_records::config::DocumentKind;
 use plangate_records::run::Choice;
@@ -69,7 +69,7 @@ async fn a_run_that_another_version_of_the_rules_judged_keeps_what_they_said() {
     let first = to_the_end(&world, 1).await;
     // As a gate with another version of the built-in rules left it.
     let mut item = world.store.get(&run_key(&first)).await.unwrap().unwrap();
-    let ours = Guardrails::rule_set().digest.to_string();
+    let ours = PolicyChecks::rule_set().digest.to_string();
     let theirs = format!("sha256:{}", "0a".repeat(32));
     assert!(item.body.contains(&ours), "the record says which rules judged");
     item.body = item.body.replace(&ours, &theirs);

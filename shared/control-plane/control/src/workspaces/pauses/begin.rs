@@ -1,7 +1,7 @@
 //! Pauses a workspace, and the downstream workspaces that the change affects.
 
 use plangate_base::ids::WorkspaceId;
-use plangate_base::record_format::Feature;
+use plangate_base::record_format::FormatFeature;
 use plangate_records::audit::{Chain, EventKind};
 use plangate_records::config::workspace::WorkspaceSpec;
 use plangate_records::run::Actor;
@@ -103,7 +103,7 @@ fn add(
     cause: &PauseCause,
     by: &Actor,
 ) -> Result<(), Error> {
-    if pause.add(cause.clone()) && context.format.allows(Feature::Pauses) {
+    if pause.add(cause.clone()) && context.format.allows(FormatFeature::Pauses) {
         ledger.append(
             context.now,
             by,

@@ -1,8 +1,8 @@
 //! What the pause of a workspace means for a run.
 
 use plangate_base::display::count;
-use plangate_base::record_format::{Feature, RecordFormat};
-use plangate_findings::{Detail, Finding, Reason};
+use plangate_base::record_format::{FormatFeature, RecordFormat};
+use plangate_findings::{Detail, Finding, FindingCode};
 use plangate_records::run::Run;
 
 use super::cause::{PauseCause, PauseKind};
@@ -127,6 +127,7 @@ fn contains(cause: &PauseCause) -> String {
 
 fn finding(text: String, format: RecordFormat) -> Finding {
     // Older releases do not know the code.
-    let reason = if format.allows(Feature::Pauses) { Reason::WorkspacePaused } else { Reason::DriftPresent };
+    let reason =
+        if format.allows(FormatFeature::Pauses) { FindingCode::WorkspacePaused } else { FindingCode::DriftPresent };
     Finding::plan(reason).with(Detail::Cause(text))
 }

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use plangate_plan::actions::Actions;
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
-use plangate_redacted_plan::{Attribute, ProjectionView, ResourceChange, Shown};
+use plangate_redacted_plan::{Attribute, RedactedPlanView, ResourceChange, Shown};
 
 use super::touched::Touched;
 use crate::ports::objects::{Objects, read_to_compare};
@@ -103,7 +103,7 @@ pub(super) async fn compare<T>(
     objects: &dyn Objects,
     one: &Run,
     other: &Run,
-    test: for<'a> fn(&ProjectionView<'a>, &ProjectionView<'a>) -> T,
+    test: for<'a> fn(&RedactedPlanView<'a>, &RedactedPlanView<'a>) -> T,
 ) -> Option<T> {
     let one = read(objects, one).await?;
     let other = read(objects, other).await?;
@@ -118,11 +118,11 @@ async fn read(objects: &dyn Objects, run: &Run) -> Option<Vec<u8>> {
     }
 }
 
-fn parse(bytes: &[u8]) -> Option<ProjectionView<'_>> {
+fn parse(bytes: &[u8]) -> Option<RedactedPlanView<'_>> {
     if bytes.is_empty() {
-        Some(ProjectionView::without_changes(Default::default()))
+        Some(RedactedPlanView::without_changes(Default::default()))
     } else {
-        ProjectionView::parse(bytes).ok()
+        RedactedPlanView::parse(bytes).ok()
     }
 }
 

@@ -6,7 +6,7 @@ use plangate_plan::actions::Actions;
 use plangate_plan::value::Value;
 use plangate_policy_checks::revisions::is_revision;
 use plangate_records::run::Run;
-use plangate_redacted_plan::{ProjectionView, ResourceChange, Shown};
+use plangate_redacted_plan::{RedactedPlanView, ResourceChange, Shown};
 use serde::{Deserialize, Serialize};
 
 use super::reverts::{attribute, compare};
@@ -30,7 +30,7 @@ type Leaves = BTreeSet<(String, String)>;
 
 /// Returns `false` only if `run` is known to set none of the stopped values.
 pub(crate) async fn may_return(objects: &dyn Objects, stopped: &Run, side: StoppedSide, run: &Run) -> bool {
-    let test: for<'a> fn(&ProjectionView<'a>, &ProjectionView<'a>) -> bool = match side {
+    let test: for<'a> fn(&RedactedPlanView<'a>, &RedactedPlanView<'a>) -> bool = match side {
         StoppedSide::Before => |stopped, plan| in_plan(stopped, StoppedSide::Before, plan),
         StoppedSide::After => |stopped, plan| in_plan(stopped, StoppedSide::After, plan),
     };
@@ -42,7 +42,7 @@ pub(crate) async fn rejected_values_in(objects: &dyn Objects, rejected: &Run, ru
     compare(objects, rejected, run, returning_addresses).await.map(Touched::These)
 }
 
-fn returning_addresses<'a>(rejected: &ProjectionView<'a>, plan: &ProjectionView<'a>) -> BTreeSet<String> {
+fn returning_addresses<'a>(rejected: &RedactedPlanView<'a>, plan: &RedactedPlanView<'a>) -> BTreeSet<String> {
     let mut by_address: BTreeMap<&str, Vec<&Resource<'a>>> = BTreeMap::new();
     for resource in &rejected.resources {
         by_address.entry(&resource.address).or_default().push(resource);
@@ -83,7 +83,7 @@ fn cannot_be_paired(resource: &Resource<'_>) -> bool {
         || resource.details.deposed.is_some()
 }
 
-fn in_plan<'a>(stopped: &ProjectionView<'a>, side: StoppedSide, plan: &ProjectionView<'a>) -> bool {
+fn in_plan<'a>(stopped: &RedactedPlanView<'a>, side: StoppedSide, plan: &RedactedPlanView<'a>) -> bool {
     if stopped.resources.iter().chain(&plan.resources).any(cannot_be_paired) || !plan.plan.invocations.is_empty() {
         return true;
     }
@@ -166,7 +166,7 @@ fn collect(value: &Value<'_>, path: &str, leaves: &mut Leaves) {
 #[cfg(test)]
 mod tests {
     use plangate_plan::document::PlanDocument;
-    use plangate_redacted_plan::Projection;
+    use plangate_redacted_plan::RedactedPlan;
     use serde_json::{Value as Json, json};
 
     use super::*;
@@ -174,7 +174,7 @@ mod tests {
     fn returns(stopped: Json, side: StoppedSide, new: Json) -> bool {
         let [stopped, new] = [stopped, new].map(|change| {
             let plan = json!({"format_version": "1.2", "resource_changes": [{"address": "a.b", "type": "a", "change": change}]});
-            Projection::from_plan(&PlanDocument::parse_untrusted(plan.to_string().as_bytes()).unwrap(), &Default::default())
+            RedactedPlan::from_plan(&PlanDocument::parse_untrusted(plan.to_string().as_bytes()).unwrap(), &Default::default())
         });
         in_plan(&stopped.view().unwrap(), side, &new.view().unwrap())
     }

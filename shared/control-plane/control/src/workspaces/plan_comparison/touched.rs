@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
-use plangate_redacted_plan::ProjectionView;
+use plangate_redacted_plan::RedactedPlanView;
 
 use crate::ports::objects::{Objects, read_to_compare};
 
@@ -26,11 +26,11 @@ impl Touched {
             None if run.status == Status::NoChanges => return Self::These(BTreeSet::new()),
             None => None,
         };
-        let view = bytes.as_deref().and_then(|bytes| ProjectionView::parse(bytes).ok());
+        let view = bytes.as_deref().and_then(|bytes| RedactedPlanView::parse(bytes).ok());
         view.map_or(Self::Unknown, |view| Self::by_plan(&view))
     }
 
-    pub(crate) fn by_plan(plan: &ProjectionView<'_>) -> Self {
+    pub(crate) fn by_plan(plan: &RedactedPlanView<'_>) -> Self {
         Self::These(addresses(plan))
     }
 
@@ -59,7 +59,7 @@ impl Touched {
     }
 }
 
-pub(super) fn addresses(view: &ProjectionView<'_>) -> BTreeSet<String> {
+pub(super) fn addresses(view: &RedactedPlanView<'_>) -> BTreeSet<String> {
     let mut found = BTreeSet::new();
     for resource in view.resources.iter().filter(|one| !one.actions.only_reads()) {
         found.insert(resource.address.to_string());

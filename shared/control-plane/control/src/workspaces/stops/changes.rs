@@ -2,7 +2,7 @@
 
 use plangate_base::ids::WorkspaceId;
 use plangate_base::purpose::PullRequestId;
-use plangate_base::record_format::Feature;
+use plangate_base::record_format::FormatFeature;
 use plangate_records::audit::EventKind;
 use plangate_records::run::{Actor, Run};
 
@@ -30,7 +30,7 @@ pub async fn note_merge(
     merge: Option<&StoppedMerge>,
 ) -> Result<(), Error> {
     let StepContext { store, format, now, .. } = *context;
-    if !format.allows(Feature::Stops) {
+    if !format.allows(FormatFeature::Stops) {
         return Ok(());
     }
     let mut stop = merge.map(|merge| Stop::of_merge(id, cause, merge, now));
@@ -38,7 +38,7 @@ pub async fn note_merge(
         if has_recovered(context, stop).await? {
             return Ok(());
         }
-        if !format.allows(Feature::CleanMerges) {
+        if !format.allows(FormatFeature::CleanMerges) {
             stop.upstream.clear();
         }
     }

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use plangate_base::ids::RunId;
 use plangate_base::types::Kind;
-use plangate_findings::{Detail, Finding, Reason};
+use plangate_findings::{Detail, Finding, FindingCode};
 use plangate_records::run::Run;
 use serde::{Deserialize, Serialize};
 
@@ -170,5 +170,5 @@ pub(super) fn contains_fix(run: &Run, stop: &Stop) -> bool {
 }
 
 fn finding(relation: fn(String) -> Detail, stop: &Stop) -> Finding {
-    Finding::plan(Reason::StoppedChange).with(relation(stop.to_string()))
+    Finding::plan(FindingCode::StoppedChange).with(relation(stop.to_string()))
 }

@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 use plangate_base::ids::RunId;
 use plangate_base::time::Timestamp;
 use plangate_base::types::Kind;
-use plangate_findings::{Detail, Finding, Reason};
+use plangate_findings::{Detail, Finding, FindingCode};
 use plangate_records::run::{Actor, Run};
 use serde::{Deserialize, Serialize};
 
@@ -99,7 +99,7 @@ impl Rejections {
                 Overlap::Part(_) => Some(Detail::RepeatsPartOfStopped(rejection.to_string())),
                 Overlap::Whole => Some(Detail::RepeatsStopped(rejection.to_string())),
             };
-            findings.extend(detail.map(|detail| Finding::plan(Reason::StoppedChange).with(detail)));
+            findings.extend(detail.map(|detail| Finding::plan(FindingCode::StoppedChange).with(detail)));
             compared.0.push(ComparedRejection { run: rejection.run.clone(), has_older: rejection.has_older, overlap });
         }
         Ok(findings)

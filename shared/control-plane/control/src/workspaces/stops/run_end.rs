@@ -1,6 +1,6 @@
 //! What the end of a run does to the stops: it can end or narrow those that it has shown, and can make one.
 
-use plangate_base::record_format::Feature;
+use plangate_base::record_format::FormatFeature;
 use plangate_base::time::Timestamp;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{Actor, Run};
@@ -27,7 +27,7 @@ pub(crate) async fn record_end(
 ) -> Result<Option<Write>, Error> {
     let StepContext { store, format, now, .. } = *context;
     let is_rejected = run.status == Status::Rejected;
-    if (run.is_preview() && !is_rejected) || run.unlocks() || !format.allows(Feature::Stops) {
+    if (run.is_preview() && !is_rejected) || run.unlocks() || !format.allows(FormatFeature::Stops) {
         return Ok(None);
     }
     let before = Stops::load(store, &run.workspace).await?;
@@ -65,7 +65,7 @@ pub(crate) async fn record_end(
             .stored
             .open
             .iter_mut()
-            .filter(|stop| stop.pull_request.is_none() && format.allows(Feature::CleanMerges))
+            .filter(|stop| stop.pull_request.is_none() && format.allows(FormatFeature::CleanMerges))
         {
             if let Overlap::Part(Some(remaining)) = shown_overlap(run, compared, stop) {
                 stop.remaining = Some(remaining.clone());

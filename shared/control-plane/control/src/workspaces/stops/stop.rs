@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::fmt;
 
-use plangate_api::{Reason, StopKind, StopOrigin};
+use plangate_api::{ErrorCode, StopKind, StopOrigin};
 use plangate_base::ids::{Person, RunId, WorkspaceId};
 use plangate_base::purpose::{CommitId, PullRequestId};
 use plangate_base::time::Timestamp;
@@ -252,7 +252,7 @@ pub(crate) fn permit_dismissal(
         "{who} is a proposer or author of the stopped change, or of the run that undid it, so you cannot dismiss it; \
          a stopped change is also cleared when a run that shows it is approved manually"
     );
-    Err(Refusal::new(Reason::DistinctApproverRequired, message))
+    Err(Refusal::new(ErrorCode::DistinctApproverRequired, message))
 }
 
 /// Requires that `caller` is a person who may approve in a workspace.
@@ -285,7 +285,7 @@ pub(crate) fn rolls_back(run: &Run) -> bool {
     if run.undoes_drift() {
         return false;
     }
-    let overrules = run.findings().iter().any(|one| one.reason == plangate_findings::Reason::StoppedChange.code());
+    let overrules = run.findings().iter().any(|one| one.reason == plangate_findings::FindingCode::StoppedChange.code());
     run.is_proposed_as_rollback() || run.is_rollback() && !overrules
 }
 

@@ -1,9 +1,9 @@
 //! Withdrawn changes that the target branch does not have. Another branch can still have one, with a review from before the withdrawal.
 
 use plangate_base::ids::{Person, RunId, WorkspaceId};
-use plangate_base::record_format::Feature;
+use plangate_base::record_format::FormatFeature;
 use plangate_base::time::Timestamp;
-use plangate_findings::{Detail, Finding, Reason};
+use plangate_findings::{Detail, Finding, FindingCode};
 use plangate_records::run::Run;
 use serde::{Deserialize, Serialize};
 
@@ -132,7 +132,7 @@ pub async fn remember_withdrawn(
     workspace: &WorkspaceId,
     change: &WithdrawnChange,
 ) -> Result<(), Error> {
-    if !context.format.allows(Feature::Stops) {
+    if !context.format.allows(FormatFeature::Stops) {
         return Ok(());
     }
     commit(context.store, workspace.as_str(), async || {
@@ -163,7 +163,7 @@ pub(crate) async fn findings_of_older_review(
     if changes.is_empty() {
         changes.extend(Box::pin(applied_and_reverted_since(context, history, run, reviewed_at)).await?);
     }
-    let finding = |change| Finding::plan(Reason::StoppedChange).with(Detail::RepeatsStopped(change));
+    let finding = |change| Finding::plan(FindingCode::StoppedChange).with(Detail::RepeatsStopped(change));
     Ok(changes.into_iter().map(finding).collect())
 }
 

@@ -1,6 +1,6 @@
 //! A plan that is older than ten minutes is applied only if a new one has the same changes.
 
-use plangate_api::Reason;
+use plangate_api::ErrorCode;
 use plangate_base::record_format::RecordFormat;
 use plangate_base::types::Kind;
 use plangate_control::Error;
@@ -164,7 +164,7 @@ async fn a_fresh_run_is_checked_in_turn_and_only_a_planned_value_that_differed_b
             // Production follows the whole chain of fresh runs, and a cancel finds its end.
             assert_eq!(team.plan_of(number).status, Status::Proposed);
             assert!(
-                matches!(team.cancels_run(&fresh).await, Err(Error::Refused(one)) if one.reason == Reason::RunEnded)
+                matches!(team.cancels_run(&fresh).await, Err(Error::Refused(one)) if one.reason == ErrorCode::RunEnded)
             );
         }
         while team.approves(BOB).await {}

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use plangate_api::{DecisionRequest, DocumentPut, FreezeRequest, ProposeRequest, Push, Reason, Release};
+use plangate_api::{DecisionRequest, DocumentPut, ErrorCode, FreezeRequest, ProposeRequest, Push, Release};
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::purpose::CommitId;
 use plangate_base::record_format::RecordFormat;
@@ -420,7 +420,7 @@ impl Team {
             signed: None,
         };
         let decided = Box::pin(decide(&self.world.context(), &caller, &run.id, &request, Surface::Api)).await;
-        let is_collected = matches!(&decided, Err(Error::Refused(one)) if one.reason == Reason::ApprovalsMissing);
+        let is_collected = matches!(&decided, Err(Error::Refused(one)) if one.reason == ErrorCode::ApprovalsMissing);
         match decision {
             _ if decided.is_err() && !is_collected => {}
             Choice::Approve => self.witness.note_approval(by, run),

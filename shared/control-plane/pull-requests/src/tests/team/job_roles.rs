@@ -1,6 +1,6 @@
 //! Authors can edit the job of their pull request, so nothing that it says counts for a merge.
 
-use plangate_api::{ProposeRequest, Reason, ReportedResult};
+use plangate_api::{ErrorCode, ProposeRequest, ReportedResult};
 use plangate_base::ids::RunId;
 use plangate_base::purpose::{CommitId, Purpose};
 use plangate_base::record_format::RecordFormat;
@@ -50,7 +50,7 @@ impl Team {
             .await
     }
 
-    async fn reports_as(&mut self, job: &str, mut report: Value, result: &ReportedResult) -> Result<(), Reason> {
+    async fn reports_as(&mut self, job: &str, mut report: Value, result: &ReportedResult) -> Result<(), ErrorCode> {
         report["workspaces"] = json!([{ "workspace": workspace(1), "folder": "", "result": result }]);
         let caller = self.world.with_role(job).await;
         match put_report(&self.world.context(), &caller, &serde_json::from_value(report).unwrap()).await {
@@ -95,10 +95,10 @@ async fn each_job_reports_only_its_own_kind_of_commit() {
     let waiting = ReportedResult::Waiting {};
 
     for (job, report, result, expected) in [
-        (PULL_REQUEST_JOB, about_push("main", &tip), &waiting, Err(Reason::NotPermitted)),
-        (BRANCH_JOB, about_pull_request(1, &tip), &waiting, Err(Reason::NotPermitted)),
-        (BRANCH_JOB, about_push("staging", &tip), &waiting, Err(Reason::NotPermitted)),
-        (BRANCH_JOB, about_push("main", &tip), &preview, Err(Reason::InvalidRequest)),
+        (PULL_REQUEST_JOB, about_push("main", &tip), &waiting, Err(ErrorCode::NotPermitted)),
+        (BRANCH_JOB, about_pull_request(1, &tip), &waiting, Err(ErrorCode::NotPermitted)),
+        (BRANCH_JOB, about_push("staging", &tip), &waiting, Err(ErrorCode::NotPermitted)),
+        (BRANCH_JOB, about_push("main", &tip), &preview, Err(ErrorCode::InvalidRequest)),
         (BRANCH_JOB, about_push("main", &tip), &waiting, Ok(())),
         ("pipeline", about_push("staging", &tip), &waiting, Ok(())),
     ] {

@@ -2,7 +2,7 @@
 
 use plangate_base::purpose::CommitId;
 use plangate_control::pull_requests::memos::Memo;
-use plangate_git_hosts::{CommitNode, Forge as _};
+use plangate_git_hosts::{CommitNode, GitHost as _};
 
 use super::repository::{Host, Resources};
 use crate::survey::kept_history::KeptHistory;

@@ -1,6 +1,6 @@
 //! An approval counts only if it has seen the findings that came while the run waited.
 
-use plangate_api::{DecisionRequest, Reason};
+use plangate_api::{DecisionRequest, ErrorCode};
 use plangate_base::digest::Digest;
 use plangate_control::Error;
 use plangate_control::actions::decide::decide;
@@ -32,7 +32,7 @@ async fn a_copied_command_is_refused_after_each_new_finding_and_the_refusal_has_
     for _ in 0..2 {
         team.pushes_directly(CLEO).await;
         let Err(Error::Refused(refusal)) = team.sends(Choice::Approve, &run, copied).await else { panic!() };
-        assert_eq!(refusal.reason, Reason::ProjectionMismatch);
+        assert_eq!(refusal.reason, ErrorCode::ProjectionMismatch);
         has(&refusal.message, "merge-outdated");
 
         let command = refusal.details["command"].as_str().unwrap();

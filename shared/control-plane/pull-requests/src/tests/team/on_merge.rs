@@ -1,6 +1,6 @@
 //! The merge applies the plan that the pull request showed, with the approvals that it collected. Otherwise a fresh run follows.
 
-use plangate_api::{CancelRequest, ProposeRequest, PullRequestCommit, Reason};
+use plangate_api::{CancelRequest, ErrorCode, ProposeRequest, PullRequestCommit};
 use plangate_auto_approval::is_auto_approved;
 use plangate_base::ids::WorkspaceId;
 use plangate_base::types::Kind;
@@ -547,7 +547,7 @@ async fn a_cancel_that_would_stop_nothing_is_refused() {
     team.squashes(number).await;
     let (outdated, fresh) = (team.plan_of(number), team.waiting().await.unwrap());
     assert!(
-        matches!(team.cancels_run(&outdated).await, Err(Error::Refused(refusal)) if refusal.reason == Reason::RunEnded)
+        matches!(team.cancels_run(&outdated).await, Err(Error::Refused(refusal)) if refusal.reason == ErrorCode::RunEnded)
     );
 
     // Whoever has read the outdated run a moment earlier withdraws the fresh one.

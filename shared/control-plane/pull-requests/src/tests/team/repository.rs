@@ -8,11 +8,11 @@ use plangate_base::purpose::{CommitId, RepositoryName};
 use plangate_base::time::Timestamp;
 use plangate_control::workspaces::stops::Cause;
 use plangate_git_hosts::{
-    Account, BranchUpdate, CallError, Check, Checks, Comment, CommitNode, Contributors, Directory, Forge, LastEdit,
+    Account, BranchUpdate, CallError, Check, Checks, Comment, CommitNode, Contributors, Directory, GitHost, LastEdit,
     PullRequestFacts, RateLimit, Readiness, ShownStatus, Status, TargetChange, TreeEntry, WrittenComment,
 };
 
-use crate::forges::Forges;
+use crate::forges::GitHosts;
 use crate::tests::fake_forge::checks_that;
 use plangate_control::Pause;
 
@@ -379,8 +379,8 @@ impl Host {
 }
 
 #[async_trait]
-impl Forges for Host {
-    async fn client(&self, _: &RepositoryName) -> Result<Option<Arc<dyn Forge>>, CallError> {
+impl GitHosts for Host {
+    async fn client(&self, _: &RepositoryName) -> Result<Option<Arc<dyn GitHost>>, CallError> {
         if self.get().refuses_token {
             return Err(CallError::later("http_401"));
         }
@@ -393,7 +393,7 @@ impl Forges for Host {
 }
 
 #[async_trait]
-impl Forge for Host {
+impl GitHost for Host {
     async fn pull_request(&self, number: u64) -> Result<Option<PullRequestFacts>, CallError> {
         let mut repository = self.request();
         let Some(present) = repository.pulls.get(&number).map(|pull| pull.facts.clone()) else { return Ok(None) };

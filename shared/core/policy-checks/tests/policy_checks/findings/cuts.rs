@@ -1,6 +1,6 @@
 //! A record that cannot keep all findings keeps the most severe ones, and every reason.
 
-use plangate_findings::{Detail, Finding, GuardrailRecord, Reason};
+use plangate_findings::{Detail, Finding, FindingCode, PolicyChecksRecord};
 use plangate_policy_checks::forbid::recorded_matches;
 
 use super::*;
@@ -11,7 +11,7 @@ fn named(mut row: Value, name: &str) -> Value {
 }
 
 /// Records `count` medium findings and four critical ones. By reason and address, those would come last.
-fn record(count: usize, name_bytes: usize, value_bytes: usize) -> GuardrailRecord {
+fn record(count: usize, name_bytes: usize, value_bytes: usize) -> PolicyChecksRecord {
     let name = |number| format!("n{number}[\"{}\"]", "é".repeat(name_bytes / 2));
     let dashboard = row("cloudwatch_dashboard", json!({ "dashboard_body": "a ".repeat(value_bytes / 2) }), Value::Null);
     let table = row("dynamodb_table", json!({ "point_in_time_recovery": [{ "enabled": false }] }), Value::Null);
@@ -20,18 +20,18 @@ fn record(count: usize, name_bytes: usize, value_bytes: usize) -> GuardrailRecor
     judge(&plan(rows)).outcome.record(Policy::default().digest(), None)
 }
 
-fn assert_cut_keeps_critical(record: &GuardrailRecord) {
-    let count = |reason: Reason, kind: &str| {
+fn assert_cut_keeps_critical(record: &PolicyChecksRecord) {
+    let count = |reason: FindingCode, kind: &str| {
         let own = record.findings.iter().filter(|one| one.reason == reason.code());
         own.filter(|one| one.address.as_deref().unwrap_or_default().starts_with(kind)).count()
     };
     assert!(record.findings.len() <= 100 && record.findings_total > record.findings.len() as u64);
-    assert_eq!(count(Reason::AccessWidened, "aws_security_group"), 2);
-    assert_eq!(count(Reason::ProtectedDeleted, "aws_dynamodb_table"), 2);
-    assert_eq!(count(Reason::ChangeCountExceeded, ""), 1);
+    assert_eq!(count(FindingCode::AccessWidened, "aws_security_group"), 2);
+    assert_eq!(count(FindingCode::ProtectedDeleted, "aws_dynamodb_table"), 2);
+    assert_eq!(count(FindingCode::ChangeCountExceeded, ""), 1);
 }
 
-fn late(reason: Reason, number: usize) -> Finding {
+fn late(reason: FindingCode, number: usize) -> Finding {
     Finding::plan(reason).with(Detail::Cause(format!("#{number}")))
 }
 
@@ -46,7 +46,7 @@ fn critical_findings_survive_many_findings_long_addresses_and_a_large_plan() {
 fn late_findings_come_first_and_displace_the_least_severe_ones() {
     let mut record = record(85, 2, 2);
     assert!(record.is_complete());
-    let added = Vec::from_iter((0..30).map(|number| late(Reason::CommitUnreviewed, number)));
+    let added = Vec::from_iter((0..30).map(|number| late(FindingCode::CommitUnreviewed, number)));
     added.iter().for_each(|finding| record.add_finding(finding));
 
     assert_cut_keeps_critical(&record);
@@ -61,8 +61,8 @@ fn no_number_of_late_findings_displaces_a_forbidden_one() {
     let mut record = record(0, 2, 2);
     assert_eq!(recorded_matches(&policy, &record.findings), []);
 
-    record.add_finding(&late(Reason::MergeOutdated, 0));
-    (0..150).for_each(|number| record.add_finding(&late(Reason::CommitUnreviewed, number)));
+    record.add_finding(&late(FindingCode::MergeOutdated, 0));
+    (0..150).for_each(|number| record.add_finding(&late(FindingCode::CommitUnreviewed, number)));
     assert!(recorded_matches(&policy, &record.findings)[0].is_blocking());
 }
 

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::process::Command;
 
-use plangate_findings::{FindingRecord, Grade, Reason, Severity};
+use plangate_findings::{FindingCode, FindingRecord, Grade, Severity};
 use plangate_policy_checks::consequences::consequences;
 use plangate_policy_checks::describe;
 use plangate_policy_checks::index::WorkspaceIndex;
@@ -26,7 +26,7 @@ fn deposed(row: &Value, action: &str) -> Value {
 /// The records and consequences that have this deposed `key`, each with its severity and grades.
 fn effects(judged: &Judgement, key: Option<&str>) -> BTreeSet<(String, Severity, BTreeSet<Grade>)> {
     let bytes = judged.projection.to_string();
-    let view = ProjectionView::parse(bytes.as_bytes()).unwrap();
+    let view = RedactedPlanView::parse(bytes.as_bytes()).unwrap();
     let records = Vec::from_iter(judged.outcome.findings().iter().map(FindingRecord::from));
 
     let described = describe(&records, Some(&WorkspaceIndex::new(&view)), Some(ACCOUNT)).into_iter();
@@ -66,7 +66,7 @@ fn a_deposed_object_is_judged_by_its_own_values() {
     let old = deposed(&row("dynamodb_table", table("old", true), Value::Null), "delete");
 
     let own = effects(&judge(&plan([old.clone()])), Some(KEY));
-    assert!(own.iter().any(|one| one.0.starts_with(Reason::ApplyMayFail.code())), "{own:?}");
+    assert!(own.iter().any(|one| one.0.starts_with(FindingCode::ApplyMayFail.code())), "{own:?}");
     assert!(own.iter().any(|one| one.1 == Severity::Critical), "{own:?}");
     for rows in [[old.clone(), in_use.clone()], [in_use, old]] {
         let both = judge(&plan(rows));
@@ -79,7 +79,7 @@ fn a_deposed_object_is_judged_by_its_own_values() {
 fn a_deposed_object_with_the_name_of_its_successor_has_the_conflict() {
     let new = row("cloudwatch_dashboard", Value::Null, json!({ "dashboard_name": "main" }));
     let outcome = judge(&plan([deposed(&new, "delete"), new])).outcome;
-    let conflicts = outcome.findings().iter().filter(|one| one.reason == Reason::SameObject);
+    let conflicts = outcome.findings().iter().filter(|one| one.reason == FindingCode::SameObject);
     assert_eq!(Vec::from_iter(conflicts.map(|one| one.deposed.as_deref())), [Some(KEY)]);
 }
 
@@ -98,7 +98,8 @@ fn corpus_plans() -> impl Iterator<Item = (String, Value)> {
 #[test]
 fn deposed_objects_lower_no_severity_and_lift_no_forbid_entry_in_the_corpus() {
     let grades = Grade::ALL.iter().map(|grade| ("grades", grade.code()));
-    let reasons = Reason::ALL.iter().filter(|reason| reason.is_described()).map(|reason| ("reasons", reason.code()));
+    let reasons =
+        FindingCode::ALL.iter().filter(|reason| reason.is_described()).map(|reason| ("reasons", reason.code()));
     let entries = grades.chain(reasons).map(|(field, code)| json!({ "name": code, "message": "No.", field: [code] }));
     let policy = json!({ "forbid": Vec::from_iter(entries) });
     let judge = |plan: &Value| judge_by(plan, policy.clone(), GuardContext::default());

@@ -2,7 +2,7 @@
 
 use plangate_plan::drift::StoredAttributes;
 use plangate_plan::state::State;
-use plangate_secrets::{RedactionPolicy, RulesVersion};
+use plangate_secrets::{RedactionPolicy, RedactionVersion};
 
 use super::*;
 
@@ -49,8 +49,8 @@ fn is_drift_after_upgrade(stored: Option<&Value>, upgraded: &Value, reading: &Va
     let by_rules_3 = |plan: &Value| {
         let text = plan.to_string();
         let document = PlanDocument::parse_untrusted(text.as_bytes()).unwrap();
-        let projection = Projection::with_rules(RulesVersion::V3, 2, &document, &RedactionPolicy::default());
-        ProjectionView::parse(projection.bytes()).unwrap().plan.drift.len()
+        let projection = RedactedPlan::with_rules(RedactionVersion::V3, 2, &document, &RedactionPolicy::default());
+        RedactedPlanView::parse(projection.bytes()).unwrap().plan.drift.len()
     };
     if let Some(stored) = stored {
         let resource =

@@ -62,7 +62,7 @@ fn a_hidden_name_is_neither_compared_nor_claimed() {
     let claimed = |plan: &Value, redactions: &RedactionPolicy| {
         let text = plan.to_string();
         let document = PlanDocument::parse_untrusted(text.as_bytes()).unwrap();
-        claims(&document, &Projection::from_plan(&document, redactions), redactions, Some(ACCOUNT)).len()
+        claims(&document, &RedactedPlan::from_plan(&document, redactions), redactions, Some(ACCOUNT)).len()
     };
     assert_eq!((found(rows.clone()).len(), claimed(&plan(rows.clone()), &RedactionPolicy::default())), (1, 1));
     for (plan, mut policy) in hiding("bucket", &rows) {
@@ -82,7 +82,7 @@ fn a_state_publishes_the_names_that_a_plan_of_another_workspace_claims() {
     let document = PlanDocument::parse_untrusted(text.as_bytes()).unwrap();
     let claim = claims(
         &document,
-        &Projection::from_plan(&document, &RedactionPolicy::default()),
+        &RedactedPlan::from_plan(&document, &RedactionPolicy::default()),
         &RedactionPolicy::default(),
         Some(ACCOUNT),
     )

@@ -13,7 +13,7 @@ fn described(row: Value, mut policy: Value) -> (String, String) {
     let mut findings = judged.outcome.record(Policy::default().digest(), None).findings;
     findings.retain(|one| one.reason.starts_with("access-"));
     let projection = judged.projection.to_string();
-    let view = ProjectionView::parse(projection.as_bytes()).unwrap();
+    let view = RedactedPlanView::parse(projection.as_bytes()).unwrap();
     let Some(first) = describe(&findings, Some(&WorkspaceIndex::new(&view)), Some(ACCOUNT)).into_iter().next() else {
         return ("-".to_owned(), "-".to_owned());
     };

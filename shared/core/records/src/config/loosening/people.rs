@@ -5,7 +5,7 @@ use plangate_base::ids::Person;
 use crate::config::effect::{Effect, EffectKind};
 use crate::config::group::GroupSpec;
 use crate::config::loosening::listed;
-use crate::config::principal::{ForgeMatch, IamMatch, OidcMatch, PrincipalSpec, SlackMatch};
+use crate::config::principal::{GitHostMatch, IamMatch, OidcMatch, PrincipalSpec, SlackMatch};
 
 /// The identities that can act as the person of `after`, and could not before.
 ///
@@ -18,7 +18,7 @@ pub fn new_identities(before: Option<&PrincipalSpec>, after: &PrincipalSpec) -> 
     let same = before.filter(|before| before.person == *person && before.bot == *bot);
     let had_iam = |identity: &&IamMatch| same.is_some_and(|same| same.iam.iter().any(|old| includes(old, identity)));
     let had_slack = |identity: &&SlackMatch| same.is_some_and(|same| same.slack.contains(identity));
-    let had_forge = |identity: &&ForgeMatch| same.is_some_and(|same| same.forge.contains(identity));
+    let had_forge = |identity: &&GitHostMatch| same.is_some_and(|same| same.forge.contains(identity));
     let had_oidc = |identity: &&OidcMatch| same.is_some_and(|same| same.oidc.contains(identity));
     let whom = if *bot { "the bot " } else { "" };
     let effect = |identity: String, code| {
@@ -31,7 +31,7 @@ pub fn new_identities(before: Option<&PrincipalSpec>, after: &PrincipalSpec) -> 
     let slack = slack.iter().filter(|identity| !had_slack(identity)).map(|SlackMatch { team, user }| {
         effect(format!("the Slack user `{user}` of the team `{team}`"), "slack-identity").with_parameters([team, user])
     });
-    let forge = forge.iter().filter(|identity| !had_forge(identity)).map(|ForgeMatch { host, user }| {
+    let forge = forge.iter().filter(|identity| !had_forge(identity)).map(|GitHostMatch { host, user }| {
         effect(format!("the account {user} on `{host}`"), "forge-identity")
             .with_parameters([host])
             .with_parameters([user])
@@ -50,7 +50,7 @@ pub fn new_identities(before: Option<&PrincipalSpec>, after: &PrincipalSpec) -> 
 #[must_use]
 pub fn fewer_approvers(before: Option<&PrincipalSpec>, after: Option<&PrincipalSpec>) -> Option<Effect> {
     let answer =
-        |spec: Option<&PrincipalSpec>, account: &ForgeMatch| spec?.writes_on_request_as(&account.host, account.user);
+        |spec: Option<&PrincipalSpec>, account: &GitHostMatch| spec?.writes_on_request_as(&account.host, account.user);
 
     // A person's account counts as `false` only because that person cannot approve what it writes.
     let old_bot = before.filter(|before| before.bot);

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use plangate_base::ids::WorkspaceId;
 use plangate_base::pattern::Pattern;
-use plangate_findings::Reason;
+use plangate_findings::FindingCode;
 use plangate_policy::apply_hours::ApplyHours;
 use plangate_policy::{
     AccessWidening, ApprovalRule, ForbidEntry, MaxChanges, Policy, Protect, ProtectedFrom, Selector,
@@ -180,7 +180,7 @@ fn selects_all_of(wider: Selector<'_>, selector: Selector<'_>) -> bool {
             && are_included(addresses, wider.addresses);
     selector.selected_reasons().all(|reason| wider.has_reason(reason))
         && lists_all(wider.grades, grades)
-        && (!selector.has_reason(Reason::CustomRuleDenied) || lists_all(wider.rules, rules))
+        && (!selector.has_reason(FindingCode::CustomRuleDenied) || lists_all(wider.rules, rules))
         && has_resources
         && (!includes_children || addresses.iter().all(keeps_children))
 }

@@ -31,7 +31,7 @@ pub(super) fn parsed<T>(plan: &Value, with: impl FnOnce(&PlanDocument<'_>) -> T)
 }
 
 pub(super) fn bytes(plan: &Value, redactions: &RedactionPolicy) -> String {
-    String::from_utf8(parsed(plan, |document| Projection::from_plan(document, redactions)).into_bytes()).unwrap()
+    String::from_utf8(parsed(plan, |document| RedactedPlan::from_plan(document, redactions)).into_bytes()).unwrap()
 }
 
 pub(super) fn shows(plan: &Value, text: &str) -> bool {

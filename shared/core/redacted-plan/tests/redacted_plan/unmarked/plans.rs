@@ -36,7 +36,7 @@ pub(super) fn parsed<T>(plan: &Value, with: impl FnOnce(&PlanDocument<'_>) -> T)
 
 pub(super) fn bytes(plan: &Value) -> String {
     String::from_utf8(
-        parsed(plan, |document| Projection::from_plan(document, &RedactionPolicy::default())).into_bytes(),
+        parsed(plan, |document| RedactedPlan::from_plan(document, &RedactionPolicy::default())).into_bytes(),
     )
     .unwrap()
 }

@@ -6,7 +6,7 @@ const TAIL: &str = "MadeUp0000aaaaBBBBccccDDDDeeee111122";
 
 fn under(name: &str, text: &str) -> Vec<(String, Sign)> {
     let mut all = Vec::new();
-    scan_text(name, text, RulesVersion::NEWEST, &mut |credential, sign| all.push((credential.to_owned(), sign)));
+    scan_text(name, text, RedactionVersion::NEWEST, &mut |credential, sign| all.push((credential.to_owned(), sign)));
     all
 }
 
@@ -38,7 +38,7 @@ fn only_a_whole_verification_record_is_public_and_only_since_rules_7() {
         assert_eq!(under("records", text), [], "{text}");
 
         let mut older = 0;
-        scan_text("records", text, RulesVersion::V6, &mut |_, _| older += 1);
+        scan_text("records", text, RedactionVersion::V6, &mut |_, _| older += 1);
         assert_eq!(older, 1, "{text}");
     }
 

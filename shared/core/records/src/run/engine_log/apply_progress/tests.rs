@@ -1,5 +1,5 @@
 use plangate_plan::document::PlanDocument;
-use plangate_redacted_plan::Projection;
+use plangate_redacted_plan::RedactedPlan;
 use plangate_secrets::RedactionPolicy;
 use serde_json::json;
 
@@ -13,7 +13,7 @@ fn progress(rows: &[(&str, &str)], log: &[&str]) -> String {
 }
 
 /// Reads the log of a plan with these addresses and actions, such as `delete create`.
-fn read<T>(rows: &[(&str, &str)], log: &[&str], result: impl Fn(&ApplyProgress, &ProjectionView<'_>) -> T) -> T {
+fn read<T>(rows: &[(&str, &str)], log: &[&str], result: impl Fn(&ApplyProgress, &RedactedPlanView<'_>) -> T) -> T {
     let rows = rows.iter().map(|(address, actions)| {
         let actions = Vec::from_iter(actions.split(' '));
         json!({"address": address, "type": "a", "change": {"actions": actions, "before": {}, "after": {}}})
@@ -23,10 +23,10 @@ fn read<T>(rows: &[(&str, &str)], log: &[&str], result: impl Fn(&ApplyProgress, 
         json!({"format_version": "1.2", "resource_changes": Vec::from_iter(rows), "output_changes": outputs});
     let document = document.to_string();
     let document = PlanDocument::parse_untrusted(document.as_bytes()).unwrap();
-    let projection = Projection::from_plan(&document, &RedactionPolicy::default());
+    let projection = RedactedPlan::from_plan(&document, &RedactionPolicy::default());
     let mut progress = ApplyProgress::default();
     progress.read(&Vec::from_iter(log.iter().map(ToString::to_string)));
-    result(&progress, &ProjectionView::parse(projection.bytes()).unwrap())
+    result(&progress, &RedactedPlanView::parse(projection.bytes()).unwrap())
 }
 
 #[test]
