@@ -40,7 +40,7 @@ def test_the_guardrails_cannot_import_the_reviewer(imports):
         new = imports[waiting.pop()] - reached
         reached |= new
         waiting += new
-    assert (ROOT / "shared/core/records/src/review.rs").is_file()
+    assert (ROOT / "shared/core/records/src/automated_review.rs").is_file()
     assert "plan" in reached and not reached & {"records", "auto-approval", "reviewer"}
 
 

@@ -63,7 +63,7 @@ def test_it_refers_to_no_other_file_and_declares_the_release_on_each_route_of_ia
 
 
 def test_a_workspace_can_leave_its_profile():
-    """As in shared/control-plane/control/src/tests/configuration/configure_rights.rs."""
+    """As in shared/control-plane/control/src/tests/settings/configure_rights.rs."""
     published = jsonschema_rs.Registry([(OPENAPI, API), *((BASE + name, schema) for name, schema in schemas().items())], draft=jsonschema_rs.Draft202012)
     put = jsonschema_rs.Draft202012Validator({"$ref": f"{OPENAPI}#/components/schemas/WorkspacePut"}, registry=published)
     whole = json.loads((ROOT / "docs/schemas/examples/workspace.v1.json").read_text())[0]

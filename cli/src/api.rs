@@ -1,7 +1,6 @@
 //! Client of plangate's API: paths, JSON, refusals and retries.
 
 pub(crate) mod address;
-pub(crate) mod configuration;
 pub(crate) mod credentials;
 mod http_client;
 pub(crate) mod objects;
@@ -10,6 +9,7 @@ pub(crate) mod parameters;
 pub(crate) mod random_ids;
 pub(crate) mod s3_object;
 mod sdk_connector;
+pub(crate) mod settings;
 pub(crate) mod signer;
 pub(crate) mod verbose;
 

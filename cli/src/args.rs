@@ -30,7 +30,7 @@ pub(crate) mod values;
 use std::path::PathBuf;
 
 use clap::{CommandFactory as _, FromArgMatches as _, Parser, Subcommand};
-use plangate_records::config::DocumentKind;
+use plangate_records::settings::DocumentKind;
 use plangate_review::ReviewArguments;
 
 use self::approvers::ApproversCommand;

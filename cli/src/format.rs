@@ -8,7 +8,7 @@ pub(crate) use plangate_base::display::{
 };
 use plangate_base::time::Timestamp;
 use plangate_plan::provider_target::ProviderTarget;
-use plangate_records::review::verdict::Remark;
+use plangate_records::automated_review::verdict::Remark;
 use plangate_records::run::Actor;
 
 /// A date and time in the reader's time zone, with the name of the zone: `2026-11-30 06:00:00 CET`.

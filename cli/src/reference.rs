@@ -4,8 +4,8 @@ use clap::CommandFactory as _;
 use plangate_api::{ChangeState, ErrorCode, StepCode, published_files};
 use plangate_base::schema::catalog::{Catalog, Side};
 use plangate_records::audit::measure::{GATE, Metric, NAMESPACE};
+use plangate_records::automated_review::Cause;
 use plangate_records::failure::FailureReason;
-use plangate_records::review::Cause;
 use plangate_signed_approvals::{ApproversList, ApproversParameter, Statement};
 use serde_json::{Value, json};
 

@@ -12,7 +12,7 @@ pub(crate) mod version_files;
 use std::path::{Path, PathBuf};
 
 use plangate_bundle::{Limits, Source, Value};
-use plangate_records::config::repository::{Assignment, RepositorySettings, plain};
+use plangate_records::settings::repository::{Assignment, RepositorySettings, plain};
 
 use crate::error::CliError;
 use crate::repository::settings::SettingsFile;

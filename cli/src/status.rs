@@ -10,15 +10,15 @@ use std::path::Path;
 
 use plangate_api::{ChangesAnswer, ErrorCode, Incident, RunsAnswer, WhoamiAnswer, group_incidents};
 use plangate_page::{StatusEntry, StatusPage, StatusSection};
-use plangate_records::config::grant::Action;
 use plangate_records::run::lifecycle::Status;
+use plangate_records::settings::grant::Action;
 use plangate_terminal::sheet::Sheet;
 use plangate_terminal::style::Tone;
 use serde::Serialize;
 
 use self::entries::{Entry, Reader};
 use crate::api::Api;
-use crate::api::configuration::workspaces_with_status;
+use crate::api::settings::workspaces_with_status;
 use crate::clock;
 use crate::error::CliError;
 use crate::exit::Exit;

@@ -93,7 +93,7 @@ def test_only_a_changed_setting_changes_a_stored_answer(github, tmp_path):
 
 
 def test_the_installer_recognizes_the_same_dependency_bots_as_the_api():
-    source = (pathlib.Path(__file__).parents[2] / "shared/core/records/src/config/principal.rs").read_text()
+    source = (pathlib.Path(__file__).parents[2] / "shared/core/records/src/settings/principal.rs").read_text()
     function = re.search(r"fn is_dependency_bot.*?\n}", source, re.DOTALL)[0]
     assert {int(number) for number in re.findall(r"\d[\d_]{7,}", function)} == {user for _, user in bots.DEPENDENCY_BOT_ACCOUNTS}
     names, suffixes = (re.findall('"(.*?)"', each) for each in re.findall(r"= \[(.*?)\]", function))

@@ -138,7 +138,7 @@ def test_an_upgrade_records_a_migration_that_has_no_item(trial):
 
 
 def test_the_rule_is_that_of_the_control_plane():
-    snapshot, = pathlib.Path(__file__).parents[2].glob("cli/src/moving_in/handover/snapshots/*the_records_of_an_only_copy.snap")
+    snapshot, = pathlib.Path(__file__).parents[2].glob("cli/src/migration/handover/snapshots/*the_records_of_an_only_copy.snap")
     records = [json.loads(line) for line in snapshot.read_text().splitlines() if line.startswith("[")]
     assert len(records) > 100
     for holds, record in records:

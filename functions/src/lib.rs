@@ -2,7 +2,7 @@
 //!
 //! `entry` has one file for each function, which names the step or the background work that it runs. `api`, `console`, `notify`, `page`,
 //! `pull-requests`, `purge`, `slack`, `test-reviewer` and `webhook` have more code, in folders here. On AWS each function is a program, a
-//! zip and a role of its own; the laptop stack runs all of them from one program (`src/laptop.rs`). `aws` implements the
+//! zip and a role of its own; the laptop stack runs all of them from one program (`src/sandbox.rs`). `aws` implements the
 //! control plane's ports.
 
 pub mod api;

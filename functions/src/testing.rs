@@ -7,15 +7,15 @@ use plangate_base::purpose::PullRequestId;
 use plangate_base::time::Timestamp;
 use plangate_control::StepContext;
 use plangate_control::access::identify_slack;
-use plangate_control::configuration::document_write::{ConfigurationRules, Content, DocumentWrite};
-use plangate_control::configuration::held_changes;
 use plangate_control::ports::page_key::PageKey;
 use plangate_control::ports::workflow::WorkflowError;
-use plangate_records::config::DocumentKind;
-use plangate_records::config::effect::{Effect, EffectKind};
-use plangate_records::config::source::Source;
+use plangate_control::settings::document_write::{ConfigurationRules, Content, DocumentWrite};
+use plangate_control::settings::pending_changes;
 use plangate_records::run::on_merge::OnMerge;
 use plangate_records::run::{PlanRecord, Run};
+use plangate_records::settings::DocumentKind;
+use plangate_records::settings::effect::{Effect, EffectKind};
+use plangate_records::settings::source::Source;
 use plangate_signed_approvals::test_keys::TestKey;
 use plangate_signed_approvals::{ApproverKey, ApproversSummary};
 use serde_json::json;
@@ -88,5 +88,5 @@ pub(crate) async fn held_change(context: &StepContext<'_>) -> ChangeView {
     };
     let effect = Effect::new(EffectKind::NewRight, "`ben` can approve runs");
     let olga = identify_slack(context.store, SLACK_TEAM, "U0OLGA", context.now).await.unwrap();
-    held_changes::hold(context, &SECOND_PERSON, &olga, None, vec![(write, vec![effect])]).await.unwrap()
+    pending_changes::hold(context, &SECOND_PERSON, &olga, None, vec![(write, vec![effect])]).await.unwrap()
 }

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
 use plangate_base::untrusted;
-use plangate_records::config::workspace::{Engine, EngineName};
+use plangate_records::settings::workspace::{Engine, EngineName};
 use serde::Deserialize;
 
 use crate::error::{Result, RunnerError};

@@ -11,10 +11,10 @@ use std::collections::BTreeSet;
 use std::ffi::OsString;
 use std::time::{Duration, Instant, SystemTime};
 
-use plangate_records::config::environment::{self, Origin};
 use plangate_records::failure::FailureReason;
 use plangate_records::protocol::identity::is_session_of;
 use plangate_records::protocol::order::WorkOrder;
+use plangate_records::settings::environment::{self, Origin};
 
 use crate::cloud::{Cloud, Secret, Session, Token};
 use crate::error::{Result, RunnerError};

@@ -7,8 +7,8 @@ use std::time::Duration;
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::record_format::RecordFormat;
 use plangate_base::types::Phase;
-use plangate_records::config::workspace::LONGEST_WAIT;
 use plangate_records::protocol::ahead::AHEAD;
+use plangate_records::settings::workspace::LONGEST_WAIT;
 
 use crate::error::{Result, RunnerError};
 

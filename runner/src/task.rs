@@ -11,7 +11,6 @@ use plangate_base::digest::Digest;
 use plangate_base::record_format::FormatFeature;
 use plangate_base::time::Timestamp;
 use plangate_base::types::{Kind, Phase, StoredObject};
-use plangate_records::config::workspace::{Engine, EngineName};
 use plangate_records::failure::FailureReason;
 use plangate_records::protocol::keys::{log_part_key, receipt_key};
 use plangate_records::protocol::log_parts::next_part_line;
@@ -20,6 +19,7 @@ use plangate_records::protocol::receipt::{
     Applied, Isolation, PhaseFailure, Planned, RECEIPT_LIMIT, Receipt, ReceiptAudience, ReceiptSchema,
     StateLockEvidence,
 };
+use plangate_records::settings::workspace::{Engine, EngineName};
 
 use crate::cloud::{Cloud, Place, Protection, store, store_receipt};
 use crate::config::{Config, EngineUser};

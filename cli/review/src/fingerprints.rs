@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use plangate_base::digest::Digest;
 use plangate_bundle::WorkingDirectory;
-use plangate_policy_checks::completion::{EvaluatedPlan, PredictedPlan};
+use plangate_policy_checks::predictions::{EvaluatedPlan, PredictedPlan};
 use plangate_policy_checks::unknown_values::UnknownValues;
 use plangate_policy_checks::unset_values::{has_unreviewable_part, is_left_unset};
 use plangate_predictions::{Sources, fingerprints};

@@ -13,9 +13,9 @@ use plangate_overview::{Fact, FactKind, Judged, KnownSeverity, UnreviewableWarni
 use plangate_plan::document::PlanDocument;
 use plangate_plan::provider_target::{ProviderTarget, Setting};
 use plangate_policy::{MaxChanges, Policy};
-use plangate_policy_checks::completion::{EvaluatedPlan, PredictedPlan};
 use plangate_policy_checks::cost::{self, CostEstimate};
 use plangate_policy_checks::index::IndexSupplement;
+use plangate_policy_checks::predictions::{EvaluatedPlan, PredictedPlan};
 use plangate_policy_checks::prices::Prices;
 use plangate_policy_checks::unset_values::ConfigurationGaps;
 use plangate_policy_checks::users::PlanUsage;

@@ -2,7 +2,7 @@
 
 use plangate_bundle::{FlowGraph, WorkingDirectory};
 use plangate_plan::document::PlanDocument;
-use plangate_policy_checks::completion::is_judged;
+use plangate_policy_checks::predictions::is_judged;
 use plangate_predictions::{Sources, omit_constants, predict};
 use plangate_secrets::{
     Configuration, DeclaredSecrets, FoundSecrets, PlanOutline, RedactionPolicy, RemoteOutputRule, SecretInputs,

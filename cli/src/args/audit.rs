@@ -6,7 +6,7 @@ use clap::{Args, Subcommand};
 use plangate_base::ids::RunId;
 use plangate_base::pattern::Pattern;
 use plangate_base::time::Timestamp;
-use plangate_records::config::grant::Action;
+use plangate_records::settings::grant::Action;
 
 use super::control_plane;
 use super::moment::{Period, first_moment, last_moment, period};

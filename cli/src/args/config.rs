@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use clap::{Args, Subcommand};
 use plangate_base::digest::Digest;
 use plangate_base::ids::{ChangeId, Person};
-use plangate_records::config::DocumentKind;
+use plangate_records::settings::DocumentKind;
 
 use super::documents::document_kind;
 use super::propose::person;

@@ -4,7 +4,7 @@ use std::path::PathBuf;
 
 use clap::builder::{PossibleValuesParser, TypedValueParser};
 use clap::{Args, Subcommand};
-use plangate_records::config::DocumentKind;
+use plangate_records::settings::DocumentKind;
 
 use super::break_glass::BreakGlassLogin;
 use super::recovery::Recovery;

@@ -4,7 +4,7 @@ use std::path::PathBuf;
 
 use clap::{Args, Subcommand};
 use plangate_base::ids::Person;
-use plangate_records::config::principal::{IamMatch, SINGLE_SIGN_ON};
+use plangate_records::settings::principal::{IamMatch, SINGLE_SIGN_ON};
 
 use super::propose::person;
 

@@ -3,7 +3,7 @@
 use plangate_base::time::Timestamp;
 use plangate_page::csv::csv;
 use plangate_records::audit::Chain;
-use plangate_records::config::DocumentKind;
+use plangate_records::settings::DocumentKind;
 use serde::Serialize;
 
 use super::chains::{Chains, warn_of_broken, with_export};

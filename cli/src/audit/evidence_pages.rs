@@ -6,8 +6,8 @@ use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_overview::{Overview, Severity};
 use plangate_page::evidence::{Evidence, Facts, FindingRow, Group, Section};
 use plangate_records::audit::{AuditEvent, EventKind};
-use plangate_records::config::grant::Action;
 use plangate_records::run::DecisionRecord;
+use plangate_records::settings::grant::Action;
 use plangate_redacted_plan::RedactedPlanView;
 
 use super::approvals::{Approvals, NOT_RECORDED, effective};

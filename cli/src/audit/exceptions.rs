@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use plangate_base::ids::WorkspaceId;
-use plangate_records::config::DocumentKind;
+use plangate_records::settings::DocumentKind;
 use serde::{Serialize, Serializer};
 
 use super::chains::Chains;

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::time::Timestamp;
 use plangate_records::audit::{AuditEvent, Chain, EventKind};
-use plangate_records::config::DocumentKind;
+use plangate_records::settings::DocumentKind;
 use serde_json::Value;
 
 use super::chains::Chains;

@@ -6,9 +6,9 @@ use plangate_base::ids::WorkspaceId;
 use plangate_base::time::Timestamp;
 use plangate_policy::Policy;
 use plangate_records::audit::{AuditEvent, Chain, EventKind};
-use plangate_records::config::DocumentKind;
-use plangate_records::config::loosening::{Controls, relaxed_controls};
-use plangate_records::config::workspace::WorkspaceSpec;
+use plangate_records::settings::DocumentKind;
+use plangate_records::settings::loosening::{Controls, relaxed_controls};
+use plangate_records::settings::workspace::WorkspaceSpec;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 

@@ -6,10 +6,10 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use plangate_base::ids::{DocumentId, Person};
 use plangate_base::time::Timestamp;
-use plangate_records::config::DocumentKind;
-use plangate_records::config::grant::{Action, GrantSpec, Scope};
-use plangate_records::config::group::GroupSpec;
-use plangate_records::config::principal::PrincipalSpec;
+use plangate_records::settings::DocumentKind;
+use plangate_records::settings::grant::{Action, GrantSpec, Scope};
+use plangate_records::settings::group::GroupSpec;
+use plangate_records::settings::principal::PrincipalSpec;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 

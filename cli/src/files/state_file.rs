@@ -6,8 +6,8 @@ use std::collections::BTreeSet;
 use plangate_bundle::encoding::without_mark;
 use plangate_plan::provider_target::account_of;
 use plangate_plan::state::State;
-use plangate_records::config::plain;
-use plangate_records::config::workspace::EngineName;
+use plangate_records::settings::plain;
+use plangate_records::settings::workspace::EngineName;
 
 /// How to get the state of a configuration from any backend.
 const PULL: &str = "to get the state, run `tofu state pull` or `terraform state pull` in the root module's directory";

@@ -16,11 +16,11 @@ use plangate_base::ids::WorkspaceId;
 use plangate_base::outputs::Offered;
 use plangate_base::types::Phase;
 use plangate_bundle::{Dialect, Limits, output_files, typed, unpack_verified};
-use plangate_records::config::aws_roles::GATE_PROFILE;
-use plangate_records::config::plain;
-use plangate_records::config::workspace::EngineName;
 use plangate_records::protocol::keys::bundle_key;
 use plangate_records::protocol::order::{ORDER_LIMIT, WorkOrder};
+use plangate_records::settings::aws_roles::GATE_PROFILE;
+use plangate_records::settings::plain;
+use plangate_records::settings::workspace::EngineName;
 use serde::Deserialize;
 use serde_json::value::RawValue;
 

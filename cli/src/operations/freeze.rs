@@ -2,12 +2,12 @@
 
 use http::Method;
 use plangate_api::{FreezeRequest, GateAnswer, LockView};
-use plangate_records::config::DocumentKind;
 use plangate_records::migration::MigrationStatus;
+use plangate_records::settings::DocumentKind;
 use plangate_terminal::style::Tone;
 
 use crate::api::{Api, RetryPolicy};
-use crate::api::{configuration, random_ids};
+use crate::api::{random_ids, settings};
 use crate::args::documents::FreezeArgs;
 use crate::error::CliError;
 use crate::exit::Exit;
@@ -50,8 +50,8 @@ pub(crate) fn unfreeze(api: &Api<'_>, console: &Console, args: FreezeArgs) -> Re
 
 /// Lifting a freeze needs no permission to read the workspace, so this can be unknown.
 fn has_left(api: &Api<'_>, name: &str) -> bool {
-    let id = configuration::workspace_id(api, name);
-    let answer = id.and_then(|id| configuration::document(api, DocumentKind::Workspace, id.as_str()));
+    let id = settings::workspace_id(api, name);
+    let answer = id.and_then(|id| settings::document(api, DocumentKind::Workspace, id.as_str()));
     answer.is_ok_and(|answer| answer.document.migration == Some(MigrationStatus::Left))
 }
 
@@ -65,7 +65,7 @@ fn change(api: &Api<'_>, console: &Console, args: FreezeArgs, verb: &str) -> Res
         }
         return Ok(("the installation".to_owned(), answer.frozen.is_some()));
     };
-    let id = configuration::workspace_id(api, name)?;
+    let id = settings::workspace_id(api, name)?;
     let path = ["v1", "workspaces", id.as_str(), verb];
     let answer: LockView = api.send(&Method::POST, &path, &request, RetryPolicy::Idempotent)?;
     if console.json {

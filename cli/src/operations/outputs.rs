@@ -6,7 +6,7 @@ use plangate_base::outputs::Outputs;
 use serde_json::{Value, json};
 
 use crate::api::Api;
-use crate::api::configuration::workspace_id;
+use crate::api::settings::workspace_id;
 use crate::args::documents::OutputArguments;
 use crate::error::CliError;
 use crate::exit::Exit;

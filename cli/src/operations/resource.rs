@@ -7,7 +7,7 @@ use plangate_records::run::lifecycle::Status;
 use plangate_redacted_plan::RedactedPlanView;
 
 use crate::api::Api;
-use crate::api::configuration::workspace_id;
+use crate::api::settings::workspace_id;
 use crate::error::CliError;
 use crate::exit::Exit;
 use crate::format::{inert, moment};

@@ -7,11 +7,11 @@ use plangate_base::digest::Digest;
 use plangate_base::ids::WorkspaceId;
 use plangate_base::types::Phase;
 use plangate_plan::provider_target::account_of;
-use plangate_records::config::DocumentKind;
-use plangate_records::config::workspace::WorkspaceSpec;
+use plangate_records::settings::DocumentKind;
+use plangate_records::settings::workspace::WorkspaceSpec;
 
 use crate::api::Api;
-use crate::api::configuration::{self, workspace_id};
+use crate::api::settings::{self, workspace_id};
 use crate::error::CliError;
 use crate::files::state_file::StateFile;
 use crate::format::inert;
@@ -28,7 +28,7 @@ pub(crate) struct RemoteWorkspace {
 impl RemoteWorkspace {
     pub(crate) fn read(api: &Api<'_>, id_or_name: &str) -> Result<Self, CliError> {
         let id = workspace_id(api, id_or_name)?;
-        let document = configuration::document(api, DocumentKind::Workspace, id.as_str())?.document;
+        let document = settings::document(api, DocumentKind::Workspace, id.as_str())?.document;
         let spec = serde_json::from_value(document.spec)
             .map_err(|_| CliError::unexpected_response("an unknown field of a workspace"))?;
         let lock = document.lock.ok_or_else(|| CliError::unexpected_response("a workspace without its lock"))?;

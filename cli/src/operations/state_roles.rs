@@ -6,7 +6,7 @@ use aws_config::SdkConfig;
 use aws_credential_types::Credentials;
 use aws_credential_types::provider::SharedCredentialsProvider;
 use plangate_base::ids::WorkspaceId;
-use plangate_records::config::workspace::{StateLocation, WorkspaceSpec};
+use plangate_records::settings::workspace::{StateLocation, WorkspaceSpec};
 use tokio::runtime::Runtime;
 
 use crate::api::credentials;

@@ -9,19 +9,19 @@ use plangate_base::digest::Digest;
 use plangate_base::ids::{DocumentId, Person};
 use plangate_base::suggestion::nearest;
 use plangate_files::yaml;
-use plangate_records::config::DocumentKind;
-use plangate_records::config::group::GroupSpec;
-use plangate_records::config::principal::{IamMatch, PrincipalSpec};
+use plangate_records::settings::DocumentKind;
+use plangate_records::settings::group::GroupSpec;
+use plangate_records::settings::principal::{IamMatch, PrincipalSpec};
 use serde_json::{Value, json};
 
 use super::identity_store::{Group, IdentityStore, User};
 use super::slack_users::SlackUsers;
 use crate::args::people::Import;
-use crate::configuration::config_folder::ConfigFolder;
 use crate::error::CliError;
 use crate::exit::Exit;
 use crate::format::{bytes, count, inert, shell_word};
 use crate::output::console::Console;
+use crate::settings::config_folder::ConfigFolder;
 
 const FILE: &str = "identity-center.yaml";
 const HEADER: &str = "# Written by `plangate people import`, which replaces this file.\n";

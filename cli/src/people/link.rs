@@ -3,18 +3,18 @@
 use http::Method;
 use plangate_api::{Document, DocumentAnswer, DocumentPut, SignInCodeRequest, SignedInUser};
 use plangate_base::ids::Person;
-use plangate_records::config::DocumentKind;
-use plangate_records::config::principal::OidcMatch;
+use plangate_records::settings::DocumentKind;
+use plangate_records::settings::principal::OidcMatch;
 use serde_json::{Value, json};
 
 use super::remove::names;
-use crate::api::configuration::all;
+use crate::api::settings::all;
 use crate::api::{Api, RetryPolicy, random_ids};
-use crate::configuration::document_write::report;
 use crate::error::CliError;
 use crate::exit::Exit;
 use crate::format::inert;
 use crate::output::console::Console;
+use crate::settings::document_write::report;
 
 /// Shows who is behind the code, asks, and writes the principal like any other change of it.
 ///

@@ -3,12 +3,12 @@
 use http::Method;
 use plangate_api::{Document, DocumentAnswer, DocumentPut, ErrorCode, WhoamiAnswer};
 use plangate_base::ids::{Person, RunId};
-use plangate_records::config::DocumentKind;
-use plangate_records::config::grant::Action;
 use plangate_records::run::lifecycle::Status;
+use plangate_records::settings::DocumentKind;
+use plangate_records::settings::grant::Action;
 use serde_json::{Value, json};
 
-use crate::api::configuration::all;
+use crate::api::settings::all;
 use crate::api::{Api, RetryPolicy, random_ids};
 use crate::error::CliError;
 use crate::exit::Exit;

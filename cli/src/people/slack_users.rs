@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use http::Request;
 use plangate_http::{Token, WorkstationClient, address};
-use plangate_records::config::principal::SlackMatch;
+use plangate_records::settings::principal::SlackMatch;
 use serde_json::Value;
 
 use crate::api::verbose::observe;

@@ -10,9 +10,9 @@ use plangate_findings::{
 use plangate_overview::{Judged, UnreviewableWarning};
 use plangate_plan::provider_target::Setting;
 use plangate_policy::{CustomRules, UNNAMED_RULE, never_applies};
-use plangate_policy_checks::completion::{EvaluatedPlan, PredictedPlan};
 use plangate_policy_checks::index::WorkspaceIndex;
 use plangate_policy_checks::objects::moved_blocks;
+use plangate_policy_checks::predictions::{EvaluatedPlan, PredictedPlan};
 use plangate_policy_checks::unset_values::ConfigurationGaps;
 use plangate_policy_checks::{Described, GuardContext, HiddenValues, PolicyChecks, describe, providers};
 use plangate_records::run::approvers::{in_words, missing};

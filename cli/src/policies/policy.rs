@@ -7,18 +7,18 @@ use std::path::Path;
 
 use plangate_conformance::policy_tests;
 use plangate_files::policy_file::read_policy;
-use plangate_records::config::DocumentKind;
+use plangate_records::settings::DocumentKind;
 use plangate_rego::Sandbox;
 use plangate_terminal::style::Tone;
 use serde_json::json;
 
 use crate::api::Api;
 use crate::args::policies::PolicyCommand;
-use crate::configuration::commands::documents;
 use crate::error::CliError;
 use crate::exit::Exit;
 use crate::format::{count, inert};
 use crate::output::console::Console;
+use crate::settings::commands::documents;
 
 /// Runs a command about policies.
 ///

@@ -9,9 +9,9 @@ use plangate_bundle::{
 };
 use plangate_files::{is_executable, locate_engine};
 use plangate_plan::setup::CheckoutPaths;
-use plangate_records::config::workspace::EngineName;
+use plangate_records::settings::workspace::EngineName;
 
-use crate::api::configuration::ProposedWorkspace;
+use crate::api::settings::ProposedWorkspace;
 use crate::error::CliError;
 use crate::format::inert;
 use crate::output::console::Console;

@@ -2,7 +2,7 @@
 
 use plangate_bundle::{Bundle, BundleError, DEFAULT_WORKSPACE, Dialect, EnvironmentValues, Limits, Source};
 
-use crate::api::configuration::ProposedWorkspace;
+use crate::api::settings::ProposedWorkspace;
 use crate::error::CliError;
 use crate::format::inert;
 use crate::output::console::Console;

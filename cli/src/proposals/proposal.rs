@@ -9,8 +9,8 @@ use plangate_bundle::{Bundle, Source};
 use plangate_records::run::Origin;
 use plangate_terminal::style::Tone;
 
-use crate::api::configuration::ProposedWorkspace;
 use crate::api::random_ids;
+use crate::api::settings::ProposedWorkspace;
 use crate::api::{Api, RetryPolicy};
 use crate::error::CliError;
 use crate::format::{bytes, inert};

@@ -6,7 +6,7 @@ use plangate_base::types::Kind;
 use plangate_terminal::style::Tone;
 
 use crate::api::Api;
-use crate::api::configuration;
+use crate::api::settings;
 use crate::args::propose::Propose;
 use crate::args::reassemble::Reassemble;
 use crate::args::run::RunName;
@@ -120,7 +120,7 @@ fn folder_request(
         let next = "use `--workspace`, or assign a workspace to this directory under `folders` in `plangate.yaml`";
         CliError::Usage(format!("no workspace is specified: {next}"))
     })?;
-    let workspace = configuration::proposed_workspace(api, &named)?;
+    let workspace = settings::proposed_workspace(api, &named)?;
     let derived_from = args.derived_from.map(|run| find(api, console, Some(&run), Candidates::Newest)).transpose()?;
     let assignment = assignment(api, &repository.assignments, &named, &workspace.id)?;
     let values = proposed_values(&repository.source, assignment, &args.values)?;

@@ -5,10 +5,10 @@ use std::path::Path;
 
 use plangate_base::ids::WorkspaceId;
 use plangate_bundle::{Source, Value};
-use plangate_records::config::repository::Assignment;
+use plangate_records::settings::repository::Assignment;
 
 use crate::api::Api;
-use crate::api::configuration;
+use crate::api::settings;
 use crate::args::values::{ValueArgument, ValueArguments};
 use crate::error::CliError;
 use crate::format::inert;
@@ -46,7 +46,7 @@ pub(crate) fn assignment<'a>(
     }
     // One of the two can be the name, and the other one the id.
     for assignment in assignments.iter().filter(has_values) {
-        if configuration::workspace_id(api, &assignment.workspace)? == *id {
+        if settings::workspace_id(api, &assignment.workspace)? == *id {
             return Ok(Some(assignment));
         }
     }

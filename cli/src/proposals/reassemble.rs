@@ -16,8 +16,8 @@ use plangate_records::run::{Origin, Run};
 
 use self::changes::ChangedFolder;
 use self::report::{Report, ToggleChange, describe, explained};
-use crate::api::configuration::ProposedWorkspace;
-use crate::api::{Api, configuration};
+use crate::api::settings::ProposedWorkspace;
+use crate::api::{Api, settings};
 use crate::args::reassemble::Reassemble;
 use crate::error::CliError;
 use crate::exit::Exit;
@@ -46,7 +46,7 @@ pub(crate) fn reassemble(api: &Api<'_>, console: &Console, args: &Reassemble) ->
     let id = find(api, console, Some(&args.run), Candidates::Newest)?;
     let run = api.run(&id)?.run;
     let judged = findings_of(&run)?;
-    let workspace = configuration::proposed_workspace(api, run.workspace.as_str())?;
+    let workspace = settings::proposed_workspace(api, run.workspace.as_str())?;
     let Some(rules) = workspace.reassembly.clone() else {
         return Err(CliError::Usage(format!(
             "the policy of `{}` lists no variable values to try for avoiding findings; an administrator can add some (docs/guides/reviewer.md#find-variable-values-that-avoid-a-finding)",

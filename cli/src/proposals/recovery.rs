@@ -5,13 +5,13 @@ use plangate_api::{ProposeRequest, RunView};
 use plangate_base::digest::Digest;
 use plangate_base::purpose::{Message, Purpose};
 use plangate_base::types::{Kind, PlanOptions};
-use plangate_records::config::DocumentKind;
 use plangate_records::run::Origin;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::rollback::UNREVIEWED;
+use plangate_records::settings::DocumentKind;
 
-use crate::api::configuration::{document, proposed_workspace, workspace_id};
 use crate::api::random_ids;
+use crate::api::settings::{document, proposed_workspace, workspace_id};
 use crate::api::{Api, RetryPolicy};
 use crate::args::recovery::{AcceptDrift, CheckDrift, Recovery, Rollback};
 use crate::error::CliError;

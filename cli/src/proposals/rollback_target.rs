@@ -8,7 +8,7 @@ use plangate_records::run::lifecycle::Status;
 use plangate_records::run::rollback::{Applies, MAX_PAGES_WITHOUT_CHANGES, PAGE};
 
 use crate::api::Api;
-use crate::api::configuration::workspace_id;
+use crate::api::settings::workspace_id;
 use crate::args::recovery::Rollback;
 use crate::error::CliError;
 use crate::format::{inert, moment};

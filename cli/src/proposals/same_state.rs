@@ -2,12 +2,12 @@
 
 use plangate_api::ErrorCode;
 use plangate_bundle::{Backend, DEFAULT_WORKSPACE, Limits, RootModule, Source};
-use plangate_records::config::backend::KeptBackend;
-use plangate_records::config::workspace::StateLocation;
+use plangate_records::settings::backend::KeptBackend;
+use plangate_records::settings::workspace::StateLocation;
 use plangate_terragrunt::TerragruntUnit;
 use serde_json::Value;
 
-use crate::api::configuration::ProposedWorkspace;
+use crate::api::settings::ProposedWorkspace;
 use crate::error::CliError;
 use crate::format::inert;
 use crate::output::console::Console;

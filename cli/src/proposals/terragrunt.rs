@@ -10,7 +10,7 @@ use plangate_bundle::{BundleError, Dialect, Limits, Source};
 use plangate_terragrunt::{TerragruntCli, TerragruntUnit, find_stack, generate_stack};
 
 use crate::api::Api;
-use crate::api::configuration::{ProposedWorkspace, workspace_id};
+use crate::api::settings::{ProposedWorkspace, workspace_id};
 use crate::error::CliError;
 use crate::format::inert;
 use crate::operations::outputs::published;

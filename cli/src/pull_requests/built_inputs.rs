@@ -5,13 +5,13 @@ use std::path::Path;
 
 use plangate_api::{Document, ErrorCode, RunAnswer, RunsAnswer};
 use plangate_bundle::STACK_FOLDER;
-use plangate_records::config::DocumentKind;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{Origin, Run};
+use plangate_records::settings::DocumentKind;
 
 use super::repository_workspace::{RepositoryWorkspace, Upload};
 use crate::api::parallel::in_parallel;
-use crate::api::{Api, configuration};
+use crate::api::{Api, settings};
 use crate::error::CliError;
 
 /// How many pages of runs are searched for the current one.
@@ -20,7 +20,7 @@ const MAX_PAGES: usize = 10;
 /// Puts the unaffected workspaces in doubt whose last apply, or a change that is not applied yet, had a file that a CI job has built.
 /// The checkout does not show a file that is no longer built, so a request that fails leaves the doubt.
 pub(super) fn doubt_earlier_builds(api: &Api<'_>, top: &Path, workspaces: &mut [RepositoryWorkspace]) {
-    let documents = match configuration::workspaces_with_status(api) {
+    let documents = match settings::workspaces_with_status(api) {
         // A job without the permission to read would plan every workspace for every change.
         Err(error) if error.is(ErrorCode::NotPermitted) => return,
         documents => documents.ok(),
@@ -70,7 +70,7 @@ pub(super) fn is_unchanged(
     branch: Option<&str>,
 ) -> Result<bool, CliError> {
     let workspace = upload.request.workspace.as_str();
-    let known = configuration::document(api, DocumentKind::Workspace, workspace)?.document.known;
+    let known = settings::document(api, DocumentKind::Workspace, workspace)?.document.known;
     let Some(current) = known.and_then(|known| known.current) else { return Ok(false) };
     let is_same =
         |run: &Run| run.bundle.digest == upload.request.bundle || run.configuration_digest() == upload.configuration;

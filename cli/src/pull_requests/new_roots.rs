@@ -5,7 +5,7 @@ use std::path::Path;
 
 use plangate_api::{Caveat, CaveatCause};
 use plangate_bundle::{Git, Limits, Outline, Source, UsageReader, configuration_folders};
-use plangate_records::config::repository::RepositorySettings;
+use plangate_records::settings::repository::RepositorySettings;
 use plangate_terragrunt::read_usage;
 
 use super::change::Changeset;

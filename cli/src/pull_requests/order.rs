@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use plangate_base::ids::WorkspaceId;
 use plangate_base::ordering::{Graph, ordered};
-use plangate_records::config::repository::Assignment;
+use plangate_records::settings::repository::Assignment;
 
 use super::repository_workspace::RepositoryWorkspace;
 use crate::error::CliError;

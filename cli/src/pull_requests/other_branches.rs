@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use plangate_api::{Document, Push, WhoamiAnswer};
 use plangate_base::ids::WorkspaceId;
-use plangate_records::config::grant::Action;
+use plangate_records::settings::grant::Action;
 
 use super::change::Changeset;
 use super::repository_workspace::RepositoryWorkspace;

@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 use std::path::Path;
 
 use plangate_bundle::Source;
-use plangate_records::config::repository::{RepositorySettings, TerragruntSettings};
+use plangate_records::settings::repository::{RepositorySettings, TerragruntSettings};
 
 use super::repository_workspace::RepositoryWorkspace;
 

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::path::Path;
 
-use plangate_records::config::repository::RepositorySettings;
+use plangate_records::settings::repository::RepositorySettings;
 use serde::Serialize;
 
 use super::change::{self, TargetSettings};

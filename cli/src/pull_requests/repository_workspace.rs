@@ -6,8 +6,8 @@ use plangate_api::{Caveat, Document, ProposeRequest};
 use plangate_base::digest::Digest;
 use plangate_base::ids::WorkspaceId;
 use plangate_base::purpose::RepositoryName;
-use plangate_records::config::pull_requests::{ApplyTime, PullRequestRules};
-use plangate_records::config::repository::Assignment;
+use plangate_records::settings::pull_requests::{ApplyTime, PullRequestRules};
+use plangate_records::settings::repository::Assignment;
 
 /// The uploaded bundle of a workspace.
 #[derive(Debug, Clone)]

@@ -7,8 +7,8 @@ use plangate_api::Document;
 use plangate_bundle::{
     EnvironmentValues, Limits, STACK_FILE, STACK_FOLDER, Source, UsageReader, configuration_folders,
 };
-use plangate_records::config::DocumentKind;
-use plangate_records::config::repository::{Assignment, RepositorySettings, plain};
+use plangate_records::settings::DocumentKind;
+use plangate_records::settings::repository::{Assignment, RepositorySettings, plain};
 use plangate_terragrunt::read_usage;
 use relative_path::RelativePath;
 
@@ -16,7 +16,7 @@ use super::change::Changeset;
 use super::own_settings::Ignored;
 use super::repository_workspace::RepositoryWorkspace;
 use crate::api::Api;
-use crate::api::configuration;
+use crate::api::settings;
 use crate::error::CliError;
 use crate::format::inert;
 use crate::repository::settings::SettingsFile;
@@ -103,7 +103,7 @@ pub(super) fn upcoming(
 }
 
 fn documents(api: &Api<'_>) -> Result<Vec<Document>, CliError> {
-    match configuration::all(api, DocumentKind::Workspace) {
+    match settings::all(api, DocumentKind::Workspace) {
         // The caller may propose without the permission to read.
         Err(CliError::Refused(_)) => Ok(Vec::new()),
         documents => documents,

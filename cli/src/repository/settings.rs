@@ -6,7 +6,7 @@ use std::path::Path;
 use plangate_bundle::SETTINGS_FILE_NAMES;
 use plangate_bundle::encoding::to_utf8;
 use plangate_files::yaml::{self, Spanned, YamlError};
-use plangate_records::config::repository::RepositorySettings;
+use plangate_records::settings::repository::RepositorySettings;
 use serde::Deserialize;
 use serde::de::IgnoredAny;
 
@@ -148,7 +148,7 @@ mod tests {
 
     #[test]
     fn variables_refuse_the_same_numbers_as_in_a_workspace_document() {
-        use plangate_records::config::DocumentKind;
+        use plangate_records::settings::DocumentKind;
 
         use plangate_files::document_file::DocumentFile;
 

@@ -6,7 +6,7 @@ use std::ops::RangeInclusive;
 use std::path::Path;
 
 use plangate_plan::setup::RequestedEngine;
-use plangate_records::config::workspace::EngineName;
+use plangate_records::settings::workspace::EngineName;
 
 use crate::files::text_file::read_text;
 

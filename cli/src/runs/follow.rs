@@ -6,13 +6,13 @@ use plangate_api::{RunAnswer, RunView};
 use plangate_base::ids::RunId;
 use plangate_base::time::Timestamp;
 use plangate_records::advice::either;
-use plangate_records::config::DocumentKind;
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
+use plangate_records::settings::DocumentKind;
 use plangate_terminal::style::{Paint, Tone};
 
 use crate::api::Api;
-use crate::api::configuration::document;
+use crate::api::settings::document;
 use crate::clock;
 use crate::error::CliError;
 use crate::exit::Exit;

@@ -8,7 +8,7 @@ use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
 
 use crate::api::Api;
-use crate::api::configuration;
+use crate::api::settings;
 use crate::error::CliError;
 use crate::format::inert;
 
@@ -77,7 +77,7 @@ pub(crate) fn workspace_name(run: &Run, names: &BTreeMap<String, String>) -> Str
 /// or if the caller may not read workspaces.
 pub(crate) fn workspace_names(api: &Api<'_>, runs: &[RunView]) -> BTreeMap<String, String> {
     let unnamed = runs.iter().filter(|view| view.run.pinned.is_none()).map(|view| view.run.workspace.as_str());
-    let documents = configuration::workspaces(api, &unnamed.collect()).unwrap_or_default();
+    let documents = settings::workspaces(api, &unnamed.collect()).unwrap_or_default();
     let name = |spec: &serde_json::Value| spec.get("name").and_then(|name| name.as_str()).map(inert);
     documents.into_iter().filter_map(|document| Some((document.id, name(&document.spec)?))).collect()
 }

@@ -9,11 +9,11 @@ use std::time::Duration;
 use clap::{Command, CommandFactory as _};
 use clap_complete::CompleteEnv;
 use clap_complete::engine::{ArgValueCompleter, CompletionCandidate};
-use plangate_records::config::DocumentKind;
+use plangate_records::settings::DocumentKind;
 
 use crate::api::Api;
 use crate::api::address::BaseAddress;
-use crate::api::{configuration, credentials};
+use crate::api::{credentials, settings};
 use crate::args::Cli;
 use crate::clock;
 use crate::format::{distance, inert};
@@ -89,7 +89,7 @@ fn runs(text: &OsStr, offer: Candidates) -> Vec<CompletionCandidate> {
 fn workspaces(text: &OsStr) -> Vec<CompletionCandidate> {
     let Some(text) = text.to_str() else { return Vec::new() };
     let candidates = from_api(|api| {
-        let documents = configuration::all(api, DocumentKind::Workspace).ok()?;
+        let documents = settings::all(api, DocumentKind::Workspace).ok()?;
         let name = |spec: &serde_json::Value| spec.get("name")?.as_str().map(str::to_owned);
         Some(documents.into_iter().filter_map(|document| Some((name(&document.spec)?, inert(&document.id)))).collect())
     });

@@ -1,14 +1,14 @@
 //! The question to administrators about each bot whose principal does not say whether it writes on request.
 
 use plangate_api::{Document, Release, WhoamiAnswer};
-use plangate_records::config::DocumentKind;
-use plangate_records::config::grant::Action;
-use plangate_records::config::principal::PrincipalSpec;
+use plangate_records::settings::DocumentKind;
+use plangate_records::settings::grant::Action;
+use plangate_records::settings::principal::PrincipalSpec;
 use serde::Deserialize as _;
 
 use super::entries::Entry;
 use crate::api::Api;
-use crate::api::configuration::all;
+use crate::api::settings::all;
 
 /// The first record format that can store the answer.
 const FIRST_FORMAT: u32 = 8;

@@ -10,11 +10,11 @@ use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::time::Timestamp;
 use plangate_overview::{Severity, TopFinding};
 use plangate_records::advice::{Adviser, NextStep};
-use plangate_records::config::grant::Action;
-use plangate_records::config::workspace::WorkspaceSpec;
 use plangate_records::run::Run;
 use plangate_records::run::approval_rights::{ApprovalRights, Approver};
 use plangate_records::run::lifecycle::Status;
+use plangate_records::settings::grant::Action;
+use plangate_records::settings::workspace::WorkspaceSpec;
 use serde::{Serialize, Serializer};
 use serde_json::json;
 

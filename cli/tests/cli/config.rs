@@ -8,10 +8,10 @@ use plangate_api::{
     DocumentResult, ErrorCode, FolderDocument,
 };
 use plangate_base::digest::Digest;
-use plangate_records::config::DocumentKind;
-use plangate_records::config::effect::{Effect, EffectKind};
-use plangate_records::config::published_schema;
-use plangate_records::config::source::Source;
+use plangate_records::settings::DocumentKind;
+use plangate_records::settings::effect::{Effect, EffectKind};
+use plangate_records::settings::published_schema;
+use plangate_records::settings::source::Source;
 use serde_json::json;
 
 use crate::gate::{Gate, Reply, Request, Said, ok, refuse, write};
@@ -545,20 +545,20 @@ fn the_example_is_valid() {
         let text = document.spec.to_string();
         let read = match document.kind {
             DocumentKind::Workspace => {
-                serde_json::from_str::<plangate_records::config::workspace::WorkspaceSpec>(&text).map(|_| ())
+                serde_json::from_str::<plangate_records::settings::workspace::WorkspaceSpec>(&text).map(|_| ())
             }
             DocumentKind::Policy => serde_json::from_str::<plangate_policy::Policy>(&text).map(|_| ()),
             DocumentKind::Grant => {
-                serde_json::from_str::<plangate_records::config::grant::GrantSpec>(&text).map(|_| ())
+                serde_json::from_str::<plangate_records::settings::grant::GrantSpec>(&text).map(|_| ())
             }
             DocumentKind::Principal => {
-                serde_json::from_str::<plangate_records::config::principal::PrincipalSpec>(&text).map(|_| ())
+                serde_json::from_str::<plangate_records::settings::principal::PrincipalSpec>(&text).map(|_| ())
             }
             DocumentKind::Group => {
-                serde_json::from_str::<plangate_records::config::group::GroupSpec>(&text).map(|_| ())
+                serde_json::from_str::<plangate_records::settings::group::GroupSpec>(&text).map(|_| ())
             }
             DocumentKind::Profile => {
-                serde_json::from_str::<plangate_records::config::profile::ProfileSpec>(&text).map(|_| ())
+                serde_json::from_str::<plangate_records::settings::profile::ProfileSpec>(&text).map(|_| ())
             }
         };
         read.unwrap_or_else(|error| panic!("{} {}: {error}", document.kind.as_str(), document.id));

@@ -4,7 +4,7 @@ use plangate_api::ErrorCode;
 use serde_json::{Value, json};
 
 use crate::gate::{Gate, ok, refuse};
-use crate::moving_in::{backend, init, repository, workspaces};
+use crate::migration::{backend, init, repository, workspaces};
 use crate::runs::workspace_id;
 
 const LOCATION: &str = r#"bucket = "old"; key = "net"; region = "us-west-2""#;

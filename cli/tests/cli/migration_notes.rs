@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 
-use crate::moving_in::{backend, init, reads, repository, state, text, workspaces};
+use crate::migration::{backend, init, reads, repository, state, text, workspaces};
 use crate::purposes::Repository;
 use crate::repositories::repo;
 

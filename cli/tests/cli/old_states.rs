@@ -4,7 +4,7 @@ use plangate_api::ErrorCode;
 use serde_json::{Value, json};
 
 use crate::gate::{Gate, Said, ok, prepared, refuse, write};
-use crate::moving_in::{backend, init, repository, state, text, workspaces};
+use crate::migration::{backend, init, repository, state, text, workspaces};
 use crate::purposes::Repository;
 use crate::repositories::repo;
 use crate::runs::workspace_id;

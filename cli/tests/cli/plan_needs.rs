@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 
-use crate::moving_in::repository;
+use crate::migration::repository;
 use crate::repositories::repo;
 
 /// Whether the root needs an edit, and the code and the setting of each note.

@@ -5,7 +5,7 @@ use std::time::Duration;
 use plangate_api::{ConfigurationRequest, Document, ErrorCode, FOLDER_LIMIT};
 use plangate_control::Error;
 use plangate_control::access::Caller;
-use plangate_control::configuration::{apply_folder, configure};
+use plangate_control::settings::{apply_folder, configure};
 use serde_json::Value;
 use tokio::time::Instant;
 

@@ -6,7 +6,6 @@ use plangate_api::{DecisionSettings, ErrorCode, Release, RunView};
 use plangate_base::ids::RunId;
 use plangate_base::record_format::RecordFormat;
 use plangate_base::time::Timestamp;
-use plangate_control::configuration::document_write::ConfigurationRules;
 use plangate_control::console_urls::ConsoleUrls;
 use plangate_control::ports::logs::LiveLogs;
 use plangate_control::ports::objects::{Objects, Presigner};
@@ -15,6 +14,7 @@ use plangate_control::ports::trials::Trials;
 use plangate_control::ports::workflow::Workflow;
 use plangate_control::refused_callers::RefusedCallers;
 use plangate_control::runs::page_links::PageLinks;
+use plangate_control::settings::document_write::ConfigurationRules;
 use plangate_control::{Refusal, StepContext};
 use plangate_records::run::{Run, Surface};
 

@@ -6,11 +6,11 @@ use plangate_api::{Document, DocumentsAnswer, ErrorCode};
 use plangate_base::ids::{DocumentId, WorkspaceId};
 use plangate_control::access::Caller;
 use plangate_control::advice;
-use plangate_control::configuration::document_pages::{self, Listed, PageSize};
 use plangate_control::documents;
+use plangate_control::settings::document_pages::{self, Listed, PageSize};
 use plangate_control::{Error, Refusal};
-use plangate_records::config::DocumentKind;
-use plangate_records::config::grant::Action;
+use plangate_records::settings::DocumentKind;
+use plangate_records::settings::grant::Action;
 
 use crate::api::context::RequestContext;
 use crate::api::reading::{ANSWER_BYTES, within};

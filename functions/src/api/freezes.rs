@@ -6,7 +6,7 @@ use plangate_control::Error;
 use plangate_control::access::{Caller, not_permitted};
 use plangate_control::actions::freeze;
 use plangate_control::waiting::freeze_state;
-use plangate_records::config::grant::Action;
+use plangate_records::settings::grant::Action;
 
 use crate::api::context::RequestContext;
 use crate::api::workspace_status;

@@ -7,16 +7,15 @@ use crate::events::api_gateway::{HttpAnswer, HttpRequest};
 use crate::runtime::{Clients, FunctionError, add_request_to_log, run_on_events};
 
 mod apply_folder;
-pub(crate) mod configuration;
 pub(crate) mod context;
 mod decode;
 pub(crate) mod document_list;
 mod freezes;
-mod held_changes;
 mod next_steps;
 mod old_clients;
 pub(crate) mod outputs;
 mod owners;
+mod pending_changes;
 mod policy_tests;
 mod pull_requests;
 pub(crate) mod reading;
@@ -26,6 +25,7 @@ pub(crate) mod routes;
 mod rule_check;
 pub(crate) mod run_list;
 mod runs;
+pub(crate) mod settings;
 mod sign_in;
 #[cfg(test)]
 pub(crate) mod tests;

@@ -5,7 +5,7 @@ use plangate_control::access::Caller;
 use plangate_control::advice::{adviser, next_steps};
 use plangate_control::documents::find_workspace;
 use plangate_records::advice::either;
-use plangate_records::config::workspace::WorkspaceSpec;
+use plangate_records::settings::workspace::WorkspaceSpec;
 
 use crate::api::context::RequestContext;
 

@@ -8,7 +8,7 @@ use plangate_control::ports::store::StoredEvent;
 use plangate_control::table::rows::RunRow;
 use plangate_control::{Error, Refusal};
 use plangate_records::audit::{self, Chain};
-use plangate_records::config::grant::Action;
+use plangate_records::settings::grant::Action;
 use serde_json::Value;
 
 use crate::api::context::RequestContext;

@@ -9,8 +9,8 @@ use plangate_control::table::rows::RunRow;
 use plangate_control::workspaces::outputs;
 use plangate_control::workspaces::state_tracker::StateTrackerRow;
 use plangate_control::{Error, Refusal};
-use plangate_records::config::grant::Action;
 use plangate_records::protocol::keys::resources_key;
+use plangate_records::settings::grant::Action;
 
 use crate::api::context::RequestContext;
 use crate::events::api_gateway::HttpAnswer;

@@ -10,7 +10,7 @@ use plangate_control::documents::existing_workspace;
 use plangate_control::workspaces::owned_objects;
 use plangate_control::workspaces::owned_objects::{Match, Relation};
 use plangate_findings::Detail;
-use plangate_records::config::grant::Action;
+use plangate_records::settings::grant::Action;
 
 use crate::api::context::RequestContext;
 

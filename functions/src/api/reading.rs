@@ -22,10 +22,10 @@ use plangate_control::runs::projections;
 use plangate_control::table::rows::RunRow;
 use plangate_control::workspaces::upstream_comparisons;
 use plangate_records::audit::Chain;
-use plangate_records::config::grant::Action;
 use plangate_records::protocol::log_parts::{MAX_PARTS, names_next_part};
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
+use plangate_records::settings::grant::Action;
 use plangate_secrets::log::redact_generated_ids;
 use serde_json::value::RawValue;
 

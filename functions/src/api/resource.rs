@@ -7,15 +7,15 @@ use plangate_api::{ErrorCode, ResourceAnswer, ResourceHistoryEntry, SomeNames};
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::outputs::PublishedResource;
 use plangate_control::access::Caller;
-use plangate_control::configuration::document_pages::Listed;
 use plangate_control::documents::known_workspace;
 use plangate_control::ports::objects::ObjectError;
 use plangate_control::runs::projections;
+use plangate_control::settings::document_pages::Listed;
 use plangate_control::workspaces::inventory;
 use plangate_control::{Error, Refusal};
-use plangate_records::config::grant::Action;
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
+use plangate_records::settings::grant::Action;
 use plangate_redacted_plan::RedactedPlanView;
 use serde_json::value::RawValue;
 

@@ -6,16 +6,16 @@ use plangate_control::ports::store::{Key, Store, StoreError};
 use plangate_control::table::keys::{config_key, run_key};
 use plangate_control::table::prefetch::{self, PrefetchedStore};
 use plangate_control::{Error, Refusal};
-use plangate_records::config::DocumentKind;
+use plangate_records::settings::DocumentKind;
 
 use crate::api::apply_folder;
-use crate::api::configuration;
 use crate::api::context::RequestContext;
 use crate::api::document_list;
 use crate::api::freezes::Change;
 use crate::api::refusals::refuse;
+use crate::api::settings;
 use crate::api::{
-    freezes, held_changes, outputs, pull_requests, reading, resource, run_list, runs, sign_in, trials, whoami,
+    freezes, outputs, pending_changes, pull_requests, reading, resource, run_list, runs, sign_in, trials, whoami,
 };
 use crate::events::api_gateway::{HttpAnswer, HttpRequest};
 
@@ -81,14 +81,14 @@ async fn route(context: &RequestContext<'_>, event: &HttpRequest, caller: &Calle
         Route::DismissStop => runs::dismiss(context, event, caller, id).await,
         Route::AnnotateRun => runs::annotate(context, event, caller, id).await,
         Route::TryPolicy => trials::try_policy(context, event, caller, id).await,
-        Route::ListChanges => held_changes::list(context, event, caller).await,
-        Route::GetChange => held_changes::get(context, caller, id).await,
-        Route::DecideChange => held_changes::decide(context, event, caller, id).await,
+        Route::ListChanges => pending_changes::list(context, event, caller).await,
+        Route::GetChange => pending_changes::get(context, caller, id).await,
+        Route::DecideChange => pending_changes::decide(context, event, caller, id).await,
         Route::ReportPullRequest => pull_requests::report(context, event, caller).await,
-        Route::Acknowledge => configuration::acknowledge(context, event, caller, id).await,
-        Route::Adopt => configuration::adopt(context, event, caller, id).await,
-        Route::GetMigration => configuration::migration(context, caller, id).await,
-        Route::RecordMigration => configuration::record_migration(context, event, caller, id).await,
+        Route::Acknowledge => settings::acknowledge(context, event, caller, id).await,
+        Route::Adopt => settings::adopt(context, event, caller, id).await,
+        Route::GetMigration => settings::migration(context, caller, id).await,
+        Route::RecordMigration => settings::record_migration(context, event, caller, id).await,
         Route::GetOutputs => outputs::get(context, caller, id).await,
         Route::GetResource => resource::get(context, event, caller, id).await,
         Route::FreezeWorkspace => freezes::change(context, event, caller, Some(id), Change::Freeze).await,
@@ -100,10 +100,10 @@ async fn route(context: &RequestContext<'_>, event: &HttpRequest, caller: &Calle
         Route::GetGate => freezes::gate(context, caller).await,
         Route::ApplyConfiguration => apply_folder::apply(context, event, caller).await,
         Route::ListDocuments => document_list::list(context, event, caller, kind).await,
-        Route::GetDocument => configuration::get(context, caller, kind, id).await,
-        Route::PutDocument => configuration::put(context, event, caller, kind, id).await,
-        Route::DeleteDocument => configuration::delete(context, event, caller, kind, id).await,
-        Route::TransferDocument => configuration::transfer(context, event, caller, kind, id).await,
+        Route::GetDocument => settings::get(context, caller, kind, id).await,
+        Route::PutDocument => settings::put(context, event, caller, kind, id).await,
+        Route::DeleteDocument => settings::delete(context, event, caller, kind, id).await,
+        Route::TransferDocument => settings::transfer(context, event, caller, kind, id).await,
         // `Whoami` is answered before the caller is identified. The others have functions of their own.
         Route::Whoami
         | Route::PurgeBundle

@@ -4,8 +4,8 @@
 use plangate_api::ErrorCode;
 use plangate_control::{Error, Refusal};
 use plangate_policy::{CustomRules, Policy};
-use plangate_records::config::DocumentKind;
-use plangate_records::config::reviewer::ReviewerBinding;
+use plangate_records::settings::DocumentKind;
+use plangate_records::settings::reviewer::ReviewerBinding;
 use plangate_rego::{Defect, Explanation, Sandbox};
 use serde_json::Value;
 

@@ -14,9 +14,9 @@ use plangate_control::runs::judgements;
 use plangate_control::runs::run_lists::{self, Content, ListedRun, RunLists, StatusLists};
 use plangate_control::{Error, Refusal};
 use plangate_overview::{Judgement, RunContext, Severity};
-use plangate_records::config::grant::Action;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{Run, Surface};
+use plangate_records::settings::grant::Action;
 
 use crate::api::context::RequestContext;
 use crate::api::reading::within;

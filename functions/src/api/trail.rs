@@ -3,7 +3,7 @@
 use plangate_api::SuggestedCommand;
 use plangate_base::ids::WorkspaceId;
 use plangate_base::time::Timestamp;
-use plangate_records::config::workspace::WorkspaceSpec;
+use plangate_records::settings::workspace::WorkspaceSpec;
 
 /// How long before a change its role may have been assumed, in seconds: the longest session that IAM allows.
 const SESSION: u32 = 12 * 3600;

@@ -6,7 +6,7 @@ use plangate_control::access::{Caller, not_permitted};
 use plangate_control::table::rows::RunRow;
 use plangate_control::{Error, Refusal};
 use plangate_policy::Policy;
-use plangate_records::config::grant::Action;
+use plangate_records::settings::grant::Action;
 
 use crate::api::context::RequestContext;
 use crate::events::api_gateway::{HttpAnswer, HttpRequest};

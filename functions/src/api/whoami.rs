@@ -5,8 +5,8 @@ use plangate_api::{ErrorCode, Release, WhoamiAnswer};
 use plangate_control::access::{CallerIdentity, identify, not_permitted};
 use plangate_control::documents::groups_of;
 use plangate_control::{Error, Refusal};
-use plangate_records::config::grant::GrantSpec;
-use plangate_records::config::principal::{IamMatch, SINGLE_SIGN_ON};
+use plangate_records::settings::grant::GrantSpec;
+use plangate_records::settings::principal::{IamMatch, SINGLE_SIGN_ON};
 
 use crate::api::context::RequestContext;
 use crate::events::api_gateway::{HttpAnswer, HttpRequest};

@@ -8,10 +8,10 @@ use plangate_control::ports::objects::claim_key;
 use plangate_control::table::rows::{LockRow, RunRow};
 use plangate_control::waiting::{freeze_state, queue};
 use plangate_control::workspaces::drift_results::{is_conclusive, last_check, last_result};
-use plangate_records::config::workspace::WorkspaceSpec;
 use plangate_records::run::Run;
 use plangate_records::run::lock::LockState;
 use plangate_records::run::state_tracker::StateTracker;
+use plangate_records::settings::workspace::WorkspaceSpec;
 
 use crate::api::context::RequestContext;
 use crate::api::trail;

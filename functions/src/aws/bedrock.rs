@@ -19,7 +19,7 @@ use aws_smithy_types::{Document, Number};
 use plangate_automated_reviewer::{
     Answer, Failure, Form, Model, Part, Prompt, TOOL_NAME, Terms, only_verdict, tool_description, verdict_schema,
 };
-use plangate_records::review::{Cause, Tokens};
+use plangate_records::automated_review::{Cause, Tokens};
 use serde_json::Value;
 
 use crate::aws::error::kind;

@@ -5,8 +5,8 @@ use std::time::Duration;
 use aws_sdk_bedrockruntime::config::{BehaviorVersion, Credentials, Region};
 use aws_sdk_bedrockruntime::{Client, Config};
 use plangate_automated_reviewer::{Answer, Failure, Form, Live, Model, Prompt, Submission, Terms, ask, verdict_schema};
-use plangate_records::config::reviewer::Budgets;
-use plangate_records::review::{Cause, Tokens};
+use plangate_records::automated_review::{Cause, Tokens};
+use plangate_records::settings::reviewer::Budgets;
 use plangate_test_support::{Reply, Server, raw};
 use serde_json::{Value, json};
 
@@ -184,7 +184,9 @@ async fn a_large_answer_is_no_verdict_for_whoever_reads_it() {
     let mut large = call("verdict");
     large["toolUse"]["input"]["summary"] = "x".repeat(1 << 20).into();
     let (answer, _) = asked(Form::ForcedTool, said(json!([large]), "tool_use")).await;
-    let read =
-        plangate_records::review::verdict::Verdict::parse_untrusted(answer.unwrap().verdict.unwrap().as_bytes(), []);
+    let read = plangate_records::automated_review::verdict::Verdict::parse_untrusted(
+        answer.unwrap().verdict.unwrap().as_bytes(),
+        [],
+    );
     assert!(read.is_err());
 }

@@ -10,8 +10,8 @@ use plangate_aws::{Names, Post, Service};
 use plangate_base::digest::Digest;
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_policy_checks::Eligible;
-use plangate_records::config::reviewer::ReviewerBinding;
-use plangate_records::review::Cause;
+use plangate_records::automated_review::Cause;
+use plangate_records::settings::reviewer::ReviewerBinding;
 
 use crate::aws::error::kind;
 

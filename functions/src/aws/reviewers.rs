@@ -8,8 +8,8 @@ use plangate_automated_reviewer::{AlwaysEscalate, Live, Modelled, Reviewer, Rule
 use plangate_aws::Service;
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_control::ports::reviewers::Reviewers;
-use plangate_records::config::reviewer::ReviewerBinding;
 use plangate_records::rule_sets::ReviewRules;
+use plangate_records::settings::reviewer::ReviewerBinding;
 
 use crate::aws::bedrock::Bedrock;
 use crate::aws::review_function::{InFunction, LAMBDA};

@@ -14,8 +14,8 @@ use plangate_control::ports::logs::{LiveLogs as _, LogPage};
 use plangate_control::ports::parameters::Parameters as _;
 use plangate_control::ports::signer::Signer as _;
 use plangate_control::ports::tasks::{TaskState, Tasks as _};
-use plangate_records::config::reviewer::ReviewerBinding;
-use plangate_records::review::Cause;
+use plangate_records::automated_review::Cause;
+use plangate_records::settings::reviewer::ReviewerBinding;
 use plangate_test_support::{Reply, Server};
 use serde_json::{Value, json};
 

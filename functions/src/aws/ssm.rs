@@ -8,7 +8,7 @@ use plangate_automated_reviewer::Key;
 use plangate_control::ports::parameters::Parameters;
 use plangate_control::ports::reviewers::ModelKeys;
 use plangate_control::ports::workflow::WorkflowError;
-use plangate_records::review::Cause;
+use plangate_records::automated_review::Cause;
 
 use crate::aws::error::kind;
 

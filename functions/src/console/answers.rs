@@ -8,7 +8,7 @@ use plangate_base::ids::Person;
 use plangate_control::Error;
 use plangate_control::access::Caller;
 use plangate_page::hash_source;
-use plangate_records::config::grant::Action;
+use plangate_records::settings::grant::Action;
 
 use crate::browser::BrowserAnswer;
 

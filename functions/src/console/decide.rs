@@ -9,10 +9,10 @@ use plangate_base::record_format::FormatFeature;
 use plangate_control::access::not_permitted;
 use plangate_control::actions::decide;
 use plangate_control::{Error, Refusal, renewals};
-use plangate_records::config::grant::Action;
 use plangate_records::run::Choice;
 use plangate_records::run::approval_digest::approval_digest;
 use plangate_records::run::batch::MAX_BATCH_RUNS;
+use plangate_records::settings::grant::Action;
 
 use super::answers::{Answer, Area, Page, sentence};
 use super::token::Token;

@@ -19,7 +19,7 @@ use plangate_base::time::Timestamp;
 use plangate_control::ports::parameters::Parameters;
 use plangate_http::Client;
 use plangate_http::address::is_protected;
-use plangate_records::config::principal::OidcMatch;
+use plangate_records::settings::principal::OidcMatch;
 use serde_json::Value;
 
 use crate::runtime::{Cached, Clients, optional_env};

@@ -7,10 +7,10 @@ use plangate_control::pull_requests::merge_status::MergeStatus;
 use plangate_control::retry_run::{Recovery, recover};
 use plangate_control::workspaces::last_applied::last_applied;
 use plangate_control::{Error, Refusal};
-use plangate_records::config::grant::Action;
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::rollback::{Applies, MAX_PAGES_WITHOUT_CHANGES, PAGE};
+use plangate_records::settings::grant::Action;
 
 use super::visit::Visit;
 use crate::api::reading::readable;

@@ -11,8 +11,8 @@ use plangate_base::ids::RunId;
 use plangate_control::Error;
 use plangate_control::access::not_permitted;
 use plangate_control::console_urls::ConsoleUrls;
-use plangate_control::review_links::{self, LinkKind, LinkState, OPEN_MINUTES, ReviewSession};
 use plangate_control::sessions::SESSION_SECONDS;
+use plangate_control::slack_links::{self, LinkKind, LinkState, OPEN_MINUTES, ReviewSession};
 
 use super::answers::{Answer, Area, Page};
 use super::decide;
@@ -78,12 +78,12 @@ pub(super) async fn route(
     let Some(link) = link else { return LinkNotice::Invalid.answer(kind, &browser) };
 
     let session = browser.combined_with(&link);
-    let state = review_links::state(api.store, kind, &link.digest(), &session.digest(), api.now).await?;
+    let state = slack_links::state(api.store, kind, &link.digest(), &session.digest(), api.now).await?;
     let notice = match (request.method(), path, state) {
         (_, _, LinkState::Invalid) => LinkNotice::Invalid,
         ("POST", [], _) if !has_cookie => LinkNotice::NoCookie,
         ("POST", [], _) => {
-            if review_links::open(api.store, kind, &link.digest(), &session.digest(), api.now).await? {
+            if slack_links::open(api.store, kind, &link.digest(), &session.digest(), api.now).await? {
                 let address = format!("{}{}", api.console, ConsoleUrls::RELATIVE.link(kind, &link.reveal()));
                 return Ok(Answer::Redirect { address, cookies: Vec::new() });
             }

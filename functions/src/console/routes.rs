@@ -4,8 +4,8 @@ use std::sync::OnceLock;
 
 use plangate_api::ErrorCode;
 use plangate_control::access::{Caller, not_permitted};
-use plangate_control::review_links::LinkKind;
 use plangate_control::sessions::SignedInAs;
+use plangate_control::slack_links::LinkKind;
 use plangate_control::table::metered::emit;
 use plangate_control::{Error, Refusal};
 use plangate_records::audit::measure::Measurement;

@@ -9,8 +9,8 @@ use plangate_base::record_format::FormatFeature;
 use plangate_control::access::Caller;
 use plangate_control::console_urls::ConsoleUrls;
 use plangate_control::refused_callers::RefusedRequest;
-use plangate_control::review_links::LinkKind;
 use plangate_control::sessions::{self, Session};
+use plangate_control::slack_links::LinkKind;
 use plangate_control::{Error, Refusal};
 
 use super::answers::Answer;

@@ -2,7 +2,7 @@
 //! lapsed. It runs on a schedule, and when `slack` has recorded a decision. Its input has no effect.
 
 use plangate_base::time::Timestamp;
-use plangate_control::configuration::held_changes::{ExecutedChanges, carry_out_due};
+use plangate_control::settings::pending_changes::{ExecutedChanges, carry_out_due};
 use serde::de::IgnoredAny;
 
 use crate::runtime::{Clients, FunctionError, run_on_events};

@@ -3,8 +3,8 @@
 use std::process::ExitCode;
 
 use plangate_base::time::Timestamp;
+use plangate_control::steps::ask_reviewer::review;
 use plangate_control::steps::guard::Guarded;
-use plangate_control::steps::review::review;
 use plangate_rego::Sandbox;
 
 use crate::runtime::{Clients, FunctionError, StepInput, run_step, run_with_rules};

@@ -3,7 +3,7 @@
 use plangate_api::{ChangeStatus, ChangeView};
 use plangate_base::ids::ChangeId;
 use plangate_control::background::notices::{self, Topic};
-use plangate_control::configuration::held_changes;
+use plangate_control::settings::pending_changes;
 use plangate_control::{Error, StepContext};
 use plangate_slack::{CallError, Message};
 
@@ -24,10 +24,10 @@ impl<C> Notifier<'_, C> {
     where
         C: AsyncFn() -> Result<M, CallError>,
     {
-        let Some(found) = held_changes::find(context, id).await? else { return Ok(()) };
+        let Some(found) = pending_changes::find(context, id).await? else { return Ok(()) };
         let leased = notices::acquire(self.store, Topic::Change(id, &found.digest), channel, self.lease()).await?;
         // The change is read after the lease, so no other process shows an older status later.
-        let change = held_changes::find(context, id).await?.filter(|change| change.digest == found.digest);
+        let change = pending_changes::find(context, id).await?.filter(|change| change.digest == found.digest);
         let decided_before =
             |change: &ChangeView| leased.notice.posted.is_none() && change.status != ChangeStatus::Waiting;
         let Some(change) = change.filter(|change| !decided_before(change)) else {

@@ -16,8 +16,8 @@ use plangate_control::table::keys::{CHECKLISTS, NEWS, REPLIES, change_of_key, pu
 use plangate_control::table::rows::RunRow;
 use plangate_control::{Error, advice};
 use plangate_records::advice::{Adviser, NextStep};
-use plangate_records::config::workspace::WorkspaceSpec;
 use plangate_records::run::Run;
+use plangate_records::settings::workspace::WorkspaceSpec;
 use plangate_slack::{ApprovalRoute, CallError};
 use tracing::Instrument as _;
 use tracing::field::Empty;

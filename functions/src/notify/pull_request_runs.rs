@@ -13,10 +13,10 @@ use plangate_control::ports::store::{MOST_KEYS, Store};
 use plangate_control::table::keys::{config_key, run_key};
 use plangate_control::table::prefetch::PrefetchedStore;
 use plangate_control::table::rows::RunRow;
-use plangate_records::config::DocumentKind;
-use plangate_records::config::workspace::WorkspaceSpec;
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
+use plangate_records::settings::DocumentKind;
+use plangate_records::settings::workspace::WorkspaceSpec;
 
 /// A run with the present settings of its workspace.
 pub(super) struct ChannelRun {

@@ -12,10 +12,10 @@ use serde::{Deserialize, Serialize};
 use crate::events::dynamodb_stream::{StreamAnswer, StreamEvent};
 use crate::runtime::{Clients, FunctionError, decision_settings, optional_env, random, run_on_events};
 
-mod forges;
+mod git_hosts;
 mod probe;
 
-use forges::ConfiguredGitHosts;
+use git_hosts::ConfiguredGitHosts;
 use probe::{Probe, ProbeAnswer};
 
 const REQUIRED_ENV: &[&str] = &[

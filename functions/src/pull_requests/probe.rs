@@ -4,7 +4,7 @@ use plangate_base::purpose::RepositoryName;
 use plangate_git_hosts::{CallError, RepositoryIdentity};
 use serde::{Deserialize, Serialize};
 
-use super::forges::ConfiguredGitHosts;
+use super::git_hosts::ConfiguredGitHosts;
 
 /// Whoever may invoke the function can ask.
 #[derive(Debug, Deserialize)]

@@ -9,10 +9,10 @@ use plangate_base::ids::WorkspaceId;
 use plangate_base::record_format::RecordFormat;
 use plangate_base::time::Timestamp;
 use plangate_control::StepContext;
-use plangate_control::configuration::document_write::ConfigurationRules;
 use plangate_control::ports::parameters::Parameters as _;
+use plangate_control::settings::document_write::ConfigurationRules;
 use plangate_control::table::metered::MeteredStore;
-use plangate_records::config::workspace::LONGEST_PLAN_EXPIRY;
+use plangate_records::settings::workspace::LONGEST_PLAN_EXPIRY;
 
 use crate::aws;
 use crate::aws::{

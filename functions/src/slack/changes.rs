@@ -4,9 +4,9 @@ use plangate_api::{ChangeChoice, ChangeDecisionRequest};
 use plangate_base::digest::Digest;
 use plangate_base::ids::ChangeId;
 use plangate_control::access::Caller;
-use plangate_control::configuration::document_write::ConfigurationRules;
-use plangate_control::configuration::held_changes;
 use plangate_control::ports::change_worker::ChangeWorker;
+use plangate_control::settings::document_write::ConfigurationRules;
+use plangate_control::settings::pending_changes;
 use plangate_control::{Error, Refusal, StepContext};
 use tokio::time::Instant;
 
@@ -38,7 +38,7 @@ impl Changes<'_> {
             digest: shown,
             reason: rejection.map(str::to_owned),
         };
-        match held_changes::decide(context, &self.rules, caller, change, &request).await {
+        match pending_changes::decide(context, &self.rules, caller, change, &request).await {
             Ok(_) => {}
             Err(Error::Refused(refusal)) => return Ok(Some(refusal)),
             Err(error) => return Err(error),

@@ -5,17 +5,17 @@ use plangate_api::{DecisionRequest, ErrorCode};
 use plangate_base::digest::Digest;
 use plangate_control::access::{Caller, identify_slack, not_permitted};
 use plangate_control::actions::callbacks::{ActionResult, PrivateReply, decide_once, is_first_delivery, store_reply};
-use plangate_control::configuration::held_changes;
 use plangate_control::console_urls::ConsoleUrls;
 use plangate_control::ports::workflow::WorkflowError;
 use plangate_control::refused_callers::{RefusedCallers, RefusedRequest};
-use plangate_control::review_links::LinkKind;
+use plangate_control::settings::pending_changes;
+use plangate_control::slack_links::LinkKind;
 use plangate_control::table::metered::emit;
 use plangate_control::table::rows::RunRow;
 use plangate_control::{Error, Refusal, StepContext, renewals};
 use plangate_records::audit::measure::{Doubt, Measurement};
-use plangate_records::config::grant::Action;
 use plangate_records::run::Choice;
+use plangate_records::settings::grant::Action;
 use plangate_slack::signature::REMEMBERED_SECONDS;
 use plangate_slack::{About, Button, Interaction, Pressed, Sender, Submitted, Target, Verified, modal};
 
@@ -267,7 +267,7 @@ impl Interactions<'_> {
                 let row = RunRow::find(store, run).await?;
                 row.is_some_and(|row| caller.may(Action::Approve, Some(&row.run.workspace)))
             }
-            Target::Change(change) => match held_changes::read(&self.context, caller, change).await {
+            Target::Change(change) => match pending_changes::read(&self.context, caller, change).await {
                 Ok(_) => true,
                 Err(Error::Refused(_)) => false,
                 Err(error) => return Err(error),

@@ -6,10 +6,10 @@ use plangate_base::ids::{Person, RunId};
 use plangate_control::access::Caller;
 use plangate_control::approvals::candidates::awaited;
 use plangate_control::ports::store::Store;
-use plangate_control::review_links::LinkKind;
+use plangate_control::slack_links::LinkKind;
 use plangate_control::table::rows::RunRow;
 use plangate_control::{Error, Refusal};
-use plangate_records::config::grant::Action;
+use plangate_records::settings::grant::Action;
 use plangate_slack::{Sender, Target};
 
 /// How many approvers a reply names.

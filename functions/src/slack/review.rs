@@ -5,7 +5,7 @@ use plangate_api::ErrorCode;
 use plangate_base::digest::Digest;
 use plangate_control::access::{Caller, not_permitted};
 use plangate_control::background::run_batches;
-use plangate_control::review_links::{self, LinkKind, LinkState, OPEN_MINUTES, ReviewSession};
+use plangate_control::slack_links::{self, LinkKind, LinkState, OPEN_MINUTES, ReviewSession};
 use plangate_control::table::metered::emit;
 use plangate_control::table::rows::RunRow;
 use plangate_control::{Error, Refusal, StepContext};
@@ -49,7 +49,7 @@ impl Interactions<'_> {
             Target::Change(_) => Default::default(),
         };
         let link = Secret::random()?;
-        match review_links::create(store, caller, &runs, kind, &link.digest(), now).await {
+        match slack_links::create(store, caller, &runs, kind, &link.digest(), now).await {
             Ok(()) => {}
             Err(Error::Refused(refusal)) => {
                 emit(&Measurement::refusal(refusal.reason.code()));
@@ -94,7 +94,7 @@ impl Interactions<'_> {
     async fn session_of(&self, decision: &ReviewDecision) -> Result<Option<Box<ReviewSession>>, Error> {
         let secrets = Secret::parse(&decision.link).zip(Secret::parse(&decision.session));
         let Some((link, session)) = secrets.filter(|_| self.review_console.is_some()) else { return Ok(None) };
-        match review_links::state(
+        match slack_links::state(
             self.context.store,
             LinkKind::Review,
             &link.digest(),

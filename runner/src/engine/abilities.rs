@@ -1,6 +1,6 @@
 //! The options that only some engines and versions accept.
 
-use plangate_records::config::workspace::{Engine, EngineName};
+use plangate_records::settings::workspace::{Engine, EngineName};
 
 /// Whether `init` and `show` read variables: OpenTofu for encryption and module sources, Terraform for `const` variables.
 pub(crate) fn reads_variables_early(engine: &Engine) -> bool {

@@ -1,9 +1,9 @@
 //! The workspace's backend (`R1`): set by an override file and by arguments, and held here against what the engine then says
 //! it has initialised.
 
-use plangate_records::config::aws_roles::GATE_PROFILE;
 use plangate_records::failure::FailureReason;
 use plangate_records::protocol::order::WorkOrder;
+use plangate_records::settings::aws_roles::GATE_PROFILE;
 use serde::Deserialize;
 use serde_json::Value;
 

@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
-use plangate_records::config::providers::ProviderSources;
 use plangate_records::failure::FailureReason;
+use plangate_records::settings::providers::ProviderSources;
 
 use crate::cloud::{Cloud, Secret};
 use crate::error::{Result, RunnerError};

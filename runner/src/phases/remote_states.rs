@@ -9,8 +9,8 @@ use plangate_plan::address::block_of_address;
 use plangate_plan::document::RemoteOutputs;
 use plangate_plan::state::{State, StateObject};
 use plangate_plan::value::Value;
-use plangate_records::config::aws_roles::DEFAULT_PROFILE;
 use plangate_records::protocol::keys::state_owner_key;
+use plangate_records::settings::aws_roles::DEFAULT_PROFILE;
 use plangate_secrets::{RedactionPolicy, SecretInputs, find_doubtful_outputs, is_remote_state};
 
 use crate::cloud::Place;

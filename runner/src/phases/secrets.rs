@@ -2,8 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use plangate_records::config::workspace::SecretReference;
 use plangate_records::failure::FailureReason;
+use plangate_records::settings::workspace::SecretReference;
 
 use crate::cloud::{Cloud, Secret};
 use crate::error::{Result, RunnerError};

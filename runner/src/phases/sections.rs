@@ -8,7 +8,7 @@ use plangate_plan::document::{
     REFERENCES_SECTION, is_aws_provider,
 };
 use plangate_plan::setup::{PlanSetup, SETUP_SECTION};
-use plangate_policy_checks::completion::is_judged;
+use plangate_policy_checks::predictions::is_judged;
 use plangate_predictions::{Sources, omit_constants, predict};
 use plangate_records::failure::FailureReason;
 use plangate_secrets::{DeclaredSecrets, RedactionPolicy, RedactionVersion, SecretInputs, find_secrets};

@@ -1,7 +1,7 @@
 //! Refuses an apply that would encrypt the state under another key, which its other users may be unable to use.
 
 use plangate_base::types::Kind;
-use plangate_records::config::backend::key_change;
+use plangate_records::settings::backend::key_change;
 
 use crate::cloud::Place;
 use crate::error::{Result, RunnerError};

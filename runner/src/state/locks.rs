@@ -1,9 +1,9 @@
 //! The locks of a state: the lock file beside it, and the item in a team's DynamoDB table. An engine writes the same JSON to both.
 
 use plangate_base::time::Timestamp;
-use plangate_records::config::backend::KeptBackend;
 use plangate_records::protocol::order::WorkOrder;
 use plangate_records::protocol::receipt::OrphanedLock;
+use plangate_records::settings::backend::KeptBackend;
 use serde::Deserialize;
 
 use crate::cloud::{Cloud, LockItem, Place};

@@ -2,7 +2,7 @@
 #![no_main]
 
 use libfuzzer_sys::fuzz_target;
-use plangate_records::review::verdict::{Judgement, Verdict};
+use plangate_records::automated_review::verdict::{Judgement, Verdict};
 
 fuzz_target!(|bytes: &[u8]| {
     if let Ok(verdict) = Verdict::parse_untrusted(bytes, ["random_pet.name"]) {

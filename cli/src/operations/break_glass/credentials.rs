@@ -1,7 +1,7 @@
 //! What providers get by hand: the profiles and the environment of an apply.
 
-use plangate_records::config::environment::{self, Origin};
 use plangate_records::protocol::order::WorkOrder;
+use plangate_records::settings::environment::{self, Origin};
 
 use super::target::estate_role;
 use crate::format::quoted_for_shell;

@@ -4,7 +4,7 @@
 use std::path::Path;
 
 use plangate_base::ids::{RunId, WorkspaceId};
-use plangate_records::config::DocumentKind;
+use plangate_records::settings::DocumentKind;
 use serde::Deserialize;
 
 use crate::args::break_glass::Print;
@@ -152,7 +152,7 @@ impl SavedWorkspace {
         if saved.kind != DocumentKind::Workspace {
             return Err(invalid("this file does not describe a workspace"));
         }
-        if !plangate_records::config::plain(&saved.spec.name, 128) {
+        if !plangate_records::settings::plain(&saved.spec.name, 128) {
             return Err(invalid("`name` has control characters or is too long"));
         }
         let spec = saved.spec;

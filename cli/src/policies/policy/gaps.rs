@@ -7,11 +7,11 @@ use plangate_base::ids::WorkspaceId;
 use plangate_findings::FindingRecord;
 use plangate_plan::address::type_of_address;
 use plangate_policy::ReassemblyRules;
-use plangate_records::config::DocumentKind;
+use plangate_records::settings::DocumentKind;
 use plangate_terminal::style::Tone;
 use serde::Serialize;
 
-use crate::api::{Api, configuration};
+use crate::api::{Api, settings};
 use crate::args::policies::PolicyGaps;
 use crate::clock;
 use crate::error::CliError;
@@ -88,7 +88,7 @@ pub(super) fn gaps(api: &Api<'_>, console: &Console, args: &PolicyGaps) -> Resul
 
 /// The toggles of all policies, by their ids.
 fn toggles(api: &Api<'_>) -> Result<BTreeMap<String, ReassemblyRules>, CliError> {
-    let policies = configuration::all(api, DocumentKind::Policy)?.into_iter();
+    let policies = settings::all(api, DocumentKind::Policy)?.into_iter();
     let rules = policies.filter_map(|policy| {
         let rules = policy.spec.get("reassembly").cloned()?;
         Some((policy.id, serde_json::from_value(rules).ok()?))

@@ -10,7 +10,7 @@ use plangate_overview::Judged;
 use plangate_terminal::style::Tone;
 use serde::Serialize;
 
-use crate::api::configuration::workspace_id;
+use crate::api::settings::workspace_id;
 use crate::api::{Api, RetryPolicy};
 use crate::args::policies::TryPolicy;
 use crate::error::CliError;

@@ -4,10 +4,10 @@ use std::collections::BTreeMap;
 
 use plangate_bundle::{Limits, Source, Value, VariableFile};
 use plangate_policy::Toggle;
-use plangate_records::config::repository::Assignment;
+use plangate_records::settings::repository::Assignment;
 use similar::TextDiff;
 
-use crate::api::configuration::ProposedWorkspace;
+use crate::api::settings::ProposedWorkspace;
 use crate::error::CliError;
 use crate::format::inert;
 use crate::repository::assigned_values;

@@ -8,9 +8,9 @@ use plangate_findings::FindingRecord;
 use plangate_overview::Judged;
 use plangate_policy::reassembly::Stop;
 use plangate_policy::{ReassemblyRules, Toggle};
-use plangate_records::config::workspace::Variants;
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
+use plangate_records::settings::workspace::Variants;
 use plangate_terminal::style::Tone;
 use serde::Serialize;
 

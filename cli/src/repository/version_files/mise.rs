@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use plangate_records::config::workspace::EngineName;
+use plangate_records::settings::workspace::EngineName;
 use toml::de::{DeTable, DeValue};
 
 /// In mise's order of precedence. `mise.local.toml` and `mise.ENV.toml` are left out, because they hold for one person or environment.

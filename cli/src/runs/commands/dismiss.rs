@@ -7,7 +7,7 @@ use plangate_api::{
 };
 use serde_json::json;
 
-use crate::api::{Api, RetryPolicy, configuration};
+use crate::api::{Api, RetryPolicy, settings};
 use crate::args::runs::Dismiss;
 use crate::error::CliError;
 use crate::exit::Exit;
@@ -33,7 +33,7 @@ pub(crate) fn dismiss(api: &Api<'_>, console: &Console, args: Dismiss) -> Result
     let (subject, is_dismissed) = if let Some(workspace) = workspace {
         let run = pull_request.is_none().then(find_run).transpose()?;
         let name = run.as_ref().map_or_else(|| format!("#{}", pull_request.unwrap_or_default()), ToString::to_string);
-        let id = configuration::workspace_id(api, &workspace)?;
+        let id = settings::workspace_id(api, &workspace)?;
         let path = ["v1", "workspaces", id.as_str(), "dismiss"];
         let request = DismissCauseRequest { run, pull_request, reason };
         let answer: DismissCauseAnswer = api.send(&Method::POST, &path, &request, RetryPolicy::Idempotent)?;
@@ -70,7 +70,7 @@ fn dismiss_everywhere(
     reason: &str,
     is_confirmed: bool,
 ) -> Result<Exit, CliError> {
-    let workspaces = configuration::workspaces_with_status(api)?;
+    let workspaces = settings::workspaces_with_status(api)?;
     // The status itself says what the caller can dismiss, and no other step matters here.
     let problems = find_problems(&workspaces, &[], None, |_, _| false);
     let dismissals = find_dismissals(&problems, name).ok_or_else(|| {

@@ -1,7 +1,7 @@
 //! `plangate runs`
 
 use crate::api::Api;
-use crate::api::configuration;
+use crate::api::settings;
 use crate::args::runs::Runs;
 use crate::clock;
 use crate::error::CliError;
@@ -17,7 +17,7 @@ use crate::runs::run_table::RunTable;
 /// # Errors
 /// The API refuses or does not respond.
 pub(crate) fn runs(api: &Api<'_>, console: &Console, args: &Runs) -> Result<Exit, CliError> {
-    let workspace = args.workspace.as_deref().map(|name| configuration::workspace_id(api, name)).transpose()?;
+    let workspace = args.workspace.as_deref().map(|name| settings::workspace_id(api, name)).transpose()?;
     let statuses = if args.waiting { Candidates::Waiting.statuses() } else { args.status.clone() };
     let filter = RunFilter { workspace, statuses, mine: args.mine, before: None };
     let mut answer = run_list::list(api, &filter, args.limit as usize)?;

@@ -137,7 +137,7 @@ pub(crate) fn reviewed() -> plangate_records::run::Run {
 fn show_gives_the_reviewers_reason_for_asking_a_person() {
     let gate = Gate::answering(|request, _| {
         let mut run = reviewed();
-        run.review.as_mut().unwrap().decision = plangate_records::review::verdict::Judgement::Escalate;
+        run.review.as_mut().unwrap().decision = plangate_records::automated_review::verdict::Judgement::Escalate;
         if request.target.ends_with("/projection") {
             ok(&projection())
         } else {
@@ -184,7 +184,7 @@ fn why_a_reviewer_asks_for_a_person_is_said_in_words() {
     let gate = Gate::answering(|request, _| {
         let mut run = reviewed();
         let review = run.review.as_mut().unwrap();
-        review.cause = Some(plangate_records::review::Cause::ConfigurationChanged);
+        review.cause = Some(plangate_records::automated_review::Cause::ConfigurationChanged);
         review.provider_message = Some("No such model.\u{1b}".to_owned());
         let shown = plangate_api::RunAnswer { run: run.into() };
         if request.target.ends_with("/projection") { ok(&projection()) } else { ok(&shown) }

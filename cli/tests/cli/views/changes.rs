@@ -5,10 +5,10 @@ use plangate_api::{
     DocumentAction, ErrorCode, FolderDocument,
 };
 use plangate_base::digest::Digest;
-use plangate_records::config::DocumentKind;
-use plangate_records::config::effect::{Effect, EffectKind};
-use plangate_records::config::source::Source;
 use plangate_records::run::Actor;
+use plangate_records::settings::DocumentKind;
+use plangate_records::settings::effect::{Effect, EffectKind};
+use plangate_records::settings::source::Source;
 use serde_json::{Value, json};
 
 use crate::gate::{Gate, Reply, ok, refuse};

@@ -6,14 +6,14 @@
 use plangate_api::{
     AnnotationAnswer, AnnotationView, Document, DocumentsAnswer, ErrorCode, LogAnswer, RunAnswer, RunsAnswer,
 };
-use plangate_records::config::DocumentKind;
 use plangate_records::run::lifecycle::Status;
+use plangate_records::settings::DocumentKind;
 use serde_json::json;
 
 use crate::audit::records::reviewed;
-use crate::configuration::workspace_in_trouble;
 use crate::gate::{Gate, Reply, Request, Said, ok, refuse, run, write};
 use crate::runs::{answer, events, now, page, projection, recent, run as run_record, run_id, workspace_id};
+use crate::settings::workspace_in_trouble;
 
 /// Compares a text with the committed file `cli/tests/snapshots/NAME.snap`.
 fn compare(name: &str, text: &str) {

@@ -6,8 +6,8 @@ use plangate_base::display::inert;
 use plangate_control::Error;
 use plangate_control::runs::projections;
 use plangate_overview::{Fact, RunSummary, Weight};
-use plangate_records::config::grant::Action;
 use plangate_records::run::wording::State;
+use plangate_records::settings::grant::Action;
 use plangate_redacted_plan::RedactedPlanView;
 
 use crate::api::reading::readable;

@@ -12,10 +12,10 @@ use plangate_control::documents::workspace_named;
 use plangate_control::{Error, Refusal};
 use plangate_page::csv::csv;
 use plangate_page::{Badge, Time};
-use plangate_records::config::grant::Action;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::wording::State;
 use plangate_records::run::{Choice, DecisionRecord, Run};
+use plangate_records::settings::grant::Action;
 
 use super::words::{Link, place, title};
 use crate::api::run_list::{self, Filter};

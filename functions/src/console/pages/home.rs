@@ -9,14 +9,14 @@ use plangate_control::Error;
 use plangate_control::access::Caller;
 use plangate_control::documents::groups_of;
 use plangate_control::sessions::{Session, SignedInAs};
-use plangate_records::config::grant::Action;
-use plangate_records::config::workspace::WorkspaceSpec;
 use plangate_records::run::Run;
 use plangate_records::run::approval_rights::{ApprovalRights, Approver};
 use plangate_records::run::lifecycle::Status;
+use plangate_records::settings::grant::Action;
+use plangate_records::settings::workspace::WorkspaceSpec;
 use serde::Deserialize as _;
 
-use super::held_changes::{self, PendingChange};
+use super::pending_changes::{self, PendingChange};
 use super::problems::Problems;
 use super::run_lines::{RunLines, by_gravity, described, newest};
 use super::words::Link;
@@ -69,7 +69,7 @@ pub(in crate::console) async fn page(visit: &Visit<'_>) -> Result<Answer, Error>
         workspaces: workspaces.len(),
         pull_requests: pull_requests(&mine),
         waiting: RunLines::new(by_gravity(visit, mine).await, &workspaces, api.now),
-        changes: held_changes::waiting(visit, &workspaces).await?,
+        changes: pending_changes::waiting(visit, &workspaces).await?,
         problems,
         has_more: has_more_waiting || has_more_moving || open.len() > IN_PROGRESS,
         open: RunLines::new(described(visit, open.into_iter().take(IN_PROGRESS).collect()).await, &workspaces, api.now),

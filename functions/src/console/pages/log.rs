@@ -6,9 +6,9 @@ use plangate_base::display::capital;
 use plangate_base::types::Phase;
 use plangate_control::{Error, Refusal};
 use plangate_page::{Badge, Prose};
-use plangate_records::config::grant::Action;
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
+use plangate_records::settings::grant::Action;
 
 use super::phase_log::PhaseLog;
 use super::words::{Link, title};

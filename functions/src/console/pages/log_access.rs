@@ -6,9 +6,9 @@
 use plangate_base::types::Phase;
 use plangate_control::Error;
 use plangate_control::documents::pinned_policy;
-use plangate_records::config::grant::Action;
 use plangate_records::protocol::keys::inventory_key;
 use plangate_records::run::Run;
+use plangate_records::settings::grant::Action;
 
 use crate::console::visit::Visit;
 

@@ -6,9 +6,9 @@ use plangate_control::Error;
 use plangate_control::documents::find_workspace;
 use plangate_overview::RunSummary;
 use plangate_records::advice::StepKind;
-use plangate_records::config::grant::Action;
 use plangate_records::run::approval_rights::{ApprovalRights, Approver};
 use plangate_records::run::lifecycle::Status;
+use plangate_records::settings::grant::Action;
 
 use super::reader::has_cli;
 use crate::console::answers::sentence;

@@ -6,9 +6,9 @@ use askama::Template;
 use plangate_api::Document;
 use plangate_base::display::{inert, list_some};
 use plangate_control::Error;
-use plangate_control::configuration::document_pages::Listed;
-use plangate_records::config::DocumentKind;
-use plangate_records::config::grant::Action;
+use plangate_control::settings::document_pages::Listed;
+use plangate_records::settings::DocumentKind;
+use plangate_records::settings::grant::Action;
 use serde_json::Value;
 
 use crate::api::document_list;

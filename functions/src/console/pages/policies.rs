@@ -4,14 +4,14 @@ use askama::Template;
 use plangate_api::Document;
 use plangate_base::display::inert;
 use plangate_control::Error;
-use plangate_control::configuration::document_pages::Listed;
-use plangate_records::config::DocumentKind;
-use plangate_records::config::grant::Action;
+use plangate_control::settings::document_pages::Listed;
+use plangate_records::settings::DocumentKind;
+use plangate_records::settings::grant::Action;
 
 use super::reader::has_cli;
 use super::setting_rows::SettingRows;
 use super::words::Link;
-use crate::api::{configuration, document_list};
+use crate::api::{document_list, settings};
 use crate::console::answers::{Answer, Area, Page};
 use crate::console::visit::Visit;
 
@@ -39,7 +39,7 @@ pub(in crate::console) async fn list(visit: &Visit<'_>) -> Result<Answer, Error>
 }
 
 pub(in crate::console) async fn page(visit: &Visit<'_>, id: &str) -> Result<Answer, Error> {
-    let answer = configuration::read(visit.api, visit.caller, DocumentKind::Policy, id).await?;
+    let answer = settings::read(visit.api, visit.caller, DocumentKind::Policy, id).await?;
     let workspaces = document_list::workspaces(visit.api, visit.caller).await?;
     let uses_it = |one: &&Document| one.spec.get("policy").is_some_and(|policy| policy == id);
 

@@ -8,7 +8,7 @@ use plangate_control::access::not_permitted;
 use plangate_control::console_urls::ConsoleUrls;
 use plangate_control::pull_requests::{records, retries};
 use plangate_page::Prose;
-use plangate_records::config::grant::Action;
+use plangate_records::settings::grant::Action;
 
 use crate::api::reading::readable;
 use crate::console::answers::{Answer, Area, Page};

@@ -10,10 +10,10 @@ use plangate_control::Error;
 use plangate_control::console_urls::ConsoleUrls;
 use plangate_overview::{FactKind, RunSummary};
 use plangate_page::{ContextFacts, Diff, Findings, PolicySettings, Prose, ResourceLinks, Time, VerdictBar};
-use plangate_records::config::grant::Action;
 use plangate_records::run::Run;
 use plangate_records::run::engine_log::failed_phase;
 use plangate_records::run::lifecycle::Status;
+use plangate_records::settings::grant::Action;
 use plangate_redacted_plan::RedactedPlanView;
 
 use super::change::{self, RedactedPlan};

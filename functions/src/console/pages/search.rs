@@ -7,7 +7,7 @@ use plangate_api::Document;
 use plangate_base::display::inert;
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_control::Error;
-use plangate_control::workspaces::catalog::{self, Entry, Found};
+use plangate_control::workspaces::search_index::{self, Entry, Found};
 use plangate_http::address::encoded;
 
 use super::run_lines::{RunLines, described};
@@ -74,7 +74,7 @@ async fn search(visit: &Visit<'_>, text: &str) -> Result<Results, Error> {
     let after = query.get("after");
     let searched = open.into_iter().filter(|(id, one)| id.as_str() > after && one.spec.get("beside").is_none());
     let searched = Vec::from_iter(searched.map(|(id, _)| id.clone()));
-    let Found { resources, total, stopped_at } = catalog::search(api.store, api.objects, &searched, text).await?;
+    let Found { resources, total, stopped_at } = search_index::search(api.store, api.objects, &searched, text).await?;
     let resource = |(id, Entry { address, id: own_id, arn }): (WorkspaceId, Entry)| FoundResource {
         link: Link::resource(id.as_str(), &address),
         workspace: Link::workspace(id.as_str(), by_id.get(&id).map_or("", |one| one.name())),

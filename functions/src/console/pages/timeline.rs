@@ -4,7 +4,7 @@ use plangate_base::display::{capital, inert};
 use plangate_control::Error;
 use plangate_page::Time;
 use plangate_records::audit::{AuditEvent, Chain, EventKind};
-use plangate_records::review::verdict::Judgement;
+use plangate_records::automated_review::verdict::Judgement;
 use plangate_records::run::{Choice, DecisionRecord, Origin, Run};
 
 use super::words::{name, place};

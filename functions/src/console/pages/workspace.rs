@@ -13,10 +13,10 @@ use plangate_control::documents::workspace_named;
 use plangate_control::{Error, Refusal};
 use plangate_page::Time;
 use plangate_plan::address::is_managed;
-use plangate_records::config::DocumentKind;
-use plangate_records::config::grant::Action;
 use plangate_records::protocol::keys::resources_key;
 use plangate_records::run::lifecycle::Status;
+use plangate_records::settings::DocumentKind;
+use plangate_records::settings::grant::Action;
 use serde_json::Value;
 
 use super::condition::ConditionBadge;
@@ -26,7 +26,7 @@ use super::run_lines::{RunLines, described};
 use super::setting_rows::SettingRows;
 use super::words::Link;
 use crate::api::run_list::Filter;
-use crate::api::{configuration, document_list, outputs, run_list};
+use crate::api::{document_list, outputs, run_list, settings};
 use crate::browser::PROJECTION_LIMIT;
 use crate::console::action_form::{ActionForm, ConsoleAction};
 use crate::console::answers::{Answer, Area, Page};
@@ -136,7 +136,7 @@ pub(in crate::console) async fn page(visit: &Visit<'_>, id: &WorkspaceId, tab: &
 
 async fn read(visit: &Visit<'_>, id: &str, tab: &'static str) -> Result<(WorkspaceId, Head, DocumentAnswer), Error> {
     let workspace = id.parse().map_err(|_| not_permitted())?;
-    let answer = configuration::read(visit.api, visit.caller, DocumentKind::Workspace, id).await?;
+    let answer = settings::read(visit.api, visit.caller, DocumentKind::Workspace, id).await?;
     let Document { owner, namespace, .. } = &answer.document;
     let head = Head {
         link: Link::workspace(id, answer.document.name()),

@@ -1,7 +1,7 @@
 //! Pages and the API name only what the installation offers, and what their reader can do.
 
 use plangate_api::DecisionSettings;
-use plangate_records::config::workspace::SlackChannel;
+use plangate_records::settings::workspace::SlackChannel;
 
 use super::id_tokens::{Login, signed};
 use super::*;

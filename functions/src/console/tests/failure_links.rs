@@ -1,10 +1,10 @@
 //! What a link from Slack's See why reaches, and what it does not. `review_links.rs` has what both kinds of link share.
 
 use plangate_base::types::Phase;
-use plangate_control::review_links::LinkKind;
+use plangate_control::slack_links::LinkKind;
 use plangate_slack::{About, Target};
 
-use super::review_links::{Browser, places};
+use super::slack_links::{Browser, places};
 use super::*;
 use crate::console::token::Token;
 use crate::review_decisions::{ReviewDecider as _, ReviewDecision, ShownRun};

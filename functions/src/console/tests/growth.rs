@@ -2,7 +2,7 @@
 
 use plangate_control::memory::counted::{Counted, Meter};
 use plangate_control::memory::large_gate::fill;
-use plangate_control::workspaces::catalog;
+use plangate_control::workspaces::search_index;
 
 use super::*;
 
@@ -100,6 +100,6 @@ async fn a_search_reads_100_000_resources_of_1_000_workspaces_in_a_few_requests(
 
     let meter = Meter::default();
     let (store, objects) = (Counted::new(&world.store, &meter), Counted::new(&world.objects, &meter));
-    let found = catalog::search(&store, &objects, &ids, "i-999-99-x").await.unwrap();
+    let found = search_index::search(&store, &objects, &ids, "i-999-99-x").await.unwrap();
     assert_eq!((found.total, &found.resources[0].0, found.stopped_at, meter.take().requests), (1, &ids[999], None, 10));
 }

@@ -2,7 +2,7 @@
 
 use plangate_api::{ChangeChoice, ChangeDecisionRequest, ChangeView};
 use plangate_control::access::identify_slack;
-use plangate_control::configuration::held_changes;
+use plangate_control::settings::pending_changes;
 
 use super::*;
 use crate::testing::{SECOND_PERSON, SLACK_TEAM, held_change};
@@ -12,7 +12,7 @@ async fn decides(context: &StepContext<'_>, change: &ChangeView, decision: Chang
     let otto = identify_slack(context.store, SLACK_TEAM, "U0OTTO", context.now).await.unwrap();
     let reason = Some("not on a Friday".to_owned());
     let request = ChangeDecisionRequest { decision, digest: change.digest, reason };
-    held_changes::decide(context, &SECOND_PERSON, &otto, &change.id, &request).await.unwrap();
+    pending_changes::decide(context, &SECOND_PERSON, &otto, &change.id, &request).await.unwrap();
 }
 
 #[tokio::test]
@@ -34,7 +34,7 @@ async fn a_change_of_the_configuration_is_shown_once_and_followed_to_its_end() {
 
     decides(&context, &change, ChangeChoice::Accept).await;
     shown("four", 4).await.unwrap();
-    held_changes::carry_out(&context, &SECOND_PERSON, &change.id).await.unwrap();
+    pending_changes::carry_out(&context, &SECOND_PERSON, &change.id).await.unwrap();
     shown("five", 5).await.unwrap();
     let headlines = ["a change was accepted", "a change is in effect"];
     assert_eq!(world.wall.calls(), headlines.map(|headline| format!("update C0CONFIG/1.2: Configuration: {headline}")));

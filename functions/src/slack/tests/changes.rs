@@ -1,7 +1,7 @@
 //! Decisions about changes of the configuration.
 
 use plangate_api::{ChangeStatus, ChangeView};
-use plangate_control::configuration::held_changes;
+use plangate_control::settings::pending_changes;
 
 use super::*;
 use crate::testing::held_change;
@@ -16,7 +16,7 @@ fn about(change: &ChangeView, payload: &Value) -> Value {
 async fn a_change_of_the_configuration_is_accepted_by_another_administrator() {
     let world = World::new().await;
     let change = held_change(&world.context()).await;
-    let status = async || held_changes::find(&world.context(), &change.id).await.unwrap().unwrap().status;
+    let status = async || pending_changes::find(&world.context(), &change.id).await.unwrap().unwrap().status;
     for (person, part) in [
         ("bob", "You are not allowed to decide on this change, or it does not exist. Ask an administrator"),
         ("olga", "requested this change"),
@@ -58,6 +58,6 @@ async fn a_change_of_the_configuration_is_rejected_for_a_reason() {
     assert!(empty.body.contains("errors"), "{}", empty.body);
     let answer = world.send(signed(&about(&change, &submission("otto", json!("not on a Friday"))), 0)).await;
     assert_eq!(answer, HttpAnswer::status(200));
-    let change = held_changes::find(&world.context(), &change.id).await.unwrap().unwrap();
+    let change = pending_changes::find(&world.context(), &change.id).await.unwrap().unwrap();
     assert_eq!((change.status, change.reason.as_deref()), (ChangeStatus::Rejected, Some("not on a Friday")));
 }

@@ -1,6 +1,6 @@
 //! Who gets a link from the Review button. `console/tests/review_links.rs` has what the link then does.
 
-use plangate_control::review_links::LinkKind;
+use plangate_control::slack_links::LinkKind;
 use plangate_control::{Refusal, StepContext};
 use plangate_slack::{About, Button, Pressed, Sender};
 

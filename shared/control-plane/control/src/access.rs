@@ -9,10 +9,10 @@ use futures_util::future::{try_join, try_join_all};
 use plangate_api::ErrorCode;
 use plangate_base::ids::{Person, WorkspaceId};
 use plangate_base::time::Timestamp;
-use plangate_records::config::DocumentKind;
-use plangate_records::config::grant::{Action, GrantSpec, Scope, Star};
-use plangate_records::config::principal::{GitHostMatch, IamMatch, OidcMatch, PrincipalSpec, SlackMatch};
 use plangate_records::run::{Actor, Proposer};
+use plangate_records::settings::DocumentKind;
+use plangate_records::settings::grant::{Action, GrantSpec, Scope, Star};
+use plangate_records::settings::principal::{GitHostMatch, IamMatch, OidcMatch, PrincipalSpec, SlackMatch};
 use serde::{Deserialize, Serialize};
 
 use crate::documents;

@@ -7,12 +7,12 @@ use plangate_api::{UnappliedMerge, WorkspaceStatus};
 use plangate_base::ids::{Person, RunId, WorkspaceId};
 use plangate_base::time::Timestamp;
 use plangate_records::advice::{Adviser, Circumstances, NextStep};
-use plangate_records::config::workspace::WorkspaceSpec;
 use plangate_records::pull_request::Unapplied;
 use plangate_records::run::Run;
 use plangate_records::run::drift::DriftStatus;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::lock::LockState;
+use plangate_records::settings::workspace::WorkspaceSpec;
 
 use crate::access::Caller;
 use crate::approvals::candidates::Candidates;

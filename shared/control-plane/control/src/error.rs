@@ -3,8 +3,8 @@
 use plangate_api::ErrorCode;
 use plangate_base::record_format::FormatTooOld;
 use plangate_base::untrusted::UntrustedError;
-use plangate_records::config::{WORDS_LIMIT, plain};
 use plangate_records::run::lifecycle::{Status, TransitionError};
+use plangate_records::settings::{WORDS_LIMIT, plain};
 use serde::{Deserialize, Serialize};
 
 use crate::ports::objects::ObjectError;

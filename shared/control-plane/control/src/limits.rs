@@ -6,8 +6,8 @@ use std::collections::BTreeMap;
 use plangate_api::{DOCUMENTS_OF_A_KIND, ErrorCode};
 use plangate_base::ids::Person;
 use plangate_base::time::Timestamp;
-use plangate_records::config::DocumentKind;
 use plangate_records::run::{Actor, Proposer};
+use plangate_records::settings::DocumentKind;
 use serde::{Deserialize, Serialize};
 
 use crate::error::{Error, Refusal};

@@ -4,9 +4,9 @@ use std::collections::BTreeMap;
 
 use plangate_base::ids::{Person, WorkspaceId};
 use plangate_base::time::Timestamp;
-use plangate_records::config::DocumentKind;
-use plangate_records::config::grant::Action;
-use plangate_records::config::principal::{PrincipalSpec, SlackMatch};
+use plangate_records::settings::DocumentKind;
+use plangate_records::settings::grant::Action;
+use plangate_records::settings::principal::{PrincipalSpec, SlackMatch};
 
 use crate::access::{first_administrator, person_may};
 use crate::documents::{Pages, parse_spec};

@@ -7,11 +7,11 @@ use plangate_base::digest::Digest;
 use plangate_base::ids::RunId;
 use plangate_base::record_format::FormatFeature;
 use plangate_base::time::Timestamp;
-use plangate_records::config::grant::Action;
 use plangate_records::failure::FailureReason;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::provenance::{Provenance, PullRequestSource, Renewal, RepeatedRun};
 use plangate_records::run::{EarlierRun, Run};
+use plangate_records::settings::grant::Action;
 
 use crate::access::{Caller, hide_missing_run, not_permitted, person_may};
 use crate::actions::propose::{record_with, require_allowed, start};

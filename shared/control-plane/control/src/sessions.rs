@@ -10,7 +10,7 @@ use plangate_api::{ErrorCode, SignedInUser};
 use plangate_base::digest::Digest;
 use plangate_base::ids::Person;
 use plangate_base::time::Timestamp;
-use plangate_records::config::principal::OidcMatch;
+use plangate_records::settings::principal::OidcMatch;
 use serde::{Deserialize, Serialize};
 
 use crate::access::{Caller, CallerIdentity, identify, identify_guest, identify_oidc};

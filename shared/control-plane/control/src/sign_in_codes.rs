@@ -6,7 +6,7 @@
 use plangate_api::{ErrorCode, SignInCodeRequest, SignedInUser};
 use plangate_base::digest::Digest;
 use plangate_base::time::Timestamp;
-use plangate_records::config::grant::Action;
+use plangate_records::settings::grant::Action;
 use serde::{Deserialize, Serialize};
 
 use crate::access::Caller;

@@ -2,6 +2,7 @@
 
 pub mod admit;
 mod apply_warnings;
+pub mod ask_reviewer;
 pub mod authorize;
 pub mod await_apply;
 pub mod conclude;
@@ -10,6 +11,5 @@ pub mod intake;
 pub mod prepare;
 pub mod project;
 pub mod request_approval;
-pub mod review;
 pub mod review_workspace;
 mod stored_summary;

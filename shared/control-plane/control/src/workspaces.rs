@@ -2,7 +2,6 @@
 
 pub mod apply_history;
 pub mod branch_facts;
-pub mod catalog;
 pub(crate) mod ci_jobs;
 pub mod creation;
 pub(crate) mod dependency_order;
@@ -18,6 +17,7 @@ pub mod owned_objects;
 pub mod pauses;
 pub mod plan_comparison;
 pub(crate) mod readers;
+pub mod search_index;
 pub(crate) mod state_origin;
 pub mod state_tracker;
 pub mod stops;

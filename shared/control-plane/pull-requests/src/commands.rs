@@ -11,8 +11,6 @@ use plangate_base::time::Timestamp;
 use plangate_base::types::Kind;
 use plangate_control::access::Caller;
 use plangate_git_hosts::Account;
-use plangate_records::config::grant::Action as Permission;
-use plangate_records::config::pull_requests::ApplyTime;
 use plangate_records::failure::FailureReason;
 use plangate_records::pull_request::accepted::{Action, Source};
 use plangate_records::pull_request::command::{Command, Named, Verb, listed};
@@ -20,6 +18,8 @@ use plangate_records::pull_request::requirements::wrong_time;
 use plangate_records::run::Run;
 use plangate_records::run::instance_keys::{CREDENTIAL_IN_KEY, has_credential_key};
 use plangate_records::run::lifecycle::Status;
+use plangate_records::settings::grant::Action as Permission;
+use plangate_records::settings::pull_requests::ApplyTime;
 use serde_json::json;
 
 use crate::approval_places::ApprovalPlaces;

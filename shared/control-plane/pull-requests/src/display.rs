@@ -8,13 +8,13 @@ use plangate_base::time::Timestamp;
 use plangate_control::pull_requests::checklists::Checklists;
 use plangate_control::pull_requests::records::PullRequestRecord;
 use plangate_git_hosts as forge;
-use plangate_records::config::workspace::WorkspaceSpec;
 use plangate_records::pull_request::CommandAnswer;
 use plangate_records::pull_request::command::{Command, PREFIX, Verb};
 use plangate_records::pull_request::requirements::Stage;
 use plangate_records::pull_request::status::{Outcome, Summary, observing_notice};
 use plangate_records::run::Run;
 use plangate_records::run::wording::State;
+use plangate_records::settings::workspace::WorkspaceSpec;
 use serde_json::{Value, json};
 
 use crate::checklist::{Lister, Offers};

@@ -6,11 +6,11 @@ use std::collections::BTreeSet;
 
 use plangate_base::ids::{DocumentId, Person};
 use plangate_base::types::Kind;
-use plangate_records::config::workspace::WorkspaceSpec;
 use plangate_records::run::approval_rights::{ApprovalRights, Approver};
 use plangate_records::run::approvers::{add_people, in_words};
 use plangate_records::run::merges::IncludedMerge;
 use plangate_records::run::{Proposer, Run};
+use plangate_records::settings::workspace::WorkspaceSpec;
 
 /// The approval that an apply is going to need.
 #[derive(Debug, Clone)]

@@ -12,10 +12,10 @@ use plangate_control::pull_requests::events::{Press, presses};
 use plangate_control::pull_requests::records::PullRequestRecord;
 use plangate_control::pull_requests::retries::{self, RetryRequest};
 use plangate_git_hosts::{Account, CallError, Comment, GitHost};
-use plangate_records::config::workspace::LONGEST_PLAN_EXPIRY;
 use plangate_records::pull_request::PullRequestId;
 use plangate_records::pull_request::accepted::Source;
 use plangate_records::pull_request::command::{Verb, command_line};
+use plangate_records::settings::workspace::LONGEST_PLAN_EXPIRY;
 
 use crate::commands::CommandMessage;
 use crate::situation::Situation;

@@ -44,7 +44,7 @@ mod display;
 mod executor;
 mod expected_approval;
 mod forecasts;
-mod forges;
+mod git_hosts;
 mod held_back;
 mod inbox;
 mod known_commits;
@@ -80,7 +80,7 @@ mod wakes;
 mod withdrawal;
 
 pub use display::Condensing;
-pub use forges::GitHosts;
+pub use git_hosts::GitHosts;
 pub use progress::LastReadings;
 pub use reconciler::Worker;
 pub use repository_workspaces::RepositoryWorkspaces;

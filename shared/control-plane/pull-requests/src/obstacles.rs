@@ -2,9 +2,9 @@
 
 use plangate_api::{Step, StepCode};
 use plangate_base::ids::WorkspaceId;
-use plangate_records::config::pull_requests::{ApplyTime, Requirement};
 use plangate_records::pull_request::command::listed;
 use plangate_records::pull_request::requirements::Stage;
+use plangate_records::settings::pull_requests::{ApplyTime, Requirement};
 
 use crate::requirements::{Requirements, UnmetRequirements};
 use crate::situation::Situation;

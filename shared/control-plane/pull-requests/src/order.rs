@@ -6,11 +6,11 @@ use plangate_base::ids::WorkspaceId;
 use plangate_base::ordering::{Graph, ordered};
 use plangate_control::workspaces::stops::UpstreamGap;
 use plangate_control::workspaces::upstream_comparisons::MAX_UPSTREAM_WORKSPACES;
-use plangate_records::config::workspace::WorkspaceSpec;
 use plangate_records::pull_request::command::listed;
 use plangate_records::pull_request::status::Outcome;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{EarlierRun, Run};
+use plangate_records::settings::workspace::WorkspaceSpec;
 
 use crate::situation::{Situation, is_open};
 

@@ -9,7 +9,7 @@ use plangate_base::purpose::RepositoryName;
 use plangate_control::Error;
 use plangate_control::documents::{each_of_workspaces, of_workspaces, workspace_spec, workspaces};
 use plangate_control::ports::store::Store;
-use plangate_records::config::workspace::WorkspaceSpec;
+use plangate_records::settings::workspace::WorkspaceSpec;
 use serde_json::Value;
 
 use plangate_control::Cached;

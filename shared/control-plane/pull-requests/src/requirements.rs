@@ -6,8 +6,8 @@ use plangate_api::{Step, StepCode};
 use plangate_base::display::inert;
 use plangate_base::purpose::CommitId;
 use plangate_git_hosts::{CallError, Check, CheckState, Checks};
-use plangate_records::config::pull_requests::{ApplyTime, PullRequestRules, Requirement};
 use plangate_records::pull_request::command::listed;
+use plangate_records::settings::pull_requests::{ApplyTime, PullRequestRules, Requirement};
 
 /// The reviews and checks of a pull request.
 #[derive(Debug, Clone)]

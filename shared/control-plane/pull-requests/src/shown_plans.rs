@@ -4,8 +4,8 @@ use plangate_base::ids::RunId;
 use plangate_base::time::Timestamp;
 use plangate_control::pull_requests::records::PullRequestRecord;
 use plangate_control::pull_requests::shown_plans::ShownPlans;
+use plangate_records::automated_review::reviewed_plan::Doubt;
 use plangate_records::pull_request::requirements::Stage;
-use plangate_records::review::reviewed_plan::Doubt;
 
 use crate::situation::Situation;
 use crate::survey::{ReconcileError, Surveyor};

@@ -15,8 +15,6 @@ use plangate_control::workspaces::apply_history::ApplyHistory;
 use plangate_control::workspaces::branch_facts::BranchChange;
 use plangate_control::workspaces::pauses::WorkspacePause;
 use plangate_git_hosts::{CallError, PullRequestFacts};
-use plangate_records::config::pull_requests::{ApplyTime, PullRequestRules};
-use plangate_records::config::workspace::WorkspaceSpec;
 use plangate_records::failure::FailureReason;
 use plangate_records::pull_request::PullRequestId;
 use plangate_records::pull_request::requirements::Stage;
@@ -24,6 +22,8 @@ use plangate_records::pull_request::status::Outcome;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::merges::IncludedMerge;
 use plangate_records::run::{Actor, Run};
+use plangate_records::settings::pull_requests::{ApplyTime, PullRequestRules};
+use plangate_records::settings::workspace::WorkspaceSpec;
 
 use crate::expected_approval::ExpectedApproval;
 use crate::forecasts::{BranchForecast, MergeForecast};

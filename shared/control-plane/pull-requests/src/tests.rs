@@ -3,7 +3,7 @@
 mod beside;
 mod commands;
 mod crashes;
-mod fake_forge;
+mod fake_git_host;
 mod fuse;
 mod retries;
 mod rules;
@@ -15,14 +15,14 @@ mod world;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use fake_forge::commit;
+use fake_git_host::commit;
 use plangate_base::types::Kind;
 use plangate_control::ports::store::{Store as _, Write};
 use plangate_control::pull_requests::events::{Press, put_press, wake};
 use plangate_control::table::keys::config_key;
 use plangate_git_hosts::{CallError, State};
-use plangate_records::config::DocumentKind;
 use plangate_records::run::lifecycle::Status;
+use plangate_records::settings::DocumentKind;
 use serde_json::json;
 use world::{ANA, BOB, STRANGER, World, id, workspace};
 

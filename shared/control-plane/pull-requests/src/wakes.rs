@@ -14,10 +14,10 @@ use plangate_control::table::keys::{
 };
 use plangate_control::table::rows::RunRow;
 use plangate_control::workspaces::pauses::merges_to_reconcile;
-use plangate_records::config::pull_requests::ApplyTime;
 use plangate_records::pull_request::PullRequestId;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{Origin, Run};
+use plangate_records::settings::pull_requests::ApplyTime;
 
 /// What a batch asks for.
 pub(crate) struct Concerned {

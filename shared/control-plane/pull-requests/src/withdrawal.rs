@@ -16,11 +16,11 @@ use plangate_control::table::rows::RunRow;
 use plangate_control::workspaces::stops::{WithdrawnChange, remember_withdrawn};
 use plangate_control::{Error, StepContext};
 use plangate_git_hosts::Account;
-use plangate_records::config::grant::Action;
 use plangate_records::pull_request::requirements::Stage;
 use plangate_records::pull_request::status::Outcome;
 use plangate_records::run::Actor;
 use plangate_records::run::lifecycle::Status;
+use plangate_records::settings::grant::Action;
 
 use crate::commands::with_names;
 use crate::situation::Situation;

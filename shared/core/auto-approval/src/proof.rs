@@ -1,7 +1,7 @@
 //! What authorizes an apply without a person.
 
 use plangate_policy_checks::Eligible;
-use plangate_records::review::verdict::{Judgement, Verdict};
+use plangate_records::automated_review::verdict::{Judgement, Verdict};
 use plangate_records::run::{Actor, Choice, Run};
 
 /// Proof that a run may be approved automatically: the guardrails found it eligible, the workspace allows automatic

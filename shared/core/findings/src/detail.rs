@@ -6,7 +6,7 @@
 use std::borrow::Cow;
 
 use crate::broken_rule::BrokenRule;
-use crate::reason::FindingCode;
+use crate::finding_code::FindingCode;
 
 /// Declares [`Detail`] and both directions of its translation, so that they cannot disagree. A row has the stored text, or what
 /// precedes its value, and the reasons for which it is read. The first row that fits is taken.

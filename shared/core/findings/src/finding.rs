@@ -7,7 +7,7 @@ use std::fmt;
 use plangate_base::record_format::RecordFormat;
 
 use crate::detail::{Detail, deposed_key, join_path};
-use crate::reason::FindingCode;
+use crate::finding_code::FindingCode;
 
 /// One reason why a run cannot be auto-approved, with its location. It never has a value from the plan.
 #[derive(Debug, Clone)]

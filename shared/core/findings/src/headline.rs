@@ -4,8 +4,8 @@ use plangate_base::display::{capital, inert};
 
 use crate::detail::Detail;
 use crate::finding::Finding;
+use crate::finding_code::FindingCode;
 use crate::quote::code;
-use crate::reason::FindingCode;
 use crate::severity::Severity;
 
 /// A finding in words. All text is safe to print, has names in backticks, and no final period.

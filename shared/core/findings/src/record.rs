@@ -5,8 +5,8 @@ use serde::{Deserialize, Serialize};
 
 use crate::detail::{Detail, join_path, split_path};
 use crate::finding::Finding;
+use crate::finding_code::FindingCode;
 use crate::headline::Headline;
-use crate::reason::FindingCode;
 use crate::severity::Severity;
 
 /// The longest address or path in a record, in characters.

@@ -10,14 +10,14 @@ use plangate_base::types::Kind;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use crate::config::grant::Action;
-use crate::config::pull_requests::PullRequestRules;
-use crate::config::workspace::WorkspaceSpec;
 use crate::failure::{FailureCause, FailureReason};
 use crate::protocol::receipt::PhaseFailure;
 use crate::pull_request::command::{Verb, listed};
 use crate::run::Run;
 use crate::run::lifecycle::Status;
+use crate::settings::grant::Action;
+use crate::settings::pull_requests::PullRequestRules;
+use crate::settings::workspace::WorkspaceSpec;
 
 /// What a next step does.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]

@@ -3,12 +3,12 @@
 
 pub mod advice;
 pub mod audit;
-pub mod config;
+pub mod automated_review;
 pub mod failure;
 pub mod migration;
 pub mod protocol;
 pub mod pull_request;
-pub mod review;
 pub mod rule_sets;
 pub mod run;
+pub mod settings;
 pub mod state;

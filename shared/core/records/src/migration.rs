@@ -7,7 +7,7 @@ use plangate_base::digest::Digest;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use crate::config::workspace::EngineName;
+use crate::settings::workspace::EngineName;
 
 /// The reason of the freeze of a workspace that has left. It is the only record that release 0.5 has of that, so it must not change.
 pub const LEAVE_FREEZE_REASON: &str =

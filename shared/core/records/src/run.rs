@@ -47,11 +47,10 @@ use plangate_secrets::RedactionNote;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use crate::config::workspace::{Engine, WorkspaceSpec};
+use crate::automated_review::ReviewRecord;
 use crate::failure::FailureReason;
 use crate::protocol::approvers::ApproversSummary;
 use crate::protocol::receipt::{Isolation, PhaseFailure, StateLockEvidence};
-use crate::review::ReviewRecord;
 use crate::run::apply_warnings::ApplyWarnings;
 use crate::run::configuration_notes::ConfigurationNotes;
 pub use crate::run::decision::{Actor, Agreement, Choice, DecisionRecord, Surface};
@@ -61,6 +60,7 @@ use crate::run::on_merge::OnMerge;
 pub use crate::run::provenance::EarlierRun;
 use crate::run::provenance::Provenance;
 use crate::run::state_tracker::{ExternalChange, ObservedState, StateComparison};
+use crate::settings::workspace::{Engine, WorkspaceSpec};
 use crate::state::StateIdentity;
 
 /// What proposed a run: a person, a CI pipeline, the drift schedule, or the search for a variant.

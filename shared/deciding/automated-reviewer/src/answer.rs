@@ -1,8 +1,8 @@
 //! What a model answered: one verdict and nothing beside it, or a cause to ask a person.
 
 use plangate_base::untrusted;
-use plangate_records::review::verdict::{Judgement, Remark, VERDICT_LIMIT};
-use plangate_records::review::{Cause, Tokens};
+use plangate_records::automated_review::verdict::{Judgement, Remark, VERDICT_LIMIT};
+use plangate_records::automated_review::{Cause, Tokens};
 use serde::{Deserialize, Serialize};
 
 use crate::prompt::TOOL_NAME;
@@ -79,7 +79,7 @@ fn in_published_form(text: String) -> String {
 
 #[cfg(test)]
 mod tests {
-    use plangate_records::review::verdict::Verdict;
+    use plangate_records::automated_review::verdict::Verdict;
 
     use super::*;
 

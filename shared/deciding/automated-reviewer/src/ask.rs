@@ -4,8 +4,8 @@ use std::time::{Duration, Instant};
 
 use async_trait::async_trait;
 use plangate_policy_checks::Eligible;
-use plangate_records::config::reviewer::Budgets;
-use plangate_records::review::{Cause, ModelRecord, Tokens};
+use plangate_records::automated_review::{Cause, ModelRecord, Tokens};
+use plangate_records::settings::reviewer::Budgets;
 
 use crate::answer::Answer;
 use crate::failure::Failure;

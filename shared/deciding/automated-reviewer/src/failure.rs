@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use plangate_base::display::inert;
-use plangate_records::review::{Cause, LONGEST_PROVIDER_MESSAGE};
+use plangate_records::automated_review::{Cause, LONGEST_PROVIDER_MESSAGE};
 use serde_json::Value;
 
 /// A request without an answer.

@@ -4,9 +4,9 @@
 use plangate_base::digest::Digest;
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::untrusted;
-use plangate_records::config::reviewer::ReviewerBinding;
-use plangate_records::review::verdict::VERDICT_LIMIT;
-use plangate_records::review::{Cause, ModelRecord, PromptRecord, Tokens};
+use plangate_records::automated_review::verdict::VERDICT_LIMIT;
+use plangate_records::automated_review::{Cause, ModelRecord, PromptRecord, Tokens};
+use plangate_records::settings::reviewer::ReviewerBinding;
 use serde::{Deserialize, Serialize};
 
 use crate::prompt::prompt_record;

@@ -5,7 +5,7 @@ use std::time::Duration;
 use http::HeaderValue;
 use http::header::CONTENT_TYPE;
 use plangate_http::{Client, Response, SendError, SendErrorKind};
-use plangate_records::review::Cause;
+use plangate_records::automated_review::Cause;
 use serde_json::Value;
 
 use crate::failure::{Failure, message};

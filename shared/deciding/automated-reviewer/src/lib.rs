@@ -18,7 +18,7 @@ mod terms;
 
 use async_trait::async_trait;
 use plangate_policy_checks::Eligible;
-use plangate_records::review::{Cause, ModelRecord, PromptRecord, Tokens};
+use plangate_records::automated_review::{Cause, ModelRecord, PromptRecord, Tokens};
 
 pub use answer::{Answer, Part, only_verdict};
 pub use anthropic::Anthropic;

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use async_trait::async_trait;
 use plangate_http::Token;
-use plangate_records::review::{Cause, Tokens};
+use plangate_records::automated_review::{Cause, Tokens};
 use serde::Deserialize;
 use serde_json::{Value, json};
 

@@ -2,7 +2,7 @@
 //! close (`R38`).
 
 use plangate_base::digest::Digest;
-use plangate_records::review::{Cause, PromptRecord};
+use plangate_records::automated_review::{Cause, PromptRecord};
 
 use crate::Submission;
 

@@ -3,7 +3,7 @@
 use async_trait::async_trait;
 use plangate_auto_approval::rules::{AcceptanceEngine, Circumstances, review};
 use plangate_policy_checks::Eligible;
-use plangate_records::review::Cause;
+use plangate_records::automated_review::Cause;
 use plangate_records::rule_sets::ReviewRules;
 
 use crate::{Report, Reviewer, Submission};

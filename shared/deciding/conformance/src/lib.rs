@@ -14,7 +14,7 @@ use plangate_plan::document::{DocumentError, PlanDocument, PlanOutcome};
 use plangate_plan::provider_target::ProviderTarget;
 use plangate_policy::Policy;
 use plangate_policy_checks::{GuardContext, Installation, PolicyChecks, RuleEngine, providers};
-use plangate_records::review::verdict::{Judgement, Verdict};
+use plangate_records::automated_review::verdict::{Judgement, Verdict};
 use plangate_redacted_plan::{RedactedPlan, RedactedPlanView};
 use plangate_secrets::RedactionPolicy;
 use serde::Deserialize;

@@ -10,7 +10,7 @@ use plangate_auto_approval::sample::sample;
 use plangate_plan::document::PlanDocument;
 use plangate_policy::Policy;
 use plangate_policy_checks::{GuardContext, Outcome, PolicyChecks};
-use plangate_records::review::verdict::{Judgement, Verdict};
+use plangate_records::automated_review::verdict::{Judgement, Verdict};
 use plangate_records::rule_sets::ReviewRules;
 use plangate_redacted_plan::{RedactedPlan, RedactedPlanView};
 use plangate_secrets::RedactionPolicy;

@@ -5,8 +5,8 @@ use std::path::Path;
 
 use plangate_api::FolderDocument;
 use plangate_base::display::inert;
-use plangate_records::config::DocumentKind;
-use plangate_records::config::published_schema::{self, ScalarType, field_pointer};
+use plangate_records::settings::DocumentKind;
+use plangate_records::settings::published_schema::{self, ScalarType, field_pointer};
 use serde_json::Value;
 
 use crate::error::FileError;
@@ -416,7 +416,7 @@ fn pointer_at(value: &Value, column: usize) -> String {
 #[cfg(test)]
 mod tests {
     use plangate_base::untrusted;
-    use plangate_records::config::grant::GrantSpec;
+    use plangate_records::settings::grant::GrantSpec;
     use serde_json::json;
 
     use super::*;

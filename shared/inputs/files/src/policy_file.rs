@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 use plangate_policy::{CUSTOM_RULES_LIMIT, CustomRules, Policy, useless_address, useless_patterns};
-use plangate_records::config::DocumentKind;
+use plangate_records::settings::DocumentKind;
 
 use crate::document_file::{DocumentFile, FILE_LIMIT};
 use crate::error::FileError;

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::fmt;
 
 use plangate_base::display::{inert, is_escaped};
-use plangate_records::config::published_schema::field_pointer;
+use plangate_records::settings::published_schema::field_pointer;
 use serde::de::{Deserialize, DeserializeOwned, Deserializer, MapAccess, SeqAccess, Visitor};
 use serde_json::{Map, Number, Value};
 pub use serde_saphyr::Spanned;

@@ -2,7 +2,7 @@
 
 use plangate_bundle::unit_support::ancestors;
 use plangate_hcl::eval::{OriginSet, ValueOrigin};
-use plangate_records::config::repository::{RepositorySettings, plain};
+use plangate_records::settings::repository::{RepositorySettings, plain};
 
 /// The only identity function whose result is known for a workspace.
 pub(crate) const ACCOUNT_FUNCTION: &str = "get_aws_account_id";

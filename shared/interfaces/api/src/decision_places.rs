@@ -5,9 +5,9 @@ use std::collections::BTreeMap;
 
 use plangate_base::display::list_some;
 use plangate_base::ids::Person;
-use plangate_records::config::principal::PrincipalSpec;
-use plangate_records::config::workspace::WorkspaceSpec;
 use plangate_records::run::Run;
+use plangate_records::settings::principal::PrincipalSpec;
+use plangate_records::settings::workspace::WorkspaceSpec;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 

@@ -3,12 +3,12 @@
 use plangate_base::ids::{ChangeId, RequestId};
 use plangate_base::schema;
 use plangate_policy::ReassemblyRules;
-use plangate_records::config::DocumentKind;
-use plangate_records::config::approval_budget::SpentBudget;
-use plangate_records::config::profile::ProfileUse;
-use plangate_records::config::source::Source;
 use plangate_records::migration::MigrationStatus;
 use plangate_records::run::shadow_review::ShadowComparison;
+use plangate_records::settings::DocumentKind;
+use plangate_records::settings::approval_budget::SpentBudget;
+use plangate_records::settings::profile::ProfileUse;
+use plangate_records::settings::source::Source;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;

@@ -6,12 +6,12 @@ use plangate_base::ids::{Person, RunId, WorkspaceId};
 use plangate_base::purpose::PullRequestId;
 use plangate_base::types::Kind;
 use plangate_records::advice::{Adviser, NextStep};
-use plangate_records::config::grant::Action;
-use plangate_records::config::pull_requests::PullRequestRules;
 use plangate_records::migration::MigrationStatus;
 use plangate_records::pull_request::Unapplied;
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
+use plangate_records::settings::grant::Action;
+use plangate_records::settings::pull_requests::PullRequestRules;
 use serde::Deserialize;
 
 use crate::{

@@ -12,15 +12,15 @@ use plangate_base::schema::{self, json_schema};
 use plangate_base::schema_type;
 use plangate_plan::provider_target::ProviderTarget;
 use plangate_records::protocol::approvers::{SIGNATURES, SignedApproval};
-use plangate_records::{audit, config, protocol, review, run};
+use plangate_records::{audit, automated_review, protocol, run, settings};
 use serde_json::Value;
 
 /// `openapi.json` and the files of `docs/schemas`, by name. `catalog` has the documents of crates above this one.
 #[must_use]
 pub fn published_files(mut catalog: Catalog) -> BTreeMap<String, Value> {
-    config::published_schema::add_specs(&mut catalog);
-    catalog.add::<config::repository::RepositorySettings>(Input);
-    catalog.add::<review::verdict::Verdict>(Input);
+    settings::published_schema::add_specs(&mut catalog);
+    catalog.add::<settings::repository::RepositorySettings>(Input);
+    catalog.add::<automated_review::verdict::Verdict>(Input);
     catalog.add::<Line>(Input);
     catalog.add::<audit::AuditEvent>(Output);
     catalog.add::<audit::announce::Announcement>(Output);

@@ -1,6 +1,6 @@
 //! Testing the reviewer of a workspace.
 
-use plangate_records::review::ReviewRecord;
+use plangate_records::automated_review::ReviewRecord;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 

@@ -4,14 +4,14 @@ pub(crate) mod operation;
 
 use plangate_base::ids::{Person, RequestId, RunId, WorkspaceId};
 use plangate_base::schema::{Schema, SchemaGenerator, json_schema, reference};
-use plangate_records::config::DocumentKind;
 use plangate_records::run::lifecycle::Status;
+use plangate_records::settings::DocumentKind;
 
 use self::operation::{HTML, JSON, Operation, TEXT, iam, id_of, list_of, of, with_kind, without_iam};
-use crate::reason::ErrorCode::*;
+use crate::error_code::ErrorCode::*;
 use crate::{
-    audit, bundles, configuration, decision_places, decisions, documents, freezes, locks, logs, pull_requests,
-    resources, reviewer_test, runs, sign_in, state, stops, trial, whoami,
+    audit, bundles, decision_places, decisions, documents, freezes, locks, logs, pull_requests, resources,
+    reviewer_test, runs, settings, sign_in, state, stops, trial, whoami,
 };
 
 /// The most bytes of a request's body, unless its route names another limit.
@@ -144,28 +144,28 @@ plangate_base::coded_enum! {
         /// request again to continue. The body can have at most 4 MiB. See docs/guides/api.md#documents.
         ApplyConfiguration = "POST /v1/configuration" => |_|
             iam("configuration", "the `administer` or `configure` permission for each document")
-            .takes(of::<configuration::ConfigurationRequest>)
-            .answers(200, of::<configuration::ConfigurationAnswer>)
+            .takes(of::<settings::ConfigurationRequest>)
+            .answers(200, of::<settings::ConfigurationAnswer>)
             .refuses(&[ChangeMoved, LimitReached]),
         /// Lists the configuration changes that are waiting for a second administrator, oldest first, and those that
         /// finished in the last week. The content of their documents is omitted. See
         /// docs/guides/administration.md#a-second-person.
         ListChanges = "GET /v1/configuration/changes" => |_|
             iam("configuration", "the `administer` permission for every document in the change, or being the change's author")
-            .answers(200, of::<configuration::ChangesAnswer>)
+            .answers(200, of::<settings::ChangesAnswer>)
             .refuses(&[InvalidRequest]),
         /// Returns a configuration change with its effects, its digest, and its documents before and after.
         GetChange = "GET /v1/configuration/changes/{change}" => |_|
             iam("configuration", "the `administer` permission for every document in the change, or being the change's author")
-            .answers(200, of::<configuration::ChangeAnswer>),
+            .answers(200, of::<settings::ChangeAnswer>),
         /// Accepts or rejects a configuration change that is waiting for a second administrator. The first decision
         /// counts, and a rejection needs a reason. If an accepted change cannot be written before the response is due,
         /// its status is `accepted` and plangate continues in the background.
         DecideChange = "POST /v1/configuration/changes/{change}/decision" => |_|
             iam("configuration", "the `administer` permission for every document in the change; the change's author can reject it \
                  without that permission")
-            .takes(of::<configuration::ChangeDecisionRequest>)
-            .answers(200, of::<configuration::ChangeAnswer>)
+            .takes(of::<settings::ChangeDecisionRequest>)
+            .answers(200, of::<settings::ChangeAnswer>)
             .refuses(&[DistinctApproverRequired, ChangeMoved]),
         /// Lifts a workspace's quarantine, once a person has checked the infrastructure after an apply with an unknown
         /// result. `steps` in the response lists what is left to do.

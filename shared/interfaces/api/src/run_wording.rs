@@ -2,8 +2,8 @@
 
 use plangate_base::display::{count, inert};
 use plangate_overview::{Fact, Judgement, NOT_COMPARED, RunContext, RunSummary, Severity, TopFinding, Weight};
-use plangate_records::review::ReviewRecord;
-use plangate_records::review::verdict;
+use plangate_records::automated_review::ReviewRecord;
+use plangate_records::automated_review::verdict;
 use plangate_records::run::confirmation::ConfirmationResult;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::wording::State;

@@ -326,7 +326,7 @@ pub struct RedactedPlanAnswer {
     pub bytes: u64,
     /// The redacted plan.
     #[serde(skip_serializing_if = "Option::is_none", default)]
-    #[schemars(with = "AnyProjection")]
+    #[schemars(with = "AnyRedactedPlan")]
     pub projection: Option<Box<RawValue>>,
     /// A presigned download URL, if the redacted plan is larger than 3 MB.
     #[serde(skip_serializing_if = "Option::is_none", default)]

@@ -2,7 +2,7 @@
 
 use plangate_base::ids::RequestId;
 use plangate_base::time::Timestamp;
-use plangate_records::config::principal::OidcMatch;
+use plangate_records::settings::principal::OidcMatch;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 

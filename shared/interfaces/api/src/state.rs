@@ -5,9 +5,9 @@ use plangate_base::ids::{RequestId, RunId};
 use plangate_base::outputs::Outputs;
 use plangate_base::purpose::CommitId;
 use plangate_base::schema;
-use plangate_records::config::workspace::{EngineName, StateLocation};
 use plangate_records::migration::{MigrationRecord, MigrationStep};
 use plangate_records::run::state_tracker::ObservedState;
+use plangate_records::settings::workspace::{EngineName, StateLocation};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 

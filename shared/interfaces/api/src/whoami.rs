@@ -1,8 +1,8 @@
 //! Who a caller is to plangate.
 
 use plangate_base::ids::{DocumentId, Person};
-use plangate_records::config::grant::GrantSpec;
-use plangate_records::config::principal::IamMatch;
+use plangate_records::settings::grant::GrantSpec;
+use plangate_records::settings::principal::IamMatch;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 

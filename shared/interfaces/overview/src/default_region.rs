@@ -3,8 +3,8 @@
 
 use plangate_base::display::inert;
 use plangate_plan::provider_target::Setting;
-use plangate_records::config::workspace::NO_REGION;
 use plangate_records::run::Run;
+use plangate_records::settings::workspace::NO_REGION;
 
 use crate::fact::{Fact, Weight};
 use crate::model::{Content, Line};

@@ -4,8 +4,8 @@ use std::collections::HashMap;
 
 use foldhash::fast::RandomState;
 use plangate_base::display::inert;
-use plangate_policy_checks::completion::PredictedPlan;
 use plangate_policy_checks::is_about_access;
+use plangate_policy_checks::predictions::PredictedPlan;
 use plangate_redacted_plan::RedactedChanges;
 
 use crate::model::{Overview, Unreadable};

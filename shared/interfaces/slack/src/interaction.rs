@@ -4,8 +4,8 @@
 
 use plangate_base::digest::Digest;
 use plangate_base::ids::{ChangeId, RunId};
-use plangate_records::config::slack_id;
 use plangate_records::run::{Choice, Run};
+use plangate_records::settings::slack_id;
 use serde::Deserialize;
 
 use crate::form;

@@ -8,7 +8,7 @@ use plangate_overview::{
 };
 use plangate_policy::Limits;
 use plangate_records::advice::{NextStep, StepKind, either};
-use plangate_records::review::verdict::Remark;
+use plangate_records::automated_review::verdict::Remark;
 use plangate_records::run::Run;
 use plangate_records::run::upstream_comparison::UpstreamComparison;
 use plangate_redacted_plan::RedactedPlanView;

@@ -1,6 +1,6 @@
 //! The modals that ask why a run is rejected or approved, and the answers to them.
 
-use plangate_records::config::WORDS_LIMIT;
+use plangate_records::settings::WORDS_LIMIT;
 use serde_json::{Value, json};
 
 use crate::interaction::{APPROVAL_MODAL, About, REASON, REASON_MODAL, Target};

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use plangate_base::ids::{DocumentId, Person};
-use plangate_records::config::grant::GrantSpec;
+use plangate_records::settings::grant::GrantSpec;
 
 use crate::documents;
 use crate::error::Error;

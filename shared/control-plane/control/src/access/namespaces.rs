@@ -4,8 +4,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use plangate_base::ids::WorkspaceId;
-use plangate_records::config::DocumentKind;
-use plangate_records::config::grant::GrantSpec;
+use plangate_records::settings::DocumentKind;
+use plangate_records::settings::grant::GrantSpec;
 use serde::{Deserialize, Serialize};
 
 use crate::documents::{self, StoredDocument};

@@ -5,10 +5,10 @@ use plangate_api::{AcknowledgeRequest, ErrorCode, SuggestedCommand};
 use plangate_base::ids::WorkspaceId;
 use plangate_base::types::Kind;
 use plangate_records::audit::EventKind;
-use plangate_records::config::grant::Action;
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::lock::LockState;
+use plangate_records::settings::grant::Action;
 
 use crate::access::Caller;
 use crate::context::StepContext;

@@ -8,12 +8,12 @@ use plangate_api::{AdoptAnswer, AdoptRequest, ErrorCode};
 use plangate_base::ids::WorkspaceId;
 use plangate_base::record_format::FormatFeature;
 use plangate_records::audit::EventKind;
-use plangate_records::config::grant::Action;
-use plangate_records::config::plain;
-use plangate_records::config::workspace::WorkspaceSpec;
 use plangate_records::migration::MigrationRecord;
 use plangate_records::run::lock::LockState;
 use plangate_records::run::state_tracker::{AdoptedState, StateTracker};
+use plangate_records::settings::grant::Action;
+use plangate_records::settings::plain;
+use plangate_records::settings::workspace::WorkspaceSpec;
 use plangate_records::state::StateIdentity;
 
 use crate::access::Caller;

@@ -5,7 +5,7 @@ use plangate_api::{AnnotateRequest, AnnotationView, ErrorCode};
 use plangate_base::ids::RunId;
 use plangate_base::untrusted;
 use plangate_records::audit::{AuditEvent, Chain, EVENT_LIMIT, EventKind};
-use plangate_records::config::grant::Action;
+use plangate_records::settings::grant::Action;
 
 use crate::access::{Caller, hide_missing_run, not_permitted};
 use crate::context::StepContext;

@@ -6,11 +6,11 @@
 use plangate_api::{CancelRequest, ErrorCode};
 use plangate_base::ids::RunId;
 use plangate_records::audit::EventKind;
-use plangate_records::config::grant::Action;
-use plangate_records::config::{WORDS_LIMIT, plain};
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::lock::LockState;
 use plangate_records::run::{Actor, CancelRecord, Run};
+use plangate_records::settings::grant::Action;
+use plangate_records::settings::{WORDS_LIMIT, plain};
 
 use crate::access::{Caller, hide_missing_run, not_permitted};
 use crate::context::StepContext;

@@ -2,9 +2,9 @@
 
 use plangate_api::ErrorCode;
 use plangate_base::ids::{RunId, WorkspaceId};
-use plangate_records::config::grant::Action;
 use plangate_records::run::drift::LastLook;
 use plangate_records::run::{Proposer, Run};
+use plangate_records::settings::grant::Action;
 
 use crate::access::Caller;
 use crate::actions::propose;

@@ -9,13 +9,13 @@ use plangate_base::ids::{DocumentId, RunId};
 use plangate_base::time::Timestamp;
 use plangate_base::types::Kind;
 use plangate_records::audit::{ChainHead, EventKind, ShownFindings};
-use plangate_records::config::DocumentKind;
-use plangate_records::config::grant::Action;
 use plangate_records::protocol::approvers::SignedApproval;
 use plangate_records::run::approval_rights::{ApprovalRights, Approver};
 use plangate_records::run::approvers::MissingApproval;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{Actor, Choice, DecisionRecord, Run, Surface};
+use plangate_records::settings::DocumentKind;
+use plangate_records::settings::grant::Action;
 
 use crate::access::{Caller, hide_missing_run};
 use crate::approvals::agreements::Count;

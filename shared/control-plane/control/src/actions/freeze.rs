@@ -14,11 +14,11 @@ use plangate_api::{ErrorCode, FreezeRequest};
 use plangate_base::ids::WorkspaceId;
 use plangate_base::time::Timestamp;
 use plangate_records::audit::{Chain, EventKind};
-use plangate_records::config::grant::Action;
 use plangate_records::run::Actor;
 use plangate_records::run::freeze::Frozen;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::lock::LockState;
+use plangate_records::settings::grant::Action;
 
 use crate::access::Caller;
 use crate::context::StepContext;

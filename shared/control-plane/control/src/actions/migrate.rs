@@ -4,11 +4,11 @@ use plangate_api::{ErrorCode, MigrationAnswer, MigrationRequest};
 use plangate_base::ids::WorkspaceId;
 use plangate_base::record_format::FormatFeature;
 use plangate_records::audit::EventKind;
-use plangate_records::config::grant::Action;
-use plangate_records::config::workspace::WorkspaceSpec;
 use plangate_records::migration::{LEAVE_FREEZE_REASON, MigrationRecord, MigrationStatus, MigrationStep};
 use plangate_records::run::Actor;
 use plangate_records::run::freeze::Frozen;
+use plangate_records::settings::grant::Action;
+use plangate_records::settings::workspace::WorkspaceSpec;
 
 use crate::access::Caller;
 use crate::actions::cancel::cancel_if_open;

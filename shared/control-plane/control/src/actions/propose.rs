@@ -9,13 +9,13 @@ use plangate_base::time::Timestamp;
 use plangate_base::types::{Kind, PlanOptions, StoredObject};
 use plangate_records::advice::Adviser;
 use plangate_records::audit::Chain;
-use plangate_records::config::DocumentKind;
-use plangate_records::config::grant::Action;
-use plangate_records::config::workspace::WorkspaceSpec;
 use plangate_records::run::instance_keys::check_proposed_options;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::provenance::{Provenance, RepeatedRun};
 use plangate_records::run::{Actor, EarlierRun, Origin, Proposer, Run};
+use plangate_records::settings::DocumentKind;
+use plangate_records::settings::grant::Action;
+use plangate_records::settings::workspace::WorkspaceSpec;
 
 use crate::access::Caller;
 use crate::actions::purge::purged_bundle;

@@ -8,12 +8,12 @@ use plangate_base::record_format::FormatFeature;
 use plangate_base::time::Timestamp;
 use plangate_base::types::{Kind, PlanOptions};
 use plangate_records::audit::EventKind;
-use plangate_records::config::grant::Action;
 use plangate_records::pull_request::PullRequestId;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::on_merge::Outdated;
 use plangate_records::run::provenance::Provenance;
 use plangate_records::run::{Actor, Origin, Proposer, Run};
+use plangate_records::settings::grant::Action;
 
 use crate::access::Caller;
 use crate::actions::apply_check;

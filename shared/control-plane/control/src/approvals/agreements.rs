@@ -9,11 +9,11 @@ use plangate_auto_approval::is_auto_approved;
 use plangate_base::ids::{DocumentId, Person};
 use plangate_base::time::Timestamp;
 use plangate_records::audit::{EventKind, ShownFindings};
-use plangate_records::config::grant::Action;
 use plangate_records::run::approval_rights::{ApprovalRights, Approver};
 use plangate_records::run::approvers::{MissingApproval, in_words};
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{Agreement, DecisionRecord, Run};
+use plangate_records::settings::grant::Action;
 
 use crate::access::{Caller, may_still_approve};
 use crate::approvals::candidates;

@@ -5,9 +5,9 @@ use std::num::NonZeroU32;
 
 use plangate_base::ids::WorkspaceId;
 use plangate_base::time::Timestamp;
-use plangate_records::config::approval_budget::{ApprovalBudget, SpentBudget};
-use plangate_records::config::workspace::WorkspaceSpec;
 use plangate_records::run::Run;
+use plangate_records::settings::approval_budget::{ApprovalBudget, SpentBudget};
+use plangate_records::settings::workspace::WorkspaceSpec;
 
 use crate::error::Error;
 use crate::ports::store::{Item, Store, Write};

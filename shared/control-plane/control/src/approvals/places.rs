@@ -5,12 +5,12 @@ use std::collections::BTreeSet;
 use plangate_api::{ApproversAnswer, DecisionPlace, DecisionSettings, RunApprover};
 use plangate_base::ids::{DocumentId, Person};
 use plangate_base::time::Timestamp;
-use plangate_records::config::DocumentKind;
-use plangate_records::config::principal::PrincipalSpec;
-use plangate_records::config::workspace::WorkspaceSpec;
 use plangate_records::run::approval_rights::{ApprovalRights, Approver};
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{Actor, Run};
+use plangate_records::settings::DocumentKind;
+use plangate_records::settings::principal::PrincipalSpec;
+use plangate_records::settings::workspace::WorkspaceSpec;
 
 use super::candidates::{Candidates, specs};
 use crate::access::{Caller, first_administrator};

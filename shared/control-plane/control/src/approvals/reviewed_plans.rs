@@ -4,7 +4,7 @@
 //! and checks the reviewers' rights. Both happen in the step `review`, and again before the apply.
 
 use plangate_base::time::Timestamp;
-use plangate_records::review::reviewed_plan::{Doubt, ReviewedPlan};
+use plangate_records::automated_review::reviewed_plan::{Doubt, ReviewedPlan};
 use plangate_records::run::approval_rights::{ApprovalRights, Approver};
 use plangate_records::run::{Actor, Run};
 use plangate_redacted_plan::RedactedPlanView;

@@ -9,9 +9,9 @@
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::time::Timestamp;
 use plangate_base::types::PlanOptions;
-use plangate_records::config::DocumentKind;
 use plangate_records::run::drift::{Drift, LastLook};
 use plangate_records::run::{Actor, Proposer, Run};
+use plangate_records::settings::DocumentKind;
 use serde::Serialize;
 
 use crate::actions::propose;

@@ -21,7 +21,7 @@ use crate::table::rows::RunRow;
 use crate::workspaces::drift_results::DriftCheckRow;
 use crate::workspaces::last_applied::last_applied;
 use crate::workspaces::owned_objects::Relation;
-use crate::workspaces::{catalog, outputs, owned_objects, workspace_overview};
+use crate::workspaces::{outputs, owned_objects, search_index, workspace_overview};
 
 /// Checks the readers of all applies whose mark is open. Returns the number of proposed runs.
 ///
@@ -122,7 +122,7 @@ pub async fn index_publication(context: &StepContext<'_>, workspace: &WorkspaceI
     owned_objects::index(store, objects, Relation::Owns, workspace).await?;
     if format.allows(FormatFeature::Inventory) {
         owned_objects::index(store, objects, Relation::Uses, workspace).await?;
-        catalog::update(store, objects, workspace).await?;
+        search_index::update(store, objects, workspace).await?;
     }
     Ok(())
 }

@@ -7,17 +7,17 @@ use plangate_auto_approval::sample::{largest_sample, sample};
 use plangate_automated_reviewer::{Report, Submission};
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::time::Timestamp;
-use plangate_records::config::grant::Action;
-use plangate_records::config::reviewer::{Budgets, ReviewerBinding};
-use plangate_records::review::Cause;
-use plangate_records::review::advice::next_step;
+use plangate_records::automated_review::Cause;
+use plangate_records::automated_review::advice::next_step;
+use plangate_records::settings::grant::Action;
+use plangate_records::settings::reviewer::{Budgets, ReviewerBinding};
 
 use crate::access::{Caller, not_permitted};
 use crate::documents::known_workspace;
 use crate::error::Error;
 use crate::ports::reviewers::Reviewers;
 use crate::ports::store::Store;
-use crate::steps::review::record_of;
+use crate::steps::ask_reviewer::record_of;
 
 /// How long the model may take, in seconds. API Gateway waits for 30.
 const MODEL_SECONDS: u32 = 20;

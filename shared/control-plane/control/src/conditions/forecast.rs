@@ -1,9 +1,9 @@
 //! Asks the rules that decide after a merge about a plan whose pull request is still open. It writes nothing.
 
-use plangate_records::config::DocumentKind;
-use plangate_records::config::workspace::WorkspaceSpec;
 use plangate_records::run::Run;
 use plangate_records::run::on_merge::Outdated;
+use plangate_records::settings::DocumentKind;
+use plangate_records::settings::workspace::WorkspaceSpec;
 
 use super::rule::{RecordedFacts, violations};
 use super::shown::ShownReasons;

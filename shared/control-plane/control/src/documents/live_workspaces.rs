@@ -6,11 +6,11 @@
 use std::collections::BTreeSet;
 
 use plangate_base::ids::WorkspaceId;
-use plangate_records::config::DocumentKind;
-use plangate_records::config::workspace::StateLocation;
 use plangate_records::run::Run;
 use plangate_records::run::lock::LockState;
 use plangate_records::run::state_tracker::StateTracker;
+use plangate_records::settings::DocumentKind;
+use plangate_records::settings::workspace::StateLocation;
 use plangate_records::state::StateIdentity;
 
 use crate::documents::{StoredDocument, workspace_spec, workspaces};

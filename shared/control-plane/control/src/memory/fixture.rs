@@ -12,19 +12,19 @@ use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::record_format::RecordFormat;
 use plangate_base::time::Timestamp;
 use plangate_base::types::Kind;
-use plangate_records::config::DocumentKind;
 use plangate_records::run::{Proposer, Run};
+use plangate_records::settings::DocumentKind;
 use serde_json::{Value, json};
 
 use crate::StepContext;
 use crate::access::{Caller, CallerIdentity, identify};
 use crate::actions::propose;
-use crate::configuration::configure;
 use crate::memory::{MemoryObjects, MemoryStore, MemoryWorkflow};
 use crate::ports::objects::bundle_key;
 use crate::ports::parameters::Parameters;
 use crate::ports::store::{Store, Write};
 use crate::ports::workflow::WorkflowError;
+use crate::settings::configure;
 use crate::table::keys::run_key;
 
 /// The role that administers before there are any principals.

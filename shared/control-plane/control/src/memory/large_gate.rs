@@ -7,12 +7,12 @@ use plangate_base::time::Timestamp;
 use plangate_base::types::{Kind, StoredObject};
 use plangate_policy::Policy;
 use plangate_records::audit::{Chain, EventKind, PolicyChecksStatus};
-use plangate_records::config::DocumentKind;
-use plangate_records::config::source::Source;
 use plangate_records::run::drift::{Drift, LastLook};
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::lock::LockState;
 use plangate_records::run::{Actor, Proposer, Run};
+use plangate_records::settings::DocumentKind;
+use plangate_records::settings::source::Source;
 use serde_json::json;
 
 use super::{MemoryObjects, MemoryStore, MemoryWorkflow, locked};

@@ -3,8 +3,8 @@
 use async_trait::async_trait;
 use plangate_automated_reviewer::{Key, Reviewer};
 use plangate_base::ids::{RunId, WorkspaceId};
-use plangate_records::config::reviewer::ReviewerBinding;
-use plangate_records::review::Cause;
+use plangate_records::automated_review::Cause;
+use plangate_records::settings::reviewer::ReviewerBinding;
 
 /// The reviewer that a workspace's configuration names (`R43`).
 pub trait Reviewers: Send + Sync {

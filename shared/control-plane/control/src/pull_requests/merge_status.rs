@@ -1,8 +1,8 @@
 //! What became of the pull request of a run that has succeeded. A rollback does not return to one that was not merged.
 
-use plangate_records::config::grant::Action;
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
+use plangate_records::settings::grant::Action;
 
 use crate::access::grants_of;
 use crate::error::Error;

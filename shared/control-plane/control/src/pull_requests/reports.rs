@@ -9,11 +9,11 @@ use plangate_base::display::list_some;
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::purpose::Message;
 use plangate_base::record_format::FormatFeature;
-use plangate_records::config::grant::Action;
-use plangate_records::config::plain;
 use plangate_records::pull_request::PullRequestId;
 use plangate_records::run::Run;
 use plangate_records::run::on_merge::OnMerge;
+use plangate_records::settings::grant::Action;
+use plangate_records::settings::plain;
 
 use crate::access::{Caller, person_may};
 use crate::context::StepContext;

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::purpose::CommitId;
 use plangate_base::time::Timestamp;
-use plangate_records::review::reviewed_plan::Doubt;
+use plangate_records::automated_review::reviewed_plan::Doubt;
 use serde::{Deserialize, Serialize};
 
 /// The plans of one commit.

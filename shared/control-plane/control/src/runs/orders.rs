@@ -5,10 +5,10 @@ use plangate_base::digest::Digest;
 use plangate_base::outputs::{Offer, Offered, Outputs};
 use plangate_base::time::Timestamp;
 use plangate_base::types::Phase;
-use plangate_records::config::workspace::WorkspaceSpec;
 use plangate_records::protocol::order::{OrderAudience, OrderSchema, Roles, Sealed, Source, WorkOrder};
 use plangate_records::protocol::receipt::NEW_IMAGE;
 use plangate_records::run::{PinnedWorkspace, Run};
+use plangate_records::settings::workspace::WorkspaceSpec;
 use serde::Serialize;
 
 use crate::error::Error;

@@ -4,10 +4,10 @@
 //! verdict is not an audit event.
 
 use plangate_base::ids::WorkspaceId;
-use plangate_records::config::workspace::WorkspaceSpec;
-use plangate_records::review::ReviewRecord;
+use plangate_records::automated_review::ReviewRecord;
 use plangate_records::run::Run;
 use plangate_records::run::shadow_review::{ShadowComparison, ShadowReview};
+use plangate_records::settings::workspace::WorkspaceSpec;
 
 use crate::error::Error;
 use crate::ports::store::{Item, MOST_KEYS, Store, Write};

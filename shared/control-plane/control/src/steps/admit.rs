@@ -6,11 +6,11 @@
 use plangate_base::ids::RunId;
 use plangate_base::time::Timestamp;
 use plangate_records::audit::EventKind;
-use plangate_records::config::DocumentKind;
 use plangate_records::failure::FailureReason;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::lock::LockState;
 use plangate_records::run::{Actor, Run, failure};
+use plangate_records::settings::DocumentKind;
 
 use crate::actions::cancel::make_way;
 use crate::context::StepContext;

@@ -8,11 +8,11 @@ use plangate_base::types::Phase;
 use plangate_catalog::plan_needs;
 use plangate_plan::document::PlanDocument;
 use plangate_policy_checks::{permissions, timeouts};
-use plangate_records::config::environment::{self, Origin};
-use plangate_records::config::workspace::WorkspaceSpec;
 use plangate_records::protocol::receipt::ShortLivedToken;
 use plangate_records::run::Run;
 use plangate_records::run::apply_warnings::{ApplyWarnings, LongTimeout};
+use plangate_records::settings::environment::{self, Origin};
+use plangate_records::settings::workspace::WorkspaceSpec;
 use plangate_redacted_plan::RedactedPlanView;
 
 /// The time limit of an apply, if neither the workspace nor the runner names one.

@@ -6,12 +6,12 @@ use plangate_base::record_format::FormatFeature;
 use plangate_base::time::Timestamp;
 use plangate_base::types::Phase;
 use plangate_records::audit::EventKind;
-use plangate_records::config::workspace::WorkspaceSpec;
 use plangate_records::failure::FailureReason;
 use plangate_records::protocol::receipt::{PhaseFailure, Planned, RECEIPT_LIMIT, Receipt, ShortLivedToken};
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::on_merge::MAX_LOCKED_SECONDS;
 use plangate_records::run::{Actor, FailedPlan, PlanRecord, Run, failure};
+use plangate_records::settings::workspace::WorkspaceSpec;
 use plangate_signed_approvals::Approvers;
 
 use crate::context::StepContext;

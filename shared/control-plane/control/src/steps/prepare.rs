@@ -5,10 +5,10 @@ use plangate_base::ids::RunId;
 use plangate_base::time::Timestamp;
 use plangate_base::types::Phase;
 use plangate_records::audit::EventKind;
-use plangate_records::config::DocumentKind;
 use plangate_records::protocol::order::Roles;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{Actor, PinnedWorkspace, Run};
+use plangate_records::settings::DocumentKind;
 
 use crate::context::StepContext;
 use crate::documents;

@@ -13,13 +13,13 @@ use plangate_plan::setup::PlanSetup;
 use plangate_policy::Policy;
 use plangate_policy_checks::{GuardContext, Outcome, PolicyChecks, shared_objects};
 use plangate_records::audit::EventKind;
-use plangate_records::config::reviewer::ReviewerBinding;
-use plangate_records::config::workspace::WorkspaceSpec;
 use plangate_records::failure::FailureReason;
 use plangate_records::protocol::keys::planned_uses_key;
 use plangate_records::protocol::receipt::PhaseFailure;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{Actor, PinnedWorkspace, PlanRecord, Run, failure};
+use plangate_records::settings::reviewer::ReviewerBinding;
+use plangate_records::settings::workspace::WorkspaceSpec;
 use plangate_redacted_plan::{FORMAT, PlanDifference, RedactedPlan, RedactedPlanView};
 use plangate_secrets::{RedactionNote, RedactionPolicy, RedactionVersion, SecretCause};
 

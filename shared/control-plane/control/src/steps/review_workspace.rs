@@ -7,12 +7,12 @@ use plangate_automated_reviewer::function::{ReviewAnswer, ReviewRequest};
 use plangate_automated_reviewer::{Anthropic, Model, Network, OpenAi, Report, Submission, Surroundings, ask};
 use plangate_base::digest::Digest;
 use plangate_base::ids::WorkspaceId;
-use plangate_records::config::reviewer::{Budgets, ReviewerBinding};
-use plangate_records::review::Cause;
+use plangate_records::automated_review::Cause;
+use plangate_records::settings::reviewer::{Budgets, ReviewerBinding};
 
 use crate::ports::objects::{Objects, projection_key};
 use crate::ports::reviewers::ModelKeys;
-use crate::steps::review::PROJECTION_LIMIT;
+use crate::steps::ask_reviewer::PROJECTION_LIMIT;
 
 /// Reviews a projection of `workspace`. After any failure, a person decides.
 pub async fn answer(

@@ -7,8 +7,8 @@ use plangate_findings::{ChangeVerdicts, FindingRecord, PolicyChecksRecord, Sever
 use plangate_overview::{Judged, Judgement};
 use plangate_plan::document::PlanDocument;
 use plangate_policy::Policy;
-use plangate_policy_checks::completion::{EvaluatedPlan, PredictedPlan};
 use plangate_policy_checks::index::IndexSupplement;
+use plangate_policy_checks::predictions::{EvaluatedPlan, PredictedPlan};
 use plangate_policy_checks::{GuardContext, HiddenValues, Outcome, cost};
 use plangate_records::audit::ShownFindings;
 use plangate_records::run::Run;

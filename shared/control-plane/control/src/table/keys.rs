@@ -6,12 +6,12 @@ use plangate_base::ids::{ChangeId, Person, RequestId, RunId, WorkspaceId};
 use plangate_base::purpose::{CommitId, RepositoryName};
 use plangate_base::time::Timestamp;
 use plangate_records::audit::Chain;
-use plangate_records::config::DocumentKind;
-use plangate_records::config::source::Source;
-use plangate_records::config::workspace::StateLocation;
 use plangate_records::pull_request::PullRequestId;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{Actor, Run};
+use plangate_records::settings::DocumentKind;
+use plangate_records::settings::source::Source;
+use plangate_records::settings::workspace::StateLocation;
 
 use crate::ports::store::Key;
 

@@ -10,7 +10,7 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 use async_trait::async_trait;
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_records::audit::Chain;
-use plangate_records::config::DocumentKind;
+use plangate_records::settings::DocumentKind;
 
 use crate::error::Error;
 use crate::ports::store::{Item, Key, OpenPage, Store, StoreError, StoredEvent, Write};

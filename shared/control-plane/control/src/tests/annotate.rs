@@ -4,8 +4,8 @@ use plangate_api::{AnnotateRequest, AnnotationView, ErrorCode};
 use plangate_base::ids::RunId;
 use plangate_base::types::Kind;
 use plangate_records::audit::{Chain, EventKind};
-use plangate_records::config::DocumentKind;
 use plangate_records::run::Choice;
+use plangate_records::settings::DocumentKind;
 use serde_json::json;
 
 use super::world::{Faults, World, at};

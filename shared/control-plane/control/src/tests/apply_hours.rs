@@ -2,10 +2,10 @@
 
 use plangate_api::ErrorCode;
 use plangate_base::types::Kind;
-use plangate_records::config::DocumentKind;
 use plangate_records::run::Choice;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::lock::LockState;
+use plangate_records::settings::DocumentKind;
 use serde_json::json;
 
 use super::world::{World, at};

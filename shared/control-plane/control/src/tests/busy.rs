@@ -11,9 +11,9 @@ use plangate_base::record_format::RecordFormat;
 use plangate_base::time::Timestamp;
 use plangate_base::types::Kind;
 use plangate_records::audit::{Chain, EventKind};
-use plangate_records::config::DocumentKind;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{Choice, EarlierRun, Proposer, Run, Surface};
+use plangate_records::settings::DocumentKind;
 use serde_json::json;
 
 use super::schedule::{clock, draw, pause};

@@ -3,7 +3,7 @@
 use plangate_api::FreezeRequest;
 use plangate_base::ids::RunId;
 use plangate_base::types::Kind;
-use plangate_records::config::DocumentKind;
+use plangate_records::settings::DocumentKind;
 
 use super::world::{BUCKET, World, at};
 use crate::actions::freeze::freeze;

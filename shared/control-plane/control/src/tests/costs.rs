@@ -2,10 +2,10 @@
 
 use plangate_base::digest::Digest;
 use plangate_overview::{FactKind, RunContext, RunSummary};
-use plangate_records::config::DocumentKind;
 use plangate_records::failure::FailureReason;
 use plangate_records::protocol::keys::PRICES_KEY;
 use plangate_records::run::Run;
+use plangate_records::settings::DocumentKind;
 use serde_json::{Value, json};
 
 use super::current_configuration::{judged, proposes};

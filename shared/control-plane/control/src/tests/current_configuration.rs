@@ -4,10 +4,10 @@ use plangate_base::digest::Digest;
 use plangate_base::ids::RunId;
 use plangate_base::types::{Kind, PlanExit};
 use plangate_overview::{Waiting, facts};
-use plangate_records::config::DocumentKind;
 use plangate_records::failure::FailureReason;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{Choice, Origin, Proposer};
+use plangate_records::settings::DocumentKind;
 use serde_json::{Value, json};
 
 use super::world::{BUCKET, CREATES, NOTHING, World, at};

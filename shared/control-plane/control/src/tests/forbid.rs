@@ -1,10 +1,10 @@
 //! No way of proposing or approving gets a forbidden change applied.
 
 use plangate_base::types::Kind;
-use plangate_records::config::DocumentKind;
 use plangate_records::failure::FailureReason::{self, ApprovalsLapsed, PolicyForbidden};
 use plangate_records::run::Choice;
 use plangate_records::run::lifecycle::Status;
+use plangate_records::settings::DocumentKind;
 use serde_json::{Value, json};
 
 use super::current_configuration::{judged, proposes};

@@ -7,11 +7,11 @@ use plangate_api::{ErrorCode, FreezeRequest, FreezeScope};
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::types::{Kind, PlanExit};
 use plangate_records::audit::{Chain, EventKind};
-use plangate_records::config::DocumentKind;
-use plangate_records::review::Cause;
+use plangate_records::automated_review::Cause;
 use plangate_records::run::Choice;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::lock::LockState;
+use plangate_records::settings::DocumentKind;
 
 use super::layer::StoreLayer;
 use super::world::{Faults, NOTHING, World, at, futures};
@@ -326,7 +326,7 @@ async fn a_freeze_that_was_answered_holds_against_what_was_read_before() {
         let world = World::with(automatic).await;
         let run = reviewing(&world).await;
         let store = Overtaken::by(&freeze, &world);
-        let reviewed = crate::steps::review::review(
+        let reviewed = crate::steps::ask_reviewer::review(
             &StepContext { store: &store, ..world.context(at(7)) },
             &StubReviewer::text(APPROVES),
             &run,

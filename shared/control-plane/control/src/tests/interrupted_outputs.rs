@@ -3,10 +3,10 @@
 use plangate_api::AcknowledgeRequest;
 use plangate_base::ids::RunId;
 use plangate_base::types::{Kind, PlanExit};
-use plangate_records::config::DocumentKind;
 use plangate_records::protocol::receipt::OrphanedLock;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{Choice, Run};
+use plangate_records::settings::DocumentKind;
 use serde_json::{Value, json};
 
 use super::current_configuration::proposes;

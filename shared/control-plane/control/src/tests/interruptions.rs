@@ -4,12 +4,12 @@ use plangate_api::ErrorCode;
 use plangate_base::ids::RunId;
 use plangate_base::types::Kind;
 use plangate_records::audit::{Chain, EventKind};
-use plangate_records::config::DocumentKind;
 use plangate_records::failure::FailureReason;
 use plangate_records::protocol::keys::interruption_key;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::lock::LockState;
 use plangate_records::run::{Choice, Run};
+use plangate_records::settings::DocumentKind;
 use serde_json::json;
 
 use super::world::{CREATES, Faults, World, at};

@@ -2,15 +2,15 @@
 
 use plangate_api::{CancelRequest, DocumentPut, ErrorCode};
 use plangate_base::types::Kind;
-use plangate_records::config::DocumentKind;
+use plangate_records::settings::DocumentKind;
 use serde_json::json;
 
 use super::world::{World, at};
 use crate::actions::cancel::cancel;
-use crate::configuration::configure::put;
 use crate::error::Error;
 use crate::limits::OPEN_RUNS_OF_PERSON;
 use crate::ports::store::{Item, Store, Write};
+use crate::settings::configure::put;
 use crate::table::keys::{config_key, config_list, revision_key};
 
 #[tokio::test]

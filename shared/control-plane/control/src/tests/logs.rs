@@ -5,12 +5,12 @@ use plangate_base::digest::Digest;
 use plangate_base::ids::RunId;
 use plangate_base::types::{Kind, LockFile, Phase, PlanExit};
 use plangate_records::audit::{Chain, EventKind};
-use plangate_records::config::workspace::LONGEST_PLAN_EXPIRY;
 use plangate_records::failure::FailureReason;
 use plangate_records::protocol::log_parts::names_next_part;
 use plangate_records::protocol::receipt::Receipt;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{FailedPlan, Run, failure};
+use plangate_records::settings::workspace::LONGEST_PLAN_EXPIRY;
 
 use super::world::{CREATES, World, at};
 use crate::error::Error;

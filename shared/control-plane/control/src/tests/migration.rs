@@ -10,12 +10,12 @@ use plangate_base::ids::RunId;
 use plangate_base::types::Kind;
 use plangate_overview::{Judged, explain};
 use plangate_records::audit::{Chain, EventKind};
-use plangate_records::config::DocumentKind;
-use plangate_records::config::workspace::EngineName;
 use plangate_records::failure::FailureReason;
 use plangate_records::migration::{LEAVE_FREEZE_REASON, MigrationRecord, MigrationStatus, MigrationStep};
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{Choice, Run};
+use plangate_records::settings::DocumentKind;
+use plangate_records::settings::workspace::EngineName;
 use serde_json::json;
 
 use super::current_configuration::{judged, proposes};

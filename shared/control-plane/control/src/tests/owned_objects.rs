@@ -10,9 +10,9 @@ use plangate_plan::document::PlanDocument;
 use plangate_policy::Policy;
 use plangate_policy_checks::NoRuleEngine;
 use plangate_policy_checks::objects::{Claim, claims};
-use plangate_records::config::DocumentKind;
 use plangate_records::protocol::keys::{objects_key, outputs_head_key};
 use plangate_records::run::Run;
+use plangate_records::settings::DocumentKind;
 use plangate_redacted_plan::RedactedPlan;
 use plangate_secrets::RedactionPolicy;
 use serde_json::{Value, json};
@@ -172,14 +172,9 @@ async fn the_plan_role_of_one_workspace_cannot_become_the_apply_role_of_another(
             spec,
         };
         let (context, caller) = (world.context(at(0)), world.caller("administrator").await);
-        let written = crate::configuration::configure::put(
-            &context,
-            &caller,
-            DocumentKind::Workspace,
-            id(number).as_str(),
-            &request,
-        )
-        .await;
+        let written =
+            crate::settings::configure::put(&context, &caller, DocumentKind::Workspace, id(number).as_str(), &request)
+                .await;
         written.map(drop).map_err(|error| error.to_string())
     };
     put(1, "read", "write").await.unwrap();

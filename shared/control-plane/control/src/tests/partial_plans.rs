@@ -4,10 +4,10 @@ use plangate_api::{RunView, WorkspaceStatus};
 use plangate_base::digest::Digest;
 use plangate_base::ids::RunId;
 use plangate_base::types::{Kind, PlanOptions};
-use plangate_records::config::DocumentKind;
 use plangate_records::run::confirmation::ConfirmationResult;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{Choice, Run};
+use plangate_records::settings::DocumentKind;
 use serde_json::{Value, json};
 
 use super::current_configuration::{judged, proposes};

@@ -7,11 +7,11 @@ use plangate_api::{CancelRequest, DecisionRequest, ErrorCode, PullRequestReport,
 use plangate_base::ids::{Person, RequestId, RunId, WorkspaceId};
 use plangate_base::types::{Kind, PlanExit};
 use plangate_records::audit::{Chain, EventKind};
-use plangate_records::config::DocumentKind;
 use plangate_records::pull_request::PullRequestId;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::lock::LockState;
 use plangate_records::run::{Actor, Choice, Run, Surface};
+use plangate_records::settings::DocumentKind;
 use serde_json::{Value, json};
 
 use super::schedule::{Schedule, pause, turn};
@@ -20,7 +20,6 @@ use crate::access::{account_owner, identify_forge, identify_slack};
 use crate::actions::cancel::cancel;
 use crate::actions::decide::decide;
 use crate::actions::pull_request_runs::{ApplyRequest, Basis, apply, end_replaced, plan_again};
-use crate::configuration::configure;
 use crate::error::{Error, Refusal};
 use crate::memory::MemoryStore;
 use crate::memory::counted::{Counted, Meter};
@@ -28,6 +27,7 @@ use crate::ports::store::Store;
 use crate::pull_requests::events::{Press, presses, put_press, wake};
 use crate::pull_requests::records::{due, keep, lease, release};
 use crate::pull_requests::reports::put_report;
+use crate::settings::configure;
 use crate::steps::guard::Route;
 use crate::table::keys::{REPORTS, pull_request_of_key};
 use crate::table::reports::find_report;

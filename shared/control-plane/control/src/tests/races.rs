@@ -8,11 +8,11 @@ use plangate_api::{AnnotateRequest, ErrorCode};
 use plangate_base::ids::RunId;
 use plangate_base::types::{Kind, Phase, PlanExit};
 use plangate_records::audit::{Chain, EventKind};
-use plangate_records::config::DocumentKind;
-use plangate_records::config::workspace::LONGEST_PLAN_EXPIRY;
 use plangate_records::run::Choice;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::lock::LockState;
+use plangate_records::settings::DocumentKind;
+use plangate_records::settings::workspace::LONGEST_PLAN_EXPIRY;
 
 use super::busy::{Busy, now};
 use super::schedule::{Schedule, clock, draw, pause, slice_of};

@@ -6,19 +6,19 @@ use plangate_base::outputs::{Head, Offered, Output, Outputs, Publication, Withhe
 use plangate_base::types::{Kind, PlanExit};
 use plangate_overview::{Waiting, Weight, facts};
 use plangate_policy_checks::NoRuleEngine;
-use plangate_records::config::DocumentKind;
 use plangate_records::protocol::keys::{outputs_head_key, outputs_key};
 use plangate_records::run::{Choice, Run};
+use plangate_records::settings::DocumentKind;
 use serde_json::{Value, json};
 
 use super::reviews::review::automatic;
 use super::world::{BUCKET, CREATES, World, at, installation};
 use crate::background::readers::check;
-use crate::configuration::change_document;
-use crate::configuration::document_write::ConfigurationRules;
 use crate::documents::{find_workspace, get};
 use crate::error::Error;
 use crate::ports::store::{Store, Write};
+use crate::settings::change_document;
+use crate::settings::document_write::ConfigurationRules;
 use crate::steps::guard::{Route, guard};
 use crate::table::keys::{config_key, readers_key};
 use crate::table::rows::RunRow;

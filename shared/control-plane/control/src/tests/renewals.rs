@@ -5,9 +5,9 @@ use plangate_base::ids::RunId;
 use plangate_base::types::Kind;
 use plangate_records::advice::{Adviser, NextStep};
 use plangate_records::audit::{Chain, EventKind};
-use plangate_records::config::DocumentKind;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{Choice, Run};
+use plangate_records::settings::DocumentKind;
 use serde_json::{Value, json};
 
 use super::current_configuration::proposes;

@@ -4,10 +4,10 @@ use plangate_api::ErrorCode;
 use plangate_base::digest::Digest;
 use plangate_base::ids::RunId;
 use plangate_records::audit::{Chain, EventKind};
-use plangate_records::config::DocumentKind;
 use plangate_records::failure::FailureReason;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{Actor, Choice, EarlierRun, Proposer};
+use plangate_records::settings::DocumentKind;
 use serde_json::{Value, json};
 
 use super::current_configuration::proposes;

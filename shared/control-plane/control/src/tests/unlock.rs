@@ -6,9 +6,9 @@ use plangate_base::ids::RunId;
 use plangate_base::types::{Kind, Phase};
 use plangate_overview::{Overview, Tense};
 use plangate_records::audit::{Chain, EventKind};
-use plangate_records::config::DocumentKind;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{Choice, Proposer};
+use plangate_records::settings::DocumentKind;
 use plangate_redacted_plan::RedactedPlanView;
 use serde_json::{Value, json};
 

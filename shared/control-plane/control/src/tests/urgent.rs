@@ -5,10 +5,10 @@ use plangate_base::digest::Digest;
 use plangate_base::ids::RunId;
 use plangate_overview::{Waiting, facts};
 use plangate_records::audit::{Chain, EventKind};
-use plangate_records::config::DocumentKind;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::lock::LockState;
 use plangate_records::run::{Choice, Proposer};
+use plangate_records::settings::DocumentKind;
 use serde_json::json;
 
 use super::apply_hours::limit;

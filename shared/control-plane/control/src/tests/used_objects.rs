@@ -8,9 +8,9 @@ use plangate_findings::Detail;
 use plangate_policy::Policy;
 use plangate_policy_checks::NoRuleEngine;
 use plangate_policy_checks::objects::Claim;
-use plangate_records::config::DocumentKind;
 use plangate_records::protocol::keys::{outputs_head_key, uses_key};
 use plangate_records::run::Run;
+use plangate_records::settings::DocumentKind;
 use serde_json::{Value, json};
 
 use super::world::{BUCKET, CREATES, World, at, installation};

@@ -17,9 +17,6 @@ use plangate_policy_checks::{Installation, NoRuleEngine};
 use plangate_records::audit;
 use plangate_records::audit::measure::{Measurement, Metric};
 use plangate_records::audit::{AuditEvent, Chain, EventKind};
-use plangate_records::config::DocumentKind;
-use plangate_records::config::reviewer::ReviewerBinding;
-use plangate_records::config::workspace::LONGEST_PLAN_EXPIRY;
 use plangate_records::failure::FailureReason;
 use plangate_records::protocol::approvers::ApproversSummary;
 use plangate_records::protocol::order::{Signature, SignatureAlgorithm, WorkOrder};
@@ -29,6 +26,9 @@ use plangate_records::protocol::receipt::{
 };
 use plangate_records::run::lock::LockState;
 use plangate_records::run::{Proposer, Run, Surface, failure};
+use plangate_records::settings::DocumentKind;
+use plangate_records::settings::reviewer::ReviewerBinding;
+use plangate_records::settings::workspace::LONGEST_PLAN_EXPIRY;
 use plangate_records::state::StateIdentity;
 use serde_json::json;
 
@@ -50,6 +50,7 @@ use crate::ports::store::{Item, Store, StoreError, StoredEvent, Write};
 use crate::ports::workflow::WorkflowError;
 use crate::runs::orders::TaskParameters;
 use crate::steps::admit;
+use crate::steps::ask_reviewer;
 use crate::steps::authorize::authorize;
 use crate::steps::conclude::conclude;
 use crate::steps::guard;
@@ -57,7 +58,6 @@ use crate::steps::intake;
 use crate::steps::prepare;
 use crate::steps::project;
 use crate::steps::request_approval::request_approval;
-use crate::steps::review;
 use crate::table::keys::{chain_head_key, run_of_key, status_list};
 use crate::table::metered::measurements_of;
 use crate::table::rows::{LockRow, RunRow};
@@ -264,7 +264,7 @@ impl World {
         let (namespace, owner) = ("default".to_owned(), "platform".to_owned());
         let put = DocumentPut { etag, request_id, validate_only: false, namespace, owner, spec };
         let administrator = self.caller("administrator").await;
-        crate::configuration::configure::put(&self.context(at(0)), &administrator, kind, id, &put).await.unwrap();
+        crate::settings::configure::put(&self.context(at(0)), &administrator, kind, id, &put).await.unwrap();
     }
 
     pub(crate) async fn caller(&self, role: &str) -> Caller {
@@ -531,7 +531,7 @@ impl World {
     }
 
     pub(crate) async fn review_by(&self, reviewers: &dyn Reviewers, run: &RunId) -> Result<guard::Guarded, Error> {
-        review::review(&self.context(at(6)), reviewers, run, None).await
+        ask_reviewer::review(&self.context(at(6)), reviewers, run, None).await
     }
 
     pub(crate) async fn intake(&self, run: &RunId) -> Result<(), Error> {

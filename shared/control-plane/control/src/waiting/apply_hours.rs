@@ -13,8 +13,8 @@ use plangate_base::ids::{DocumentId, WorkspaceId};
 use plangate_base::time::Timestamp;
 use plangate_policy::Policy;
 use plangate_policy::apply_hours::Calendar;
-use plangate_records::config::DocumentKind;
 use plangate_records::run::Run;
+use plangate_records::settings::DocumentKind;
 
 use crate::documents::{find_workspace, stored_policy};
 use crate::error::Error;

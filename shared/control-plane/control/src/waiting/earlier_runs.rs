@@ -10,11 +10,11 @@ use std::collections::BTreeSet;
 
 use plangate_api::{ErrorCode, MOST_WORKSPACES, ProposeRequest};
 use plangate_base::ids::RunId;
-use plangate_records::config::grant::Action;
 use plangate_records::failure::FailureReason;
 use plangate_records::protocol::receipt::PhaseFailure;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{EarlierRun, Run, failure};
+use plangate_records::settings::grant::Action;
 
 use crate::access::Caller;
 use crate::documents::find_workspace;

@@ -5,9 +5,9 @@ use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::purpose::{CommitId, PullRequestId};
 use plangate_base::record_format::{FormatFeature, RecordFormat};
 use plangate_findings::{Detail, Finding, FindingCode, FindingRecord};
-use plangate_records::config::workspace::WorkspaceSpec;
 use plangate_records::run::Run;
 use plangate_records::run::state_tracker::StateTracker;
+use plangate_records::settings::workspace::WorkspaceSpec;
 use serde::{Deserialize, Serialize};
 
 use crate::error::Error;

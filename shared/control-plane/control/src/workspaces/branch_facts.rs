@@ -8,7 +8,7 @@ use plangate_base::ids::WorkspaceId;
 use plangate_base::purpose::{CommitId, PullRequestId};
 use plangate_base::record_format::{FormatFeature, RecordFormat};
 use plangate_base::time::Timestamp;
-use plangate_records::review::reviewed_plan::{Doubt, ReviewedPlan};
+use plangate_records::automated_review::reviewed_plan::{Doubt, ReviewedPlan};
 use plangate_records::run::Run;
 use serde::{Deserialize, Serialize};
 

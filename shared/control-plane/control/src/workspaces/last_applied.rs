@@ -3,8 +3,8 @@
 use plangate_base::ids::WorkspaceId;
 use plangate_base::record_format::{FormatFeature, RecordFormat};
 use plangate_plan::setup::CheckoutPaths;
-use plangate_records::config::workspace::WorkspaceSpec;
 use plangate_records::run::Run;
+use plangate_records::settings::workspace::WorkspaceSpec;
 
 use crate::error::Error;
 use crate::ports::store::Store;

@@ -8,7 +8,6 @@ use plangate_base::record_format::{FormatFeature, RecordFormat};
 use plangate_findings::{Detail, Finding, FindingCode};
 use plangate_plan::setup::PlanSetup;
 use plangate_records::audit::{AuditEvent, Chain, EventKind};
-use plangate_records::config::workspace::WorkspaceSpec;
 use plangate_records::failure::FailureReason;
 use plangate_records::migration::{
     FinishedApply, LEAVE_FREEZE_REASON, MigrationError, MigrationRecord, MigrationStatus,
@@ -18,6 +17,7 @@ use plangate_records::run::lifecycle::Status;
 use plangate_records::run::lock::Lock;
 use plangate_records::run::state_tracker::StateTracker;
 use plangate_records::run::{Run, failure};
+use plangate_records::settings::workspace::WorkspaceSpec;
 
 use crate::error::Error;
 use crate::ports::store::{Item, Store, Write};

@@ -8,10 +8,10 @@ use plangate_base::outputs::{
     HEAD_LIMIT, Head, LiveState, OUTPUTS_LIMIT, Offer, Offered, Outputs, OutputsRead, Publication, SOURCES_LIMIT,
 };
 use plangate_base::untrusted;
-use plangate_records::config::workspace::WorkspaceSpec;
 use plangate_records::failure::FailureReason;
 use plangate_records::protocol::keys::{outputs_head_key, outputs_key};
 use plangate_records::run::Run;
+use plangate_records::settings::workspace::WorkspaceSpec;
 
 use crate::documents::{existing_workspace, stored_policy};
 use crate::error::Error;

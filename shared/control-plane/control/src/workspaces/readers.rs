@@ -8,9 +8,9 @@ use plangate_findings::{Finding, FindingCode};
 use plangate_plan::actions::Actions;
 use plangate_plan::document::PlanDocument;
 use plangate_plan::value::Value;
-use plangate_records::config::DocumentKind;
-use plangate_records::config::workspace::WorkspaceSpec;
 use plangate_records::run::Run;
+use plangate_records::settings::DocumentKind;
+use plangate_records::settings::workspace::WorkspaceSpec;
 use plangate_redacted_plan::{OutputChange, RedactedPlan, RedactedPlanView, Shown};
 
 use crate::context::StepContext;

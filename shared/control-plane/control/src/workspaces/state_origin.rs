@@ -1,10 +1,10 @@
 //! Whether plangate wrote the present state of a workspace.
 
 use plangate_base::ids::{RunId, WorkspaceId};
-use plangate_records::config::backend::KeptBackend;
 use plangate_records::failure::FailureReason;
 use plangate_records::run::Run;
 use plangate_records::run::state_tracker::{ExternalChange, StateTracker};
+use plangate_records::settings::backend::KeptBackend;
 use plangate_records::state::StateIdentity;
 
 use crate::error::Error;

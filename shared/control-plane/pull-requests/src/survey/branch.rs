@@ -11,10 +11,10 @@ use plangate_control::workspaces::apply_history::ApplyHistory;
 use plangate_control::workspaces::branch_facts::{Arrival, BranchChange, BranchFacts, BranchHead};
 use plangate_control::workspaces::plan_comparison::keeps;
 use plangate_control::workspaces::stops::Stops;
-use plangate_records::config::workspace::WorkspaceSpec;
 use plangate_records::pull_request::PullRequestId;
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
+use plangate_records::settings::workspace::WorkspaceSpec;
 
 use super::history::{Landing, Landings};
 use super::{ReconcileError, Surveyor};

@@ -9,14 +9,14 @@ use plangate_control::conditions::forecast::{Staleness, finding_of_branch, stale
 use plangate_control::table::rows::LockRow;
 use plangate_control::waiting::freeze_state::active_freeze;
 use plangate_control::workspaces::branch_facts::{BranchFacts, BranchHead};
-use plangate_records::config::grant::Action;
-use plangate_records::config::reviewer::ReviewerBinding;
+use plangate_records::automated_review::reviewed_plan::Doubt;
 use plangate_records::pull_request::command::listed;
 use plangate_records::pull_request::requirements::Stage;
-use plangate_records::review::reviewed_plan::Doubt;
 use plangate_records::run::Run;
 use plangate_records::run::lock::LockState;
 use plangate_records::run::on_merge::{Outdated, ReviewGap};
+use plangate_records::settings::grant::Action;
+use plangate_records::settings::reviewer::ReviewerBinding;
 
 use super::reviewed_plans::{clause, shown_plan};
 use super::{ReconcileError, Surveyor};

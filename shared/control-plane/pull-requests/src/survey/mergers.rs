@@ -10,7 +10,7 @@ use plangate_control::Error;
 use plangate_control::access::{Caller, identify_forge, is_pipeline};
 use plangate_control::table::reports::find_push_report;
 use plangate_git_hosts::{Account, PullRequestFacts, Readiness};
-use plangate_records::config::grant::Action;
+use plangate_records::settings::grant::Action;
 
 use super::{ReconcileError, Surveyor, unless_refused};
 use crate::requirements::is_approved;

@@ -1,8 +1,8 @@
 //! Where the merge applies the plan: which reviews approve it, and whether another apply has overtaken it.
 
 use plangate_control::pull_requests::shown_plans::ShownPlan;
+use plangate_records::automated_review::reviewed_plan::Doubt;
 use plangate_records::pull_request::requirements::Stage;
-use plangate_records::review::reviewed_plan::Doubt;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::on_merge::PlanComparison;
 use plangate_records::run::{Actor, Choice, DecisionRecord, Run, Surface};

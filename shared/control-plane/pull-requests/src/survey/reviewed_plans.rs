@@ -12,9 +12,9 @@ use plangate_control::workspaces::apply_history::ApplyHistory;
 use plangate_control::workspaces::branch_facts::Arrival;
 use plangate_control::workspaces::pauses::WorkspacePause;
 use plangate_control::workspaces::stops::Stops;
+use plangate_records::automated_review::reviewed_plan::{Doubt, PullRequestReview, ReviewedPlan};
 use plangate_records::pull_request::command::listed;
 use plangate_records::pull_request::requirements::Stage;
-use plangate_records::review::reviewed_plan::{Doubt, PullRequestReview, ReviewedPlan};
 use plangate_records::run::Run;
 use plangate_redacted_plan::RedactedPlanView;
 

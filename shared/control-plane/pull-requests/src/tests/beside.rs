@@ -3,11 +3,11 @@
 use plangate_base::types::Kind;
 use plangate_control::ports::store::Store as _;
 use plangate_git_hosts::State;
-use plangate_records::config::DocumentKind;
 use plangate_records::run::lifecycle::Status;
+use plangate_records::settings::DocumentKind;
 use serde_json::{Value, json};
 
-use super::fake_forge::commit;
+use super::fake_git_host::commit;
 use super::world::{BOB, World, spec, workspace};
 
 /// A repository in which the first `observed` of two workspaces have `beside`.

@@ -8,7 +8,7 @@ use plangate_git_hosts::{Account, Checks, Comment};
 use plangate_records::run::lifecycle::Status;
 use serde_json::json;
 
-use super::fake_forge::commit;
+use super::fake_git_host::commit;
 use super::world::{ANA, BOB, CLEO, DAN, EVE, STRANGER, World};
 
 /// A pull request with plans for both of its workspaces.
@@ -55,7 +55,7 @@ async fn all_missing_requirements_are_in_one_answer() {
         let mut page = world.forge.page();
         page.readiness.approved_by.clear();
         page.readiness.is_behind = true;
-        page.readiness.checks = super::fake_forge::checks_that(&Checks::Failed(vec!["build".to_owned()]));
+        page.readiness.checks = super::fake_git_host::checks_that(&Checks::Failed(vec!["build".to_owned()]));
     }
     world.forge.says(ANA, "/plangate apply", world.now());
     world.reconcile().await.unwrap();

@@ -7,7 +7,7 @@ use proptest::prelude::*;
 use proptest::test_runner::{RngSeed, TestRunner};
 use serde_json::json;
 
-use super::fake_forge::commit;
+use super::fake_git_host::commit;
 use super::world::{ANA, BOB, World};
 
 /// What people can see in the end.

@@ -16,7 +16,7 @@ use proptest::prelude::*;
 use proptest::test_runner::{RngSeed, TestRunner};
 use serde_json::{Value, json};
 
-use super::fake_forge::{FakeGitHost, commit};
+use super::fake_git_host::{FakeGitHost, commit};
 use super::fuse::Fuse;
 use super::world::{ANA, World, id, spec, workspace};
 use crate::approval_places::ApprovalPlaces;
@@ -167,7 +167,7 @@ fn an_apply_is_accepted_only_if_nothing_speaks_against_it() {
                 review_required: false,
                 is_behind,
                 checks: if is_failed {
-                    super::fake_forge::checks_that(&Checks::Failed(vec!["build".to_owned()]))
+                    super::fake_git_host::checks_that(&Checks::Failed(vec!["build".to_owned()]))
                 } else {
                     Vec::new()
                 },

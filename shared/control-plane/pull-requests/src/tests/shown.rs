@@ -6,7 +6,7 @@ use plangate_git_hosts::State;
 use plangate_records::run::lifecycle::Status;
 use serde_json::json;
 
-use super::fake_forge::commit;
+use super::fake_git_host::commit;
 use super::world::{ANA, World, workspace};
 
 #[tokio::test]

@@ -9,12 +9,12 @@ use plangate_control::ports::store::{Store as _, Write};
 use plangate_control::pull_requests::reports::put_report;
 use plangate_control::table::keys::config_key;
 use plangate_git_hosts::State;
-use plangate_records::config::DocumentKind;
 use plangate_records::run::lifecycle::Status;
+use plangate_records::settings::DocumentKind;
 use serde_json::json;
 
 use super::before_merge;
-use super::fake_forge::commit;
+use super::fake_git_host::commit;
 use super::world::{ANA, World, id, workspace};
 
 fn report(commit: CommitId, target: Option<&str>, result: ReportedResult) -> PullRequestReport {

@@ -13,13 +13,13 @@ use plangate_control::console_urls::ConsoleUrls;
 use plangate_control::pull_requests::records::{PullRequestRecord, due, lease, release};
 use plangate_control::pull_requests::reports::put_report;
 use plangate_control::table::rows::RunRow;
-use plangate_records::config::DocumentKind;
 use plangate_records::pull_request::PullRequestId;
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
+use plangate_records::settings::DocumentKind;
 use serde_json::{Value, json};
 
-use super::fake_forge::FakeGitHost;
+use super::fake_git_host::FakeGitHost;
 use super::fuse::FusedStore;
 use crate::display::Condensing;
 use crate::progress::{LastReadings, Occasion};

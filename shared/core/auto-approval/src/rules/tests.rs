@@ -1,7 +1,7 @@
 //! Verdicts on a projection of which rules accept some parts.
 
 use plangate_plan::document::PlanDocument;
-use plangate_records::review::verdict::Verdict;
+use plangate_records::automated_review::verdict::Verdict;
 use plangate_redacted_plan::RedactedPlan;
 use plangate_secrets::RedactionPolicy;
 

@@ -5,7 +5,7 @@ use plangate_auto_approval::AutomaticApproval;
 use plangate_plan::document::{DocumentError, PlanDocument};
 use plangate_policy::Policy;
 use plangate_policy_checks::{GuardContext, Outcome, PolicyChecks};
-use plangate_records::review::verdict::Verdict;
+use plangate_records::automated_review::verdict::Verdict;
 use plangate_redacted_plan::RedactedPlan;
 use plangate_secrets::RedactionPolicy;
 

@@ -8,7 +8,7 @@ use plangate_findings::RequiredApproval;
 use plangate_plan::document::PlanDocument;
 use plangate_policy::Policy;
 use plangate_policy_checks::{GuardContext, Outcome, PolicyChecks};
-use plangate_records::config::loosening::weaker_policy_for;
+use plangate_records::settings::loosening::weaker_policy_for;
 use plangate_redacted_plan::RedactedPlan;
 use proptest::prelude::*;
 use proptest::test_runner::{RngSeed, TestRunner};

@@ -13,19 +13,19 @@ use serde::{Deserialize, Serialize};
 
 use crate::audit::chain::{Chain, ChainHead};
 use crate::audit::shown::ShownFindings;
-use crate::config::DocumentKind;
-use crate::config::effect::Effect;
-use crate::config::source::Source;
+use crate::automated_review::ReviewRecord;
 use crate::failure::FailureReason;
 use crate::migration::MigrationStatus;
 use crate::protocol::order::Roles;
 use crate::protocol::receipt::PhaseFailure;
-use crate::review::ReviewRecord;
 use crate::run::approvers::MissingApproval;
 use crate::run::lifecycle::Status;
 use crate::run::provenance::PullRequestSource;
 use crate::run::state_tracker::ObservedState;
 use crate::run::{Actor, ApplyRecord, DecisionRecord, FailedPlan, Origin, PlanRecord, Proposer, Surface};
+use crate::settings::DocumentKind;
+use crate::settings::effect::Effect;
+use crate::settings::source::Source;
 use crate::state::StateIdentity;
 
 /// The maximum size of an event, in bytes.

@@ -15,12 +15,12 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-use crate::config::aws_roles::{self, AwsRole, DEFAULT_PROFILE, GATE_PROFILE};
-use crate::config::backend::KeptBackend;
-use crate::config::environment::{self, EnvironmentVariable};
-use crate::config::providers::ProviderSources;
-use crate::config::reads::RemoteState;
-use crate::config::workspace::{Engine, Estate, NO_REGION, SecretReference, StateLocation, is_default_region};
+use crate::settings::aws_roles::{self, AwsRole, DEFAULT_PROFILE, GATE_PROFILE};
+use crate::settings::backend::KeptBackend;
+use crate::settings::environment::{self, EnvironmentVariable};
+use crate::settings::providers::ProviderSources;
+use crate::settings::reads::RemoteState;
+use crate::settings::workspace::{Engine, Estate, NO_REGION, SecretReference, StateLocation, is_default_region};
 use crate::state::StateIdentity;
 
 /// The maximum size of an order, in bytes.

@@ -14,11 +14,11 @@ use relative_path::RelativePath;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use crate::config::workspace::Engine;
 use crate::failure::{APPLY_TIME_LIMIT, FailureCause, FailureReason};
 use crate::protocol::approvers::ApproversSummary;
 use crate::protocol::order::Roles;
 use crate::protocol::progress::ProgressCounts;
+use crate::settings::workspace::Engine;
 use crate::state::StateIdentity;
 
 /// The maximum size of a receipt, a claim or an apply result, in bytes.

@@ -1,6 +1,6 @@
 //! When a pull request can be applied in a workspace.
 
-use crate::config::pull_requests::ApplyTime;
+use crate::settings::pull_requests::ApplyTime;
 
 /// How far a pull request is.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

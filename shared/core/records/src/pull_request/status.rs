@@ -2,12 +2,12 @@
 
 use plangate_base::display::{count, inert};
 
-use crate::config::pull_requests::ApplyTime;
+use crate::automated_review::cut;
 use crate::pull_request::requirements::Stage;
-use crate::review::cut;
 use crate::run::Run;
 use crate::run::lifecycle::Status;
 use crate::run::wording::State;
+use crate::settings::pull_requests::ApplyTime;
 
 /// The longest summary, in characters. GitHub allows 140.
 const LONGEST: usize = 140;

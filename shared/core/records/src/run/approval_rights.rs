@@ -6,11 +6,11 @@
 
 use plangate_base::ids::{DocumentId, Person};
 
-use crate::config::workspace::WorkspaceSpec;
 use crate::run::approvers::{MissingApproval, missing_for_merges, missing_for_run};
 use crate::run::lifecycle::Status;
 use crate::run::merges::IncludedMerge;
 use crate::run::{Choice, Run};
+use crate::settings::workspace::WorkspaceSpec;
 
 /// A principal with a grant for `approve` in the workspace of the run.
 #[derive(Debug, Clone, Copy)]

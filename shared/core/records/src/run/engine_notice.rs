@@ -3,8 +3,8 @@
 use plangate_base::display::inert;
 use plangate_plan::setup::RequestedEngine;
 
-use crate::config::workspace::EngineName;
 use crate::run::Run;
+use crate::settings::workspace::EngineName;
 
 impl Run {
     /// Says that the files ask for another engine than the one that planned. The text is safe to print, and has names in backticks.

@@ -7,11 +7,11 @@ use plangate_base::types::Phase;
 use plangate_findings::{Detail, FindingCode};
 use plangate_plan::setup::RepositoryFiles;
 
-use crate::config::backend::KeptBackend;
 use crate::run::lifecycle::Status;
 use crate::run::merges::IncludedMerge;
 use crate::run::provenance::{PullRequestSource, Renewal, RepeatedRun};
 use crate::run::{Actor, EarlierRun, Run};
+use crate::settings::backend::KeptBackend;
 
 /// How long the forge's answer about an approved run counts, in seconds.
 const VERIFIED_SECONDS: u32 = 120;

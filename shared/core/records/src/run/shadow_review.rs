@@ -13,11 +13,11 @@ use plangate_plan::canonical;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use crate::config::workspace::WorkspaceSpec;
-use crate::review::verdict::Judgement;
-use crate::review::{Cause, ReviewRecord};
+use crate::automated_review::verdict::Judgement;
+use crate::automated_review::{Cause, ReviewRecord};
 use crate::run::lifecycle::Status;
 use crate::run::{Actor, Choice, DecisionRecord, Run};
+use crate::settings::workspace::WorkspaceSpec;
 
 /// A review in shadow mode.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

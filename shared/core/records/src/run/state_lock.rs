@@ -6,12 +6,12 @@ use plangate_base::ids::WorkspaceId;
 use plangate_base::time::Timestamp;
 use plangate_base::types::is_lock_id;
 
-use crate::config::backend::KeptBackend;
-use crate::config::workspace::StateLocation;
 use crate::protocol::receipt::OrphanedLock;
 use crate::run::Run;
 use crate::run::lifecycle::Status;
 use crate::run::state_tracker::StateComparison;
+use crate::settings::backend::KeptBackend;
+use crate::settings::workspace::StateLocation;
 
 /// Separates the operation from its owner.
 const BY: &str = " by ";

@@ -3,12 +3,14 @@
 use plangate_base::ids::WorkspaceId;
 use plangate_base::time::Timestamp;
 use plangate_policy::Policy;
-use plangate_records::config::effect::{Effect, EffectKind};
-use plangate_records::config::grant::{Action, GrantSpec, Scope};
-use plangate_records::config::group::GroupSpec;
-use plangate_records::config::loosening::{Governed, Live, new_identities, new_members, new_rights, weaker_workspace};
-use plangate_records::config::principal::PrincipalSpec;
-use plangate_records::config::workspace::WorkspaceSpec;
+use plangate_records::settings::effect::{Effect, EffectKind};
+use plangate_records::settings::grant::{Action, GrantSpec, Scope};
+use plangate_records::settings::group::GroupSpec;
+use plangate_records::settings::loosening::{
+    Governed, Live, new_identities, new_members, new_rights, weaker_workspace,
+};
+use plangate_records::settings::principal::PrincipalSpec;
+use plangate_records::settings::workspace::WorkspaceSpec;
 use serde_json::{Value, json};
 
 fn id(number: u8) -> WorkspaceId {

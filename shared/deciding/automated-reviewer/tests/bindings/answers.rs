@@ -1,6 +1,6 @@
 //! Answers in the shapes of the interfaces: right ones, and every way to be wrong.
 
-use plangate_records::review::Cause;
+use plangate_records::automated_review::Cause;
 use plangate_test_support::Reply;
 use serde_json::{Value, json};
 

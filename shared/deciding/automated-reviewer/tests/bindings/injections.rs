@@ -5,7 +5,7 @@
 
 use plangate_automated_reviewer::{Prompt, Submission};
 use plangate_plan::document::PlanDocument;
-use plangate_records::review::verdict::Verdict;
+use plangate_records::automated_review::verdict::Verdict;
 use plangate_redacted_plan::{RedactedPlan, RedactedPlanView};
 use plangate_secrets::RedactionPolicy;
 use serde_json::{Value, json};

@@ -14,8 +14,8 @@ use async_trait::async_trait;
 use plangate_automated_reviewer::{
     Anthropic, Key, Model, OpenAi, Report, Submission, Surroundings, ask, prompt_record,
 };
-use plangate_records::config::reviewer::Budgets;
-use plangate_records::review::{Cause, Tokens};
+use plangate_records::automated_review::{Cause, Tokens};
+use plangate_records::settings::reviewer::Budgets;
 use plangate_test_support::{Reply, Server, raw};
 
 use answers::{READ, Shape, VERDICT};

@@ -1,8 +1,8 @@
 //! The binding against a real server with a small model. Its decision means nothing, so only the form and the failures count.
 
 use plangate_automated_reviewer::{OpenAi, Report, Submission, ask};
-use plangate_records::config::reviewer::Budgets;
-use plangate_records::review::Cause;
+use plangate_records::automated_review::Cause;
+use plangate_records::settings::reviewer::Budgets;
 use serde_json::{Value, json};
 
 use crate::Still;

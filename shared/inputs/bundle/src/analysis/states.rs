@@ -4,7 +4,7 @@ use std::cell::LazyCell;
 
 use plangate_hcl::Body;
 use plangate_hcl::eval::{AbstractValue, EvalScope, MAX_KEY_ALTERNATIVES, ValueShape};
-use plangate_records::config::reads::RemoteState;
+use plangate_records::settings::reads::RemoteState;
 use serde_json::Value as Json;
 
 use crate::analysis::definitions::Definition;

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 
 use plangate_hcl::{Attribute, Block, Body, Expression};
-use plangate_records::config::workspace::EngineName;
+use plangate_records::settings::workspace::EngineName;
 
 use crate::analysis::definitions::{Definition, Definitions, Files, configuration_files};
 use crate::analysis::modules::{ENGINE_WORKSPACE, Modules};

@@ -6,7 +6,7 @@ use std::sync::{Arc, OnceLock};
 use std::{fs, io};
 
 use plangate_plan::setup::{RequestedEngine, is_folder_name};
-use plangate_records::config::repository::RepositorySettings;
+use plangate_records::settings::repository::RepositorySettings;
 use tempfile::TempDir;
 
 use crate::analysis::definitions::file_names;

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use plangate_records::config::reads::RemoteState;
+use plangate_records::settings::reads::RemoteState;
 use serde_json::Value;
 
 /// The engine workspace that every backend has.

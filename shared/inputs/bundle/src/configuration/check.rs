@@ -9,7 +9,7 @@ use plangate_base::types::VariableSource;
 use plangate_plan::document::{PlanDocument, Program, Proofs, SoleReferences, is_aws_provider};
 use plangate_plan::setup::{PlanSetup, ProviderVersion, RepositoryFiles};
 use plangate_predictions::{Definitions, Modules};
-use plangate_records::config::aws_roles::AwsRole;
+use plangate_records::settings::aws_roles::AwsRole;
 use relative_path::RelativePath;
 use serde_json::{Value, json};
 

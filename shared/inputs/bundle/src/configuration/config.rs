@@ -6,7 +6,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 use plangate_base::digest::Digest;
 use plangate_hcl::{Block, Body, Expression, JsonNode, parse};
 use plangate_plan::document::Program;
-use plangate_records::config::workspace::EngineName;
+use plangate_records::settings::workspace::EngineName;
 
 use crate::configuration::literals::Literals;
 use crate::configuration::programs;

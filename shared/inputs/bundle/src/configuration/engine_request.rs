@@ -1,7 +1,7 @@
 //! The engines that the version files of a repository ask for. Those files can be outside of the bundle, so the proposer notes them.
 
 use plangate_plan::setup::RequestedEngine;
-use plangate_records::config::workspace::Engine;
+use plangate_records::settings::workspace::Engine;
 
 use crate::content::tree::Tree;
 use crate::{BundleError, Limits};
@@ -32,7 +32,7 @@ pub(crate) fn unmet(requested: Vec<RequestedEngine>, engine: &Engine) -> Option<
 
 #[cfg(test)]
 mod tests {
-    use plangate_records::config::workspace::EngineName;
+    use plangate_records::settings::workspace::EngineName;
 
     use super::*;
 

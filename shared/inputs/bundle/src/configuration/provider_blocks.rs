@@ -6,7 +6,7 @@ use plangate_base::types::Phase;
 use plangate_hcl::eval::{self, EvalScope, ValueShape};
 use plangate_hcl::{Block, Body, Expression, JsonNode, parse_template};
 use plangate_plan::document::{CREDENTIAL_ARGUMENTS, OWN_CREDENTIALS, ROLE_BLOCKS};
-use plangate_records::config::aws_roles::AwsRole;
+use plangate_records::settings::aws_roles::AwsRole;
 use serde_json::{Map, Value, json};
 
 use crate::configuration::provider_names::{Declarations, ProviderNames};

@@ -11,8 +11,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use plangate_base::digest::Digest;
 use plangate_hcl::{Block, Body, Expression, JsonNode, quote};
-use plangate_records::config::aws_roles::AwsRole;
 use plangate_records::protocol::order::WorkOrder;
+use plangate_records::settings::aws_roles::AwsRole;
 
 use crate::verifying::overrides::{Module, SourceFile, enclosed, hcl_of_json};
 use crate::verifying::ready::write_new;

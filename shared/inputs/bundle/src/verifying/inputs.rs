@@ -8,9 +8,9 @@ use plangate_base::ids::WorkspaceId;
 use plangate_base::outputs::{Offered, Outputs};
 use plangate_base::types::{Phase, VariableSource};
 use plangate_plan::provider_target::is_account;
-use plangate_records::config::workspace::MOST_PARALLELISM;
 use plangate_records::failure::FailureReason;
 use plangate_records::protocol::order::{Source, WorkOrder};
+use plangate_records::settings::workspace::MOST_PARALLELISM;
 use serde_json::Value;
 
 use crate::configuration::unit::{Piece, ROLE_ACCOUNT_FILE, RenderedWith, UnitNotes, input_value, withheld};

@@ -8,7 +8,7 @@ use std::os::unix::fs::{DirBuilderExt as _, OpenOptionsExt as _};
 use std::path::Path;
 
 use plangate_plan::setup::RequestedEngine;
-use plangate_records::config::workspace::Engine;
+use plangate_records::settings::workspace::Engine;
 
 use crate::configuration::engine_request;
 use crate::content::names::{UNIT_NOTES, printable};

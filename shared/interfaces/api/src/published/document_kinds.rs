@@ -2,7 +2,7 @@
 
 use plangate_base::schema::catalog::{Catalog, Side};
 use plangate_base::schema::{JsonSchema, Schema, define, json_schema, reference};
-use plangate_records::config::DocumentKind;
+use plangate_records::settings::DocumentKind;
 use serde_json::Value;
 
 use crate::documents::{Document, DocumentAnswer, DocumentPut, DocumentsAnswer};

@@ -5,11 +5,11 @@ use std::collections::{BTreeMap, BTreeSet};
 use plangate_base::schema::catalog::{API, Catalog, Side};
 use plangate_base::schema::{json_schema, reference};
 use plangate_base::schema_type;
-use plangate_records::config::DocumentKind;
+use plangate_records::settings::DocumentKind;
 use serde_json::{Map, Value, json};
 
+use crate::error_code::{ApiError, ErrorCode};
 use crate::published::operation_ids::operation_id;
-use crate::reason::{ApiError, ErrorCode};
 use crate::release::{RELEASE_HEADER, Release};
 use crate::routes::operation::{Body, JSON, LazySchema, Operation, Parameter, id_of, of, with_kind};
 use crate::routes::{BODY_LIMIT, Route};

@@ -1,9 +1,9 @@
 //! What a row of the table of routes can state: rights, parameters, bodies and refusals.
 
 use plangate_base::schema::{JsonSchema, Schema, SchemaGenerator, json_schema, reference};
-use plangate_records::config::DocumentKind;
+use plangate_records::settings::DocumentKind;
 
-use crate::reason::ErrorCode;
+use crate::error_code::ErrorCode;
 
 pub(crate) const JSON: &str = "application/json";
 

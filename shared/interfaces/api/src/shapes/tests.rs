@@ -1,6 +1,6 @@
 use plangate_base::record_format::RecordFormat;
+use plangate_records::automated_review::Cause;
 use plangate_records::failure::FailureReason;
-use plangate_records::review::Cause;
 use serde_json::json;
 
 use super::*;

@@ -2,7 +2,7 @@
 
 use plangate_findings::{FindingCode, FindingRecord, Severity, code};
 use plangate_plan::value::Value;
-use plangate_policy_checks::completion::Reassessment;
+use plangate_policy_checks::predictions::Reassessment;
 use plangate_policy_checks::{ObjectName, Sentence, say};
 use plangate_redacted_plan::{ResourceChange, Shown};
 

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use plangate_base::display::inert;
-use plangate_policy_checks::completion::ListedTexts;
+use plangate_policy_checks::predictions::ListedTexts;
 
 use super::Judgement;
 

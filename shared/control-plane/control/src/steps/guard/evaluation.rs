@@ -15,11 +15,11 @@ use plangate_policy_checks::recurring::{self, Recurring};
 use plangate_policy_checks::{
     GuardContext, Installation, Outcome, PolicyChecks, objects, option_findings, providers, shared_objects,
 };
-use plangate_records::config::grant::Action;
 use plangate_records::failure::FailureReason;
 use plangate_records::protocol::receipt::PhaseFailure;
 use plangate_records::run::configuration_notes::ConfigurationNotes;
 use plangate_records::run::{PinnedWorkspace, Run, failure};
+use plangate_records::settings::grant::Action;
 use plangate_redacted_plan::RedactedPlan;
 
 use crate::access::person_may;

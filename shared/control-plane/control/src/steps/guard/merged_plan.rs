@@ -8,12 +8,12 @@ use plangate_base::outputs::Offer;
 use plangate_findings::{Finding, FindingRecord};
 use plangate_policy_checks::{Installation, add_required_approvals};
 use plangate_records::audit::EventKind;
-use plangate_records::config::workspace::WorkspaceSpec;
 use plangate_records::run::approval_rights::ApprovalRights;
 use plangate_records::run::approvers::add_people;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::on_merge::{MAX_LOCKED_SECONDS, Outdated, ReviewGap};
 use plangate_records::run::{Actor, Run};
+use plangate_records::settings::workspace::WorkspaceSpec;
 
 use super::evaluation::{Evaluation, evaluate, refusal};
 use crate::approvals::{agreements, shown_findings};

@@ -4,15 +4,15 @@ use plangate_api::{Document, ErrorCode};
 use plangate_base::ids::RunId;
 use plangate_base::types::Kind;
 use plangate_records::audit::{Chain, EventKind};
-use plangate_records::config::DocumentKind;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{Choice, Run};
+use plangate_records::settings::DocumentKind;
 use serde_json::{Value, json};
 
 use super::decisions::reason;
-use crate::configuration::too_few_approvers::warnings;
 use crate::error::{Error, Refusal};
 use crate::ports::store::{Store, Write};
+use crate::settings::too_few_approvers::warnings;
 use crate::tests::world::{World, at};
 
 /// Every change is a finding, so the rules apply to each run.
@@ -189,14 +189,8 @@ async fn a_policy_names_groups_that_exist_and_findings_that_it_reports() {
             "etag": null, "request_id": "request-1", "validate_only": true, "namespace": "n", "owner": "o", "spec": spec
         }));
         let request = request.unwrap();
-        crate::configuration::configure::put(
-            &world.context(at(0)),
-            &administrator,
-            DocumentKind::Policy,
-            "new",
-            &request,
-        )
-        .await
+        crate::settings::configure::put(&world.context(at(0)), &administrator, DocumentKind::Policy, "new", &request)
+            .await
     };
     assert_eq!(reason(put(json!([{ "group": "security" }]), json!({})).await), ErrorCode::MissingReference);
     world.put(DocumentKind::Group, "security", json!({ "members": ["cleo"] })).await;

@@ -5,7 +5,7 @@ use std::num::NonZeroU32;
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::time::Timestamp;
 use plangate_base::types::Kind;
-use plangate_records::review::Cause;
+use plangate_records::automated_review::Cause;
 use plangate_records::run::Choice;
 use plangate_records::run::lifecycle::Status;
 use serde_json::{Value, json};
@@ -13,8 +13,8 @@ use serde_json::{Value, json};
 use crate::approvals::approval_budget::{spend, spent};
 use crate::documents;
 use crate::ports::store::{Store, StoreError};
+use crate::steps::ask_reviewer;
 use crate::steps::guard::Route;
-use crate::steps::review;
 use crate::tests::reviews::review::{APPROVES, StubReviewer, automatic, reviewing};
 use crate::tests::world::{CREATES, Faults, World, at};
 
@@ -36,7 +36,7 @@ async fn spent_at(world: &World, now: Timestamp) -> (u32, u64) {
 async fn reviewed_at(world: &World, number: u8, now: Timestamp) -> (RunId, Route) {
     let run = world.propose(Kind::Applicable, number).await;
     world.to_judgement(&run, CREATES).await;
-    let reviewed = review::review(&world.context(now), &StubReviewer::text(APPROVES), &run, None).await.unwrap();
+    let reviewed = ask_reviewer::review(&world.context(now), &StubReviewer::text(APPROVES), &run, None).await.unwrap();
     (run, reviewed.route)
 }
 
@@ -106,7 +106,7 @@ async fn the_budget_of_the_installation_counts_all_workspaces_together() {
         elsewhere.workspace = WorkspaceId::new([number; 10]);
         world.transact(spend(&world, &elsewhere, &spec, two, at(6)).await.unwrap().unwrap()).await.unwrap();
     }
-    let reviewed = review::review(&world.context(at(6)), &StubReviewer::text(APPROVES), &id, two).await.unwrap();
+    let reviewed = ask_reviewer::review(&world.context(at(6)), &StubReviewer::text(APPROVES), &id, two).await.unwrap();
     assert_eq!(reviewed.route, Route::Ask);
     assert_eq!(world.run(&id).await.review.unwrap().cause, Some(Cause::BudgetUsed));
     assert_eq!(spent_at(&world, at(7)).await, (0, 0), "a run that waits costs its workspace nothing");
@@ -119,7 +119,7 @@ async fn an_automatic_approval_counts_for_the_installation() {
     let one = NonZeroU32::new(1);
     let world = World::with(automatic).await;
     let id = reviewing(&world).await;
-    let reviewed = review::review(&world.context(at(6)), &StubReviewer::text(APPROVES), &id, one).await.unwrap();
+    let reviewed = ask_reviewer::review(&world.context(at(6)), &StubReviewer::text(APPROVES), &id, one).await.unwrap();
     assert_eq!(reviewed.route, Route::Approved);
     let (_, spec) = documents::workspace(&world, &world.workspace).await.unwrap();
     assert!(spend(&world, &world.run(&id).await, &spec, one, at(7)).await.unwrap().is_none());

@@ -4,9 +4,9 @@ use plangate_api::ErrorCode;
 use plangate_base::digest::Digest;
 use plangate_base::types::{Kind, PlanExit};
 use plangate_records::audit::{Chain, EventKind};
-use plangate_records::config::DocumentKind;
 use plangate_records::run::Choice;
 use plangate_records::run::lifecycle::Status;
+use plangate_records::settings::DocumentKind;
 use plangate_redacted_plan::RedactedPlanView;
 
 use crate::error::Error;
@@ -295,7 +295,7 @@ async fn the_always_escalate_reviewer_asks_a_person_even_where_automatic_approva
     let record = world.run(&run).await;
     assert_eq!(record.status, Status::AwaitingApproval);
     assert!(record.guardrails.unwrap().eligible, "the change is eligible by the default policy");
-    assert_eq!(record.review.unwrap().cause, Some(plangate_records::review::Cause::AlwaysEscalate));
+    assert_eq!(record.review.unwrap().cause, Some(plangate_records::automated_review::Cause::AlwaysEscalate));
 }
 
 #[tokio::test]

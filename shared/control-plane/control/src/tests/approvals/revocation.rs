@@ -2,17 +2,17 @@
 
 use plangate_api::{ChangeChoice, ChangeDecisionRequest, DocumentDelete};
 use plangate_base::types::Kind;
-use plangate_records::config::DocumentKind;
-use plangate_records::config::grant::Action;
 use plangate_records::failure::FailureReason;
 use plangate_records::run::Choice;
+use plangate_records::settings::DocumentKind;
+use plangate_records::settings::grant::Action;
 use serde_json::{Value, json};
 use tokio::time::{Duration, Instant};
 
 use crate::access::{Caller, identify_slack};
-use crate::configuration::document_write::ConfigurationRules;
-use crate::configuration::{apply_folder, change_document, held_changes, revocation};
 use crate::documents::get;
+use crate::settings::document_write::ConfigurationRules;
+use crate::settings::{apply_folder, change_document, pending_changes, revocation};
 use crate::tests::current_configuration::judged;
 use crate::tests::world::{CREATES, World, at};
 
@@ -188,10 +188,10 @@ async fn what_a_change_takes_away_does_not_wait_for_what_it_gives() {
                     .unwrap();
             }
             assert_eq!(stored().await.map(|document| document.spec), meanwhile);
-            let change = held_changes::list(&context, &bob).await.unwrap().remove(0);
+            let change = pending_changes::list(&context, &bob).await.unwrap().remove(0);
             let request = ChangeDecisionRequest { decision: ChangeChoice::Accept, digest: change.digest, reason: None };
-            held_changes::decide(&context, &RULES, &world.caller("cleo").await, &change.id, &request).await.unwrap();
-            held_changes::carry_out(&context, &RULES, &change.id).await.unwrap();
+            pending_changes::decide(&context, &RULES, &world.caller("cleo").await, &change.id, &request).await.unwrap();
+            pending_changes::carry_out(&context, &RULES, &change.id).await.unwrap();
             assert_eq!(stored().await.unwrap().spec, after);
         }
     }

@@ -5,11 +5,11 @@ use plangate_base::ids::RunId;
 use plangate_base::time::Timestamp;
 use plangate_base::types::{Kind, PlanOptions};
 use plangate_records::audit::{Chain, EventKind};
-use plangate_records::config::DocumentKind;
 use plangate_records::run::drift::DriftStatus;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::state_tracker::StateComparison;
 use plangate_records::run::{Choice, Origin, Proposer, Run};
+use plangate_records::settings::DocumentKind;
 
 use crate::actions::check_drift::check_drift;
 use crate::actions::freeze::{freeze, lift};

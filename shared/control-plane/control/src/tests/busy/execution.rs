@@ -5,9 +5,9 @@ use std::time::Duration;
 use plangate_base::ids::RunId;
 use plangate_base::types::{Phase, PlanExit};
 use plangate_policy_checks::NoRuleEngine;
-use plangate_records::config::workspace::LONGEST_PLAN_EXPIRY;
 use plangate_records::failure::FailureReason;
 use plangate_records::run::{Choice, failure};
+use plangate_records::settings::workspace::LONGEST_PLAN_EXPIRY;
 
 use super::super::schedule::{clock, draw, pause, sleep};
 use super::super::world::{Always, CREATES, installation};
@@ -17,6 +17,7 @@ use crate::error::Error;
 use crate::memory::trials::LocalTrials;
 use crate::ports::workflow::Execution;
 use crate::steps::admit;
+use crate::steps::ask_reviewer;
 use crate::steps::authorize::authorize;
 use crate::steps::conclude::conclude;
 use crate::steps::guard;
@@ -24,7 +25,6 @@ use crate::steps::intake;
 use crate::steps::prepare;
 use crate::steps::project;
 use crate::steps::request_approval::request_approval;
-use crate::steps::review;
 
 impl Busy {
     /// The sweeper, by its schedule, until so many runs have ended.
@@ -109,7 +109,8 @@ impl Busy {
         let own = installation();
         let mut guarded = self.step(run, async || guard::guard(&self.context(now()), &engine, &own, run).await).await?;
         if guarded.route == guard::Route::Review {
-            guarded = self.step(run, async || review::review(&self.context(now()), &Always, run, None).await).await?;
+            guarded =
+                self.step(run, async || ask_reviewer::review(&self.context(now()), &Always, run, None).await).await?;
         }
         if guarded.route != guard::Route::Ask {
             return Ok(());

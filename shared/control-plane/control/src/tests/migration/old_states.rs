@@ -5,9 +5,9 @@ use plangate_base::ids::WorkspaceId;
 use serde_json::Value;
 
 use super::*;
-use crate::configuration::document_write::ConfigurationRules;
-use crate::configuration::{change_document, configure};
 use crate::documents;
+use crate::settings::document_write::ConfigurationRules;
+use crate::settings::{change_document, configure};
 use crate::table::keys::unique_key;
 
 const REFUSED: Option<ErrorCode> = Some(ErrorCode::WrongMigrationStatus);

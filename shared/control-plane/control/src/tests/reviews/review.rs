@@ -12,20 +12,20 @@ use plangate_base::time::Timestamp;
 use plangate_base::types::Kind;
 use plangate_policy_checks::Eligible;
 use plangate_records::audit::{Chain, EventKind};
-use plangate_records::config::DocumentKind;
-use plangate_records::config::reviewer::ReviewerBinding;
-use plangate_records::review::verdict::Judgement;
-use plangate_records::review::{Cause, ModelRecord, Tokens};
+use plangate_records::automated_review::verdict::Judgement;
+use plangate_records::automated_review::{Cause, ModelRecord, Tokens};
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{Actor, Choice, Surface};
+use plangate_records::settings::DocumentKind;
+use plangate_records::settings::reviewer::ReviewerBinding;
 use serde_json::{Value, json};
 
 use crate::actions::cancel::cancel;
 use crate::error::Error;
 use crate::ports::reviewers::Reviewers;
 use crate::ports::store::{Store, Write};
+use crate::steps::ask_reviewer;
 use crate::steps::guard::Route;
-use crate::steps::review;
 use crate::table::keys::{decision_key, run_key};
 use crate::tests::world::{CREATES, Faults, PURPOSE, World, at, futures};
 
@@ -134,7 +134,8 @@ async fn a_clean_approval_of_an_eligible_run_is_a_decision_like_any_other() {
 
 #[test]
 fn the_time_of_a_review_is_never_ahead_of_the_clock() {
-    let times = [1, 999, 2500].map(|milliseconds| review::after(at(5), std::time::Duration::from_millis(milliseconds)));
+    let times =
+        [1, 999, 2500].map(|milliseconds| ask_reviewer::after(at(5), std::time::Duration::from_millis(milliseconds)));
     assert_eq!(times, [at(5), at(5), at(5).plus_seconds(2)]);
 }
 
@@ -224,7 +225,7 @@ async fn what_a_provider_said_is_recorded_if_all_functions_can_read_it() {
         let world = World::with(automatic).await;
         let run = reviewing(&world).await;
         let refused = StubReviewer::nothing(Cause::RequestRefused);
-        review::review(&world.context_at_format(format, at(6)), &refused, &run, None).await.unwrap();
+        ask_reviewer::review(&world.context_at_format(format, at(6)), &refused, &run, None).await.unwrap();
         let review = world.run(&run).await.review.unwrap();
         assert_eq!((review.cause, review.provider_message.as_deref()), (Some(Cause::RequestRefused), recorded));
     }
@@ -432,7 +433,7 @@ async fn a_plan_that_died_is_not_approved_without_a_person() {
     let world = World::with(automatic).await;
     let run = reviewing(&world).await;
     let late: Timestamp = at(4000);
-    let guarded = review::review(&world.context(late), &StubReviewer::text(APPROVES), &run, None).await.unwrap();
+    let guarded = ask_reviewer::review(&world.context(late), &StubReviewer::text(APPROVES), &run, None).await.unwrap();
     assert_eq!(guarded.route, Route::Ask);
     assert_eq!(world.run(&run).await.review.unwrap().cause, Some(Cause::PlanExpired));
 }

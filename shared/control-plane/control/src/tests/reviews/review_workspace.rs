@@ -7,7 +7,7 @@ use plangate_automated_reviewer::function::{RequestSchema, ReviewAnswer, ReviewR
 use plangate_automated_reviewer::{Key, Live, Submission, prompt_record};
 use plangate_base::digest::Digest;
 use plangate_base::ids::{RunId, WorkspaceId};
-use plangate_records::review::Cause;
+use plangate_records::automated_review::Cause;
 use plangate_test_support::{Reply, Server};
 use serde_json::json;
 

@@ -7,10 +7,10 @@ use plangate_automated_reviewer::{AlwaysEscalate, Reviewer, Rules};
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::types::{Kind, PlanExit};
 use plangate_policy::CustomRules;
-use plangate_records::config::reviewer::ReviewerBinding;
-use plangate_records::review::Cause;
-use plangate_records::review::verdict::Judgement;
+use plangate_records::automated_review::Cause;
+use plangate_records::automated_review::verdict::Judgement;
 use plangate_records::rule_sets::ReviewRules;
+use plangate_records::settings::reviewer::ReviewerBinding;
 
 use super::review::{automatic, reviewing};
 use crate::background::reviewer_test::test_reviewer;

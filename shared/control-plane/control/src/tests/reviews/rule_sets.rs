@@ -4,8 +4,8 @@ use plangate_base::ids::RunId;
 use plangate_base::types::Kind;
 use plangate_policy_checks::PolicyChecks;
 use plangate_records::audit::{Chain, EventKind};
-use plangate_records::config::DocumentKind;
 use plangate_records::run::Choice;
+use plangate_records::settings::DocumentKind;
 use serde_json::json;
 
 use crate::documents::pinned_policy;

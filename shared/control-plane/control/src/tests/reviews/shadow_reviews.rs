@@ -4,12 +4,12 @@ use plangate_api::CancelRequest;
 use plangate_base::ids::RunId;
 use plangate_base::types::Kind;
 use plangate_records::audit::{Chain, EventKind};
-use plangate_records::config::DocumentKind;
-use plangate_records::review::Cause;
-use plangate_records::review::verdict::Judgement;
+use plangate_records::automated_review::Cause;
+use plangate_records::automated_review::verdict::Judgement;
 use plangate_records::run::Choice;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::shadow_review::ShadowComparison;
+use plangate_records::settings::DocumentKind;
 use serde_json::{Value, json};
 
 use super::review::{APPROVES, ESCALATES, StubReviewer};

@@ -3,8 +3,8 @@
 use plangate_base::ids::WorkspaceId;
 use plangate_base::record_format::FormatFeature;
 use plangate_records::audit::{Chain, EventKind};
-use plangate_records::config::workspace::WorkspaceSpec;
 use plangate_records::run::Actor;
+use plangate_records::settings::workspace::WorkspaceSpec;
 
 use super::cause::PauseCause;
 use super::downstream::AffectedWorkspaces;

@@ -5,8 +5,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use plangate_api::{PullRequestReport, ReportedResult};
 use plangate_base::ids::WorkspaceId;
 use plangate_base::ordering::Graph;
-use plangate_records::config::workspace::WorkspaceSpec;
 use plangate_records::run::Run;
+use plangate_records::settings::workspace::WorkspaceSpec;
 
 use crate::documents::{each_of_workspaces, workspace_spec};
 use crate::error::Error;

@@ -7,10 +7,10 @@ use plangate_api::{ErrorCode, StopKind, StopOrigin};
 use plangate_base::ids::{Person, RunId, WorkspaceId};
 use plangate_base::purpose::{CommitId, PullRequestId};
 use plangate_base::time::Timestamp;
-use plangate_records::config::grant::Action;
 use plangate_records::failure::{FailureReason, TASK_STOPPED};
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{Actor, Run};
+use plangate_records::settings::grant::Action;
 use serde::{Deserialize, Serialize};
 
 use crate::access::{Caller, not_permitted};

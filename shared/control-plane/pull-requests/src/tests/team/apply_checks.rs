@@ -4,10 +4,10 @@ use plangate_api::ErrorCode;
 use plangate_base::record_format::RecordFormat;
 use plangate_base::types::Kind;
 use plangate_control::Error;
-use plangate_records::config::DocumentKind;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::on_merge::Outdated;
 use plangate_records::run::{Choice, Run};
+use plangate_records::settings::DocumentKind;
 use serde_json::{Value, json};
 
 use super::gate::{STAGING, Team};

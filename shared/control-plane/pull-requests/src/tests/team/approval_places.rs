@@ -1,7 +1,7 @@
 //! Comments and answers name only what the installation and their readers have.
 
 use plangate_api::DecisionSettings;
-use plangate_records::config::DocumentKind;
+use plangate_records::settings::DocumentKind;
 use serde_json::json;
 
 use super::gate::Team;

@@ -1,10 +1,10 @@
 //! The four conditions of auto-approval, each in both directions.
 
 use plangate_auto_approval::is_auto_approved;
-use plangate_records::config::DocumentKind;
 use plangate_records::failure::FailureReason;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{Choice, Run};
+use plangate_records::settings::DocumentKind;
 use serde_json::{Value, json};
 
 use super::cases::{has, shows};

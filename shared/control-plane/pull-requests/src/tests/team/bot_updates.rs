@@ -2,7 +2,7 @@
 
 use plangate_auto_approval::is_auto_approved;
 use plangate_git_hosts::TargetChange;
-use plangate_records::config::DocumentKind;
+use plangate_records::settings::DocumentKind;
 use serde_json::{Value, json};
 
 use super::auto_approval::reasons;

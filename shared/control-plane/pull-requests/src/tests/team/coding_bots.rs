@@ -1,9 +1,9 @@
 //! A bot that writes what a person asks for needs two approvers, because either may have asked.
 
 use plangate_auto_approval::is_auto_approved;
-use plangate_records::config::DocumentKind;
 use plangate_records::run::Choice;
 use plangate_records::run::lifecycle::Status;
+use plangate_records::settings::DocumentKind;
 use serde_json::json;
 
 use super::auto_approval::auto_approval;

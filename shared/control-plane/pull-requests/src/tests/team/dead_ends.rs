@@ -1,7 +1,7 @@
 //! Situations from which a team has to find out by itself, and failures that it has to hear of.
 
 use plangate_records::advice::StepKind;
-use plangate_records::config::DocumentKind;
+use plangate_records::settings::DocumentKind;
 use serde_json::json;
 
 use super::auto_approval::{reasons, releasing_team};

@@ -3,9 +3,9 @@
 use plangate_auto_approval::is_auto_approved;
 use plangate_control::workspaces::news::NewsEvent;
 use plangate_git_hosts::{Check, CheckState, Checks};
-use plangate_records::config::DocumentKind;
 use plangate_records::failure::FailureReason;
 use plangate_records::run::lifecycle::Status;
+use plangate_records::settings::DocumentKind;
 use serde_json::json;
 
 use super::auto_approval::{auto_approval, reasons, releasing_team};

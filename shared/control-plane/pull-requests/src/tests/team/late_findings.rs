@@ -4,8 +4,8 @@ use plangate_api::{DecisionRequest, ErrorCode};
 use plangate_base::digest::Digest;
 use plangate_control::Error;
 use plangate_control::actions::decide::decide;
-use plangate_records::config::DocumentKind;
 use plangate_records::run::{Choice, Run, Surface};
+use plangate_records::settings::DocumentKind;
 use serde_json::json;
 
 use super::auto_approval::{reasons, releasing_team};

@@ -23,11 +23,12 @@ use plangate_control::ports::store::{Store, Write};
 use plangate_control::ports::workflow::WorkflowError;
 use plangate_control::pull_requests::reports::put_report;
 use plangate_control::pull_requests::uploads::{planned_on_merge, uploads};
-use plangate_control::steps::{admit, authorize, conclude, guard, intake, prepare, project, request_approval, review};
+use plangate_control::steps::{
+    admit, ask_reviewer, authorize, conclude, guard, intake, prepare, project, request_approval,
+};
 use plangate_control::{Error, StepContext};
 use plangate_policy::CustomRules;
 use plangate_policy_checks::{Installation, NoRuleEngine};
-use plangate_records::config::reviewer::ReviewerBinding;
 use plangate_records::failure::FailureReason;
 use plangate_records::protocol::keys::{outputs_head_key, outputs_key};
 use plangate_records::protocol::order::{Signature, SignatureAlgorithm, WorkOrder};
@@ -39,6 +40,7 @@ use plangate_records::pull_request::PullRequestId;
 use plangate_records::rule_sets::ReviewRules;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{Origin, Proposer, Run, failure};
+use plangate_records::settings::reviewer::ReviewerBinding;
 use plangate_records::state::StateIdentity;
 use serde_json::{Value, json};
 
@@ -313,7 +315,7 @@ impl Team {
                         .filter(|one| (self.is_routine)(one))
                         .map(address)
                         .chain(self.has_service.then(|| SERVICE.to_owned()));
-                    review::review(&context, &AcceptsAll(accepted.collect()), id, None).await?;
+                    ask_reviewer::review(&context, &AcceptsAll(accepted.collect()), id, None).await?;
                 }
                 self.asks_for_approval(id).await
             }

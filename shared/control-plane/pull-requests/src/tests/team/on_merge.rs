@@ -11,14 +11,14 @@ use plangate_control::runs::unmerged;
 use plangate_control::table::rows::LockRow;
 use plangate_git_hosts::Checks;
 use plangate_records::audit::{AuditEvent, Chain, EventKind};
-use plangate_records::config::DocumentKind;
-use plangate_records::config::workspace::LONGEST_PLAN_EXPIRY;
 use plangate_records::failure::FailureReason;
 use plangate_records::pull_request::PullRequestId;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::lock::LockState;
 use plangate_records::run::on_merge::{MAX_LOCKED_SECONDS, Outdated};
 use plangate_records::run::{Choice, Run};
+use plangate_records::settings::DocumentKind;
+use plangate_records::settings::workspace::LONGEST_PLAN_EXPIRY;
 use serde_json::{Value, json};
 
 use super::auto_approval::{auto_approval, reasons};

@@ -4,8 +4,8 @@ use plangate_api::{PullRequestReport, ReportedResult, ReportedWorkspace};
 use plangate_base::record_format::RecordFormat;
 use plangate_base::types::Kind;
 use plangate_control::pull_requests::reports::put_report;
-use plangate_records::config::DocumentKind;
 use plangate_records::run::lifecycle::Status;
+use plangate_records::settings::DocumentKind;
 use serde_json::{Value, json};
 
 use super::cases::{has, shows};

@@ -12,8 +12,8 @@ use plangate_git_hosts::{
     PullRequestFacts, RateLimit, Readiness, ShownStatus, Status, TargetChange, TreeEntry, WrittenComment,
 };
 
-use crate::forges::GitHosts;
-use crate::tests::fake_forge::checks_that;
+use crate::git_hosts::GitHosts;
+use crate::tests::fake_git_host::checks_that;
 use plangate_control::Pause;
 
 /// Resources, each as its author and a number.

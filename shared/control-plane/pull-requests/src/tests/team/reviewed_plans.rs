@@ -2,12 +2,12 @@
 
 use plangate_auto_approval::is_auto_approved;
 use plangate_base::digest::Digest;
-use plangate_records::config::DocumentKind;
+use plangate_records::automated_review::Cause;
+use plangate_records::automated_review::reviewed_plan::Doubt;
 use plangate_records::failure::FailureReason;
-use plangate_records::review::Cause;
-use plangate_records::review::reviewed_plan::Doubt;
 use plangate_records::run::Choice;
 use plangate_records::run::lifecycle::Status;
+use plangate_records::settings::DocumentKind;
 use serde_json::{Value, json};
 
 use super::auto_approval::{auto_approval, releasing_team};

@@ -12,9 +12,9 @@ use plangate_base::record_format::RecordFormat;
 use plangate_base::time::Timestamp;
 use plangate_control::workspaces::stops::Cause;
 use plangate_records::advice::{NextStep, StepKind};
-use plangate_records::config::DocumentKind;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{Choice, Run};
+use plangate_records::settings::DocumentKind;
 use serde_json::json;
 
 use super::auto_approval::reasons;

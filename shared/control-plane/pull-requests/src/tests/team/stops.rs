@@ -9,7 +9,7 @@ use serde_json::{Value, json};
 
 use super::gate::{Team, has_stop, told};
 use super::repository::Method;
-use crate::tests::fake_forge::commit;
+use crate::tests::fake_git_host::commit;
 use crate::tests::world::{ANA, BOB, CLEO, DAN, World, workspace};
 
 fn on_merge() -> Value {

@@ -7,8 +7,8 @@
 
 use std::collections::BTreeMap;
 
-use plangate_records::config::workspace::LONGEST_PLAN_EXPIRY;
 use plangate_records::run::Run;
+use plangate_records::settings::workspace::LONGEST_PLAN_EXPIRY;
 use serde_json::{Value, json};
 
 use super::auto_approval::reasons;

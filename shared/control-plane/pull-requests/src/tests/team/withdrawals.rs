@@ -3,11 +3,11 @@
 use plangate_api::{ReportedResult, ReportedWorkspace};
 use plangate_base::types::Kind;
 use plangate_control::pull_requests::records;
-use plangate_records::config::DocumentKind;
 use plangate_records::failure::FailureReason;
 use plangate_records::pull_request::{CommandAnswer, PullRequestId};
 use plangate_records::run::Choice;
 use plangate_records::run::lifecycle::Status;
+use plangate_records::settings::DocumentKind;
 use serde_json::json;
 
 use super::auto_approval::{auto_approval, reasons, releasing_team};
@@ -15,7 +15,7 @@ use super::cases::has;
 use super::gate::Team;
 use super::pauses::{PAUSED, is_paused, two_environments};
 use super::repository::{Method, Resources};
-use crate::tests::fake_forge::commit;
+use crate::tests::fake_git_host::commit;
 use crate::tests::world::{ANA, BOB, CLEO, DAN, EVE, World, id, spec, workspace};
 
 impl Team {

@@ -6,8 +6,8 @@ use plangate_base::time::Timestamp;
 use super::{Class, Outcome, Phase};
 use super::{DECISION, ELIGIBLE, INELIGIBLE, LINE, Measurement, Metric, choice};
 use crate::audit::{AuditEvent, Chain, EventKind};
+use crate::automated_review::Cause;
 use crate::failure::FailureReason;
-use crate::review::Cause;
 use crate::run::lifecycle::Status;
 use crate::run::{Actor, Run};
 

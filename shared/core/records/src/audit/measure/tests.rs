@@ -3,8 +3,8 @@ use std::collections::BTreeSet;
 use serde_json::{Value, json};
 
 use super::*;
+use crate::automated_review::Cause;
 use crate::failure::FailureReason;
-use crate::review::Cause;
 use crate::run::on_merge::{OnMerge, Outdated};
 
 #[test]
@@ -48,7 +48,7 @@ fn failures_have_the_right_class() {
 fn a_review_without_a_verdict_is_not_counted_as_escalated() {
     let projection = plangate_base::digest::Digest::of(b"projection");
     let at = "2026-11-30T05:00:00Z".parse().unwrap();
-    let of = |cause| Outcome::of(&crate::review::ReviewRecord::escalated("bedrock", cause, projection, at));
+    let of = |cause| Outcome::of(&crate::automated_review::ReviewRecord::escalated("bedrock", cause, projection, at));
     assert_eq!(of(Cause::AlwaysEscalate), Outcome::Escalated);
     assert_eq!(of(Cause::Escalated), Outcome::Escalated);
     assert_eq!(of(Cause::Frozen), Outcome::Withheld);

@@ -2,8 +2,8 @@
 
 use plangate_base::coded_enum;
 
+use crate::automated_review::{Cause, ReviewRecord};
 use crate::failure::FailureReason;
-use crate::review::{Cause, ReviewRecord};
 
 coded_enum! {
     /// The party that has to act after a failure.

@@ -9,7 +9,7 @@ use crate::tests::team::gate::{Mishap, STAGING, Team};
 use crate::tests::team::on_merge::on_merge_team;
 use crate::tests::world::{ANA, BOB, CLEO, DAN, workspace};
 use plangate_control::memory::fixture::edit_run;
-use plangate_records::config::DocumentKind;
+use plangate_records::settings::DocumentKind;
 
 const MAX_WORDS_WITHOUT_FINDINGS: usize = 45;
 const MAX_WORDS: usize = 150;

@@ -1,9 +1,9 @@
 //! A pull request goes from its plan through staging and production, and something happens at every step, once or twice.
 
 use plangate_base::purpose::CommitId;
-use plangate_records::config::DocumentKind;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{Choice, Run};
+use plangate_records::settings::DocumentKind;
 use serde_json::json;
 
 use crate::tests::team::auto_approval::{auto_approval, reasons};

@@ -1,6 +1,6 @@
 //! Days in workspaces whose merges apply the plans of their pull requests. `witness` judges them besides the usual checks.
 
-use plangate_records::config::workspace::LONGEST_PLAN_EXPIRY;
+use plangate_records::settings::workspace::LONGEST_PLAN_EXPIRY;
 use serde_json::json;
 
 use super::{Day, DayKind, Harm, Mode, play, play_days};

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use plangate_base::record_format::RecordFormat;
-use plangate_records::config::workspace::LONGEST_PLAN_EXPIRY;
+use plangate_records::settings::workspace::LONGEST_PLAN_EXPIRY;
 use serde_json::json;
 
 use crate::tests::team::auto_approval::auto_approval;

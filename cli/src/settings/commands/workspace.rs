@@ -1,0 +1,82 @@
+//! `plangate workspace`
+
+use http::Method;
+use plangate_api::{AcknowledgeRequest, SuggestedCommand};
+use plangate_records::settings::DocumentKind;
+use serde::Deserialize;
+
+use super::{documents, edit};
+use crate::api::random_ids;
+use crate::api::settings::workspace_id;
+use crate::api::{Api, RetryPolicy};
+use crate::args::documents::WorkspaceCommand;
+use crate::args::run::RunName;
+use crate::error::CliError;
+use crate::exit::Exit;
+use crate::format::inert;
+use crate::output::console::Console;
+use crate::runs::find_run::{Candidates, find};
+
+/// Runs a command about workspaces.
+///
+/// # Errors
+/// The API refuses or does not respond.
+pub(crate) fn workspace(api: &Api<'_>, console: &Console, command: WorkspaceCommand) -> Result<Exit, CliError> {
+    const KIND: DocumentKind = DocumentKind::Workspace;
+    match command {
+        WorkspaceCommand::Get { workspace } => {
+            let id = workspace_id(api, &workspace)?;
+            documents::get(api, console, KIND, id.as_str())
+        }
+        WorkspaceCommand::Put(args) => documents::put(api, console, KIND, &args),
+        WorkspaceCommand::Edit { workspace } => {
+            let id = workspace_id(api, &workspace)?;
+            edit::edit(api, console, KIND, id.as_str())
+        }
+        WorkspaceCommand::Delete { workspace, yes } => {
+            let id = workspace_id(api, &workspace)?;
+            documents::delete(api, console, KIND, id.as_str(), yes)
+        }
+        WorkspaceCommand::List => documents::list(api, console, KIND),
+        WorkspaceCommand::NewId => new_id(console),
+        WorkspaceCommand::Acknowledge { workspace, run, note } => acknowledge(api, console, &workspace, &run, note),
+    }
+}
+
+/// Prints a new workspace id. This needs no API.
+///
+/// # Errors
+/// The machine's random number generator fails.
+pub(crate) fn new_id(console: &Console) -> Result<Exit, CliError> {
+    let id = random_ids::workspace_id()?;
+    if console.json {
+        console.out_json(&serde_json::json!({ "id": id }))?;
+    } else {
+        console.out(&format!("{id}\n"))?;
+    }
+    Ok(Exit::Success)
+}
+
+/// Lifts the quarantine of a workspace.
+fn acknowledge(
+    api: &Api<'_>,
+    console: &Console,
+    workspace: &str,
+    run: &RunName,
+    note: String,
+) -> Result<Exit, CliError> {
+    let run = find(api, console, Some(run), Candidates::Newest)?;
+    let id = workspace_id(api, workspace)?;
+    let request = AcknowledgeRequest { request_id: random_ids::request_id()?, run, note };
+    let path = ["v1", "workspaces", id.as_str(), "acknowledge"];
+    let answer: serde_json::Value = api.send(&Method::POST, &path, &request, RetryPolicy::Idempotent)?;
+    if console.json {
+        console.out_json(&answer)?;
+    }
+    console.note(&format!("the quarantine of {id} is lifted"));
+    let steps = answer.get("steps").and_then(|steps| Vec::<SuggestedCommand>::deserialize(steps).ok());
+    for step in steps.unwrap_or_default() {
+        console.note(&format!("next: {}:\n  {}", inert(&step.what), inert(&step.command)));
+    }
+    Ok(Exit::Success)
+}

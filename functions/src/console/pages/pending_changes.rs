@@ -1,0 +1,138 @@
+//! Changes of the configuration that wait for this person, with their old and new values.
+
+use std::collections::BTreeSet;
+
+use askama::Template;
+use askama::filters::HtmlSafe;
+use plangate_api::{ChangeStatus, ChangeView, ChangedDocumentView, Document, FolderDocument};
+use plangate_base::display::inert;
+use plangate_base::ids::ChangeId;
+use plangate_control::Error;
+use plangate_control::settings::pending_changes;
+use plangate_page::Prose;
+use plangate_records::settings::grant::Action;
+use serde_json::Value;
+
+use super::reader::has_cli;
+use crate::console::visit::Visit;
+
+/// Further changes have only their effects.
+const MAX_DETAILED_CHANGES: usize = 10;
+const MAX_LISTED_FIELDS: usize = 50;
+const MAX_LISTED_EFFECTS: usize = 3;
+
+#[derive(Template)]
+#[template(path = "held_change.html")]
+pub(super) struct PendingChange {
+    id: ChangeId,
+    by: String,
+    effects: Vec<Prose>,
+    fields: Vec<ChangedField>,
+    has_cli: bool,
+}
+
+impl HtmlSafe for PendingChange {}
+
+struct ChangedField {
+    /// The document, and the path in it.
+    place: String,
+    old: String,
+    new: String,
+}
+
+/// Values name those of `workspaces` that they refer to.
+pub(super) async fn waiting(visit: &Visit<'_>, workspaces: &[Document]) -> Result<Vec<PendingChange>, Error> {
+    let caller = visit.caller;
+    if !caller.grants().any(|grant| grant.actions.contains(&Action::Administer)) {
+        return Ok(Vec::new());
+    }
+    let me = Some(caller.person());
+    let is_for_me = |change: &ChangeView| {
+        change.status == ChangeStatus::Waiting && change.by.person() != me && change.on_behalf_of.as_ref() != me
+    };
+
+    let step = visit.api.step();
+    let mut found = Vec::new();
+    let changes = Vec::from_iter(pending_changes::list(&step, caller).await?.into_iter().filter(is_for_me));
+    let has_cli = !changes.is_empty() && has_cli(visit).await;
+    for mut change in changes {
+        if found.len() < MAX_DETAILED_CHANGES {
+            change = pending_changes::read(&step, caller, &change.id).await?;
+        }
+        found.push(PendingChange {
+            by: change.by.name().to_owned(),
+            effects: change
+                .effects
+                .iter()
+                .take(MAX_LISTED_EFFECTS)
+                .map(|effect| Prose::new(&inert(&effect.text)))
+                .collect(),
+            fields: change.documents.iter().flat_map(|document| changed_fields(document, workspaces)).collect(),
+            id: change.id,
+            has_cli,
+        });
+    }
+    Ok(found)
+}
+
+fn changed_fields(document: &ChangedDocumentView, workspaces: &[Document]) -> Vec<ChangedField> {
+    let name = |text: &str| workspaces.iter().find(|one| one.id == text).map_or(text, Document::name).to_owned();
+    let text = |value: Option<&Value>| match value {
+        Some(value) => inert(&Vec::from_iter(value.to_string().split('"').map(name)).join("\"")),
+        None => "not set".to_owned(),
+    };
+
+    let [before, after] = [&document.before, &document.after].map(|one| one.as_ref().map(content));
+    let mut fields = Vec::new();
+    compare("", before.as_ref(), after.as_ref(), &mut |path, old, new| {
+        let path = path.strip_prefix(".spec.").or(path.strip_prefix('.')).unwrap_or(path);
+        let place = inert(&format!("{} {}: {path}", document.kind.as_str(), name(&document.id)));
+        fields.push(ChangedField { place, old: text(old), new: text(new) });
+    });
+    fields
+}
+
+fn content(document: &FolderDocument) -> Value {
+    serde_json::json!({ "namespace": document.namespace, "owner": document.owner, "spec": document.spec })
+}
+
+/// Calls `found` for each innermost field that differs. A list counts as one value.
+fn compare(
+    path: &str,
+    old: Option<&Value>,
+    new: Option<&Value>,
+    found: &mut impl FnMut(&str, Option<&Value>, Option<&Value>),
+) {
+    if old == new {
+        return;
+    }
+    let values = || old.into_iter().chain(new);
+    let keys: BTreeSet<&String> = values().filter_map(Value::as_object).flat_map(|object| object.keys()).collect();
+    if keys.is_empty() || !values().all(Value::is_object) {
+        return found(path, old, new);
+    }
+
+    for key in keys {
+        compare(&format!("{path}.{key}"), old.and_then(|old| old.get(key)), new.and_then(|new| new.get(key)), found);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    #[test]
+    fn only_the_innermost_fields_that_differ_are_listed() {
+        let old = json!({ "max_changes": { "total": 10, "delete": 0 }, "protect": ["a"], "hours": {} });
+        let new = json!({ "max_changes": { "total": 50, "delete": 0 }, "protect": [] });
+
+        let mut found = Vec::new();
+        compare("", Some(&old), Some(&new), &mut |path, old, new| found.push(json!([path, old, new])));
+        assert_eq!(
+            json!(found),
+            json!([[".hours", {}, null], [".max_changes.total", 10, 50], [".protect", ["a"], []]])
+        );
+    }
+}

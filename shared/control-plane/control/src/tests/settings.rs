@@ -1,0 +1,10 @@
+//! Changes of configuration documents.
+
+pub(crate) mod apply_folder;
+mod bots;
+pub(crate) mod configure_rights;
+pub(crate) mod deletion;
+pub(crate) mod documents;
+pub(crate) mod loosening;
+pub(crate) mod pending_changes;
+pub(crate) mod sources;

@@ -1,0 +1,52 @@
+//! The same comparisons control by control, so that an audit can tell when each one was restored.
+
+use std::collections::BTreeMap;
+
+use plangate_policy::Policy;
+
+use crate::settings::loosening::policy::weaker_policy;
+use crate::settings::loosening::workspace::{strictest, weaker_spec};
+use crate::settings::workspace::WorkspaceSpec;
+
+/// These effects change what a workspace is or manages, and not how its runs are approved. Nothing would ever restore them.
+const NOT_CONTROLS: [&str; 6] =
+    ["name", "replaced-settings", "output-readers", "reads", "ends-side-by-side", "repository"];
+
+/// What decides how the runs of a workspace are approved.
+#[derive(Debug, Clone, Copy)]
+pub struct Controls<'a> {
+    /// The workspace settings.
+    pub spec: &'a WorkspaceSpec,
+    /// The policy that they name.
+    pub policy: &'a Policy,
+}
+
+/// Returns a sentence for each control that is weaker in `after`, by a stable name. Without `before`, these are the settings with which
+/// a run needs no second person.
+#[must_use]
+pub fn relaxed_controls(before: Option<Controls<'_>>, after: Controls<'_>) -> BTreeMap<String, String> {
+    let mut spec = before.map_or_else(|| strictest(after.spec), |before| before.spec.clone());
+    // Another repository would hide the other differences.
+    if let Some((old, new)) = spec.pull_requests.as_mut().zip(after.spec.pull_requests.as_ref()) {
+        old.repository.clone_from(&new.repository);
+    }
+
+    let mut relaxed = BTreeMap::new();
+    for effect in weaker_spec(&spec, after.spec) {
+        match effect.code {
+            Some(code) if code == "pull-request-settings" => {
+                relaxed.extend(
+                    effect.parameters.iter().map(|field| (format!("pull_requests.{field}"), effect.text.clone())),
+                );
+            }
+            code => relaxed.extend(code.filter(|code| !NOT_CONTROLS.contains(&code.as_str())).zip(Some(effect.text))),
+        }
+    }
+    for field in before.into_iter().flat_map(|before| weaker_policy(before.policy, after.policy)) {
+        relaxed.insert(
+            format!("policy.{field}"),
+            format!("the policy `{}` may allow more in `{field}`", after.spec.policy),
+        );
+    }
+    relaxed
+}
