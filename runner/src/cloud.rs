@@ -22,13 +22,11 @@ pub struct Secret(String);
 
 impl Secret {
     /// Takes a value.
-    #[must_use]
     pub const fn new(value: String) -> Self {
         Self(value)
     }
 
     /// The value, for the masker and for the engine's variable file alone.
-    #[must_use]
     pub fn expose(&self) -> &str {
         &self.0
     }

@@ -199,7 +199,6 @@ impl Config {
     }
 
     /// The binary of exactly that engine.
-    #[must_use]
     pub fn engine(&self, engine: &Engine) -> Option<&EngineBinary> {
         self.engines.iter().find(|binary| binary.name == engine.name && binary.version == engine.version)
     }

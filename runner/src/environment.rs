@@ -106,7 +106,6 @@ impl Invocation {
     }
 
     /// The credential variables that were there.
-    #[must_use]
     pub const fn credentials(&self) -> &BTreeMap<&'static str, String> {
         &self.credentials
     }

@@ -74,7 +74,6 @@ impl RunnerError {
     }
 
     /// Whether it is a phase's failure for `reason`.
-    #[must_use]
     pub fn is(&self, reason: FailureReason) -> bool {
         matches!(self, Self::Failed { reason: found, .. } if *found == reason)
     }

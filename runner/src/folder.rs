@@ -57,43 +57,36 @@ impl Folder {
     }
 
     /// Where the bundle is unpacked. Not made here.
-    #[must_use]
     pub(crate) fn source(&self) -> PathBuf {
         self.root.join("source")
     }
 
     /// The engine's data.
-    #[must_use]
     pub(crate) fn data(&self) -> PathBuf {
         self.root.join("data")
     }
 
     /// The engine's home.
-    #[must_use]
     pub(crate) fn home(&self) -> PathBuf {
         self.root.join("home")
     }
 
     /// The engine's `TMPDIR`.
-    #[must_use]
     pub(crate) fn tmpdir(&self) -> PathBuf {
         self.root.join("tmp")
     }
 
     /// Where the engine writes its plan.
-    #[must_use]
     pub(crate) fn out(&self) -> PathBuf {
         self.root.join("out")
     }
 
     /// A file of the runner's own, which the engine cannot read. Not made here.
-    #[must_use]
     pub(crate) fn scratch(&self) -> PathBuf {
         self.root.join("scratch")
     }
 
     /// The mirror of providers that the runner gives to the engine. Not made here.
-    #[must_use]
     pub(crate) fn mirror(&self) -> PathBuf {
         self.given().join("providers")
     }

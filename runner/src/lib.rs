@@ -42,7 +42,6 @@ use crate::task::{Task, run};
 
 /// The whole program. Started as a task, its exit code is 0 only if it has written a receipt or has not taken an order, and if the run's execution
 /// does not wait for the end of the task. `--check`, which is for the image's build, looks at the image and does no more.
-#[must_use]
 pub fn main() -> ExitCode {
     if let Some(code) = credentials::process::serve(&Vec::from_iter(std::env::args_os())) {
         return code;

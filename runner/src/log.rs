@@ -52,7 +52,6 @@ impl std::fmt::Debug for Log {
 
 impl Log {
     /// A log that prints to `out` and keeps one part of at most `limit` bytes.
-    #[must_use]
     pub fn new(out: Box<dyn Write + Send>, limit: u64) -> Self {
         let limit = usize::try_from(limit).unwrap_or(usize::MAX);
         let (masker, filter) = Default::default();
@@ -76,7 +75,6 @@ impl Log {
     }
 
     /// What hides secrets.
-    #[must_use]
     pub const fn masker(&self) -> &Masker {
         &self.masker
     }
@@ -133,7 +131,6 @@ impl Log {
     }
 
     /// How many parts are kept.
-    #[must_use]
     pub fn parts(&self) -> usize {
         1 + self.overflow.as_ref().map_or(0, Overflow::parts)
     }
@@ -151,7 +148,6 @@ impl Log {
     }
 
     /// The last line of a log that is not all kept. `unstored` more bytes were kept and could not be stored.
-    #[must_use]
     pub fn cut_line(&self, unstored: u64) -> Option<String> {
         let lost = self.lost + unstored;
         (lost > 0).then(|| format!("(the log is truncated here: {lost} more bytes are in the task's log stream)\n"))

@@ -29,7 +29,6 @@ impl Stop {
     }
 
     /// Whether it was told so.
-    #[must_use]
     pub fn requested(&self) -> bool {
         self.0.load(Ordering::Relaxed)
     }

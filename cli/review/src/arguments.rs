@@ -68,7 +68,6 @@ pub struct ReviewArguments {
 }
 
 /// Parses the value of `--set`.
-#[must_use]
 pub fn named_set() -> impl TypedValueParser<Value = NamedSet> {
     let codes = PossibleValuesParser::new(NamedSet::ALL.iter().map(|set| set.code()));
     codes.try_map(|code| NamedSet::of_code(&code).ok_or("unknown rule set"))

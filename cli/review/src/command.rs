@@ -38,7 +38,6 @@ pub enum ReviewExit {
 }
 
 /// Reviews the plans, and prints the result.
-#[must_use]
 pub fn run(arguments: &ReviewArguments, wants_json: bool) -> ReviewExit {
     if arguments.plans.is_empty() && std::io::stdin().is_terminal() {
         note("error: no plan given; run `tofu plan -out tfplan`, then `plangate review tfplan`");

@@ -85,7 +85,6 @@ impl PlanJson {
     }
 
     /// Says that text was skipped. It is not quoted, because a wrapper repeats the plan there.
-    #[must_use]
     pub const fn note(&self) -> Option<&'static str> {
         self.note
     }
@@ -103,13 +102,11 @@ impl PlanJson {
     }
 
     /// Says why [`Self::analyze`] has left out a part of the configuration of `plan`. A run refuses such a configuration.
-    #[must_use]
     pub fn why_unread(&self, plan: &PlanDocument<'_>) -> Option<String> {
         configuration::why_unread(&configuration::read(self.configuration.as_deref()?, plan)?)
     }
 
     /// Says what the file is instead of plan JSON, and how to get the right one.
-    #[must_use]
     pub fn explain(&self, error: &DocumentError) -> FileError {
         let detail = diagnose(&self.bytes, &self.path.to_string_lossy());
         let detail = detail.unwrap_or_else(|| format!("{error}; pass the whole, unchanged output of `show -json`"));

@@ -25,7 +25,6 @@ struct Signed {
 
 impl KmsAppKey {
     /// The key with this ARN.
-    #[must_use]
     pub fn new(config: &SdkConfig, key_arn: String) -> Self {
         Self { kms: Service::new(config, KMS), key_arn }
     }

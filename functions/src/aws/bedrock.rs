@@ -33,7 +33,6 @@ pub struct Bedrock {
 
 impl Bedrock {
     /// The model with this id or ARN.
-    #[must_use]
     pub fn new(client: Client, model: &str) -> Self {
         Self { client, model: model.to_owned() }
     }

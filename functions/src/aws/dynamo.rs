@@ -30,7 +30,6 @@ pub struct DynamoStore {
 
 impl DynamoStore {
     /// The tables with these names.
-    #[must_use]
     pub fn new(client: Client, table: String, audit: String) -> Self {
         Self { client, table, audit }
     }

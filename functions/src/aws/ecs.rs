@@ -94,13 +94,11 @@ struct Variable {
 
 impl EcsTasks {
     /// The cluster with this name.
-    #[must_use]
     pub fn new(config: &SdkConfig, cluster: String) -> Self {
         Self { ecs: Service::new(config, ECS), cluster, shared: None }
     }
 
     /// The same cluster, whose answers share one listing until [`Tasks::forget_listing`].
-    #[must_use]
     pub fn sharing_listing(&self) -> Self {
         Self { shared: Some(Arc::default()), ..self.clone() }
     }
@@ -195,13 +193,11 @@ impl Attempts {
 
 impl Task {
     /// The run for which the task was started, if it is one of plangate.
-    #[must_use]
     pub fn run(&self) -> Option<&str> {
         self.variable("PLANGATE_RUN")
     }
 
     /// The token of the execution that waits for the task's receipt. Others wait for the end of the task.
-    #[must_use]
     pub fn token(&self) -> Option<&str> {
         self.variable("PLANGATE_TASK_TOKEN").filter(|token| !token.is_empty())
     }
@@ -211,19 +207,16 @@ impl Task {
     }
 
     /// The phase for which the task was started, if it is one of plangate.
-    #[must_use]
     pub fn phase(&self) -> Option<Phase> {
         phase_of_task(self.variable("PLANGATE_PHASE")?)
     }
 
     /// Whether it was started before its order.
-    #[must_use]
     pub fn is_ahead(&self) -> bool {
         self.variable("PLANGATE_PHASE") == Some(AHEAD)
     }
 
     /// Whether plangate or a person stopped the task. Otherwise it ended by itself, or never started.
-    #[must_use]
     pub fn was_stopped(&self) -> bool {
         self.stop_code.as_deref() == Some("UserInitiated")
     }
@@ -242,7 +235,6 @@ impl Task {
     }
 
     /// The reason, if ECS accepted the task and then could not start it.
-    #[must_use]
     pub fn start_failure(&self) -> Option<String> {
         self.failed_to_start().then(|| self.stop_reason().unwrap_or_default())
     }

@@ -35,7 +35,6 @@ struct PutEntry {
 
 impl EventBridge {
     /// The bus with this name.
-    #[must_use]
     pub fn new(config: &SdkConfig, bus: String) -> Self {
         Self { events: Service::new(config, EVENTS), bus }
     }

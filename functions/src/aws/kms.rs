@@ -19,7 +19,6 @@ pub struct KmsSigner {
 
 impl KmsSigner {
     /// The key with this ARN.
-    #[must_use]
     pub fn new(config: &SdkConfig, key_arn: String) -> Self {
         Self { kms: Service::new(config, KMS), key_arn }
     }

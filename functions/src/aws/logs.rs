@@ -55,13 +55,11 @@ struct LogEvent {
 
 impl CloudWatchLogs {
     /// The group with this name, whose tasks run in `tasks`' cluster.
-    #[must_use]
     pub fn new(config: &SdkConfig, tasks: EcsTasks, group: String) -> Self {
         Self { logs: Service::new(config, LOGS), tasks, group, known_tasks: Arc::default() }
     }
 
     /// The same group, whose tasks are found through `tasks`.
-    #[must_use]
     pub fn with_tasks(&self, tasks: EcsTasks) -> Self {
         Self { tasks, ..self.clone() }
     }

@@ -31,7 +31,6 @@ pub struct OwnFunction {
 
 impl OwnFunction {
     /// The function with this name.
-    #[must_use]
     pub fn new(config: &SdkConfig, name: String) -> Self {
         Self { lambda: Service::new(&super::timeouts::patient(config), LAMBDA), name }
     }

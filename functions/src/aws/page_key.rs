@@ -36,7 +36,6 @@ struct Verified {
 
 impl KmsPageKey {
     /// The key with this ARN.
-    #[must_use]
     pub fn new(config: &SdkConfig, key_arn: String) -> Self {
         Self { kms: Service::new(config, KMS), key_arn }
     }

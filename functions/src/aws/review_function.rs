@@ -31,7 +31,6 @@ pub(crate) struct InFunction<'a> {
 
 impl<'a> InFunction<'a> {
     /// The reviewer of this run in its workspace's function, by this binding.
-    #[must_use]
     pub(crate) fn new(lambda: &'a Service, workspace: &WorkspaceId, run: &RunId, binding: &ReviewerBinding) -> Self {
         Self { lambda, workspace: workspace.clone(), run: run.clone(), binding: binding.clone() }
     }

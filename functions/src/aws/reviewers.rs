@@ -25,7 +25,6 @@ pub struct AwsReviewers {
 
 impl AwsReviewers {
     /// With a source of randomness, and the engine of reviewers without a model.
-    #[must_use]
     pub fn new(config: &SdkConfig, random: fn() -> Option<[u8; 16]>, rules: Box<dyn AcceptanceEngine>) -> Self {
         // A review function counts its own attempts.
         let once = config.to_builder().retry_config(RetryConfig::disabled()).build();

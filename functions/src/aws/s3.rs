@@ -44,7 +44,6 @@ pub enum Encryption {
 
 impl S3Objects {
     /// The bucket with this name.
-    #[must_use]
     pub const fn new(client: Client, bucket: String, encryption: Encryption) -> Self {
         Self { client, bucket, encryption }
     }
@@ -72,7 +71,6 @@ impl S3Objects {
     }
 
     /// The bucket's name.
-    #[must_use]
     pub fn bucket(&self) -> &str {
         &self.bucket
     }

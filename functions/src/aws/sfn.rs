@@ -23,7 +23,6 @@ pub struct StepFunctions {
 
 impl StepFunctions {
     /// The machines with these ARNs.
-    #[must_use]
     pub fn new(client: Client, plan_only: String, applicable: String) -> Self {
         Self { client, plan_only, applicable }
     }

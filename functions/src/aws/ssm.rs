@@ -20,7 +20,6 @@ pub struct SsmParameters {
 
 impl SsmParameters {
     /// The account's parameters, as far as the role may read them.
-    #[must_use]
     pub fn new(config: &SdkConfig) -> Self {
         Self { client: Client::new(config) }
     }

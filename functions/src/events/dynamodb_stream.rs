@@ -67,7 +67,6 @@ impl StreamEvent {
     }
 
     /// Whether the event comes from a schedule.
-    #[must_use]
     pub const fn is_scheduled(&self) -> bool {
         self.records.is_none()
     }
@@ -88,7 +87,6 @@ impl StreamEvent {
     }
 
     /// The answer that makes Lambda deliver the records again from the position `again_from` on.
-    #[must_use]
     pub fn answer(&self, again_from: Option<usize>) -> StreamAnswer {
         let failed = again_from.and_then(|position| self.records.as_ref()?.get(position));
         let failure = |record: &Record| Failure { item_identifier: record.dynamodb.sequence_number.clone() };

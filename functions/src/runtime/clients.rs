@@ -89,74 +89,62 @@ impl Clients {
     }
 
     /// What a step gets that is called at `now`.
-    #[must_use]
     pub fn context(&self, now: Timestamp) -> StepContext<'_> {
         StepContext { store: &self.store, objects: &self.objects, workflow: &self.workflow, format: self.format, now }
     }
 
     /// The rules for changes of the configuration.
-    #[must_use]
     pub fn configuration_rules(&self) -> ConfigurationRules {
         let second_person = optional_env("PLANGATE_CONFIGURATION_REVIEW") == "ENABLED";
         ConfigurationRules { second_person }
     }
 
     /// The locked bucket of the audit archive.
-    #[must_use]
     pub fn archive(&self) -> S3Objects {
         S3Objects::new(aws_sdk_s3::Client::new(&self.config), optional_env("PLANGATE_ARCHIVE"), gate_encryption())
     }
 
     /// The bucket of infra/witness-copy.yaml with this name, which can be in another account.
-    #[must_use]
     pub fn witness_copy(&self, name: String) -> S3Objects {
         S3Objects::new(aws_sdk_s3::Client::new(&self.config), name, Encryption::Managed)
     }
 
     /// The event bus for status changes of runs.
-    #[must_use]
     pub fn bus(&self) -> EventBridge {
         EventBridge::new(&self.config, optional_env("PLANGATE_EVENT_BUS"))
     }
 
     /// The key with this ARN, which signs links to pages.
-    #[must_use]
     pub fn page_key(&self, arn: String) -> KmsPageKey {
         KmsPageKey::new(&self.config, arn)
     }
 
     /// The key with this ARN, which signs as the GitHub App.
-    #[must_use]
     pub fn app_key(&self, arn: String) -> KmsAppKey {
         KmsAppKey::new(&self.config, arn)
     }
 
     /// The secrets of plangate.
-    #[must_use]
     pub fn parameters(&self) -> SsmParameters {
         SsmParameters::new(&self.config)
     }
 
     /// The function `guard` of this installation.
-    #[must_use]
     pub fn guard_function(&self) -> OwnFunction {
         OwnFunction::new(&self.config, format!("{}-guard", installation_and_function().0))
     }
 
     /// The function `configure` of this installation.
-    #[must_use]
     pub fn configure_function(&self) -> OwnFunction {
         OwnFunction::new(&self.config, format!("{}-configure", installation_and_function().0))
     }
 
     /// The function `slack`, which also invokes itself for work that takes longer than Slack waits.
-    #[must_use]
     pub fn slack_function(&self) -> OwnFunction {
         OwnFunction::new(&self.config, format!("{}-slack", installation_and_function().0))
     }
 
     /// The automatic reviewers. `rules` evaluates those without a model.
-    #[must_use]
     pub fn reviewers(&self, rules: Box<dyn AcceptanceEngine>) -> AwsReviewers {
         AwsReviewers::new(&self.config, random, rules)
     }
@@ -181,7 +169,6 @@ pub async fn trust_authorities() -> Result<(), lambda_runtime::Error> {
 }
 
 /// Reads 16 random bytes from the operating system, if it has any.
-#[must_use]
 pub fn random() -> Option<[u8; 16]> {
     let mut bytes = [0; 16];
     getrandom::fill(&mut bytes).ok().map(|()| bytes)

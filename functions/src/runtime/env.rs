@@ -19,7 +19,6 @@ pub(crate) fn required_env(name: &'static str) -> Result<String, InvalidEnv> {
 }
 
 /// The value of a variable that only some functions need, or an empty text. Those functions require it at their start.
-#[must_use]
 pub fn optional_env(name: &str) -> String {
     std::env::var(name).unwrap_or_default()
 }

@@ -105,7 +105,6 @@ pub enum FunctionError {
 
 impl FunctionError {
     /// The name by which the state machine knows the error.
-    #[must_use]
     pub const fn name(&self) -> &'static str {
         match self {
             Self::InvalidInput(_) => "InvalidInput",
@@ -115,7 +114,6 @@ impl FunctionError {
     }
 
     /// Whether the state machine expects this error, and waits or ends the run.
-    #[must_use]
     pub const fn is_expected_wait(&self) -> bool {
         matches!(self, Self::Step(step) if step.is_expected_wait())
     }
@@ -234,7 +232,6 @@ where
 }
 
 /// The name of this installation (parameter `GateName`), with which the names of its resources begin.
-#[must_use]
 pub fn installation_name() -> String {
     log::installation_and_function().0
 }

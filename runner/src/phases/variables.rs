@@ -39,7 +39,6 @@ impl Values {
     }
 
     /// The engine's variable file. In JSON a value is taken as it is; the engine's own syntax would look for templates.
-    #[must_use]
     pub(crate) fn file(&self) -> Vec<u8> {
         serde_json::to_vec(&self.0).unwrap_or_default()
     }

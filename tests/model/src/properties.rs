@@ -388,7 +388,6 @@ fn approved_and_waited_for(state: &State, run: usize) -> bool {
 
 impl Slot {
     /// A process of this slot, for whoever looks at a state.
-    #[must_use]
     pub const fn of(self, state: &State) -> Option<Process> {
         match self {
             Self::Execution(run) => state.executions[run as usize].step,

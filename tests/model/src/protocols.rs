@@ -22,13 +22,11 @@ pub struct Protocols {
 
 impl Protocols {
     /// The protocols as they are.
-    #[must_use]
     pub fn new(bounds: Bounds) -> Self {
         Self { bounds, mistake: None, taken: RefCell::default() }
     }
 
     /// The protocols with a mistake.
-    #[must_use]
     pub fn with(bounds: Bounds, mistake: Mistake) -> Self {
         Self { mistake: Some(mistake), ..Self::new(bounds) }
     }

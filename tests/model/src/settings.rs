@@ -109,7 +109,6 @@ pub struct Configuration {
 
 impl Configuration {
     /// The scenario, with a mistake or none.
-    #[must_use]
     pub fn new(scenario: Scenario, mistake: Option<ConfigurationMistake>) -> Self {
         Self { library: (scenario.0)(), mistake, seen: RefCell::default(), compared: RefCell::default() }
     }

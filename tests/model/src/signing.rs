@@ -148,7 +148,6 @@ impl Signing {
     ///
     /// # Panics
     /// The first list is invalid.
-    #[must_use]
     pub fn new(mistake: Option<SigningMistake>) -> Self {
         let workspace = WorkspaceId::new([5; 10]);
         let people = PEOPLE.iter().zip(KEYS).flat_map(|(person, keys)| keys.iter().map(|key| approver(person, *key)));

@@ -103,13 +103,11 @@ impl RunRow {
     };
 
     /// Whether it is there and has not ended.
-    #[must_use]
     pub const fn open(&self) -> bool {
         self.there && !self.status.is_terminal()
     }
 
     /// `queue_key_of`: urgent runs sort first, and then the place counts.
-    #[must_use]
     pub const fn rank(&self) -> (bool, u8) {
         (!self.urgent, self.queued_as)
     }
@@ -166,7 +164,6 @@ impl Lock {
     }
 
     /// Whether a run holds it under a fence.
-    #[must_use]
     pub fn held_by(&self, run: u8, fence: u8) -> bool {
         self.fence == fence && self.lock == LockState::Held(run)
     }
@@ -264,7 +261,6 @@ pub enum ApplyTask {
 
 impl ApplyTask {
     /// Whether it is there and not stopped.
-    #[must_use]
     pub const fn alive(self) -> bool {
         !matches!(self, Self::None | Self::Stopped)
     }
@@ -340,7 +336,6 @@ impl Execution {
     pub const ABSENT: Self = Self { at: At::Absent, failed_at: None, waiting: false, step: None, wake: false };
 
     /// Whether it runs.
-    #[must_use]
     pub const fn running(&self) -> bool {
         !matches!(self.at, At::Absent | At::Ended)
     }
@@ -449,7 +444,6 @@ pub enum Admits {
 
 impl Admits {
     /// What follows from a freeze and the hours.
-    #[must_use]
     pub const fn of(frozen: bool, closed: bool) -> Self {
         match (frozen, closed) {
             (true, _) => Self::Nothing,
@@ -459,7 +453,6 @@ impl Admits {
     }
 
     /// Whether the run is let through.
-    #[must_use]
     pub fn lets(self, row: &RunRow) -> bool {
         self == Self::All || self == Self::Urgent && row.urgent
     }
@@ -517,7 +510,6 @@ impl Hash for Process {
 
 impl Process {
     /// A step of a run, called with a token.
-    #[must_use]
     pub const fn call(step: Step, run: u8, token: Token) -> Self {
         Self {
             step,
@@ -539,7 +531,6 @@ impl Process {
     }
 
     /// The same, beginning again.
-    #[must_use]
     pub const fn again(&self) -> Self {
         Self { late: self.late, ..Self::call(self.step, self.run, self.token) }
     }
@@ -624,7 +615,6 @@ pub enum Slot {
 
 impl Slot {
     /// Its name in a trace.
-    #[must_use]
     pub const fn name(self) -> &'static str {
         match self {
             Self::Execution(_) => "execution",
@@ -638,7 +628,6 @@ impl Slot {
 
 impl State {
     /// The process in a slot.
-    #[must_use]
     pub fn process(&mut self, slot: Slot) -> &mut Option<Process> {
         match slot {
             Slot::Execution(run) => &mut self.executions[run as usize].step,
@@ -663,25 +652,21 @@ impl State {
     }
 
     /// `freeze::stands`: whether a freeze stands over the workspace.
-    #[must_use]
     pub const fn frozen(&self) -> bool {
         self.lock.frozen || self.gate_frozen
     }
 
     /// `apply_hours::must_wait`: whether a freeze or the hours keep an applicable run waiting.
-    #[must_use]
     pub fn held_back(&self, row: &RunRow) -> bool {
         !self.admits().lets(row)
     }
 
     /// `apply_hours::queue_admits`.
-    #[must_use]
     pub const fn admits(&self) -> Admits {
         Admits::of(self.frozen(), self.closed)
     }
 
     /// `freeze::resume`: whether the lock is free although the line may go on.
-    #[must_use]
     pub fn left_behind(&self) -> bool {
         let may_begin = match self.admits() {
             Admits::Urgent => self.head().is_some_and(|head| self.runs[head as usize].urgent),
@@ -691,13 +676,11 @@ impl State {
     }
 
     /// Who is first in the line.
-    #[must_use]
     pub fn head(&self) -> Option<u8> {
         self.line.iter().flatten().copied().min_by_key(|run| self.runs[*run as usize].rank())
     }
 
     /// Whether all tasks of a run's plan, or apply, have stopped.
-    #[must_use]
     pub fn stopped(&self, run: u8, apply: bool) -> bool {
         let tasks = &self.tasks[run as usize];
         if apply { !tasks.apply.iter().any(|task| task.alive()) } else { !tasks.plan.contains(&PlanTask::Running) }

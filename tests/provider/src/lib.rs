@@ -88,20 +88,17 @@ impl Mirror {
     }
 
     /// The mirror's folder.
-    #[must_use]
     pub fn dir(&self) -> &Path {
         &self.dir
     }
 
     /// The provider's program in the mirror.
-    #[must_use]
     pub fn program(&self) -> PathBuf {
         let folder = self.dir.join(self.source).join(VERSION).join(platform());
         folder.join(format!("{PROGRAM}_v{VERSION}"))
     }
 
     /// A CLI configuration for the engine: the mirror serves the provider, and nothing is fetched.
-    #[must_use]
     pub fn cli_configuration(&self) -> String {
         // Debug output quotes like HCL does, for paths without `${`.
         format!("provider_installation {{\n  filesystem_mirror {{\n    path = {:?}\n  }}\n}}\n", self.dir)
@@ -143,7 +140,6 @@ impl Mirror {
 }
 
 /// The platform as engines write it.
-#[must_use]
 pub fn platform() -> String {
     let os = match std::env::consts::OS {
         "macos" => "darwin",

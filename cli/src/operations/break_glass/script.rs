@@ -12,7 +12,6 @@ const TEXT: &str = include_str!("script.sh");
 const PLACEHOLDER: &str = "@names@";
 
 /// The script for a workspace. Variables that the arguments do not set are empty, and the script finds their values.
-#[must_use]
 pub(crate) fn script(target: &Target) -> String {
     let (second_factor, mfa) = match &target.second_factor {
         SecondFactor::Code(serial) => ("code", serial.as_deref()),

@@ -20,7 +20,6 @@ const S3_READS: [(&str, &str); 3] =
     [("list-type", "ListObjectsV2"), ("versions", "ListObjectVersions"), ("encryption", "GetBucketEncryption")];
 
 /// The client, with `report` called after each attempt.
-#[must_use]
 pub fn observed(client: SharedHttpClient, report: fn(&OutsideCall)) -> SharedHttpClient {
     http_client_fn(move |settings, components| {
         SharedHttpConnector::new(Observer { inner: client.http_connector(settings, components), report })
@@ -40,7 +39,6 @@ pub fn failed_call<E>(error: &SdkError<E, HttpResponse>) -> Option<OutsideCall> 
 }
 
 /// Describes an error of S3 for a presigned request, which does not pass the SDK.
-#[must_use]
 pub fn with_s3_error(call: OutsideCall, body: &[u8]) -> OutsideCall {
     let text = String::from_utf8_lossy(body);
     call.with_error(xml::text(&text, "Code").as_deref(), &xml::text(&text, "Message").unwrap_or_default())

@@ -27,7 +27,6 @@ pub struct Check {
 
 impl Check {
     /// Whether it is the job that runs `plangate repo plan`.
-    #[must_use]
     pub fn is_planning_job(&self) -> bool {
         PLANNING_JOBS.contains(&self.name.as_str())
     }
@@ -46,7 +45,6 @@ pub enum Checks {
 
 impl Checks {
     /// Sums up the checks with one of these `names`, or else all. A failed one counts more than one that is not done.
-    #[must_use]
     pub fn sum_up(checks: &[Check], names: Option<&[&str]>) -> Self {
         let counts =
             |check: &&Check| !check.is_planning_job() && names.is_none_or(|names| names.contains(&&*check.name));

@@ -17,7 +17,6 @@ pub enum ClientError {
 
 /// Whether a call failed because the token or the GitHub App is missing, expired, revoked or lacks a permission, or because
 /// the server's certificate is not trusted. An administrator has to act in each case.
-#[must_use]
 pub fn is_credential_refused(error: &CallError) -> bool {
     matches!(
         error.code(),

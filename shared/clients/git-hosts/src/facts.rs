@@ -18,7 +18,6 @@ pub struct Account {
 
 impl Account {
     /// Somebody who has deleted their account, or whom the forge does not name. No account has the number 0.
-    #[must_use]
     pub fn unknown() -> Self {
         Self { id: 0, login: "ghost".to_owned() }
     }
@@ -70,13 +69,11 @@ pub struct Pipeline {
 
 impl PullRequestFacts {
     /// The commit whose bundles may be applied: the newest one, or what the merge has made of it.
-    #[must_use]
     pub fn newest_commit(&self) -> &CommitId {
         self.merged_as.as_ref().unwrap_or(&self.head)
     }
 
     /// The branch with which its jobs compare it.
-    #[must_use]
     pub fn base_branch(&self) -> &str {
         self.stacked_on.as_ref().unwrap_or(&self.target_branch)
     }

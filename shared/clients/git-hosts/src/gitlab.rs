@@ -106,7 +106,6 @@ impl GitLabServer {
     }
 
     /// The name of its host.
-    #[must_use]
     pub fn host(&self) -> &str {
         &self.host
     }

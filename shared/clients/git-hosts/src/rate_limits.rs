@@ -28,7 +28,6 @@ pub enum RateLimit {
 
 impl RateLimit {
     /// The code of its error.
-    #[must_use]
     pub const fn code(self) -> &'static str {
         match self {
             Self::Requests => "rate_limited",
@@ -38,13 +37,11 @@ impl RateLimit {
     }
 
     /// The error of a call that has to wait for so many seconds.
-    #[must_use]
     pub fn error(self, seconds: u32) -> CallError {
         CallError::Later { code: self.code().to_owned(), after: Some(seconds) }
     }
 
     /// The limit that caused an error, if any.
-    #[must_use]
     pub fn of(error: &CallError) -> Option<Self> {
         [Self::Requests, Self::Writes, Self::Reserve].into_iter().find(|limit| limit.code() == error.code())
     }

@@ -47,7 +47,6 @@ pub struct ShownStatus {
 
 impl ShownStatus {
     /// Whether the forge need not be called to show this status.
-    #[must_use]
     pub fn shows(&self, status: &Status) -> bool {
         self.name == status.name && self.state == status.state && self.summary == status.line()
     }

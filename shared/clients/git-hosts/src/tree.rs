@@ -22,19 +22,16 @@ pub type Directory = BTreeMap<String, TreeEntry>;
 
 impl TreeEntry {
     /// The top directory of a commit.
-    #[must_use]
     pub fn root(commit: &CommitId) -> Self {
         Self { mode: DIRECTORY_MODE.to_owned(), id: commit.as_str().to_owned() }
     }
 
     /// Whether it is a directory.
-    #[must_use]
     pub fn is_directory(&self) -> bool {
         self.mode == DIRECTORY_MODE
     }
 
     /// Whether it is a regular file.
-    #[must_use]
     pub fn is_file(&self) -> bool {
         matches!(self.mode.as_str(), "100644" | "100755")
     }

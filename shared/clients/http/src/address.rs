@@ -7,7 +7,6 @@ use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
 
 /// The addresses of `host` if it is `localhost`, a name below `localhost` (RFC 6761) or a loopback address. The
 /// resolver of the C library does not know names below `localhost`.
-#[must_use]
 pub fn loopback_addresses(host: &str) -> Option<Vec<IpAddr>> {
     let host = host.strip_suffix('.').unwrap_or(host).to_ascii_lowercase();
     if host == "localhost" || host.ends_with(".localhost") {
@@ -18,7 +17,6 @@ pub fn loopback_addresses(host: &str) -> Option<Vec<IpAddr>> {
 }
 
 /// Whether `uri` uses TLS or is on this machine.
-#[must_use]
 pub fn is_protected(uri: &Uri) -> bool {
     match (uri.scheme_str(), uri.host()) {
         (Some("https"), Some(_)) => true,
@@ -28,7 +26,6 @@ pub fn is_protected(uri: &Uri) -> bool {
 }
 
 /// Parses the address of a service's API: no query, and TLS unless the host is exactly `localhost` or `127.0.0.1`.
-#[must_use]
 pub fn service(text: &str) -> Option<Uri> {
     let uri: Uri = text.parse().ok()?;
     let is_safe = matches!((uri.scheme_str()?, uri.host()?), ("https", _) | ("http", "127.0.0.1" | "localhost"));
@@ -36,7 +33,6 @@ pub fn service(text: &str) -> Option<Uri> {
 }
 
 /// Percent-encodes all characters except the unreserved ones, for a path or a query.
-#[must_use]
 pub fn encoded(text: &str) -> String {
     const RESERVED: &AsciiSet = &NON_ALPHANUMERIC.remove(b'-').remove(b'.').remove(b'_').remove(b'~');
     utf8_percent_encode(text, RESERVED).to_string()

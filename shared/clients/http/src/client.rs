@@ -51,7 +51,6 @@ pub struct Client(Agent);
 
 impl Client {
     /// Uses the proxy of the environment. A request takes at most `within`, from name resolution to the last byte.
-    #[must_use]
     pub fn new(within: Duration) -> Self {
         let tls = TlsConfig::builder().root_certs(AUTHORITIES.get().cloned().unwrap_or(RootCerts::WebPki)).build();
         Self(Agent::new_with_config(config().tls_config(tls).timeout_global(Some(within)).build()))
@@ -83,19 +82,16 @@ pub struct Response(pub(crate) http::Response<Body>);
 
 impl Response {
     /// The HTTP status.
-    #[must_use]
     pub fn status(&self) -> u16 {
         self.0.status().as_u16()
     }
 
     /// All headers.
-    #[must_use]
     pub fn headers(&self) -> &HeaderMap {
         self.0.headers()
     }
 
     /// The first header with this name, if it is ASCII.
-    #[must_use]
     pub fn header(&self, name: &str) -> Option<&str> {
         self.headers().get(name)?.to_str().ok()
     }
@@ -114,7 +110,6 @@ impl Response {
 }
 
 /// The call that has led to this result.
-#[must_use]
 pub fn to_call(operation: &str, result: Result<&Response, &SendError>, time: Duration) -> OutsideCall {
     match result {
         Ok(response) => OutsideCall::answered(operation, response.status(), |name| response.header(name), time),

@@ -40,7 +40,6 @@ pub(crate) struct Forbidden(pub(crate) String);
 
 impl SendError {
     /// Whether the server's certificate was refused, for any reason. rustls reaches us as an I/O error with these words in its text.
-    #[must_use]
     pub fn is_untrusted_certificate(&self) -> bool {
         self.detail.contains("invalid peer certificate")
     }
@@ -128,7 +127,6 @@ impl CallError {
     pub const UNTRUSTED_CERTIFICATE: &'static str = "untrusted_certificate";
 
     /// The short word.
-    #[must_use]
     pub fn code(&self) -> &str {
         match self {
             Self::Later { code, .. } | Self::Never { code } => code,
@@ -146,7 +144,6 @@ impl CallError {
     }
 
     /// The answer is not what the service documents. A proxy may have sent it.
-    #[must_use]
     pub fn unreadable() -> Self {
         Self::later("unreadable_answer")
     }

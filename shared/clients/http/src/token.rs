@@ -11,7 +11,6 @@ pub struct Token {
 
 impl Token {
     /// `None` unless the trimmed text has 1 to 4,096 visible ASCII characters.
-    #[must_use]
     pub fn new(text: &str) -> Option<Self> {
         let text = text.trim();
         if !(1..=4096).contains(&text.len()) || !text.bytes().all(|b| b.is_ascii_graphic()) {
@@ -21,13 +20,11 @@ impl Token {
     }
 
     /// The value of a header such as `x-api-key`.
-    #[must_use]
     pub fn bare(&self) -> HeaderValue {
         self.bare.clone()
     }
 
     /// The value of `Authorization`.
-    #[must_use]
     pub fn bearer(&self) -> HeaderValue {
         self.bearer.clone()
     }

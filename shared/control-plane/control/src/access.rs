@@ -42,7 +42,6 @@ pub struct CallerIdentity {
 impl CallerIdentity {
     /// Parses the ARN of an assumed role, and the `AROA...:session` that may come with it. IAM users are rejected, because
     /// they have long-lived keys (`R19`).
-    #[must_use]
     pub fn parse(arn: &str, user_id: Option<&str>) -> Option<Self> {
         let mut parts = arn.splitn(6, ':');
         let (prefix, partition, service) = (parts.next()?, parts.next()?, parts.next()?);
@@ -58,7 +57,6 @@ impl CallerIdentity {
     }
 
     /// The keys under which configuration may name the identity: this session, or every session of the role.
-    #[must_use]
     pub fn keys(&self) -> [Key; 2] {
         [Some(self.session.as_str()), None].map(|session| identity_key(&self.account, &self.role, session))
     }
@@ -96,25 +94,21 @@ pub struct Caller {
 
 impl Caller {
     /// The person's name.
-    #[must_use]
     pub const fn person(&self) -> &Person {
         &self.person
     }
 
     /// The identity of this request: the ARN of an assumed role, `slack:TEAM/USER`, `NUMBER@HOST` on a forge, or `SUBJECT@ISSUER`.
-    #[must_use]
     pub fn identity(&self) -> &str {
         &self.identity
     }
 
     /// The caller as the audit records it.
-    #[must_use]
     pub const fn actor(&self) -> &Actor {
         &self.actor
     }
 
     /// The caller as the only proposer of a run.
-    #[must_use]
     pub fn to_proposer(&self) -> Proposer {
         Proposer {
             person: self.person.clone(),
@@ -126,7 +120,6 @@ impl Caller {
     }
 
     /// Whether the principal is a bot.
-    #[must_use]
     pub const fn is_bot(&self) -> bool {
         self.bot
     }
@@ -161,13 +154,11 @@ impl Caller {
     }
 
     /// When the caller was identified. The grants are those of this time.
-    #[must_use]
     pub const fn identified_at(&self) -> Timestamp {
         self.identified_at
     }
 
     /// Whether the caller has the role that administers before there are any principals. Only the function's settings name this role.
-    #[must_use]
     pub const fn is_first_administrator(&self) -> bool {
         self.administrator
     }
@@ -193,7 +184,6 @@ impl Caller {
     }
 
     /// The workspaces in which the caller may do `action`, or `None` if these are all.
-    #[must_use]
     pub fn workspaces(&self, action: Action) -> Option<BTreeSet<WorkspaceId>> {
         if self.may(action, None) {
             return None;
@@ -234,7 +224,6 @@ fn unknown_identity(caller: &CallerIdentity) -> Refusal {
 }
 
 /// Replaces [`Error::NoSuchRun`] by [`not_permitted`].
-#[must_use]
 pub fn hide_missing_run(error: Error) -> Error {
     match error {
         Error::NoSuchRun => not_permitted().into(),

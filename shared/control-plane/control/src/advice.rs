@@ -32,7 +32,6 @@ use crate::workspaces::workspace_overview::{self, can_roll_back, last_applicable
 const TOGETHER: usize = 25;
 
 /// The adviser for `caller` in a workspace.
-#[must_use]
 pub fn adviser<'a>(caller: &'a Caller, workspace: &'a WorkspaceId, spec: &'a WorkspaceSpec) -> Adviser<'a> {
     Adviser::of(workspace, spec).for_reader(Some(caller.person()), |action| caller.may(action, Some(workspace)))
 }

@@ -15,7 +15,6 @@ impl<T> Default for Cached<T> {
 
 impl<T> Cached<T> {
     /// An empty cache.
-    #[must_use]
     pub const fn new() -> Self {
         Self(Mutex::new(None))
     }

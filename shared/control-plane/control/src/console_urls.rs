@@ -17,30 +17,25 @@ impl<'a> ConsoleUrls<'a> {
     pub const RELATIVE: Self = Self("");
 
     /// Returns `None` for the empty `origin` of an installation without a console.
-    #[must_use]
     pub fn new(origin: &'a str) -> Option<Self> {
         (!origin.is_empty()).then_some(Self(origin))
     }
 
-    #[must_use]
     pub fn run(self, id: &RunId) -> String {
         format!("{}/runs/{id}", self.0)
     }
 
     /// Unlike the others, this URL soon stops working. `secret` is that of a [review link](crate::review_links).
-    #[must_use]
     pub fn link(self, kind: LinkKind, secret: &str) -> String {
         let path = if kind == LinkKind::Review { "review" } else { "failure" };
         format!("{}/{path}?link={secret}", self.0)
     }
 
     /// Has the id, because a name can change.
-    #[must_use]
     pub fn workspace(self, id: &WorkspaceId) -> String {
         format!("{}/workspaces/{id}", self.0)
     }
 
-    #[must_use]
     pub fn pull_request(self, id: &PullRequestId) -> String {
         let repository = id.repository.as_str().to_ascii_lowercase();
         format!(

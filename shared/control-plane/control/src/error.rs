@@ -135,7 +135,6 @@ impl Error {
     }
 
     /// The name by which the state machine knows the error.
-    #[must_use]
     pub const fn name(&self) -> &'static str {
         match self {
             Self::Store(StoreError::Corrupt(_)) | Self::RecordInvalid { .. } => "RecordInvalid",
@@ -161,7 +160,6 @@ impl Error {
     }
 
     /// Whether the state machine expects this error, and waits or ends the run. It is then no failure.
-    #[must_use]
     pub const fn is_expected_wait(&self) -> bool {
         matches!(
             self,
@@ -179,7 +177,6 @@ impl Error {
     }
 
     /// Whether an item of the table is corrupt. Retries do not help: somebody has to repair it.
-    #[must_use]
     pub const fn is_unreadable(&self) -> bool {
         matches!(self, Self::Store(StoreError::Corrupt(_)) | Self::RecordInvalid { .. })
     }

@@ -9,7 +9,6 @@ pub struct Pause(Mutex<Option<Instant>>);
 
 impl Pause {
     /// No pause.
-    #[must_use]
     pub const fn new() -> Self {
         Self(Mutex::new(None))
     }

@@ -63,7 +63,6 @@ pub struct RefusedCallers(Mutex<Pending>);
 
 impl RefusedCallers {
     /// Creates an empty counter.
-    #[must_use]
     pub fn new() -> Self {
         Self::default()
     }

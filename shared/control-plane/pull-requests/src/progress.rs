@@ -95,7 +95,6 @@ pub struct LastReadings(Mutex<VecDeque<Reading>>);
 
 impl LastReadings {
     /// Creates it without any.
-    #[must_use]
     pub const fn new() -> Self {
         Self(Mutex::new(VecDeque::new()))
     }

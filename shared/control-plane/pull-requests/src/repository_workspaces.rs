@@ -30,7 +30,6 @@ pub struct RepositoryWorkspaces(Cached<Named>);
 
 impl RepositoryWorkspaces {
     /// Creates an empty cache.
-    #[must_use]
     pub const fn new() -> Self {
         Self(Cached::new())
     }

@@ -37,7 +37,6 @@ pub struct Change<'v> {
 }
 
 /// Lists the changes of a plan, in its order. Also returns whether the reviewer `rules` approves all of the plan.
-#[must_use]
 pub fn list<'v>(view: &'v RedactedPlanView<'_>, accepted: &[Acceptance]) -> (Vec<Change<'v>>, bool) {
     let (accepted, documents, drifted) = (Accepted::of(accepted), PolicyDocuments::of(view), drifted(view));
     let mut parts: Vec<(Cow<'v, str>, _, Subject<'v>, Part<'_>)> = Vec::new();

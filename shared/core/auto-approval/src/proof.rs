@@ -12,7 +12,6 @@ pub struct AutomaticApproval(());
 impl AutomaticApproval {
     /// Returns the proof if all three conditions are met. The verdict can only withhold it, because no field of a
     /// verdict replaces one of the other two (`R37`, `R44`).
-    #[must_use]
     pub fn of(_eligible: &Eligible, verdict: &Verdict, workspace_enabled: bool) -> Option<Self> {
         (workspace_enabled && verdict.decision() == Judgement::Approve).then_some(Self(()))
     }

@@ -13,7 +13,6 @@ use crate::rules::{Acceptance, AcceptanceEngine, Circumstances, evaluate};
 const IDENTITY: [&str; 3] = ["arn", "id", "name"];
 
 /// Returns what the `sets` accept: nothing, if they fail. Of equal updates they see only the first, because Rego is slow.
-#[must_use]
 pub fn accepted(
     engine: &dyn AcceptanceEngine,
     sets: &[NamedSet],

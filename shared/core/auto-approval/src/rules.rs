@@ -120,7 +120,6 @@ pub fn evaluate(
 }
 
 /// The verdict on a projection of which the rules accept these parts.
-#[must_use]
 pub fn verdict(view: &RedactedPlanView<'_>, accepted: &[Acceptance]) -> String {
     let mut tally = Tally::default();
     for (_, note) in plan_wide(view).into_iter().filter(|(holds, _)| *holds) {

@@ -14,25 +14,21 @@ pub struct Digest([u8; 32]);
 
 impl Digest {
     /// The digest of `bytes`.
-    #[must_use]
     pub fn of(bytes: &[u8]) -> Self {
         Self(Sha256::digest(bytes).into())
     }
 
     /// A digest from its 32 raw bytes.
-    #[must_use]
     pub const fn from_raw(raw: [u8; 32]) -> Self {
         Self(raw)
     }
 
     /// The 32 raw bytes.
-    #[must_use]
     pub const fn raw(&self) -> &[u8; 32] {
         &self.0
     }
 
     /// The 64 hex digits without the prefix, as in object keys.
-    #[must_use]
     pub fn hex(&self) -> String {
         hex::encode(self.0)
     }
@@ -44,7 +40,6 @@ pub struct Hasher(Sha256);
 
 impl Hasher {
     /// A hasher without input.
-    #[must_use]
     pub fn new() -> Self {
         Self::default()
     }
@@ -55,7 +50,6 @@ impl Hasher {
     }
 
     /// The digest of all bytes.
-    #[must_use]
     pub fn finish(self) -> Digest {
         Digest(self.0.finalize().into())
     }

@@ -6,7 +6,6 @@ use crate::time::Timestamp;
 
 /// Escapes each character of `text` that is not plain and visible as `\u{...}`: control characters, escape sequences,
 /// bidirectional overrides, invisible and tag characters, line separators.
-#[must_use]
 pub fn inert(text: &str) -> String {
     if text.bytes().all(|byte| matches!(byte, b' '..=b'~')) {
         return text.to_owned();
@@ -23,13 +22,11 @@ pub fn inert(text: &str) -> String {
 }
 
 /// Like [`inert`], for a line of a log: tabs are kept.
-#[must_use]
 pub fn inert_line(line: &str) -> String {
     line.split('\t').map(inert).collect::<Vec<_>>().join("\t")
 }
 
 /// Whether a character can control a terminal or change how the text around it looks.
-#[must_use]
 pub fn is_active(c: char) -> bool {
     c.is_control()
         || matches!(c,
@@ -39,13 +36,11 @@ pub fn is_active(c: char) -> bool {
 }
 
 /// A date and time in UTC, for readers in several time zones: `2026-11-30 05:00:00 UTC`.
-#[must_use]
 pub fn moment_utc(at: Timestamp) -> String {
     at.to_string().replace('T', " ").replace('Z', " UTC")
 }
 
 /// Joins the first `max` items with commas and counts the rest: `a, b and 3 more`.
-#[must_use]
 pub fn list_some(items: impl IntoIterator<Item = impl AsRef<str>>, max: usize) -> String {
     let mut items = items.into_iter();
     let listed = Vec::from_iter(items.by_ref().take(max).map(|item| item.as_ref().to_owned())).join(", ");
@@ -54,13 +49,11 @@ pub fn list_some(items: impl IntoIterator<Item = impl AsRef<str>>, max: usize) -
 }
 
 /// Appends the number of omitted items to the shown part of a list. The count is a `usize`, or the `u64` of a record.
-#[must_use]
 pub fn and_more<N: std::fmt::Display + PartialEq + From<u8>>(shown: &str, omitted: N) -> String {
     if omitted == N::from(0) { shown.to_owned() } else { format!("{shown} and {omitted} more") }
 }
 
 /// Cuts a text after `max_chars` characters, and marks the cut with an ellipsis.
-#[must_use]
 pub fn truncate(text: &str, max_chars: usize) -> String {
     match text.char_indices().nth(max_chars) {
         Some((end, _)) => format!("{}…", text.get(..end).unwrap_or_default()),
@@ -69,27 +62,23 @@ pub fn truncate(text: &str, max_chars: usize) -> String {
 }
 
 /// The text with its first letter in upper case.
-#[must_use]
 pub fn capital(text: &str) -> String {
     let mut letters = text.chars();
     letters.next().map_or(String::new(), |first| first.to_uppercase().chain(letters).collect())
 }
 
 /// A text as one word of a POSIX shell.
-#[must_use]
 pub fn quoted_for_shell(text: &str) -> String {
     format!("'{}'", text.replace('\'', r"'\''"))
 }
 
 /// A text as one word of a POSIX shell, with quotes only if it needs some.
-#[must_use]
 pub fn shell_word(text: &str) -> String {
     let is_plain = text.chars().all(|c| c.is_ascii_alphanumeric() || "/._-".contains(c));
     if is_plain && !text.is_empty() && !text.starts_with('-') { text.to_owned() } else { quoted_for_shell(text) }
 }
 
 /// A duration in its largest unit: `8 s`, `4 min`, `3 h`, `2 d`.
-#[must_use]
 pub fn age(seconds: u32) -> String {
     match seconds {
         0..60 => format!("{seconds} s"),
@@ -100,7 +89,6 @@ pub fn age(seconds: u32) -> String {
 }
 
 /// A duration in the largest unit that does not round it: `2 h`, `90 min`, `45 s`.
-#[must_use]
 pub fn exact_duration(seconds: u32) -> String {
     match (seconds % 3600, seconds % 60) {
         (0, _) => format!("{} h", seconds / 3600),
@@ -110,13 +98,11 @@ pub fn exact_duration(seconds: u32) -> String {
 }
 
 /// A number and its noun: `1 file`, `2 files`.
-#[must_use]
 pub fn count(number: u64, noun: &str) -> String {
     if number == 1 { format!("1 {noun}") } else { format!("{number} {noun}s") }
 }
 
 /// Like [`inert`], for JSON on a terminal: JSON's own escapes are used, so that the value stays the same.
-#[must_use]
 pub fn inert_json(json: &str) -> String {
     let mut shown = String::with_capacity(json.len());
     for c in json.chars() {
@@ -132,7 +118,6 @@ pub fn inert_json(json: &str) -> String {
 }
 
 /// Whether [`inert`] escapes this character.
-#[must_use]
 pub fn is_escaped(c: char) -> bool {
     let mut units = [0; 4];
     let text: &str = c.encode_utf8(&mut units);

@@ -67,7 +67,6 @@ checked_text!(
 
 impl RunId {
     /// The id of a run that is proposed at `now`, with ten random bytes.
-    #[must_use]
     pub fn new(now: Timestamp, randomness: [u8; 10]) -> Self {
         let milliseconds = u128::from(now.unix_seconds().unsigned_abs()) * 1000;
         let noise = randomness.iter().fold(0_u128, |bits, byte| bits << 8 | u128::from(*byte));
@@ -75,7 +74,6 @@ impl RunId {
     }
 
     /// The time of the proposal according to the id, if it is valid.
-    #[must_use]
     pub fn proposed_at(&self) -> Option<Timestamp> {
         let digit = |byte: u8| CROCKFORD.iter().position(|other| *other == byte).map(|digit| digit as u64);
         let time = self.0.bytes().skip(4).take(10);
@@ -86,13 +84,11 @@ impl RunId {
 
 impl Person {
     /// The control plane, as the proposer of drift checks. No person may have this name.
-    #[must_use]
     pub fn gate() -> Self {
         Self("plangate".to_owned())
     }
 
     /// How the console calls a reader without a principal. The grants of a person with this name are not the reader's.
-    #[must_use]
     pub fn guest() -> Self {
         Self("guest".to_owned())
     }
@@ -100,7 +96,6 @@ impl Person {
 
 impl WorkspaceId {
     /// A new id with ten random bytes.
-    #[must_use]
     pub fn new(randomness: [u8; 10]) -> Self {
         let noise = randomness.iter().fold(0_u128, |bits, byte| bits << 8 | u128::from(*byte));
         Self(format!("ws-{}", encode::<16>(noise)))

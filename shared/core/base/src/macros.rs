@@ -38,19 +38,16 @@ macro_rules! coded_enum {
             pub const ALL: &'static [Self] = &[$(Self::$name,)*];
 
             /// The stable code.
-            #[must_use]
             pub const fn code(self) -> &'static str {
                 match self { $(Self::$name => $code,)* }
             }
 
             /// The variant with this code.
-            #[must_use]
             pub fn of_code(code: &str) -> Option<Self> {
                 match code { $($code => Some(Self::$name),)* _ => None }
             }
 
             /// The meaning, in words for people.
-            #[must_use]
             pub const fn meaning(self) -> &'static str {
                 match self { $(Self::$name => concat!($($doc),+),)* }
             }
@@ -125,7 +122,6 @@ macro_rules! checked_text {
 
         impl $name {
             /// The text, not escaped for any place where it is shown.
-            #[must_use]
             pub fn as_str(&self) -> &str {
                 &self.0
             }

@@ -72,19 +72,16 @@ pub struct Outputs {
 
 impl Outputs {
     /// The stored form.
-    #[must_use]
     pub fn bytes(&self) -> Vec<u8> {
         serde_json::to_vec(self).unwrap_or_default()
     }
 
     /// The digest of the stored form.
-    #[must_use]
     pub fn digest(&self) -> Digest {
         Digest::of(&self.bytes())
     }
 
     /// A state with only these outputs, for `terraform_remote_state`.
-    #[must_use]
     pub fn as_state(&self) -> Vec<u8> {
         let state = json!({
             "version": 4, "terraform_version": "1.0.0", "serial": 1, "lineage": "outputs", "outputs": self.values, "resources": [],

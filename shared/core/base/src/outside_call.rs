@@ -106,7 +106,6 @@ impl OutsideCall {
     }
 
     /// A call without a response.
-    #[must_use]
     pub fn unanswered(operation: &str, fault: ConnectionFault, time: Duration) -> Self {
         Self {
             operation: operation.to_owned(),
@@ -134,13 +133,11 @@ impl OutsideCall {
     }
 
     /// Whether an operator has to know of it. Other errors are often expected, such as a missing object.
-    #[must_use]
     pub const fn is_trouble(&self) -> bool {
         self.denial.is_some() || self.fault.is_some()
     }
 
     /// What to do, if the cause tells.
-    #[must_use]
     pub fn advice(&self) -> Option<&'static str> {
         let policy = self.denial.as_ref().and_then(|denial| denial.policy);
         let of_policy = POLICIES.iter().find(|(name, advice)| Some(*name) == policy && !advice.is_empty());
@@ -149,7 +146,6 @@ impl OutsideCall {
     }
 
     /// The line of `--verbose`. People pass it on, so it has no resource.
-    #[must_use]
     pub fn to_verbose_line(&self) -> String {
         let action = self.denial.as_ref().map(|denial| format!(" action={}", denial.action)).unwrap_or_default();
         let request = self.request.as_ref().map(|id| format!(" request={id}")).unwrap_or_default();
@@ -207,7 +203,6 @@ impl ConnectionFault {
     }
 
     /// What to do.
-    #[must_use]
     pub const fn advice(self) -> &'static str {
         match self {
             Self::Dns => "check the region, and the name resolution of this network",

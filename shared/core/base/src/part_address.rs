@@ -10,7 +10,6 @@ const HIDDEN_KEY: &str = "[\"(sensitive ";
 const OMITTED_KEY: &str = "[\"(omitted)\"]";
 
 /// The grammar of [`check`] as a pattern for schemas. The engine decides which letters beyond ASCII a name may have.
-#[must_use]
 pub fn pattern() -> String {
     let name = r"([A-Za-z_]|[^\u0000-\u009f])([A-Za-z0-9_-]|[^\u0000-\u009f])*";
     let key = r#"(\[([0-9]+|"([^"\\\u0000-\u001f\u007f-\u009f]|\\["\\nrt]|\\u[0-9a-fA-F]{4})*")\])?"#;
@@ -37,7 +36,6 @@ pub fn check(address: &str) -> Result<(), &'static str> {
 }
 
 /// The address without its keys that are texts: `a.b["eu"]` becomes `a.b["(omitted)"]`. Only a plan shows which of them are secrets.
-#[must_use]
 pub fn without_text_keys(address: &str) -> String {
     let mut shown = String::new();
     let mut rest = address;

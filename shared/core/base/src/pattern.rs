@@ -29,13 +29,11 @@ impl Pattern {
     }
 
     /// The text of the pattern.
-    #[must_use]
     pub fn as_str(&self) -> &str {
         &self.0
     }
 
     /// Whether the pattern matches the whole `text`.
-    #[must_use]
     pub fn matches(&self, text: &str) -> bool {
         let mut pieces = self.0.split('*');
         let Some(mut rest) = pieces.next().and_then(|first| text.strip_prefix(first)) else { return false };
@@ -49,13 +47,11 @@ impl Pattern {
     }
 
     /// Whether this pattern matches every text that `other` matches. `*` is no other character here, so only a `*` can match one.
-    #[must_use]
     pub fn includes(&self, other: &Self) -> bool {
         self.matches(&other.0)
     }
 
     /// Whether there is a text that both patterns match.
-    #[must_use]
     pub fn overlaps(&self, other: &Self) -> bool {
         let theirs = other.0.as_bytes();
         // Whether the rests of both patterns have a common text: first without this pattern, then with its last character, and so on.

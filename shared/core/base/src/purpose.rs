@@ -41,7 +41,6 @@ pub struct Purpose {
 
 impl Purpose {
     /// Whether nothing is known.
-    #[must_use]
     pub fn is_empty(&self) -> bool {
         *self == Self::default()
     }
@@ -119,13 +118,11 @@ checked_text!(
 
 impl Message {
     /// The first line.
-    #[must_use]
     pub fn subject(&self) -> &str {
         self.0.lines().next().unwrap_or_default()
     }
 
     /// `text` as a message, without what exceeds the limit. `None` if it is empty.
-    #[must_use]
     pub fn shortened(text: &str) -> Option<Self> {
         text.parse().ok().or_else(|| shorten(text, MESSAGE_LIMIT)?.parse().ok())
     }
@@ -133,7 +130,6 @@ impl Message {
 
 impl Label {
     /// `text` as a label, without what exceeds the limit. `None` if it is empty.
-    #[must_use]
     pub fn shortened(text: &str) -> Option<Self> {
         text.parse().ok().or_else(|| shorten(text, LABEL_LIMIT)?.parse().ok())
     }
@@ -141,13 +137,11 @@ impl Label {
 
 impl RepositoryName {
     /// The host, such as `github.com`.
-    #[must_use]
     pub fn host(&self) -> &str {
         self.0.split('/').next().unwrap_or_default()
     }
 
     /// Whether both are the same repository. GitHub and GitLab ignore the letter case of names.
-    #[must_use]
     pub fn is_same(&self, other: &Self) -> bool {
         self.0.eq_ignore_ascii_case(&other.0)
     }
@@ -155,7 +149,6 @@ impl RepositoryName {
 
 impl CommitId {
     /// The first eight digits, by which people recognise a commit.
-    #[must_use]
     pub fn short(&self) -> &str {
         self.0.get(..8).unwrap_or(&self.0)
     }
@@ -163,7 +156,6 @@ impl CommitId {
 
 impl PullRequest {
     /// The number.
-    #[must_use]
     pub fn number(&self) -> &str {
         self.0.rsplit('/').next().unwrap_or_default()
     }
@@ -181,13 +173,11 @@ pub struct PullRequestId {
 
 impl PullRequestId {
     /// Whether both are the same pull request, whatever the letter case of the repository.
-    #[must_use]
     pub fn is_same(&self, other: &Self) -> bool {
         self.number == other.number && self.repository.is_same(&other.repository)
     }
 
     /// The pull request with this web address.
-    #[must_use]
     pub fn of(address: &PullRequest) -> Option<Self> {
         let (place, number) = address.as_str().rsplit_once('/')?;
         let place = ["/pull", "/-/merge_requests", "/merge_requests"].iter().find_map(|end| place.strip_suffix(end))?;

@@ -231,7 +231,6 @@ impl RecordFormat {
     pub const NEWEST: Self = Self::V8;
 
     /// Reads the parameter. During an update, code can be newer than its settings (none: the first format) or older.
-    #[must_use]
     pub fn of_parameter(text: &str) -> Self {
         match text.parse::<u32>() {
             Ok(0 | 1) | Err(_) => Self::V1,
@@ -246,7 +245,6 @@ impl RecordFormat {
     }
 
     /// The first release that reads this format.
-    #[must_use]
     pub const fn release(self) -> &'static str {
         match self {
             Self::V1 => "0.1",

@@ -23,7 +23,6 @@ pub const VISIBLE: &str = r"[^\s\u0000-\u001f\u007f-\u009f\ufeff]";
 pub const VARIABLE: &str = "^[A-Za-z_][A-Za-z0-9_-]{0,127}$";
 
 /// Expands the abbreviations in a pattern. `<control>` belongs in a class of characters.
-#[must_use]
 pub fn expand(pattern: &str) -> String {
     pattern
         .replace("<text>", "[^<control>]*")
@@ -34,7 +33,6 @@ pub fn expand(pattern: &str) -> String {
 }
 
 /// A reference to a place, for a module that cannot import the type.
-#[must_use]
 pub fn reference(place: &str) -> Schema {
     Schema::new_ref(format!("#/$defs/{place}"))
 }

@@ -36,13 +36,11 @@ impl Timestamp {
     }
 
     /// The day in UTC, such as `2026-11-30`.
-    #[must_use]
     pub fn day(self) -> String {
         self.to_string().chars().take(10).collect()
     }
 
     /// Seconds since 1970-01-01T00:00:00Z.
-    #[must_use]
     pub const fn unix_seconds(self) -> i64 {
         self.0
     }
@@ -60,7 +58,6 @@ impl Timestamp {
     }
 
     /// The seconds from `self` to `later`, or 0 if `later` is in the past.
-    #[must_use]
     pub fn seconds_until(self, later: Self) -> u32 {
         u32::try_from((later.0 - self.0).max(0)).unwrap_or(u32::MAX)
     }

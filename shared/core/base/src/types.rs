@@ -40,7 +40,6 @@ pub enum Phase {
 
 impl Phase {
     /// The name of the phase in object keys and in the environment of the runner.
-    #[must_use]
     pub const fn as_str(self) -> &'static str {
         match self {
             Self::Plan => "plan",
@@ -183,7 +182,6 @@ pub struct PlanOptions {
 }
 
 /// Whether a text can be the id of a state's lock. Engines write UUIDs, and such an id needs no quotes in a command.
-#[must_use]
 pub fn is_lock_id(text: &str) -> bool {
     let is_plain = text.bytes().all(|byte| byte.is_ascii_alphanumeric() || byte == b'-');
     is_plain && (1..=64).contains(&text.len()) && !text.starts_with('-')
@@ -191,25 +189,21 @@ pub fn is_lock_id(text: &str) -> bool {
 
 impl PlanOptions {
     /// The options of a run that removes the state's lock with this id.
-    #[must_use]
     pub fn unlocking(id: &str) -> Self {
         Self { unlock: Some(id.to_owned()), ..Self::default() }
     }
 
     /// Whether the plan is an ordinary one.
-    #[must_use]
     pub fn is_default(&self) -> bool {
         *self == Self::default()
     }
 
     /// Whether the plan covers only a part of the configuration.
-    #[must_use]
     pub const fn is_partial(&self) -> bool {
         !self.target.is_empty() || !self.exclude.is_empty()
     }
 
     /// Whether the plan brings the infrastructure to the whole configuration. Replacing a resource on the way does.
-    #[must_use]
     pub const fn applies_configuration(&self) -> bool {
         !self.is_partial() && !self.destroy && !self.refresh_only && self.unlock.is_none()
     }
@@ -220,7 +214,6 @@ impl PlanOptions {
     }
 
     /// The options as the API shows them, without the instance keys of a partial plan that could be secrets.
-    #[must_use]
     pub fn for_readers(&self) -> Self {
         let shown = |addresses: &[String]| addresses.iter().map(|one| part_address::without_text_keys(one)).collect();
         Self { target: shown(&self.target), exclude: shown(&self.exclude), ..self.clone() }
@@ -288,13 +281,11 @@ pub enum VariableSource {
 
 impl VariableSource {
     /// Whether somebody gave the value to plangate on purpose, and not as a secret.
-    #[must_use]
     pub const fn is_explicit(self) -> bool {
         matches!(self, Self::Proposal | Self::Workspace)
     }
 
     /// The name, as it is stored.
-    #[must_use]
     pub const fn as_str(self) -> &'static str {
         match self {
             Self::Repository => "repository",
@@ -373,7 +364,6 @@ pub struct FormerRedactedPlan {
 
 impl RedactedPlanRecord {
     /// The projection in format 1.
-    #[must_use]
     pub fn in_format_1(&self) -> &StoredObject {
         self.format_1.as_ref().map_or(&self.object, |former| &former.object)
     }

@@ -110,7 +110,6 @@ pub enum RowShape {
 
 impl RowShape {
     /// The attributes that the grant or rule consists of.
-    #[must_use]
     pub const fn attributes(self) -> &'static [&'static str] {
         match self {
             Self::Attributes => &[],
@@ -202,7 +201,6 @@ pub enum PossibleGrade {
 
 impl Sentence {
     /// The grades that cannot be excluded.
-    #[must_use]
     pub const fn possible_grades(&self) -> &'static [Grade] {
         match self.may_be {
             None => &[],

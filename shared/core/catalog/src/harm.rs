@@ -46,7 +46,6 @@ pub struct HarmRule {
 
 impl HarmRule {
     /// Whether the rule is about the value at `path`.
-    #[must_use]
     pub fn names(&self, path: &[&str]) -> bool {
         self.paths.iter().chain(&self.keys).any(|pattern| pattern.matches(path))
     }

@@ -24,13 +24,11 @@ static TEXT: &str = include_str!(concat!(env!("OUT_DIR"), "/entries.txt"));
 include!(concat!(env!("OUT_DIR"), "/index.rs"));
 
 /// The entry of a type, or of the type that `kind` is an alias of.
-#[must_use]
 pub fn find(kind: &str) -> Option<&'static ResourceType> {
     entry_at(position(kind)?)
 }
 
 /// The type that `kind` is an alias of, or else `kind` itself.
-#[must_use]
 pub fn canonical(kind: &str) -> &str {
     position(kind).and_then(|position| TYPES.get(position)).map_or(kind, |(name, _)| name_at(*name))
 }
@@ -41,20 +39,17 @@ pub fn types() -> impl Iterator<Item = &'static ResourceType> {
 }
 
 /// The rules of the provider that a type belongs to.
-#[must_use]
 pub fn provider_of(kind: &str) -> Option<&'static SharedRules> {
     shared_rules(kind.split_once('_').filter(|(provider, _)| !provider.is_empty())?.0)
 }
 
 /// The rules of every provider.
-#[must_use]
 pub fn common() -> Option<&'static SharedRules> {
     static RULES: LazyLock<Option<&SharedRules>> = LazyLock::new(|| shared_rules(""));
     *RULES
 }
 
 /// What plans need.
-#[must_use]
 pub fn plan_needs() -> &'static PlanNeeds {
     static PARSED: LazyLock<PlanNeeds> = LazyLock::new(|| parse_file(PLAN_NEEDS));
     &PARSED
@@ -77,7 +72,6 @@ fn parse_file<T: DeserializeOwned + Default>((start, end): Span) -> T {
 }
 
 /// The digest of all facts. Comments, layout, and the file in which an entry stands are no part of it.
-#[must_use]
 pub fn digest() -> Digest {
     Digest::of(TEXT.as_bytes())
 }

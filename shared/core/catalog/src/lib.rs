@@ -51,31 +51,26 @@ pub fn access_sentences(kind: &str) -> impl Iterator<Item = &'static Sentence> {
 }
 
 /// The object that a type only configures, if sentences should name that object instead.
-#[must_use]
 pub fn owner(kind: &str) -> Option<&'static Owner> {
     shared(kind).flat_map(|rules| &rules.owners).find(|owner| covers(&owner.types, canonical(kind)))
 }
 
 /// The rule by which a summary names a type, with its position among all rules.
-#[must_use]
 pub fn summary_rule(kind: &str) -> Option<(usize, &'static SummaryRule)> {
     shared(kind).flat_map(|rules| &rules.summaries).enumerate().find(|(_, rule)| covers(&rule.types, canonical(kind)))
 }
 
 /// The fields that name an element of a list. The first that an element has is its key.
-#[must_use]
 pub fn block_keys() -> &'static [String] {
     common().map_or(&[], |rules| &rules.block_keys)
 }
 
 /// Whether the `arn` of a type is that of another object.
-#[must_use]
 pub fn has_foreign_arn(kind: &str) -> bool {
     find(kind).is_some_and(|entry| entry.arn_is_argument)
 }
 
 /// Whether a type holds no data, serves no traffic and grants nothing, so that the configuration can create it again.
-#[must_use]
 pub fn is_disposable(kind: &str) -> bool {
     find(kind).is_some_and(|entry| entry.deletion.disposable)
         || shared(kind).flat_map(|rules| &rules.disposable).any(|pattern| pattern.matches(canonical(kind)))

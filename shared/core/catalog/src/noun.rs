@@ -11,7 +11,6 @@ const ACRONYMS: [&str; 19] = [
 
 /// The `noun` of a type, or else its name without the provider and the service: `aws_cloudwatch_log_group` is a `log group`.
 /// It is safe to print.
-#[must_use]
 pub fn noun(kind: &str) -> String {
     if let Some(noun) = find(kind).and_then(|entry| entry.noun.clone()) {
         return noun;

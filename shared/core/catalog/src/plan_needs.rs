@@ -93,7 +93,6 @@ pub struct TokenLifetime {
 }
 
 /// The name of the provider in a type, or in the label of a `provider` block.
-#[must_use]
 pub fn provider_name(label: &str) -> &str {
     label.split('_').next().unwrap_or(label)
 }
@@ -109,7 +108,6 @@ impl PlanNeeds {
     }
 
     /// What is frozen if a data source of this type reaches that argument of a provider.
-    #[must_use]
     pub fn frozen_value(&self, kind: &str, argument: &str) -> Option<&FrozenValue> {
         let mut entries = self.frozen_by(kind);
         let entry = entries.find(|entry| entry.into.is_empty() || entry.into.iter().any(|name| name == argument))?;
@@ -128,7 +126,6 @@ impl PlanNeeds {
     }
 
     /// The need without which a plan is known not to find objects of this type.
-    #[must_use]
     pub fn to_find(&self, kind: &str) -> Option<&PlanNeed> {
         self.of_block("resource", kind).find(|need| need.if_denied.is_some())
     }

@@ -30,7 +30,6 @@ macro_rules! details {
 
         impl Detail {
             /// Writes the stored path.
-            #[must_use]
             pub fn to_path(&self) -> Cow<'_, str> {
                 match self {
                     Self::Attribute(name) => name.into(),
@@ -42,7 +41,6 @@ macro_rules! details {
             }
 
             /// Reads the stored `path` of a finding with this reason. [`Self::to_path`] returns the same bytes, whatever they are.
-            #[must_use]
             pub fn from_path(reason: FindingCode, path: &str) -> Self {
                 if let Some(detail) = Self::read_stand_in(reason, path) {
                     return detail;
@@ -143,7 +141,6 @@ details! {
 
 impl Detail {
     /// Returns the attribute that the finding is about, if it is about one.
-    #[must_use]
     pub fn attribute(&self) -> Option<&str> {
         match self {
             Self::Attribute(name) | Self::MinorLossIn(name) => Some(name),
@@ -154,7 +151,6 @@ impl Detail {
     }
 
     /// Whether the finding is about those who use an object, and not about what happens to it.
-    #[must_use]
     pub const fn is_about_users(&self) -> bool {
         matches!(self, Self::UsedBy(_) | Self::UsedElsewhere(_))
     }
@@ -170,7 +166,6 @@ impl Detail {
 const DEPOSED_PREFIX: &str = "deposed object ";
 
 /// Returns the key of a deposed object as a finding has it. Engines write hexadecimal keys, and any other text could be a value.
-#[must_use]
 pub fn deposed_key(key: &str) -> &str {
     if key.bytes().all(|byte| byte.is_ascii_hexdigit()) { key } else { "?" }
 }

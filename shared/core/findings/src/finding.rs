@@ -22,7 +22,6 @@ pub struct Finding {
 
 impl Finding {
     /// Creates a finding about the plan as a whole.
-    #[must_use]
     pub const fn plan(reason: FindingCode) -> Self {
         Self { reason, address: None, deposed: None, detail: None }
     }
@@ -33,13 +32,11 @@ impl Finding {
     }
 
     /// Creates a finding about the object with this address and deposed key.
-    #[must_use]
     pub fn about(reason: FindingCode, (address, deposed): (&str, Option<&str>)) -> Self {
         Self { deposed: deposed.map(|key| deposed_key(key).to_owned()), ..Self::at(reason, address) }
     }
 
     /// Returns the address, unless the finding is about a deposed object.
-    #[must_use]
     pub fn address_in_use(&self) -> Option<&str> {
         self.address.as_deref().filter(|_| self.deposed.is_none())
     }

@@ -189,7 +189,6 @@ coded_enum! {
 
 impl FindingCode {
     /// The field of a policy that decides whether there is a finding. `None` if a person always decides.
-    #[must_use]
     pub const fn setting(self) -> Option<&'static str> {
         self.value()
     }
@@ -257,7 +256,6 @@ impl FindingCode {
 
     /// Whether it is about what the plan changes, and not about history, a failed check or plangate itself. Only such a finding can
     /// be accepted by the review of a pull request, so each new reason has to be sorted here.
-    #[must_use]
     pub const fn is_about_change(self) -> bool {
         match self {
             Self::PlanIncomplete
@@ -333,7 +331,6 @@ impl FindingCode {
     }
 
     /// Whether it is a broken condition of auto-approval. These follow from a workspace's history, and not from a plan.
-    #[must_use]
     pub const fn is_broken_condition(self) -> bool {
         matches!(
             self,

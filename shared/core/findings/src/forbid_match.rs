@@ -54,7 +54,6 @@ pub enum Certainty {
 
 impl ForbidMatch {
     /// Whether the plan cannot be applied.
-    #[must_use]
     pub fn is_blocking(&self) -> bool {
         self.effect == ForbidEffect::Forbidden
     }

@@ -21,7 +21,6 @@ coded_enum! {
 
 impl Grade {
     /// Whether access of this grade is also access of the `other` one.
-    #[must_use]
     pub fn includes(self, other: Self) -> bool {
         self == other || (self, other) == (Self::Public, Self::OtherAccount)
     }

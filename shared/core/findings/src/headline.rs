@@ -26,7 +26,6 @@ pub struct Headline {
 
 impl Headline {
     /// Describes a finding.
-    #[must_use]
     pub fn new(finding: &Finding) -> Self {
         let general = from_reason(finding.reason);
         from_detail(finding, general.clone()).unwrap_or(general)
@@ -43,7 +42,6 @@ impl Headline {
 }
 
 /// Begins the sentence about an object with users in `count` other workspaces.
-#[must_use]
 pub fn other_workspaces_use(count: usize) -> String {
     if count == 1 { "1 other workspace still uses".to_owned() } else { format!("{count} other workspaces still use") }
 }

@@ -113,14 +113,12 @@ impl PolicyChecksRecord {
     }
 
     /// Whether the record has every finding, each with its whole address.
-    #[must_use]
     pub fn is_complete(&self) -> bool {
         self.findings_total <= self.findings.len() as u64
             && !self.findings.iter().any(FindingRecord::has_shortened_address)
     }
 
     /// Records as many `findings` as fit, in their order. Only the checks are allowed to call this (`clippy.toml`).
-    #[must_use]
     pub fn new(
         rule_set: RuleSetRecord,
         policy: Digest,
@@ -153,7 +151,6 @@ impl PolicyChecksRecord {
     }
 
     /// Returns the first entry of `forbid` because of which the plan cannot be applied.
-    #[must_use]
     pub fn forbidden_by(&self) -> Option<&ForbidMatch> {
         self.forbid.iter().find(|one| one.is_blocking())
     }

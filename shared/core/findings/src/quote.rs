@@ -6,13 +6,11 @@ const MAX_NAME_CHARS: usize = 120;
 const MAX_TEXT_CHARS: usize = 500;
 
 /// A name from a plan, set off from the sentence around it.
-#[must_use]
 pub fn code(name: &str) -> String {
     set_off(name, MAX_NAME_CHARS)
 }
 
 /// A text that a user has written, on one line and set off like a name.
-#[must_use]
 pub fn quote(text: &str) -> String {
     set_off(&Vec::from_iter(text.split_whitespace()).join(" "), MAX_TEXT_CHARS)
 }

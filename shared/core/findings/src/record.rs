@@ -29,7 +29,6 @@ pub struct FindingRecord {
 
 impl FindingRecord {
     /// Reads the record. Returns `None` for a reason that only a newer release knows.
-    #[must_use]
     pub fn to_finding(&self) -> Option<Finding> {
         Some(Finding {
             reason: FindingCode::of_code(&self.reason)?,
@@ -40,19 +39,16 @@ impl FindingRecord {
     }
 
     /// Like [`Self::to_finding`], with the real reason of an outage.
-    #[must_use]
     pub fn to_real_finding(&self) -> Option<Finding> {
         self.to_finding().map(Finding::without_stand_in)
     }
 
     /// Returns the address and the deposed key of what the finding is about.
-    #[must_use]
     pub fn object(&self) -> Option<(&str, Option<&str>)> {
         Some((self.address.as_deref()?, self.path.as_deref().and_then(|path| split_path(path).0)))
     }
 
     /// Returns the key of the deposed object that the finding is about. `None` for the object in use.
-    #[must_use]
     pub fn deposed(&self) -> Option<String> {
         split_path(self.path.as_ref()?).0.map(str::to_owned)
     }
@@ -63,7 +59,6 @@ impl FindingRecord {
     }
 
     /// Reads the `path`, apart from a deposed key.
-    #[must_use]
     pub fn detail(&self) -> Option<Detail> {
         let path = split_path(self.path.as_ref()?).1?;
         Some(
@@ -73,19 +68,16 @@ impl FindingRecord {
     }
 
     /// Converts a finding for display. A stored record shortens a long address, which would cost it its sentence and its severity.
-    #[must_use]
     pub fn with_whole_address(finding: &Finding) -> Self {
         Self { address: finding.address.clone(), ..Self::from(finding) }
     }
 
     /// Returns the attribute that the finding is about, if it is about one.
-    #[must_use]
     pub fn attribute(&self) -> Option<String> {
         self.detail()?.attribute().map(str::to_owned)
     }
 
     /// Returns the severity that the finding has if the plan says nothing more about it.
-    #[must_use]
     pub fn severity(&self) -> Severity {
         self.to_real_finding().map_or(Severity::Medium, |finding| Headline::new(&finding).severity)
     }

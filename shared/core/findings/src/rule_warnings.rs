@@ -40,7 +40,6 @@ pub struct RuleWarning {
 
 impl RuleWarnings {
     /// Keeps what fits into a record. One warning of each rule comes first, so that a noisy rule hides no other.
-    #[must_use]
     pub fn new(warnings: Vec<RuleWarning>) -> Self {
         let total = warnings.len() as u64;
         let mut rules = BTreeSet::new();
@@ -53,13 +52,11 @@ impl RuleWarnings {
         Self { first: first.collect(), total }
     }
 
-    #[must_use]
     pub const fn is_empty(&self) -> bool {
         self.total == 0
     }
 
     /// Returns sentences that are safe to print, with all text of the rules in backticks.
-    #[must_use]
     pub fn to_sentences(&self) -> Vec<String> {
         let sentences = self.first.iter().map(|RuleWarning { rule, address, message }| {
             let address = address.as_ref().map(|address| format!(" about {}", code(address))).unwrap_or_default();

@@ -47,13 +47,11 @@ impl SeverityCounts {
     }
 
     /// Returns the highest severity that occurs, and how often.
-    #[must_use]
     pub fn highest(&self) -> Option<(Severity, u64)> {
         self.nonzero().next()
     }
 
     /// Returns the number of all findings.
-    #[must_use]
     pub fn total(&self) -> u64 {
         self.nonzero().map(|(_, count)| count).sum()
     }

@@ -60,7 +60,6 @@ impl Actions {
     }
 
     /// The action set with these names, in this order.
-    #[must_use]
     pub fn of<S: AsRef<str>>(names: &[S]) -> Self {
         let names: Vec<&str> = names.iter().map(AsRef::as_ref).collect();
         match names.as_slice() {
@@ -80,7 +79,6 @@ impl Actions {
     }
 
     /// The names as they are in the plan, in the same order.
-    #[must_use]
     pub fn names(&self) -> Vec<&str> {
         match self {
             Self::NoOp => vec!["no-op"],
@@ -99,26 +97,22 @@ impl Actions {
     }
 
     /// Whether this is `["no-op"]`.
-    #[must_use]
     pub fn is_no_op(&self) -> bool {
         *self == Self::NoOp
     }
 
     /// Whether the apply creates an object, alone or in a replacement.
-    #[must_use]
     pub fn creates(&self) -> bool {
         *self == Self::Create || self.replaces()
     }
 
     /// Whether the apply only reads: a data source, as that of a `check` block in each plan, or an ephemeral object.
-    #[must_use]
     pub fn only_reads(&self) -> bool {
         matches!(self, Self::Read | Self::Open)
     }
 
     /// The counter that this set increases. A replacement is one change (V6). Reads, forgets and unknown sets are not
     /// counted.
-    #[must_use]
     pub fn counted(&self) -> Option<Counted> {
         match self {
             Self::Create => Some(Counted::Create),
@@ -130,13 +124,11 @@ impl Actions {
     }
 
     /// Whether an object is destroyed, alone or as part of a replacement.
-    #[must_use]
     pub fn destroys(&self) -> bool {
         matches!(self, Self::Delete | Self::DeleteThenCreate | Self::CreateThenDelete)
     }
 
     /// Whether a new object replaces the old one.
-    #[must_use]
     pub fn replaces(&self) -> bool {
         matches!(
             self,
@@ -145,7 +137,6 @@ impl Actions {
     }
 
     /// Whether an object leaves the state without being destroyed.
-    #[must_use]
     pub fn forgets(&self) -> bool {
         matches!(self, Self::Forget | Self::ForgetThenCreate | Self::CreateThenForget)
     }

@@ -4,7 +4,6 @@ use crate::canonical::write_string;
 use crate::json::Reader;
 
 /// The type in the address of a resource, of a provider's action or of a `removed` block, if it has one.
-#[must_use]
 pub fn type_of_address(address: &str) -> Option<&str> {
     let parts = AddressParts::of(address)?;
     let kind = if matches!(parts.kind, "action" | "removed") { parts.name } else { parts.kind };
@@ -12,7 +11,6 @@ pub fn type_of_address(address: &str) -> Option<&str> {
 }
 
 /// Whether an address is that of a managed resource.
-#[must_use]
 pub fn is_managed(address: &str) -> bool {
     AddressParts::of(address).is_some_and(|parts| parts.mode == "managed")
 }
@@ -28,7 +26,6 @@ pub fn block_of_address(address: &str) -> String {
 }
 
 /// The names in an address, each with its instance key in brackets or an empty text.
-#[must_use]
 pub fn steps_of_address(address: &str) -> Vec<(&str, &str)> {
     let steps = std::iter::successors(Some(split_step(address)), |(_, rest)| rest.strip_prefix('.').map(split_step));
     steps.map(|(step, _)| step.split_at(step.find('[').unwrap_or(step.len()))).collect()

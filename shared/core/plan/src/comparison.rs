@@ -10,7 +10,6 @@ use crate::drift::{is_reading, vanished};
 use crate::value::Value;
 
 /// Whether `other` has each change of `plan`. It can have more.
-#[must_use]
 pub fn has_changes_of(other: &PlanDocument<'_>, plan: &PlanDocument<'_>) -> bool {
     unmatched_changes(plan, other, None).is_empty()
 }
@@ -19,7 +18,6 @@ pub fn has_changes_of(other: &PlanDocument<'_>, plan: &PlanDocument<'_>) -> bool
 ///
 /// A planned value is ignored if it already differs between `earlier` and `plan`, because it may differ in every plan. A present
 /// value never is.
-#[must_use]
 pub fn unmatched_changes(
     plan: &PlanDocument<'_>,
     other: &PlanDocument<'_>,

@@ -12,7 +12,6 @@ use crate::value::Value;
 const WIDTH: usize = 100;
 
 /// A value on one line: strings in quotes, keys only if they need them.
-#[must_use]
 pub fn inline(value: &Value<'_>) -> String {
     let mut out = String::new();
     write_value(&mut out, value);
@@ -20,7 +19,6 @@ pub fn inline(value: &Value<'_>) -> String {
 }
 
 /// A value on one line if it is short, otherwise with a line for each part.
-#[must_use]
 pub fn rows(value: &Value<'_>) -> Vec<String> {
     let mut rows = Vec::new();
     write_rows(&mut rows, 0, String::new(), value);
@@ -103,7 +101,6 @@ fn write_key(out: &mut String, key: &str) {
 }
 
 /// A text in quotes.
-#[must_use]
 pub fn quoted(text: &str) -> String {
     let mut out = String::with_capacity(text.len() + 2);
     write_quoted(&mut out, text);

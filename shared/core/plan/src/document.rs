@@ -88,7 +88,6 @@ fn in_path(path: &str) -> String {
 
 impl DocumentError {
     /// The stable code for records, findings and responses.
-    #[must_use]
     pub const fn reason(&self) -> &'static str {
         match self {
             Self::Unparseable { .. } => "plan-unparseable",
@@ -287,13 +286,11 @@ impl<'a> PlanDocument<'a> {
     }
 
     /// Whether the document is as the engine has printed it, without the sections of a runner.
-    #[must_use]
     pub const fn is_bare(&self) -> bool {
         self.origin.is_none() && self.facts.setup.is_none()
     }
 
     /// Whether Terraform made the plan, as far as its providers show that.
-    #[must_use]
     pub fn is_of_terraform(&self) -> bool {
         self.facts.providers.iter().any(|address| address.starts_with("registry.terraform.io/"))
     }
@@ -319,7 +316,6 @@ impl<'a> PlanDocument<'a> {
     }
 
     /// Returns the `dynamic` blocks as `TYPE.NAME.BLOCK`, if they are known. Plan JSON leaves them out.
-    #[must_use]
     pub fn dynamic_blocks(&self) -> Option<&BTreeSet<String>> {
         self.dynamic_blocks.as_ref().or_else(|| self.setup()?.dynamic_blocks.as_ref())
     }
@@ -357,7 +353,6 @@ impl<'a> PlanDocument<'a> {
     }
 
     /// The one account of the callers and the existing resources, for commands that know no workspace.
-    #[must_use]
     pub fn account(&self) -> Option<String> {
         let own = self.planned.rows.iter().filter_map(Row::arn);
         let mut accounts = own.chain(self.callers()).filter_map(|arn| account_of(&arn).map(str::to_owned));
@@ -365,7 +360,6 @@ impl<'a> PlanDocument<'a> {
     }
 
     /// The only account in the `allowed_account_ids` of all providers, for a plan whose ARNs have none.
-    #[must_use]
     pub fn allowed_account(&self) -> Option<String> {
         self.facts.aws.allowed_account(|name| {
             let value = self.sources.variables().into_iter().find(|(own, _)| own == name)?.1;
@@ -374,7 +368,6 @@ impl<'a> PlanDocument<'a> {
     }
 
     /// Whether an apply changes an output.
-    #[must_use]
     pub fn changes_outputs(&self) -> bool {
         self.planned.outputs.iter().any(|output| !output.actions.is_no_op())
     }
@@ -390,7 +383,6 @@ impl<'a> PlanDocument<'a> {
     }
 
     /// What the runner tells besides the changes.
-    #[must_use]
     pub const fn setup(&self) -> Option<&PlanSetup> {
         self.facts.setup.as_ref()
     }
@@ -401,7 +393,6 @@ impl<'a> PlanDocument<'a> {
     }
 
     /// Whether the engine recorded that planning failed.
-    #[must_use]
     pub const fn errored(&self) -> bool {
         self.errored
     }
@@ -440,19 +431,16 @@ impl<'a> PlanDocument<'a> {
     }
 
     /// Whether the plan targets or excludes addresses. It then has no rows for the other resources and outputs.
-    #[must_use]
     pub fn is_partial(&self) -> bool {
         self.options().is_some_and(PlanOptions::is_partial)
     }
 
     /// The digest of the providers' `exec` blocks, if there are any.
-    #[must_use]
     pub fn exec_blocks(&self) -> Option<Digest> {
         self.facts.flows.as_ref()?.exec_blocks
     }
 
     /// Whether the state has a managed resource for which the plan has no row.
-    #[must_use]
     pub fn leaves_out_resources(&self) -> bool {
         let planned: HashSet<&str> = self.planned.rows.iter().map(|row| row.address.as_ref()).collect();
         let mut stored = self.sources.stored.iter().map(|object| object.address.as_ref());
@@ -524,7 +512,6 @@ pub(crate) fn is_missing_file(row: &Row<'_>) -> bool {
 }
 
 /// Whether objects of this type are files on the runner.
-#[must_use]
 pub fn is_local_file(kind: &str) -> bool {
     matches!(kind, "local_file" | "local_sensitive_file")
 }

@@ -47,7 +47,6 @@ pub fn of<'m, 'd>(document: &'m PlanDocument<'d>) -> Vec<Drifted<'m, 'd>> {
 }
 
 /// Whether two values differ at most in their notation, such as null and an empty list.
-#[must_use]
 pub fn is_same_value(one: &Value<'_>, other: &Value<'_>) -> bool {
     normalized(one) == normalized(other)
 }
@@ -63,7 +62,6 @@ pub fn with_new_attributes<'m, 'd>(document: &'m PlanDocument<'d>) -> Vec<Drifte
 }
 
 /// Whether two texts are the same IAM policy, in any of the notations that AWS and its provider use.
-#[must_use]
 pub fn is_same_policy(one: &str, other: &str) -> bool {
     let [one, other] = [one, other].map(|text| normalized(&Value::String(text.into())));
     one.starts_with("policy ") && one == other

@@ -43,19 +43,16 @@ impl ProviderTarget {
 }
 
 /// The account in an ARN.
-#[must_use]
 pub fn account_of(arn: &str) -> Option<&str> {
     arn.split(':').nth(4).filter(|id| is_account(id))
 }
 
 /// Whether a text has the form of an AWS account's ID.
-#[must_use]
 pub fn is_account(text: &str) -> bool {
     text.len() == 12 && text.bytes().all(|byte| byte.is_ascii_digit())
 }
 
 /// Whether a text has the form of an AWS region.
-#[must_use]
 pub fn is_region(text: &str) -> bool {
     let Some((name, number)) = text.rsplit_once('-') else { return false };
     let is_name =
@@ -64,7 +61,6 @@ pub fn is_region(text: &str) -> bool {
 }
 
 /// Whether a text has the form of a role's ARN.
-#[must_use]
 pub fn is_role(text: &str) -> bool {
     let is_plain =
         text.len() <= 256 && text.bytes().all(|byte| byte.is_ascii_alphanumeric() || b":/+=,.@_-".contains(&byte));
@@ -76,7 +72,6 @@ pub fn is_role(text: &str) -> bool {
 
 /// The account in which all `targets` act, or that of the workspace without any. Empty if there are several or it is not
 /// known: then every account counts as another one.
-#[must_use]
 pub fn common_account<'t>(targets: &'t [ProviderTarget], workspace: Option<&'t str>) -> &'t str {
     match targets.first().map(|first| &first.account) {
         None => workspace.unwrap_or_default(),

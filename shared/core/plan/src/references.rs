@@ -59,13 +59,11 @@ pub struct Unproven<'m, 'd> {
 }
 
 impl<'m, 'd> Unproven<'m, 'd> {
-    #[must_use]
     pub const fn of(document: &'m PlanDocument<'d>) -> Self {
         Self { document, reads_deposed: false, instances: OnceLock::new(), arguments: OnceLock::new() }
     }
 
     /// Up to rules 6, a deposed object that is gone already can stand for the one in use.
-    #[must_use]
     pub fn by_rules_6(document: &'m PlanDocument<'d>) -> Self {
         Self { reads_deposed: true, ..Self::of(document) }
     }

@@ -71,7 +71,6 @@ impl RepositoryFiles {
         files that they read under `include` in `plangate.yaml`";
 
     /// Returns the digest by which configurations are compared, unless it is that of the bundle.
-    #[must_use]
     pub const fn configuration(self) -> Option<Digest> {
         match self {
             Self::Included { configuration } => Some(configuration),
@@ -95,14 +94,12 @@ pub struct RequestedEngine {
 
 impl RequestedEngine {
     /// Whether the engine with this name and version is the requested one.
-    #[must_use]
     pub fn is_met_by(&self, name: &str, version: &str) -> bool {
         let rest = version.strip_prefix(self.version.as_str());
         self.name == name && rest.is_some_and(|rest| rest.is_empty() || rest.starts_with('.'))
     }
 
     /// Whether it is small, and has only what such a file can say.
-    #[must_use]
     pub fn is_valid(&self) -> bool {
         let is_version = self.version.len() <= 32 && self.version.split('.').all(|part| part.parse::<u32>().is_ok());
         is_version && matches!(self.name.as_str(), "opentofu" | "terraform") && self.file.len() <= 512
@@ -148,7 +145,6 @@ pub struct CheckoutPaths {
 }
 
 /// Whether a text can be the name of one folder.
-#[must_use]
 pub fn is_folder_name(name: &str) -> bool {
     !matches!(name, "" | "." | "..") && name.len() <= 255 && !name.contains(|c: char| c == '/' || c.is_control())
 }
@@ -165,7 +161,6 @@ impl PlanSetup {
     }
 
     /// The paths that the workspace has once this plan is applied. `offered` are those that it has now.
-    #[must_use]
     pub fn paths(&self, offered: Option<CheckoutPaths>) -> Option<CheckoutPaths> {
         let top_folder = offered?.top_folder.or_else(|| self.top_folder.clone());
         (top_folder.is_some() || !self.reads_own_path).then_some(CheckoutPaths { top_folder })
@@ -174,7 +169,6 @@ impl PlanSetup {
 
 impl ProviderVersion {
     /// The version and what it was, unless the last applied run had the same.
-    #[must_use]
     pub fn change(&self) -> Option<String> {
         match &self.applied {
             Some(applied) if *applied == self.version => None,

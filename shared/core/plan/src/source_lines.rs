@@ -25,7 +25,6 @@ pub struct SourceLine {
 
 impl SourceLine {
     /// Puts `directory` before the path. Returns `None` if that leads out of the directory's root.
-    #[must_use]
     pub fn below(self, directory: &str) -> Option<Self> {
         let file = RelativePath::new(directory).join_normalized(&self.file);
         (!file.starts_with("..")).then(|| Self { file: file.into_string(), ..self })
@@ -38,19 +37,16 @@ impl SourceLine {
 pub struct SourceLines(pub BTreeMap<String, SourceLine>);
 
 impl SourceLines {
-    #[must_use]
     pub fn is_empty(&self) -> bool {
         self.0.is_empty()
     }
 
     /// The block of `address`, or else the nearest call of a module.
-    #[must_use]
     pub fn locate(&self, address: &str) -> Option<&SourceLine> {
         self.entry(&block_of_address(address)).map(|(_, line)| line)
     }
 
     /// The line of the argument that `path` begins with, if a runner has recorded it as `BLOCK.ARGUMENT`.
-    #[must_use]
     pub fn locate_argument(&self, address: &str, path: Option<&str>) -> Option<&SourceLine> {
         let argument = path.and_then(|path| path.split(['.', '[']).next());
         argument
@@ -59,7 +55,6 @@ impl SourceLines {
     }
 
     /// What locates the first of these `addresses`.
-    #[must_use]
     pub fn select<'a>(&self, addresses: impl Iterator<Item = &'a str>) -> Self {
         let entries = addresses.filter_map(|address| self.entry(&block_of_address(address)));
         let short = entries.filter(|(block, line)| block.len().max(line.file.len()) <= LONGEST_TEXT);

@@ -47,7 +47,6 @@ pub struct StateObject<'a> {
 
 impl<'a> State<'a> {
     /// Parses as much of a state as possible, so that the secrets of a damaged file can still be redacted.
-    #[must_use]
     pub fn parse(bytes: &'a [u8]) -> Self {
         let mut state = Self::default();
         let result = Reader::new(bytes).and_then(|mut reader| {
@@ -59,25 +58,21 @@ impl<'a> State<'a> {
     }
 
     /// Whether every value of the file can be read.
-    #[must_use]
     pub const fn is_complete(&self) -> bool {
         self.error_offset.is_none() && !self.has_unreadable_value
     }
 
     /// Whether OpenTofu has encrypted the state.
-    #[must_use]
     pub fn is_encrypted(&self) -> bool {
         self.has_key("encrypted_data")
     }
 
     /// Whether the file has a top-level key for which this type has no field.
-    #[must_use]
     pub fn has_key(&self, key: &str) -> bool {
         self.other_keys.iter().any(|other| other == key)
     }
 
     /// Returns the lineage and the serial number, unless the file is damaged or lacks one.
-    #[must_use]
     pub fn identity(&self) -> Option<(&str, u64)> {
         self.lineage.as_deref().zip(self.serial).filter(|_| self.error_offset.is_none())
     }
@@ -158,19 +153,16 @@ impl<'a> State<'a> {
 
 impl<'a> StateObject<'a> {
     /// Returns the name, if this is an output.
-    #[must_use]
     pub fn output_name(&self) -> Option<&str> {
         self.address.strip_prefix("output.").filter(|_| self.kind.is_empty())
     }
 
     /// Parses the attributes as they are stored: a dynamically typed value is wrapped together with its type.
-    #[must_use]
     pub fn stored_attributes(&self) -> Value<'a> {
         Value::read(&mut Reader::of_checked(self.json)).unwrap_or(Value::Null)
     }
 
     /// Parses the attributes as the configuration sees them, without type wrappers.
-    #[must_use]
     pub fn attributes(&self) -> Value<'a> {
         let mut attributes = self.stored_attributes();
         if self.output_name().is_none() {
@@ -180,7 +172,6 @@ impl<'a> StateObject<'a> {
     }
 
     /// Whether any part of the object is marked as sensitive.
-    #[must_use]
     pub const fn has_marks(&self) -> bool {
         !self.sensitive_paths.is_empty()
     }
@@ -202,7 +193,6 @@ impl<'a> StateObject<'a> {
 
     /// Returns the marks that the engine is known to propagate. A path that leads nowhere is left out, so that the taint analysis
     /// follows the secrets around it.
-    #[must_use]
     pub fn exact_mask(&self, attributes: &Value<'a>) -> Mask<'a> {
         mask_from_paths(attributes, &Vec::from_iter(self.sensitive_paths.iter().map(Vec::as_slice)))
     }

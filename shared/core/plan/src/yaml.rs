@@ -26,14 +26,12 @@ pub struct Yaml<'t> {
 }
 
 /// Returns the documents of a text that is entirely YAML, with at least one sequence or mapping.
-#[must_use]
 pub fn parse(text: &str) -> Option<Vec<Value<'_>>> {
     let Yaml { documents, is_complete } = read(text);
     (is_complete && !documents.is_empty()).then_some(documents)
 }
 
 /// Reads as much of a text as is YAML.
-#[must_use]
 pub fn read(text: &str) -> Yaml<'_> {
     let mut builder = Builder {
         yaml: Yaml { documents: Vec::new(), is_complete: true },

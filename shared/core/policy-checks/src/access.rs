@@ -57,7 +57,6 @@ pub(super) use severity::with_context;
 pub(super) use step_budget::StepBudget;
 
 /// Whether the value at `path` of a resource of this type is a policy, a network rule, or otherwise grants or limits access.
-#[must_use]
 pub fn is_about_access(kind: &str, path: &str) -> bool {
     let attribute = path.split(['.', '[']).next().unwrap_or_default();
     let by_type = match table::find(kind) {

@@ -27,7 +27,6 @@ impl ExceededLimit {
     }
 
     /// Finds the limit again in the redacted plan. Returns `None` if redacted values leave the count open.
-    #[must_use]
     pub fn in_projection(plan: &RedactedPlanView<'_>, limits: Limits) -> Option<Self> {
         let actions = Vec::from_iter(plan.resources.iter().map(|resource| &resource.actions));
         let [most, fewest] = [true, false].map(|redacted_values_stay| {
@@ -67,7 +66,6 @@ impl ExceededLimit {
 }
 
 /// Counts the replacements with `destroy = false`. Each adds an object, which the counts of a projection leave out.
-#[must_use]
 pub fn kept_replacements(document: &PlanDocument<'_>) -> u64 {
     document.planned().rows.iter().filter(|row| is_kept_replacement(&row.actions)).count() as u64
 }

@@ -13,7 +13,6 @@ use crate::index::WorkspaceIndex;
 pub use consequence::{Consequence, ConsequenceKind};
 
 /// Describes the consequences of a plan. `account` is the one in which it acts, if that is known.
-#[must_use]
 pub fn consequences<'v>(index: &WorkspaceIndex<'v, '_>, account: Option<&str>) -> Vec<Consequence<'v>> {
     let mut all = deletions::describe(index);
     all.extend(reverted_drift::describe(index));

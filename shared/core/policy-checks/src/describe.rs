@@ -33,7 +33,6 @@ pub struct Described<'f> {
 }
 
 /// Describes findings, in their order. `account` is the one in which the plan acts, if it is known.
-#[must_use]
 pub fn describe<'f>(
     findings: &'f [FindingRecord],
     index: Option<&WorkspaceIndex<'_, '_>>,
@@ -168,14 +167,12 @@ pub fn describe<'f>(
 
 impl Described<'_> {
     /// Returns how much the finding matters.
-    #[must_use]
     pub fn severity(&self) -> Severity {
         let described = self.description.as_ref().and_then(Description::severity);
         described.unwrap_or_else(|| self.finding.severity())
     }
 
     /// Returns a key that sorts by severity, and then by how far access reaches.
-    #[must_use]
     pub fn rank(&self) -> (Severity, u8) {
         let position = match &self.description {
             Some(one) if !one.is_certain => 3,

@@ -134,7 +134,6 @@ impl Description {
     }
 
     /// Returns `None` if the finding's reason decides the severity.
-    #[must_use]
     pub fn severity(&self) -> Option<Severity> {
         self.severity.or(match self.grades.first() {
             _ if !self.is_certain => Some(Severity::Medium),
@@ -150,7 +149,6 @@ impl Description {
     }
 
     /// Writes the first sentences and the remedy on one line.
-    #[must_use]
     pub fn to_line(&self) -> String {
         let sentences = listed(&Vec::from_iter(self.sentences().map(ToString::to_string)), "; ");
         self.remedy.iter().fold(sentences, |line, remedy| format!("{line}. {remedy}"))
@@ -194,7 +192,6 @@ impl Description {
     }
 
     /// Whether a rule of `approvals` for `grade` applies. Wider access must not need fewer people than a part of it.
-    #[must_use]
     pub fn counts_as(&self, grade: Grade) -> bool {
         self.has(grade) || self.possible.iter().any(|possible| possible.includes(grade))
     }

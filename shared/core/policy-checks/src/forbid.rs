@@ -52,7 +52,6 @@ pub(super) fn matches(
 }
 
 /// Matches findings that were added after the evaluation. Findings whose match depends on the plan are skipped.
-#[must_use]
 pub fn recorded_matches(policy: &Policy, findings: &[FindingRecord]) -> Vec<ForbidMatch> {
     let found = findings.iter().map(Found::from_record);
     let found = found.filter(|one| !one.reason.is_described() || one.reason.is_about_objects() || one.has_users());

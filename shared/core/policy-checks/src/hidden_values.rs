@@ -23,7 +23,6 @@ pub struct HiddenValues {
 
 impl HiddenValues {
     /// `findings` are those of `plan`, and `account` is the one in which it acts.
-    #[must_use]
     pub fn new(
         plan: &PlanDocument<'_>,
         projection: &RedactedPlan,
@@ -58,7 +57,6 @@ impl HiddenValues {
     }
 
     /// Whether only a name suggests that the value behind a finding is a credential.
-    #[must_use]
     pub fn is_guessed_credential(&self, record: &FindingRecord) -> bool {
         self.guessed_credentials.contains(record)
     }
@@ -69,7 +67,6 @@ impl HiddenValues {
     }
 
     /// Returns the severity of the drift that stays at `address`, by its omitted texts too.
-    #[must_use]
     pub fn severity_of_drift(&self, address: &str) -> Option<Severity> {
         self.drift.get(address).copied()
     }

@@ -39,13 +39,11 @@ pub struct WorkspaceIndex<'v, 'a> {
 }
 
 impl<'v, 'a> WorkspaceIndex<'v, 'a> {
-    #[must_use]
     pub const fn new(plan: &'v RedactedPlanView<'a>) -> Self {
         Self::with_predictions(plan, plan, None)
     }
 
     /// `plan` has the predictions, which replace the origins of the unknown values in `unpredicted`.
-    #[must_use]
     pub const fn with_predictions(
         plan: &'v RedactedPlanView<'a>,
         unpredicted: &'v RedactedPlanView<'a>,
@@ -79,7 +77,6 @@ impl<'v, 'a> WorkspaceIndex<'v, 'a> {
     }
 
     /// `None` also if two resources have this key, which no engine writes.
-    #[must_use]
     pub fn resource(&self, subject: SubjectKey<'_>) -> Option<&'v Resource<'a>> {
         let mut found = self.at_address(subject.0).filter(|one| subject_key(one) == subject);
         match (found.next(), found.next()) {
@@ -89,7 +86,6 @@ impl<'v, 'a> WorkspaceIndex<'v, 'a> {
     }
 
     /// The object in use, which is what a reference means.
-    #[must_use]
     pub fn in_use(&self, address: &str) -> Option<&'v Resource<'a>> {
         self.resource((address, None))
     }

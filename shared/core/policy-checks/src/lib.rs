@@ -126,7 +126,6 @@ pub struct Eligible {
 
 impl Eligible {
     /// The digest of the policy that the run was evaluated with.
-    #[must_use]
     pub const fn policy(&self) -> Digest {
         self.policy
     }
@@ -135,7 +134,6 @@ impl Eligible {
     /// [`Outcome::record`] or from the table.
     ///
     /// `None` unless the record is eligible, has no finding, and was made by exactly the current rules.
-    #[must_use]
     pub fn recorded(record: &PolicyChecksRecord) -> Option<Self> {
         let clean = record.eligible && record.findings.is_empty() && record.findings_total == 0;
         (clean && record.rule_set == PolicyChecks::rule_set().into()).then(|| Self {
@@ -162,7 +160,6 @@ impl PolicyChecks {
     ///
     /// A new digest ends the eligibility of the runs in progress, and a person decides on them. It does not depend on
     /// comments, or on the names of functions, modules and types.
-    #[must_use]
     pub fn rule_set() -> RuleSet {
         static RULES: LazyLock<RuleSet> = LazyLock::new(PolicyChecks::compute_rule_set);
         RULES.clone()
@@ -376,7 +373,6 @@ fn ineligible(
 impl Outcome {
     /// The result if the guardrails cannot run at all: a person must decide (`R32`), and all approvals are necessary that the
     /// policy can ask for. Nothing is applied if the policy cannot be read.
-    #[must_use]
     pub fn not_judged(policy: Option<&Policy>) -> Self {
         let findings = vec![Finding::plan(FindingCode::GuardrailError)];
         let found = Found::all(None, &findings, &[]);
@@ -386,7 +382,6 @@ impl Outcome {
     }
 
     /// The entries of `forbid` that match, the gravest first.
-    #[must_use]
     pub fn forbid(&self) -> &[ForbidMatch] {
         match self {
             Self::Eligible(eligible) => &eligible.warnings,
@@ -395,7 +390,6 @@ impl Outcome {
     }
 
     /// The notes of the policy's `warn` rules.
-    #[must_use]
     pub const fn rule_warnings(&self) -> &RuleWarnings {
         match self {
             Self::Eligible(Eligible { rule_warnings, .. }) | Self::Ineligible { rule_warnings, .. } => rule_warnings,
@@ -403,13 +397,11 @@ impl Outcome {
     }
 
     /// Whether the run may be considered for automatic approval.
-    #[must_use]
     pub const fn is_eligible(&self) -> bool {
         matches!(self, Self::Eligible(_))
     }
 
     /// The reasons against eligibility. Empty if the run is eligible.
-    #[must_use]
     pub fn findings(&self) -> &[Finding] {
         match self {
             Self::Eligible(_) => &[],
@@ -418,7 +410,6 @@ impl Outcome {
     }
 
     /// The approvals that the plan needs, if one person is not enough.
-    #[must_use]
     pub fn approvals(&self) -> &[RequiredApproval] {
         match self {
             Self::Eligible(_) => &[],
@@ -427,7 +418,6 @@ impl Outcome {
     }
 
     /// The record that the run keeps. `policy` is the digest of the policy, `own_rules` that of its custom rules.
-    #[must_use]
     pub fn record(&self, policy: Digest, own_rules: Option<Digest>) -> PolicyChecksRecord {
         let rule_set = PolicyChecks::rule_set().into();
         let mut record =

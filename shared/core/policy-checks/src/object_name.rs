@@ -31,7 +31,6 @@ impl ObjectName {
     }
 
     /// Names the object that a setting applies to after the change: for a bucket policy, the bucket.
-    #[must_use]
     pub fn from_target(resource: &Resource<'_>) -> Self {
         let find = |path: &str| resource.attributes.iter().find(|attribute| attribute.path == path);
         let Some(owner) = plangate_catalog::owner(&resource.kind) else {

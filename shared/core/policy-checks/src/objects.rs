@@ -65,13 +65,11 @@ impl Claim {
     }
 
     /// The finding if another workspace owns the object.
-    #[must_use]
     pub fn finding(&self) -> Finding {
         Finding::about(FindingCode::SameObject, (&self.address, self.deposed.as_deref())).with(Detail::InOtherWorkspace)
     }
 
     /// Like [`Self::finding`], for a reader who is allowed to know the `owner`.
-    #[must_use]
     pub fn finding_with_owner(&self, owner: &str) -> Finding {
         Finding::about(FindingCode::SameObject, (&self.address, self.deposed.as_deref()))
             .with(Detail::SameAs(owner.to_owned()))
@@ -79,7 +77,6 @@ impl Claim {
 }
 
 /// The objects of a plan that another workspace must not own.
-#[must_use]
 pub fn claims(
     document: &PlanDocument<'_>,
     projection: &RedactedPlan,
@@ -99,7 +96,6 @@ pub fn claims(
 }
 
 /// Predicts the objects that the configuration manages after the apply, for callers without a state.
-#[must_use]
 pub fn managed_after_apply(
     document: &PlanDocument<'_>,
     projection: &RedactedPlan,
@@ -117,7 +113,6 @@ pub fn managed_after_apply(
 }
 
 /// The objects in the `state` after the apply of `document`, which has these further `secrets`.
-#[must_use]
 pub fn owned(
     document: &PlanDocument<'_>,
     redactions: &RedactionPolicy,

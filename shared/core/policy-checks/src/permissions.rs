@@ -21,14 +21,12 @@ pub use later_plans::plan_roles_to_check;
 pub(crate) use needs::digest_lines;
 
 /// Lists the roles whose policies the preflight needs: ARNs, `WORKSPACE_ROLE`, and `None` if a change has an unknown role.
-#[must_use]
 pub fn roles_to_check<'d>(document: &'d PlanDocument<'_>) -> BTreeSet<Option<&'d str>> {
     let changes = document.planned().rows.iter().filter(|row| !needs::of_row(document, row).is_empty());
     changes.map(|row| role_of(document, row)).collect()
 }
 
 /// Whether a change needs a role whose policies are unknown. That is no finding.
-#[must_use]
 pub fn has_unchecked_role(document: &PlanDocument<'_>) -> bool {
     let roles = readable_roles(document);
     roles_to_check(document).into_iter().any(|name| name.is_none_or(|name| !roles.contains_key(name)))

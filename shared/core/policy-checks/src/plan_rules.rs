@@ -52,7 +52,6 @@ pub(super) fn check(
 }
 
 /// What a proposal asks for, besides its configuration, always needs a person.
-#[must_use]
 pub fn option_findings(options: &PlanOptions) -> Vec<Finding> {
     let mut findings = Vec::new();
     if options.unlock.is_some() {

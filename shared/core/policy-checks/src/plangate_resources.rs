@@ -69,7 +69,6 @@ const DESCRIPTIONS: [&str; 6] = ["annotations", "comment", "description", "label
 
 impl Installation {
     /// The installation `name`, with the ARNs of its resources that have other names.
-    #[must_use]
     pub fn new(name: &str, arns: &[&str]) -> Self {
         let resource = |arn: &&str| {
             let service = arn.split(':').nth(2)?.to_owned();

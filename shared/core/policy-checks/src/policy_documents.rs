@@ -34,7 +34,6 @@ pub struct PolicyDocuments<'v, 'a> {
 
 impl<'v, 'a> PolicyDocuments<'v, 'a> {
     /// Finds the documents that are read at the apply.
-    #[must_use]
     pub fn of(view: &'v RedactedPlanView<'a>) -> Self {
         let index = WorkspaceIndex::new(view);
         let reads = view
@@ -48,13 +47,11 @@ impl<'v, 'a> PolicyDocuments<'v, 'a> {
     }
 
     /// Whether `resource` is such a read with a known result. It changes nothing by itself.
-    #[must_use]
     pub fn is_known_read(&self, resource: &ResourceChange<'_, Value<'_>>) -> bool {
         self.referred.contains(resource.address.as_ref()) && self.text_of(&resource.address, 0).is_some()
     }
 
     /// Whether an attribute of `resource` gets the policy that it has.
-    #[must_use]
     pub fn keeps_policy(&self, resource: &ResourceChange<'_, Value<'_>>, attribute: &Attribute<Value<'_>>) -> bool {
         self.policy_of(resource, attribute).is_some_and(|policy| former_text(attribute) == Some(&policy))
     }

@@ -21,7 +21,6 @@ pub struct PolicyPreview {
 
 impl PolicyPreview {
     /// Renders the constants and references that the redacted plan has for an unknown attribute.
-    #[must_use]
     pub fn from_attribute(attribute: &Attribute<Value<'_>>) -> Option<Self> {
         let Referred::Policy { json, references } = &attribute.origin.as_ref()?.referred else { return None };
         let mut policy: Json = serde_json::from_str(json).ok()?;

@@ -85,7 +85,6 @@ pub struct PredictedPlan {
 
 impl PredictedPlan {
     /// Completes a plan with its [`PlanDocument::predictions`]. An ordinary plan costs no further evaluation.
-    #[must_use]
     pub fn new(plan: EvaluatedPlan<'_>) -> Self {
         let records =
             Vec::from_iter(plan.findings.iter().map(FindingRecord::with_whole_address).filter(is_about_values));
@@ -120,7 +119,6 @@ impl PredictedPlan {
     }
 
     /// Returns the records that people see: those of the plan, and those that only these values lead to.
-    #[must_use]
     pub fn records(&self, records: &[FindingRecord]) -> Vec<FindingRecord> {
         let place = |record: &FindingRecord| (record.address.clone(), record.attribute());
         let replaced = BTreeSet::from_iter(self.added.iter().map(place));
@@ -137,26 +135,22 @@ impl PredictedPlan {
     }
 
     /// Returns `None` for a record that the completed plan describes by itself.
-    #[must_use]
     pub fn reassess(&self, record: &FindingRecord) -> Option<Reassessment> {
         self.reassessed.get(record).copied()
     }
 
     /// Whether only a name suggests that the predicted value behind a record is a credential.
-    #[must_use]
     pub fn is_guessed_credential(&self, record: &FindingRecord) -> bool {
         self.guessed_credentials.contains(record)
     }
 
     /// Whether the value at `path` is hidden, and the checks have judged all of it.
-    #[must_use]
     pub fn is_graded(&self, address: &str, path: &str) -> bool {
         let name = path.split(['.', '[']).next().unwrap_or_default();
         [name, ""].iter().find_map(|name| self.hidden.get(&(address.to_owned(), (*name).to_owned()))) == Some(&true)
     }
 
     /// Whether a hidden value of the resource at `address` decides about access.
-    #[must_use]
     pub fn hides_access_of(&self, address: &str) -> bool {
         let kind = type_of_address(address).unwrap_or_default();
         let hidden =

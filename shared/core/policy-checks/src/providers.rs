@@ -20,7 +20,6 @@ pub const SINCE: u32 = 7;
 const RECORDED: (usize, usize) = (MAX_TARGETS, 200);
 
 /// Where the AWS providers of a plan act. `account` is that of the workspace.
-#[must_use]
 pub fn targets(
     document: &PlanDocument<'_>,
     redactions: &RedactionPolicy,
@@ -63,7 +62,6 @@ pub fn targets_without(
 }
 
 /// For display: those of the `targets` that resources use. Where an expression sets the region, each region that their resources show.
-#[must_use]
 pub fn targets_in_use(
     targets: &[ProviderTarget],
     document: &PlanDocument<'_>,
@@ -96,7 +94,6 @@ pub fn targets_in_use(
 }
 
 /// Compares `targets` with those of the last applied run. `applied` is empty if there is nothing to compare with.
-#[must_use]
 pub fn findings(targets: &[ProviderTarget], applied: &[ProviderTarget], format: RecordFormat) -> Vec<Finding> {
     let [places, former_places] =
         [targets, applied].map(|all| all.iter().map(ProviderTarget::place).collect::<BTreeSet<_>>());
@@ -139,7 +136,6 @@ pub fn findings(targets: &[ProviderTarget], applied: &[ProviderTarget], format: 
 }
 
 /// The provider versions of a plan, each with that of the last applied run.
-#[must_use]
 pub fn versions(planned: &[ProviderVersion], applied: &[ProviderVersion]) -> Vec<ProviderVersion> {
     let former =
         |one: &ProviderVersion| Some(applied.iter().find(|former| former.provider == one.provider)?.version.clone());
@@ -162,7 +158,6 @@ pub fn version_findings(versions: &[ProviderVersion], format: RecordFormat) -> i
 }
 
 /// The findings of this rule among those that a run has recorded.
-#[must_use]
 pub fn recorded(findings: &[FindingRecord]) -> Vec<Finding> {
     let is_ours = |finding: &Finding| {
         matches!(

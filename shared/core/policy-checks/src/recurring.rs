@@ -18,7 +18,6 @@ pub struct Recurring {
 }
 
 /// Only the files of the configuration tell, so a plan without them has none.
-#[must_use]
 pub fn find(document: &PlanDocument<'_>) -> Recurring {
     let mut volatile = BTreeMap::<&str, BTreeMap<&str, &str>>::new();
     for one in document.facts().flows.iter().flat_map(|flows| &flows.volatile_arguments) {

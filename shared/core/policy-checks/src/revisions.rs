@@ -13,13 +13,11 @@ use plangate_redacted_plan::ResourceChange;
 use crate::sides::{self, Masks, has_unseen};
 
 /// Whether a change of a projection is a new revision.
-#[must_use]
 pub fn is_revision(resource: &ResourceChange<'_, Value<'_>>) -> bool {
     is_shown_in(Routine::Revision, resource)
 }
 
 /// Whether people read a change as a new revision. Unlike [`is_revision`], this exempts nothing from `protect`.
-#[must_use]
 pub fn reads_as_revision(resource: &ResourceChange<'_, Value<'_>>) -> bool {
     let series = plangate_catalog::find(&resource.kind).and_then(|entry| entry.deletion.revision_of.as_deref());
     let continues = |series: &str| {
@@ -32,7 +30,6 @@ pub fn reads_as_revision(resource: &ResourceChange<'_, Value<'_>>) -> bool {
 }
 
 /// Whether a change of a projection is a replacement that `allow_release_replacements` covers.
-#[must_use]
 pub fn is_release_replacement(resource: &ResourceChange<'_, Value<'_>>) -> bool {
     is_shown_in(Routine::Release, resource)
 }

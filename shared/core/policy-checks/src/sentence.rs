@@ -37,7 +37,6 @@ impl Sentence {
     pub const ANY_OWNER: &str = "the resource";
 
     /// For words that no single template gives. `values` must have everything in which they can differ.
-    #[must_use]
     pub fn new(code: &str, values: &[&dyn Display], words: impl Into<String>) -> Self {
         let mut claim = code.to_owned();
         for value in values {

@@ -20,7 +20,6 @@ use crate::subject::SubjectKey;
 
 /// The identifiers of the objects that a plan destroys, replaces or disables. There are none if the policy allows harmful changes.
 /// `account` is that of the workspace's own roles.
-#[must_use]
 pub fn taken_away(
     document: &PlanDocument<'_>,
     projection: &RedactedPlan,
@@ -53,13 +52,11 @@ pub fn taken_away(
 }
 
 /// The finding if `count` other workspaces use an object.
-#[must_use]
 pub fn finding(subject: SubjectKey<'_>, count: usize) -> Finding {
     Finding::about(FindingCode::ServiceDisrupted, subject).with(Detail::UsedElsewhere(count))
 }
 
 /// See [`Excerpts::inventory`].
-#[must_use]
 pub fn inventory(
     document: &PlanDocument<'_>,
     redactions: &RedactionPolicy,
@@ -72,7 +69,6 @@ pub fn inventory(
 }
 
 /// See [`Excerpts::planned_uses`].
-#[must_use]
 pub fn planned_uses(
     document: &PlanDocument<'_>,
     redactions: &RedactionPolicy,

@@ -11,7 +11,6 @@ pub type SubjectKey<'a> = (&'a str, Option<&'a str>);
 pub(crate) type Resource<'a> = ResourceChange<'a, Value<'a>>;
 
 /// Returns the key by which findings name `resource`.
-#[must_use]
 pub fn subject_key<'v>(resource: &'v Resource<'_>) -> SubjectKey<'v> {
     (&resource.address, resource.details.deposed.as_deref().map(deposed_key))
 }

@@ -10,7 +10,6 @@ use crate::sides;
 const UNITS: [(&str, f64); 4] = [("ms", 0.001), ("h", 3600.0), ("m", 60.0), ("s", 1.0)];
 
 /// Returns the longest timeout of the planned operations, in seconds. One that is redacted or unknown does not count.
-#[must_use]
 pub fn configured_seconds(resource: &ResourceChange<'_, Value<'_>>) -> Option<u32> {
     if !resource.attributes.iter().any(|attribute| attribute.path.starts_with("timeouts")) {
         return None;

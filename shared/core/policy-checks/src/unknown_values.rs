@@ -54,7 +54,6 @@ pub struct UnknownValues {
 
 impl UnknownValues {
     /// Collects them in the order of the plan.
-    #[must_use]
     pub fn from_plan(plan: &RedactedPlanView<'_>) -> Self {
         let documents = LazyCell::new(|| PolicyDocuments::of(plan));
         let changes = LazyCell::new(|| ChangedResources::new(plan));

@@ -28,7 +28,6 @@ pub struct ConfigurationGaps {
 
 impl ConfigurationGaps {
     /// Finds the gaps of a plan.
-    #[must_use]
     pub fn new(plan: &PlanDocument<'_>, projection: &RedactedPlan) -> Self {
         let mut created = plan.planned().rows.iter().filter(|row| row.actions.creates()).peekable();
         let arguments = created.peek().map(|_| plan.sources().arguments()).unwrap_or_default();
@@ -42,7 +41,6 @@ impl ConfigurationGaps {
 
 /// Whether the attribute `name`, or the whole resource, has a part that is redacted, or unknown and not accounted for. Accounted
 /// for is what the configuration leaves unset, a workload's place, and the identifier of a planned resource of the right type.
-#[must_use]
 pub fn has_unreviewable_part(resource: &Resource<'_>, name: Option<&str>, gaps: Option<&ConfigurationGaps>) -> bool {
     let is_accounted_for = |part: &Attribute<Value<'_>>| {
         let leaf = part.path.rsplit('.').next().and_then(|step| step.split('[').next()).unwrap_or_default();
@@ -69,7 +67,6 @@ pub fn has_unreviewable_part(resource: &Resource<'_>, name: Option<&str>, gaps: 
 }
 
 /// Says what follows if the configuration leaves the whole attribute `name` unset, where that is the risk.
-#[must_use]
 pub fn risk_of_default(resource: &Resource<'_>, name: &str, gaps: Option<&ConfigurationGaps>) -> Option<Sentence> {
     parts(resource, Some(name)).find(|part| part.path == name && is_unset(resource, part, gaps))?;
     let is_launched = parts(resource, Some("launch_template")).any(|part| !is_empty(part));
@@ -100,7 +97,6 @@ fn has_interfaces(endpoint: &Resource<'_>) -> bool {
 }
 
 /// Whether the configuration leaves a whole attribute to the provider.
-#[must_use]
 pub fn is_left_unset(resource: &Resource<'_>, name: &str, gaps: Option<&ConfigurationGaps>) -> bool {
     parts(resource, Some(name)).any(|part| part.path == name && is_unset(resource, part, gaps))
 }

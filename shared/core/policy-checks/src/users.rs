@@ -65,7 +65,6 @@ pub struct PlanUsage {
 
 impl PlanUsage {
     /// Returns nothing if the policy allows harmful changes.
-    #[must_use]
     pub fn new(document: &PlanDocument<'_>, projection: &RedactedPlan, policy: &Policy, account: Option<&str>) -> Self {
         let mut usage = Self { account: account.map(str::to_owned), ..Self::default() };
         let Some(redactions) = policy.withhold().ok().filter(|_| policy.deny_harm) else { return usage };
@@ -95,7 +94,6 @@ fn identity(resource: &Excerpt<'_>) -> Option<Identity> {
 }
 
 /// Returns the findings of each named plan about users in the others.
-#[must_use]
 pub fn in_other_plans(plans: &[(&str, &PlanUsage)]) -> Vec<Vec<Finding>> {
     let (mut names, mut objects) = (Names::default(), Vec::new());
     for (owner, (_, plan)) in plans.iter().enumerate() {

@@ -8,7 +8,6 @@ use crate::policy::Policy;
 const SHOWN: usize = 80;
 
 /// Describes the first such address. A stored policy can have one, so it does not make a policy invalid.
-#[must_use]
 pub fn useless_address(policy: &Policy) -> Option<String> {
     policy.forbid.iter().enumerate().find_map(|(at, entry)| {
         let (position, pattern) = entry.addresses.iter().enumerate().find(|(_, one)| !can_match(one.as_str()))?;

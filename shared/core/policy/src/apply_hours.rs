@@ -190,7 +190,6 @@ pub enum HoursStatus {
 impl HoursStatus {
     /// When a plan that waits for its approval and expires at `expires_at` can be applied: a text, and the time that follows it.
     /// `None` if the hours do not matter.
-    #[must_use]
     pub fn sentence(self, expires_at: Timestamp) -> Option<(&'static str, Timestamp)> {
         match self {
             Self::Open { until } => {
@@ -222,7 +221,6 @@ impl Calendar {
     }
 
     /// The status at the time `now`.
-    #[must_use]
     pub fn at(&self, now: Timestamp) -> HoursStatus {
         let Some((from, to)) = self.next_hours(now) else {
             // This cannot happen: a policy with a longer closure is refused.
@@ -232,7 +230,6 @@ impl Calendar {
     }
 
     /// The time from which applies may begin, unless they may `now`.
-    #[must_use]
     pub fn applies_from(&self, now: Timestamp) -> Option<Timestamp> {
         match self.at(now) {
             HoursStatus::Open { .. } => None,
@@ -241,7 +238,6 @@ impl Calendar {
     }
 
     /// The time from which an applicable run may be planned, unless it may be `now`. Some time to approve the plan must be left.
-    #[must_use]
     pub fn plans_from(&self, now: Timestamp) -> Option<Timestamp> {
         let mut at = now;
         loop {

@@ -52,7 +52,6 @@ const fn one() -> u8 {
 
 impl ApprovalRule {
     /// Returns which findings the rule is about.
-    #[must_use]
     pub fn selector(&self) -> Selector<'_> {
         Selector {
             reasons: &self.reasons,

@@ -8,7 +8,6 @@ use crate::rule_effect::RuleEffect;
 use crate::selector::{Selector, UNNAMED_RULE};
 
 /// Describes the first entry that can never apply, because the policy does not report what it names.
-#[must_use]
 pub fn never_applies(policy: &Policy) -> Option<String> {
     let approvals = policy.approvals.iter().map(|entry| ("approvals", entry.selector()));
     let forbid = policy.forbid.iter().map(|entry| ("forbid", entry.selector()));

@@ -76,20 +76,17 @@ pub enum ForbidMode {
 
 impl ForbidEntry {
     /// Returns which findings the entry is about.
-    #[must_use]
     pub fn selector(&self) -> Selector<'_> {
         let Self { reasons, grades, rules, types, addresses, .. } = self;
         Selector { reasons, grades, rules, types, addresses, includes_children: true }
     }
 
     /// Whether a match fails a run.
-    #[must_use]
     pub fn is_enforced(&self) -> bool {
         self.mode == ForbidMode::Enforce
     }
 
     /// Whether the entry is about every change of certain resources, and this is one.
-    #[must_use]
     pub fn matches_change(&self, row: &Row<'_>) -> bool {
         let selector = self.selector();
         let previous = row.details.as_deref().and_then(|details| details.previous.as_deref());

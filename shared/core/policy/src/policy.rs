@@ -70,7 +70,6 @@ pub struct Protect {
 
 impl Protect {
     /// Whether a resource belongs to the class.
-    #[must_use]
     pub fn covers(&self, kind: &str, address: &str) -> bool {
         let matches =
             |patterns: &[Pattern], text: &str| patterns.is_empty() || patterns.iter().any(|p| p.matches(text));
@@ -139,7 +138,6 @@ pub struct CustomRules {
 
 impl CustomRules {
     /// The digest of the canonical bytes. The record of a run names it (`R33`).
-    #[must_use]
     pub fn digest(&self) -> Digest {
         // This cannot fail, because the type contains strings only.
         Digest::of(&canonical::to_bytes(self).unwrap_or_default())
@@ -439,7 +437,6 @@ impl Policy {
     }
 
     /// The limits that are numbers, for texts about findings.
-    #[must_use]
     pub const fn limits(&self) -> Limits {
         Limits {
             max_changes: self.max_changes,
@@ -458,7 +455,6 @@ impl Policy {
 
     /// The digest of the canonical bytes. Each run records the digest of its policy (`R33`). A default value and the same
     /// value set explicitly have the same digest.
-    #[must_use]
     pub fn digest(&self) -> Digest {
         // This cannot fail, because a policy contains strings, numbers and lists only.
         Digest::of(&self.to_bytes().unwrap_or_default())

@@ -109,7 +109,6 @@ impl fmt::Display for Stop {
 
 /// Decides how a reassembly goes on. `passes` begins with the proposer's own plan. `declared` are the variables of the configuration, and
 /// `agreed` tells whether the proposer agrees to toggles that are not automatic.
-#[must_use]
 pub fn next(rules: &ReassemblyRules, passes: &[Pass<'_>], declared: &BTreeSet<String>, agreed: bool) -> Next {
     match choose(rules, passes, declared, agreed) {
         Ok(chosen) if chosen.is_empty() => Next::Passed,

@@ -11,7 +11,6 @@ pub enum RuleEffect {
 
 impl RuleEffect {
     /// Reads `deny`, `violation` and `warn`, each with an optional `_NAME`.
-    #[must_use]
     pub fn from_name(name: &str) -> Option<Self> {
         match name.split('_').next()? {
             "deny" | "violation" => Some(Self::Deny),

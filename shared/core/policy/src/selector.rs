@@ -28,19 +28,16 @@ pub struct Selector<'p> {
 
 impl Selector<'_> {
     /// Whether it is about certain resources only.
-    #[must_use]
     pub const fn is_about_resources(self) -> bool {
         !(self.types.is_empty() && self.addresses.is_empty())
     }
 
     /// Whether it is about certain reasons only.
-    #[must_use]
     pub const fn is_about_reasons(self) -> bool {
         !(self.reasons.is_empty() && self.grades.is_empty() && self.rules.is_empty())
     }
 
     /// Whether it selects findings with this reason.
-    #[must_use]
     pub fn has_reason(self, reason: FindingCode) -> bool {
         !self.is_about_reasons()
             || reason == FindingCode::AccessWidened && !self.grades.is_empty()
@@ -54,7 +51,6 @@ impl Selector<'_> {
     }
 
     /// Whether its `types` and `addresses` select the resource.
-    #[must_use]
     pub fn covers(self, address: &str) -> bool {
         let matches = |patterns: &[Pattern], text: Option<&str>| {
             patterns.is_empty() || text.is_some_and(|text| patterns.iter().any(|one| one.matches(text)))
@@ -68,7 +64,6 @@ impl Selector<'_> {
 }
 
 /// Whether a text can be the id of a custom rule, or the name of an entry.
-#[must_use]
 pub fn is_valid_id(text: &str) -> bool {
     let valid = text.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"._-".contains(&byte));
     valid && (1..=MAX_ID_BYTES).contains(&text.len())

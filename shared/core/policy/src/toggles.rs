@@ -75,7 +75,6 @@ pub struct Toggle {
 
 impl Toggle {
     /// Whether it avoids this finding.
-    #[must_use]
     pub fn avoids(&self, finding: &FindingRecord) -> bool {
         let address = finding.address.as_deref();
         let matches = |patterns: &[Pattern], text: Option<&str>| {

@@ -7,7 +7,6 @@ use crate::policy::Policy;
 /// A policy can be tried any number of times, so its result must not depend on hidden values: the answers would reveal them piece
 /// by piece. Therefore `gate_resources` and `public_values`, which are compared with hidden values too, are those of the run, and custom
 /// rules see no attribute that either policy withholds.
-#[must_use]
 pub fn policy_for_trial(candidate: &Policy, recorded: &Policy) -> Policy {
     let mut policy = candidate.clone();
     policy.gate_resources.clone_from(&recorded.gate_resources);

@@ -31,7 +31,6 @@ impl fmt::Display for UselessPattern {
 }
 
 /// Those of a policy. A stored policy can have some, so they do not make it invalid.
-#[must_use]
 pub fn useless_patterns(policy: &Policy) -> Vec<UselessPattern> {
     let mut found = Vec::new();
     let mut check = |list: String, patterns: &mut dyn Iterator<Item = &str>| {

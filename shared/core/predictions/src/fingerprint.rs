@@ -22,7 +22,6 @@ type Thing = (String, String, String);
 
 /// For each of the `places`, an address and an attribute, its digest. There is none if the value can depend on a secret, because a
 /// digest would let people guess that, or on anything but the files and the plan.
-#[must_use]
 pub fn fingerprints(sources: Sources<'_>, policy: &RedactionPolicy, places: &[(&str, &str)]) -> Vec<Option<Digest>> {
     if places.is_empty() {
         return Vec::new();

@@ -28,7 +28,6 @@ const STATEMENT_ARGUMENTS: [&str; 9] = [
 ];
 
 /// The policy as JSON. `arguments` is an object with the arguments of the data source, and without its results.
-#[must_use]
 pub fn render(arguments: &Value<'_>) -> Option<String> {
     check_fields(arguments, &ARGUMENTS)?;
     let mut merged = Document::default();

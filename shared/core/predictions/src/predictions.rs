@@ -30,7 +30,6 @@ const MAX_BLOCKS: usize = 100;
 /// Returns the attributes that the configuration determines, holes aside. One that is proven to be a mere reference is left out.
 ///
 /// `is_judged` says whether a check reads the value of a type at a path of names. Nothing else is predicted.
-#[must_use]
 pub fn predict(sources: Sources<'_>, is_judged: fn(&str, &[&str]) -> bool) -> Predictions {
     let wanted = wanted_attributes(sources.plan, is_judged);
     let mut predictions = Predictions::default();

@@ -91,7 +91,6 @@ pub struct CommentCommand {
 
 impl NextStep {
     /// The step as a line of a list. A command for a shell has no quotes, so the line can be pasted.
-    #[must_use]
     pub fn line(&self) -> String {
         match (&self.command, self.commented(), &self.by) {
             (Some(command), None, None) => command.clone(),
@@ -100,7 +99,6 @@ impl NextStep {
     }
 
     /// The pull request on which the command is a comment.
-    #[must_use]
     pub fn commented(&self) -> Option<&PullRequestId> {
         self.pull_request.as_ref().filter(|_| self.action == StepKind::Comment)
     }
@@ -128,7 +126,6 @@ impl fmt::Display for NextStep {
 }
 
 /// Steps of which a person chooses one, as a part of a sentence. `None` if there are none.
-#[must_use]
 pub fn either(steps: &[NextStep]) -> Option<String> {
     let (first, others) = steps.split_first()?;
     let others = others.iter().map(|step| if step.follows { format!(", {step}") } else { format!(", or {step}") });
@@ -169,49 +166,41 @@ pub struct Adviser<'a> {
 
 impl<'a> Adviser<'a> {
     /// An adviser for a channel or a pull request, where people with all rights can be among the readers.
-    #[must_use]
     pub fn new(workspace: &'a WorkspaceId, name: &'a str, rules: Option<&'a PullRequestRules>) -> Self {
         Self { workspace, name, rules, reader: None, rights: NEEDED.to_vec() }
     }
 
     /// The same from the document of the workspace.
-    #[must_use]
     pub fn of(workspace: &'a WorkspaceId, spec: &'a WorkspaceSpec) -> Self {
         Self::new(workspace, &spec.name, spec.pull_requests.as_ref())
     }
 
     /// An adviser for one person. It leaves out what that person may not do, unless another person has to do it.
-    #[must_use]
     pub fn for_reader(self, reader: Option<&'a Person>, may: impl Fn(Action) -> bool) -> Self {
         Self { reader, rights: NEEDED.into_iter().filter(|action| may(*action)).collect(), ..self }
     }
 
     /// Reads a run.
-    #[must_use]
     pub fn show(&self, run: &RunId) -> NextStep {
         self.on_run(StepKind::Show, "show", run)
     }
 
     /// Follows a run.
-    #[must_use]
     pub fn watch(&self, run: &RunId) -> NextStep {
         self.on_run(StepKind::Watch, "watch", run)
     }
 
     /// Decides on a run. The caller has asked [`ApprovalRights`](crate::run::approval_rights::ApprovalRights).
-    #[must_use]
     pub fn approve(&self, run: &RunId) -> NextStep {
         self.on_run(StepKind::Approve, "approve", run)
     }
 
     /// Ends a stop. The caller knows that the reader may.
-    #[must_use]
     pub fn dismiss(&self, run: &RunId) -> NextStep {
         self.step(StepKind::Dismiss, Some(run), format!("plangate dismiss {run} --reason TEXT"))
     }
 
     /// Ends a cause of the pause. Its run can belong to an upstream workspace. The caller knows that the reader may.
-    #[must_use]
     pub fn dismiss_cause(&self, run: Option<&RunId>, merge: Option<&PullRequestId>) -> Option<NextStep> {
         let name = run.map(ToString::to_string).or(merge.map(|id| format!("--pull-request {}", id.number)))?;
         let command = format!("plangate dismiss {name} --workspace {} --reason TEXT", self.workspace_argument());
@@ -220,27 +209,23 @@ impl<'a> Adviser<'a> {
     }
 
     /// Reads the lock and the state.
-    #[must_use]
     pub fn inspect(&self) -> NextStep {
         self.on_workspace(StepKind::Inspect, "workspace get", "")
     }
 
     /// After a freeze of the workspace.
-    #[must_use]
     pub fn frozen(&self) -> Vec<NextStep> {
         let lift = self.on_workspace(StepKind::Unfreeze, "unfreeze", " --reason TEXT");
         [self.inspect()].into_iter().chain(self.may(Action::Administer).then_some(lift)).collect()
     }
 
     /// For a run that can be renewed.
-    #[must_use]
     pub fn renewable(&self, run: &RunId) -> Vec<NextStep> {
         let may = self.may(Action::Propose) || self.may(Action::Approve);
         Vec::from_iter(may.then(|| self.on_run(StepKind::Renew, "renew", run)))
     }
 
     /// For an urgent run behind the holder of the lock. An apply in progress cannot be canceled.
-    #[must_use]
     pub fn urgent_behind(&self, holder: &RunId, status: Status, proposer: &Person) -> Vec<NextStep> {
         if status == Status::Applying {
             return Vec::new();
@@ -252,7 +237,6 @@ impl<'a> Adviser<'a> {
     }
 
     /// After an apply that has failed: the way back.
-    #[must_use]
     pub fn failed_apply(&self, can_roll_back: bool) -> Vec<NextStep> {
         if self.takes_only_pull_requests() {
             return vec![self.open_pull_request()];
@@ -261,7 +245,6 @@ impl<'a> Adviser<'a> {
     }
 
     /// To undo drift. `current` is the pull request that has applied the current configuration.
-    #[must_use]
     pub fn undo_drift(&self, current: Option<&PullRequestId>) -> Vec<NextStep> {
         match current {
             _ if !self.takes_only_pull_requests() => {
@@ -276,7 +259,6 @@ impl<'a> Adviser<'a> {
     }
 
     /// To keep drift, after a change of the configuration.
-    #[must_use]
     pub fn accept_drift(&self) -> Vec<NextStep> {
         if self.takes_only_pull_requests() {
             return vec![self.open_pull_request()];
@@ -285,7 +267,6 @@ impl<'a> Adviser<'a> {
     }
 
     /// After a drift check that has found differences from the apply of `current`. They can come from new outputs of other workspaces.
-    #[must_use]
     pub fn drift_found(&self, check: &Run, current: &Run) -> Vec<NextStep> {
         let undo = self.undo_drift(current.pull_request().map(|source| &source.id));
         let has_new_outputs = check.reads().iter().any(|read| read.changed);
@@ -299,19 +280,16 @@ impl<'a> Adviser<'a> {
     }
 
     /// To free a workspace that is reserved for a pull request, without its merge.
-    #[must_use]
     pub fn reserved(&self, holder: &PullRequestId) -> Vec<NextStep> {
         self.proposing([self.comment(holder, Verb::Unlock, true)])
     }
 
     /// To apply a pull request in this workspace alone, or in all that it affects.
-    #[must_use]
     pub fn unapplied(&self, id: &PullRequestId, is_alone: bool) -> Vec<NextStep> {
         self.proposing([self.comment(id, Verb::Apply, is_alone)])
     }
 
     /// Leaves the steps that repeat a proposal to others, if they would make a proposer of its `last_approver`.
-    #[must_use]
     pub fn spare(&self, last_approver: Option<&Person>, steps: Vec<NextStep>) -> Vec<NextStep> {
         let Some(person) = last_approver.filter(|person| self.reader.is_none_or(|reader| reader == *person)) else {
             return steps;
@@ -326,31 +304,26 @@ impl<'a> Adviser<'a> {
     }
 
     /// Whether the adviser is for one person.
-    #[must_use]
     pub const fn has_reader(&self) -> bool {
         self.reader.is_some()
     }
 
     /// To renew the expired runs of a pull request, from its comment.
-    #[must_use]
     pub fn renewable_in(&self, id: &PullRequestId) -> NextStep {
         self.comment(id, Verb::Renew, false)
     }
 
     /// To make a full plan of a pull request, from its comment.
-    #[must_use]
     pub fn plan_in(&self, id: &PullRequestId) -> NextStep {
         self.comment(id, Verb::Plan, true)
     }
 
     /// A new pull request, whose apply brings all that the target branch has.
-    #[must_use]
     pub fn open_pull_request(&self) -> NextStep {
         NextStep { command: None, ..self.step(StepKind::OpenPullRequest, None, String::new()) }
     }
 
     /// After an [unwanted end](Run::has_ended_unwanted) of a run. The reader chooses one step.
-    #[must_use]
     pub fn after(&self, run: &Run, now: Circumstances<'_>) -> Vec<NextStep> {
         use FailureReason as Reason;
         if now.is_quarantined && run.failure.as_ref().is_some_and(|one| one.reason == Reason::ApplyOutcomeUnknown) {

@@ -184,7 +184,6 @@ pub struct Tokens {
 
 impl Tokens {
     /// The sum.
-    #[must_use]
     pub const fn total(self) -> u64 {
         self.input.saturating_add(self.output)
     }
@@ -256,7 +255,6 @@ pub struct ReviewRecord {
 
 impl ReviewRecord {
     /// A record of a review that asks for a person because of `cause`.
-    #[must_use]
     pub fn escalated(binding: &str, cause: Cause, projection: Digest, at: Timestamp) -> Self {
         Self {
             binding: binding.to_owned(),

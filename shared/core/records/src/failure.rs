@@ -54,13 +54,11 @@ coded_enum! {
 
 impl FailureCause {
     /// What a person should do next.
-    #[must_use]
     pub const fn next_step(self) -> &'static str {
         self.value()
     }
 
     /// What a record format must allow to store it.
-    #[must_use]
     pub const fn feature(self) -> FormatFeature {
         match self {
             Self::RefreshFailed => FormatFeature::Refreshes,
@@ -76,7 +74,6 @@ impl FailureCause {
     }
 
     /// Whether a provider was cut off while it may have waited for AWS, which then goes on without it.
-    #[must_use]
     pub const fn leaves_work_running(self) -> bool {
         matches!(self, Self::TimeLimit | Self::TaskStopped | Self::OutOfMemory | Self::CredentialsExpired)
     }
@@ -213,7 +210,6 @@ coded_enum! {
 
 impl FailureReason {
     /// What a person should do next.
-    #[must_use]
     pub const fn next_step(self) -> &'static str {
         self.value()
     }

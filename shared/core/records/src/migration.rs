@@ -20,7 +20,6 @@ pub const UNKNOWN_LOCATION: &str = "unknown";
 const MAX_REPLACEABLE: usize = 8;
 
 /// Whether `location` means the same state in every repository. A path on a disk or in Consul does not.
-#[must_use]
 pub fn is_unique_location(location: &str) -> bool {
     location != UNKNOWN_LOCATION && !location.starts_with("local:") && !location.starts_with("consul:")
 }
@@ -46,7 +45,6 @@ pub enum MigrationStatus {
 
 impl MigrationStatus {
     /// The status in words.
-    #[must_use]
     pub const fn in_words(self) -> &'static str {
         match self {
             Self::Beside => "side-by-side mode",
@@ -153,13 +151,11 @@ pub enum MigrationError {
 
 impl MigrationRecord {
     /// Whether the status is this one.
-    #[must_use]
     pub fn is(&self, status: MigrationStatus) -> bool {
         self.status == Some(status)
     }
 
     /// Whether a full run was applied to the adopted state.
-    #[must_use]
     pub const fn is_verified(&self) -> bool {
         matches!(self.status, Some(MigrationStatus::Verified | MigrationStatus::Retired))
     }
@@ -192,7 +188,6 @@ impl MigrationRecord {
 
     /// Whether plangate may hold the only current copy of a migrated state. The workspace must then be neither deleted, nor
     /// uninstalled, nor put into side-by-side mode. `is_empty` is whether plangate's state has no resources.
-    #[must_use]
     pub fn holds_only_copy(&self, is_empty: bool) -> bool {
         let has_unexported_changes = self.adopted.is_some() && self.has_changes && self.replaceable.is_empty();
         !is_empty
@@ -209,7 +204,6 @@ impl MigrationRecord {
 
     /// Whether `location` belongs to this workspace, whose settings name `configured`. An adopted state stays its own, whatever
     /// they name later.
-    #[must_use]
     pub fn claims(&self, configured: Option<&str>, location: &str) -> bool {
         [configured, self.source.as_deref()].contains(&Some(location))
     }

@@ -63,7 +63,6 @@ impl Default for ReviewRules {
 
 impl ReviewRules {
     /// The sets and the workspace's own modules. With neither, the set `basic`.
-    #[must_use]
     pub fn new(sets: &[NamedSet], own: &BTreeMap<String, String>) -> Self {
         let mut sets: BTreeSet<NamedSet> = sets.iter().copied().collect();
         if sets.contains(&NamedSet::ModuleDefaults) {
@@ -76,13 +75,11 @@ impl ReviewRules {
     }
 
     /// The rules that decide which changes are routine: these sets, or `module-defaults` without any.
-    #[must_use]
     pub fn for_routine(sets: &[NamedSet]) -> Self {
         Self::new(if sets.is_empty() { &[NamedSet::ModuleDefaults] } else { sets }, &BTreeMap::new())
     }
 
     /// What is evaluated. Own modules are a program of their own, so their names cannot change the meaning of a set.
-    #[must_use]
     pub fn programs(&self) -> Vec<CustomRules> {
         let modules = self.sets.iter().flat_map(|set| set.modules());
         let of_sets = modules.map(|(name, text)| ((*name).to_owned(), (*text).to_owned())).collect();
@@ -91,13 +88,11 @@ impl ReviewRules {
     }
 
     /// Whether one of the [`programs`](Self::programs) is that of the workspace's own modules.
-    #[must_use]
     pub fn is_own(&self, program: &CustomRules) -> bool {
         program.modules == self.own
     }
 
     /// The digest that the record of a review names.
-    #[must_use]
     pub fn digest(&self) -> Digest {
         let digests: Vec<Digest> = self.programs().iter().map(CustomRules::digest).collect();
         match digests.as_slice() {
@@ -112,14 +107,12 @@ impl ReviewRules {
     }
 
     /// Whether there are own modules, and not those of `before`.
-    #[must_use]
     pub fn has_other_modules(&self, before: &Self) -> bool {
         !self.own.is_empty() && self.own != before.own
     }
 }
 
 /// The modules as one file, which a workspace can use as its own.
-#[must_use]
 pub fn as_one_module(program: &CustomRules) -> String {
     let mut texts = program.modules.values();
     let mut whole = texts.next().cloned().unwrap_or_default();

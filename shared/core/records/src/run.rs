@@ -124,26 +124,22 @@ impl std::fmt::Display for Proposer {
 }
 
 /// Who proposed a run, as lists say it. plangate has not verified a name that a bot gave.
-#[must_use]
 pub fn listed_proposer(person: &Person, on_behalf_of: Option<&Person>) -> String {
     on_behalf_of.map_or_else(|| person.to_string(), |claimed| format!("{claimed} (claimed)"))
 }
 
 impl Proposer {
     /// See [`listed_proposer`].
-    #[must_use]
     pub fn listed(&self) -> String {
         listed_proposer(&self.person, self.on_behalf_of.as_ref())
     }
 
     /// Whether the author of the pull request, or who merged it, has no principal. Whoever asked a bot to write it is unknown too.
-    #[must_use]
     pub const fn has_unknown_author(&self) -> bool {
         self.unknown_person && self.on_behalf_of.is_none()
     }
 
     /// Whether `person` proposed the run, alone or by a bot, or made the change that it applies.
-    #[must_use]
     pub fn includes(&self, person: &Person) -> bool {
         self.person == *person || self.on_behalf_of.as_ref() == Some(person) || self.changed_by.contains(person)
     }
@@ -176,13 +172,11 @@ impl Proposer {
     }
 
     /// The proposer of the check before an apply.
-    #[must_use]
     pub fn apply_check() -> Self {
         Self { arn: "gate:pull-requests".to_owned(), ..Self::drift() }
     }
 
     /// The drift schedule (`R55`). This `arn` is not the identity of any caller.
-    #[must_use]
     pub fn drift() -> Self {
         Self {
             person: Person::gate(),
@@ -321,7 +315,6 @@ pub struct ApplyRecord {
 impl ApplyRecord {
     /// Whether [`Self::errored_state`] is only a part of the state, which must never replace it. An engine that cannot save the
     /// state keeps all of it and ends with exit code 1. OpenTofu 1.13 also keeps what it has when it crashes.
-    #[must_use]
     pub fn errored_state_is_partial(&self) -> bool {
         self.errored_state.is_some() && self.exit_code != Some(1)
     }
@@ -542,19 +535,16 @@ impl Run {
     }
 
     /// Whether the run is a drift check that the schedule proposed (`R55`).
-    #[must_use]
     pub fn looks_for_drift(&self) -> bool {
         self.origin == Origin::Drift && self.proposer == Proposer::drift()
     }
 
     /// The request to interrupt the apply, if a person has made one.
-    #[must_use]
     pub fn interruption(&self) -> Option<&CancelRecord> {
         self.apply.as_ref()?.interruption.as_ref()
     }
 
     /// The state that OpenTofu or Terraform has left, if it was started. A runner that refuses after its claim reports a state too.
-    #[must_use]
     pub fn applied_state(&self) -> Option<&StateIdentity> {
         let reason = self.failure.as_ref().map(|failure| failure.reason);
         let was_refused = matches!(reason, Some(FailureReason::ApprovalRevoked | FailureReason::ApplyNotStarted));
@@ -562,107 +552,90 @@ impl Run {
     }
 
     /// The name of the workspace, or its id while the run has not begun.
-    #[must_use]
     pub fn workspace_name(&self) -> &str {
         self.pinned.as_ref().map_or(self.workspace.as_str(), |pinned| pinned.spec.name.as_str())
     }
 
     /// The account that the workspace's own roles act in, once the run has a plan.
-    #[must_use]
     pub fn account(&self) -> Option<&str> {
         let plan = self.plan.as_ref()?;
         account_of(plan.estate_caller.as_ref().unwrap_or(&plan.caller))
     }
 
     /// The account against which findings grade access.
-    #[must_use]
     pub fn own_account(&self) -> &str {
         common_account(&self.providers, self.account())
     }
 
     /// The outputs of other workspaces that the plan has read.
-    #[must_use]
     pub fn reads(&self) -> &[OutputsRead] {
         self.plan.as_ref().map_or(&[], |plan| &plan.reads)
     }
 
     /// Whether the plan has read outputs of `source` that have another digest.
-    #[must_use]
     pub fn has_read_other(&self, source: &WorkspaceId, digest: Digest) -> bool {
         self.reads().iter().any(|read| read.workspace == *source && read.outputs.digest != digest)
     }
 
     /// Whether it is a preview that could not be planned, because outputs of another workspace are missing.
-    #[must_use]
     pub fn lacks_outputs(&self) -> bool {
         let is_missing = |failure: &PhaseFailure| failure.reason == FailureReason::OutputsUnavailable;
         self.is_preview() && self.failure.as_ref().is_some_and(is_missing)
     }
 
     /// The runs that this one comes after, as long as it has not begun.
-    #[must_use]
     pub fn awaited(&self) -> &[EarlierRun] {
         if self.status == Status::Proposed { &self.after } else { &[] }
     }
 
     /// The workspaces of the runs that this one comes after, in words.
-    #[must_use]
     pub fn earlier_names(&self) -> String {
         const NAMED: usize = 5;
         list_some(self.after.iter().map(|earlier| format!("`{}`", earlier.name)), NAMED)
     }
 
     /// Whether the infrastructure matched the configuration when the run ended.
-    #[must_use]
     pub const fn has_succeeded(&self) -> bool {
         matches!(self.status, Status::Applied | Status::NoChanges) && !self.options.is_partial()
     }
 
     /// Whether the run has succeeded, and was neither a refresh nor the end of everything.
-    #[must_use]
     pub const fn has_delivered(&self) -> bool {
         self.has_succeeded() && self.options.applies_configuration()
     }
 
     /// Whether the run was applied, and its plan was not partial.
-    #[must_use]
     pub fn was_fully_applied(&self) -> bool {
         self.status == Status::Applied && !self.options.is_partial()
     }
 
     /// Whether its plan was made without a refresh. Such a run says nothing about the infrastructure.
-    #[must_use]
     pub fn has_skipped_refresh(&self) -> bool {
         self.plan.as_ref().is_some_and(|plan| plan.refresh_skipped)
     }
 
     /// The recorded findings of the guardrails.
-    #[must_use]
     pub fn findings(&self) -> &[FindingRecord] {
         self.guardrails.as_ref().map_or(&[], |outcome| &outcome.findings)
     }
 
     /// The number of all findings. It grows if one arises while the run waits for approval.
-    #[must_use]
     pub fn findings_total(&self) -> u64 {
         self.guardrails.as_ref().map_or(0, |outcome| outcome.findings_total)
     }
 
     /// Returns the entry of the policy's `forbid` because of which the plan cannot be applied.
-    #[must_use]
     pub fn forbidden_by(&self) -> Option<&ForbidMatch> {
         self.guardrails.as_ref()?.forbidden_by()
     }
 
     /// How many findings were counted and not recorded, because there were too many.
-    #[must_use]
     pub fn unrecorded_findings(&self) -> u64 {
         let outcome = self.guardrails.as_ref();
         outcome.map_or(0, |outcome| outcome.findings_total.saturating_sub(outcome.findings.len() as u64))
     }
 
     /// The change outside plangate that the run's plan detected.
-    #[must_use]
     pub fn external_change(&self) -> Option<&ExternalChange> {
         match &self.compared {
             Some(StateComparison::ChangedOutside { change }) => Some(change),
@@ -671,7 +644,6 @@ impl Run {
     }
 
     /// The state that the run's plan has read. `now` is the time at which its receipt is accepted.
-    #[must_use]
     pub fn observed_state(&self, now: Timestamp) -> Option<ObservedState> {
         let (state, run, phase) = (self.plan.as_ref()?.state.clone(), self.id.clone(), Phase::Plan);
         Some(ObservedState { state, run, phase, from: self.plan_ordered_at?, to: now })
@@ -680,7 +652,6 @@ impl Run {
     /// Whether the reviewer is asked about the run: it is eligible according to `outcome`, its workspace allows automatic
     /// approval (`R31`, `R34`), it is no exception, everybody behind its pull request is known, and no approval has to be signed. `kind` is a parameter, because
     /// announcements take it from the run's first event.
-    #[must_use]
     pub fn is_to_be_reviewed(&self, kind: Kind, outcome: &PolicyChecksRecord) -> bool {
         let allowed = self.pinned.as_ref().is_some_and(|pinned| pinned.spec.automatic_approval);
         let needs_people = self.proposer.has_unknown_author() || self.approvers().is_some() || self.is_exception();
@@ -689,7 +660,6 @@ impl Run {
 
     /// Whether the reviewer examines the run while a person decides on it: the run is eligible, and its workspace is in
     /// shadow mode.
-    #[must_use]
     pub fn is_reviewed_in_shadow(&self) -> bool {
         let in_shadow_mode = self.pinned.as_ref().is_some_and(|pinned| pinned.spec.shadow_review);
         let eligible = self.guardrails.as_ref().is_some_and(|outcome| outcome.eligible);
@@ -697,7 +667,6 @@ impl Run {
     }
 
     /// Whether the run waits for a decision, and the last quarter of the time for that has begun.
-    #[must_use]
     pub fn expires_soon(&self, now: Timestamp) -> bool {
         let asked_at = self.on_merge.as_ref().and_then(|on_merge| on_merge.evaluated_at);
         let is_late = |plan: &PlanRecord| {
@@ -709,7 +678,6 @@ impl Run {
     }
 
     /// Whether the plan has expired at `now` (`R13`). False for a run without a plan.
-    #[must_use]
     pub fn plan_expired(&self, now: Timestamp) -> bool {
         self.plan.as_ref().is_some_and(|plan| plan.expires_at <= now)
     }

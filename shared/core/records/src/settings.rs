@@ -58,7 +58,6 @@ impl DocumentKind {
         [Self::Group, Self::Policy, Self::Profile, Self::Principal, Self::Workspace, Self::Grant];
 
     /// The name of the kind, in the singular.
-    #[must_use]
     pub const fn as_str(self) -> &'static str {
         match self {
             Self::Workspace => "workspace",
@@ -71,7 +70,6 @@ impl DocumentKind {
     }
 
     /// The name in the plural, as the paths of the API have it.
-    #[must_use]
     pub const fn plural(self) -> &'static str {
         match self {
             Self::Workspace => "workspaces",
@@ -99,13 +97,11 @@ fn require(field: &'static str, holds: bool, problem: impl Into<String>) -> Resu
 }
 
 /// Whether `text` is a line of 1 to `most` characters, without control characters.
-#[must_use]
 pub fn plain(text: &str, most: usize) -> bool {
     !text.is_empty() && text.chars().count() <= most && !text.chars().any(char::is_control)
 }
 
 /// Whether `text` is a Slack id that begins with one of the letters in `kinds`.
-#[must_use]
 pub fn slack_id(text: &str, kinds: &str) -> bool {
     (3..=32).contains(&text.len())
         && text.chars().next().is_some_and(|first| kinds.contains(first))

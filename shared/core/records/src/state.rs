@@ -29,7 +29,6 @@ pub enum StateIdentity {
 
 impl StateIdentity {
     /// The digest of the state object, if there is one.
-    #[must_use]
     pub const fn digest(&self) -> Option<Digest> {
         match self {
             Self::None => None,

@@ -26,7 +26,6 @@ pub struct PlanDifference {
 impl PlanDifference {
     /// Compares `new` with `old`, which is absent if it had no changes. What the `applied` plans, oldest first, have done of `old`
     /// in between is no difference.
-    #[must_use]
     pub fn between<'a>(
         old: Option<&RedactedPlanView<'a>>,
         applied: &[RedactedPlanView<'a>],

@@ -103,7 +103,6 @@ impl<V> Attribute<V> {
 
 impl<'a> ResourceChange<'_, Value<'a>> {
     /// Returns this drift with the placeholders of omitted texts as its values, and with their attributes in one piece again.
-    #[must_use]
     pub fn with_placeholders(&self) -> Cow<'_, Self> {
         if self.attributes.iter().all(|one| one.omission().is_none()) {
             return Cow::Borrowed(self);

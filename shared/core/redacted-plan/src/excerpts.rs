@@ -23,13 +23,11 @@ pub struct Excerpts<'m, 'd> {
 
 impl<'m, 'd> Excerpts<'m, 'd> {
     /// Creates excerpts that redact marked values, the paths of `policy`, and copies of the plan's `secrets`.
-    #[must_use]
     pub fn new(plan: &'m PlanDocument<'d>, policy: &'m RedactionPolicy, secrets: SecretSearch) -> Self {
         Self { plan, policy, search: secrets }
     }
 
     /// Returns the search that redacts the excerpts.
-    #[must_use]
     pub const fn secrets(&self) -> &SecretSearch {
         &self.search
     }
@@ -68,7 +66,6 @@ impl<'m, 'd> Excerpts<'m, 'd> {
     }
 
     /// The attribute of another resource that an unknown attribute is proven to be.
-    #[must_use]
     pub fn reference(&self, address: &str, attribute: &str) -> Option<&'m Reference> {
         match self.plan.sole_references()?.0.get(address)?.get(attribute)? {
             Referred::One(reference) => Some(reference),

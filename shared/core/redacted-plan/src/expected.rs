@@ -31,7 +31,6 @@ impl<'v> Deref for PredictedView<'v> {
 
 impl RedactedPlan {
     /// Writes some attributes of the objects in use. `is_wanted` gets an address and the name of an attribute.
-    #[must_use]
     pub fn excerpt(&self, is_wanted: impl Fn(&str, &str) -> bool) -> Option<String> {
         let view = self.partial_view(|mut resource| {
             resource.attributes.retain(|attribute| is_wanted(&resource.address, attribute.name()));
@@ -44,19 +43,16 @@ impl RedactedPlan {
 
 impl<'a> RedactedPlanView<'a> {
     /// Reads a [`RedactedPlan::excerpt`].
-    #[must_use]
     pub fn from_excerpt(excerpt: &'a str) -> Option<Self> {
         Self::read_resources(excerpt.as_bytes(), Some).ok()
     }
 
     /// Writes it as a [`RedactedPlan::excerpt`].
-    #[must_use]
     pub fn to_excerpt(&self) -> Option<String> {
         String::from_utf8(self.canonical_bytes()).ok()
     }
 
     /// Returns it with the attributes of a [`RedactedPlan::excerpt`] in place of those that are unknown. The result is only for people.
-    #[must_use]
     pub fn with_expected<'v>(&'v self, expected: &'v str) -> PredictedView<'v> {
         let Some(expected) = RedactedPlanView::from_excerpt(expected) else { return PredictedView::Planned(self) };
         let mut by_address =

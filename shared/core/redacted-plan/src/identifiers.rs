@@ -34,7 +34,6 @@ const NAMED_TYPES: [&str; 10] = [
 const MIN_OPAQUE_ID_BYTES: usize = 10;
 
 /// The identifiers of an object of AWS before its change. `account` is the one in which its plan acts.
-#[must_use]
 pub fn of_object(kind: &str, attributes: Attributes<'_, '_>, account: &str) -> Vec<Digest> {
     if !kind.starts_with("aws") {
         return Vec::new();

@@ -38,7 +38,6 @@ fn names_found_object(attribute: &str) -> bool {
 impl Excerpts<'_, '_> {
     /// The inventory of the `state` after the apply of the plan. `secrets` are the certain secrets of that state, and `may_be_secret`
     /// knows those that are only suspected. `account` is the one in which the plan acts.
-    #[must_use]
     pub fn inventory(
         &self,
         state: &State<'_>,
@@ -86,7 +85,6 @@ impl Excerpts<'_, '_> {
     }
 
     /// Predicts [`Inventory::uses`] from the plan alone, for a workspace that another tool applies.
-    #[must_use]
     pub fn planned_uses(&self, account: &str) -> BTreeSet<Digest> {
         let (mut uses, mut own) = (BTreeSet::new(), Vec::new());
         let rows = self.plan.planned().rows.iter().filter(|row| is_managed(&row.address));

@@ -102,13 +102,11 @@ impl Eq for RedactedPlan {}
 
 impl RedactedPlan {
     /// Redacts a plan by the newest rules, in the newest format. The result is the same on every machine.
-    #[must_use]
     pub fn from_plan(plan: &PlanDocument<'_>, policy: &RedactionPolicy) -> Self {
         Self::with_rules(RedactionVersion::NEWEST, FORMAT, plan, policy)
     }
 
     /// Redacts a plan by `rules`, in `format`. Rules 1 have only format 1.
-    #[must_use]
     pub fn with_rules(rules: RedactionVersion, format: u32, plan: &PlanDocument<'_>, policy: &RedactionPolicy) -> Self {
         let search = SecretSearch::with_rules(rules, plan, policy);
         Self::new(&search, format, plan, policy)
@@ -116,7 +114,6 @@ impl RedactedPlan {
 
     /// The projection, in `format` at most, whose digest the runner of the plan can confirm before the apply. `None` if that
     /// would show something that the newest rules redact, or if the runner could not read a work order with public values.
-    #[must_use]
     pub fn for_runner(format: u32, plan: &PlanDocument<'_>, policy: &RedactionPolicy) -> Option<Self> {
         let rules = Self::rules_of_runner(format, plan);
         let search = SecretSearch::with_rules(rules, plan, policy);
@@ -140,7 +137,6 @@ impl RedactedPlan {
     }
 
     /// The newest rules by which the runner of the plan can compute a projection in `format`.
-    #[must_use]
     pub fn rules_of_runner(format: u32, plan: &PlanDocument<'_>) -> RedactionVersion {
         match (plan.origin().map_or(1, |origin| origin.projection), format) {
             (7.., _) => RedactionVersion::V7,
@@ -154,7 +150,6 @@ impl RedactedPlan {
     }
 
     /// The projection with `digest` and its format, whichever release has made it.
-    #[must_use]
     pub fn with_digest(digest: Digest, plan: &PlanDocument<'_>, policy: &RedactionPolicy) -> Option<(Self, u32)> {
         [RedactionVersion::V7, RedactionVersion::V6, RedactionVersion::V5, RedactionVersion::V4, RedactionVersion::V3]
             .into_iter()
@@ -165,7 +160,6 @@ impl RedactedPlan {
     }
 
     /// Projects a plan in `format`. `search` must be the one that `plangate-secrets` has built for this plan and policy.
-    #[must_use]
     pub fn new(search: &SecretSearch, format: u32, plan: &PlanDocument<'_>, policy: &RedactionPolicy) -> Self {
         let planned = plan.planned();
         let additions = plan.additions();
@@ -236,13 +230,11 @@ impl RedactedPlan {
     }
 
     /// The search for the secrets of its `plan`, by the newest rules. Building it again would cost about as much as the projection.
-    #[must_use]
     pub fn secrets(&self, plan: &PlanDocument<'_>, policy: &RedactionPolicy) -> SecretSearch {
         self.secrets.clone().unwrap_or_else(|| SecretSearch::from_plan(plan, policy))
     }
 
     /// The canonical bytes, the same for every consumer (`R28`).
-    #[must_use]
     pub fn bytes(&self) -> &[u8] {
         &self.bytes
     }
@@ -267,19 +259,16 @@ impl RedactedPlan {
     }
 
     /// Returns the redacted values that change, without the memory of a whole [`RedactedPlanView`].
-    #[must_use]
     pub fn redacted_changes(&self) -> &[RedactedChanges] {
         &self.redacted_changes
     }
 
     /// The canonical bytes, without a copy.
-    #[must_use]
     pub fn into_bytes(self) -> Vec<u8> {
         self.bytes
     }
 
     /// The digest of the bytes. An approval and the record of a review name it (`R42`).
-    #[must_use]
     pub fn digest(&self) -> Digest {
         Digest::of(&self.bytes)
     }
@@ -291,7 +280,6 @@ impl RedactedPlan {
 
     /// The displayed addresses of the changes that `other` does not make in the same way. `plan` is the one that this was made of.
     /// See [`comparison::unmatched_changes`].
-    #[must_use]
     pub fn unmatched_changes(
         &self,
         plan: &PlanDocument<'_>,
@@ -303,13 +291,11 @@ impl RedactedPlan {
     }
 
     /// Whether an address of the plan contains a redacted instance key.
-    #[must_use]
     pub fn hides_instance_keys(&self) -> bool {
         self.addresses.has_hidden()
     }
 
     /// How many resources are created, updated, deleted and replaced.
-    #[must_use]
     pub const fn counts(&self) -> Counts {
         self.counts
     }

@@ -10,7 +10,6 @@ use plangate_plan::value::Value;
 use crate::{RedactedPlanView, Shown};
 
 /// The account in the ARNs of the workspace's resources, if there is exactly one.
-#[must_use]
 pub fn from_plan(plan: &PlanDocument<'_>, view: &RedactedPlanView<'_>) -> Option<String> {
     if let Some(account) = plan.account() {
         return Some(account);

@@ -24,7 +24,6 @@ use crate::write;
 const HEADER: &[u8] = br#"{"format_version":"1.2","terraform_version":"0.0.0""#;
 
 /// Converts a projection to plan JSON. Returns `None` for conflicting paths or an invalid address, which no real plan has.
-#[must_use]
 pub fn plan_json(view: &RedactedPlanView<'_>) -> Option<Vec<u8>> {
     let changes: Vec<AssembledChange<'_>> = view.resources.iter().map(AssembledChange::new).collect::<Option<_>>()?;
     let drift: Vec<AssembledChange<'_>> = view.plan.drift.iter().map(AssembledChange::new).collect::<Option<_>>()?;

@@ -13,7 +13,6 @@ use plangate_secrets::{DisplayedAddresses, SecretSearch};
 const REDACTED_KEY: &str = "[\"(sensitive)\"]";
 
 /// Returns the outputs of a state, and its addresses in the engine's order. Returns `None` if the state cannot be read.
-#[must_use]
 pub fn redact_state(state: &State<'_>, search: &SecretSearch) -> Option<(Outputs, Vec<String>)> {
     let lineage = state.lineage.as_ref().filter(|_| state.is_complete())?;
     let mut outputs = Outputs { salt: Digest::of(lineage.as_bytes()).hex(), ..Outputs::default() };

@@ -144,7 +144,6 @@ impl Names {
     }
 
     /// Compiles the names into a search. Returns `None` if there are none.
-    #[must_use]
     pub fn into_search(self) -> Option<NameSearch> {
         if self.0.is_empty() {
             return None;

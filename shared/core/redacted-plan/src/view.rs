@@ -51,7 +51,6 @@ pub struct RedactedPlanView<'a> {
 
 impl<'a> RedactedPlanView<'a> {
     /// The projection of a plan with these options that changes nothing.
-    #[must_use]
     pub fn without_changes(options: PlanOptions) -> Self {
         let plan = PlanWide { options, ..PlanWide::default() };
         Self { format: FORMAT, counts: Counts::default(), resources: Vec::new(), outputs: Vec::new(), plan }
@@ -85,7 +84,6 @@ impl<'a> RedactedPlanView<'a> {
     }
 
     /// Serializes the projection. [`Self::parse`] reads it back.
-    #[must_use]
     pub fn canonical_bytes(&self) -> Vec<u8> {
         self.to_bytes(&self.plan, write::resource)
     }
@@ -135,14 +133,12 @@ impl<'a> RedactedPlanView<'a> {
     }
 
     /// Lists the redacted values that change.
-    #[must_use]
     pub fn redacted_changes(&self) -> Vec<RedactedChanges> {
         let planned = self.resources.iter().flat_map(RedactedChanges::from_resource);
         planned.chain(RedactedChanges::from_rest(&self.plan, &self.outputs)).collect()
     }
 
     /// Whether equal bytes can stand for different changes: a changed value, or the key of an instance, is redacted.
-    #[must_use]
     pub fn hides_changes(&self) -> bool {
         let resources = self.resources.iter().chain(&self.plan.drift);
         let addresses =
@@ -199,7 +195,6 @@ impl<'a> RedactedPlanView<'a> {
     }
 
     /// Serializes the projection in format 1, for clients that know only that format.
-    #[must_use]
     pub fn to_format_1(&self) -> Vec<u8> {
         let nothing = PlanWide::<Value<'_>>::default();
         let mut out = Vec::new();
@@ -214,7 +209,6 @@ impl<'a> RedactedPlanView<'a> {
     }
 
     /// The number of objects that leave the state only because the refresh did not find them.
-    #[must_use]
     pub fn vanished_count(&self) -> usize {
         let missing = self.plan.drift.iter().filter(|one| one.actions == Actions::Delete && !is_local_file(&one.kind));
         let mut addresses = BTreeSet::from_iter(missing.map(|one| one.address.as_ref()));
@@ -228,7 +222,6 @@ impl<'a> RedactedPlanView<'a> {
     }
 
     /// Whether the apply does something that format 1 leaves out.
-    #[must_use]
     pub fn exceeds_format_1(&self) -> bool {
         let is_relocated = |resource: &ResourceChange<'_, Value<'_>>| {
             resource.details.import.is_some() || resource.details.previous_address.is_some()

@@ -45,7 +45,6 @@ impl DisplayedAddresses {
     }
 
     /// Whether a displayed address has a redacted key. A key that only looks like one counts too.
-    #[must_use]
     pub fn is_redacted(displayed: &str) -> bool {
         displayed.contains(REDACTED_KEY)
     }

@@ -24,7 +24,6 @@ pub struct CheckMessages<'c> {
 
 impl<'c> CheckMessages<'c> {
     /// `configuration` must have all modules of `plan`, and `secrets` must be those of `plan`.
-    #[must_use]
     pub fn new(
         plan: &PlanDocument<'_>,
         policy: &RedactionPolicy,
@@ -54,7 +53,6 @@ impl<'c> CheckMessages<'c> {
     }
 
     /// Whether the block at `address` has written `message` without any secret.
-    #[must_use]
     pub fn is_public(&self, address: &str, message: &str) -> bool {
         let Some(block) = self.blocks.get(address) else { return false };
         let native = block.body.blocks_of("assert").filter_map(|one| one.body.value("error_message"));

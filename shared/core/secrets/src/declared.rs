@@ -51,7 +51,6 @@ impl DeclaredSecrets {
     }
 
     /// Also finds what goes into an attribute that `plan` marks, even an unknown one. `search` is that of the plan.
-    #[must_use]
     pub fn from_plan(
         configuration: &Configuration,
         policy: &RedactionPolicy,
@@ -87,13 +86,11 @@ impl DeclaredSecrets {
     }
 
     /// Whether a text has a secret that the files spell out.
-    #[must_use]
     pub fn is_in(&self, text: &str) -> bool {
         self.literals.0.contains(text.trim()) || self.literals.1.is_in(text)
     }
 
     /// Marks the secrets in the value of the variable, local value, output or resource at `address`.
-    #[must_use]
     pub fn mark(&self, address: &str, value: ExactValue) -> ExactValue {
         match self.parts.get(address) {
             _ if self.sensitive.contains(address) => value.secret_if(true),

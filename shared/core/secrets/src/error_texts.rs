@@ -53,7 +53,6 @@ pub struct ErrorTexts {
 
 impl ErrorTexts {
     /// Returns `None` if a module that `configuration` calls is missing, because that can declare any input a secret.
-    #[must_use]
     pub fn new(configuration: Configuration, policy: &RedactionPolicy) -> Option<Self> {
         let declared = configuration.has_all_modules().then(|| DeclaredSecrets::new(&configuration, policy))?;
         let literals = SecretSearch::from_texts(&Vec::from_iter(declared.texts.iter().map(SensitiveText::new)));
@@ -63,7 +62,6 @@ impl ErrorTexts {
     }
 
     /// Judges an error without a place.
-    #[must_use]
     pub fn why_withheld(&self, error: &EngineError<'_>) -> Option<Withholding> {
         let why = match error.title {
             // It has only addresses, and an instance key is a value.
@@ -87,7 +85,6 @@ impl ErrorTexts {
     }
 
     /// Judges an error in a `file` of the module at `prefix`. Without a `line`, as in JSON syntax, it can be about any block there.
-    #[must_use]
     pub fn why_withheld_at(
         &self,
         error: &EngineError<'_>,
@@ -107,7 +104,6 @@ impl ErrorTexts {
     }
 
     /// Returns the name of the argument in `file` that an error is about, if its provider keeps that secret.
-    #[must_use]
     pub fn secret_argument(error: &EngineError<'_>, file: &Body, line: Option<usize>) -> Option<String> {
         let text = [error.title, error.detail].concat();
         let mut arguments = file.blocks.iter().flat_map(|block| SecretArgument::of_block("", block));

@@ -45,7 +45,6 @@ pub struct RedactionReason {
 
 impl RedactionReason {
     /// Completes a sentence that begins with the redacted attribute.
-    #[must_use]
     pub fn describe(&self) -> String {
         let source = inert(self.source.as_deref().filter(|source| !source.is_empty()).unwrap_or("another value"));
         match (self.cause, self.source.is_some()) {
@@ -76,7 +75,6 @@ impl RedactionReason {
     }
 
     /// Says how to make the value readable.
-    #[must_use]
     pub const fn advice(&self) -> &'static str {
         match (self.cause, self.source.is_some()) {
             (SecretCause::Withheld, false) => "To make the value readable, change the policy's `withhold`.",
@@ -119,7 +117,6 @@ pub struct Explainer<'e> {
 
 impl Explainer<'_> {
     /// Explains the attribute `path` of the resource with this displayed `address`, or without one the output `path`.
-    #[must_use]
     pub fn explain(&self, address: Option<&str>, path: &str) -> Option<RedactionReason> {
         let own = |cause| Some(RedactionReason { cause, source: None });
         let Some(address) = address else {

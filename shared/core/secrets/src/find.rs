@@ -67,7 +67,6 @@ pub struct FoundSecrets {
 ///
 /// The added marks are those that the engine would set if every secret were marked. They exist only in plangate's copies: declaring
 /// a variable as sensitive would change the plan, and fail one that has an output or a `for_each` of it.
-#[must_use]
 pub fn find_secrets(policy: &RedactionPolicy, mut inputs: SecretInputs<'_, '_, '_>) -> FoundSecrets {
     if let Some((plan, places)) = inputs.plan.as_deref_mut().zip(inputs.formerly_computed) {
         plan.add_marks(MarkedSides::Before, |address| places.marker(address));
@@ -139,7 +138,6 @@ pub fn find_secrets(policy: &RedactionPolicy, mut inputs: SecretInputs<'_, '_, '
 
 impl SecretSearch {
     /// Builds the search that [`find_secrets`] returns for a plan alone, or for one that it has marked already.
-    #[must_use]
     pub fn from_plan(plan: &PlanDocument<'_>, policy: &RedactionPolicy) -> Self {
         SecretSources::from_plan(plan, policy).collect().search
     }
@@ -189,13 +187,11 @@ impl SecretInputs<'_, '_, '_> {
 
 impl FoundSecrets {
     /// Returns the blocks that have a secret without a mark, which others could compute from. Needs a [`Configuration`].
-    #[must_use]
     pub fn blocks_with_unmarked_copies(&self) -> BTreeSet<String> {
         self.taint_sources.blocks_with_copies().cloned().collect()
     }
 
     /// Returns the filter for the engine's messages. `plan` is the plan that is about to be applied, if there is one.
-    #[must_use]
     pub fn take_message_filter(
         &mut self,
         configuration: &Configuration,
@@ -226,7 +222,6 @@ impl FoundSecrets {
     }
 
     /// Returns where `state` has secrets, for later plans.
-    #[must_use]
     pub fn hidden_places(&self, state: &State<'_>) -> HiddenPlaces {
         let places = HiddenPlaces::new(state, &self.texts, &self.search);
         if self.rendered.is_empty() {
@@ -239,7 +234,6 @@ impl FoundSecrets {
     }
 
     /// Returns the places of `state` with computed values that are too short or too common for the search.
-    #[must_use]
     pub fn unsearchable_places(&self, state: &State<'_>) -> ComputedPlaces {
         let places = &self.analysis.places;
         let objects = state.objects.iter().filter(|object| {

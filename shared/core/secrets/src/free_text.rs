@@ -27,7 +27,6 @@ const CHOICES: &str = "\
 const POLICY_GRAMMAR: [&str; 4] = ["Action", "Effect", "NotAction", "Version"];
 
 /// Whether the form of `text` shows that it is no secret.
-#[must_use]
 pub fn is_public(text: &str) -> bool {
     is_too_short(text)
         || has_public_form(text)
@@ -52,7 +51,6 @@ fn is_version_or_size(text: &str) -> bool {
 }
 
 /// Whether the value of `key` in an IAM policy is public. That includes the names of callers, which AWS or an identity provider attests.
-#[must_use]
 pub fn is_public_in_policy(key: &str, value: &str) -> bool {
     let prefixes: &[&str] = match key.rsplit(':').next().unwrap_or(key).to_ascii_lowercase().as_str() {
         "sub" => &["repo:", "project_path:", "system:serviceaccount:", "organization:"],
@@ -64,13 +62,11 @@ pub fn is_public_in_policy(key: &str, value: &str) -> bool {
 }
 
 /// Returns the placeholder for the text with this number.
-#[must_use]
 pub fn placeholder(number: usize) -> String {
     format!("{OMITTED}{number})")
 }
 
 /// Whether `text` is or has a placeholder of [`TextOmitter`].
-#[must_use]
 pub fn has_omission(text: &str) -> bool {
     text.contains(OMITTED)
 }
@@ -133,7 +129,6 @@ impl TextOmitter {
 }
 
 /// Whether `text` is the mask of a redacted value, and nothing more.
-#[must_use]
 pub fn is_only_mask(text: &str) -> bool {
     is_mask(text) && text.find(')') == Some(text.len() - 1)
 }

@@ -13,7 +13,6 @@ use crate::sources::SecretSources;
 
 impl SecretSearch {
     /// Builds the search for the secrets of a plan by any version of the rules.
-    #[must_use]
     pub fn with_rules(rules: RedactionVersion, plan: &PlanDocument<'_>, policy: &RedactionPolicy) -> Self {
         match rules {
             RedactionVersion::V1 => v1::build_search(plan, policy),

@@ -24,7 +24,6 @@ pub struct PlainCredential {
 }
 
 /// The credentials that a resource or an output has after the change and not before, and that nothing marks or withholds.
-#[must_use]
 pub fn plain_credentials(plan: &PlanDocument<'_>, policy: &RedactionPolicy) -> Vec<PlainCredential> {
     // Most plans have no candidate, and need neither search.
     let sources = SecretSources::from_plan(plan, policy);

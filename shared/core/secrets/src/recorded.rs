@@ -82,7 +82,6 @@ impl HiddenPlaces {
     }
 
     /// Reads the values of `state` at the `places` of the last apply. Without them, nothing is known about an existing state.
-    #[must_use]
     pub fn recall(places: Option<&Self>, state: &State<'_>) -> FormerSecrets {
         let Some(places) = places else {
             return FormerSecrets { is_incomplete: !state.objects.is_empty(), ..FormerSecrets::default() };

@@ -158,7 +158,6 @@ impl SecretSearch {
     }
 
     /// Builds the search for exactly these texts.
-    #[must_use]
     pub fn from_texts(texts: &[SensitiveText]) -> Self {
         Self::new(RedactionVersion::NEWEST, SearchIndex::new(texts))
     }

@@ -45,7 +45,6 @@ pub struct ComputedPlaces {
 
 impl ComputedPlaces {
     /// Whether no block has such a value.
-    #[must_use]
     pub fn is_empty(&self) -> bool {
         self.blocks.is_empty()
     }

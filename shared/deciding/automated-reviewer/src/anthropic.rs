@@ -33,7 +33,6 @@ pub struct Anthropic {
 
 impl Anthropic {
     /// The model with this id, at Anthropic's own address or at another.
-    #[must_use]
     pub fn new(model: &str, address: Option<&str>, key: Token) -> Self {
         Self {
             model: model.to_owned(),

@@ -66,7 +66,6 @@ pub struct Live {
 
 impl Live {
     /// This process's clock, and a source of randomness.
-    #[must_use]
     pub fn new(random: fn() -> Option<[u8; 16]>) -> Self {
         Self { begun: Instant::now(), random, network: Network::Internet }
     }

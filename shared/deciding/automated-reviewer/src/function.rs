@@ -19,7 +19,6 @@ pub const ANSWER_LIMIT: usize = 2 * VERDICT_LIMIT + 16 * 1024;
 
 /// The name of a workspace's review function. It follows from the workspace's id, so that no configuration can name
 /// another's.
-#[must_use]
 pub fn function_name(workspace: &WorkspaceId) -> String {
     format!("plangate-review-{workspace}")
 }
@@ -78,7 +77,6 @@ pub struct ReviewAnswer {
 
 impl ReviewAnswer {
     /// A report, on its way to the gate. A verdict that is larger than a verdict may be stays behind.
-    #[must_use]
     pub fn of(report: Report, projection: Digest) -> Self {
         let Report { model, prompt, attempts, tokens, milliseconds, provider_message, answer } = report;
         let answer =
@@ -92,7 +90,6 @@ impl ReviewAnswer {
     }
 
     /// The report that this answer was made of.
-    #[must_use]
     pub fn into_report(self) -> Report {
         let answer = match (self.verdict, self.cause) {
             (Some(verdict), None) => Ok(verdict),
@@ -111,7 +108,6 @@ impl ReviewAnswer {
     }
 
     /// Reads an answer strictly, and gives what the gate makes of it: whatever is not as it must be asks a person.
-    #[must_use]
     pub fn read_untrusted(bytes: &[u8], submission: &Submission<'_>) -> Report {
         let answer: Self = match untrusted::parse("review answer", bytes, ANSWER_LIMIT) {
             Ok(answer) => answer,

@@ -64,7 +64,6 @@ pub struct Report {
 
 impl Report {
     /// No answer, and nobody was asked for one.
-    #[must_use]
     pub const fn escalated(cause: Cause) -> Self {
         Self {
             model: None,

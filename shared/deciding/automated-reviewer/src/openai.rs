@@ -27,7 +27,6 @@ pub struct OpenAi {
 
 impl OpenAi {
     /// The model with this id at this base address, with a key where it asks for one.
-    #[must_use]
     pub fn new(model: &str, address: &str, key: Option<Token>) -> Self {
         Self { model: model.to_owned(), address: address.to_owned(), key, network: Network::Internet }
     }

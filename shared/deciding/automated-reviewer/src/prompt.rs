@@ -79,20 +79,17 @@ impl Prompt {
     }
 
     /// The fixed instructions.
-    #[must_use]
     pub const fn system(&self) -> &str {
         self.system
     }
 
     /// The message with the two regions.
-    #[must_use]
     pub fn user(&self) -> &str {
         &self.user
     }
 
     /// How many tokens the text may have, with the verdict's schema: a careful guess, one for two bytes. Plain text and
     /// JSON have about half of that.
-    #[must_use]
     pub fn tokens(&self) -> u64 {
         (self.system.len() + self.user.len() + SCHEMA.len()) as u64 / 2
     }
@@ -102,7 +99,6 @@ impl Prompt {
     ///
     /// Of 60,000 bytes, 4,096 tokens are far too few. Of 18,000 bytes they could be all, but a context has such a size, and a whole
     /// prompt hardly ever ends exactly there.
-    #[must_use]
     pub fn was_read_whole(&self, read: u64) -> bool {
         let bytes = (self.system.len() + self.user.len()) as u64;
         let fills_a_context = read.saturating_add(CONTEXT_SLACK) % CONTEXT_STEP <= CONTEXT_SLACK;
@@ -112,20 +108,17 @@ impl Prompt {
 
 /// A verdict as models are asked for it, as JSON Schema: the tool's parameters, or the whole answer. It has only what the
 /// providers accept in schemas that they enforce: all fields are required, objects are closed, and no length is limited.
-#[must_use]
 pub fn verdict_schema() -> serde_json::Value {
     // A constant of ours; a test reads it.
     serde_json::from_str(SCHEMA).unwrap_or_default()
 }
 
 /// What the tool is for.
-#[must_use]
 pub const fn tool_description() -> &'static str {
     TOOL_DESCRIPTION
 }
 
 /// Version and digest of all that is fixed.
-#[must_use]
 pub fn prompt_record() -> PromptRecord {
     let fixed = [SYSTEM, &PIECES.join("\u{0}"), TOOL_NAME, TOOL_DESCRIPTION, SCHEMA].join("\u{0}");
     PromptRecord { version: PROMPT_VERSION, digest: Digest::of(fixed.as_bytes()) }

@@ -42,7 +42,6 @@ impl Defect {
     }
 
     /// Whether both are the same defect of the same rule, wherever that stands.
-    #[must_use]
     pub fn is_same_as(&self, other: &Self) -> bool {
         self.rule == other.rule
             && match (&self.problem, &other.problem) {

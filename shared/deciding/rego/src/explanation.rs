@@ -118,7 +118,6 @@ impl Explanation {
     }
 
     /// Says why the result is incomplete. The texts are not escaped.
-    #[must_use]
     pub fn errors(&self) -> Vec<String> {
         let never = self.never_matching.iter().map(|field| format!("{field} (this rule can never match)"));
         let mut errors = Vec::from_iter(self.mistakes.iter().map(ToString::to_string));
@@ -128,7 +127,6 @@ impl Explanation {
     }
 
     /// The result for the guardrails.
-    #[must_use]
     pub fn result(&self) -> RuleResult {
         let sets = self.unusable_sets.iter().map(|name| format!("{} returned no set for this plan", code(name)));
         RuleResult {

@@ -49,13 +49,11 @@ pub struct Sandbox {
 
 impl Sandbox {
     /// Starts the current program again. It must call [`serve`] first of all.
-    #[must_use]
     pub fn of_this_program() -> Self {
         Self { program: std::env::current_exe().ok() }
     }
 
     /// Starts `program`. It must call [`serve`] first of all.
-    #[must_use]
     pub const fn of(program: PathBuf) -> Self {
         Self { program: Some(program) }
     }
@@ -152,7 +150,6 @@ impl AcceptanceEngine for Sandbox {
 pub struct ExplainingEngine(Mutex<Explanation>);
 
 impl ExplainingEngine {
-    #[must_use]
     pub fn into_explanation(self) -> Explanation {
         self.0.into_inner().unwrap_or_else(PoisonError::into_inner)
     }
@@ -174,7 +171,6 @@ impl RuleEngine for ExplainingEngine {
 
 /// Evaluates rules if the program was started for that purpose, and returns `None` otherwise. Each program with a
 /// [`Sandbox`] must call this first of all.
-#[must_use]
 pub fn serve() -> Option<ExitCode> {
     let mut arguments = std::env::args_os().skip(1);
     if arguments.next()? != ARGUMENT || arguments.next().is_some() {

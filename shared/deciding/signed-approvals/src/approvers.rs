@@ -47,19 +47,16 @@ pub struct Signer {
 
 impl Signer {
     /// The person.
-    #[must_use]
     pub const fn person(&self) -> &Person {
         &self.person
     }
 
     /// The fingerprint of the key: `SHA256:…`.
-    #[must_use]
     pub fn fingerprint(&self) -> &str {
         &self.fingerprint
     }
 
     /// The time of the signature, by the clock of the approver.
-    #[must_use]
     pub const fn signed_at(&self) -> Timestamp {
         self.signed_at
     }
@@ -146,7 +143,6 @@ impl Approvers {
     }
 
     /// The people of this version who have signed the next one.
-    #[must_use]
     pub fn signers_of_next(&self, next: &ApproversParameter) -> Vec<Person> {
         let owner = |signature: &String| self.owner(signature, APPROVERS_NAMESPACE, &next.approvers).ok();
         let mut people: Vec<_> = next.signatures.iter().filter_map(owner).map(|one| one.person.clone()).collect();
@@ -156,37 +152,31 @@ impl Approvers {
     }
 
     /// How many people must sign an approval. With 0, the workspace requires no signatures until these people change the list again.
-    #[must_use]
     pub const fn required(&self) -> u8 {
         self.required
     }
 
     /// How many people must sign the next version of the list: two, or as many as an approval needs. So no smaller group can lower that number.
-    #[must_use]
     pub fn required_for_change(&self) -> usize {
         usize::from(self.required).max(FOR_A_CHANGE)
     }
 
     /// The keys with their owners.
-    #[must_use]
     pub fn people(&self) -> &[Approver] {
         &self.people
     }
 
     /// The version.
-    #[must_use]
     pub const fn version(&self) -> u32 {
         self.version
     }
 
     /// The digest of the text.
-    #[must_use]
     pub const fn digest(&self) -> Digest {
         self.digest
     }
 
     /// The list, as receipts and records contain it.
-    #[must_use]
     pub fn summary(&self) -> ApproversSummary {
         let key = |one: &Approver| ApproverKey { person: one.person.clone(), key: one.key.to_string() };
         ApproversSummary {

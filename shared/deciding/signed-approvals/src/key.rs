@@ -72,19 +72,16 @@ impl PublicKey {
     }
 
     /// The type, such as `ssh-ed25519`.
-    #[must_use]
     pub const fn kind(&self) -> &'static str {
         self.kind
     }
 
     /// The fingerprint, as `ssh-keygen -l` shows it: `SHA256:…`.
-    #[must_use]
     pub fn fingerprint(&self) -> String {
         fingerprint(&self.blob)
     }
 
     /// Whether the private key is in a security key, which must be touched for each signature.
-    #[must_use]
     pub const fn is_of_security_key(&self) -> bool {
         self.application.is_some()
     }

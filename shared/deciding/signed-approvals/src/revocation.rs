@@ -16,7 +16,6 @@ pub struct SignedRevocation {
 }
 
 /// The exact text to sign. It never expires, because a run is applied at most once.
-#[must_use]
 pub fn revocation_statement(workspace: &WorkspaceId, run: &RunId) -> String {
     format!(r#"{{"schema":"plangate.revocation.v1","workspace":"{workspace}","run":"{run}"}}"#)
 }

@@ -91,7 +91,6 @@ pub struct Expected<'a> {
 
 impl Statement {
     /// The approval of `plan`.
-    #[must_use]
     pub fn approving(plan: &Expected<'_>, signed_at: Timestamp, expires_at: Timestamp) -> Self {
         Self {
             schema: StatementSchema::V1,
@@ -108,7 +107,6 @@ impl Statement {
     }
 
     /// The exact text to sign.
-    #[must_use]
     pub fn text(&self) -> String {
         let (Scope::Apply, SignedDecision::Approve) = (self.scope, self.decision);
         // No value contains a character that JSON escapes.

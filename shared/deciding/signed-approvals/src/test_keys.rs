@@ -19,14 +19,12 @@ impl TestKey {
     ///
     /// # Panics
     /// Never: every seed is a key.
-    #[must_use]
     #[allow(clippy::unwrap_used)]
     pub fn new(number: u8) -> Self {
         Self { pair: Ed25519KeyPair::from_seed_unchecked(&[number; 32]).unwrap(), flags: None }
     }
 
     /// The same as a security key, whose signatures have these flags: 1 if it was touched.
-    #[must_use]
     pub fn of_security_key(number: u8, flags: u8) -> Self {
         Self { flags: Some(flags), ..Self::new(number) }
     }
@@ -46,13 +44,11 @@ impl TestKey {
     }
 
     /// The public key, as a file has it.
-    #[must_use]
     pub fn public(&self) -> String {
         format!("{} {}", self.kind(), STANDARD.encode(self.blob()))
     }
 
     /// The signature of a text.
-    #[must_use]
     pub fn sign(&self, namespace: &str, text: &str) -> String {
         let mut signed = b"SSHSIG".to_vec();
         for part in [namespace.as_bytes(), b"", b"sha512", digest(&SHA512, text.as_bytes()).as_ref()] {

@@ -11,7 +11,6 @@ pub const GZIP: &[u8] = &[0x1f, 0x8b];
 
 /// Converts a text to UTF-8 without a byte order mark, and decompresses gzip of at most `limit` bytes. Other bytes stay as
 /// they are, so the reader of the text reports them.
-#[must_use]
 pub fn to_utf8(mut bytes: Vec<u8>, limit: u64) -> Vec<u8> {
     if bytes.starts_with(GZIP) {
         let mut text = Vec::new();
@@ -33,7 +32,6 @@ pub fn to_utf8(mut bytes: Vec<u8>, limit: u64) -> Vec<u8> {
 }
 
 /// Converts a text with a byte order mark to UTF-8 without one. `None` if it has no mark, or is damaged.
-#[must_use]
 pub fn without_mark(bytes: &[u8]) -> Option<Vec<u8>> {
     marked(bytes)?.intact()
 }

@@ -406,7 +406,6 @@ pub enum BundleError {
 
 impl BundleError {
     /// The stable code of this refusal.
-    #[must_use]
     pub const fn reason(&self) -> &'static str {
         match self {
             Self::PathEscapes { .. } => "bundle-path-escapes",

@@ -33,7 +33,6 @@ pub use crate::content::placeholder::require_content_of;
 pub use crate::content::tree::ancestors;
 
 /// Whether a file or directory with this name can be part of a bundle.
-#[must_use]
 pub fn is_bundled(name: &str) -> bool {
     fate(name) == Disposition::Keep
 }

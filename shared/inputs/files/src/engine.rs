@@ -33,7 +33,6 @@ fn wrapped_by(wrapper: &Path) -> Option<PathBuf> {
 }
 
 /// Whether a file can be run.
-#[must_use]
 pub fn is_executable(file: &Path) -> bool {
     file.metadata().is_ok_and(|metadata| metadata.is_file() && metadata.permissions().mode() & 0o111 != 0)
 }

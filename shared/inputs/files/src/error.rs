@@ -31,7 +31,6 @@ impl FileError {
     }
 
     /// Returns the stable code for JSON output.
-    #[must_use]
     pub const fn reason(&self) -> &'static str {
         match self {
             Self::Invalid { .. } => "file-invalid",

@@ -63,14 +63,12 @@ struct RenderedFile {
 
 impl TerragruntUnit {
     /// Returns the directories of the units whose outputs this unit reads, relative to the repository root.
-    #[must_use]
     pub fn output_sources(&self) -> BTreeSet<String> {
         let read = self.trace.dependencies.iter().filter(|dependency| dependency.has_outputs());
         read.filter_map(|dependency| self.to_repository_path(dependency.directory.as_deref()?)).collect()
     }
 
     /// Returns the outputs that the unit uses by name, each with the directory of its dependency.
-    #[must_use]
     pub fn used_outputs(&self) -> BTreeSet<(String, String)> {
         let dependencies = &self.trace.dependencies;
         let computed =
@@ -86,7 +84,6 @@ impl TerragruntUnit {
     }
 
     /// Returns each environment variable whose default in `get_env` decides a setting that locates the state, with that setting.
-    #[must_use]
     pub fn location_defaults(&self) -> BTreeSet<(String, &'static str)> {
         let has_backend = |contents: &AbstractValue| contents.to_partial_string().to_template().contains("backend \"");
         let files = self.generated_files().into_iter().filter(|(name, ..)| name != "remote_state");

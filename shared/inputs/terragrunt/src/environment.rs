@@ -61,7 +61,6 @@ impl TerragruntUnit {
     }
 
     /// Returns the variables in `public_env` that the unit reads and that are not set.
-    #[must_use]
     pub fn unset_public_env(&self) -> Vec<String> {
         let runs_programs = !self.trace.commands.is_empty() || self.runs_hooks();
         let mut names = Vec::from_iter(self.source.settings().public_env().map(str::to_owned));

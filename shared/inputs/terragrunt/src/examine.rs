@@ -7,7 +7,6 @@ use plangate_hcl::{Block, Expression};
 use crate::unit::TerragruntUnit;
 
 /// Returns the obstacles of a unit or a plain root module, and of its local modules. Blocking ones come first.
-#[must_use]
 pub fn examine(source: &Source, limits: &Limits) -> Vec<Obstacle> {
     let unit = match TerragruntUnit::read(source, limits) {
         Ok(Some(unit)) => unit,

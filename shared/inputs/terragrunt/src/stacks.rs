@@ -12,7 +12,6 @@ use crate::stack_files::{AUTOINCLUDE_FILE, STACK_AUTOINCLUDE_FILE, VALUES_FILE};
 use crate::versions::{TESTED_VERSION, TerragruntVersion};
 
 /// Finds the outermost stack that generates `directory`. Its units need not exist yet.
-#[must_use]
 pub fn find_stack(directory: &Path) -> Option<&Path> {
     let generated = directory.ancestors().filter(|above| above.ends_with(STACK_FOLDER));
     generated.filter_map(Path::parent).filter(|stack| stack.join(STACK_FILE).is_file()).last()

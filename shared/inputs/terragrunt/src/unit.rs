@@ -71,7 +71,6 @@ impl TerragruntUnit {
     }
 
     /// Returns the AWS account of the unit's `iam_role`, if its files show it.
-    #[must_use]
     pub fn role_account(&self) -> Option<String> {
         let role = self.configuration.get("iam_role").to_partial_string();
         let (beginning, _) = role.known_prefix().trim().split_once(":role/")?;
@@ -80,13 +79,11 @@ impl TerragruntUnit {
     }
 
     /// Returns the unit's directory, relative to the repository root.
-    #[must_use]
     pub fn directory(&self) -> &str {
         self.source.folder()
     }
 
     /// Returns the directories that the `dependency` and `dependencies` blocks name, relative to the repository root.
-    #[must_use]
     pub fn dependencies(&self) -> BTreeSet<String> {
         let named = self
             .trace
@@ -104,7 +101,6 @@ impl TerragruntUnit {
 
     /// Returns the unit's `remote_state`. A setting that comes from the environment can be a secret, so it is unknown
     /// unless it locates the state.
-    #[must_use]
     pub fn remote_state(&self) -> Option<Backend> {
         let block = self.configuration.get("remote_state");
         let mut state = Backend::new(&block.get("backend").to_exact_string()?);

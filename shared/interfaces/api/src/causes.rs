@@ -89,7 +89,6 @@ pub struct Dismissal<'a> {
 }
 
 /// The dismissals of the cause that `name` stands for. `None` if it stands for several.
-#[must_use]
 pub fn find_dismissals<'a>(problems: &'a [PlacedProblem<'a>], name: &CauseName) -> Option<Vec<Dismissal<'a>>> {
     let stopped = Vec::from_iter(problems.iter().filter(|one| one.problem.origin.is_some()));
     let graph = CauseGraph::new(stopped.iter().map(|one| &one.problem));

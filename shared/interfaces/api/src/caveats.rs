@@ -60,7 +60,6 @@ impl Caveat {
     }
 
     /// What it means and what to do, for the comment and the job's log. Names stand in backticks.
-    #[must_use]
     pub fn explain(&self) -> String {
         const BEHIND: &str = "The preview is of the branch alone, so it can seem to undo newer changes.";
         const AGAIN: &str = "needs a new plan and a new approval";

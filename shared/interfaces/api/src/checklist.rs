@@ -27,7 +27,6 @@ pub struct Checklist {
 
 impl Checklist {
     /// A checklist in the state of its first open step, or else in `otherwise`.
-    #[must_use]
     pub fn from_steps(steps: Vec<Step>, otherwise: ChangeState) -> Self {
         let state = steps.iter().find(|step| !step.is_done).map_or(otherwise, |step| step.code.state());
         Self { state, steps }
@@ -39,7 +38,6 @@ impl Checklist {
     }
 
     /// The checklist of several workspaces, which come with their names. The most urgent one comes first, and equal steps merge.
-    #[must_use]
     pub fn combine<'a>(workspaces: impl IntoIterator<Item = (&'a str, &'a Self)>) -> Self {
         let mut all = Vec::from_iter(workspaces);
         let defers = |one: &Self| one.first_open().is_some_and(|step| step.code == StepCode::SeeComment);
@@ -72,19 +70,16 @@ impl Checklist {
     }
 
     /// The step that comes next.
-    #[must_use]
     pub fn first_open(&self) -> Option<&Step> {
         self.open().next()
     }
 
     /// Whether nothing is missing but perhaps the merge.
-    #[must_use]
     pub fn is_ready(&self) -> bool {
         self.open().all(|step| step.code.is_merge())
     }
 
     /// What follows "Next:", in at most two sentences with names in backticks. The text is not escaped.
-    #[must_use]
     pub fn next(&self) -> Option<String> {
         let mut open = self.open();
         let first = open.next()?;

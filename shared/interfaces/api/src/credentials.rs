@@ -20,7 +20,6 @@ pub struct RefusedCredential {
 
 impl RefusedCredential {
     /// Whether plangate did not send the credential, because it does not trust the server's certificate.
-    #[must_use]
     pub fn is_untrusted_certificate(&self) -> bool {
         self.code == "untrusted_certificate"
     }

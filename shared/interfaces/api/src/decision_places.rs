@@ -32,7 +32,6 @@ pub enum DecisionPlace {
 
 impl DecisionPlace {
     /// The place as a sentence names it.
-    #[must_use]
     pub const fn in_words(self) -> &'static str {
         match self {
             Self::Slack => "in Slack",
@@ -63,7 +62,6 @@ pub struct DecisionSettings<'a> {
 
 impl DecisionSettings<'_> {
     /// The places in which the identities of one principal can decide on `run`.
-    #[must_use]
     pub fn places(
         &self,
         run: &Run,
@@ -115,13 +113,11 @@ pub struct ApproversAnswer {
 
 impl ApproversAnswer {
     /// Whether one of the people can use `place`.
-    #[must_use]
     pub fn offers(&self, place: DecisionPlace) -> bool {
         self.approvers.iter().any(|approver| approver.places.contains(&place))
     }
 
     /// One sentence for the people with the same places, without a full stop. Those with the CLI come last, so a command can follow.
-    #[must_use]
     pub fn sentences(&self) -> Vec<String> {
         let mut groups = BTreeMap::<_, Vec<&str>>::new();
         for RunApprover { person, places } in &self.approvers {

@@ -139,7 +139,6 @@ pub struct DocumentAnswer {
 
 impl DocumentAnswer {
     /// The answer with a document that was not written, and nothing else.
-    #[must_use]
     pub const fn of(document: Document) -> Self {
         Self {
             document,

@@ -105,25 +105,21 @@ plangate_base::coded_enum! {
 
 impl ErrorCode {
     /// The HTTP status of the response.
-    #[must_use]
     pub const fn status(self) -> u16 {
         self.value().0
     }
 
     /// What the caller should do next.
-    #[must_use]
     pub const fn next_step(self) -> &'static str {
         self.value().1
     }
 
     /// Whether a refusal with these `details` only says that the approval is recorded for the merge, and that none is missing.
-    #[must_use]
     pub fn awaits_merge(self, details: &serde_json::Value) -> bool {
         self == Self::ApprovalsMissing && details.get("awaits_merge").is_some_and(|value| value == true)
     }
 
     /// What the caller should do after a refusal with these `details`.
-    #[must_use]
     pub fn next_step_for(self, details: &serde_json::Value) -> &'static str {
         // Older CLIs append the general step to a message that does not contain it.
         if self.awaits_merge(details) { "there is no need to ask the remaining approvers" } else { self.next_step() }

@@ -42,7 +42,6 @@ fn links(problem: &Problem) -> impl Iterator<Item = Link<'_>> {
 }
 
 /// Puts each problem into exactly one incident. Those of the installation come first, then the blocked ones.
-#[must_use]
 pub fn group_incidents<'a>(problems: &[PlacedProblem<'a>]) -> Vec<Incident<'a>> {
     let mut linked = BTreeMap::<Link<'_>, Vec<usize>>::new();
     for (index, one) in problems.iter().enumerate() {
@@ -68,13 +67,11 @@ pub fn group_incidents<'a>(problems: &[PlacedProblem<'a>]) -> Vec<Incident<'a>> 
 
 impl Incident<'_> {
     /// Whether it is waiting, needs approval or is blocked.
-    #[must_use]
     pub const fn hold(&self) -> Hold {
         self.first.problem.kind.hold()
     }
 
     /// Whether it holds anything back. If not, it is only worth knowing, and is not counted as a problem.
-    #[must_use]
     pub fn needs_attention(&self) -> bool {
         self.problems.iter().any(|one| {
             let workspace = one.workspace.and_then(AdvisedWorkspace::of);
@@ -83,7 +80,6 @@ impl Incident<'_> {
     }
 
     /// The problems besides the first, each once with its workspaces. The texts are not escaped.
-    #[must_use]
     pub fn details(&self) -> Vec<String> {
         let mut groups = BTreeMap::new();
         for one in self.problems.iter().skip(1) {
@@ -110,7 +106,6 @@ impl Incident<'_> {
     }
 
     /// The one step to take next.
-    #[must_use]
     pub fn next_step(&self) -> IncidentStep {
         if let Some(command) = self.dismiss_everywhere() {
             return IncidentStep::DismissEverywhere(command);

@@ -15,7 +15,6 @@ pub enum Hold {
 
 impl Hold {
     /// The label, in lower case.
-    #[must_use]
     pub const fn in_words(self) -> &'static str {
         match self {
             Self::Blocked => "blocked",
@@ -25,7 +24,6 @@ impl Hold {
     }
 
     /// The state whose color it has.
-    #[must_use]
     pub const fn state(self) -> State {
         match self {
             Self::Blocked => State::Failed,

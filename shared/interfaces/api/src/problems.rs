@@ -32,7 +32,6 @@ pub struct AdvisedWorkspace {
 
 impl AdvisedWorkspace {
     /// `None` if the document is none of a workspace.
-    #[must_use]
     pub fn of(document: &Document) -> Option<Self> {
         let name = document.name().to_owned();
         let rules = document.spec.get("pull_requests").and_then(|rules| PullRequestRules::deserialize(rules).ok());
@@ -46,7 +45,6 @@ impl AdvisedWorkspace {
     }
 
     /// Its adviser.
-    #[must_use]
     pub fn adviser(&self) -> Adviser<'_> {
         Adviser::new(&self.id, &self.name, self.rules.as_ref())
     }
@@ -107,7 +105,6 @@ pub struct PlacedProblem<'a> {
 
 impl<'a> PlacedProblem<'a> {
     /// The name of the workspace, or what else has the problem.
-    #[must_use]
     pub fn place(&self) -> &'a str {
         match self.workspace {
             Some(workspace) => workspace.name(),
@@ -167,7 +164,6 @@ pub fn service_problems<'a>(statuses: impl Iterator<Item = &'a WorkspaceStatus>)
 
 impl WorkspaceStatus {
     /// The problems of the workspace. `open` are its runs in progress.
-    #[must_use]
     pub fn problems(&self, adviser: &Adviser<'_>, open: &[&Run]) -> Vec<Problem> {
         // An open pull request says nothing about the workspace.
         let open = Vec::from_iter(open.iter().filter(|run| !run.awaits_merge()));

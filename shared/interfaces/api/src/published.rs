@@ -16,7 +16,6 @@ use plangate_records::{audit, automated_review, protocol, run, settings};
 use serde_json::Value;
 
 /// `openapi.json` and the files of `docs/schemas`, by name. `catalog` has the documents of crates above this one.
-#[must_use]
 pub fn published_files(mut catalog: Catalog) -> BTreeMap<String, Value> {
     settings::published_schema::add_specs(&mut catalog);
     catalog.add::<settings::repository::RepositorySettings>(Input);

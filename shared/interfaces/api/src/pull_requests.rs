@@ -56,7 +56,6 @@ pub struct PullRequestReport {
 
 impl PullRequestReport {
     /// The repository. `None` unless the report has exactly one of `pull_request` and `push`.
-    #[must_use]
     pub fn repository(&self) -> Option<&RepositoryName> {
         self.pull_request.as_ref().map(|id| &id.repository).xor(self.push.as_ref().map(|push| &push.repository))
     }

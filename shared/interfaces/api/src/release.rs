@@ -30,20 +30,17 @@ impl Release {
     pub const CURRENT: Self = Self::V0_8;
 
     /// Reads `0.3`, or a version such as `0.3.1`.
-    #[must_use]
     pub fn parse(text: &str) -> Option<Self> {
         let mut numbers = text.trim().split('.').map(|number| number.parse().ok());
         Some(Self(numbers.next()??, numbers.next()??))
     }
 
     /// The number of the newest record format that the release reads.
-    #[must_use]
     pub const fn record_format(self) -> u32 {
         self.1
     }
 
     /// The oldest release that has to read records of this format.
-    #[must_use]
     pub fn of_format(format: RecordFormat) -> Self {
         Self::parse(format.release()).unwrap_or(Self::V0_1)
     }

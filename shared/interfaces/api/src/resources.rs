@@ -77,7 +77,6 @@ pub struct ResourceHistoryEntry {
 
 impl ResourceAnswer {
     /// What people are told if the address has a redacted instance key.
-    #[must_use]
     pub fn redaction_remark(&self) -> Option<&'static str> {
         let remark =
             "Its instance key is redacted, so plangate cannot tell which runs and which id belong to this instance.";
@@ -87,7 +86,6 @@ impl ResourceAnswer {
 
 impl ResourceHistoryEntry {
     /// Says who approved the run.
-    #[must_use]
     pub fn approval_in_words(&self) -> String {
         match Vec::from_iter(self.approvers.iter().map(Person::as_str)).join(", ") {
             names if names.is_empty() => "auto-approved".to_owned(),

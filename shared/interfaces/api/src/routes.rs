@@ -317,7 +317,6 @@ pub struct RouteMatch<'a> {
 
 impl RouteMatch<'_> {
     /// The parameters that the query can have.
-    #[must_use]
     pub fn query_names(&self) -> Vec<&'static str> {
         let parameters = self.route.operation(self.kind).parameters;
         parameters.iter().filter(|each| each.location == "query").map(|each| each.name).collect()
@@ -326,7 +325,6 @@ impl RouteMatch<'_> {
 
 impl Route {
     /// The route with this method and these segments of a path.
-    #[must_use]
     pub fn find<'a>(method: &str, path: &[&'a str]) -> Option<RouteMatch<'a>> {
         Self::ALL.iter().find_map(|route| route.matches(method, path))
     }

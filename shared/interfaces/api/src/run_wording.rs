@@ -18,7 +18,6 @@ const LARGEST_IN_LIST: u64 = 1024 * 1024;
 
 impl RunView {
     /// Returns what a summary needs besides the record.
-    #[must_use]
     pub fn context(&self) -> RunContext<'_> {
         RunContext {
             judgement: self.judgement.as_deref(),
@@ -33,7 +32,6 @@ impl RunView {
     }
 
     /// Summarizes the run with what only its readers get: other owners, and the words of the automated reviewer.
-    #[must_use]
     pub fn summary<'a>(&'a self, plan: Option<&'a RedactedPlanView<'a>>) -> RunSummary<'a> {
         let mut summary = RunSummary::new(&self.run, plan, self.context());
         summary.workspace = self.workspace_name.as_deref().map_or(summary.workspace, inert);
@@ -46,13 +44,11 @@ impl RunView {
     }
 
     /// Returns what a list shows of the findings.
-    #[must_use]
     pub fn top_finding(&self, plan: Option<&RedactedPlanView<'_>>) -> Option<TopFinding> {
         TopFinding::new(&Judgement::of_run(&self.run, plan, self.context()))
     }
 
     /// Whether a list should read the plan to get the headline of `top`, because the run is older than stored judgements.
-    #[must_use]
     pub fn is_worth_describing(&self, top: Option<&TopFinding>) -> bool {
         let is_small = self.projection_bytes().is_some_and(|bytes| bytes <= LARGEST_IN_LIST);
         let least = if self.run.status == Status::AwaitingApproval { Severity::Medium } else { Severity::High };
@@ -60,7 +56,6 @@ impl RunView {
     }
 
     /// Whether the apply was confirmed, in one line. `None` if its workspace does not ask for that.
-    #[must_use]
     pub fn confirmation_in_words(&self) -> Option<(State, String)> {
         let confirmation = self.confirmation.as_ref()?;
         let Some(run) = &confirmation.run else {

@@ -235,13 +235,11 @@ impl From<Run> for RunView {
 
 impl RunView {
     /// The state of the run, and the steps that it needs.
-    #[must_use]
     pub fn to_checklist(&self) -> Checklist {
         self.checklist.clone().unwrap_or_else(|| Checklist::from_run(&self.run, &self.next_steps))
     }
 
     /// What the workspace waits for, if the run was asked for by itself.
-    #[must_use]
     pub fn waiting(&self) -> Waiting {
         Waiting {
             hours: self.apply_hours.map(|hours| hours.status()),
@@ -251,20 +249,17 @@ impl RunView {
     }
 
     /// The digest that a decision should name, if there is a projection.
-    #[must_use]
     pub fn projection_digest(&self) -> Option<Digest> {
         let whole = self.whole_projection.as_ref().map(|whole| whole.digest);
         whole.or_else(|| self.run.projection.as_ref().map(|projection| projection.object.digest))
     }
 
     /// The digest that approves the run as this view shows it.
-    #[must_use]
     pub fn digest_to_approve(&self) -> Option<Digest> {
         self.projection_digest().map(|projection| self.run.digest_to_approve(projection))
     }
 
     /// The size of the projection that the guardrails have judged.
-    #[must_use]
     pub fn projection_bytes(&self) -> Option<u64> {
         let whole = self.whole_projection.as_ref().map(|whole| whole.bytes);
         whole.or_else(|| self.run.projection.as_ref().map(|projection| projection.object.bytes))

@@ -77,7 +77,6 @@ static FROZEN: [Shapes; 7] = [
 
 impl Shapes {
     /// The shapes of this release.
-    #[must_use]
     pub fn current() -> &'static Self {
         &CURRENT
     }
@@ -88,7 +87,6 @@ impl Shapes {
     }
 
     /// The release.
-    #[must_use]
     pub const fn release(&self) -> Release {
         self.release
     }

@@ -57,7 +57,6 @@ coded_enum! {
 
 impl TrialAnswer {
     /// The answer without a result.
-    #[must_use]
     pub const fn not_judged(run: RunId, why: NotJudged) -> Self {
         Self { run, result: None, not_judged: Some(why) }
     }

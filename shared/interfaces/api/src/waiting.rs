@@ -71,7 +71,6 @@ pub struct ApplyHoursView {
 
 impl ApplyHoursView {
     /// The hours at the time `now`.
-    #[must_use]
     pub fn of(calendar: &Calendar, now: Timestamp) -> Self {
         let (open, until) = match calendar.at(now) {
             HoursStatus::Open { until } => (true, until),
@@ -81,7 +80,6 @@ impl ApplyHoursView {
     }
 
     /// Whether an apply may begin, as the core expresses it.
-    #[must_use]
     pub const fn status(&self) -> HoursStatus {
         match self.until {
             Some(until) if !self.open => HoursStatus::Closed { until },

@@ -21,7 +21,6 @@ pub struct WorkspaceCondition {
 impl WorkspaceCondition {
     /// What halts all runs comes first, then the run that holds the lock, then other problems. Only a workspace with none of these is
     /// "applied".
-    #[must_use]
     pub fn from_document(document: &Document) -> Self {
         let (Some(status), Some(workspace)) = (&document.status, AdvisedWorkspace::of(document)) else {
             return Self::from_problem(ProblemKind::Unknown, None);

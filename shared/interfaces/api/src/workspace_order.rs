@@ -6,13 +6,11 @@ use crate::Document;
 
 impl Document {
     /// The name of a workspace.
-    #[must_use]
     pub fn name(&self) -> &str {
         self.spec.get("name").and_then(|name| name.as_str()).unwrap_or(&self.id)
     }
 
     /// The ids in the `reads` of a workspace.
-    #[must_use]
     pub fn sources(&self) -> BTreeSet<&str> {
         let reads = self.spec.get("reads").and_then(|reads| reads.as_array()).into_iter().flatten();
         reads.filter_map(|read| read.get("workspace")?.as_str()).collect()
@@ -51,13 +49,11 @@ impl<'a> WorkspaceOrder<'a> {
     }
 
     /// The layer of a workspace, from 0. `None` if it is in or behind a circle.
-    #[must_use]
     pub fn layer(&self, id: &str) -> Option<usize> {
         self.layers.get(id).copied()
     }
 
     /// The workspaces that read this one.
-    #[must_use]
     pub fn readers(&self, id: &str) -> &[&'a str] {
         self.readers.get(id).map_or(&[], Vec::as_slice)
     }

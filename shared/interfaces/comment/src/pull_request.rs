@@ -28,13 +28,11 @@ const MARKER: &str = "<!-- plangate\npull request -->\n";
 const MARGIN: usize = 400;
 
 /// The comment in Markdown. It is never longer than [`crate::LIMIT`].
-#[must_use]
 pub fn of_pull_request(comment: &PullRequestComment<'_>) -> String {
     with_whole_plans(comment).0
 }
 
 /// The same, with the runs whose whole change it shows.
-#[must_use]
 pub fn with_whole_plans(comment: &PullRequestComment<'_>) -> (String, Vec<RunId>) {
     let summaries = Vec::from_iter(comment.workspaces.iter().map(summary));
     let group = GroupSummary::new(&Vec::from_iter(summaries.iter().flatten()));

@@ -19,7 +19,6 @@ const MIN_DIFF_LENGTH: usize = LIMIT / 16;
 const MAX_OPEN_ROWS: usize = 5;
 
 /// Writes the review in Markdown. It is never longer than [`LIMIT`].
-#[must_use]
 pub fn of_review(review: &ReviewSummary<'_>) -> String {
     let sections = review.sections();
     let is_open = is_short(&sections);

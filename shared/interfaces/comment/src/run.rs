@@ -25,7 +25,6 @@ fn marker(run: &Run) -> String {
 }
 
 /// The comment about one run. `change` is the verified projection, if there is one.
-#[must_use]
 pub fn of_run(view: &RunView, change: Option<&RedactedPlanView<'_>>) -> String {
     let change = change.cloned().map(RedactedPlanView::for_public);
     let summary = summarize(view, change.as_ref(), None);

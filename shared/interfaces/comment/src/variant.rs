@@ -18,7 +18,6 @@ pub struct SuggestedChange<'a> {
 }
 
 /// The suggestion for a workspace. `run` is the plan of the variant.
-#[must_use]
 pub fn of_variant(workspace: &str, run: &RunId, changes: &[SuggestedChange<'_>]) -> String {
     let mut text = format!(
         "**A variant of this change for {} can be auto-approved.** {} planned the variant with:\n",

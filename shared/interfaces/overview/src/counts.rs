@@ -22,13 +22,11 @@ pub enum Tense {
 
 impl Tense {
     /// Only a run that was applied has done what its plan lists.
-    #[must_use]
     pub fn of(run: &Run) -> Self {
         if run.status == Status::Applied { Self::Done } else { Self::Planned }
     }
 
     /// Writes the counts that are not zero.
-    #[must_use]
     pub fn count(self, counts: ChangeCounts) -> String {
         counts.to_words(match self {
             Self::Planned => ["to add", "to change", "to destroy"],
@@ -50,7 +48,6 @@ impl Tense {
 
 impl Overview {
     /// What happens to how many resources, counted as the engine does: `299 to change, 1 to destroy`.
-    #[must_use]
     pub fn tally(&self, tense: Tense) -> String {
         tense.tally(self.counts, &self.other_counts(tense))
     }
@@ -88,7 +85,6 @@ pub(super) fn change_counts(plan: &RedactedPlanView<'_>) -> ChangeCounts {
 }
 
 /// The number of changes, as the engine prints it: `Plan: 2 to add, 2 to change, 1 to destroy.`
-#[must_use]
 pub fn summary(view: &RedactedPlanView<'_>) -> String {
     if view.plan.options.unlock.is_some() && view.resources.is_empty() {
         return "Plan: 1 state lock to remove.".to_owned();

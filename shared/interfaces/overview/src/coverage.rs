@@ -11,13 +11,11 @@ pub const NOT_COMPARED: &str = "unknown and redacted values were not compared";
 
 impl Overview {
     /// The warning for the first lines, if something cannot be reviewed.
-    #[must_use]
     pub fn unreviewable_warning(&self) -> Option<UnreviewableWarning> {
         UnreviewableWarning::new(&self.unknown.unreviewable)
     }
 
     /// Names the values in which a plan that looks the same could differ, the unreviewable ones first.
-    #[must_use]
     pub fn not_compared(&self) -> Option<String> {
         let place = |location: &AttributeLocation| attribute_place(&location.address, &location.path);
         let unreviewable = self.unknown.unreviewable.iter().map(|value| place(&value.location));

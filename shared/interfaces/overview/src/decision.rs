@@ -45,7 +45,6 @@ pub struct Waiting {
 
 /// The facts of a decision about `run`, in the order in which people need them: what changes, what is lost or dangerous,
 /// where, who and why, and what a decision means.
-#[must_use]
 pub fn facts(run: &Run, overview: Option<&Overview>, judgement: &Judgement, waiting: Waiting) -> Vec<Fact> {
     let urgent = |reason: &Message| Fact::new("urgent", inert(reason.subject()), Weight::Danger);
     let mut facts = judgement.what_changes.to_facts();
@@ -377,7 +376,6 @@ fn consequences(run: &Run, waiting: Waiting) -> Vec<Fact> {
 
 impl Waiting {
     /// When `run` is applied after a yes: `immediately`.
-    #[must_use]
     pub fn time_of_apply(self, run: &Run) -> &'static str {
         match (run.missing_approvals(), self.hours) {
             _ if run.awaits_merge() => "at the merge",

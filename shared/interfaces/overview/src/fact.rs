@@ -135,19 +135,16 @@ impl Fact {
     }
 
     /// Whether it is a finding of any severity.
-    #[must_use]
     pub const fn is_finding(&self) -> bool {
         matches!(self.kind, FactKind::Finding(_))
     }
 
     /// Whether it is a critical or high finding.
-    #[must_use]
     pub const fn is_severe(&self) -> bool {
         matches!(self.kind, FactKind::Finding(Severity::Critical | Severity::High))
     }
 
     /// Returns it without what an interface may fold: details, and lists of addresses.
-    #[must_use]
     pub fn to_brief(&self) -> Self {
         let mut brief = self.clone();
         match self.kind {
@@ -162,7 +159,6 @@ impl Fact {
     }
 
     /// Splits `detail` into what stays open, and what is folded.
-    #[must_use]
     pub fn split_detail(&self) -> (&str, &str) {
         match self.detail.strip_prefix(&self.open_detail) {
             Some(rest) if self.is_finding() => (&self.open_detail, rest.trim_start()),
@@ -171,7 +167,6 @@ impl Fact {
     }
 
     /// Whether it belongs to the summary, and so must not be folded away.
-    #[must_use]
     pub fn needs_attention(&self) -> bool {
         match self.kind {
             FactKind::Summary => false,
@@ -182,7 +177,6 @@ impl Fact {
     }
 
     /// Whether the text is a sentence with names in backticks. Other texts are shown exactly as they are.
-    #[must_use]
     pub const fn is_prose(&self) -> bool {
         matches!(
             self.kind,
@@ -199,7 +193,6 @@ impl Fact {
     }
 
     /// Returns the workspaces and the resources on one line.
-    #[must_use]
     pub fn location(&self) -> String {
         match (self.workspaces.as_str(), self.resources.as_str()) {
             ("", resources) => resources.to_owned(),
@@ -209,7 +202,6 @@ impl Fact {
     }
 
     /// Splits `text`, which has some of `resources`, into pieces with and without a URL.
-    #[must_use]
     pub fn with_links<'f>(&'f self, mut text: &'f str) -> Vec<(&'f str, Option<&'f str>)> {
         let mut pieces = Vec::new();
         for (place, url) in &self.links {
@@ -227,13 +219,11 @@ impl Fact {
     }
 
     /// Whether it is a finding whose sign says as much as its label.
-    #[must_use]
     pub fn is_named_by_sign(&self) -> bool {
         matches!(self.kind, FactKind::Finding(severity) if self.label.eq_ignore_ascii_case(severity.code()))
     }
 
     /// The sign before the label, with a space, for interfaces without colored text.
-    #[must_use]
     pub const fn sign(&self) -> &'static str {
         match (self.kind, self.weight) {
             (FactKind::Finding(severity), _) => severity_sign(severity),
@@ -275,7 +265,6 @@ pub fn describe_omitted(facts: &[&Fact]) -> String {
 }
 
 /// Returns a colored dot and a space.
-#[must_use]
 pub const fn severity_sign(severity: Severity) -> &'static str {
     match severity {
         Severity::Critical => "🔴 ",

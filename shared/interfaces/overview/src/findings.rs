@@ -30,7 +30,6 @@ pub use model::{Finding, FindingId, Judged, KnownSeverity, SourceLine, Subject};
 const MAX_SIMILAR_FINDINGS: usize = 6;
 
 /// Writes a record on one line: reason, address, path.
-#[must_use]
 pub fn finding(finding: &FindingRecord) -> String {
     let parts = [Some(&finding.reason), finding.address.as_ref(), finding.path.as_ref()];
     parts.into_iter().flatten().map(|part| inert(part)).collect::<Vec<_>>().join("  ")
@@ -46,13 +45,11 @@ pub(crate) struct Explanation {
 }
 
 /// Returns the findings that people see, the most severe first.
-#[must_use]
 pub fn explain(records: &[FindingRecord], judged: &Judged<'_>) -> Vec<Finding> {
     Explanation::completed(records, judged).effects.into_iter().filter(Finding::is_recorded).collect()
 }
 
 /// Like [`explain`], followed by the records that people only see as "not checked".
-#[must_use]
 pub fn explain_all(records: &[FindingRecord], judged: &Judged<'_>) -> Vec<Finding> {
     let Explanation { effects, vague } = Explanation::completed(records, judged);
     effects.into_iter().filter(Finding::is_recorded).chain(vague).collect()
@@ -138,13 +135,11 @@ pub(crate) fn to_facts(findings: Vec<(Finding, String)>) -> Vec<Fact> {
 }
 
 /// Counts the findings whose severity is known.
-#[must_use]
 pub fn severities<'f>(findings: impl IntoIterator<Item = &'f Finding>) -> SeverityCounts {
     findings.into_iter().filter(|finding| !finding.is_unrated).map(|finding| finding.severity).collect()
 }
 
 /// Lists the policy settings behind findings: `protect, max_changes.total`.
-#[must_use]
 pub fn settings(findings: &[Finding]) -> Option<String> {
     let names = model::distinct(findings.iter().flat_map(|finding| &finding.settings).cloned());
     (!names.is_empty()).then(|| names.join(", "))

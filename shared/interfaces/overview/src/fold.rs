@@ -110,7 +110,6 @@ impl Folded {
     }
 
     /// The line that names them: `empty: replica, tags; known after apply: arn, id`.
-    #[must_use]
     pub fn text(&self) -> Option<String> {
         let mut parts = Vec::new();
         for (label, paths) in [

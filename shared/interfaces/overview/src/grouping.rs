@@ -57,7 +57,6 @@ pub struct SharedFinding {
 
 impl GroupSummary {
     /// Groups the runs.
-    #[must_use]
     pub fn new(runs: &[&RunSummary<'_>]) -> Self {
         let runs = Vec::from_iter(runs.iter().map(|run| GroupInput::from_run(run)));
         Self::from_inputs(&runs, compare(&runs))

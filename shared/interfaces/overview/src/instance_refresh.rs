@@ -54,7 +54,6 @@ fn changes(attribute: &Attribute<Value<'_>>) -> bool {
 
 impl Overview {
     /// The note for a first screen, if the apply starts replacing instances.
-    #[must_use]
     pub fn instance_refresh(&self) -> Option<String> {
         if self.refreshes.is_empty() {
             return None;

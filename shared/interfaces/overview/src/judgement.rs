@@ -84,7 +84,6 @@ pub struct Judgement {
 impl Judgement {
     /// Judges the plan of a run, without building its whole diff. Also returns what the run's record keeps of the single changes.
     /// [`PlanVerdicts::new`] explains `rules`.
-    #[must_use]
     pub fn new(
         plan: &RedactedPlanView<'_>,
         records: &[FindingRecord],

@@ -103,13 +103,11 @@ pub use what_changes::WhatChanges;
 
 impl Overview {
     /// The overview of a projection that was not judged.
-    #[must_use]
     pub fn of(view: &RedactedPlanView<'_>) -> Self {
         Self::with_findings(view, &[])
     }
 
     /// Builds the overview of a run's projection, with its findings and the reasons for its redactions.
-    #[must_use]
     pub fn from_run(view: &RedactedPlanView<'_>, run: &Run) -> Self {
         let mut overview = Self::with_findings(view, run.findings()).with_redaction_notes(&run.redactions);
         overview.variables.retain(|variable| !default_region::is_repeated_by(run, variable));
@@ -117,7 +115,6 @@ impl Overview {
     }
 
     /// The overview of a projection. What a finding is about has a line of its own.
-    #[must_use]
     pub fn with_findings(view: &RedactedPlanView<'_>, findings: &[FindingRecord]) -> Self {
         Self::of_some(view, findings, |_| true)
     }

@@ -45,7 +45,6 @@ impl Effect {
     ];
 
     /// One word for people, who filter by it.
-    #[must_use]
     pub const fn word(self) -> &'static str {
         match self {
             Self::Destroy => "destroy",
@@ -61,7 +60,6 @@ impl Effect {
     }
 
     /// The heading of the resources with this effect. It avoids the engine's words, which count a replacement twice.
-    #[must_use]
     pub const fn title(self) -> &'static str {
         match self {
             Self::Destroy => "Deletions",
@@ -77,7 +75,6 @@ impl Effect {
     }
 
     /// The mark that goes without saying: all values of a new resource are added, and all of a destroyed one removed.
-    #[must_use]
     pub const fn usual_mark(self) -> Mark {
         match self {
             Self::Create | Self::Read => Mark::Add,
@@ -102,7 +99,6 @@ pub enum Mark {
 
 impl Mark {
     /// The character before the part.
-    #[must_use]
     pub const fn sign(self) -> char {
         match self {
             Self::None => ' ',

@@ -17,7 +17,6 @@ struct Kin<'a> {
 impl Overview {
     /// One line for all resources of a type to which the same happens, the most severe first: their addresses, or their
     /// common change. At most `most` lines; the last one names how many are left out.
-    #[must_use]
     pub fn outline(&self, most: usize) -> Vec<String> {
         let mut kin: Vec<Kin<'_>> = Vec::new();
         for group in &self.groups {

@@ -52,7 +52,6 @@ pub struct UnreviewableChange {
 
 impl<'a> PlanSummary<'a> {
     /// Summarizes a redacted plan and the `records` of its findings. [`PlanVerdicts::new`] explains `rules`.
-    #[must_use]
     pub fn new(
         name: &str,
         plan: &'a RedactedPlanView<'a>,
@@ -124,20 +123,17 @@ impl<'a> PlanSummary<'a> {
     }
 
     /// Counts the findings by severity.
-    #[must_use]
     pub fn severities(&self) -> SeverityCounts {
         self.judgement.verdict.severities
     }
 
     /// Lists the addresses and paths of the access changes that are redacted or unknown until apply.
-    #[must_use]
     pub fn unreviewable_access(&self) -> Vec<(&str, &str)> {
         let subjects = plan_facts::unreviewable_subjects(self.all_findings());
         plan_facts::unreviewable_definitions(&self.overview).chain(subjects).collect()
     }
 
     /// Whether `--accept` covers a finding, or a record that is only shown as "not checked".
-    #[must_use]
     pub fn is_accepted(&self, finding: &Finding) -> bool {
         let is_accepted = |address: &String| self.unreviewable.get(address).is_some_and(|one| one.acceptance.is_some());
         let mut subjects = finding.subjects.iter();
@@ -146,7 +142,6 @@ impl<'a> PlanSummary<'a> {
     }
 
     /// Counts the changes as the engine does: `2 to add, 1 to destroy`.
-    #[must_use]
     pub fn tally(&self) -> String {
         Some(self.overview.tally(Tense::Planned))
             .filter(|text| !text.is_empty())

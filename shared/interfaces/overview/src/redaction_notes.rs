@@ -13,7 +13,6 @@ use crate::unreadable;
 const MAX_PLACE_CHARS: usize = 200;
 
 /// Explains the first `limit` redacted changes of a plan. Those about access come first.
-#[must_use]
 pub fn redaction_notes(
     projection: &RedactedPlan,
     plan: &PlanDocument<'_>,
@@ -48,7 +47,6 @@ impl Overview {
     }
 
     /// Returns the heading of [`Self::redactions`].
-    #[must_use]
     pub fn redactions_heading(&self) -> String {
         let count = self.unreadable.len();
         format!("{count} {} redacted", if count == 1 { "change is" } else { "changes are" })

@@ -24,7 +24,6 @@ impl<'a> ReviewSummary<'a> {
     pub const NOTICE: &'static str = "This review is advice, and approves nothing.";
 
     /// Groups the plans.
-    #[must_use]
     pub fn new(plans: Vec<PlanSummary<'a>>, errors: Vec<String>) -> Self {
         let mut group = GroupSummary::from_plans(&plans);
         let rows =
@@ -34,7 +33,6 @@ impl<'a> ReviewSummary<'a> {
     }
 
     /// The grouped diffs. Those of a single plan are made only now, because most outputs show its overview instead.
-    #[must_use]
     pub fn sections(&self) -> Cow<'_, [DiffSection]> {
         match self.plans.as_slice() {
             [only] => sections_of(only).into(),
@@ -55,7 +53,6 @@ impl<'a> ReviewSummary<'a> {
     }
 
     /// States the result, such as `1 critical finding in 3 plans. Of 4 resources, …`. It has no text of a plan.
-    #[must_use]
     pub fn verdict(&self) -> String {
         let plans = if self.plans.len() > 1 { format!(" in {} plans", self.plans.len()) } else { String::new() };
         let verdict = self.group.verdict.to_clause(&plans);

@@ -20,7 +20,6 @@ const UNVERIFIED: &str = "Unverified: plangate has stored this finding, and this
 
 impl Judgement {
     /// The `plan` is only needed for a run without a stored judgement, and for somebody who signs.
-    #[must_use]
     pub fn of_run(run: &Run, plan: Option<&RedactedPlanView<'_>>, context: RunContext<'_>) -> Self {
         if run.guardrails.is_none() {
             return Self::default();

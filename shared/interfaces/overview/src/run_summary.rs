@@ -34,7 +34,6 @@ pub struct RunSummary<'a> {
 
 impl<'a> RunSummary<'a> {
     /// Summarizes a run. Without its `plan`, it has no diff.
-    #[must_use]
     pub fn new(run: &'a Run, plan: Option<&'a RedactedPlanView<'a>>, context: RunContext<'_>) -> Self {
         let judgement = Judgement::of_run(run, plan, context);
         let overview = plan.map(|plan| Overview {
@@ -59,13 +58,11 @@ impl<'a> RunSummary<'a> {
     }
 
     /// Returns the verdict, once a plan has been judged.
-    #[must_use]
     pub fn verdict(&self) -> Option<VerdictLine> {
         (self.run.guardrails.is_some() && self.run.projection.is_some()).then_some(self.judgement.verdict)
     }
 
     /// Counts the changes as the engine does: `2 to add, 1 to destroy`. Empty for a run without a plan.
-    #[must_use]
     pub fn tally(&self) -> String {
         let tense = Tense::of(self.run);
         let tally = match (&self.overview, self.run.change_counts()) {

@@ -31,7 +31,6 @@ pub(crate) fn line_url(files: &str, SourceLine { file, line }: &SourceLine) -> O
 }
 
 /// The URL of the line at which `run` has failed.
-#[must_use]
 pub fn error_link(run: &Run, line: &SourceLine) -> Option<String> {
     line_url(&files_url(run)?, line)
 }

@@ -42,7 +42,6 @@ pub struct TextStyle<'a> {
 
 impl Overview {
     /// Like [`Self::text`], without the number of changes.
-    #[must_use]
     pub fn diff(&self, style: &TextStyle<'_>) -> String {
         let mut writer = Writer { out: String::new(), style, unchecked: &self.unchecked };
         writer.everything(self);
@@ -50,7 +49,6 @@ impl Overview {
     }
 
     /// The overview as text. The last line is the number of changes.
-    #[must_use]
     pub fn text(&self, style: &TextStyle<'_>) -> String {
         let mut writer = Writer { out: String::new(), style, unchecked: &self.unchecked };
         if style.only.is_empty() {
@@ -67,7 +65,6 @@ impl Overview {
 
 impl Line {
     /// The value, or its change, on one line. `None` if it takes several.
-    #[must_use]
     pub fn short(&self) -> Option<String> {
         match &self.content {
             Content::Value(value) => Some(value.clone()),
@@ -79,7 +76,6 @@ impl Line {
 
 impl Group {
     /// What happens to the group, without the marks: `aws_instance.web will be created`.
-    #[must_use]
     pub fn title(&self) -> String {
         match self.members.as_slice() {
             [member] => {
@@ -311,7 +307,6 @@ impl Mark {
 
 impl Member {
     /// Whether more than its address tells it from the other members.
-    #[must_use]
     pub fn is_special(&self) -> bool {
         self.origin.is_some() || self.own_lines().next().is_some()
     }

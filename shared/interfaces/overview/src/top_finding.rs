@@ -20,26 +20,22 @@ pub struct TopFinding {
 
 impl TopFinding {
     /// Returns `None` for a run without findings.
-    #[must_use]
     pub fn new(judgement: &Judgement) -> Option<Self> {
         judgement.verdict.worst()?;
         Some(Self { finding: judgement.findings().next()?.clone(), verdict: judgement.verdict })
     }
 
     /// Returns the highest severity of the run, unless it is unknown.
-    #[must_use]
     pub fn severity(&self) -> Option<Severity> {
         self.verdict.worst().filter(|_| self.verdict.unrated == 0 || self.verdict.severities.critical > 0)
     }
 
     /// Returns a key that sorts the most severe run first, and runs without findings last.
-    #[must_use]
     pub fn rank(top: Option<&Self>) -> Reverse<SeverityCounts> {
         top.map(|top| top.verdict).unwrap_or_default().rank()
     }
 
     /// Converts it to one row.
-    #[must_use]
     pub fn to_fact(&self) -> Fact {
         let counts = self.verdict.severities_in_words();
         let text = match self.verdict.severities.total() + self.verdict.unrated {

@@ -13,7 +13,6 @@ use crate::places::{attribute_place, list_places};
 
 impl Unreadable {
     /// Where it is: `aws_iam_role.deploy (assume_role_policy)`.
-    #[must_use]
     pub fn place(&self) -> String {
         match &self.address {
             None => format!("output {}", inert(&self.path)),
@@ -67,13 +66,11 @@ impl Overview {
     }
 
     /// `2 changes are redacted: a.b (c), output d`, if there are any.
-    #[must_use]
     pub fn unreadable_changes(&self) -> Option<String> {
         (!self.unreadable.is_empty()).then(|| format!("{}: {}", self.redactions_heading(), places(&self.unreadable)))
     }
 
     /// The policies and network rules among them, for the first lines.
-    #[must_use]
     pub fn unreadable_access(&self) -> Option<String> {
         let about_access = self.unreadable.partition_point(|one| one.is_access);
         let about_access = self.unreadable.get(..about_access).filter(|all| !all.is_empty())?;

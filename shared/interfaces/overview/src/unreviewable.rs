@@ -21,13 +21,11 @@ pub struct UnreviewableWarning {
 
 impl UnreviewableWarning {
     /// Returns `None` if nothing in the plan is unreviewable.
-    #[must_use]
     pub fn from_plan(plan: &RedactedPlanView<'_>) -> Option<Self> {
         Self::new(&UnknownValues::from_plan(plan).unreviewable)
     }
 
     /// Returns `None` if `values` is empty.
-    #[must_use]
     pub fn new(values: &[UnreviewableValue]) -> Option<Self> {
         let (subject, dependency) = match definitions(values).len() {
             0 => return None,
@@ -57,13 +55,11 @@ impl UnreviewableWarning {
     }
 
     /// The headline and the remedy, as lines of a first screen.
-    #[must_use]
     pub fn to_facts(&self) -> [Fact; 2] {
         [to_fact("unknown", &self.headline, Weight::Notice), to_fact("to review", &self.remedy, Weight::Plain)]
     }
 
     /// The warning as one paragraph.
-    #[must_use]
     pub fn to_note(&self) -> String {
         format!("Warning: {}. {}.", self.headline, self.remedy)
     }

@@ -28,7 +28,6 @@ struct NetChange {
 
 /// Lists how `plan` differs from the sum of the `applied` plans, which are in the order of their applies. Other actions come
 /// before other values.
-#[must_use]
 pub fn upstream_differences(plan: &RedactedPlanView<'_>, applied: &[RedactedPlanView<'_>]) -> Vec<String> {
     let here = net_changes([plan]);
     let there = net_changes(applied);
@@ -53,7 +52,6 @@ pub fn upstream_differences(plan: &RedactedPlanView<'_>, applied: &[RedactedPlan
 
 /// Returns how many of the oldest `applied` plans the workspace of `plan` seems to have already: without them, the fewest differences
 /// remain. This is for the first comparison of two workspaces, before which nothing recorded what one has taken over from the other.
-#[must_use]
 pub fn already_followed(plan: &RedactedPlanView<'_>, applied: &[RedactedPlanView<'_>]) -> usize {
     let starts = (0..applied.len()).rev().take(MAX_GUESSED_RUNS);
     starts.min_by_key(|start| upstream_differences(plan, applied.split_at(*start).1).len()).unwrap_or(0)

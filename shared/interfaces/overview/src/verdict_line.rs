@@ -32,7 +32,6 @@ pub struct VerdictLine {
 }
 
 impl VerdictCounts {
-    #[must_use]
     pub const fn total(&self) -> u64 {
         self.with_findings.saturating_add(self.unchecked).saturating_add(self.routine)
     }
@@ -78,32 +77,27 @@ impl VerdictLine {
     }
 
     /// The number of findings that an approver has to accept as critical.
-    #[must_use]
     pub const fn critical(&self) -> u64 {
         self.severities.critical + self.unrated
     }
 
     /// The highest severity, for a decision, an order or a color.
-    #[must_use]
     pub fn worst(&self) -> Option<Severity> {
         (self.unrated > 0).then_some(Severity::Critical).or(self.severities.highest().map(|(severity, _)| severity))
     }
 
     /// Returns a key that sorts the most severe plan first.
-    #[must_use]
     pub const fn rank(&self) -> Reverse<SeverityCounts> {
         Reverse(SeverityCounts { critical: self.critical(), ..self.severities })
     }
 
     /// Whether the plan changes something, and all of that is routine.
-    #[must_use]
     pub fn is_routine(&self) -> bool {
         let all = self.resources.map(|resources| resources + self.outputs + self.others);
         self.worst().is_none() && all.is_some_and(|all| all.routine > 0 && all.routine == all.total())
     }
 
     /// Writes `1 critical, 2 of unknown severity`.
-    #[must_use]
     pub fn severities_in_words(&self) -> String {
         let unrated = (self.unrated > 0).then(|| format!("{} of unknown severity", self.unrated));
         let rated = (self.severities.total() > 0).then(|| self.severities.to_string());
@@ -111,7 +105,6 @@ impl VerdictLine {
     }
 
     /// Writes it for a cell of a table: `1 high, 2 not checked`, or `routine`.
-    #[must_use]
     pub fn to_brief(&self) -> String {
         if self.is_routine() {
             return "routine".to_owned();
@@ -124,7 +117,6 @@ impl VerdictLine {
     }
 
     /// The same with the routine changes beside others: `2 critical, 1 not checked, 1 routine`.
-    #[must_use]
     pub fn to_counts(&self) -> String {
         let routine = self.resources.map(|all| all.routine).filter(|number| *number > 0 && !self.is_routine());
         let parts = [self.to_brief()].into_iter().chain(routine.map(|number| format!("{number} routine")));
@@ -132,13 +124,11 @@ impl VerdictLine {
     }
 
     /// How many changes of any kind were not checked.
-    #[must_use]
     pub fn unchecked(&self) -> u64 {
         self.all().unchecked
     }
 
     /// How many changes of any kind have a finding or are routine.
-    #[must_use]
     pub fn judged(&self) -> u64 {
         self.all().with_findings + self.all().routine
     }
@@ -148,7 +138,6 @@ impl VerdictLine {
     }
 
     /// Writes the sentences without the first capital and the last period. `scope` follows the findings: ` in 3 plans`.
-    #[must_use]
     pub fn to_clause(&self, scope: &str) -> String {
         let findings = match (self.severities.total(), self.severities.highest(), self.unrated) {
             (0, _, 0) => "no findings".to_owned(),

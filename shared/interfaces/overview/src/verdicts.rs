@@ -40,7 +40,6 @@ pub struct PlanVerdicts {
 
 impl PlanVerdicts {
     /// Judges the plan in `judged`. `rules` is only called if its result can matter, and returns nothing if the rules fail.
-    #[must_use]
     pub fn new(records: &[FindingRecord], judged: &Judged<'_>, rules: impl FnOnce() -> Vec<Acceptance>) -> Self {
         let Some(planned) = judged.change else { return Self::default() };
         let (plan, records) = judged.complete(planned, records);
@@ -91,7 +90,6 @@ impl PlanVerdicts {
     }
 
     /// Lists the changes that were not checked, and counts the routine ones.
-    #[must_use]
     pub fn summary(&self) -> ChangeVerdicts {
         let with = |verdict| self.changes.iter().filter(move |(_, own)| *own == verdict).map(|(place, _)| place);
         let unchecked = Vec::from_iter(with(Verdict::NotChecked).cloned());

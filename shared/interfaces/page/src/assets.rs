@@ -10,7 +10,6 @@ pub const STYLE: &str = include_str!("page.css");
 pub const SCRIPT: &str = include_str!("page.js");
 
 /// The content security policy of the page, which permits its style and its script. A server can send it as a header, too.
-#[must_use]
 pub fn content_security_policy() -> String {
     format!(
         "default-src 'none'; style-src {}; script-src {}; base-uri 'none'; form-action 'none'",
@@ -20,7 +19,6 @@ pub fn content_security_policy() -> String {
 }
 
 /// The source in a content security policy that permits exactly this style or script.
-#[must_use]
 pub fn hash_source(text: &str) -> String {
     format!("'sha256-{}'", STANDARD.encode(Digest::of(text.as_bytes()).raw()))
 }

@@ -41,7 +41,6 @@ pub struct RunPart<'a> {
 
 impl Page<'_> {
     /// The page as an HTML file.
-    #[must_use]
     pub fn html(&self) -> String {
         self.to_string()
     }
@@ -99,7 +98,6 @@ struct LinkNotice<'a> {
 }
 
 /// A page with a heading and one sentence, in place of a change. `console` is the URL of its run in the console.
-#[must_use]
 pub fn notice(heading: &str, text: &str, console: Option<&str>) -> String {
     LinkNotice { heading, text, console }.to_string()
 }

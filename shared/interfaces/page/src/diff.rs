@@ -45,7 +45,6 @@ enum SectionContent<'a> {
 }
 
 impl<'a> Diff<'a> {
-    #[must_use]
     pub fn new(overview: &'a Overview) -> Self {
         let is_long = overview.groups.iter().map(line_count).sum::<usize>() > MAX_UNFOLDED_LINES;
         Self { sections: sections(overview), is_long, has_ids: true, links: &NO_LINKS }
@@ -63,7 +62,6 @@ impl<'a> Diff<'a> {
         Self { has_ids: false, ..self }
     }
 
-    #[must_use]
     pub fn search(&self) -> SearchForm<'_> {
         let sections = self.sections.iter().map(|section| (section.id, section.heading.as_str())).collect();
         SearchForm { subject: "addresses and values", sections }
@@ -86,7 +84,6 @@ pub struct GroupedDiff<'a> {
 impl HtmlSafe for GroupedDiff<'_> {}
 
 impl<'a> GroupedDiff<'a> {
-    #[must_use]
     pub fn new(section: &'a DiffSection) -> Self {
         Self { section, diff: Diff::new(&section.overview).among_others() }
     }

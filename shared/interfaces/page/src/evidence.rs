@@ -61,7 +61,6 @@ pub struct Evidence {
 
 impl Evidence {
     /// The page as an HTML file.
-    #[must_use]
     pub fn html(&self) -> String {
         self.to_string()
     }
@@ -73,7 +72,6 @@ impl Evidence {
 
 impl Section {
     /// Creates a section without a link or findings.
-    #[must_use]
     pub fn new(heading: impl Into<String>, facts: Facts) -> Self {
         Self { heading: heading.into(), facts, ..Self::default() }
     }

@@ -19,7 +19,6 @@ pub struct Findings<'a> {
 impl HtmlSafe for Findings<'_> {}
 
 impl<'a> Findings<'a> {
-    #[must_use]
     pub fn new(facts: &'a [Fact]) -> Self {
         Self {
             summary: facts.iter().filter(|fact| fact.kind == FactKind::Summary).collect(),
@@ -34,7 +33,6 @@ impl<'a> Findings<'a> {
         Self { links, ..self }
     }
 
-    #[must_use]
     pub const fn is_empty(&self) -> bool {
         self.facts.is_empty() && self.summary.is_empty()
     }
@@ -73,12 +71,10 @@ pub struct ContextFacts<'a> {
 impl HtmlSafe for ContextFacts<'_> {}
 
 impl<'a> ContextFacts<'a> {
-    #[must_use]
     pub fn new(facts: &'a [Fact]) -> Self {
         Self { facts: facts.iter().filter(|fact| !fact.needs_attention() && fact.kind != FactKind::Summary).collect() }
     }
 
-    #[must_use]
     pub const fn is_empty(&self) -> bool {
         self.facts.is_empty()
     }
@@ -122,7 +118,6 @@ pub struct PolicySettings<'a> {
 impl HtmlSafe for PolicySettings<'_> {}
 
 impl<'a> PolicySettings<'a> {
-    #[must_use]
     pub const fn new(findings: &'a [Finding]) -> Self {
         Self { findings }
     }

@@ -23,7 +23,6 @@ pub struct Prose {
 impl HtmlSafe for Prose {}
 
 impl Prose {
-    #[must_use]
     pub fn new(text: &str) -> Self {
         Self { text: text.to_owned() }
     }
@@ -44,7 +43,6 @@ impl Badge {
         Self { state, text: inert(&text.to_string()) }
     }
 
-    #[must_use]
     pub fn from_run(run: &Run) -> Self {
         if run.forbidden_by().is_some() {
             return Self::new(State::Failed, "forbidden by policy");
@@ -99,7 +97,6 @@ pub struct FindingLine {
 impl HtmlSafe for FindingLine {}
 
 impl FindingLine {
-    #[must_use]
     pub fn new(top: &TopFinding) -> Self {
         let fact = top.to_fact();
         Self { pill: Pill::from_fact(&fact), text: Prose { text: fact.text } }
@@ -123,7 +120,6 @@ impl HtmlSafe for Time {}
 
 impl Time {
     /// Shows the distance from `now`.
-    #[must_use]
     pub fn from_now(at: Timestamp, now: Timestamp) -> Self {
         let text = if at > now {
             format!("in {}", age(now.seconds_until(at)))
@@ -133,13 +129,11 @@ impl Time {
         Self { at, text, is_final: true }
     }
 
-    #[must_use]
     pub fn utc(at: Timestamp) -> Self {
         Self { at, text: moment_utc(at), is_final: true }
     }
 
     /// Shows the reader's time zone, or UTC without the script.
-    #[must_use]
     pub fn local(at: Timestamp) -> Self {
         Self { at, text: at.to_string().replace('T', " ").replace('Z', " UTC"), is_final: false }
     }

@@ -27,7 +27,6 @@ const TARGETS_OF_A_DIFF: usize = 100_000;
 pub(crate) static NO_LINKS: ResourceLinks = ResourceLinks { targets: BTreeMap::new(), verdicts: BTreeMap::new() };
 
 impl ResourceLinks {
-    #[must_use]
     pub fn new(facts: &[Fact], overview: &Overview) -> Self {
         let members = overview.groups.iter().flat_map(|group| &group.members);
         let shown: BTreeSet<&String> = members.map(|member| &member.address).collect();

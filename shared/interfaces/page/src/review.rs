@@ -18,7 +18,6 @@ struct ReviewPage<'a> {
 }
 
 /// Writes the review as one HTML file.
-#[must_use]
 pub fn review_page(review: &ReviewSummary<'_>) -> String {
     let only = review.plans.first().filter(|_| review.plans.len() == 1);
     let links = only

@@ -52,7 +52,6 @@ pub struct StatusEntry<'a> {
 
 impl StatusPage<'_> {
     /// The page as an HTML file.
-    #[must_use]
     pub fn html(&self) -> String {
         self.to_string()
     }

@@ -19,13 +19,11 @@ pub struct VerdictBar {
 impl HtmlSafe for VerdictBar {}
 
 impl VerdictBar {
-    #[must_use]
     pub const fn new(verdict: VerdictLine) -> Self {
         Self { verdict, is_small: false }
     }
 
     /// For a row of a list.
-    #[must_use]
     pub const fn small(verdict: VerdictLine) -> Self {
         Self { verdict, is_small: true }
     }

@@ -13,7 +13,6 @@ use crate::text::{TEXT_LIMIT, escaped, length, section};
 const ANSWER_LIMIT: u64 = 1024 * 1024;
 
 /// A bot's token from the value of a parameter. `None` if that cannot be one.
-#[must_use]
 pub fn bot_token(value: &str) -> Option<Token> {
     Token::new(value).filter(|_| value.trim().len() <= 1024)
 }
@@ -24,7 +23,6 @@ pub fn bot_token(value: &str) -> Option<Token> {
 pub struct ClientError(String);
 
 /// Whether Slack does not take the token: it may have been replaced.
-#[must_use]
 pub fn is_token_refused(error: &CallError) -> bool {
     matches!(
         error.code(),
@@ -38,13 +36,11 @@ pub fn is_token_refused(error: &CallError) -> bool {
 }
 
 /// Whether Slack does not take the message because of its size or form: a shorter one may pass.
-#[must_use]
 pub fn is_message_refused(error: &CallError) -> bool {
     matches!(error.code(), "msg_blocks_too_long" | "msg_too_long" | "invalid_blocks" | "invalid_blocks_format")
 }
 
 /// Whether the user has not joined the channel. People can press buttons in a public one that they only preview.
-#[must_use]
 pub fn is_outside_channel(error: &CallError) -> bool {
     error.code() == "user_not_in_channel"
 }

@@ -9,7 +9,6 @@ use crate::{buttons, card, checklist, outcome, run_card};
 
 impl Message {
     /// Reports that an approved run has failed. `has_failure_links` is whether the installation has *See why*.
-    #[must_use]
     pub fn failed_apply(subject: &Subject<'_>, has_failure_links: bool) -> Option<Self> {
         let run = subject.run;
         let failure = run.failure.as_ref().filter(|_| run.has_failed_after_approval())?;

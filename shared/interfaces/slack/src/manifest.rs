@@ -7,7 +7,6 @@ pub const ROUTE: &str = "/slack/interactions";
 
 /// The manifest of an app that posts messages and hands its interactions to the gate whose API stands at `api`. It asks
 /// for one permission: to write where it was invited, and to people in private.
-#[must_use]
 pub fn manifest(api: &str) -> Value {
     json!({
         "display_information": {

@@ -102,13 +102,11 @@ impl Message {
     }
 
     /// Gives one person a review link to plans in `workspaces`, which can be opened for `minutes`.
-    #[must_use]
     pub fn review_link(url: &str, workspaces: &[String], minutes: u32) -> Self {
         Self::private_link("Your link to the plan", (url, "Review the plan for"), workspaces, minutes)
     }
 
     /// The same for the errors of failed runs.
-    #[must_use]
     pub fn failure_link(url: &str, workspaces: &[String], minutes: u32) -> Self {
         Self::private_link("Your link to the errors", (url, "Read the errors of"), workspaces, minutes)
     }
@@ -122,7 +120,6 @@ impl Message {
     }
 
     /// Names exactly what is shown.
-    #[must_use]
     pub fn digest(&self) -> Digest {
         Digest::of(serde_json::to_string(self).unwrap_or_default().as_bytes())
     }

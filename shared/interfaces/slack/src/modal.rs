@@ -7,7 +7,6 @@ use crate::interaction::{APPROVAL_MODAL, About, REASON, REASON_MODAL, Target};
 use crate::text::{plain, section};
 
 /// The modal that asks for the reason to reject what `about` names.
-#[must_use]
 pub fn reason(about: &About) -> Value {
     let effect = match &about.target {
         Target::Run(run) => format!("{run} will not be applied. The reason is stored with the run."),
@@ -40,7 +39,6 @@ pub fn reason(about: &About) -> Value {
 }
 
 /// The modal that confirms the approval of critical findings, and asks for an optional reason.
-#[must_use]
 pub fn approval(about: &About, confirmation: &str) -> Value {
     json!({
         "type": "modal",
@@ -64,7 +62,6 @@ pub fn approval(about: &About, confirmation: &str) -> Value {
 }
 
 /// The answer that leaves the modal open and says beside the reason why nothing was decided. Its sender alone sees it.
-#[must_use]
 pub fn refused(why: &str) -> Value {
     json!({ "response_action": "errors", "errors": { REASON: why } })
 }

@@ -14,7 +14,6 @@ use crate::{card, facts};
 
 impl Message {
     /// Tells that the state was changed outside of the gate, if the run has noticed that.
-    #[must_use]
     pub fn outside(subject: &Subject<'_>) -> Option<Self> {
         let run = subject.run;
         let change = run.external_change()?;
@@ -43,7 +42,6 @@ impl Message {
     }
 
     /// Reports the lock that remained on the state after the run's apply, if there is one, and how to remove it.
-    #[must_use]
     pub fn state_lock(subject: &Subject<'_>) -> Option<Self> {
         let run = subject.run;
         let lock = run.remaining_state_lock()?;
@@ -63,7 +61,6 @@ impl Message {
     }
 
     /// Announces an urgent run before its plan, because it may have to wait for the lock.
-    #[must_use]
     pub fn urgent(subject: &Subject<'_>) -> Option<Self> {
         let run = subject.run;
         let fields = [
@@ -82,7 +79,6 @@ impl Message {
     }
 
     /// Reminds that the plan of a run expires soon. It has no buttons, because it does not show the change.
-    #[must_use]
     pub fn reminder(subject: &Subject<'_>) -> Option<Self> {
         let run = subject.run;
         let expires_at = run.plan.as_ref()?.expires_at;
@@ -98,7 +94,6 @@ impl Message {
     }
 
     /// Tells what is new of drift, if the run has found something new.
-    #[must_use]
     pub fn drift(subject: &Subject<'_>) -> Option<Self> {
         let run = subject.run;
         let changed: Vec<&str> =

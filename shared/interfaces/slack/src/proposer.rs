@@ -13,7 +13,6 @@ const REASON: usize = 1400;
 
 impl Message {
     /// Informs the proposer that the run was rejected or canceled and why, or that it failed before a decision. `None` after another end.
-    #[must_use]
     pub fn for_proposer(subject: &Subject<'_>, has_failure_links: bool) -> Option<Self> {
         let run = subject.run;
         let (headline, text) = match (run.status, &run.decision, &run.failure) {

@@ -64,13 +64,11 @@ impl ListedRun<'_> {
 
 impl PullRequestRuns<'_> {
     /// Builds the message with as many whole changes as Slack accepts.
-    #[must_use]
     pub fn to_message(&self) -> PullRequestMessage {
         self.build(true)
     }
 
     /// Builds the message without changes, and so without Approve, in case Slack refuses the other.
-    #[must_use]
     pub fn to_short_message(&self) -> PullRequestMessage {
         self.build(false)
     }
@@ -157,7 +155,6 @@ impl PullRequestRuns<'_> {
     }
 
     /// Tells the channel that `new` runs await approval, or that plans are `expiring`. An edit notifies nobody.
-    #[must_use]
     pub fn news(number: u64, new: &[(&Run, &str)], expiring: &[(&Run, &str)]) -> Option<Message> {
         let rows = [(new, "now awaiting a decision"), (expiring, "about to expire")];
         let rows = Vec::from_iter(rows.into_iter().filter(|(runs, _)| !runs.is_empty()).map(|(runs, what)| {

@@ -20,7 +20,6 @@ const MAX_NAME_CHARS: usize = 150;
 
 impl Message {
     /// The card about a run as it stands.
-    #[must_use]
     pub fn of(subject: &Subject<'_>, surroundings: &Surroundings) -> Self {
         let run = subject.run;
         let name = truncate(subject.workspace, MAX_NAME_CHARS);

@@ -16,7 +16,6 @@ const OUTLINE: usize = 10;
 
 impl Message {
     /// The message about a change of the configuration as it stands.
-    #[must_use]
     pub fn of_change(change: &ChangeView) -> Self {
         let mut message = Self::with_head(change);
         let Some(details) = details(change) else { return Self::of_change_in_short(change) };
@@ -29,7 +28,6 @@ impl Message {
     }
 
     /// The same without the documents. No decision is based on a part (`R27`), so there is nothing to press.
-    #[must_use]
     pub fn of_change_in_short(change: &ChangeView) -> Self {
         let mut message = Self::with_head(change);
         let effects: Vec<String> =

@@ -19,7 +19,6 @@ pub struct Secret(String);
 
 impl Secret {
     /// A signing secret from a parameter's value. None where the value is empty: no secret at all must check nothing.
-    #[must_use]
     pub fn new(value: &str) -> Option<Self> {
         let value = value.trim();
         (!value.is_empty()).then(|| Self(value.to_owned()))
@@ -81,13 +80,11 @@ pub struct Verified<'a> {
 
 impl<'a> Verified<'a> {
     /// The bytes that were signed.
-    #[must_use]
     pub const fn body(&self) -> &'a [u8] {
         self.body
     }
 
     /// The signature's bytes, by which the request is known if it comes again.
-    #[must_use]
     pub const fn mac(&self) -> &[u8; 32] {
         &self.mac
     }

@@ -10,7 +10,6 @@ const MAX_REASON_CHARS: usize = 1_500;
 
 impl Message {
     /// Tells that auto-approval is paused in `workspaces`. `cause` is a clause.
-    #[must_use]
     pub fn paused(workspaces: &[&str], cause: &str) -> Self {
         let headline = format!("Auto-approval is paused in {}", count(workspaces.len() as u64, "workspace"));
         let way_back = "Runs there require manual approval. A workspace resumes when a full run of its newest commit is \
@@ -26,7 +25,6 @@ impl Message {
     }
 
     /// Tells that a merged pull request is not applied in `workspaces`. `reason` also says what to do.
-    #[must_use]
     pub fn held_back(workspaces: &[&str], pull_request: u64, reason: &str) -> Self {
         let headline = format!(
             "#{pull_request} is merged, but will not be applied in {}",

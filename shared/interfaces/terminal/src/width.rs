@@ -3,12 +3,10 @@
 use std::io::IsTerminal as _;
 
 /// Returns `None` if a program reads standard output, so that nothing is shortened.
-#[must_use]
 pub fn stdout_width() -> Option<usize> {
     named_width().or_else(|| std::io::stdout().is_terminal().then(terminal_width))
 }
 
-#[must_use]
 pub fn stderr_width() -> usize {
     named_width().unwrap_or_else(terminal_width)
 }

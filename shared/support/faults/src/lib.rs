@@ -17,7 +17,6 @@ use aws_smithy_runtime_api::client::http::{HttpClient as _, SharedHttpClient, Sh
 
 /// Gives the client of a process's calls, with the layer around its connections. `process` is the name under which faults
 /// are armed.
-#[must_use]
 pub fn wrap(client: SharedHttpClient, process: &str) -> SharedHttpClient {
     if !cfg!(debug_assertions) {
         return client;
@@ -28,7 +27,6 @@ pub fn wrap(client: SharedHttpClient, process: &str) -> SharedHttpClient {
 
 /// The same for one connection.
 #[cfg(debug_assertions)]
-#[must_use]
 pub fn wrap_connector(connector: SharedHttpConnector, process: &str) -> SharedHttpConnector {
     match plan::Folder::from_environment() {
         Some(folder) => SharedHttpConnector::new(layer::Layer::new(connector, process, folder)),
@@ -44,7 +42,6 @@ pub fn invocation(event: &impl std::fmt::Display) {
 
 /// Gives the connection back.
 #[cfg(not(debug_assertions))]
-#[must_use]
 pub fn wrap_connector(connector: SharedHttpConnector, _process: &str) -> SharedHttpConnector {
     connector
 }

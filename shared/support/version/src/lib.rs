@@ -11,7 +11,6 @@ pub const VERSION: &str = env!("CARGO_PKG_VERSION");
 pub const REVISION: Option<&str> = option_env!("PLANGATE_REVISION");
 
 /// Version and revision in one line, for `--version` and the logs: `0.1.0 (revision 4f2c...)`, `0.1.0 (development)`.
-#[must_use]
 pub fn told() -> &'static str {
     static TOLD: LazyLock<String> = LazyLock::new(|| tell(VERSION, REVISION));
     &TOLD

@@ -117,7 +117,6 @@ pub struct OnMerge {
 
 impl OnMerge {
     /// The protocol for one search.
-    #[must_use]
     pub fn new(bounds: MergeBounds, mistake: Option<MergeMistake>) -> Self {
         Self { bounds, mistake, taken: RefCell::default() }
     }

@@ -9,7 +9,6 @@ pub struct Secret(String);
 
 impl Secret {
     /// A secret from the value of a parameter. `None` if it is empty, because everybody knows that one.
-    #[must_use]
     pub fn new(value: &str) -> Option<Self> {
         let value = value.trim();
         (!value.is_empty()).then(|| Self(value.to_owned()))

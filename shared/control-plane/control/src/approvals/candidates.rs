@@ -67,7 +67,6 @@ impl Candidates {
     }
 
     /// Whether every person can use the CLI.
-    #[must_use]
     pub fn all_have_roles(&self) -> bool {
         self.people == self.with_role
     }

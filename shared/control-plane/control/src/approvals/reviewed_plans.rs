@@ -20,7 +20,6 @@ use crate::workspaces::branch_facts::BranchFacts;
 pub type Evidence = Result<ReviewedPlan, Doubt>;
 
 /// The first thing in which the plans of two runs differ.
-#[must_use]
 pub fn difference(one: &Run, other: &Run) -> Option<Doubt> {
     let (Some(plan), Some(other_plan)) = (&one.plan, &other.plan) else { return Some(Doubt::OtherChanges) };
     let settings = |run: &Run| run.pinned.as_ref().map(|pinned| (pinned.spec.clone(), pinned.policy));

@@ -79,7 +79,6 @@ impl Link {
 
 impl ChainCache {
     /// An empty cache.
-    #[must_use]
     pub const fn new() -> Self {
         Self { runs: Mutex::new(BTreeMap::new()) }
     }

@@ -60,7 +60,6 @@ pub enum Announcement {
 const MAX_HOLD_SECONDS: u32 = 300;
 
 /// Whether a run that awaits approval must be announced without the others.
-#[must_use]
 pub fn is_overdue(run: &Run, now: Timestamp) -> bool {
     run.urgent().is_some() || run.expires_soon(now) || run.updated_at.seconds_until(now) >= MAX_HOLD_SECONDS
 }
@@ -131,7 +130,6 @@ pub enum Topic<'a> {
 
 impl<'a> Topic<'a> {
     /// The run, if the message is about one.
-    #[must_use]
     pub const fn run(self) -> Option<&'a RunId> {
         match self {
             Self::Run(run)
@@ -150,7 +148,6 @@ impl<'a> Topic<'a> {
     }
 
     /// Returns the key of the notice.
-    #[must_use]
     pub fn key(self) -> Key {
         match self {
             Self::Run(run) => notice_key(run.as_str(), "NOTICE"),

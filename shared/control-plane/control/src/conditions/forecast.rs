@@ -75,7 +75,6 @@ pub(crate) async fn outdated(
 }
 
 /// The first finding that the merge will get from the commits before it, as a clause. Only an approval after the merge covers it.
-#[must_use]
 pub fn finding_of_branch(branch: BranchFacts) -> Option<String> {
     let facts = RecordedFacts {
         state: StateOrigin::Plangate,

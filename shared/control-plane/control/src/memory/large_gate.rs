@@ -56,7 +56,6 @@ pub struct LargeGate {
 }
 
 /// The name of the workspace with this number.
-#[must_use]
 pub fn workspace_name(number: u32) -> String {
     format!("workspace-{number}")
 }

@@ -25,13 +25,11 @@ pub struct HeldCancels(Vec<HeldCancel>);
 
 impl HeldCancels {
     /// Who has canceled `commit` in `workspace`, if anybody.
-    #[must_use]
     pub fn by(&self, commit: &CommitId, workspace: &WorkspaceId) -> Option<&Actor> {
         self.0.iter().find(|one| one.commit == *commit && one.workspaces.contains(workspace)).map(|one| &one.by)
     }
 
     /// Adds a cancel. Returns `false` if there is no room for it.
-    #[must_use]
     pub fn hold(&mut self, commit: &CommitId, by: &Actor, mut workspaces: BTreeSet<WorkspaceId>) -> bool {
         workspaces.retain(|workspace| self.by(commit, workspace).is_none());
         if workspaces.is_empty() {

@@ -48,7 +48,6 @@ fn seen(run: &Run) -> Seen {
 
 impl Checklists {
     /// Leaves out those that a run's record gives too. So the progress of plans and applies writes nothing.
-    #[must_use]
     pub fn new<'a>(all: impl IntoIterator<Item = (&'a Run, Checklist)>) -> Self {
         const ENTRY_BYTES: usize = 150;
         let mut kept = Self::default();
@@ -102,7 +101,6 @@ impl Checklists {
     }
 
     /// The checklist of `run`, unless the run has changed since.
-    #[must_use]
     pub fn of(&self, run: &Run) -> Option<&Checklist> {
         match self.runs.get(&run.id) {
             Some(entry) => self.distinct.get(entry.checklist).filter(|_| entry.seen == seen(run)),
@@ -114,7 +112,6 @@ impl Checklists {
 
     /// The checklist of the workspace for which `run` stands in a view of the whole pull request. Such a view keeps an ended run until
     /// another one can be applied.
-    #[must_use]
     pub fn of_workspace(&self, run: &Run) -> Option<&Checklist> {
         let replaces = |other: &RunId| *other > run.id || (*other != run.id && run.outdated().is_some());
         self.of(run).or_else(|| self.of_other(run, replaces).filter(|_| run.status.is_terminal()))
@@ -126,7 +123,6 @@ impl Checklists {
     }
 
     /// Whether a step sends people to Slack for the log of a failed run.
-    #[must_use]
     pub fn names_log(&self) -> bool {
         let mut steps = self.distinct.iter().flat_map(Checklist::open);
         steps.any(|step| step.code == StepCode::FixPlan && step.places.contains(&DecisionPlace::Slack))

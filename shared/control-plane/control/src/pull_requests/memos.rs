@@ -21,13 +21,11 @@ pub struct Memo(Key);
 
 impl Memo {
     /// The commits of a branch.
-    #[must_use]
     pub fn history(repository: &RepositoryName, branch: &str) -> Self {
         Self(memo_key(repository, &format!("HISTORY#{branch}")))
     }
 
     /// When the changed pull requests were last listed.
-    #[must_use]
     pub fn listing(repository: &RepositoryName) -> Self {
         Self(memo_key(repository, "LISTED"))
     }

@@ -202,7 +202,6 @@ pub struct LeasedPullRequest {
 
 impl LeasedPullRequest {
     /// How often the record has been leased, including this time.
-    #[must_use]
     pub const fn number(&self) -> u64 {
         self.number
     }

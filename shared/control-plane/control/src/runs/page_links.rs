@@ -41,7 +41,6 @@ impl PageLinks<'_> {
 
 /// Whether a run has a page at `now`: from its projection on, until its plan expires or the run ends. A plan-only run ends with its
 /// plan, which people read afterwards, so its page stays until the plan expires.
-#[must_use]
 pub fn has_page(run: &Run, now: Timestamp) -> bool {
     let is_current = !run.status.is_terminal() || run.status == Status::Planned;
     run.projection.is_some() && is_current && run.plan.as_ref().is_some_and(|plan| now < plan.expires_at)

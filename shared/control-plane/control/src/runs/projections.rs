@@ -7,7 +7,6 @@ use crate::error::Error;
 use crate::ports::objects::Objects;
 
 /// The error for a projection that cannot be shown.
-#[must_use]
 pub fn invalid(error: impl ToString) -> Error {
     Error::RecordInvalid { what: "a redacted plan", error: error.to_string() }
 }

@@ -34,7 +34,6 @@ pub fn may_write_some(caller: &Caller, kind: DocumentKind) -> bool {
 }
 
 /// Whether a grant lets the caller configure documents of this kind in this namespace.
-#[must_use]
 pub fn configures(caller: &Caller, kind: DocumentKind, namespace: &str) -> bool {
     limits(caller)
         .any(|(grant, limits)| limits.kinds.contains(&kind) && grant.namespaces.iter().any(|own| own == namespace))

@@ -54,7 +54,6 @@ pub struct DocumentWrite {
 
 impl DocumentWrite {
     /// What `PUT` asks for.
-    #[must_use]
     pub fn put(kind: DocumentKind, id: &str, request: &DocumentPut) -> Self {
         let DocumentPut { etag, namespace, owner, spec, .. } = request.clone();
         let (id, content, source) = (id.to_owned(), Some(Content { namespace, owner, spec }), Source::default());
@@ -62,7 +61,6 @@ impl DocumentWrite {
     }
 
     /// What `DELETE` asks for.
-    #[must_use]
     pub fn delete(kind: DocumentKind, id: &str, request: &DocumentDelete) -> Self {
         let (id, etag, source) = (id.to_owned(), Some(request.etag.clone()), Source::default());
         Self { kind, id, etag, content: None, source, take_over: false, whole_spec: None }
@@ -125,7 +123,6 @@ pub enum Writer<'a> {
 
 impl Writer<'_> {
     /// Who the audit names.
-    #[must_use]
     pub const fn actor(&self) -> &Actor {
         match self {
             Self::Caller(caller) => caller.actor(),

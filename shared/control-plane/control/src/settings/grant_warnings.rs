@@ -114,7 +114,6 @@ impl KnownPeople {
     }
 
     /// The warning about a grant or a group that names people without a principal.
-    #[must_use]
     pub fn warning(&self, document: &Document) -> Option<String> {
         let people = match document.kind {
             DocumentKind::Grant => Vec::from_iter(spec_of::<GrantSpec>(document.spec.clone())?.person),

@@ -16,19 +16,16 @@ use plangate_records::settings::workspace::StateLocation;
 use crate::ports::store::Key;
 
 /// The key of a run.
-#[must_use]
 pub fn run_key(run: &RunId) -> Key {
     Key::new(format!("RUN#{run}"), "RUN")
 }
 
 /// The run that has this key, if it is the key of one.
-#[must_use]
 pub fn run_of_key(key: &Key) -> Option<RunId> {
     key.pk.strip_prefix("RUN#")?.parse().ok()
 }
 
 /// The partition of the listing index that has a workspace's runs.
-#[must_use]
 pub fn runs_list(workspace: &WorkspaceId) -> String {
     format!("RUNS#{workspace}")
 }
@@ -65,7 +62,6 @@ pub(crate) fn status_lists_key() -> Key {
 
 /// The key of a run's decision. People's decisions and automatic approvals have partitions of their own: IAM allows only
 /// the functions in which people decide to write the first, and only `review` to write the second.
-#[must_use]
 pub fn decision_key(run: &RunId, by: &Actor) -> Key {
     match by {
         Actor::Automatic => Key::new(format!("AUTO#{run}"), "DEC"),
@@ -117,7 +113,6 @@ pub(crate) fn changed_chains_list(at: Timestamp) -> String {
 }
 
 /// The key of a workspace's lock.
-#[must_use]
 pub fn lock_key(workspace: &WorkspaceId) -> Key {
     Key::new(workspace_partition(workspace), "LOCK")
 }
@@ -142,7 +137,6 @@ pub(crate) fn queue_key_of(run: &Run, position: u64) -> Key {
 }
 
 /// The key of the entry of a run that is not urgent.
-#[must_use]
 pub fn queue_entry_key(workspace: &WorkspaceId, position: u64) -> Key {
     Key::new(workspace_partition(workspace), format!("{QUEUE}{position:020}"))
 }
@@ -326,13 +320,11 @@ pub(crate) fn shortage_key() -> Key {
 pub(crate) const WORKSPACES: &str = "WORKSPACES";
 
 /// The key of a configuration document.
-#[must_use]
 pub fn config_key(kind: DocumentKind, id: &str) -> Key {
     Key::new(format!("DOC#{}#{id}", kind.as_str()), "DOC")
 }
 
 /// The partition of the listing index that has all documents of a kind.
-#[must_use]
 pub fn config_list(kind: DocumentKind) -> String {
     format!("DOCS#{}", kind.as_str())
 }
@@ -351,7 +343,6 @@ pub(crate) fn change_key(id: &ChangeId) -> Key {
 }
 
 /// The change that has this key, if it is the key of one or of a decision about it.
-#[must_use]
 pub fn change_of_key(key: &Key) -> Option<ChangeId> {
     if key.pk == CHANGES { key.sk.parse().ok() } else { key.pk.strip_prefix("DEC#")?.parse().ok() }
 }
@@ -395,7 +386,6 @@ pub(crate) fn source_partition(source: &Source) -> String {
 }
 
 /// The key of a policy that was pinned under its digest.
-#[must_use]
 pub fn policy_key(digest: &Digest) -> Key {
     Key::new(format!("POLICY#{digest}"), "POLICY")
 }
@@ -548,7 +538,6 @@ fn pull_request_partition(kind: &str, id: &PullRequestId) -> String {
 }
 
 /// The pull request that has this key, if it is the key of a report, an event, a record or a card.
-#[must_use]
 pub fn pull_request_of_key(key: &Key) -> Option<PullRequestId> {
     let id =
         [REPORTS, PULL_REQUEST_EVENTS, PULL_REQUESTS, NOTICES].iter().find_map(|kind| key.pk.strip_prefix(kind))?;
@@ -577,7 +566,6 @@ pub(crate) fn push_report_key(repository: &RepositoryName, branch: &str, commit:
 }
 
 /// The commit, if this is such a key.
-#[must_use]
 pub fn pushed_commit_of_key(key: &Key) -> Option<CommitId> {
     key.pk.strip_prefix(REPORTS)?.rsplit_once('@')?.1.parse().ok()
 }
@@ -593,7 +581,6 @@ pub(crate) fn check_event_key(commit: &CommitId) -> Key {
 }
 
 /// The commit, if this is such a key.
-#[must_use]
 pub fn checked_commit_of_key(key: &Key) -> Option<CommitId> {
     key.pk.strip_prefix(PULL_REQUEST_EVENTS)?.strip_prefix('@')?.parse().ok()
 }
@@ -617,7 +604,6 @@ pub(crate) fn retry_key(id: &PullRequestId, request: &str) -> Key {
 }
 
 /// The key of the record of a pull request. IAM allows only `pull-requests` to write it.
-#[must_use]
 pub fn pull_request_key(id: &PullRequestId) -> Key {
     Key::new(pull_request_partition(PULL_REQUESTS, id), "PULL")
 }

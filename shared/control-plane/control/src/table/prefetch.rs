@@ -21,13 +21,11 @@ use crate::table::keys::{
 use crate::table::rows::RunRow;
 
 /// The keys that every change of a run reads: the run, and the head of its chain.
-#[must_use]
 pub fn run_keys(run: &RunId) -> Vec<Key> {
     vec![run_key(run), chain_head_key(&Chain::Run(run.clone()))]
 }
 
 /// The keys that the status of a workspace is made of, for callers that do not write.
-#[must_use]
 pub fn workspace_keys(workspace: &WorkspaceId) -> Vec<Key> {
     vec![
         config_key(DocumentKind::Workspace, workspace.as_str()),
@@ -41,7 +39,6 @@ pub fn workspace_keys(workspace: &WorkspaceId) -> Vec<Key> {
 }
 
 /// The keys that tell whether a run has to wait, for callers that do not write.
-#[must_use]
 pub fn lock_keys(workspace: &WorkspaceId) -> Vec<Key> {
     vec![lock_key(workspace), global_freeze_key()]
 }

@@ -41,7 +41,6 @@ fn calendar_in(policy: &Policy) -> Result<Option<Calendar>, Error> {
 }
 
 /// The keys of the documents with the hours of a workspace, to prefetch them. `policy` is the one that it probably has.
-#[must_use]
 pub fn keys(workspace: &WorkspaceId, policy: Option<&DocumentId>) -> Vec<Key> {
     let policy = policy.map(|id| config_key(DocumentKind::Policy, id.as_str()));
     [config_key(DocumentKind::Workspace, workspace.as_str())].into_iter().chain(policy).collect()
@@ -128,7 +127,6 @@ pub async fn view(store: &dyn Store, workspace: &WorkspaceId, now: Timestamp) ->
 }
 
 /// The same, by a policy that was read.
-#[must_use]
 pub fn view_in(policy: &Policy, now: Timestamp) -> Option<ApplyHoursView> {
     policy.calendar().ok().flatten().map(|calendar| ApplyHoursView::of(&calendar, now))
 }

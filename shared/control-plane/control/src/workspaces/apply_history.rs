@@ -80,13 +80,11 @@ impl ApplyHistory {
     }
 
     /// Whether the stricter defaults hold, because neither release 0.1 nor 0.2 has applied in the workspace.
-    #[must_use]
     pub const fn is_new(&self) -> bool {
         !self.stored.inherited
     }
 
     /// The last run that may have changed something. Unlike the current one, it can have failed, destroyed everything, or been partial.
-    #[must_use]
     pub fn latest(&self) -> Option<&RunId> {
         let applies = &self.stored.applies;
         let unlisted = self.current.as_ref().filter(|current| applies.iter().all(|one| one.run != **current));
@@ -122,13 +120,11 @@ impl ApplyHistory {
     }
 
     /// The applies that are known to have come after that of `run`, the oldest first.
-    #[must_use]
     pub fn applied_after(&self, run: &RunId) -> Vec<&RunId> {
         self.stored.applies.iter().map(|one| &one.run).skip_while(|one| *one != run).skip(1).collect()
     }
 
     /// The pull request that was applied and is neither merged nor unlocked.
-    #[must_use]
     pub fn reserved_for(&self, spec: &WorkspaceSpec) -> Option<&PullRequestId> {
         // Nobody could unlock it in a repository that the workspace has left.
         let rules = spec.pull_requests.as_ref()?;
@@ -136,7 +132,6 @@ impl ApplyHistory {
     }
 
     /// Whether a reservation refuses other applies. Otherwise people are warned.
-    #[must_use]
     pub fn enforces_reservation(&self, spec: &WorkspaceSpec) -> bool {
         spec.pull_requests.as_ref().and_then(|rules| rules.reserve).unwrap_or(self.is_new())
     }

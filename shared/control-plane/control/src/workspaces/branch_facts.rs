@@ -171,7 +171,6 @@ impl BranchFacts {
     }
 
     /// The change for whose checks or plan the apply of `run` waits. An urgent run waits for none.
-    #[must_use]
     pub fn awaited(&self, run: &Run, now: Timestamp) -> Option<&BranchChange> {
         let is_in_time = self.pending_since.is_some_and(|since| since.seconds_until(now) < MAX_PENDING_SECONDS);
         self.pending().filter(|_| is_in_time && run.urgent().is_none())

@@ -54,7 +54,6 @@ pub async fn last_result(store: &dyn Store, workspace: &WorkspaceId) -> Result<O
 }
 
 /// Whether a drift check has a result. It has none if the state changed during the check, and is repeated soon.
-#[must_use]
 pub fn is_conclusive(run: &Run) -> bool {
     run.drift != Some(DriftStatus::Unclear)
 }

@@ -21,7 +21,6 @@ pub async fn last_applied(store: &dyn Store, workspace: &WorkspaceId) -> Result<
 }
 
 /// The paths for the next bundle. Only an administrator changes them, because a new name can replace a resource.
-#[must_use]
 pub fn offered_paths(spec: &WorkspaceSpec, applied: Option<&Run>, format: RecordFormat) -> Option<CheckoutPaths> {
     match applied {
         Some(run) if spec.top_folder.is_none() => run.paths.clone(),

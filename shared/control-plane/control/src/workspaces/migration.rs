@@ -66,7 +66,6 @@ impl MigrationRow {
     }
 
     /// The status, as far as it can be told without the ledger. A migration that an older release has finished has none.
-    #[must_use]
     pub fn status(&self, is_beside: bool, has_leave_freeze: bool, tracker: &StateTracker) -> Option<MigrationStatus> {
         if is_beside {
             Some(MigrationStatus::Beside)

@@ -110,7 +110,6 @@ impl Stops {
     }
 
     /// The stops that have not ended, the oldest first.
-    #[must_use]
     pub fn open(&self) -> &[Stop] {
         &self.stored.open
     }

@@ -74,7 +74,6 @@ impl Catalog {
     }
 
     /// The files, by name. [`API`] has only its components, in `$defs`.
-    #[must_use]
     pub fn files(&self) -> BTreeMap<String, Value> {
         let output = self.output.definitions().iter().map(|(place, schema)| (place, (Side::Output, schema)));
         let input = self.input.definitions().iter().map(|(place, schema)| (place, (Side::Input, schema)));

@@ -21,13 +21,11 @@ pub struct Subschema<'a> {
 
 impl SchemaFiles {
     /// The schema of the document with this name, such as `workspace`.
-    #[must_use]
     pub fn document(&self, name: &str) -> Option<Subschema<'_>> {
         self.at(&format!("{name}.v1.json"), "")
     }
 
     /// The schema at a JSON pointer in a file.
-    #[must_use]
     pub fn at(&self, file: &str, pointer: &str) -> Option<Subschema<'_>> {
         let (file, json) = self.0.get_key_value(file)?;
         Some(Subschema { all: self, file, json: json.pointer(pointer)? })
@@ -36,7 +34,6 @@ impl SchemaFiles {
 
 impl<'a> Subschema<'a> {
     /// What a keyword has.
-    #[must_use]
     pub fn get(self, keyword: &str) -> Option<Self> {
         Some(Self { json: self.json.get(keyword)?, ..self })
     }
@@ -47,7 +44,6 @@ impl<'a> Subschema<'a> {
     }
 
     /// The schema to which `$ref` leads.
-    #[must_use]
     pub fn referenced(self) -> Option<Self> {
         let reference = self.json.get("$ref")?.as_str()?;
         let (file, pointer) = reference.split_once('#').unwrap_or((reference, ""));
@@ -55,14 +51,12 @@ impl<'a> Subschema<'a> {
     }
 
     /// The schema of a field. `None` if this schema does not describe the field, or forbids it.
-    #[must_use]
     pub fn field(self, name: &str) -> Option<Self> {
         let named = self.get("properties").and_then(|fields| fields.get(name));
         named.or_else(|| self.get("additionalProperties")).filter(|schema| *schema.json != false)
     }
 
     /// Whether this is a structure of the API, and not of a stored record.
-    #[must_use]
     pub fn is_of_api(self) -> bool {
         self.file == API
     }

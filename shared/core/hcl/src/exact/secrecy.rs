@@ -80,7 +80,6 @@ impl ExactValue {
     }
 
     /// Returns it with a [`MASK`] in the place of each secret. The result has no secret.
-    #[must_use]
     pub fn masked(&self) -> Self {
         match self {
             _ if !self.has_secret() => self.clone(),

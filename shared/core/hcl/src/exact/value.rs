@@ -165,7 +165,6 @@ impl ExactValue {
     }
 
     /// Returns a collection with other items or fields. `change` also gets the key of a field. Any other value stays as it is.
-    #[must_use]
     pub fn map_parts(&self, change: impl Fn(Option<&str>, &Self) -> Self) -> Self {
         match self {
             Self::List(list) => {

@@ -11,7 +11,6 @@ use crate::value::Value;
 
 impl<'a> PlanDocument<'a> {
     /// Returns what the unknown values are expected to be, if the files of the configuration were read.
-    #[must_use]
     pub const fn predictions(&self) -> &Predictions {
         &self.predictions
     }
@@ -43,7 +42,6 @@ impl<'a> PlanDocument<'a> {
     }
 
     /// Returns the plan as it would be if the engine had known these values.
-    #[must_use]
     pub fn completed<'c>(&'c self, objects: &'c PredictedObjects<'_>) -> PlanDocument<'c> {
         let mut plan: PlanDocument<'c> = self.clone();
         for row in plan.planned.rows.iter_mut().filter(|row| !row.is_deposed()) {

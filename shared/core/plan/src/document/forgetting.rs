@@ -17,7 +17,6 @@ pub enum BesidesForgetting {
 
 impl PlanDocument<'_> {
     /// `None` if the plan forgets resources, and at most removes outputs with them.
-    #[must_use]
     pub fn besides_forgetting(&self) -> Option<BesidesForgetting> {
         let (rows, outputs) = (&self.planned.rows, &self.planned.outputs);
         // A data source that is left to the apply would be read with its role.

@@ -73,7 +73,6 @@ impl<'a> PlanDocument<'a> {
     }
 
     /// Returns the plan JSON with the added marks, in the form that the engine gives to its own.
-    #[must_use]
     pub fn to_marked_json(&self) -> Vec<u8> {
         let mut out = Vec::with_capacity(self.json.len());
         let mut copied = 0;

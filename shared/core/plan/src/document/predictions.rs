@@ -63,7 +63,6 @@ pub enum PredictionLimit {
 
 impl PredictionLimit {
     /// Returns the name of its row in docs/reference/limits.md.
-    #[must_use]
     pub const fn name(self) -> &'static str {
         match self {
             Self::PlanSize => "the size of a plan's predictions",

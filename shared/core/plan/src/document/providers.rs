@@ -22,7 +22,6 @@ pub const CREDENTIAL_ARGUMENTS: [&str; 5] =
 pub const OWN_CREDENTIALS: [&str; 3] = ["access_key", "shared_config_files", "assume_role_with_web_identity"];
 
 /// Whether the provider with this address has these blocks and arguments.
-#[must_use]
 pub fn is_aws_provider(address: &str) -> bool {
     matches!(address.rsplit('/').next(), Some("aws" | "awscc"))
 }

@@ -38,7 +38,6 @@ pub enum Referred {
 
 impl Referred {
     /// All its references.
-    #[must_use]
     pub fn all(&self) -> &[Reference] {
         match self {
             Self::One(reference) => std::slice::from_ref(reference),

@@ -19,7 +19,6 @@ pub struct StoredAttributes(BTreeMap<String, BTreeSet<String>>);
 
 impl StoredAttributes {
     /// Collects the attributes of the managed resources. If the state cannot be read, no attribute counts as new.
-    #[must_use]
     pub fn from_state(state: &State<'_>) -> Self {
         let mut stored = Self::default();
         for object in
@@ -34,7 +33,6 @@ impl StoredAttributes {
     }
 
     /// The attributes in the drift of a plan that no stored object of their type has.
-    #[must_use]
     pub fn new_in(&self, document: &PlanDocument<'_>) -> NewAttributes {
         let mut new = NewAttributes::default();
         for row in &document.additions().drift {

@@ -12,7 +12,6 @@ pub struct ListedReferences(BTreeMap<String, BTreeSet<String>>);
 
 impl ListedReferences {
     /// Reads them from the `configuration` of a plan.
-    #[must_use]
     pub fn of(document: &PlanDocument<'_>) -> Self {
         let mut listed = Self::default();
         if let Some(configuration) = Value::of_document(document.sources().configuration()) {
@@ -22,13 +21,11 @@ impl ListedReferences {
     }
 
     /// Whether the argument at `place`, or one in its blocks, has this reference.
-    #[must_use]
     pub fn contains(&self, place: &str, reference: &str) -> bool {
         self.0.get(place).is_some_and(|listed| listed.contains(reference))
     }
 
     /// Whether the argument at `place` has no other references than `references` and their beginnings.
-    #[must_use]
     pub fn has_only(&self, place: &str, references: &[String]) -> bool {
         let mut listed = self.0.get(place).into_iter().flatten();
         listed.all(|listed| references.iter().any(|reference| begins_with(reference, listed)))

@@ -18,7 +18,6 @@ pub struct SettledValues<'m, 'd>(BTreeMap<String, Vec<&'m Row<'d>>>);
 
 impl<'m, 'd> SettledValues<'m, 'd> {
     /// Finds them in a plan.
-    #[must_use]
     pub fn of(document: &'m PlanDocument<'d>) -> Self {
         let mut changing: BTreeMap<String, Vec<&Row<'_>>> = BTreeMap::new();
         for row in &document.planned().rows {
@@ -30,7 +29,6 @@ impl<'m, 'd> SettledValues<'m, 'd> {
     }
 
     /// Whether `attribute` of each instance of `block` stays as planned, or is unknown in the plan. `None` means whole objects.
-    #[must_use]
     pub fn is_settled(&self, block: &str, attribute: Option<&str>) -> bool {
         let mut rows = self.0.get(block).into_iter().flatten();
         rows.all(|row| attribute.is_some_and(|name| *row.unknown().field(name) == Mask::Whole || keeps_name(row, name)))
@@ -44,7 +42,6 @@ fn keeps_name(row: &Row<'_>, attribute: &str) -> bool {
 }
 
 /// Whether a change may give its object another name.
-#[must_use]
 pub fn is_renamed(row: &Row<'_>) -> bool {
     let change = row.change();
     let (Some(before), Some(after)) = (&change.before, &change.after) else { return true };

@@ -37,7 +37,6 @@ pub struct Consequence<'v> {
 
 impl<'v> Consequence<'v> {
     /// Returns the object that it happens to.
-    #[must_use]
     pub const fn subject(&self) -> SubjectKey<'v> {
         (self.address, self.deposed)
     }

@@ -103,31 +103,26 @@ impl Directory {
     }
 
     /// The resources of the redacted plan in its order, and then the unchanged ones.
-    #[must_use]
     pub fn entries(&self) -> &[Entry] {
         &self.entries
     }
 
     /// Whether the workspace has no resources yet.
-    #[must_use]
     pub fn is_all_new(&self) -> bool {
         self.entries.iter().all(|entry| entry.is_created || is_data_source(&entry.address))
     }
 
     /// Whether a new resource is known to have a provisioner.
-    #[must_use]
     pub const fn runs_provisioner(&self) -> bool {
         self.supplement.runs_provisioner
     }
 
     /// The object in use at a displayed address.
-    #[must_use]
     pub fn at(&self, address: &str) -> Option<&Entry> {
         self.entries.get(*self.by_address.get(address)?)
     }
 
     /// The resource that has this generated id, ARN or URL, or is predicted to get it.
-    #[must_use]
     pub fn identified_by(&self, text: &str) -> Option<&Entry> {
         match self.by_identifier.get(text) {
             Some(position) => self.entries.get(*position),
@@ -136,20 +131,17 @@ impl Directory {
     }
 
     /// The resource whose id an unknown attribute is predicted to get.
-    #[must_use]
     pub fn predicted(&self, address: &str, attribute: &str) -> Option<&Entry> {
         self.at(self.supplement.references.get(&(address.to_owned(), attribute.to_owned()))?)
     }
 
     /// The only resource of a type with exactly this name.
-    #[must_use]
     pub fn named(&self, kind: &str, name: &str) -> Option<&Entry> {
         let [only] = self.by_exact_name.get(kind, name) else { return None };
         self.entries.get(*only)
     }
 
     /// The name of a resource, unless another one of its type has it too. A key has that of its alias.
-    #[must_use]
     pub fn unique_name<'e>(&'e self, entry: &'e Entry) -> Option<&'e str> {
         match &entry.name {
             Some(name) => (self.by_name.get(&entry.kind, name).len() <= 1).then_some(name),
@@ -161,7 +153,6 @@ impl Directory {
     }
 
     /// `None` for a resource that supports no other, and if the plan does not tell which.
-    #[must_use]
     pub fn owner<'i>(&'i self, entry: &'i Entry) -> Option<Owner<'i>> {
         let (attribute, link) = entry.link.as_ref()?;
         let mut kinds = entry.rule?.1.part_of.get(*attribute)?.split('|');
@@ -200,7 +191,6 @@ impl Directory {
     }
 
     /// The roles, users and groups to which the workspace attaches a policy after the apply. `None` without any, or if one is not known.
-    #[must_use]
     pub fn holders(&self, policy: &Entry) -> Option<Vec<Owner<'_>>> {
         if policy.kind != "aws_iam_policy" {
             return None;
@@ -212,7 +202,6 @@ impl Directory {
     }
 
     /// The policy of an attachment, if the workspace manages it.
-    #[must_use]
     pub fn attached_by(&self, attachment: &Entry) -> Option<&Entry> {
         self.follow(attachment, ATTACHED_POLICY, attachment.policy.as_ref()?, "aws_iam_policy")
     }

@@ -115,13 +115,11 @@ impl Entry {
     }
 
     /// Whether its type only supports another.
-    #[must_use]
     pub fn is_part(&self) -> bool {
         self.rule.is_some_and(|(_, rule)| !rule.part_of.is_empty())
     }
 
     /// Whether the attribute that names its owner is redacted.
-    #[must_use]
     pub const fn hides_owner(&self) -> bool {
         matches!(self.link, Some((_, Link::Redacted)))
     }

@@ -24,7 +24,6 @@ pub struct IndexSupplement {
 }
 
 impl IndexSupplement {
-    #[must_use]
     pub fn new(plan: &PlanDocument<'_>, projection: &RedactedPlan, policy: &RedactionPolicy) -> Self {
         let displayed = |address: &str| projection.addresses().displayed(address).to_owned();
         let predictions = plan.predictions();

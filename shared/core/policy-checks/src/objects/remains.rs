@@ -25,7 +25,6 @@ impl Remains {
     const UNKNOWN: Self = Self { fate: Fate::Unknown, words: String::new() };
 
     /// Says in a diff what happens to the data.
-    #[must_use]
     pub fn to_remark(&self) -> String {
         match self.fate {
             Fate::Lost => format!("all lost: {}", self.words),
@@ -36,7 +35,6 @@ impl Remains {
 }
 
 /// What remains of each resource of a projection, in their order. `None` for one that is not destroyed, or holds no data.
-#[must_use]
 pub fn remains(index: &WorkspaceIndex<'_, '_>) -> Vec<Option<Remains>> {
     let resources = &index.plan.resources;
     let mut all: Vec<Option<Remains>> = parallel::map(resources, by_itself);

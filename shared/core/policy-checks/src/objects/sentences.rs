@@ -268,7 +268,6 @@ struct Move {
 }
 
 /// The `moved` blocks that the findings advise, each as lines to paste.
-#[must_use]
 pub fn moved_blocks(findings: &[FindingRecord], view: &RedactedPlanView<'_>) -> Vec<String> {
     let index = WorkspaceIndex::new(view);
     let sentences = Sentences::of(&index);

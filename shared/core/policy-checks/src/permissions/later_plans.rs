@@ -16,7 +16,6 @@ use crate::description::Description;
 use crate::sentence::{Sentence, say};
 
 /// Lists the keys of the plan roles whose policies this check needs.
-#[must_use]
 pub fn plan_roles_to_check(document: &PlanDocument<'_>) -> BTreeSet<String> {
     creations(document).map(|(_, role, _)| role).collect()
 }

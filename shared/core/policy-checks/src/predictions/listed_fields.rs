@@ -55,7 +55,6 @@ pub struct ListedTexts {
 
 impl ListedTexts {
     /// Puts placeholders into `expected`. A text stays if the attribute has it before the change, or in the redacted `plan`.
-    #[must_use]
     pub fn new(expected: &str, plan: Option<&RedactedPlanView<'_>>) -> Option<Self> {
         let planned = plan.map(WorkspaceIndex::new);
         let mut view = RedactedPlanView::from_excerpt(expected)?;

@@ -14,7 +14,6 @@ use crate::index::WorkspaceIndex;
 use crate::unset_values::{ConfigurationGaps, has_unreviewable_part};
 
 /// Whether a check can have something to say about an unknown value at this `path` of names, with any policy.
-#[must_use]
 pub fn is_judged(kind: &str, path: &[&str]) -> bool {
     is_only_for_access(kind)
         || Definition::from_path(kind, &path.join(".")).is_some()

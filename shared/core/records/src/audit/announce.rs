@@ -62,14 +62,12 @@ pub struct Announcement {
 
 impl Announcement {
     /// The detail type, for event rules. Each status has its own.
-    #[must_use]
     pub const fn detail_type(&self) -> &'static str {
         detail_type(self.after)
     }
 }
 
 /// The detail type of runs that change to `status`.
-#[must_use]
 pub const fn detail_type(status: Status) -> &'static str {
     match status {
         Status::Proposed => "Run proposed",
@@ -104,7 +102,6 @@ pub struct Announcer<'a> {
 
 impl<'a> Announcer<'a> {
     /// Starts at the beginning of the chain of `run`. It uses only immutable fields of the record.
-    #[must_use]
     pub const fn new(run: &'a Run) -> Self {
         Self {
             run,

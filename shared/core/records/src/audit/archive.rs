@@ -20,19 +20,16 @@ pub const WITNESSES: &str = "witnesses/";
 pub const TAMPERING: &str = "tampering/";
 
 /// A number in a chain, in the form that sorts as text. Table keys and object keys use it.
-#[must_use]
 pub fn place_key(seq: u64) -> String {
     format!("{seq:010}")
 }
 
 /// Reads a number in exactly that form.
-#[must_use]
 pub fn parse_place(text: &str) -> Option<u64> {
     text.parse().ok().filter(|seq| *seq > 0 && place_key(*seq) == text)
 }
 
 /// The key prefix of a chain's events.
-#[must_use]
 pub fn chain_prefix(chain: &Chain) -> String {
     match chain {
         Chain::Run(id) => {
@@ -46,13 +43,11 @@ pub fn chain_prefix(chain: &Chain) -> String {
 }
 
 /// The key of an event.
-#[must_use]
 pub fn event_key(chain: &Chain, seq: u64) -> String {
     format!("{}{}.json", chain_prefix(chain), place_key(seq))
 }
 
 /// The chain and the number in the key of an event, if it is one.
-#[must_use]
 pub fn parse_event_key(key: &str) -> Option<(Chain, u64)> {
     let rest = key.strip_prefix(EVENTS)?;
     let (folder, file) = rest.rsplit_once('/')?;
@@ -65,13 +60,11 @@ pub fn parse_event_key(key: &str) -> Option<(Chain, u64)> {
 }
 
 /// The key of a witness.
-#[must_use]
 pub fn witness_key(seq: u64) -> String {
     format!("{WITNESSES}{}.json", place_key(seq))
 }
 
 /// The number in the key of a witness, if it is one.
-#[must_use]
 pub fn parse_witness_key(key: &str) -> Option<u64> {
     let seq = key.strip_prefix(WITNESSES)?.strip_suffix(".json")?.parse().ok()?;
     (witness_key(seq) == key).then_some(seq)

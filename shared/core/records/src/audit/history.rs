@@ -105,7 +105,6 @@ pub struct Verifier {
 impl Verifier {
     /// A verifier of stores that were read from the time `began` on. Events that were less than `lag_seconds` old at
     /// that time may not have reached the archive yet.
-    #[must_use]
     pub const fn new(began: Timestamp, lag_seconds: u32) -> Self {
         let (events, chains, witnesses, pending) = (0, 0, 0, 0);
         Self {
@@ -224,7 +223,6 @@ impl Verifier {
     }
 
     /// The report. The caller must have passed everything before.
-    #[must_use]
     pub fn finish(mut self) -> Report {
         for (name, points) in std::mem::take(&mut self.points) {
             // Another source names this chain, but it is neither in the table nor in the archive.

@@ -35,31 +35,26 @@ macro_rules! metrics {
             pub const ALL: &'static [Self] = &[$(Self::$name,)*];
 
             /// The name.
-            #[must_use]
             pub const fn name(self) -> &'static str {
                 match self { $(Self::$name => $text,)* }
             }
 
             /// The unit.
-            #[must_use]
             pub const fn unit(self) -> Unit {
                 match self { $(Self::$name => Unit::$unit,)* }
             }
 
             /// The second dimension, if there is one.
-            #[must_use]
             pub const fn by(self) -> Option<By> {
                 match self { $(Self::$name => $by,)* }
             }
 
             /// Whether the metric also exists without the second dimension.
-            #[must_use]
             pub const fn total(self) -> bool {
                 match self { $(Self::$name => $total,)* }
             }
 
             /// The meaning, in words for people.
-            #[must_use]
             pub const fn meaning(self) -> &'static str {
                 match self { $(Self::$name => concat!($($doc),+),)* }
             }
@@ -169,7 +164,6 @@ pub enum By {
 
 impl By {
     /// The name of the dimension.
-    #[must_use]
     pub const fn name(self) -> &'static str {
         match self {
             Self::Status => "Status",
@@ -184,7 +178,6 @@ impl By {
     }
 
     /// The values of the dimension. `None` if another crate defines them.
-    #[must_use]
     pub fn values(self) -> Option<Vec<&'static str>> {
         Some(match self {
             Self::Status => Status::ALL.iter().filter(|s| s.is_terminal()).map(|s| s.as_str()).collect(),
@@ -236,32 +229,27 @@ pub struct Measurement {
 
 impl Measurement {
     /// A measurement without a second dimension.
-    #[must_use]
     pub const fn of(metric: Metric, value: f64) -> Self {
         Self { metric, value, by: None, run: None, workspace: None, code: None }
     }
 
     /// A measurement with a value of the second dimension.
-    #[must_use]
     pub const fn by(metric: Metric, value: f64, by: &'static str) -> Self {
         Self { metric, value, by: Some(Cow::Borrowed(by)), run: None, workspace: None, code: None }
     }
 
     /// A refused request.
-    #[must_use]
     pub const fn refusal(reason: &'static str) -> Self {
         Self::by(Metric::Refusals, 1.0, reason)
     }
 
     /// A refused request to the Slack endpoint.
-    #[must_use]
     pub const fn doubt(doubt: Doubt) -> Self {
         Self::by(Metric::CallbacksRefused, 1.0, doubt.code())
     }
 
     /// A function call that ended with the error `error`. If `is_expected_wait` is set, the workflow waits and retries,
     /// so it is no failure.
-    #[must_use]
     pub fn of_call(function: String, error: &'static str, is_expected_wait: bool) -> Self {
         let metric = if is_expected_wait { Metric::StepsPutOff } else { Metric::FunctionFailures };
         let (by, code) = (Some(Cow::Owned(function)), Some(Cow::Borrowed(error)));

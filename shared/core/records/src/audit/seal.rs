@@ -43,7 +43,6 @@ impl SealedEvent {
     }
 
     /// This event as the last one of its chain.
-    #[must_use]
     pub fn head(&self) -> ChainHead {
         ChainHead { seq: self.seq, digest: self.digest }
     }

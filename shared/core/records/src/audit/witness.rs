@@ -51,7 +51,6 @@ pub struct Witness {
 
 impl Witness {
     /// Creates the next witness from `heads`. `before` is the previous one.
-    #[must_use]
     pub fn next(before: Option<&ChainHead>, at: Timestamp, mut heads: Vec<WitnessedHead>) -> Self {
         heads.sort_by_cached_key(|head| head.chain.to_string());
         Self {

@@ -47,7 +47,6 @@ const MODEL: &str = "set `reviewer.model` to a model that the provider offers";
 
 /// The next step after a test of the reviewer that ended with `cause`. `said` is the message of the model's provider. There
 /// is none if the reviewer works.
-#[must_use]
 pub fn next_step(binding: &ReviewerBinding, cause: Cause, said: &str) -> Option<String> {
     let step = match cause {
         Cause::AlwaysEscalate => "set `reviewer` in the workspace settings, for example to `{\"binding\": \"rules\"}`",

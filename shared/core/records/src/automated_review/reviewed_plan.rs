@@ -23,7 +23,6 @@ pub struct ReviewedPlan {
 
 impl ReviewedPlan {
     /// The reviewers, for people.
-    #[must_use]
     pub fn reviewers(&self) -> String {
         list_some(self.reviews.iter().map(|review| review.person.as_str()), 5)
     }

@@ -32,7 +32,6 @@ pub enum Judgement {
 
 impl Judgement {
     /// The stored name.
-    #[must_use]
     pub const fn as_str(self) -> &'static str {
         match self {
             Self::Approve => "approve",
@@ -55,7 +54,6 @@ pub enum Severity {
 
 impl Severity {
     /// The stored name.
-    #[must_use]
     pub const fn as_str(self) -> &'static str {
         match self {
             Self::Info => "info",
@@ -149,7 +147,6 @@ impl Verdict {
     }
 
     /// The verdict of the rules reviewer on a run that is known to have the `reviewed` plan.
-    #[must_use]
     pub fn of_reviewed(reviewed: &ReviewedPlan) -> Self {
         let people = reviewed.reviewers();
         let reasoning = format!("This is the plan that {people} approved in the pull request ({}).", reviewed.run);
@@ -157,19 +154,16 @@ impl Verdict {
     }
 
     /// The verdict.
-    #[must_use]
     pub const fn decision(&self) -> Judgement {
         self.decision
     }
 
     /// The reasons.
-    #[must_use]
     pub fn reasoning(&self) -> &str {
         &self.reasoning
     }
 
     /// The findings.
-    #[must_use]
     pub fn findings(&self) -> &[Remark] {
         &self.findings
     }

@@ -16,26 +16,22 @@ pub const TAKEN: &[u8] = b"taken";
 pub const CLOSED: &[u8] = b"closed";
 
 /// The phase of a task with this value of `PLANGATE_PHASE`.
-#[must_use]
 pub fn phase_of_task(variable: &str) -> Option<Phase> {
     if variable == AHEAD { Some(Phase::Apply) } else { variable.parse().ok() }
 }
 
 /// The key of the handover, in the exchange bucket.
-#[must_use]
 pub fn handover_key(workspace: &WorkspaceId, run: &RunId) -> String {
     format!("waiting/{workspace}/{run}/handover")
 }
 
 /// The key of a heartbeat. They count from 0, and contain the ARN of the task's definition. Each one makes the sweeper decide whether the
 /// task waits on.
-#[must_use]
 pub fn heartbeat_key(workspace: &WorkspaceId, run: &RunId, number: u32) -> String {
     format!("waiting/{workspace}/{run}/heartbeat-{number}")
 }
 
 /// The workspace and the run of the heartbeat with this key, if it is the key of one.
-#[must_use]
 pub fn heartbeat_of_key(key: &str) -> Option<(WorkspaceId, RunId)> {
     let (workspace, rest) = key.strip_prefix("waiting/")?.split_once('/')?;
     let (run, _) = rest.split_once("/heartbeat-")?;

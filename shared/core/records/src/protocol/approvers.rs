@@ -46,7 +46,6 @@ pub struct ApproversSummary {
 
 impl ApproversSummary {
     /// The people, each once.
-    #[must_use]
     pub fn people(&self) -> BTreeSet<&Person> {
         self.approvers.iter().map(|one| &one.person).collect()
     }

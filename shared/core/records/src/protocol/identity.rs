@@ -4,19 +4,16 @@
 /// A session ARN does not contain the path of the role.
 ///
 /// Users, other roles and accounts, and the role itself are not sessions of the role.
-#[must_use]
 pub fn is_session_of(caller: &str, role: &str) -> bool {
     session(caller).is_some_and(|session| self::role(role) == Some(session))
 }
 
 /// The name of the role, if the ARN `caller` is a session of one.
-#[must_use]
 pub fn role_of_session(caller: &str) -> Option<&str> {
     session(caller).map(|(_, _, name)| name)
 }
 
 /// The account in the ARN of a role.
-#[must_use]
 pub fn account_of_role(arn: &str) -> Option<&str> {
     role(arn).map(|(_, account, _)| account)
 }

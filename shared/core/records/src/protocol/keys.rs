@@ -21,44 +21,37 @@ pub const PRICES_KEY: &str = "prices/current.json";
 pub const BUNDLES: &str = "bundles/";
 
 /// The key of a bundle.
-#[must_use]
 pub fn bundle_key(workspace: &WorkspaceId, digest: &Digest) -> String {
     format!("{BUNDLES}{workspace}/{}.tar.zst", digest.hex())
 }
 
 /// The workspace and the digest of the bundle with this key, if it is the key of one.
-#[must_use]
 pub fn bundle_of_key(key: &str) -> Option<(WorkspaceId, Digest)> {
     let (workspace, name) = key.strip_prefix(BUNDLES)?.split_once('/')?;
     Some((workspace.parse().ok()?, format!("sha256:{}", name.strip_suffix(".tar.zst")?).parse().ok()?))
 }
 
 /// The key of a phase's work order.
-#[must_use]
 pub fn order_key(workspace: &WorkspaceId, run: &RunId, phase: Phase) -> String {
     format!("orders/{workspace}/{run}/{phase}.json")
 }
 
 /// The key of the detached signatures of the apply order.
-#[must_use]
 pub fn signatures_key(workspace: &WorkspaceId, run: &RunId) -> String {
     format!("orders/{workspace}/{run}/apply.sig.json")
 }
 
 /// The key of the signed approvals of a run: a JSON list of [`SignedApproval`](crate::protocol::approvers::SignedApproval).
-#[must_use]
 pub fn approvals_key(workspace: &WorkspaceId, run: &RunId) -> String {
     format!("orders/{workspace}/{run}/apply.approvals.json")
 }
 
 /// The key of the empty object that asks the runner to interrupt the apply. The apply roles of all releases may read `apply*.json`.
-#[must_use]
 pub fn interruption_key(workspace: &WorkspaceId, run: &RunId) -> String {
     format!("orders/{workspace}/{run}/apply.interrupt.json")
 }
 
 /// The key of a signer's revocation of all approvals of a run. No role of plangate can write it.
-#[must_use]
 pub fn revocation_key(workspace: &WorkspaceId, run: &RunId) -> String {
     format!("orders/{workspace}/{run}/apply.revocation.json")
 }
@@ -67,14 +60,12 @@ pub fn revocation_key(workspace: &WorkspaceId, run: &RunId) -> String {
 pub const CHECKS_REVOCATIONS: &str = "plangate-checks-revocations";
 
 /// The name of the SSM parameter with a version of the workspace's list of approvers. Versions count from 1.
-#[must_use]
 pub fn approvers_parameter(workspace: &WorkspaceId, version: u32) -> String {
     format!("/plangate/{workspace}/approvers/{version}")
 }
 
 /// The name of the SSM parameter with the [keys](crate::protocol::receipt_keys::ReceiptKeys) that sign the workspace's receipts. It has the same
 /// permissions as the lists of approvers beside it.
-#[must_use]
 pub fn receipt_keys_parameter(workspace: &WorkspaceId) -> String {
     format!("/plangate/{workspace}/approvers/receipt-keys")
 }
@@ -86,13 +77,11 @@ pub const TASK_TOKEN: &str = "plangate-task-token";
 pub const NO_TASK_TOKEN: &str = "none";
 
 /// The key of a phase's receipt.
-#[must_use]
 pub fn receipt_key(workspace: &WorkspaceId, run: &RunId, phase: Phase) -> String {
     format!("receipts/{workspace}/{run}/{phase}.json")
 }
 
 /// The run and the phase of the receipt with this key, if it is the key of one.
-#[must_use]
 pub fn receipt_of_key(key: &str) -> Option<(RunId, Phase)> {
     let (_, place) = key.strip_prefix("receipts/")?.split_once('/')?;
     let (run, phase) = place.strip_suffix(".json")?.split_once('/')?;
@@ -100,105 +89,88 @@ pub fn receipt_of_key(key: &str) -> Option<(RunId, Phase)> {
 }
 
 /// The key of the plan document.
-#[must_use]
 pub fn document_key(workspace: &WorkspaceId, run: &RunId) -> String {
     format!("documents/{workspace}/{run}.json")
 }
 
 /// The key of the plan artifact, in the workspace's own bucket.
-#[must_use]
 pub fn artifact_key(run: &RunId) -> String {
     format!("artifacts/{run}/plan.tfplan")
 }
 
 /// The key of the projection.
-#[must_use]
 pub fn projection_key(workspace: &WorkspaceId, run: &RunId) -> String {
     format!("projections/{workspace}/{run}.json")
 }
 
 /// The key of the projection in format 1, if the projection has another format.
-#[must_use]
 pub fn former_projection_key(workspace: &WorkspaceId, run: &RunId) -> String {
     format!("projections/{workspace}/{run}.v1.json")
 }
 
 /// The key of the claim.
-#[must_use]
 pub fn claim_key(workspace: &WorkspaceId, run: &RunId) -> String {
     format!("claims/{workspace}/{run}")
 }
 
 /// The key of the apply result.
-#[must_use]
 pub fn result_key(workspace: &WorkspaceId, run: &RunId) -> String {
     format!("results/{workspace}/{run}.json")
 }
 
 /// The key of the [`Head`](plangate_base::outputs::Head) of a workspace's outputs. Each apply overwrites it.
-#[must_use]
 pub fn outputs_head_key(workspace: &WorkspaceId) -> String {
     format!("outputs/{workspace}/head.json")
 }
 
 /// The key of the object that names the workspace which applies the state at this place of a team's own backend. It ends like a
 /// head's, which every workspace can read.
-#[must_use]
 pub fn state_owner_key(bucket: &str, key: &str) -> String {
     format!("outputs/states/{bucket}/{key}/head.json")
 }
 
 /// The key of the [`Outputs`](plangate_base::outputs::Outputs) that an apply has published.
-#[must_use]
 pub fn outputs_key(workspace: &WorkspaceId, run: &RunId) -> String {
     format!("outputs/{workspace}/{run}/outputs.json")
 }
 
 /// The key of the addresses that an apply has published: a JSON list.
-#[must_use]
 pub fn resources_key(workspace: &WorkspaceId, run: &RunId) -> String {
     format!("outputs/{workspace}/{run}/resources.json")
 }
 
 /// The key of the objects that the workspace owns after an apply: a JSON list of digests.
-#[must_use]
 pub fn objects_key(workspace: &WorkspaceId, run: &RunId) -> String {
     format!("outputs/{workspace}/{run}/objects.json")
 }
 
 /// The key of the [`PublishedResource`](plangate_base::outputs::PublishedResource)s after an apply: a JSON list.
-#[must_use]
 pub fn inventory_key(workspace: &WorkspaceId, run: &RunId) -> String {
     format!("outputs/{workspace}/{run}/inventory.json")
 }
 
 /// The key of the identifiers that the workspace uses after an apply: a JSON list of digests.
-#[must_use]
 pub fn uses_key(workspace: &WorkspaceId, run: &RunId) -> String {
     format!("outputs/{workspace}/{run}/uses.json")
 }
 
 /// The key of the same list for a plan in side-by-side mode. It counts only once the control plane has adopted it.
-#[must_use]
 pub fn planned_uses_key(workspace: &WorkspaceId, run: &RunId) -> String {
     format!("projections/{workspace}/{run}.uses.json")
 }
 
 /// The key of a run's findings and verdicts as people read them. It is beside the projection, because it has some of its values.
-#[must_use]
 pub fn judgement_key(workspace: &WorkspaceId, run: &RunId) -> String {
     format!("projections/{workspace}/{run}.judgement.json")
 }
 
 /// The key of a phase's log, or of its first part.
-#[must_use]
 pub fn log_key(workspace: &WorkspaceId, run: &RunId, phase: Phase) -> String {
     format!("logs/{workspace}/{run}/{phase}.log")
 }
 
 /// The key of a part of a long log, counted from 1. The policies of workspaces permit `logs/WORKSPACE/*/PHASE.log`, where `*` also
 /// stands for several folders.
-#[must_use]
 pub fn log_part_key(workspace: &WorkspaceId, run: &RunId, phase: Phase, number: usize) -> String {
     match number {
         0 | 1 => log_key(workspace, run, phase),
@@ -207,7 +179,6 @@ pub fn log_part_key(workspace: &WorkspaceId, run: &RunId, phase: Phase, number: 
 }
 
 /// The key of a state that the engine could not save, in the workspace's own bucket.
-#[must_use]
 pub fn errored_state_key(run: &RunId) -> String {
     format!("sealed/{run}/errored.tfstate")
 }

@@ -9,14 +9,12 @@ pub const MAX_PARTS: usize = 16;
 const CONTINUES: &str = "(the log continues in part ";
 
 /// The last line of the part before part `number`. A copy that the control plane makes of a log in CloudWatch has no digests.
-#[must_use]
 pub fn next_part_line(number: usize, digest: Option<&Digest>) -> String {
     let digest = digest.map(|digest| format!(", {digest}")).unwrap_or_default();
     format!("{CONTINUES}{number}{digest})\n")
 }
 
 /// Whether `line` is one that [`next_part_line`] wrote. The engine can write one too, so the next part can be missing.
-#[must_use]
 pub fn names_next_part(line: &str) -> bool {
     line.starts_with(CONTINUES)
 }

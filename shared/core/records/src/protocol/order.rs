@@ -198,26 +198,22 @@ pub struct ApprovedPlan {
 
 impl WorkOrder {
     /// Whether it orders a plan without the workspace lock, which may use mock outputs and outputs that are about to change.
-    #[must_use]
     pub fn is_preview(&self) -> bool {
         self.kind == Kind::PlanOnly || self.on_merge && self.phase == Phase::Plan
     }
 
     /// Returns the state that the engine reads.
-    #[must_use]
     pub fn planned_state(&self) -> &StateLocation {
         self.beside.as_ref().unwrap_or(&self.state)
     }
 
     /// Returns the default region of providers, if the workspace names one.
-    #[must_use]
     pub fn named_region(&self) -> Option<&str> {
         self.default_region.as_deref().filter(|region| *region != NO_REGION)
     }
 
     /// The settings of the `s3` backend, with the names and types that the engine uses (`R1`): the location of the
     /// state, with the team's key and locks, or else the sealed key and a lock object beside the state.
-    #[must_use]
     pub fn backend_settings(&self) -> BTreeMap<&'static str, Value> {
         let mut settings = self.backend.as_ref().map_or_else(|| self.sealed_settings(), KeptBackend::settings);
         let state = self.planned_state();
@@ -250,7 +246,6 @@ impl WorkOrder {
 
     /// The AWS profiles of the engine in this phase, each with the role that is assumed for it. `None` is the workspace's own role.
     /// Empty if the engine needs no profiles.
-    #[must_use]
     pub fn aws_profiles(&self) -> BTreeMap<String, Option<&str>> {
         if self.estate.is_none() && self.aws_roles.is_empty() {
             return BTreeMap::new();
@@ -262,14 +257,12 @@ impl WorkOrder {
     }
 
     /// The team's backend, as a projection shows it among the variables. No variable has such a name.
-    #[must_use]
     pub fn shown_backend(&self) -> Option<PlanVariable> {
         let value = Some(Value::from(self.backend.as_ref()?.summary()));
         Some(PlanVariable { name: "backend.s3".to_owned(), source: VariableSource::Workspace, value })
     }
 
     /// The entries of `aws_roles` and `environment`, as a projection shows them among the variables. No variable has such a name.
-    #[must_use]
     pub fn provider_settings(&self) -> Vec<PlanVariable> {
         let roles = self.aws_roles.iter().enumerate();
         let roles = roles.map(|(index, one)| (format!("aws_roles[{index}]"), serde_json::json!(one)));

@@ -25,7 +25,6 @@ pub struct PrintedLine {
 }
 
 /// Converts the output to plain text. Lines in another form, such as those of a container agent, are not changed.
-#[must_use]
 pub fn text(printed: impl IntoIterator<Item = String>) -> Vec<String> {
     let mut lines: Vec<String> = Vec::new();
     let mut goes_on = false;

@@ -7,7 +7,6 @@ pub const P256_PREFIX: [u8; 26] = [
 ];
 
 /// The uncompressed point of a P-256 key in DER. `None` if it is another kind of key.
-#[must_use]
 pub fn p256_point(der: &[u8]) -> Option<&[u8]> {
     der.strip_prefix(&P256_PREFIX).filter(|point| point.len() == 65 && point.first() == Some(&4))
 }

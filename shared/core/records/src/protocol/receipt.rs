@@ -108,13 +108,11 @@ fn block_as_address(text: &str) -> String {
 
 impl PhaseFailure {
     /// Returns the cause, if it is known not to be an error in the configuration.
-    #[must_use]
     pub fn known_cause(&self) -> Option<FailureCause> {
         self.cause.or_else(|| self.detail.starts_with(APPLY_TIME_LIMIT).then_some(FailureCause::TimeLimit))
     }
 
     /// What a person should do next. It has no text of the runner.
-    #[must_use]
     pub fn next_step(&self) -> &'static str {
         // Whatever the cause, a quarantine has to be lifted first.
         let cause = self.known_cause().filter(|_| self.reason != FailureReason::ApplyOutcomeUnknown);
@@ -122,7 +120,6 @@ impl PhaseFailure {
     }
 
     /// The first sentence of [`Self::next_step`] without its period, and the rest.
-    #[must_use]
     pub fn split_next_step(&self) -> (&'static str, Option<&'static str>) {
         let advice = self.next_step();
         advice.split_once(". ").map_or((advice, None), |(first, rest)| (first, Some(rest)))
@@ -130,7 +127,6 @@ impl PhaseFailure {
 
     /// What `detail` says besides the exit code and the line, and that line from the top of the repository. `directory` is the one that
     /// was planned.
-    #[must_use]
     pub fn summary(&self, directory: &str) -> (String, Option<SourceLine>) {
         let split = || {
             let file = self.error_file().filter(|file| !file.starts_with('/'))?;
@@ -153,7 +149,6 @@ impl PhaseFailure {
     }
 
     /// Returns the file of the first error, if the engine named one.
-    #[must_use]
     pub fn error_file(&self) -> Option<&str> {
         // Before format 6, runners record it only in this sentence.
         self.file.as_deref().or_else(|| Some(self.detail.split_once(": error in ")?.1.split_once(" line ")?.0))
@@ -220,7 +215,6 @@ pub struct ShortLivedToken {
 
 impl ShortLivedToken {
     /// A token of a data source of this type. The plan's code chooses the type, so only what a type usually has is kept.
-    #[must_use]
     pub fn new(data_source: &str, expires_at: Timestamp) -> Self {
         let letters = data_source.chars().filter(|letter| letter.is_ascii_alphanumeric() || "_-".contains(*letter));
         Self { data_source: letters.take(100).collect(), expires_at }
@@ -246,7 +240,6 @@ pub struct Applied {
 impl Applied {
     /// Whether the saved state contains everything that the engine did. This is unknown if the engine could not save
     /// the state or was killed, because its last changes may then be missing in the state.
-    #[must_use]
     pub const fn outcome_is_known(&self) -> bool {
         self.errored_state.is_none() && matches!(self.exit_code, 0 | 1)
     }
@@ -326,7 +319,6 @@ pub struct Receipt {
 impl Receipt {
     /// Whether the run continues at once. After a receipt without an apply, it waits for the end of the task, because an apply that was started
     /// twice may have another task, which is still at work.
-    #[must_use]
     pub const fn resumes_run(&self) -> bool {
         matches!(self.phase, Phase::Plan) || self.applied.is_some()
     }

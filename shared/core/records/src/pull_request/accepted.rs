@@ -115,7 +115,6 @@ pub enum Action {
 
 impl Action {
     /// Whether it proposes an applicable run that is no renewal.
-    #[must_use]
     pub const fn is_apply(&self) -> bool {
         matches!(self, Self::Apply { .. } | Self::ApplyUpload { .. })
     }

@@ -154,7 +154,6 @@ fn urgency(rest: &str) -> Result<(String, Option<Urgency>), String> {
 }
 
 /// The line of a comment that is a command, if its first line is one. It is safe to display.
-#[must_use]
 pub fn command_line(comment: &str) -> Option<String> {
     let is_space = |c: char| c.is_whitespace() || matches!(c, '\u{feff}' | '\u{200b}');
     let line = comment.trim_start_matches(is_space).lines().next()?.trim_end_matches(is_space);
@@ -230,7 +229,6 @@ impl Command {
     }
 
     /// What follows the digest of an approval. The placeholder of the comment, pasted unchanged, is no reason.
-    #[must_use]
     pub fn approval_reason(&self) -> Option<String> {
         let words: Vec<&str> = self.rest.split(' ').skip_while(|word| parse_digest(word).is_none()).skip(1).collect();
         let reason = words.join(" ");
@@ -339,7 +337,6 @@ fn unknown(name: &str, known: &[Named<'_>]) -> String {
 }
 
 /// The names for people: the first ones, and how many others there are.
-#[must_use]
 pub fn listed(names: &[&str]) -> String {
     list_some(names.iter().map(|name| code(name)), LISTED)
 }

@@ -14,7 +14,6 @@ pub enum Stage {
 }
 
 /// Why this is not the time for an apply. `None` if it is.
-#[must_use]
 pub const fn wrong_time(apply: ApplyTime, stage: Stage) -> Option<&'static str> {
     match (apply, stage) {
         (_, Stage::Merged) | (ApplyTime::BeforeMerge, Stage::Open) => None,

@@ -46,13 +46,11 @@ pub struct Summary {
 
 impl Summary {
     /// A summary. Its text is made safe to display, and short enough.
-    #[must_use]
     pub fn new(state: State, text: impl AsRef<str>) -> Self {
         Self { state, text: cut(&inert(text.as_ref()), LONGEST) }
     }
 
     /// Whether a status has room for all of `text`.
-    #[must_use]
     pub fn fits(text: &str) -> bool {
         text.chars().count() <= LONGEST
     }
@@ -60,7 +58,6 @@ impl Summary {
 
 impl Outcome<'_> {
     /// What there is to say about a workspace without a run of its own, as a clause with names in backticks.
-    #[must_use]
     pub fn remark(self) -> Option<String> {
         Some(match self {
             Self::Unaffected => "not affected".to_owned(),
@@ -78,7 +75,6 @@ impl Outcome<'_> {
 }
 
 /// The state of a workspace's status, as far as its result shows it. `apply` and `stage` tell whether an apply has to come before the merge.
-#[must_use]
 pub fn state_of(outcome: Outcome<'_>, apply: ApplyTime, stage: Stage) -> State {
     let of_plan = if (apply, stage) == (ApplyTime::BeforeMerge, Stage::Open) { State::Waiting } else { State::Passed };
     let run = match outcome {
@@ -105,7 +101,6 @@ pub fn state_of(outcome: Outcome<'_>, apply: ApplyTime, stage: Stage) -> State {
 }
 
 /// Returns the sentence of a comment about the workspaces that another tool applies, if there are any.
-#[must_use]
 pub fn observing_notice(workspaces: &[&str]) -> Option<String> {
     let subject = match workspaces {
         [] => return None,

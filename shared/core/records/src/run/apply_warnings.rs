@@ -37,7 +37,6 @@ pub struct LongTimeout {
 
 impl ApplyWarnings {
     /// Whether there is no warning.
-    #[must_use]
     pub fn is_empty(&self) -> bool {
         *self == Self::default()
     }

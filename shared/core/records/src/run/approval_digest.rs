@@ -7,20 +7,17 @@ use plangate_base::digest::Digest;
 use crate::run::Run;
 
 /// Names a redacted plan together with the number of findings that its run had when it was shown.
-#[must_use]
 pub fn approval_digest(projection: Digest, findings: u64) -> Digest {
     Digest::of(format!("{projection} {findings}").as_bytes())
 }
 
 impl Run {
     /// The digest that approves the run as it is now. Without late findings, it is that of the redacted plan itself.
-    #[must_use]
     pub fn digest_to_approve(&self, projection: Digest) -> Digest {
         self.late_findings.map_or(projection, |_| approval_digest(projection, self.findings_total()))
     }
 
     /// How many findings somebody has not seen who names the run by `digest`. `None` if that is not about its redacted plan.
-    #[must_use]
     pub fn findings_unseen_with(&self, digest: Digest) -> Option<u64> {
         let projection = self.projection.as_ref()?.object.digest;
         let late = self.late_findings.unwrap_or_default();

@@ -23,7 +23,6 @@ pub struct Approver<'a> {
 
 impl<'a> Approver<'a> {
     /// An approver that is no bot.
-    #[must_use]
     pub const fn human(person: &'a Person) -> Self {
         Self { person, is_bot: false }
     }
@@ -49,27 +48,23 @@ pub struct ApprovalRights<'a> {
 
 impl<'a> ApprovalRights<'a> {
     /// The rights under the present settings of the run's workspace. Settings that are not known exclude the proposers.
-    #[must_use]
     pub fn of(run: &'a Run, workspace: Option<&WorkspaceSpec>) -> Self {
         let needs_second_person = workspace.is_none_or(|workspace| workspace.distinct_approver);
         Self { run, excludes_proposers: needs_second_person || Self::recorded(run).excludes_proposers }
     }
 
     /// The rights as far as the record of the run shows them. The present settings can take some away, and never add any.
-    #[must_use]
     pub fn recorded(run: &'a Run) -> Self {
         let needed_second_person = run.pinned.as_ref().is_some_and(|pinned| pinned.spec.distinct_approver);
         Self { run, excludes_proposers: needed_second_person || run.urgent().is_some() }
     }
 
     /// Whether the people behind the proposal may not approve it.
-    #[must_use]
     pub const fn excludes_proposers(&self) -> bool {
         self.excludes_proposers
     }
 
     /// Why `approver` may not approve the run. `None` if they may.
-    #[must_use]
     pub fn obstacle(&self, approver: Approver<'_>) -> Option<Obstacle> {
         if approver.is_bot {
             return Some(Obstacle::Bot);
@@ -86,13 +81,11 @@ impl<'a> ApprovalRights<'a> {
     }
 
     /// Whether `approver` may approve the run.
-    #[must_use]
     pub fn allow(&self, approver: Approver<'_>) -> bool {
         self.obstacle(approver).is_none()
     }
 
     /// The obstacle of `approver` as a sentence for them. `None` if there is none.
-    #[must_use]
     pub fn refusal(&self, approver: Approver<'_>) -> Option<String> {
         let person = approver.person;
         let message = match self.obstacle(approver)? {
@@ -110,7 +103,6 @@ impl<'a> ApprovalRights<'a> {
     }
 
     /// Whether the run still needs an approval that `approver` can give as a member of `groups`.
-    #[must_use]
     pub fn awaits(&self, approver: Approver<'_>, groups: &[DocumentId]) -> bool {
         let has_approved = self.run.agreed().any(|name| name == approver.person.as_str());
         if has_approved || !self.allow(approver) || self.run.awaits_merge() && self.run.has_enough_approvals() {
@@ -133,7 +125,6 @@ impl<'a> ApprovalRights<'a> {
     }
 
     /// Whether the run would be approved if all these people agreed. Each comes with their groups.
-    #[must_use]
     pub fn are_enough(&self, people: &[(Person, Vec<DocumentId>)]) -> bool {
         let allowed = || people.iter().filter(|(person, _)| self.allow(Approver::human(person)));
         let approvals = allowed().map(|(person, groups)| (person, groups.as_slice()));
@@ -141,7 +132,6 @@ impl<'a> ApprovalRights<'a> {
     }
 
     /// Who is missing after the persons in `given` have approved. Each comes with their groups.
-    #[must_use]
     pub fn missing<'p>(&self, given: impl Iterator<Item = (&'p Person, &'p [DocumentId])>) -> Vec<MissingApproval> {
         missing_for_run(self.run, &Vec::from_iter(given), self.excludes_proposers)
     }
@@ -150,7 +140,6 @@ impl<'a> ApprovalRights<'a> {
 impl Run {
     /// Who has to approve the run, as far as its record shows: the groups of a person are those at the time of the last approval.
     /// `None` if one person decides, or if the run does not wait for a decision.
-    #[must_use]
     pub fn missing_approvals(&self) -> Option<Vec<MissingApproval>> {
         if !self.counts_approvals() || self.status != Status::AwaitingApproval {
             return None;

@@ -56,7 +56,6 @@ pub fn has_enough_people(required: &[RequiredApproval], run: &Run) -> bool {
 }
 
 /// Who is missing after the persons in `given` have approved. Each comes with their groups. The list is empty if nobody is missing.
-#[must_use]
 pub fn missing<'a>(
     required: &[RequiredApproval],
     given: impl Iterator<Item = (&'a Person, &'a [DocumentId])>,
@@ -110,7 +109,6 @@ pub(super) fn missing_for_run(
 }
 
 /// The missing people in words: `2 people, among them one from security`.
-#[must_use]
 pub fn in_words(missing: &[MissingApproval]) -> String {
     let number = |people: u8| if people == 1 { "one".to_owned() } else { people.to_string() };
     let people = |count: u8| format!("{} {}", number(count), if count == 1 { "person" } else { "people" });
@@ -129,13 +127,11 @@ impl Run {
     /// The people who can sign approvals of the run. `None` if its approvals need no signature.
     ///
     /// Only the command line can sign. So wherever else people decide, they can reject such a run, and see the command that approves it.
-    #[must_use]
     pub fn approvers(&self) -> Option<&ApproversSummary> {
         self.plan.as_ref()?.approvers.as_ref()
     }
 
     /// Who is `missing`, in words. Where each merge needs its own approvals, one person may not be enough for all.
-    #[must_use]
     pub fn missing_in_words(&self, missing: &[MissingApproval]) -> String {
         let is_open = |merge: &&IncludedMerge| {
             self.agreements

@@ -59,7 +59,6 @@ impl RunBatch {
     }
 
     /// Identifies the batch by its content.
-    #[must_use]
     pub fn digest(&self) -> Digest {
         Digest::of(&serde_json::to_vec(self).unwrap_or_default())
     }

@@ -19,20 +19,17 @@ pub struct ChangeCounts {
 
 impl ChangeCounts {
     /// Converts the counts of a projection. They leave out the `kept_replacements`, whose old object is not destroyed.
-    #[must_use]
     pub const fn new(counts: Counts, kept_replacements: u64) -> Self {
         let Counts { create, update, delete, replace } = counts;
         Self { add: create + replace + kept_replacements, change: update, destroy: delete + replace }
     }
 
     /// Writes the counts that are not zero: `+2 -1`.
-    #[must_use]
     pub fn to_symbols(self) -> String {
         Vec::from_iter(self.nonzero(["+", "~", "-"]).map(|(count, sign)| format!("{sign}{count}"))).join(" ")
     }
 
     /// Writes the counts that are not zero with these words: `2 added, 1 destroyed`.
-    #[must_use]
     pub fn to_words(self, words: [&str; 3]) -> String {
         Vec::from_iter(self.nonzero(words).map(|(count, word)| format!("{count} {word}"))).join(", ")
     }
@@ -51,7 +48,6 @@ impl fmt::Display for ChangeCounts {
 
 impl Run {
     /// Returns the counts of the plan, if the run has one.
-    #[must_use]
     pub fn change_counts(&self) -> Option<ChangeCounts> {
         Some(ChangeCounts::new(self.projection.as_ref()?.counts, self.kept_replacements.unwrap_or(0)))
     }

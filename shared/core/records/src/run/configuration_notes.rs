@@ -31,7 +31,6 @@ pub struct ConfigurationNotes {
 
 impl ConfigurationNotes {
     /// Whether there is no note.
-    #[must_use]
     pub fn is_empty(&self) -> bool {
         *self == Self::default()
     }

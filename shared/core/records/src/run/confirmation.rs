@@ -38,7 +38,6 @@ pub enum ConfirmationResult {
 
 impl ConfirmationResult {
     /// What `check` says about the apply of `applied`.
-    #[must_use]
     pub fn of(applied: &Run, check: &Run) -> Self {
         let reason = check.failure.as_ref().map(|failure| failure.reason);
         match check.status {
@@ -73,7 +72,6 @@ fn has_same_values(applied: &Run, check: &Run) -> bool {
 impl Run {
     /// Whether a plan-only run has to check the apply of this run: the workspace asked for it when the run was planned, approvals are signed
     /// there, or the plan was partial.
-    #[must_use]
     pub fn needs_confirmation(&self) -> bool {
         if self.unlocks() {
             return false;
@@ -83,7 +81,6 @@ impl Run {
     }
 
     /// The options of the plan that checks the apply of this run. It is a full one, and a replacement would be planned again each time.
-    #[must_use]
     pub fn options_of_check(&self) -> PlanOptions {
         PlanOptions { destroy: self.options.destroy, refresh_only: self.options.refresh_only, ..PlanOptions::default() }
     }

@@ -59,19 +59,16 @@ pub enum Actor {
 
 impl Actor {
     /// The function of the control plane with this name.
-    #[must_use]
     pub fn gate(function: &str) -> Self {
         Self::Gate { function: function.to_owned() }
     }
 
     /// The queue, which cancels a waiting run for an urgent one.
-    #[must_use]
     pub fn queue() -> Self {
         Self::gate("queue")
     }
 
     /// The name for display: the person, the function, or `automatic`.
-    #[must_use]
     pub fn name(&self) -> &str {
         match self {
             Self::Person { person, .. }
@@ -84,7 +81,6 @@ impl Actor {
     }
 
     /// The person or bot, if it is one.
-    #[must_use]
     pub const fn person(&self) -> Option<&Person> {
         match self {
             Self::Person { person, .. }

@@ -69,7 +69,6 @@ pub enum DriftStatus {
 
 impl DriftStatus {
     /// Whether people are notified.
-    #[must_use]
     pub const fn is_news(&self) -> bool {
         matches!(self, Self::Found { .. } | Self::Gone { .. } | Self::Failing)
     }
@@ -109,7 +108,6 @@ pub struct Drift {
 
 impl Drift {
     /// Records that `run` failed for `reason`. Returns the new record, and what has changed.
-    #[must_use]
     pub fn after_failure(
         before: Option<&Self>,
         workspace: &WorkspaceId,
@@ -129,7 +127,6 @@ impl Drift {
 
     /// Records the result of `run`: the projection of the changes that it found, or `None` without drift. Returns the
     /// new record, and what has changed.
-    #[must_use]
     pub fn after(
         before: Option<&Self>,
         workspace: &WorkspaceId,
@@ -172,7 +169,6 @@ const SOON: u32 = 900;
 impl LastLook {
     /// The time of the next check: `hours` later if this one had a result (`said`), and 15 minutes later if it had
     /// none.
-    #[must_use]
     pub fn next(&self, hours: u16, said: bool) -> Timestamp {
         self.at.plus_seconds(if said { u32::from(hours) * 3600 } else { SOON })
     }

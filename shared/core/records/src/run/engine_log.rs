@@ -14,7 +14,6 @@ use crate::protocol::receipt::PhaseFailure;
 use crate::run::{ApplyRecord, Run};
 
 /// The phase whose log explains the failure of a run. `None` if the failure has nothing to do with the engine.
-#[must_use]
 pub fn failed_phase(run: &Run) -> Option<Phase> {
     match run.failure.as_ref()?.reason {
         FailureReason::InitFailed | FailureReason::PlanErrored | FailureReason::LockFileInvalid => Some(Phase::Plan),
@@ -33,7 +32,6 @@ impl Run {
     }
 
     /// Whether the run's apply has ended without any effect. The state does not show what AWS is still working on.
-    #[must_use]
     pub fn has_changed_nothing(&self) -> bool {
         let is_same = |apply: &ApplyRecord| apply.state_before.is_some() && apply.state_before == apply.state_after;
         self.apply.as_ref().is_some_and(is_same) && !self.may_have_left_work_running()

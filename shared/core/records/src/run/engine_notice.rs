@@ -8,7 +8,6 @@ use crate::settings::workspace::EngineName;
 
 impl Run {
     /// Says that the files ask for another engine than the one that planned. The text is safe to print, and has names in backticks.
-    #[must_use]
     pub fn engine_notice(&self) -> Option<String> {
         let RequestedEngine { name, version, file } = self.configuration_notes.requested_engine.as_ref()?;
         let engine = &self.plan.as_ref()?.engine;

@@ -39,7 +39,6 @@ pub struct GateFreeze {
 
 impl GateFreeze {
     /// No freeze.
-    #[must_use]
     pub const fn none() -> Self {
         Self { schema: FreezeSchema::V1, frozen: None }
     }

@@ -22,7 +22,6 @@ pub fn check_proposed_options(options: &PlanOptions) -> Result<(), &'static str>
 }
 
 /// Whether an address, or a command with addresses, has an instance key in the form of a credential.
-#[must_use]
 pub fn has_credential_key(text: &str) -> bool {
     text.match_indices('[').filter_map(|(start, _)| text.get(start + 1..)).any(|rest| {
         let quoted = serde_json::Deserializer::from_str(rest).into_iter::<String>().next().and_then(Result::ok);
@@ -33,7 +32,6 @@ pub fn has_credential_key(text: &str) -> bool {
 }
 
 /// Cuts a command off at its first instance key, if any key has the form of a credential.
-#[must_use]
 pub fn without_credential_keys(command: String) -> String {
     match command.split_once('[') {
         Some((start, _)) if has_credential_key(&command) => format!("{start}[…]"),

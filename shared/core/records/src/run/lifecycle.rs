@@ -63,7 +63,6 @@ impl Status {
     ];
 
     /// Whether this status is final.
-    #[must_use]
     pub const fn is_terminal(self) -> bool {
         matches!(
             self,
@@ -78,7 +77,6 @@ impl Status {
     }
 
     /// Whether an applicable run with this status holds the lock of its workspace (`R3`), if it was ever granted that.
-    #[must_use]
     pub const fn holds_lock(self) -> bool {
         matches!(
             self,
@@ -92,7 +90,6 @@ impl Status {
     }
 
     /// The stored name.
-    #[must_use]
     pub const fn as_str(self) -> &'static str {
         match self {
             Self::Proposed => "proposed",

@@ -18,7 +18,6 @@ const VERIFIED_SECONDS: u32 = 120;
 
 impl RepeatedRun {
     /// What a repetition records of `run`.
-    #[must_use]
     pub fn of(run: &Run) -> Self {
         let rejection = run.decision.as_ref().filter(|_| run.status == Status::Rejected);
         let by = rejection.and_then(|decision| decision.by.person());
@@ -29,31 +28,26 @@ impl RepeatedRun {
 
 impl Run {
     /// Returns the digest of the configuration, without the repository files that only programs can read.
-    #[must_use]
     pub fn configuration_digest(&self) -> Digest {
         self.repository_files.and_then(RepositoryFiles::configuration).unwrap_or(self.bundle.digest)
     }
 
     /// Whether both runs have the same configuration and values. Until a run is planned, only its bundle tells.
-    #[must_use]
     pub fn has_configuration_of(&self, other: &Self) -> bool {
         self.bundle.digest == other.bundle.digest || self.configuration_digest() == other.configuration_digest()
     }
 
     /// Whether it was planned against the state of another tool.
-    #[must_use]
     pub fn is_beside(&self) -> bool {
         self.pinned.as_ref().is_some_and(|pinned| pinned.spec.beside.is_some())
     }
 
     /// The team's own backend, if the run's state is in it.
-    #[must_use]
     pub fn kept_backend(&self) -> Option<&KeptBackend> {
         self.pinned.as_ref()?.spec.backend.as_ref()
     }
 
     /// The pull request that has proposed the run.
-    #[must_use]
     pub fn pull_request(&self) -> Option<&PullRequestSource> {
         self.provenance.as_ref()?.pull_request.as_ref()
     }
@@ -64,7 +58,6 @@ impl Run {
     }
 
     /// Whether a command or the merge of a pull request has proposed the run. This also holds for records without a provenance.
-    #[must_use]
     pub fn is_from_forge(&self) -> bool {
         // The subject of an OpenID Connect user can be a number too, but its issuer is a URL.
         let is_account = |(account, host): (&str, &str)| account.parse::<u64>().is_ok() && !host.contains("://");
@@ -72,7 +65,6 @@ impl Run {
     }
 
     /// The pull request, by the forge or else by the proposer's claim.
-    #[must_use]
     pub fn pull_request_id(&self) -> Option<PullRequestId> {
         let claimed = || PullRequestId::of(self.purpose.as_ref()?.pull_request.as_ref()?);
         let planned_for = || Some(self.on_merge.as_ref()?.pull_request.clone());
@@ -80,7 +72,6 @@ impl Run {
     }
 
     /// The commit, by the forge or else by the proposer's claim.
-    #[must_use]
     pub fn commit(&self) -> Option<&CommitId> {
         self.pull_request().map(|source| &source.commit).or_else(|| self.purpose.as_ref()?.commit.as_ref())
     }
@@ -91,13 +82,11 @@ impl Run {
     }
 
     /// The run that this one repeats.
-    #[must_use]
     pub fn repeats(&self) -> Option<&RepeatedRun> {
         self.provenance.as_ref()?.repeats.as_ref()
     }
 
     /// How the run renews an expired one.
-    #[must_use]
     pub fn renewal(&self) -> Option<&Renewal> {
         self.provenance.as_ref()?.renewal.as_ref()
     }
@@ -108,88 +97,74 @@ impl Run {
     }
 
     /// When the run, or the first one that it repeats, was proposed.
-    #[must_use]
     pub fn first_proposed_at(&self) -> Timestamp {
         self.repeats().map_or(self.proposed_at, |first| first.since)
     }
 
     /// Whether the run only makes its bundle the current configuration.
-    #[must_use]
     pub fn makes_current(&self) -> bool {
         self.provenance.as_ref().is_some_and(|provenance| provenance.makes_current)
     }
 
     /// Whether the run was proposed as a rollback.
-    #[must_use]
     pub fn is_proposed_as_rollback(&self) -> bool {
         self.provenance.as_ref().is_some_and(|provenance| provenance.rollback)
     }
 
     /// Whether the run was proposed or judged as a rollback.
-    #[must_use]
     pub fn is_rollback(&self) -> bool {
         self.is_proposed_as_rollback()
             || self.findings().iter().any(|finding| finding.reason == FindingCode::Rollback.code())
     }
 
     /// Whether people can be told that the run is a rollback. Decisions use [`Self::is_rollback`], which includes the doubtful ones.
-    #[must_use]
     pub fn is_known_rollback(&self) -> bool {
         self.is_rollback()
             && !self.findings().iter().any(|finding| matches!(finding.detail(), Some(Detail::MayUndo(_))))
     }
 
     /// The reason, if the run is urgent.
-    #[must_use]
     pub fn urgent(&self) -> Option<&Message> {
         self.provenance.as_ref()?.urgent.as_ref()
     }
 
     /// The reason, if the run is urgent or renews an urgent one.
-    #[must_use]
     pub fn fixes_urgently(&self) -> Option<&Message> {
         self.urgent().or_else(|| self.renewal()?.was_urgent.as_ref())
     }
 
     /// Whether the run cancels a holder of the lock that only waits.
-    #[must_use]
     pub fn cancels_waiting(&self) -> bool {
         self.provenance.as_ref().is_some_and(|provenance| provenance.cancels_waiting)
     }
 
     /// Whether the run was canceled for an urgent one.
-    #[must_use]
     pub fn has_made_way(&self) -> bool {
         self.cancel.as_ref().is_some_and(|cancel| cancel.by == Actor::queue())
     }
 
     /// Whether the run has ended without success, although no person has stopped it.
-    #[must_use]
     pub fn has_ended_unwanted(&self) -> bool {
         matches!(self.status, Status::Failed | Status::Expired) || self.has_made_way()
     }
 
     /// Whether the run was approved, and its apply then failed, was interrupted or could not start. An outdated plan only makes
     /// way for its fresh run.
-    #[must_use]
     pub fn has_failed_after_approval(&self) -> bool {
         self.status == Status::Failed && self.decision.is_some() && self.fresh_run().is_none()
     }
 
     /// Whether the hours of applies hold for the run.
-    #[must_use]
     pub fn keeps_hours(&self) -> bool {
         !self.is_preview() && self.urgent().is_none()
     }
 
     /// Whether the run was proposed to undo drift.
-    #[must_use]
     pub fn undoes_drift(&self) -> bool {
         self.provenance.as_ref().is_some_and(|provenance| provenance.undoes_drift)
     }
 
     /// Whether the run was proposed as an exception from routine work, which is never approved automatically.
-    #[must_use]
     pub fn is_exception(&self) -> bool {
         self.urgent().is_some()
             || self.is_proposed_as_rollback()
@@ -200,7 +175,6 @@ impl Run {
     }
 
     /// Whether the whole configuration of the run was applied, and a person who is not behind it has approved that.
-    #[must_use]
     pub fn was_applied_with_second_person(&self) -> bool {
         let decisions = self.decision.iter().chain(self.agreements.iter().map(|one| &one.decision));
         let approvers = decisions.filter_map(|decision| decision.by.person());
@@ -214,20 +188,17 @@ impl Run {
     }
 
     /// Whether its plan is ordered and not recorded yet. A merged plan has the status `planning` a second time, without a task.
-    #[must_use]
     pub const fn has_plan_task(&self) -> bool {
         self.plan_order.is_some() && self.plan.is_none()
     }
 
     /// Whether the run waits for ECS to accept the task of this phase.
-    #[must_use]
     pub fn lacks_task(&self, phase: Phase) -> bool {
         let status = if phase == Phase::Plan { Status::Planning } else { Status::Applying };
         self.status == status && self.waits_for_capacity.is_some()
     }
 
     /// Whether the run is approved, and its forge has to be asked again before the apply.
-    #[must_use]
     pub fn awaits_forge(&self, now: Timestamp) -> bool {
         let is_stale =
             |source: &PullRequestSource| source.verified_at.is_none_or(|at| at.plus_seconds(VERIFIED_SECONDS) < now);
@@ -235,21 +206,18 @@ impl Run {
     }
 
     /// What a team calls the run: `#42`, or its id.
-    #[must_use]
     pub fn short_name(&self) -> String {
         let id = self.pull_request_id().filter(|_| self.is_from_forge());
         id.map_or_else(|| self.id.to_string(), |id| format!("#{}", id.number))
     }
 
     /// The merges whose approvals are counted separately.
-    #[must_use]
     pub fn merges(&self) -> &[IncludedMerge] {
         let expected = || self.expected_merges().map(|expected| &expected.counted);
         self.pull_request().map(|source| &source.merges).or_else(expected).map_or(&[], Vec::as_slice)
     }
 
     /// Whether the first approval may not be the decision.
-    #[must_use]
     pub fn counts_approvals(&self) -> bool {
         !self.required_approvals.is_empty() || !self.merges().is_empty()
     }

@@ -61,7 +61,6 @@ pub struct Lock {
 
 impl Lock {
     /// The lock of a workspace that never had a run.
-    #[must_use]
     pub const fn fresh(workspace: WorkspaceId) -> Self {
         Self {
             schema: LockSchema::V1,
@@ -82,7 +81,6 @@ impl Lock {
     }
 
     /// Whether `run` holds the lock with `fence`.
-    #[must_use]
     pub fn held_by(&self, run: &RunId, fence: u64) -> bool {
         self.fence == fence && matches!(&self.lock, LockState::Held { run: holder } if holder == run)
     }

@@ -11,25 +11,21 @@ use crate::run::{Actor, Agreement, DecisionRecord, Proposer, Run};
 
 impl Run {
     /// Whether only a merge can apply the run, and none has proposed that. This stays true if it ends before.
-    #[must_use]
     pub fn awaits_merge(&self) -> bool {
         self.on_merge.is_some() && self.pull_request().is_none()
     }
 
     /// Whether the run is plan-only or awaits a merge. Such a run has no lock, and its end says nothing about the workspace.
-    #[must_use]
     pub fn is_preview(&self) -> bool {
         self.kind == Kind::PlanOnly || self.awaits_merge()
     }
 
     /// The kind of a run that repeats this one. That of a preview must not become an apply outside its pull request.
-    #[must_use]
     pub fn kind_to_repeat(&self) -> Kind {
         if self.is_preview() { Kind::PlanOnly } else { Kind::Applicable }
     }
 
     /// Whether it is a preview with changes whose evaluation has finished.
-    #[must_use]
     pub fn has_preview(&self) -> bool {
         match self.status {
             Status::Planned => self.is_preview(),
@@ -41,43 +37,36 @@ impl Run {
     }
 
     /// Whether the run collects approvals for its merge now.
-    #[must_use]
     pub fn collects_approvals(&self) -> bool {
         self.awaits_merge() && self.status == Status::AwaitingApproval
     }
 
     /// Whether nothing but its job says that the run is the plan of a pull request.
-    #[must_use]
     pub fn is_only_claimed(&self) -> bool {
         self.awaits_merge() && self.on_merge.as_ref().is_some_and(|on_merge| !on_merge.confirmed)
     }
 
     /// Whether the run has collected all its approvals, and waits only for its merge.
-    #[must_use]
     pub fn is_ready_for_merge(&self) -> bool {
         self.collects_approvals() && self.has_enough_approvals()
     }
 
     /// What the merge is expected to apply besides the pull request, until it has happened.
-    #[must_use]
     pub fn expected_merges(&self) -> Option<&ExpectedMerges> {
         self.on_merge.as_ref().filter(|_| self.awaits_merge())?.expected_merges.as_ref()
     }
 
     /// Whether a merge has proposed the run with the plan of its pull request.
-    #[must_use]
     pub fn has_merged_plan(&self) -> bool {
         self.on_merge.is_some() && !self.awaits_merge()
     }
 
     /// Whether the run holds the lock of its workspace (`R3`).
-    #[must_use]
     pub const fn holds_lock(&self) -> bool {
         self.fence > 0 && self.status.holds_lock()
     }
 
     /// Who has rejected or canceled the run before its merge. A job that gives up its own run withdraws nothing.
-    #[must_use]
     pub fn withdrawn_before_merge_by(&self) -> Option<&Actor> {
         let uploader = &self.on_merge.as_ref().filter(|_| self.awaits_merge())?.uploaded_by;
         let by =
@@ -86,7 +75,6 @@ impl Run {
     }
 
     /// Why plangate has ended the run without applying its plan.
-    #[must_use]
     pub fn outdated(&self) -> Option<Outdated> {
         match &self.on_merge {
             Some(on_merge) => on_merge.outdated,
@@ -96,7 +84,6 @@ impl Run {
     }
 
     /// The same as a clause that can follow "because". After a check, it says what has differed.
-    #[must_use]
     pub fn why_outdated(&self) -> Option<&str> {
         let cause = self.outdated()?;
         let recorded =
@@ -105,14 +92,12 @@ impl Run {
     }
 
     /// The earlier run of the same commit that stays in place of this one, because both have the same plan.
-    #[must_use]
     pub fn kept_run(&self) -> Option<&RunId> {
         let earlier = self.on_merge.as_ref()?.earlier.as_ref()?;
         (earlier.comparison == Some(PlanComparison::Same)).then_some(&earlier.run)
     }
 
     /// Whether the plan is too old to be applied without a check. An urgent run does not wait for one.
-    #[must_use]
     pub fn needs_check(&self, now: Timestamp) -> bool {
         let is_checked = self.pinned.as_ref().is_some_and(|pinned| pinned.spec.applies_on_merge());
         let is_old =
@@ -122,19 +107,16 @@ impl Run {
     }
 
     /// The approved run, if this one is the check before its apply.
-    #[must_use]
     pub fn checked_run(&self) -> Option<&RunId> {
         self.derived_from.as_ref().filter(|_| self.proposer == Proposer::apply_check())
     }
 
     /// The fresh run that has taken the place of this outdated one.
-    #[must_use]
     pub fn fresh_run(&self) -> Option<&RunId> {
         self.outdated().and(self.renewed_as.as_ref())
     }
 
     /// Why no review counts as an approval of the run.
-    #[must_use]
     pub fn review_gap(&self) -> Option<ReviewGap> {
         self.on_merge.as_ref()?.review_gap.or(self.expected_merges().map(|_| ReviewGap::OtherMerge))
     }
@@ -149,7 +131,6 @@ impl Run {
     }
 
     /// Whether approvals from before the merge have decided the run.
-    #[must_use]
     pub fn has_collected_decision(&self) -> bool {
         let is_collected = |one: &DecisionRecord| one.by.person().is_some() && one.at <= self.proposed_at;
         self.has_merged_plan() && self.decision.as_ref().is_some_and(is_collected)
@@ -158,7 +139,6 @@ impl Run {
 
 impl ReviewGap {
     /// The gap of an evaluated run. Its record tells neither whether a redacted change is a gap nor whether the workspace is paused.
-    #[must_use]
     pub fn of(run: &Run, hides_changes: bool, is_paused: bool) -> Option<Self> {
         let may_be_critical = run.severities.map_or(run.findings_total() > 0, |severities| severities.critical > 0);
         let is_about_change = |reason: &str| FindingCode::of_code(reason).is_some_and(FindingCode::is_about_change);

@@ -21,7 +21,6 @@ pub struct IncludedMerge {
 
 impl IncludedMerge {
     /// `None` among the `people` is an account without a principal.
-    #[must_use]
     pub fn new(name: String, people: BTreeSet<Option<Person>>) -> Self {
         Self { name, unknown_person: people.contains(&None), people: people.into_iter().flatten().collect() }
     }
@@ -33,7 +32,6 @@ impl IncludedMerge {
 }
 
 /// Returns the merges whose approvals have to be counted separately. Empty if one merge has the people of all.
-#[must_use]
 pub fn counted_separately(merges: Vec<IncludedMerge>) -> Vec<IncludedMerge> {
     let mut kept: Vec<IncludedMerge> = Vec::new();
     for merge in merges {

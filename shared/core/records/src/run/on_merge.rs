@@ -62,7 +62,6 @@ pub struct OnMerge {
 
 impl OnMerge {
     /// The record of a new run.
-    #[must_use]
     pub const fn new(pull_request: PullRequestId, commit: CommitId, uploaded_by: Person) -> Self {
         Self {
             pull_request,
@@ -156,13 +155,11 @@ coded_enum! {
 
 impl Outdated {
     /// The cause as a clause that can follow "because".
-    #[must_use]
     pub const fn clause(self) -> &'static str {
         self.value()
     }
 
     /// What the runner has found out, if it refused an apply for `reason`. It finds these before it starts the engine.
-    #[must_use]
     pub const fn of_failure(reason: FailureReason) -> Option<Self> {
         match reason {
             FailureReason::StateIdentityMismatch => Some(Self::OtherState),
@@ -199,7 +196,6 @@ coded_enum! {
 
 impl ReviewGap {
     /// The cause as a clause that can follow "because".
-    #[must_use]
     pub const fn clause(self) -> &'static str {
         self.value()
     }

@@ -33,7 +33,6 @@ pub struct Applies<'r> {
 
 impl<'r> Applies<'r> {
     /// Finds them among the runs of a workspace. `None` if no run was applied.
-    #[must_use]
     pub fn among(runs: &'r [Run]) -> Option<Self> {
         let applies = runs.iter().filter(|run| run.has_begun_apply() && !run.options.refresh_only && !run.unlocks());
         let mut applies = Vec::from_iter(applies);
@@ -50,7 +49,6 @@ impl<'r> Applies<'r> {
 
     /// The runs to which a rollback can return by default, the best first: the newest configuration that matched, and among those one
     /// whose providers can certainly read the state. `without_changes` are the runs with that status, newest first.
-    #[must_use]
     pub fn candidates(&self, without_changes: &'r [Run]) -> Vec<&'r Run> {
         // Only the last plan of a pull request can be what was merged.
         let mut pull_requests = BTreeSet::new();
@@ -66,13 +64,11 @@ impl<'r> Applies<'r> {
     }
 
     /// Whether the runs without changes are known as far back as they matter, if `oldest` is the last that was read.
-    #[must_use]
     pub fn is_reached_by(&self, oldest: Option<&Run>) -> bool {
         self.former.zip(oldest).is_some_and(|(former, oldest)| oldest.id < former.id)
     }
 
     /// Whether `run` has found no changes in a state between the former apply and the one that is undone.
-    #[must_use]
     pub fn has_matched_between(&self, run: &Run) -> bool {
         let (Some((lineage, serial)), Some((undone_lineage, undone_serial))) =
             (planned_state(run), planned_state(self.undone))
@@ -109,20 +105,17 @@ fn version_numbers(version: &str) -> Vec<u64> {
 
 impl Run {
     /// Whether the run's apply has made its configuration the current one.
-    #[must_use]
     pub fn has_set_configuration(&self) -> bool {
         self.status == Status::Applied && self.options.applies_configuration()
     }
 
     /// Whether a person or a pipeline proposed the configuration, and its whole plan had no changes.
-    #[must_use]
     pub fn has_matched_without_apply(&self) -> bool {
         let is_proposed = matches!(self.origin, Origin::Person | Origin::Ci);
         self.status == Status::NoChanges && self.options.is_default() && is_proposed && !self.is_beside()
     }
 
     /// Whether one of the [`Applies::candidates`] may be chosen. `merged` is whether its pull request was, if that is known.
-    #[must_use]
     pub fn can_be_default_of_rollback(&self, merged: Option<bool>, is_purged: bool) -> bool {
         match self.status {
             Status::Applied => merged != Some(false),
@@ -131,7 +124,6 @@ impl Run {
     }
 
     /// Whether the run is a rollback to a configuration that was neither applied nor reviewed.
-    #[must_use]
     pub fn returns_to_unreviewed(&self) -> bool {
         let is_unreviewed = self.repeats().is_some_and(|first| first.status == Status::NoChanges && !first.reviewed);
         self.is_proposed_as_rollback() && is_unreviewed

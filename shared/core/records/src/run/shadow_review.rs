@@ -33,7 +33,6 @@ pub struct ShadowReview {
 
 impl ShadowReview {
     /// The record of a review of `run`.
-    #[must_use]
     pub fn new(run: RunId, spec: &WorkspaceSpec, mut review: ReviewRecord) -> Self {
         // The reasoning explains a verdict, and a hundred reviews are read at once.
         review.findings.clear();
@@ -97,7 +96,6 @@ impl ShadowComparison {
     ///
     /// A run counts if a person decided on exactly the projection that was reviewed. Runs that expired or were canceled have no
     /// decision, or one that was withdrawn. A verdict after the decision counts too: neither side knew the other.
-    #[must_use]
     pub fn of(spec: &WorkspaceSpec, reviews: &[ShadowReview], runs: &[Run]) -> Self {
         let reviewer = reviewer_digest(spec);
         let runs: BTreeMap<&RunId, &Run> = runs.iter().map(|run| (&run.id, run)).collect();

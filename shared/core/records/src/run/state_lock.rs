@@ -28,13 +28,11 @@ impl OrphanedLock {
     }
 
     /// The user and the machine that hold the lock, if they are known.
-    #[must_use]
     pub fn owner(&self) -> Option<&str> {
         self.operation.split_once(BY).map(|(_, owner)| owner)
     }
 
     /// The command that removes the lock. One without a usable id is left to the account's administrator.
-    #[must_use]
     pub fn remove_command(
         &self,
         workspace: &WorkspaceId,
@@ -56,7 +54,6 @@ impl OrphanedLock {
     }
 
     /// The time at which the lock was taken, if the engine wrote one.
-    #[must_use]
     pub fn since(&self) -> Option<Timestamp> {
         // Engines write fractions of a second too.
         let seconds = self.created.strip_suffix('Z')?.get(..19)?;
@@ -66,14 +63,12 @@ impl OrphanedLock {
 
 impl Run {
     /// The lock that another process held on the state when the plan was made. `None` if the run is not going to be applied.
-    #[must_use]
     pub fn held_state_lock(&self) -> Option<&OrphanedLock> {
         let undecided = !self.is_preview() && !self.status.is_terminal() && self.apply.is_none();
         self.plan.as_ref().filter(|_| undecided && !self.unlocks())?.state_lock.orphan.as_ref()
     }
 
     /// The lock that a run found which has ended with its plan. `None` if an apply of plangate may have held it, because nobody must remove that.
-    #[must_use]
     pub fn found_state_lock(&self) -> Option<&OrphanedLock> {
         let is_alone = self.compared.as_ref().is_some_and(|compared| *compared != StateComparison::Unclear);
         let has_ended = matches!(self.status, Status::Planned | Status::NoChanges);
@@ -81,25 +76,21 @@ impl Run {
     }
 
     /// The lock that remained on the state when the run's apply had ended.
-    #[must_use]
     pub fn remaining_state_lock(&self) -> Option<&OrphanedLock> {
         self.apply.as_ref()?.state_lock.as_ref()?.orphan.as_ref()
     }
 
     /// Whether the run only removes a lock from the state. It has no configuration, so it counts for nothing that follows an apply.
-    #[must_use]
     pub const fn unlocks(&self) -> bool {
         self.options.unlock.is_some()
     }
 
     /// The lock that the run removes, as its plan has found it.
-    #[must_use]
     pub fn state_lock_to_remove(&self) -> Option<&OrphanedLock> {
         if self.unlocks() { self.plan.as_ref()?.state_lock.orphan.as_ref() } else { None }
     }
 
     /// The command that removes `lock` from the state of the run's workspace.
-    #[must_use]
     pub fn remove_lock_command(&self, lock: &OrphanedLock) -> Option<String> {
         let spec = &self.pinned.as_ref()?.spec;
         Some(lock.remove_command(&self.workspace, &spec.applied_state(), spec.backend.as_ref()))

@@ -134,7 +134,6 @@ pub struct StateTracker {
 
 impl StateTracker {
     /// A tracker without a recorded state.
-    #[must_use]
     pub const fn new(workspace: WorkspaceId) -> Self {
         let schema = KnownSchema::V1;
         Self {
@@ -153,7 +152,6 @@ impl StateTracker {
     }
 
     /// The digest of the last recorded state, unless the workspace had none.
-    #[must_use]
     pub fn seen_digest(&self) -> Option<Digest> {
         self.seen.as_ref()?.state.digest()
     }

@@ -21,7 +21,6 @@ pub enum State {
 
 impl Status {
     /// The status in a few words, in lower case. Programs get [`Self::as_str`].
-    #[must_use]
     pub const fn in_words(self) -> &'static str {
         match self {
             Self::Queued => "queued",
@@ -41,7 +40,6 @@ impl Status {
     }
 
     /// The state of a run with this status.
-    #[must_use]
     pub const fn state(self) -> State {
         match self {
             Self::Failed | Self::Rejected | Self::Expired | Self::Canceled => State::Failed,
@@ -66,7 +64,6 @@ impl Run {
     }
 
     /// Whose change it is, as lists say it. Until its merge, the proposer of a pull request's run is only the CI job.
-    #[must_use]
     pub fn listed_author(&self) -> String {
         const MAX_NAMES: usize = 3;
         match self.expected_merges().map_or(&self.proposer.changed_by, |expected| &expected.authors).as_slice() {
@@ -76,13 +73,11 @@ impl Run {
     }
 
     /// Words about the run, which begin with `partial: ` if its plan targets or excludes addresses.
-    #[must_use]
     pub fn qualified(&self, words: &str) -> String {
         if self.options.is_partial() { format!("partial: {words}") } else { words.to_owned() }
     }
 
     /// What the run is for, in one line, if its proposer or its kind tells. The text is not escaped.
-    #[must_use]
     pub fn title(&self) -> Option<&str> {
         if self.checked_run().is_some() {
             return Some("Check an approved plan before its apply");
@@ -101,7 +96,6 @@ impl Run {
     }
 
     /// As [`Status::in_words`], except for a run that waits for capacity, earlier runs or its merge. The text is not escaped.
-    #[must_use]
     pub fn status_in_words(&self) -> String {
         match self.status {
             Status::Planning | Status::Applying if self.waits_for_capacity.is_some() => {
@@ -127,7 +121,6 @@ impl Run {
 
     /// The state that goes with [`Self::status_in_words`]. The plan of a pull request that became outdated is neither a
     /// failure nor a success.
-    #[must_use]
     pub fn state(&self) -> State {
         match self.status.state() {
             _ if self.outdated().is_some() || self.is_ready_for_merge() => State::Running,

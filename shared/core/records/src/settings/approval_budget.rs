@@ -54,7 +54,6 @@ pub struct SpentBudget {
 
 impl SpentBudget {
     /// The budget that is spent at `now`, if `last` is the last recorded one. A new day begins with nothing.
-    #[must_use]
     pub fn at(now: Timestamp, last: Option<Self>) -> Self {
         let day = now.day();
         // The clocks of two functions can disagree at midnight. The later day counts, so that no day begins twice.
@@ -62,7 +61,6 @@ impl SpentBudget {
     }
 
     /// The same after one more run with these changes; `None` if `budget` does not permit it.
-    #[must_use]
     pub fn after(self, counts: &Counts, budget: &ApprovalBudget) -> Option<Self> {
         let Counts { create, update, delete, replace } = *counts;
         let runs = self.runs.saturating_add(1);

@@ -49,13 +49,11 @@ pub struct AwsRole {
 
 impl AwsRole {
     /// The role that is assumed in `phase`.
-    #[must_use]
     pub fn assumed(&self, phase: Phase) -> Option<&str> {
         self.apply_role.as_deref().filter(|_| phase == Phase::Apply).or(self.plan_role.as_deref())
     }
 
     /// The profile under which the engine finds the session of the entry with this index.
-    #[must_use]
     pub fn profile_name(&self, index: usize) -> String {
         self.profile.clone().unwrap_or_else(|| format!("plangate-role-{index}"))
     }
@@ -115,7 +113,6 @@ fn is_role_arn(arn: &str) -> bool {
 
 /// The roles that the entries name for one phase, each as `ACCOUNT/name`. The name of a role is unique in its account, whatever its path and its
 /// letter case are.
-#[must_use]
 pub fn roles_of_phase(roles: &[AwsRole], phase: Phase) -> BTreeSet<String> {
     let identity = |arn: &String| {
         let (account, name) = (arn.split(':').nth(4).unwrap_or_default(), arn.rsplit('/').next().unwrap_or_default());

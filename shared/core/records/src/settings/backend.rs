@@ -56,7 +56,6 @@ pub struct KeptBackend {
 
 impl KeptBackend {
     /// Whether applies take the lock file beside the state.
-    #[must_use]
     pub const fn takes_lock_file(&self) -> bool {
         self.use_lockfile || self.no_lock
     }
@@ -139,7 +138,6 @@ impl KeptBackend {
 }
 
 /// Says that an apply would give a state another key. `None` stands for S3's own encryption.
-#[must_use]
 pub fn key_change(present: Option<&str>, wanted: Option<&str>) -> String {
     let name = |key: Option<&str>| key.map_or("S3's own encryption".to_owned(), |arn| format!("`{arn}`"));
     format!("an apply would change the state's key from {} to {}", name(present), name(wanted))

@@ -7,7 +7,6 @@ use serde_json::Value;
 
 /// The fields that differ, one a line: `- spec.name: "old"` is gone, and `+ spec.name: "new"` is new. Of a list, only the entries that are
 /// gone or new are shown, unless the order alone has changed.
-#[must_use]
 pub fn changed_fields(before: Option<&Value>, after: Option<&Value>) -> Vec<String> {
     let mut lines = Vec::new();
     compare(&mut lines, "", before, after);

@@ -75,7 +75,6 @@ impl Effect {
     }
 
     /// Whether somebody who has accepted this effect has accepted `other`. Older record formats store only the text.
-    #[must_use]
     pub fn covers(&self, other: &Self) -> bool {
         let is_same = match (&self.code, &other.code) {
             (Some(code), Some(other_code)) => code == other_code && self.parameters == other.parameters,

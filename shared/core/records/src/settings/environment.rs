@@ -91,7 +91,6 @@ pub enum Origin<'v> {
 
 impl EnvironmentVariable {
     /// `None` unless exactly one field gives a value.
-    #[must_use]
     pub fn origin(&self) -> Option<Origin<'_>> {
         match (&self.value, &self.parameter, &self.identity_token, &self.identity_token_file) {
             (Some(text), None, None, None) => Some(Origin::Value(text)),
@@ -199,7 +198,6 @@ pub fn with_paths(value: &str, all: &[EnvironmentVariable], phase: Phase, path: 
 }
 
 /// The text of a parameter in a variable. People store tokens with the line end of a file, which a header cannot have.
-#[must_use]
 pub fn without_line_end(secret: &str) -> &str {
     let line = secret.trim_end_matches(['\r', '\n']);
     if line.contains('\n') { secret } else { line }

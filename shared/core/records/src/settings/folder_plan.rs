@@ -11,7 +11,6 @@ pub type DocumentName = (DocumentKind, String);
 /// The documents of a source in the order in which they become those of the folder: documents come after those that they refer to, and are
 /// deleted before them. Deletions come last, because documents of the folder can still refer to them until then. `managed` are the documents
 /// that the source has.
-#[must_use]
 pub fn in_order(folder: &BTreeSet<DocumentName>, managed: &BTreeSet<DocumentName>) -> Vec<DocumentName> {
     let place = |(kind, _): &DocumentName| DocumentKind::ALL.iter().position(|known| known == kind);
     let mut written: Vec<DocumentName> = folder.iter().cloned().collect();

@@ -52,7 +52,6 @@ pub enum Action {
 
 impl Action {
     /// Whether somebody who has this permission also has `other`.
-    #[must_use]
     pub fn includes(self, other: Self) -> bool {
         self == other || self == Self::Propose && matches!(other, Self::PlanPullRequest | Self::ReportPush)
     }
@@ -236,7 +235,6 @@ impl GrantSpec {
     }
 
     /// The person or the group, for messages.
-    #[must_use]
     pub fn holder(&self) -> String {
         match (&self.person, &self.group) {
             (Some(person), _) => format!("`{person}`"),
@@ -245,19 +243,16 @@ impl GrantSpec {
     }
 
     /// Whether both grants are for the same person, or for the same group.
-    #[must_use]
     pub fn has_holder_of(&self, other: &Self) -> bool {
         (&self.person, &self.group) == (&other.person, &other.group)
     }
 
     /// Whether the grant has ended.
-    #[must_use]
     pub fn has_ended(&self, now: Timestamp) -> bool {
         self.until.is_some_and(|until| until <= now)
     }
 
     /// Whether the grant has `action`, or a permission that includes it.
-    #[must_use]
     pub fn has_action(&self, action: Action) -> bool {
         self.actions.iter().any(|granted| granted.includes(action))
     }

@@ -141,7 +141,6 @@ fn is_dependency_bot(person: &Person, account: &GitHostMatch) -> bool {
 impl PrincipalSpec {
     /// Whether a person can choose what this principal writes with a GitHub or GitLab account. `None` if no
     /// administrator has answered that, or if the account is not the principal's.
-    #[must_use]
     pub fn writes_on_request_as(&self, host: &str, user: u64) -> Option<bool> {
         let account = self.forge.iter().find(|one| one.user == user && one.host.eq_ignore_ascii_case(host))?;
         if !self.bot {
@@ -151,7 +150,6 @@ impl PrincipalSpec {
     }
 
     /// Whether this is a bot with a GitHub or GitLab account for which `writes_on_request` is not known.
-    #[must_use]
     pub fn is_unanswered_bot(&self) -> bool {
         self.forge.iter().any(|account| self.writes_on_request_as(&account.host, account.user).is_none())
     }

@@ -77,7 +77,6 @@ impl ProfileUse {
     }
 
     /// The spec as people write it.
-    #[must_use]
     pub fn to_spec(&self) -> Value {
         let mut spec = self.set.clone();
         spec.insert(PROFILE.to_owned(), self.profile.as_str().into());

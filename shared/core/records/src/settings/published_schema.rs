@@ -50,7 +50,6 @@ schema_type!(struct WorkspaceOfProfile = "profile.v1.workspace", |generator| jso
 }));
 
 /// The schema of a file with a document of this kind. It refers to no other schema.
-#[must_use]
 pub fn of_document(kind: DocumentKind) -> Value {
     let name = kind.as_str();
     let mut definitions = Map::new();
@@ -84,7 +83,6 @@ pub fn of_document(kind: DocumentKind) -> Value {
 }
 
 /// A spec together with the values that apply because it leaves them out.
-#[must_use]
 pub fn with_defaults(kind: DocumentKind, spec: &Value) -> Value {
     let mut spec = spec.clone();
     follow(kind, &mut spec, &mut |schema, value, _| {
@@ -146,7 +144,6 @@ pub fn for_scalars(kind: DocumentKind, spec: &mut Value, mut change: impl FnMut(
 }
 
 /// Whether the specs of a kind can have this field.
-#[must_use]
 pub fn has_field(kind: DocumentKind, name: &str) -> bool {
     let mut found = false;
     follow(kind, &mut json!({ name: null }), &mut |_, _, pointer| {
@@ -156,7 +153,6 @@ pub fn has_field(kind: DocumentKind, name: &str) -> bool {
 }
 
 /// The JSON pointer of the field `name` of the value at `pointer`.
-#[must_use]
 pub fn field_pointer(pointer: &str, name: &str) -> String {
     format!("{pointer}/{}", name.replace('~', "~0").replace('/', "~1"))
 }

@@ -77,7 +77,6 @@ pub struct PullRequestRules {
 
 impl PullRequestRules {
     /// Whether a merge proposes its apply without a command.
-    #[must_use]
     pub fn proposes_on_merge(&self) -> bool {
         self.propose_on_merge || self.apply == ApplyTime::OnMerge
     }

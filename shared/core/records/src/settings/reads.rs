@@ -48,7 +48,6 @@ pub struct RemoteState {
 
 impl RemoteState {
     /// The engine's workspace.
-    #[must_use]
     pub fn engine_workspace(&self) -> &str {
         self.workspace.as_deref().unwrap_or("default")
     }

@@ -292,7 +292,6 @@ impl RepositorySettings {
 }
 
 /// A path as people write it, without `./`, `/` at its ends and spaces around it. The top is the empty path.
-#[must_use]
 pub fn plain(path: &str) -> &str {
     let path = path.trim();
     let path = path.strip_prefix("./").unwrap_or(path).trim_matches('/');
@@ -300,7 +299,6 @@ pub fn plain(path: &str) -> &str {
 }
 
 /// Whether a folder fits a pattern of `folders`.
-#[must_use]
 pub fn fits(pattern: &str, folder: &str) -> bool {
     captures(pattern, folder).is_some()
 }

@@ -115,7 +115,6 @@ pub enum ReviewerBinding {
 
 impl ReviewerBinding {
     /// The name of the binding.
-    #[must_use]
     pub const fn name(&self) -> &'static str {
         match self {
             Self::AlwaysEscalate => "always-escalate",
@@ -127,26 +126,22 @@ impl ReviewerBinding {
     }
 
     /// Whether the reviewer can approve anything.
-    #[must_use]
     pub const fn can_approve(&self) -> bool {
         !matches!(self, Self::AlwaysEscalate)
     }
 
     /// The rules, if the binding has no model.
-    #[must_use]
     pub fn rules(&self) -> Option<ReviewRules> {
         let Self::Rules { sets, modules, .. } = self else { return None };
         Some(ReviewRules::new(sets, modules))
     }
 
     /// The built-in rule sets that the workspace has chosen.
-    #[must_use]
     pub fn sets(&self) -> &[NamedSet] {
         if let Self::Rules { sets, .. } = self { sets } else { &[] }
     }
 
     /// The model and the budget of a review, if the binding has a model.
-    #[must_use]
     pub fn model(&self) -> Option<(&str, Budgets)> {
         match self {
             Self::AlwaysEscalate | Self::Rules { .. } => None,

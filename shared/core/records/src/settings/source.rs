@@ -49,7 +49,6 @@ impl Source {
     }
 
     /// Whether this is the source of documents that name none.
-    #[must_use]
     pub fn is_default(&self) -> bool {
         *self == Self::default()
     }

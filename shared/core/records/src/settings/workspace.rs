@@ -56,7 +56,6 @@ pub enum EngineName {
 
 impl EngineName {
     /// The name, as it is stored.
-    #[must_use]
     pub const fn as_str(self) -> &'static str {
         match self {
             Self::Opentofu => "opentofu",
@@ -65,7 +64,6 @@ impl EngineName {
     }
 
     /// The name, as people write it.
-    #[must_use]
     pub const fn product(self) -> &'static str {
         match self {
             Self::Opentofu => "OpenTofu",
@@ -111,26 +109,22 @@ pub struct StateLocation {
 impl StateLocation {
     /// The settings `workspace_key_prefix` and `key` with which the `s3` backend keeps the state of the engine workspace `name` in
     /// exactly this object. `None` unless the key is `PREFIX/NAME/KEY`.
-    #[must_use]
     pub fn in_engine_workspace(&self, name: &str) -> Option<(&str, &str)> {
         let is_clean = self.key.split('/').all(|part| !matches!(part, "" | "." | ".."));
         self.key.split_once(&format!("/{name}/")).filter(|_| is_clean)
     }
 
     /// Returns `s3://BUCKET/KEY`.
-    #[must_use]
     pub fn url(&self) -> String {
         format!("s3://{}/{}", self.bucket, self.key)
     }
 
     /// The key of the lock object beside the state (`use_lockfile`).
-    #[must_use]
     pub fn lock_key(&self) -> String {
         format!("{}.tflock", self.key)
     }
 
     /// The `LockID` of the state's lock in a DynamoDB table.
-    #[must_use]
     pub fn lock_item(&self) -> String {
         format!("{}/{}", self.bucket, self.key)
     }
@@ -178,7 +172,6 @@ pub struct Estate {
 
 impl Estate {
     /// The role for `phase`.
-    #[must_use]
     pub fn role(&self, phase: Phase) -> &str {
         match phase {
             Phase::Plan => &self.plan_role,
@@ -457,7 +450,6 @@ fn variable_name(text: &str) -> bool {
 
 impl Engine {
     /// The first two numbers of the version.
-    #[must_use]
     pub fn release(&self) -> (u32, u32) {
         let mut numbers = self.version.split('.').map(|number| number.parse().unwrap_or(u32::MAX));
         let major = numbers.next().unwrap_or_default();
@@ -466,13 +458,11 @@ impl Engine {
     }
 
     /// Whether its `s3` backend has `use_lockfile`.
-    #[must_use]
     pub fn has_lock_file(&self) -> bool {
         self.release() >= (1, 10)
     }
 
     /// Whether `plan` has the option `-exclude`.
-    #[must_use]
     pub fn can_exclude(&self) -> bool {
         self.name == EngineName::Opentofu && self.release() >= (1, 9)
     }
@@ -480,7 +470,6 @@ impl Engine {
 
 impl KeptBackend {
     /// Where the state is.
-    #[must_use]
     pub fn location(&self) -> StateLocation {
         StateLocation { bucket: self.bucket.clone(), key: self.key.clone(), region: self.region.clone() }
     }
@@ -502,49 +491,41 @@ impl KeptBackend {
 
 impl WorkspaceSpec {
     /// Whether runs of this workspace may be approved automatically (`R34`, `R35`).
-    #[must_use]
     pub const fn approves_automatically(&self) -> bool {
         self.automatic_approval && !self.manages_gate
     }
 
     /// Where the other tool has the state, by these settings.
-    #[must_use]
     pub fn old_location(&self) -> Option<String> {
         self.shared_state().map(|state| state.url()).or_else(|| self.old_state.clone())
     }
 
     /// The state that runs read in the team's own bucket, side by side or in place. Others can write it.
-    #[must_use]
     pub fn shared_state(&self) -> Option<StateLocation> {
         self.beside.clone().or_else(|| self.backend.as_ref().map(KeptBackend::location))
     }
 
     /// The state that applies write.
-    #[must_use]
     pub fn applied_state(&self) -> StateLocation {
         self.backend.as_ref().map_or_else(|| self.state.clone(), KeptBackend::location)
     }
 
     /// Whether the review of a pull request can stand for the approval of its run.
-    #[must_use]
     pub const fn accepts_reviewed_plans(&self) -> bool {
         self.approves_automatically() && matches!(self.reviewer, ReviewerBinding::Rules { reviewed_plans: true, .. })
     }
 
     /// Whether the merge of a pull request applies the plan that it showed.
-    #[must_use]
     pub fn applies_on_merge(&self) -> bool {
         self.beside.is_none() && self.pull_requests.as_ref().is_some_and(|rules| rules.apply == ApplyTime::OnMerge)
     }
 
     /// Whether an approver's review of such a pull request counts as an approval of its plan.
-    #[must_use]
     pub fn trusts_reviews(&self) -> bool {
         self.applies_on_merge() && self.pull_requests.as_ref().is_some_and(|rules| rules.decide)
     }
 
     /// How long `phase` may take in seconds, if the workspace limits it.
-    #[must_use]
     pub fn phase_seconds(&self, phase: Phase) -> Option<u32> {
         let minutes = match phase {
             Phase::Plan => self.plan_minutes,
@@ -554,7 +535,6 @@ impl WorkspaceSpec {
     }
 
     /// How long the task of `phase` may exist in seconds. It starts before the phase, and ends after it.
-    #[must_use]
     pub fn task_seconds(&self, phase: Phase) -> u32 {
         self.phase_seconds(phase).map_or(SHORTEST_TASK, |seconds| SHORTEST_TASK.max(seconds + AROUND_PHASE))
     }

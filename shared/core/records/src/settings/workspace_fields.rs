@@ -107,7 +107,6 @@ const FIELDS: &[(&str, Choice)] = &[
 
 /// Whether a profile can leave the field `path` to a team, such as `drift_hours`, `engine.version` or `variables.region`. A field with parts
 /// can be left to it if every part can.
-#[must_use]
 pub(super) fn can_be_settable(path: &str) -> bool {
     if path.strip_prefix("variables.").is_some_and(|name| !name.is_empty()) {
         return true;

@@ -127,14 +127,12 @@ impl Outline {
     }
 
     /// Whether a part of the value can be read.
-    #[must_use]
     pub fn is_partly_readable(&self) -> bool {
         self.sides()
             .any(|side| *side != Value::Null && !matches!(side.text(), Some(HIDDEN | CHANGED | UNMARKED | REMARKED)))
     }
 
     /// Whether a redacted part of the value comes, goes or changes.
-    #[must_use]
     pub fn hides_change(&self) -> bool {
         if self.before == self.after {
             return false;

@@ -50,7 +50,6 @@ pub(super) fn secret_parts<'e>(name: &str, value: &'e Expression) -> Vec<NamedPa
 }
 
 /// Whether the `value` that a variable gets from outside the configuration has a part with the name or the form of a credential.
-#[must_use]
 pub fn has_secret_part(value: &Expression) -> bool {
     !secret_parts("", value).is_empty()
 }

@@ -31,7 +31,6 @@ pub fn redact_new_id(message: &Map<String, Value>) -> String {
 }
 
 /// Redacts the ids of `random_*` resources in the lines of a log, which an earlier release may have written.
-#[must_use]
 pub fn redact_generated_ids(lines: &str) -> String {
     Vec::from_iter(lines.split('\n').map(redact_generated_id)).join("\n")
 }

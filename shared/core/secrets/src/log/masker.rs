@@ -43,7 +43,6 @@ pub struct Masker {
 
 impl Masker {
     /// Adds secrets of the workspace or of its roles.
-    #[must_use]
     pub fn with_workspace_secrets<'s>(&self, secrets: impl IntoIterator<Item = &'s str>) -> Self {
         let mut anywhere = self.anywhere.patterns.clone();
         let mut texts = Vec::new();
@@ -61,7 +60,6 @@ impl Masker {
     }
 
     /// Adds secrets of a plan or a state.
-    #[must_use]
     pub fn with_sensitive(&self, mut texts: Vec<SensitiveText>) -> Self {
         texts.retain(|text| self.texts.binary_search(text).is_err());
         texts.sort_unstable_by_key(|sensitive| sensitive.text.len());
@@ -111,7 +109,6 @@ impl Masker {
     }
 
     /// Replaces every secret in `text` by [`MASK`].
-    #[must_use]
     pub fn mask(&self, text: &str) -> String {
         let redacted = redact_ranges(text, &self.find_ranges(text.as_bytes(), 0, false), 0..text.len());
         let redacted = Vec::from_iter(redacted.split(MASK).map(|rest| self.search.redact_lines(rest, MASK))).join(MASK);

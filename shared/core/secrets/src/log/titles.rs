@@ -94,7 +94,6 @@ pub fn is_fixed_headline(headline: &str) -> bool {
 }
 
 /// Whether a title can be shown without knowing any secret.
-#[must_use]
 pub fn is_public_title(title: &str) -> bool {
     is_fixed_headline(title) || OTHER_TITLES.iter().any(|known| known.eq_ignore_ascii_case(title))
 }

@@ -36,7 +36,6 @@ impl SecretSearch {
     }
 
     /// Replaces each line that a copy touches by `mask`.
-    #[must_use]
     pub fn redact_lines(&self, text: &str, mask: &str) -> String {
         if !self.is_in_by_own_rules(text) {
             return text.to_owned();

@@ -10,7 +10,6 @@ pub(crate) fn is_user_data(path: &str) -> bool {
 }
 
 /// Decodes the script in `text`, if the value at `path` is user data in base64, with or without gzip.
-#[must_use]
 pub fn decode_user_data(path: &str, text: &str) -> Option<String> {
     is_user_data(path).then(|| layers::decode_whole(text)).flatten()
 }

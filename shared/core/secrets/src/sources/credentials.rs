@@ -93,7 +93,6 @@ impl CredentialScanner {
 }
 
 /// Finds the credentials in log text.
-#[must_use]
 pub fn find_credentials(text: &str) -> Vec<String> {
     let mut all = Vec::new();
     scan_text("", text, RedactionVersion::NEWEST, &mut |credential, _| all.push(credential.to_owned()));

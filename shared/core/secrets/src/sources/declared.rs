@@ -49,7 +49,6 @@ pub(super) fn add(objects: &[ScannedObject<'_>], set: &mut SecretSet<'_>) {
 }
 
 /// Returns the paths of a `Secret` manifest's values, which can be too short or too common for the search.
-#[must_use]
 pub fn manifest_secret_paths(change: &RowChange<'_, '_>) -> &'static [Pattern] {
     const ATTRIBUTES: [&str; 2] = ["manifest", "object"];
     static PATHS: LazyLock<Vec<Pattern>> = LazyLock::new(|| {

@@ -44,13 +44,11 @@ pub(super) fn is_random(object: &ScannedObject<'_>) -> bool {
 }
 
 /// Whether an attribute of a resource of the type `kind` spells its random value, as the `id` does.
-#[must_use]
 pub fn is_generated(kind: &str, attribute: &str) -> bool {
     kind.starts_with("random_") && !ARGUMENTS.contains(&attribute)
 }
 
 /// Whether the id of the resource at `address` is its random value. Nothing tells whether that is used as a secret.
-#[must_use]
 pub fn has_generated_id(address: &str) -> bool {
     address.contains("random_") && type_of_address(address).is_some_and(|kind| is_generated(kind, "id"))
 }

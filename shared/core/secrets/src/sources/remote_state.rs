@@ -25,13 +25,11 @@ pub enum RemoteOutputRule<'r> {
 }
 
 /// Whether `kind` is the type of the data source that reads another state.
-#[must_use]
 pub fn is_remote_state(kind: &str) -> bool {
     kind == "terraform_remote_state"
 }
 
 /// Returns the strings in `outputs` that can be secrets by their form, each with the name of its output.
-#[must_use]
 pub fn find_doubtful_outputs<'v>(outputs: &'v Value<'_>) -> Vec<(&'v str, &'v str)> {
     // The name of a cluster is in its ARN, which would be redacted with it.
     let public = outputs.texts().filter(|text| has_public_form(text));

@@ -39,7 +39,6 @@ impl Configuration {
     }
 
     /// Returns the root variables that anything other than a `variable` block refers to.
-    #[must_use]
     pub fn used_variables(&self) -> BTreeSet<&str> {
         let files = self.modules.iter().filter(|module| module.prefix.is_empty()).flat_map(|module| &module.files);
         let mut names = BTreeSet::new();

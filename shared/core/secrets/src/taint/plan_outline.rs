@@ -22,14 +22,12 @@ pub struct PlanOutline<'p> {
 
 impl<'p> PlanOutline<'p> {
     /// A section that is missing or cannot be read gives an outline without blocks.
-    #[must_use]
     pub fn from_plan(plan: &PlanDocument<'p>) -> Self {
         Self { configuration: Value::read(&mut Reader::of(plan.sources().configuration())).unwrap_or(Value::Null) }
     }
 
     /// Whether `files` have every block and reference that the plan records for the module at `prefix`. Files of another root or an
     /// older commit would hide what is computed.
-    #[must_use]
     pub fn matches(&self, prefix: &str, files: &[Arc<Body>]) -> bool {
         let mut written = BTreeMap::<_, BTreeSet<_>>::new();
         for block in files.iter().flat_map(|file| &file.blocks) {
@@ -45,7 +43,6 @@ impl<'p> PlanOutline<'p> {
     }
 
     /// Approximates every block of `plan` that the modules in `known` do not have. `copies` are the blocks with unmarked copies.
-    #[must_use]
     pub fn missing_modules(
         &self,
         plan: &PlanDocument<'_>,
@@ -83,7 +80,6 @@ impl<'p> PlanOutline<'p> {
     }
 
     /// Whether `known` has every module of the plan.
-    #[must_use]
     pub fn is_covered_by(&self, known: &[ModuleFiles]) -> bool {
         self.modules_without(known).is_empty()
     }

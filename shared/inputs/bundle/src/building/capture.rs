@@ -45,7 +45,6 @@ pub struct CapturedModules {
 
 impl CapturedModules {
     /// No modules: for a configuration that names no remote ones.
-    #[must_use]
     pub const fn none() -> Self {
         Self { scratch: None, calls: Vec::new(), originals: BTreeMap::new() }
     }

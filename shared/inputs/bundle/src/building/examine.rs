@@ -40,7 +40,6 @@ pub struct UnitSummary<'a> {
 
 /// The obstacles of a folder, its local modules and those that the engine has downloaded there, those that block first. For a folder that can be a Terragrunt
 /// unit, call `plangate_terragrunt::examine`.
-#[must_use]
 pub fn examine_plain(source: &Source, limits: &Limits) -> Vec<Obstacle> {
     let mut found = examine_folder(source, limits);
     let downloaded = downloaded_modules(source);
@@ -52,7 +51,6 @@ pub fn examine_plain(source: &Source, limits: &Limits) -> Vec<Obstacle> {
 }
 
 /// Converts an error to an obstacle that blocks the folder of `source`.
-#[must_use]
 pub fn to_obstacle(source: &Source, error: &BundleError) -> Obstacle {
     Obstacle::of_error(place(source), error)
 }
@@ -104,7 +102,6 @@ fn notes_of_bundle(source: &Source, gathered: &Gathered, limits: &Limits) -> Res
 }
 
 /// Returns the obstacles of a unit, followed by those of its local module.
-#[must_use]
 pub fn examine_unit(unit: UnitSummary<'_>, source: &Source, limits: &Limits) -> Vec<Obstacle> {
     let mut found = unit.obstacles;
     let further = unit.added_files;

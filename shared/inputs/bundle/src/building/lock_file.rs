@@ -27,7 +27,6 @@ pub struct Locker<'a> {
 }
 
 /// The platform of this machine, as engines write it.
-#[must_use]
 pub fn this_platform() -> String {
     let system = if std::env::consts::OS == "macos" { "darwin" } else { std::env::consts::OS };
     let processor = match std::env::consts::ARCH {

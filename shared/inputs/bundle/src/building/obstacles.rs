@@ -80,7 +80,6 @@ impl Obstacle {
     }
 
     /// Whether settings are not enough, and a file of the configuration has to change.
-    #[must_use]
     pub fn needs_edit(&self) -> bool {
         self.remedy == Remedy::Edit
     }

@@ -121,115 +121,96 @@ impl Bundle {
     }
 
     /// The archive: a zstd-compressed tar.
-    #[must_use]
     pub fn bytes(&self) -> &[u8] {
         &self.bytes
     }
 
     /// The archive, given away.
-    #[must_use]
     pub fn into_bytes(self) -> Vec<u8> {
         self.bytes
     }
 
     /// The digest of the archive, the bundle's address.
-    #[must_use]
     pub const fn digest(&self) -> Digest {
         self.digest
     }
 
     /// The digest by which configurations are compared. The repository's other files do not count.
-    #[must_use]
     pub fn configuration_digest(&self) -> Digest {
         self.configuration_digest.unwrap_or(self.digest)
     }
 
     /// The digest of the `.terraform.lock.hcl` in it, `None` without one (`R5`).
-    #[must_use]
     pub const fn lock_file_digest(&self) -> Option<Digest> {
         self.lock_file_digest
     }
 
     /// How many files, links and folders it holds.
-    #[must_use]
     pub const fn files(&self) -> usize {
         self.files
     }
 
     /// What the proposer should know: links that are left out, and files that the configuration reads and the bundle lacks.
-    #[must_use]
     pub fn remarks(&self) -> &[String] {
         &self.remarks
     }
 
     /// The paths of its files and links, sorted.
-    #[must_use]
     pub fn paths(&self) -> &[String] {
         &self.paths
     }
 
     /// Whether it can differ with [`Source::with_top_folder`].
-    #[must_use]
     pub const fn depends_on_paths(&self) -> bool {
         self.depends_on_paths
     }
 
     /// Why a workspace refuses it, unless it keeps the paths of 0.2. Such a workspace only gets a remark.
-    #[must_use]
     pub fn refusal_by_new_workspaces(&self) -> Option<BundleError> {
         self.excluded.clone().map(|path| BundleError::ConfigurationExcluded { path })
     }
 
     /// What can keep it from running as in the checkout.
-    #[must_use]
     pub fn obstacles(&self) -> &[Obstacle] {
         &self.obstacles
     }
 
     /// The files of this machine that it was built from.
-    #[must_use]
     pub fn sources(&self) -> &[PathBuf] {
         &self.sources
     }
 
     /// The first provider for which the lock file has the `h1` hash of only one platform. A runner on another one refuses it.
-    #[must_use]
     pub fn single_platform_provider(&self) -> Option<&str> {
         self.single_platform_provider.as_deref()
     }
 
     /// Whether it has the repository's other files, so that any commit changes its digest.
-    #[must_use]
     pub const fn has_whole_repository(&self) -> bool {
         self.configuration_digest.is_some()
     }
 
     /// The providers of which a later bundle can lock a newer version.
-    #[must_use]
     pub fn unpinned_providers(&self) -> &[String] {
         &self.unpinned_providers
     }
 
     /// Its archives that the configuration writes again.
-    #[must_use]
     pub fn overwritten_archives(&self) -> &[String] {
         &self.overwritten_archives
     }
 
     /// Its archives that the next build gives other bytes, by their paths in the checkout of `source`.
-    #[must_use]
     pub fn rebuilt_archives(&self, source: &Source) -> Vec<String> {
         volatile::rebuilt_archives(source, &self.sources)
     }
 
     /// Whether one of its files or values has the ID of one of `commits`, whole or as git abbreviates it.
-    #[must_use]
     pub fn names_commit(&self, commits: &[&CommitId]) -> bool {
         volatile::has_number(&self.bytes, &Vec::from_iter(commits.iter().filter_map(|id| id.as_str().get(..7))))
     }
 
     /// The bytes of its files once unpacked.
-    #[must_use]
     pub const fn unpacked_bytes(&self) -> u64 {
         self.unpacked_bytes
     }

@@ -83,7 +83,6 @@ pub struct Rendered {
 
 impl Source {
     /// A folder without a repository around it.
-    #[must_use]
     pub fn alone(folder: &Path) -> Self {
         Self {
             top: folder.to_owned(),
@@ -170,7 +169,6 @@ impl Source {
     }
 
     /// Whether `TF_WORKSPACE` is set to another engine workspace than this one.
-    #[must_use]
     pub fn selects_other_workspace_than(&self, name: &str) -> bool {
         match self.environment.get("TF_WORKSPACE") {
             EnvValue::Unset => false,
@@ -196,7 +194,6 @@ impl Source {
     }
 
     /// The same folder, with the engines that `read` finds for it. That gets the top and the folder in the checkout.
-    #[must_use]
     pub fn with_requested_engines(self, read: impl FnOnce(&Path, &str) -> Vec<RequestedEngine>) -> Self {
         let requested_engines = read(&self.unrendered().top, &self.unrendered().folder);
         Self { requested_engines, ..self }
@@ -292,7 +289,6 @@ impl Source {
     }
 
     /// The name of the top on this machine.
-    #[must_use]
     pub fn own_top_folder(&self) -> String {
         self.top
             .file_name()
@@ -398,19 +394,16 @@ impl Source {
     }
 
     /// The top of the repository.
-    #[must_use]
     pub fn top(&self) -> &Path {
         &self.top
     }
 
     /// The folder to plan, relative to the top, which is the empty path.
-    #[must_use]
     pub fn folder(&self) -> &str {
         &self.folder
     }
 
     /// Where the folder to plan is.
-    #[must_use]
     pub fn planned(&self) -> PathBuf {
         self.top.join(&self.folder)
     }

@@ -54,13 +54,11 @@ pub struct Usage {
 
 impl Usage {
     /// The files and folders that Terragrunt reads for the folder.
-    #[must_use]
     pub const fn read_by_terragrunt(&self) -> &BTreeSet<String> {
         &self.of_unit
     }
 
     /// Whether the folder uses the file at `path`. A file can also be a link or a submodule above a used path.
-    #[must_use]
     pub fn includes(&self, path: &str) -> bool {
         // This file decides what every bundle contains.
         if path == IGNORE_FILE_NAME {

@@ -57,7 +57,6 @@ impl Backend {
     }
 
     /// Whether a setting of any backend with this name may be shown and stored.
-    #[must_use]
     pub fn is_public(setting: &str) -> bool {
         let naming = ["s3", "gcs", "azurerm", "consul", "remote"].into_iter().filter_map(naming_settings);
         let others = [
@@ -74,13 +73,11 @@ impl Backend {
     }
 
     /// The value of a setting, if it is a known text that is not empty.
-    #[must_use]
     pub fn text(&self, name: &str) -> Option<&str> {
         self.config.get(name)?.as_str().filter(|text| !text.is_empty())
     }
 
     /// Whether a setting is known to be true. `-backend-config` passes it as a text.
-    #[must_use]
     pub fn is_on(&self, name: &str) -> bool {
         self.config.get(name).is_some_and(|flag| flag == true || flag == "true" || flag == "1")
     }

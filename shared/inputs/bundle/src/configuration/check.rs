@@ -61,13 +61,11 @@ pub struct CheckedConfiguration {
 impl CheckedConfiguration {
     /// The engine's module manifest for this bundle. Written to `modules/modules.json` of the engine's data folder, it
     /// makes `init -get=false` find every module where the bundle has it, and lets the engine fetch none.
-    #[must_use]
     pub fn module_manifest(&self) -> &[u8] {
         &self.module_manifest
     }
 
     /// Its provider versions and its place, for the plan document.
-    #[must_use]
     pub fn setup(&self) -> PlanSetup {
         let providers = self.lock.iter().flat_map(LockFile::providers).map(|entry| ProviderVersion {
             provider: entry.source.clone(),
@@ -87,44 +85,37 @@ impl CheckedConfiguration {
     }
 
     /// Proves which unknown values of its plan are a single reference, or unset. Workspace secrets set `secret_variables`.
-    #[must_use]
     pub fn proofs(&self, document: &PlanDocument<'_>, secret_variables: &[String]) -> Proofs {
         plangate_predictions::prove(&self.definitions, document, secret_variables)
     }
 
     /// Its modules, for predictions.
-    #[must_use]
     pub const fn definitions(&self) -> &Modules {
         &self.definitions
     }
 
     /// Proves the references that a projection by rules 4 has.
-    #[must_use]
     pub fn references_by_rules_4(&self, document: &PlanDocument<'_>) -> SoleReferences {
         plangate_predictions::prove_by_rules_4(&self.definitions, document)
     }
 
     /// Whether `init` can need variables to know the sources of modules.
-    #[must_use]
     pub fn computes_sources(&self) -> bool {
         !self.notes.calls.is_empty()
     }
 
     /// The dependency lock (`R11`): present whenever [`Self::providers`] is not empty.
-    #[must_use]
     pub const fn lock(&self) -> Option<&LockFile> {
         self.lock.as_ref()
     }
 
     /// The full addresses of the providers that the configuration names and that are not built into the engine.
-    #[must_use]
     pub const fn providers(&self) -> &BTreeSet<String> {
         &self.providers
     }
 
     /// The roles and regions that AWS providers have during an apply, by the keys of a plan's `provider_config`. `variables` are
     /// those of the top that may be shown; the variables of called modules are unknown.
-    #[must_use]
     pub fn aws_blocks(
         &self,
         variables: &BTreeMap<String, Value>,
@@ -147,43 +138,36 @@ impl CheckedConfiguration {
     }
 
     /// Programs that an apply can start and that the engine's plan document does not mention.
-    #[must_use]
     pub const fn programs(&self) -> &BTreeSet<Program> {
         &self.programs
     }
 
     /// Whether `init` already runs code of the configuration.
-    #[must_use]
     pub fn init_starts_programs(&self) -> bool {
         self.programs.iter().any(is_of_encryption)
     }
 
     /// The `local-exec` provisioners.
-    #[must_use]
     pub const fn local_execs(&self) -> &BTreeSet<LocalExec> {
         &self.local_execs
     }
 
     /// The literal `exec` commands of its providers.
-    #[must_use]
     pub const fn provider_commands(&self) -> &BTreeSet<ProviderCommand> {
         &self.provider_commands
     }
 
     /// The `ephemeral` blocks of all modules, sorted by their addresses.
-    #[must_use]
     pub fn ephemeral_blocks(&self) -> &[EphemeralBlock] {
         &self.ephemeral_blocks
     }
 
     /// The ephemeral variables. A plan does not keep their values, so an apply needs them again.
-    #[must_use]
     pub const fn ephemeral_variables(&self) -> &BTreeSet<String> {
         &self.ephemeral
     }
 
     /// Whether the configuration declares a variable.
-    #[must_use]
     pub fn declares(&self, variable: &str) -> bool {
         self.variables.contains_key(variable)
     }
@@ -193,13 +177,11 @@ impl CheckedConfiguration {
     }
 
     /// Whether the configuration declares a variable as sensitive or ephemeral.
-    #[must_use]
     pub fn is_secret(&self, variable: &str) -> bool {
         self.variables.get(variable).is_some_and(Variable::is_secret)
     }
 
     /// Whether the value of a variable can reach a `provider` or `terraform` block.
-    #[must_use]
     pub fn reaches_provider(&self, variable: &str) -> bool {
         self.of_providers.contains(variable)
     }
@@ -211,7 +193,6 @@ impl CheckedConfiguration {
     }
 
     /// The variables that get a value from the files of the bundle which the engine finds by their names.
-    #[must_use]
     pub const fn values(&self) -> &BTreeMap<String, VariableSource> {
         &self.values
     }

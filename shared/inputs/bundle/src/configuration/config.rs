@@ -62,7 +62,6 @@ impl Dialect {
     }
 
     /// The name of its program.
-    #[must_use]
     pub const fn program(self) -> &'static str {
         match self {
             Self::Terraform => "terraform",
@@ -71,7 +70,6 @@ impl Dialect {
     }
 
     /// The command that adds the hashes of both platforms on which a runner can work to the lock file.
-    #[must_use]
     pub fn lock_command(self) -> String {
         format!("{} providers lock -platform=linux_amd64 -platform=linux_arm64", self.program())
     }

@@ -30,7 +30,6 @@ struct Module<'c> {
 type Origin<'c> = (&'c str, &'c Expression);
 
 impl<'c> FlowGraph<'c> {
-    #[must_use]
     pub fn from_files(modules: &'c [ModuleFiles]) -> Self {
         let mut graph = Self::default();
         for module in modules {
@@ -58,7 +57,6 @@ impl<'c> FlowGraph<'c> {
     }
 
     /// Everything that the checks of a plan need. `is_file` tells whether a word names a file of the repository.
-    #[must_use]
     pub fn to_flows(&self, is_file: &dyn Fn(&str) -> bool) -> Flows {
         Flows {
             provider_inputs: self.provider_inputs(),
@@ -68,7 +66,6 @@ impl<'c> FlowGraph<'c> {
     }
 
     /// The addresses in `removed` blocks.
-    #[must_use]
     pub fn removed_addresses(&self) -> Vec<String> {
         let from = |(prefix, block): (&str, &Block)| Some(format!("{prefix}{}", block.body.value("from")?.address()));
         self.blocks_of("removed").filter_map(from).collect()

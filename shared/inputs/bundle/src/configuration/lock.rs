@@ -66,13 +66,11 @@ impl LockFile {
     }
 
     /// The entry of the provider with this full address.
-    #[must_use]
     pub fn entry(&self, source: &str) -> Option<&LockedProvider> {
         self.providers.iter().find(|provider| provider.source == source)
     }
 
     /// Its providers, in the order of the file.
-    #[must_use]
     pub fn providers(&self) -> &[LockedProvider] {
         &self.providers
     }

@@ -216,7 +216,6 @@ pub fn is_json(path: &str) -> bool {
 
 /// The value of a variable that is given as `text`: a list or a map if the variable takes a collection and the text is one,
 /// otherwise the text itself.
-#[must_use]
 pub fn typed(text: &str, takes_collection: bool) -> Json {
     takes_collection.then(|| collection(text)).flatten().unwrap_or_else(|| Json::from(text))
 }

@@ -55,7 +55,6 @@ fn allows(required: &str, version: Version) -> bool {
 }
 
 /// Whether plangate runs an engine of this exact `version`, and the constraints in `required` allow it.
-#[must_use]
 pub fn engine_fits(version: &str, required: &str) -> bool {
     Constraint::parse(version)
         .is_some_and(|exact| exact.operator.is_empty() && exact.precision == 3 && allows(required, exact.version))

@@ -39,14 +39,12 @@ struct ParsedModule {
 impl WorkingDirectory {
     /// Reads the configuration of `plan`. `data_directory` is the engine's `TF_DATA_DIR`. Returns `None` if `root` has no
     /// configuration.
-    #[must_use]
     pub fn read(root: &Path, data_directory: Option<&Path>, plan: &PlanDocument<'_>) -> Option<Self> {
         let dialect = if plan.is_of_terraform() { Dialect::Terraform } else { Dialect::OpenTofu };
         Self::read_as(dialect, root, data_directory)
     }
 
     /// Like [`Self::read`], without a plan.
-    #[must_use]
     pub fn read_as(dialect: Dialect, root: &Path, data_directory: Option<&Path>) -> Option<Self> {
         file_names(root, dialect).filter(|names| !names.is_empty())?;
         let manifest =
@@ -83,20 +81,17 @@ impl WorkingDirectory {
     }
 
     /// Whether no file was left out. A module that is not installed has no files.
-    #[must_use]
     pub const fn is_complete(&self) -> bool {
         self.is_complete
     }
 
     /// Returns the first file that could not be read or parsed, with the address prefix of its module.
-    #[must_use]
     pub fn unparsed_file(&self) -> Option<(String, &str)> {
         self.modules.iter().find_map(|(key, module)| Some((address_prefix(key), module.unparsed.as_deref()?)))
     }
 
     /// Keeps the modules that were read completely and that `matches` accepts, given their address prefix and their files. Returns
     /// `None` if the root module is not among them.
-    #[must_use]
     pub fn retain_modules(mut self, matches: impl Fn(&str, &[Arc<Body>]) -> bool) -> Option<Self> {
         let count = self.modules.len();
         self.modules.retain(|key, module| module.definitions.is_some() && matches(&address_prefix(key), &module.files));
@@ -123,26 +118,22 @@ impl WorkingDirectory {
     }
 
     /// Returns the `dynamic` blocks as `TYPE.NAME.BLOCK`.
-    #[must_use]
     pub fn dynamic_blocks(&self) -> BTreeSet<String> {
         self.modules.values().flat_map(|module| &module.files).flat_map(|file| dynamic_blocks::of(file)).collect()
     }
 
     /// Proves which unknown values of `plan` are a single reference, or unset.
-    #[must_use]
     pub fn proofs(&self, plan: &PlanDocument<'_>, secret_variables: &[String]) -> Proofs {
         prove(&self.definitions(), plan, secret_variables)
     }
 
     /// Returns its modules, for predictions.
-    #[must_use]
     pub fn definitions(&self) -> Modules {
         let modules = self.modules.iter().filter(|_| self.modules.len() <= Limits::default().module_calls);
         modules.filter_map(|(key, module)| Some((key.clone(), module.definitions.clone()?))).collect()
     }
 
     /// Returns the input of the taint analysis. Workspace secrets set the root variables `secret_variables`.
-    #[must_use]
     pub fn to_configuration(&self, secret_variables: Vec<String>) -> Configuration {
         let modules = self.modules.iter().map(|(key, module)| ModuleFiles {
             prefix: address_prefix(key),

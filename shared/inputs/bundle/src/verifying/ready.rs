@@ -43,7 +43,6 @@ impl VerifiedBundle {
     }
 
     /// What the version files of the repository ask for, unless `engine` is that.
-    #[must_use]
     pub fn unmet_engine_request(&self, engine: &Engine) -> Option<RequestedEngine> {
         engine_request::unmet(engine_request::read(&self.tree, &self.limits), engine)
     }

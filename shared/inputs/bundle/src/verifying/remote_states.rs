@@ -23,7 +23,6 @@ const OVERRIDE_FILE: &str = "~plangate_reads_override.tf";
 pub const LOCATIONS_FILE: &str = "locations.json";
 
 /// The name of the file with the outputs of a source. With the digest in it, a plan shows which outputs it has read.
-#[must_use]
 pub fn output_file_name(source: &Source) -> String {
     let version = source.outputs.get().map_or("missing".to_owned(), |outputs| outputs.digest().hex());
     // With the id of a workspace in it, the path would be taken for a resource of plangate.
@@ -31,7 +30,6 @@ pub fn output_file_name(source: &Source) -> String {
 }
 
 /// The files that the engine has to find in `folder`, by name. A source without outputs has none, so a block that reads it fails.
-#[must_use]
 pub fn output_files(sources: &[Source], folder: &Path) -> Vec<(String, Vec<u8>)> {
     let (mut files, mut locations) = (Vec::new(), Vec::new());
     for source in sources.iter().filter(|source| !source.remote_states.is_empty()) {

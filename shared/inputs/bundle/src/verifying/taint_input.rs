@@ -13,7 +13,6 @@ use crate::{BundleError, CheckedConfiguration, Dialect, VerifiedBundle};
 
 impl VerifiedBundle {
     /// Returns the planned directory in the repository, unless the bundle has only that directory.
-    #[must_use]
     pub fn planned_directory(&self) -> Option<String> {
         Some(self.tree.planned.clone()).filter(|directory| !directory.is_empty())
     }

@@ -39,25 +39,21 @@ pub struct VerifiedBundle {
 
 impl VerifiedBundle {
     /// The folder it was unpacked into.
-    #[must_use]
     pub fn root(&self) -> &Path {
         &self.root
     }
 
     /// The folder that the engine plans. It may be below the folder that the archive was unpacked into.
-    #[must_use]
     pub fn planned(&self) -> PathBuf {
         self.tree.disk(&self.tree.planned)
     }
 
     /// The digest of its archive.
-    #[must_use]
     pub const fn digest(&self) -> Digest {
         self.digest
     }
 
     /// The digest of its `.terraform.lock.hcl`, `None` without one (`R5`, `R11`).
-    #[must_use]
     pub const fn lock_file_digest(&self) -> Option<Digest> {
         self.lock_file_digest
     }

@@ -40,7 +40,6 @@ impl Area {
     }
 
     /// A path in it, for people: `/tmp/a.zip`.
-    #[must_use]
     pub fn shown(self, path: &str) -> String {
         match self {
             Self::Configuration => path.to_owned(),

@@ -13,7 +13,6 @@ use crate::{ApproversAnswer, DecisionPlace, RunApprover};
 
 impl Step {
     /// The approval that `run` still needs. Without `approvers`, it names nobody.
-    #[must_use]
     pub fn approval(run: &Run, approvers: Option<&ApproversAnswer>) -> Self {
         let reachable =
             Vec::from_iter(approvers.iter().flat_map(|all| &all.approvers).filter(|one| !one.places.is_empty()));
@@ -42,7 +41,6 @@ impl Step {
     }
 
     /// The review that counts as the approval of `run`.
-    #[must_use]
     pub fn approving_review(run: &Run, people: Vec<Person>) -> Self {
         let action = format!("{}.", who_does(run, &people, "approve", "this pull request"));
         let (role, places) = (Role::Approver, vec![DecisionPlace::PullRequest]);
@@ -50,7 +48,6 @@ impl Step {
     }
 
     /// The approvals that `run` has, if any.
-    #[must_use]
     pub fn approved(run: &Run) -> Option<Self> {
         let given = run.approvals().map(|one| &one.decision).chain(&run.decision);
         let people = Vec::from_iter(given.filter_map(|one: &DecisionRecord| one.by.person().cloned()));

@@ -51,13 +51,11 @@ coded_enum! {
 
 impl ChangeState {
     /// The state as a heading names it.
-    #[must_use]
     pub const fn in_words(self) -> &'static str {
         self.value()
     }
 
     /// Whether something went wrong, or was refused.
-    #[must_use]
     pub const fn is_failure(self) -> bool {
         matches!(self, Self::ApplyFailed | Self::PlanFailed | Self::Rejected | Self::Canceled | Self::Expired)
     }
@@ -148,19 +146,16 @@ coded_enum! {
 
 impl StepCode {
     /// The state of a change whose first open step this is, unless its run has ended badly.
-    #[must_use]
     pub const fn state(self) -> ChangeState {
         self.value().0
     }
 
     /// Who takes such a step.
-    #[must_use]
     pub const fn role(self) -> Role {
         self.value().1
     }
 
     /// Whether the step is the merge.
-    #[must_use]
     pub const fn is_merge(self) -> bool {
         matches!(self, Self::Merge | Self::MergeThenApprove | Self::MergeThenApply)
     }

@@ -12,7 +12,6 @@ use super::{ChangeState, Checklist, Step, StepCode};
 impl Checklist {
     /// `next` are the commands that the reader is offered. The record does not tell what else the merge of a pull request needs, so
     /// the result never says that it is ready.
-    #[must_use]
     pub fn from_run(run: &Run, next: &[NextStep]) -> Self {
         // Another run has a checklist of its own.
         let next = Vec::from_iter(next.iter().filter(|step| step.action != StepKind::Show).cloned());
@@ -54,25 +53,21 @@ fn failed_state(run: &Run) -> ChangeState {
 
 impl Step {
     /// For a run that has what it needs, in a pull request that may not.
-    #[must_use]
     pub fn see_comment() -> Self {
         Self::new(StepCode::SeeComment, "see what else plangate's comment in the pull request lists.")
     }
 
     /// For a plan that is not finished.
-    #[must_use]
     pub fn wait_for_plan() -> Self {
         Self::new(StepCode::WaitForPlan, "wait for the plan.")
     }
 
     /// For a workspace that the pipeline could not propose.
-    #[must_use]
     pub fn fix_pipeline() -> Self {
         Self::new(StepCode::FixPlan, "fix the cause, and run the pipeline again.")
     }
 
     /// For a change that someone has refused.
-    #[must_use]
     pub fn correct(is_merged: bool) -> Self {
         let action = if is_merged { "merge a revert or a correction." } else { "correct the change, or drop it." };
         Self::new(StepCode::Correct, action)

@@ -44,7 +44,6 @@ pub struct Step {
 
 impl Step {
     /// An open step. `action` can follow "Next:", so it begins with a small letter or a name.
-    #[must_use]
     pub fn new(code: StepCode, action: impl Into<String>) -> Self {
         Self {
             code,
@@ -61,7 +60,6 @@ impl Step {
     }
 
     /// A step that has happened.
-    #[must_use]
     pub fn done(code: StepCode, text: impl Into<String>) -> Self {
         Self { is_done: true, ..Self::new(code, text) }
     }
@@ -79,7 +77,6 @@ impl Step {
     }
 
     /// The action, after the workspaces that need it.
-    #[must_use]
     pub fn scoped_action(&self) -> String {
         match self.workspaces.as_slice() {
             [] => self.action.clone(),
@@ -88,7 +85,6 @@ impl Step {
     }
 
     /// Both sentences as an item of a list.
-    #[must_use]
     pub fn to_item(&self) -> String {
         let begins_with_name =
             self.workspaces.is_empty() && self.people.first().is_some_and(|one| self.action.starts_with(one.as_str()));
@@ -97,7 +93,6 @@ impl Step {
     }
 
     /// Why a command is refused while `steps` are open, and what to do.
-    #[must_use]
     pub fn to_refusal(steps: &[Self]) -> String {
         let explain = |step: &Self| match &step.detail {
             Some(why) => format!("{why} {}", capital(&step.action)),

@@ -66,7 +66,6 @@ pub struct Section<'a> {
 
 impl<'a> Section<'a> {
     /// A workspace of which nothing else is known.
-    #[must_use]
     pub const fn new(name: &'a str, content: SectionContent<'a>, state: ChangeState) -> Self {
         Self {
             name,

@@ -165,13 +165,11 @@ pub struct KnownSeverity {
 
 impl Finding {
     /// Whether it comes from a need or a constraint of the catalog, or from a partial loss of access.
-    #[must_use]
     pub fn is_breakage(&self) -> bool {
         self.reasons.iter().filter_map(|code| FindingCode::of_code(code)).any(FindingCode::is_breakage)
     }
 
     /// Creates a finding that has only a headline.
-    #[must_use]
     pub fn new(severity: Severity, headline: impl Into<String>) -> Self {
         Self {
             severity,
@@ -204,7 +202,6 @@ impl Finding {
     }
 
     /// Converts it to a row of a first screen. The label is the severity, so it needs no color.
-    #[must_use]
     pub fn to_fact(&self) -> Fact {
         let (label, weight) = match self.severity {
             Severity::Critical => ("CRITICAL", Weight::Danger),
@@ -247,7 +244,6 @@ impl Finding {
     }
 
     /// Writes the headline and the resources on one line.
-    #[must_use]
     pub fn to_brief(&self) -> String {
         match self.unnamed_resources().as_str() {
             "" => self.headline.clone(),
@@ -256,7 +252,6 @@ impl Finding {
     }
 
     /// Writes all of it on one line.
-    #[must_use]
     pub fn to_line(&self) -> String {
         match self.detail().as_str() {
             "" => self.to_brief(),
@@ -265,7 +260,6 @@ impl Finding {
     }
 
     /// Writes the codes, grades and settings, for people who work on the policy.
-    #[must_use]
     pub fn codes(&self) -> String {
         let mut text = self.reasons.join(", ");
         if !self.grades.is_empty() {
@@ -278,7 +272,6 @@ impl Finding {
     }
 
     /// Like [`Self::to_line`], after [`Self::codes`].
-    #[must_use]
     pub fn with_code(&self) -> String {
         format!("{}: {}", self.codes(), self.to_line())
     }

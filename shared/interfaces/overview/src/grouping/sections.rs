@@ -53,7 +53,6 @@ pub struct ValueRow {
 
 impl DiffSection {
     /// Writes the diff and the tables, without the title.
-    #[must_use]
     pub fn text(&self, style: &TextStyle<'_>) -> String {
         self.text_with(style, |_| true)
     }

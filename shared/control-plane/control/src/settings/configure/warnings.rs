@@ -9,7 +9,6 @@ use crate::settings::configure::spec::parsed;
 
 /// Warns of a workspace whose engine is not among `engines`, those in the runner's image: its runs will fail. The text is empty
 /// if the gate does not know them.
-#[must_use]
 pub fn engine_warning(document: &Document, engines: &str) -> Option<String> {
     let spec: WorkspaceSpec = parsed((document.kind == DocumentKind::Workspace).then_some(&document.spec))?;
     let engine = spec.engine.to_string();
@@ -19,7 +18,6 @@ pub fn engine_warning(document: &Document, engines: &str) -> Option<String> {
 }
 
 /// Warns of a workspace that allows automatic approval and has a reviewer that never approves.
-#[must_use]
 pub fn reviewer_warning(document: &Document) -> Option<String> {
     let spec: WorkspaceSpec = parsed((document.kind == DocumentKind::Workspace).then_some(&document.spec))?;
     let without_effect = spec.approves_automatically() && !spec.reviewer.can_approve();
@@ -32,7 +30,6 @@ pub fn reviewer_warning(document: &Document) -> Option<String> {
 }
 
 /// Warns of a principal with a role in another account than that of `administrator`, the ARN of the administrator role.
-#[must_use]
 pub fn account_warning(document: &Document, administrator: &str) -> Option<String> {
     let spec: PrincipalSpec = parsed((document.kind == DocumentKind::Principal).then_some(&document.spec))?;
     let own = administrator.split(':').nth(4)?;

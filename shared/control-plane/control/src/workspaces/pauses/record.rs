@@ -73,19 +73,16 @@ impl WorkspacePause {
     }
 
     /// The open causes, oldest first. Without any, the workspace is following.
-    #[must_use]
     pub fn causes(&self) -> &[PauseCause] {
         &self.stored.causes
     }
 
     /// The newest open cause.
-    #[must_use]
     pub fn latest(&self) -> Option<&PauseCause> {
         self.stored.causes.last()
     }
 
     /// The open cause that says that the merge with this number was canceled in this very workspace.
-    #[must_use]
     pub fn cancellation_of(&self, number: u64) -> Option<&PauseCause> {
         self.causes().iter().find(|cause| cause.cancels(number) && cause.upstream.is_none())
     }

@@ -216,7 +216,6 @@ impl Stop {
     }
 
     /// Whether people have approved a correction. What is left of such a stop needs no attention, unless a run touches it.
-    #[must_use]
     pub const fn is_corrected(&self) -> bool {
         self.remaining.is_some()
     }
@@ -227,7 +226,6 @@ impl Stop {
     }
 
     /// Whether `plan` is a full one that was made after the stop. Before a rollback, the branch agreed with the workspace.
-    #[must_use]
     pub fn can_end_by(&self, plan: &Run) -> bool {
         let has_ended = matches!(plan.status, Status::Planned | Status::NoChanges);
         has_ended && is_full(plan) && plan.proposed_at > self.at

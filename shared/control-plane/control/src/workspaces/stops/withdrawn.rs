@@ -38,13 +38,11 @@ pub struct WithdrawnChange {
 
 impl WithdrawnChange {
     /// A merge that the later merge or commit `by` has reverted before its apply.
-    #[must_use]
     pub fn reverted(number: u64, plan: &RunId, by: &str, now: Timestamp) -> Self {
         Self::of_plan(number, plan, format!("#{number}, which {by} reverted ({})", now.day()), now)
     }
 
     /// An open pull request that `by` has canceled.
-    #[must_use]
     pub fn canceled(number: u64, plan: &RunId, by: &Person, now: Timestamp) -> Self {
         let description = format!("#{number}, which {by} canceled ({})", now.day());
         Self { is_preview: true, ..Self::of_plan(number, plan, description, now) }

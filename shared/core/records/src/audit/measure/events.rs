@@ -17,7 +17,6 @@ fn seconds(from: Timestamp, to: Timestamp) -> f64 {
 }
 
 /// The measurements of a new event. `run` is the run of the event, if the same transaction writes its record.
-#[must_use]
 pub fn measured(event: &AuditEvent, run: Option<&Run>) -> Vec<Measurement> {
     use Metric as M;
     let one = |metric| Measurement::of(metric, 1.0);

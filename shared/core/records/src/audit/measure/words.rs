@@ -69,7 +69,6 @@ coded_enum! {
 
 impl Class {
     /// The class of a failure.
-    #[must_use]
     pub const fn of(reason: FailureReason) -> Self {
         use FailureReason as F;
         match reason {
@@ -122,7 +121,6 @@ impl Class {
 
 impl Outcome {
     /// The result of a recorded review.
-    #[must_use]
     pub const fn of(review: &ReviewRecord) -> Self {
         match review.cause {
             None => Self::Approved,

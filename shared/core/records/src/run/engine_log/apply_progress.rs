@@ -141,7 +141,6 @@ impl ApplyProgress {
 
     /// One line each for the resources that are done, that failed and that were not begun, and further ones for replacements that are
     /// half done. Only addresses of `planned` appear, because a provisioner can print any text.
-    #[must_use]
     pub fn text(&self, planned: &RedactedPlanView<'_>) -> String {
         let mut outcomes: BTreeMap<Outcome, BTreeSet<&str>> = BTreeMap::new();
         for resource in self.resources(planned, true) {
@@ -164,7 +163,6 @@ impl ApplyProgress {
     }
 
     /// Counts the changes of an apply that has ended. `None` if there is none, or the log does not tell them apart.
-    #[must_use]
     pub fn counts(&self, planned: &RedactedPlanView<'_>) -> Option<ProgressCounts> {
         let resources = self.resources(planned, true);
         let with = |outcome| resources.iter().filter(|one| one.outcome == outcome).count() as u64;
@@ -174,7 +172,6 @@ impl ApplyProgress {
     }
 
     /// One line with the changes that the engine has begun and not completed, if there are any.
-    #[must_use]
     pub fn unfinished(&self, planned: &RedactedPlanView<'_>) -> Option<String> {
         let unfinished = self.resources(planned, true).into_iter().filter(|one| one.outcome == Outcome::Failed);
         let addresses = Vec::from_iter(unfinished.map(|one| one.address));
@@ -182,7 +179,6 @@ impl ApplyProgress {
     }
 
     /// The progress of each change in `planned` that the engine reports. Only an apply that has not ended has changes in progress.
-    #[must_use]
     pub fn resources<'p>(&self, planned: &'p RedactedPlanView<'_>, has_ended: bool) -> Vec<ResourceProgress<'p>> {
         // Log and projection hide a key differently, so all instances of such a block are compared together.
         let addresses = self.steps.keys().map(String::as_str).chain(planned.resources.iter().map(|one| &*one.address));

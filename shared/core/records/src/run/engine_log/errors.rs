@@ -42,7 +42,6 @@ impl EngineErrors {
     }
 
     /// How many errors the log has.
-    #[must_use]
     pub const fn total(&self) -> usize {
         self.total
     }

@@ -23,7 +23,6 @@ pub struct Controls<'a> {
 
 /// Returns a sentence for each control that is weaker in `after`, by a stable name. Without `before`, these are the settings with which
 /// a run needs no second person.
-#[must_use]
 pub fn relaxed_controls(before: Option<Controls<'_>>, after: Controls<'_>) -> BTreeMap<String, String> {
     let mut spec = before.map_or_else(|| strictest(after.spec), |before| before.spec.clone());
     // Another repository would hide the other differences.

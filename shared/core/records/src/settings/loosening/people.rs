@@ -11,7 +11,6 @@ use crate::settings::principal::{GitHostMatch, IamMatch, OidcMatch, PrincipalSpe
 ///
 /// An identity of a person without rights counts too: what this person proposes can then be approved by somebody who may be the same human.
 /// For the same reason, a bot that becomes a person counts, and a person who becomes a bot, which names the people for whom it proposes.
-#[must_use]
 pub fn new_identities(before: Option<&PrincipalSpec>, after: &PrincipalSpec) -> Vec<Effect> {
     // `fewer_approvers` compares `writes_on_request`.
     let PrincipalSpec { person, bot, writes_on_request: _, iam, slack, forge, oidc } = after;
@@ -47,7 +46,6 @@ pub fn new_identities(before: Option<&PrincipalSpec>, after: &PrincipalSpec) -> 
 /// The effect if what a bot writes no longer needs two approvers. Without `after`, the principal is deleted.
 ///
 /// An account that passes to a person, or to a bot with the name of Dependabot or Renovate, is among the [`new_identities`].
-#[must_use]
 pub fn fewer_approvers(before: Option<&PrincipalSpec>, after: Option<&PrincipalSpec>) -> Option<Effect> {
     let answer =
         |spec: Option<&PrincipalSpec>, account: &GitHostMatch| spec?.writes_on_request_as(&account.host, account.user);
@@ -70,20 +68,17 @@ pub fn fewer_approvers(before: Option<&PrincipalSpec>, after: Option<&PrincipalS
 }
 
 /// The identities that could act as the person of `before`, and no longer can.
-#[must_use]
 pub fn ended_identities(before: &PrincipalSpec, after: Option<&PrincipalSpec>) -> Vec<Effect> {
     ended(new_identities(after, before))
 }
 
 /// The identities of roles that a principal loses. Their callers can then be somebody else: whoever has all sessions of the role.
-#[must_use]
 pub fn lost_roles<'a>(before: &'a PrincipalSpec, after: Option<&PrincipalSpec>) -> Vec<&'a IamMatch> {
     let keeps = |identity: &&IamMatch| after.is_some_and(|after| after.iam.contains(identity));
     before.iam.iter().filter(|identity| !keeps(identity)).collect()
 }
 
 /// The effect if the callers of a lost identity act as `heir` from now on.
-#[must_use]
 pub fn takes_over(heir: &Person, lost: &IamMatch) -> Effect {
     let text = format!("{} acts as `{heir}`, because it belongs to nobody else any more", role(lost));
     Effect::new(EffectKind::NewIdentity, text)
@@ -108,7 +103,6 @@ fn includes(wider: &IamMatch, identity: &IamMatch) -> bool {
 }
 
 /// The people who count as members of the group `id`, and did not before.
-#[must_use]
 pub fn new_members(id: &str, before: Option<&GroupSpec>, after: &GroupSpec) -> Vec<Effect> {
     let GroupSpec { members } = after;
     let is_new = |member: &&_| !before.is_some_and(|before| before.members.contains(member));
@@ -125,7 +119,6 @@ pub fn new_members(id: &str, before: Option<&GroupSpec>, after: &GroupSpec) -> V
 }
 
 /// The people who were members of the group `id`, and no longer are.
-#[must_use]
 pub fn ended_members(id: &str, before: &GroupSpec, after: &GroupSpec) -> Vec<Effect> {
     ended(new_members(id, Some(after), before))
 }

@@ -15,7 +15,6 @@ use crate::settings::loosening::in_code;
 
 /// The effects of changing the policy `id` from `before` to `after` on the live workspaces that use it, each with its name. `before` is `None` if
 /// it cannot be read.
-#[must_use]
 pub fn weaker_policy_for(
     id: &str,
     before: Option<&Policy>,

@@ -60,7 +60,6 @@ impl Area<'_> {
 ///
 /// Other grants of the person do not count. Otherwise one person could repeat a right in a second grant, and would keep it when the first one is
 /// taken back.
-#[must_use]
 pub fn new_rights(before: Option<&GrantSpec>, after: &GrantSpec, live: &Live, now: Timestamp) -> Vec<Effect> {
     let GrantSpec { until, limits, .. } = after;
     if after.has_ended(now) {
@@ -89,7 +88,6 @@ pub fn new_rights(before: Option<&GrantSpec>, after: &GrantSpec, live: &Live, no
 }
 
 /// The rights of the grant `before` that its person has by none of the grants `after` a change.
-#[must_use]
 pub fn ended_rights(before: &GrantSpec, after: &[GrantSpec], live: &Live, now: Timestamp) -> Vec<Effect> {
     if before.has_ended(now) {
         return Vec::new();

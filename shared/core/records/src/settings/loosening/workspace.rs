@@ -27,7 +27,6 @@ pub struct Governed<'a> {
 ///
 /// Without `before`, it becomes live: it was deleted and comes back, or it gets the infrastructure of another one. Then each of its rules that
 /// lets one person decide alone is an effect.
-#[must_use]
 pub fn weaker_workspace(id: &WorkspaceId, before: Option<Governed<'_>>, after: Governed<'_>) -> Vec<Effect> {
     // Who has renamed it a moment ago must not decide how others read this.
     let name = &before.unwrap_or(after).spec.name;
@@ -68,7 +67,6 @@ pub fn weaker_workspace(id: &WorkspaceId, before: Option<Governed<'_>>, after: G
 }
 
 /// The rules of a new workspace that let one person decide alone.
-#[must_use]
 pub fn rules_for_one_person(id: &WorkspaceId, spec: &WorkspaceSpec) -> Vec<Effect> {
     effects_in(id, &spec.name, weaker_spec(&strictest(spec), spec))
 }

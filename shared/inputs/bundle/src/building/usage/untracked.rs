@@ -16,7 +16,6 @@ use crate::content::tree::is_above;
 
 impl UsageReader<'_> {
     /// The files that a folder reads and git does not track. Other files that only lie in the folder do not count.
-    #[must_use]
     pub fn untracked_inputs(&self, usage: &Usage) -> BTreeSet<String> {
         let (tree, checkout) = (self.repository.tree(), self.repository.checkout());
         let mut inputs = BTreeSet::new();
