@@ -96,9 +96,6 @@ impl<'a> Api<'a> {
     }
 
     /// Sends a `GET` request and returns the exact bytes of the response.
-    ///
-    /// # Errors
-    /// As [`Api::get`].
     pub(crate) fn get_raw(&self, path: &[&str], query: &[(&str, &str)]) -> Result<Vec<u8>, CliError> {
         let answer = self.request(&Method::GET, &self.base.join(path, query)?, &[], RetryPolicy::Idempotent);
         answer.map_err(|error| match (error, path) {
@@ -114,9 +111,6 @@ impl<'a> Api<'a> {
     }
 
     /// Reads a run.
-    ///
-    /// # Errors
-    /// As [`Api::get`].
     pub(crate) fn run(&self, run: &RunId) -> Result<RunView, CliError> {
         let mut view = self.get::<RunAnswer>(&["v1", "runs", run.as_str()], &[])?.run;
         // Control planes before release 0.3 do not do this themselves.
@@ -140,9 +134,6 @@ impl<'a> Api<'a> {
     }
 
     /// The same with parameters in the address.
-    ///
-    /// # Errors
-    /// As [`Api::send`].
     pub(crate) fn send_with_query<T: DeserializeOwned>(
         &self,
         method: &Method,
@@ -156,9 +147,6 @@ impl<'a> Api<'a> {
     }
 
     /// Sends a `DELETE` request with an id of its own.
-    ///
-    /// # Errors
-    /// As [`Api::get`].
     pub(crate) fn delete<T: DeserializeOwned>(&self, path: &[&str], query: &[(&str, &str)]) -> Result<T, CliError> {
         let body = self.request(&Method::DELETE, &self.base.join(path, query)?, &[], RetryPolicy::Idempotent)?;
         self.decode(&Method::DELETE, path, &body)
@@ -166,9 +154,6 @@ impl<'a> Api<'a> {
 
     /// Uploads `bytes` to a presigned address, with the headers that its signature covers. `progress` receives the
     /// number of bytes sent so far.
-    ///
-    /// # Errors
-    /// S3 does not respond or refuses.
     pub(crate) fn upload(
         &self,
         address: &str,

@@ -53,9 +53,6 @@ struct AuditOutput<'a> {
 }
 
 /// Lists the events of `run` and verifies their chain.
-///
-/// # Errors
-/// The API refuses, or the chain is invalid.
 pub(crate) fn audit(api: &Api<'_>, console: &Console, run: Option<&RunName>) -> Result<Exit, CliError> {
     let run = find(api, console, run, Candidates::Newest)?;
     // The record is read first, because new events meanwhile only make the chain longer.

@@ -13,9 +13,6 @@ use crate::format::inert;
 use crate::output::console::Console;
 
 /// Asks for a link that signs the caller in, and opens or prints it.
-///
-/// # Errors
-/// The API refuses or does not respond.
 pub(crate) fn sign_in(api: &Api<'_>, console: &Console, print: bool) -> Result<Exit, CliError> {
     // A repeated request makes a second link, and the first one ends unused.
     let link: SignInLink =

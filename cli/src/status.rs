@@ -63,9 +63,6 @@ struct Overview {
 }
 
 /// Shows what waits for the caller, what runs, and what is wrong.
-///
-/// # Errors
-/// The API refuses or does not respond, or the page cannot be written.
 pub(crate) fn status(api: &Api<'_>, console: &Console, html: Option<&Path>) -> Result<Exit, CliError> {
     let me: WhoamiAnswer = api.get(&["v1", "whoami"], &[])?;
     let workspaces = workspaces_with_status(api)?;

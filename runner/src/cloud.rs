@@ -147,15 +147,9 @@ pub struct LocalFile<'f> {
 /// Objects that are too large for memory, and that anybody may replace: the provider packages in the workspace's bucket.
 pub trait LargeObjects {
     /// The first [`LISTED`] objects whose keys begin with that of `prefix`.
-    ///
-    /// # Errors
-    /// The service cannot be reached or refuses.
     fn list(&self, prefix: Place<'_>) -> Result<Vec<Listed>>;
 
     /// The content of an object; none if it does not exist. Reading fails if the connection stalls.
-    ///
-    /// # Errors
-    /// The service cannot be reached or refuses.
     fn open(&self, place: Place<'_>) -> Result<Option<Box<dyn Read + Send>>>;
 
     /// Writes an object, whether one exists or not. Ends early if `stop` is requested.
@@ -165,9 +159,6 @@ pub trait LargeObjects {
     fn replace(&self, place: Place<'_>, file: LocalFile<'_>, stop: &Stop) -> Result<()>;
 
     /// Makes an object as young as if it had just been written.
-    ///
-    /// # Errors
-    /// The service cannot be reached or refuses.
     fn renew(&self, place: Place<'_>) -> Result<()>;
 }
 
@@ -177,16 +168,10 @@ pub const LISTED: usize = 1000;
 /// The services that the runner calls, under the role of its task.
 pub trait Cloud: LargeObjects + Send + Sync {
     /// The ARN of the caller (`sts:GetCallerIdentity`).
-    ///
-    /// # Errors
-    /// The service cannot be reached or refuses.
     fn caller(&self) -> Result<String>;
 
     /// A session of another role, for the workspace `external_id`: `run` is its name
     /// and its source identity (`sts:AssumeRole`).
-    ///
-    /// # Errors
-    /// The service cannot be reached or refuses.
     fn assume(&self, role: &str, external_id: &str, run: &str) -> Result<Session>;
 
     /// Reads the policies of the role with this ARN, as the task or with a `session` in the role's account.
@@ -196,15 +181,9 @@ pub trait Cloud: LargeObjects + Send + Sync {
     fn role_policies(&self, role: &str, session: Option<&Session>, timeout: Duration) -> Result<RolePolicies>;
 
     /// A token for `audience` that lasts as long as possible (`sts:GetWebIdentityToken`).
-    ///
-    /// # Errors
-    /// The service cannot be reached or refuses.
     fn identity_token(&self, audience: &str) -> Result<Token>;
 
     /// The decrypted values of those of the named parameters that exist and may be read.
-    ///
-    /// # Errors
-    /// The service cannot be reached or refuses.
     fn parameters(&self, names: &[String]) -> Result<BTreeMap<String, Secret>>;
 
     /// The current version of an object of at most `limit` bytes; none if it does not exist.
@@ -232,24 +211,15 @@ pub trait Cloud: LargeObjects + Send + Sync {
 
     /// Writes an object on condition that none exists. Whoever must know whether it was the one to write uses
     /// [`Self::claim`].
-    ///
-    /// # Errors
-    /// The service cannot be reached or refuses.
     fn put_new(&self, place: Place<'_>, bytes: &[u8], protection: Protection<'_>) -> Result<Put>;
 
     /// Writes a receipt as [`Self::put_new`] does, with its signature. On AWS, the run's execution continues when the object appears, if it
     /// `resumes` the run.
-    ///
-    /// # Errors
-    /// The service cannot be reached or refuses.
     fn put_receipt(&self, place: Place<'_>, bytes: &[u8], _resumes: bool, _signature: Option<&str>) -> Result<Put> {
         self.put_new(place, bytes, Protection::Bucket)
     }
 
     /// The signature of the bytes with this digest by a key in KMS, in Base64 (`kms:Sign`).
-    ///
-    /// # Errors
-    /// KMS cannot be reached or refuses.
     fn sign(&self, key_arn: &str, digest: &Digest) -> Result<String>;
 
     /// Writes an object on condition that none exists: [`Put::Written`] means that this call and no other wrote it, and
@@ -260,21 +230,12 @@ pub trait Cloud: LargeObjects + Send + Sync {
     fn claim(&self, place: Place<'_>, bytes: &[u8]) -> Result<Put>;
 
     /// Deletes an object on condition that it has exactly these bytes at that moment. Returns false if its bytes differ, or it does not exist.
-    ///
-    /// # Errors
-    /// The service cannot be reached or refuses.
     fn delete_same(&self, place: Place<'_>, bytes: &[u8]) -> Result<bool>;
 
     /// The `Info` of a lock in a table, if the lock is held.
-    ///
-    /// # Errors
-    /// The service cannot be reached or refuses.
     fn lock_item(&self, item: LockItem<'_>) -> Result<Option<String>>;
 
     /// As [`Self::delete_same`], for a lock in a table with exactly this `info`.
-    ///
-    /// # Errors
-    /// The service cannot be reached or refuses.
     fn delete_same_lock_item(&self, item: LockItem<'_>, info: &str) -> Result<bool>;
 }
 
@@ -319,9 +280,6 @@ pub fn store_receipt(
 
 /// Writes an object whether one exists or not, by way of the file `scratch`. A request to stop has no effect on it: these objects describe a state
 /// that has changed all the same.
-///
-/// # Errors
-/// The file cannot be written, or the service fails.
 pub fn overwrite(cloud: &dyn Cloud, place: Place<'_>, bytes: &[u8], scratch: &Path) -> Result<()> {
     let file = OpenOptions::new().write(true).create(true).truncate(true).mode(0o600).open(scratch);
     file.and_then(|mut file| file.write_all(bytes)).map_err(io("write a temporary file for an upload"))?;
@@ -337,9 +295,6 @@ fn verify(cloud: &dyn Cloud, place: Place<'_>, bytes: &[u8], put: Put) -> Result
 }
 
 /// Compares the object at `place` with `bytes` and returns its version. The inner error means that they differ.
-///
-/// # Errors
-/// The object cannot be read.
 fn compare(cloud: &dyn Cloud, place: Place<'_>, bytes: &[u8]) -> Result<Result<Option<String>>> {
     let foreign = || RunnerError::gate(format!("the S3 object `{place}` already exists with different content"));
     match cloud.fetch(place, bytes.len() as u64) {

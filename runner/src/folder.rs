@@ -92,9 +92,6 @@ impl Folder {
     }
 
     /// Lets the engine read a file or a folder with everything in it, and start what is executable, but change nothing.
-    ///
-    /// # Errors
-    /// The platform refuses.
     pub(crate) fn lend(&self, path: &Path) -> Result<()> {
         let Some(user) = self.user else { return Ok(()) };
         chown(path, None, user.gid)?;
@@ -113,9 +110,6 @@ impl Folder {
     }
 
     /// Writes something for the engine to read and tells where.
-    ///
-    /// # Errors
-    /// It cannot be written.
     pub(crate) fn give(&self, name: &str, bytes: &[u8]) -> Result<PathBuf> {
         let path = self.given().join(name);
         let mut file = create_new(&path, Mode::RUSR | Mode::WUSR)?;
@@ -129,9 +123,6 @@ impl Folder {
     }
 
     /// The same, in the place of what was given under this name before.
-    ///
-    /// # Errors
-    /// It cannot be written.
     pub(crate) fn give_anew(&self, name: &str, bytes: &[u8]) -> Result<PathBuf> {
         let fresh = self.give(&format!("{name}.new"), bytes)?;
         let path = self.given().join(name);
@@ -140,17 +131,11 @@ impl Folder {
     }
 
     /// Makes the engine's user the owner of a file or folder, but not of its content.
-    ///
-    /// # Errors
-    /// The platform refuses.
     pub(crate) fn hand_over_entry(&self, path: &Path) -> Result<()> {
         self.user.map_or(Ok(()), |user| chown(path, Some(user.uid), user.gid))
     }
 
     /// Makes the engine's user the owner of a file or folder and of everything in it.
-    ///
-    /// # Errors
-    /// The platform refuses.
     pub(crate) fn hand_over(&self, path: &Path) -> Result<()> {
         let Some(user) = self.user else { return Ok(()) };
         chown(path, Some(user.uid), user.gid)?;

@@ -136,9 +136,6 @@ impl Log {
     }
 
     /// A part, counted from 1, without what has become known as a secret since it was written.
-    ///
-    /// # Errors
-    /// The part is on disk and cannot be read.
     pub fn part(&mut self, number: usize) -> Result<Vec<u8>> {
         let masked = match (number.checked_sub(2), &mut self.overflow) {
             (Some(index), Some(overflow)) => self.masker.mask(&String::from_utf8_lossy(&overflow.read(index)?)),

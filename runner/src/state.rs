@@ -25,9 +25,6 @@ pub(crate) fn identity(cloud: &dyn Cloud, order: &WorkOrder, limit: u64) -> Resu
 }
 
 /// Reads that state, with its identity. There are no bytes if there is no state.
-///
-/// # Errors
-/// As [`identity`].
 pub(crate) fn read(cloud: &dyn Cloud, order: &WorkOrder, limit: u64) -> Result<(StateIdentity, Vec<u8>)> {
     let state = order.planned_state();
     let place = Place { bucket: &state.bucket, key: &state.key };

@@ -11,9 +11,6 @@ pub struct Stop(Arc<AtomicBool>);
 
 impl Stop {
     /// Listens to SIGTERM and SIGINT from now on.
-    ///
-    /// # Errors
-    /// The platform refuses.
     pub fn on_signals() -> Result<Self> {
         let stop = Self::default();
         for signal in [signal_hook::consts::SIGTERM, signal_hook::consts::SIGINT] {

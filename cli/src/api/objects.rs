@@ -7,17 +7,11 @@ use aws_sdk_s3::operation::get_object::builders::GetObjectFluentBuilder;
 use crate::error::CliError;
 
 /// Downloads an object of `bucket`. One with more than `limit` bytes is invalid, and its first bytes are enough to detect that.
-///
-/// # Errors
-/// S3 does not respond or refuses.
 pub(crate) async fn get(request: GetObjectFluentBuilder, bucket: &str, limit: u64) -> Result<String, CliError> {
     get_with_metadata(request, bucket, limit).await.map(|(text, _)| text)
 }
 
 /// As [`get`], with what the writer has stored about the object.
-///
-/// # Errors
-/// As [`get`].
 pub(crate) async fn get_with_metadata(
     request: GetObjectFluentBuilder,
     bucket: &str,

@@ -14,18 +14,12 @@ fn random_bytes<const N: usize>() -> Result<[u8; N], CliError> {
 }
 
 /// A new request id of 128 random bits. The API treats all requests with one id as the same request.
-///
-/// # Errors
-/// The machine's random number generator fails.
 pub(crate) fn request_id() -> Result<RequestId, CliError> {
     let text = random_bytes::<16>()?.iter().fold(String::new(), |text, byte| text + &format!("{byte:02x}"));
     text.parse().map_err(|error| CliError::Machine(format!("{error}")))
 }
 
 /// A new workspace id.
-///
-/// # Errors
-/// The machine's random number generator fails.
 pub(crate) fn workspace_id() -> Result<WorkspaceId, CliError> {
     Ok(WorkspaceId::new(random_bytes()?))
 }

@@ -22,9 +22,6 @@ const LISTED: u32 = 5;
 const SELECTED: usize = 100;
 
 /// One document.
-///
-/// # Errors
-/// The API refuses or does not respond.
 pub(crate) fn document(api: &Api<'_>, kind: DocumentKind, id: &str) -> Result<DocumentAnswer, CliError> {
     api.get(&["v1", kind.plural(), id], &[])
 }
@@ -38,9 +35,6 @@ pub(crate) fn all(api: &Api<'_>, kind: DocumentKind) -> Result<Vec<Document>, Cl
 }
 
 /// All workspaces that the caller may read, with their locks, freezes and last runs.
-///
-/// # Errors
-/// As [`all`].
 pub(crate) fn workspaces_with_status(api: &Api<'_>) -> Result<Vec<Document>, CliError> {
     match list(api, DocumentKind::Workspace, &[("status", "true")]) {
         // A control plane of release 0.1 refuses the parameter.
@@ -92,9 +86,6 @@ fn selected(api: &Api<'_>, parameter: (&str, &str)) -> Result<Vec<Document>, Cli
 }
 
 /// The workspaces with these ids, as far as the caller may read them.
-///
-/// # Errors
-/// The API refuses or does not respond.
 pub(crate) fn workspaces(api: &Api<'_>, ids: &BTreeSet<&str>) -> Result<Vec<Document>, CliError> {
     let ids: Vec<&str> = ids.iter().copied().collect();
     let mut found = Vec::new();
@@ -176,9 +167,6 @@ pub(crate) struct ProposedWorkspace {
 }
 
 /// The workspace with this id or name.
-///
-/// # Errors
-/// As [`workspace_id`].
 pub(crate) fn proposed_workspace(api: &Api<'_>, id_or_name: &str) -> Result<ProposedWorkspace, CliError> {
     let id = workspace_id(api, id_or_name)?;
     let answer = match document(api, DocumentKind::Workspace, id.as_str()) {

@@ -27,9 +27,6 @@ pub(crate) struct StoredVersion {
 }
 
 /// Reads the parameters of a workspace. A workspace without any requires no signed approvals.
-///
-/// # Errors
-/// SSM does not respond or refuses.
 pub(crate) async fn read_parameters(
     client: &aws_sdk_ssm::Client,
     workspace: &WorkspaceId,
@@ -98,9 +95,6 @@ impl VersionedList {
     }
 
     /// Reads the files `1.json`, `2.json` and so on. `None` if the folder has none.
-    ///
-    /// # Errors
-    /// A file cannot be read, or a version is invalid.
     pub(crate) fn read(folder: &Path) -> Result<Option<Self>, CliError> {
         let mut values = BTreeMap::new();
         for version in 1.. {

@@ -27,9 +27,6 @@ struct CancelOutput {
 }
 
 /// Cancels a run that is not being applied yet, or interrupts its apply.
-///
-/// # Errors
-/// The API refuses or does not respond.
 pub(crate) fn cancel(api: &Api<'_>, console: &Console, args: Cancel) -> Result<Exit, CliError> {
     let run = find(api, console, args.run.as_ref(), Candidates::Open)?;
     // First, because a compromised control plane could respond to the cancel with the apply.

@@ -61,9 +61,6 @@ pub(crate) fn send_approval(
 }
 
 /// Approves or rejects a run.
-///
-/// # Errors
-/// The API refuses or does not respond.
 pub(crate) fn decide(
     api: &Api<'_>,
     console: &Console,

@@ -258,9 +258,6 @@ impl EvidenceCheck {
 }
 
 /// Checks the evidence of an export. `None` if it has none.
-///
-/// # Errors
-/// A file cannot be read.
 pub(super) fn check(folder: &ExportFolder) -> Result<Option<EvidenceCheck>, CliError> {
     if ![MANIFEST, INDEX, PAGES].iter().any(|file| folder.path(file).exists()) {
         return Ok(None);

@@ -50,9 +50,6 @@ fn run_ids<S: Serializer>(decisions: &[&Decision], serializer: S) -> Result<S::O
 }
 
 /// Returns the exceptions of a period in these `workspaces`, or in all. `decisions` are those of all times.
-///
-/// # Errors
-/// A file cannot be read.
 pub(super) fn find<'d>(
     chains: &mut Chains<'_>,
     ledgers: &Ledgers,

@@ -34,9 +34,6 @@ const HEAD_ATTEMPTS: usize = 5;
 const WITNESS_COPIES: &str = "witness-copies";
 
 /// Exports the stores to a new folder.
-///
-/// # Errors
-/// A store does not respond or refuses, or a file cannot be written.
 pub(crate) fn export(console: &Console, args: &AuditExport) -> Result<Exit, CliError> {
     let summary = export_to_keep(&ExportFolder::create(&args.folder)?, &args.stores, console)?;
     if console.json {
@@ -50,9 +47,6 @@ pub(crate) fn export(console: &Console, args: &AuditExport) -> Result<Exit, CliE
 }
 
 /// As [`export_to`], for a folder that people get.
-///
-/// # Errors
-/// As [`export`].
 pub(super) fn export_to_keep(folder: &ExportFolder, stores: &Stores, console: &Console) -> Result<Summary, CliError> {
     let summary = export_to(folder, stores, console)?;
     if let Some(warning) = warn_of_old_masking(folder)? {
@@ -81,9 +75,6 @@ fn warn_of_old_masking(folder: &ExportFolder) -> Result<Option<String>, CliError
 }
 
 /// Exports the stores to `folder`.
-///
-/// # Errors
-/// As [`export`].
 pub(super) fn export_to(folder: &ExportFolder, stores: &Stores, console: &Console) -> Result<Summary, CliError> {
     let bucket = archive_bucket(stores.archive.as_deref())?;
     let earlier = |prefix| stores.previous.as_deref().map(|path| ExportFolder::earlier(path, prefix)).transpose();
@@ -130,9 +121,6 @@ pub(super) fn archive_bucket(argument: Option<&str>) -> Result<String, CliError>
 }
 
 /// Exports only the table to `folder`.
-///
-/// # Errors
-/// As [`export`].
 pub(super) fn export_table(folder: &ExportFolder, gate: &str, console: &Console) -> Result<(), CliError> {
     let (runtime, config) = credentials::load(None)?;
     runtime.block_on(Clients::new(&config, gate, String::new(), console).events(folder, Chains::new())).map(drop)

@@ -70,9 +70,6 @@ pub(super) fn bucket_of_export(folder: &ExportFolder) -> Result<String, CliError
 
 /// Calls `visit` with each item and the checked bytes of its projection, in order. Only a projection that is not in the folder needs
 /// credentials and the name of the `bucket`.
-///
-/// # Errors
-/// A file cannot be read, S3 does not respond or refuses, or `visit` fails.
 pub(super) fn read_each<T>(
     folder: &ExportFolder,
     bucket: impl Fn() -> Result<String, CliError>,

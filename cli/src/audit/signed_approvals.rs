@@ -55,9 +55,6 @@ impl From<&Signer> for SignedBy {
 
 /// Exports the lists of all workspaces, and the signed approvals of those that have one. `archive` is the archive of the control
 /// plane `gate`.
-///
-/// # Errors
-/// SSM or S3 does not respond or refuses.
 pub(super) async fn export(
     folder: &ExportFolder,
     config: &aws_config::SdkConfig,
@@ -143,9 +140,6 @@ pub(super) fn list_of(event: &str) -> Option<Digest> {
 
 /// Checks the signed approvals of an export. `None` if the export has no lists of approvers. `signing` are the runs that needed signatures, with
 /// the digests of their lists. `previous` is an earlier export.
-///
-/// # Errors
-/// A file cannot be read.
 pub(super) fn check(
     folder: &ExportFolder,
     signing: &BTreeMap<RunId, Digest>,

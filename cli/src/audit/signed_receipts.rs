@@ -29,9 +29,6 @@ use crate::output::console::Console;
 const TOLERANCE: u32 = 300;
 
 /// Exports the keys of all workspaces, and the receipts of those that have some. `archive` is the archive of the control plane `gate`.
-///
-/// # Errors
-/// SSM or S3 does not respond or refuses.
 pub(super) async fn export(
     folder: &ExportFolder,
     config: &aws_config::SdkConfig,
@@ -103,9 +100,6 @@ pub(super) struct ReceiptCheck {
 }
 
 /// Checks the receipts of an export, and compares them with its events. `None` if the export has no receipts.
-///
-/// # Errors
-/// A file cannot be read.
 pub(super) fn check(folder: &ExportFolder) -> Result<Option<ReceiptCheck>, CliError> {
     let Some(lines) = folder.receipt_keys()? else { return Ok(None) };
     let (mut signed, mut findings, mut keys) = (0, Vec::new(), BTreeMap::new());

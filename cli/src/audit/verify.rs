@@ -69,9 +69,6 @@ pub(crate) fn verify(console: &Console, args: &AuditVerify) -> Result<Exit, CliE
 }
 
 /// Verifies an export with the default settings.
-///
-/// # Errors
-/// As [`verify`].
 pub(super) fn verify_folder(console: &Console, folder: &ExportFolder) -> Result<Exit, CliError> {
     let (report, signed) = compare(folder, LAG, None)?;
     print(console, &report, &signed)

@@ -89,9 +89,6 @@ impl Project {
 
 impl Atlantis {
     /// Reads the file at `top`. `folders` are those with configuration.
-    ///
-    /// # Errors
-    /// The file is invalid.
     pub(super) fn read(top: &Path, folders: &[String]) -> Result<Self, CliError> {
         let Some(file) = FILE_NAMES.into_iter().find(|name| top.join(name).is_file()) else {
             return Ok(Self::default());

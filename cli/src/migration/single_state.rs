@@ -67,9 +67,6 @@ pub(crate) fn adopt(api: &Api<'_>, console: &Console, args: &StateAdopt) -> Resu
 }
 
 /// Records that the old state of a workspace was retired by hand.
-///
-/// # Errors
-/// The API refuses or does not respond.
 pub(crate) fn retire(api: &Api<'_>, console: &Console, workspace: &str) -> Result<Exit, CliError> {
     record(api, console, workspace, MigrationStep::Retire {}, "has finished its migration: its old state is retired")
 }
@@ -96,9 +93,6 @@ pub(crate) fn leave(api: &Api<'_>, console: &Console, workspace: &str, is_moved:
 }
 
 /// Prints whether the state has to be given back before the workspace or the installation is deleted.
-///
-/// # Errors
-/// The API refuses or does not respond.
 pub(crate) fn show_holder(api: &Api<'_>, console: &Console, workspace: &str) -> Result<Exit, CliError> {
     let holder = own_state::holder(api, &workspace_id(api, workspace)?)?;
     if console.json {

@@ -55,9 +55,6 @@ struct TrialReport {
 }
 
 /// Prints the report for the repository's workspaces.
-///
-/// # Errors
-/// The API refuses or does not respond.
 pub(crate) fn report(api: &Api<'_>, console: &Console, args: &RepoReport) -> Result<Exit, CliError> {
     let repository = Assignments::read(&args.folders)?;
     let names = Vec::from_iter(BTreeSet::from_iter(repository.chosen().map(|assignment| &assignment.workspace)));

@@ -15,9 +15,6 @@ use crate::format::{inert, shell_word};
 use crate::output::console::Console;
 
 /// Freezes a workspace or the whole control plane.
-///
-/// # Errors
-/// The API refuses or does not respond.
 pub(crate) fn freeze(api: &Api<'_>, console: &Console, args: FreezeArgs) -> Result<Exit, CliError> {
     let target = args.workspace.as_deref().map_or("--gate".to_owned(), |name| inert(&shell_word(name)));
     let lift = format!("plangate unfreeze {target} --reason TEXT");
@@ -30,9 +27,6 @@ pub(crate) fn freeze(api: &Api<'_>, console: &Console, args: FreezeArgs) -> Resu
 }
 
 /// Lifts a freeze.
-///
-/// # Errors
-/// The API refuses or does not respond.
 pub(crate) fn unfreeze(api: &Api<'_>, console: &Console, args: FreezeArgs) -> Result<Exit, CliError> {
     let workspace = args.workspace.clone();
     let (target, still_frozen) = change(api, console, args, "unfreeze")?;

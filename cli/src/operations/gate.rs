@@ -10,9 +10,6 @@ use crate::format;
 use crate::output::console::Console;
 
 /// Shows whether the whole control plane is frozen.
-///
-/// # Errors
-/// The API refuses or does not respond.
 pub(crate) fn gate(api: &Api<'_>, console: &Console) -> Result<Exit, CliError> {
     let answer: GateAnswer = api.get(&["v1", "gate"], &[])?;
     if console.json {

@@ -14,9 +14,6 @@ use crate::format::{inert, moment};
 use crate::output::console::Console;
 
 /// Prints a resource, and one page of its history.
-///
-/// # Errors
-/// The API refuses, or the output cannot be written.
 pub(crate) fn show(
     api: &Api<'_>,
     console: &Console,

@@ -6,9 +6,6 @@ use crate::exit::Exit;
 use crate::output::console::Console;
 
 /// Prints the manifest of the Slack app for the API at `address`. It is always JSON, because Slack accepts only that.
-///
-/// # Errors
-/// Standard output cannot be written.
 pub(crate) fn manifest(console: &Console, address: &BaseAddress) -> Result<Exit, CliError> {
     let manifest = plangate_slack::manifest::manifest(&address.url());
     if console.json {

@@ -33,9 +33,6 @@ use crate::runs::projection;
 
 /// Evaluates the guardrails of a policy on a plan document. The control plane also knows which resources the workspace
 /// manages; rules about that have no effect here.
-///
-/// # Errors
-/// The policy is invalid, or a file cannot be read.
 pub(crate) fn guard(console: &Console, args: &Guard) -> Result<Exit, CliError> {
     let policy = read_policy(&args.policy)?;
     if let Some(problem) = never_applies(&policy) {

@@ -21,9 +21,6 @@ use crate::output::console::Console;
 use crate::settings::commands::documents;
 
 /// Runs a command about policies.
-///
-/// # Errors
-/// The API refuses, or a file is invalid.
 pub(crate) fn policy(api: &Api<'_>, console: &Console, command: &PolicyCommand) -> Result<Exit, CliError> {
     match command {
         PolicyCommand::Document(command) => documents::documents(api, console, DocumentKind::Policy, command),

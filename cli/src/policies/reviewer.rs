@@ -28,9 +28,6 @@ use crate::output::console::Console;
 use crate::runs::{projection, run_view};
 
 /// Has the control plane ask the reviewer of a workspace about a made-up plan.
-///
-/// # Errors
-/// The API refuses or does not respond.
 pub(crate) fn test(api: &Api<'_>, console: &Console, workspace: &str, largest: bool) -> Result<Exit, CliError> {
     let id = workspace_id(api, workspace)?;
     let path = ["v1", "workspaces", id.as_str(), "test-reviewer"];

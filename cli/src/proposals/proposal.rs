@@ -49,9 +49,6 @@ impl Proposal {
     }
 
     /// The same, with the bundle.
-    ///
-    /// # Errors
-    /// As [`Self::upload`].
     pub(crate) fn upload_bundle(
         self,
         api: &Api<'_>,
@@ -106,9 +103,6 @@ impl Proposal {
 
 /// Creates the run. An older control plane refuses the purpose, or a part of it. It gets the request without one, because a purpose
 /// must never prevent a proposal.
-///
-/// # Errors
-/// The API refuses or does not respond.
 pub(crate) fn send(api: &Api<'_>, console: &Console, mut request: ProposeRequest) -> Result<RunAnswer, CliError> {
     let post = |request: &ProposeRequest| -> Result<RunAnswer, CliError> {
         api.send(&Method::POST, &["v1", "runs"], request, RetryPolicy::Idempotent)

@@ -56,9 +56,6 @@ pub(crate) fn propose(api: &Api<'_>, console: &Console, args: Propose) -> Result
 }
 
 /// Creates a run and prints it. With `followed`, that is its outcome.
-///
-/// # Errors
-/// The API refuses or does not respond.
 pub(super) fn submit(
     api: &Api<'_>,
     console: &Console,

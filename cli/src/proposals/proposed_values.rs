@@ -15,9 +15,6 @@ use crate::format::inert;
 use crate::repository::assigned_values;
 
 /// The values for a folder with this assignment.
-///
-/// # Errors
-/// A variable file cannot be read.
 pub(crate) fn proposed_values(
     source: &Source,
     assignment: Option<&Assignment>,
@@ -29,9 +26,6 @@ pub(crate) fn proposed_values(
 }
 
 /// The assignment of the folder to the workspace `id`, which the proposer has `named`.
-///
-/// # Errors
-/// The API refuses or does not respond.
 pub(crate) fn assignment<'a>(
     api: &Api<'_>,
     assignments: &'a [Assignment],

@@ -65,9 +65,6 @@ pub(crate) fn undo_drift(api: &Api<'_>, console: &Console, args: &Recovery) -> R
 }
 
 /// Starts a drift check.
-///
-/// # Errors
-/// The API refuses or does not respond.
 pub(crate) fn check_drift(api: &Api<'_>, console: &Console, args: &CheckDrift) -> Result<Exit, CliError> {
     let workspace = workspace_id(api, &args.workspace)?;
     let path = ["v1", "workspaces", workspace.as_str(), "drift-check"];

@@ -64,9 +64,6 @@ pub(crate) fn rendered(source: Source, purpose: Option<Purpose<'_>>, console: &C
 }
 
 /// Generates the stacks that have these folders as units. A unit from an earlier `terragrunt stack generate` could be outdated.
-///
-/// # Errors
-/// Terragrunt is missing or fails.
 pub(crate) fn generate_stacks(folders: &[PathBuf], console: &Console) -> Result<(), CliError> {
     // A unit can be behind a link, or not exist yet.
     let real = |folder: &PathBuf| std::fs::canonicalize(folder).or_else(|_| std::path::absolute(folder)).ok();

@@ -60,9 +60,6 @@ pub(super) fn is_settled(document: &Document) -> bool {
 
 /// Whether the bundle of `upload` is the workspace's current configuration, and `branch` has had no other since. A revert of a merge
 /// that is not applied yet has the current configuration too, and only its plan cancels that merge.
-///
-/// # Errors
-/// The API refuses or does not respond.
 pub(super) fn is_unchanged(
     api: &Api<'_>,
     repository_workspace: &RepositoryWorkspace,

@@ -111,9 +111,6 @@ impl Changeset {
     }
 
     /// Makes this the change that the merge checked out at `top` brings to the target branch.
-    ///
-    /// # Errors
-    /// git does not respond.
     pub(super) fn follow_merge(&mut self, top: &Path) -> Result<(), CliError> {
         // These differ from the branch's own paths if the target has moved a file.
         let paths = changed_paths(&Git::new(top), &self.tip)?;

@@ -75,9 +75,6 @@ struct Problem {
 }
 
 /// Explains the workspaces of the repository around the current folder.
-///
-/// # Errors
-/// The settings are invalid.
 pub(crate) fn check(console: &Console) -> Result<Exit, CliError> {
     let top = top()?;
     let [name, _] = SETTINGS_FILE_NAMES;

@@ -15,9 +15,6 @@ use crate::repository::roots::{Role, Roles};
 use crate::repository::shown;
 
 /// Names the new root modules of the checkout at `top` that none of the `settings` mention.
-///
-/// # Errors
-/// A directory cannot be read.
 pub(super) fn find(
     top: &Path,
     change: &Changeset,

@@ -36,9 +36,6 @@ pub(super) fn prefer_own(change: &Changeset, workspaces: &mut [RepositoryWorkspa
 
 /// Leaves the workspaces of other branches out of a push, unless the caller may propose there. The job of a branch has permissions only
 /// for the workspaces of that branch.
-///
-/// # Errors
-/// The API does not respond.
 pub(super) fn leave_out(api: &Api<'_>, push: &Push, workspaces: &mut [RepositoryWorkspace]) -> Result<(), CliError> {
     let pushed = push.branch.as_str();
     let is_named =

@@ -335,9 +335,6 @@ pub(crate) fn plan(api: &Api<'_>, console: &Console, args: &RepoPlan) -> Result<
 }
 
 /// Proposes to apply the workspaces that a change touches. Each run comes after those of the workspaces before it.
-///
-/// # Errors
-/// As [`plan`].
 pub(crate) fn propose(api: &Api<'_>, console: &Console, args: &RepoPlan) -> Result<Exit, CliError> {
     let mut checkout = Checkout::read(api, console, args, Kind::Applicable)?;
     checkout.settle_doubts(api, console, args);

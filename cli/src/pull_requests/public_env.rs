@@ -22,9 +22,6 @@ struct PublicEnv {
 }
 
 /// Lists the environment variables that a CI job may pass on.
-///
-/// # Errors
-/// The settings are invalid.
 pub(crate) fn list(console: &Console, args: &RepoEnv) -> Result<Exit, CliError> {
     // The unit of a stack may not be generated yet.
     let folder = args.folder.ancestors().find(|folder| folder.is_dir()).unwrap_or(Path::new("."));

@@ -272,9 +272,6 @@ impl<'a> WorkspaceOutput<'a> {
 
 impl Results<'_> {
     /// Prints the results, and returns the exit code: that of the first workspace without a plan, if there is one.
-    ///
-    /// # Errors
-    /// A projection cannot be read, or the output cannot be written.
     pub(super) fn print(&self, console: &Console) -> Result<Exit, CliError> {
         let changes = self.planned.iter().map(PlannedWorkspace::change).collect::<Result<Vec<_>, _>>()?;
         if console.json {

@@ -42,9 +42,6 @@ impl Progress {
 }
 
 /// Repeats a report until plangate has decided about each upload. Returns the applies that the merge has proposed.
-///
-/// # Errors
-/// The API does not respond.
 pub(super) fn await_applies(
     args: &RepoPlan,
     report: impl Fn() -> Result<Option<PullRequestAnswer>, CliError>,
@@ -60,9 +57,6 @@ pub(super) fn await_applies(
 }
 
 /// The apply that the merge has proposed from the bundle of `request`, if there is one.
-///
-/// # Errors
-/// The API does not respond.
 pub(super) fn apply_of(
     api: &Api<'_>,
     applies: &BTreeMap<WorkspaceId, RunId>,

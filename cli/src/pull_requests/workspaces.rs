@@ -89,9 +89,6 @@ pub(super) fn find(
 }
 
 /// The workspaces that the first `settings` of a repository name. They have no folder before the merge.
-///
-/// # Errors
-/// The API does not respond.
 pub(super) fn upcoming(
     api: &Api<'_>,
     top: &Path,

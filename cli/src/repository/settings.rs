@@ -52,9 +52,6 @@ impl SettingsFile {
     }
 
     /// Parses the content of a file with this name, as people save it. An empty file has no settings.
-    ///
-    /// # Errors
-    /// The settings are invalid.
     pub(crate) fn parse(name: &str, bytes: &[u8]) -> Result<Self, CliError> {
         let invalid = |error: YamlError| CliError::Usage(format!("`{name}`: {error}"));
         let text = yaml::utf8(to_utf8(bytes.to_vec(), LIMIT)).map_err(invalid)?;

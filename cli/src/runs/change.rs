@@ -23,9 +23,6 @@ use crate::runs::projection::VerifiedRedactedPlan;
 use crate::runs::{facts, projection, state_lock, who_approves};
 
 /// Prints a change on standard output, after `head`. On a terminal, a long one opens the pager.
-///
-/// # Errors
-/// The output cannot be written.
 pub(crate) fn print(console: &Console, overview: &Overview, how: &ChangeArguments, head: &str) -> Result<(), CliError> {
     let text = format!("{head}{}", text(overview, how, (console.paint, console.width()), console.is_terminal()));
     console.page(&text)
@@ -42,9 +39,6 @@ pub(crate) fn print_plan_json(console: &Console, change: &RedactedPlanView<'_>) 
 }
 
 /// Prints the change of a run that was planned, and what a person needs to decide on it.
-///
-/// # Errors
-/// The projection cannot be read, or the output cannot be written.
 pub(crate) fn print_planned(
     api: &Api<'_>,
     console: &Console,
@@ -107,17 +101,11 @@ pub(crate) fn text(
 }
 
 /// Writes a page to the file that `--html` names; `-` is standard output.
-///
-/// # Errors
-/// The page cannot be written.
 pub(crate) fn write_page(console: &Console, file: &Path, page: &Page<'_>) -> Result<(), CliError> {
     write_html(console, file, &page.html(), &format!("the change: {}", page.overview.summary))
 }
 
 /// The same for any page. `content` describes it.
-///
-/// # Errors
-/// The page cannot be written.
 pub(crate) fn write_html(console: &Console, file: &Path, html: &str, content: &str) -> Result<(), CliError> {
     if file == Path::new("-") {
         return console.out(html);

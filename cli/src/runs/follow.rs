@@ -188,9 +188,6 @@ fn status_detail(view: &RunView, now: Timestamp) -> String {
 }
 
 /// Prints the outcome of a run that was followed, and returns its exit code.
-///
-/// # Errors
-/// The projection cannot be read, or the output cannot be written.
 pub(crate) fn print_outcome(api: &Api<'_>, console: &Console, view: &RunView) -> Result<Exit, CliError> {
     let exit = Exit::of(view.run.status);
     if console.json {

@@ -40,9 +40,6 @@ pub(crate) fn fetch(api: &Api<'_>, run: &RunView) -> Result<VerifiedRedactedPlan
 }
 
 /// Like [`fetch`], if the run has a projection already.
-///
-/// # Errors
-/// As [`fetch`].
 pub(crate) fn fetch_if_present(api: &Api<'_>, run: &RunView) -> Result<Option<VerifiedRedactedPlan>, CliError> {
     if run.run.projection.is_none() {
         return Ok(None);

@@ -9,9 +9,6 @@ use crate::api::Api;
 use crate::error::CliError;
 
 /// All events of a run, not verified yet.
-///
-/// # Errors
-/// The API refuses or does not respond.
 pub(crate) fn fetch(api: &Api<'_>, run: &RunId) -> Result<Vec<EventView>, CliError> {
     let path = ["v1", "runs", run.as_str(), "audit"];
     let mut events = Vec::new();
@@ -44,9 +41,6 @@ pub(crate) fn verify(run: &Run, events: &[EventView]) -> Result<Option<ChainHead
 }
 
 /// The annotations of a run, from its verified chain of events.
-///
-/// # Errors
-/// The API refuses, or the chain is invalid.
 pub(crate) fn annotations(api: &Api<'_>, run: &Run) -> Result<Vec<AnnotationView>, CliError> {
     let events = fetch(api, &run.id)?;
     verify(run, &events)?;

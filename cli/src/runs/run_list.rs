@@ -34,9 +34,6 @@ pub(crate) struct RunFilter {
 }
 
 /// At most `wanted` runs, newest first, and the cursor behind them if there may be more.
-///
-/// # Errors
-/// The API refuses or does not respond.
 pub(crate) fn list(api: &Api<'_>, filter: &RunFilter, wanted: usize) -> Result<RunsAnswer, CliError> {
     let statuses = filter.statuses.join(",");
     let mut runs: Vec<RunView> = Vec::new();

@@ -55,9 +55,6 @@ pub(crate) struct Problem {
 
 impl ConfigFolder {
     /// Reads all files of a folder and of the folders in it. What is wrong in the folder is one of its problems.
-    ///
-    /// # Errors
-    /// The folder itself cannot be read.
     pub(crate) fn read(folder: &Path) -> Result<Self, CliError> {
         let mut read = Self::default();
         for path in read.files(folder)? {

@@ -15,9 +15,6 @@ use crate::settings::changed_document_view::name;
 use crate::settings::workspace_names;
 
 /// Writes the document of a file in place of the version with this etag, and reports the result.
-///
-/// # Errors
-/// The API refuses or does not respond.
 pub(crate) fn write(
     api: &Api<'_>,
     console: &Console,
@@ -44,9 +41,6 @@ pub(crate) fn write(
 }
 
 /// Prints what became of a document.
-///
-/// # Errors
-/// The output cannot be written.
 pub(crate) fn report(console: &Console, answer: &DocumentAnswer, result: &str) -> Result<Exit, CliError> {
     if console.json {
         console.out_json(answer)?;

@@ -43,9 +43,6 @@ pub(crate) fn granted(document: &Document) -> impl Iterator<Item = &str> {
 }
 
 /// Replaces the names in `workspaces` of grants, and in `reads`, by ids. The workspaces among `documents` need not exist yet.
-///
-/// # Errors
-/// The API does not respond.
 pub(crate) fn resolve(api: &Api<'_>, console: &Console, documents: &mut [FolderDocument]) -> Result<(), CliError> {
     let own = documents.iter().filter(|one| one.kind == DocumentKind::Workspace);
     let mut ids: BTreeMap<String, String> =

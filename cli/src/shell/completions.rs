@@ -10,9 +10,6 @@ use crate::shell::complete;
 
 /// Prints the completion script of a shell. The script calls this program for each completion, so it also completes the names
 /// of runs and workspaces.
-///
-/// # Errors
-/// Standard output cannot be written.
 pub(crate) fn completions(console: &Console, shell: Shell) -> Result<Exit, CliError> {
     console.out_exact(&script(shell)?)?;
     Ok(Exit::Success)

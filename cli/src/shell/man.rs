@@ -12,9 +12,6 @@ use crate::format::inert;
 use crate::output::console::Console;
 
 /// Writes a manual page for each command, such as `plangate-audit-verify.1`.
-///
-/// # Errors
-/// The folder cannot be created, or a page cannot be written.
 pub(crate) fn man(console: &Console, folder: &Path) -> Result<Exit, CliError> {
     let pages = write_pages(folder)?;
     console.note(&format!("{pages} pages in {}", inert(&folder.to_string_lossy())));

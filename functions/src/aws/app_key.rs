@@ -30,9 +30,6 @@ impl KmsAppKey {
     }
 
     /// Signs a message of at most 4 KB, as JSON Web Tokens with `RS256` need it.
-    ///
-    /// # Errors
-    /// KMS does not answer.
     pub async fn sign(&self, message: &[u8]) -> Result<Vec<u8>, WorkflowError> {
         let failed = |error: String| WorkflowError { call: "Sign", error };
         let input = json!({

@@ -36,9 +36,6 @@ use crate::runtime::{Clients, FunctionError, add_request_to_log, optional_env, r
 const REQUIRED_ENV: &[&str] = &["PLANGATE_CONSOLE", "PLANGATE_ADMINISTRATOR", "PLANGATE_CLUSTER", "PLANGATE_LOG_GROUP"];
 
 /// Runs the function.
-///
-/// # Errors
-/// An environment variable is missing, or the Lambda runtime does not answer.
 pub async fn serve() -> Result<(), lambda_runtime::Error> {
     crate::runtime::trust_authorities().await?;
     run_on_events(REQUIRED_ENV, handle).await

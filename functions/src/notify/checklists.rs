@@ -15,9 +15,6 @@ use crate::notify::messenger::Messenger;
 
 impl<C> Notifier<'_, C> {
     /// Brings the card of the pull request up to date in each of its channels.
-    ///
-    /// # Errors
-    /// As [`update_run_message`](Self::update_run_message).
     pub(crate) async fn follow_checklists<M: Messenger>(&self, id: &PullRequestId) -> Result<(), Error>
     where
         C: AsyncFn() -> Result<M, CallError>,

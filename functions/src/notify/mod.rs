@@ -127,9 +127,6 @@ impl Change {
 }
 
 /// Runs the function.
-///
-/// # Errors
-/// An environment variable is missing, or the Lambda runtime does not answer.
 pub async fn serve() -> Result<(), lambda_runtime::Error> {
     crate::runtime::trust_authorities().await?;
     run_on_events(REQUIRED_ENV, handle).await

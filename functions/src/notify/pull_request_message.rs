@@ -49,9 +49,6 @@ pub(super) struct Update {
 
 impl<C> Notifier<'_, C> {
     /// Brings the message up to date after `run` has changed.
-    ///
-    /// # Errors
-    /// As [`update_run_message`](Self::update_run_message).
     pub(crate) async fn update_pull_request_message<M: Messenger>(
         &self,
         id: &PullRequestId,

@@ -13,9 +13,6 @@ use crate::notify::messenger::Messenger;
 
 impl<C> Notifier<'_, C> {
     /// Sends the reply to `action`. It is repeated in this invocation only, because a late reply would confuse the person.
-    ///
-    /// # Errors
-    /// AWS does not answer.
     pub(crate) async fn send_reply<M: Messenger>(&self, action: &str) -> Result<(), Error>
     where
         C: AsyncFn() -> Result<M, CallError>,

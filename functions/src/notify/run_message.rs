@@ -93,9 +93,6 @@ impl<C> Notifier<'_, C> {
     }
 
     /// If `run` has joined or left the queue, updates the message about the run that it waits for.
-    ///
-    /// # Errors
-    /// As [`update_run_message`](Self::update_run_message).
     pub(crate) async fn update_holder_message<M: Messenger>(&self, run: &Run) -> Result<(), Error>
     where
         C: AsyncFn() -> Result<M, CallError>,
@@ -114,9 +111,6 @@ impl<C> Notifier<'_, C> {
     }
 
     /// Posts a message, or replaces the one that was posted, and stores the result. If Slack refuses its size or form, `short` is shown.
-    ///
-    /// # Errors
-    /// As [`release`](Self::release).
     pub(crate) async fn show<M: Messenger>(
         &self,
         leased: LeasedNotice<'_>,

@@ -20,9 +20,6 @@ const MAX_PAUSE_SECONDS: u32 = 12 * 3600;
 
 impl<C> Notifier<'_, C> {
     /// Brings the message up to date after `run` has changed. Returns false if the run does not belong there.
-    ///
-    /// # Errors
-    /// As [`update_run_message`](Self::update_run_message).
     pub(super) async fn update_verification_message<M: Messenger>(&self, run: &Run) -> Result<bool, Error>
     where
         C: AsyncFn() -> Result<M, CallError>,

@@ -44,9 +44,6 @@ pub(crate) struct Sources<'a> {
 }
 
 /// Runs the function.
-///
-/// # Errors
-/// An environment variable is missing, or the Lambda runtime does not answer.
 pub async fn serve() -> Result<(), lambda_runtime::Error> {
     run_on_events(REQUIRED_ENV, handle).await
 }
@@ -64,9 +61,6 @@ async fn handle(
 }
 
 /// Answers a request for a page.
-///
-/// # Errors
-/// AWS does not answer, or a record is corrupt.
 pub(crate) async fn answer(sources: &Sources<'_>, request: &HttpRequest) -> Result<BrowserAnswer, Error> {
     let signature = request.query_string_parameters.get("signature").map(String::as_str).unwrap_or_default();
     let run = match request.path().as_slice() {

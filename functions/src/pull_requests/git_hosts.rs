@@ -45,8 +45,6 @@ pub(crate) struct ConfiguredGitHosts {
 }
 
 impl ConfiguredGitHosts {
-    /// # Errors
-    /// The settings are invalid.
     pub(crate) fn from_environment(clients: &'static Clients) -> Result<Self, ClientError> {
         let app: Option<u64> = optional_env("PLANGATE_GITHUB_APP").parse().ok();
         let github = app.map(|app| {

@@ -37,9 +37,6 @@ static READINGS: LastReadings = LastReadings::new();
 static PROCESS: OnceLock<String> = OnceLock::new();
 
 /// Runs the function.
-///
-/// # Errors
-/// An environment variable is missing, or the Lambda runtime does not answer.
 pub async fn serve() -> Result<(), lambda_runtime::Error> {
     crate::runtime::trust_authorities().await?;
     run_on_events(REQUIRED_ENV, handle).await

@@ -47,9 +47,6 @@ enum Answer {
 }
 
 /// Runs the function.
-///
-/// # Errors
-/// An environment variable is missing, or the Lambda runtime does not answer.
 pub async fn serve() -> Result<(), lambda_runtime::Error> {
     run_on_events(&["PLANGATE_ADMINISTRATOR"], handle).await
 }

@@ -51,9 +51,6 @@ pub struct Clients {
 
 impl Clients {
     /// Creates the clients. `required` names the environment variables that only this function needs.
-    ///
-    /// # Errors
-    /// A variable is missing.
     pub async fn from_environment(required: &[&'static str]) -> Result<Self, InvalidEnv> {
         for name in required {
             required_env(name)?;
@@ -189,9 +186,6 @@ pub struct WorkspaceClients {
 
 impl WorkspaceClients {
     /// Creates the clients.
-    ///
-    /// # Errors
-    /// A variable is missing, or the workspace id is invalid.
     pub(crate) async fn from_environment() -> Result<Self, lambda_runtime::Error> {
         let workspace = required_env("PLANGATE_WORKSPACE")?.parse()?;
         let bucket = required_env("PLANGATE_BUCKET")?;

@@ -127,9 +127,6 @@ impl From<FunctionError> for Diagnostic {
 
 /// Runs a function that the state machine calls: `handle` gets the clients, the parsed input and the time of the call.
 /// `required_env` names the environment variables that only this function needs.
-///
-/// # Errors
-/// An environment variable is missing, or the Lambda runtime does not answer.
 pub async fn run_step<I, O, H, F>(required_env: &[&'static str], handle: H) -> Result<(), lambda_runtime::Error>
 where
     I: for<'de> Deserialize<'de>,
@@ -148,9 +145,6 @@ where
 }
 
 /// Runs a function that an event source of AWS or a schedule calls.
-///
-/// # Errors
-/// An environment variable is missing, or the Lambda runtime does not answer.
 pub async fn run_on_events<I, O, H, F>(required_env: &[&'static str], handle: H) -> Result<(), lambda_runtime::Error>
 where
     I: for<'de> Deserialize<'de>,
@@ -163,9 +157,6 @@ where
 }
 
 /// Runs the function `review-workspace`, which `review` calls.
-///
-/// # Errors
-/// An environment variable is missing, or the Lambda runtime does not answer.
 pub async fn run_workspace_reviewer<H, F>(handle: H) -> Result<(), lambda_runtime::Error>
 where
     H: Fn(&'static WorkspaceClients, ReviewRequest, Live) -> F,

@@ -55,9 +55,6 @@ static CLIENT: CachedClient = CachedClient::new();
 static REFUSED_CALLERS: LazyLock<RefusedCallers> = LazyLock::new(RefusedCallers::new);
 
 /// Runs the function.
-///
-/// # Errors
-/// An environment variable is missing, or the Lambda runtime does not answer.
 pub async fn serve() -> Result<(), lambda_runtime::Error> {
     crate::runtime::trust_authorities().await?;
     run_on_events(REQUIRED_ENV, handle).await

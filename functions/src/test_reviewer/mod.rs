@@ -23,9 +23,6 @@ use crate::runtime::{Clients, FunctionError, add_request_to_log, random, run_on_
 static REFUSED_CALLERS: LazyLock<RefusedCallers> = LazyLock::new(RefusedCallers::new);
 
 /// Runs the function.
-///
-/// # Errors
-/// An environment variable is missing, or the Lambda runtime does not answer.
 pub async fn serve() -> Result<(), lambda_runtime::Error> {
     run_on_events(&["PLANGATE_ADMINISTRATOR"], handle).await
 }

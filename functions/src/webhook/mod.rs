@@ -41,9 +41,6 @@ struct Settings {
 }
 
 /// Runs the function.
-///
-/// # Errors
-/// An environment variable is missing, or the Lambda runtime does not answer.
 pub async fn serve() -> Result<(), lambda_runtime::Error> {
     run_on_events(&[], handle).await
 }

@@ -11,9 +11,6 @@ use crate::error::{Result, RunnerError};
 const ROUNDS: usize = 100;
 
 /// Makes this process inherit what its descendants leave behind.
-///
-/// # Errors
-/// The platform refuses.
 pub(crate) fn inherit() -> Result<()> {
     set_child_subreaper(Some(getpid())).map_err(|error| {
         RunnerError::unusable(format!(

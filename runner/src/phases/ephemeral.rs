@@ -10,9 +10,6 @@ use crate::error::Result;
 use crate::phases::plan_document;
 
 /// The document with an entry in `resource_changes` for each block.
-///
-/// # Errors
-/// The document cannot be read.
 pub(super) fn added_to(mut document: Vec<u8>, blocks: &[EphemeralBlock]) -> Result<Vec<u8>> {
     #[derive(Deserialize)]
     struct Document<'d> {

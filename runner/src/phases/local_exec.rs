@@ -46,9 +46,6 @@ fn check_in<'a>(root: &Path, provisioners: impl IntoIterator<Item = &'a LocalExe
 }
 
 /// Checks the `exec` command of each provider with a planned change. A provider may need no credentials before the apply.
-///
-/// # Errors
-/// As [`check`].
 pub(crate) fn check_providers<'a>(
     commands: impl IntoIterator<Item = &'a ProviderCommand>,
     document: &[u8],

@@ -133,9 +133,6 @@ impl Variables {
     }
 
     /// What is recorded of the variables of the plan in `document`: no value that may be a secret.
-    ///
-    /// # Errors
-    /// The document cannot be read.
     pub(crate) fn recorded(&self, configuration: &CheckedConfiguration, document: &[u8]) -> Result<Vec<PlanVariable>> {
         if self.sources.is_empty() {
             return Ok(Vec::new());
@@ -151,9 +148,6 @@ impl Variables {
     }
 
     /// The values of the plan in `document` that are neither sensitive, ephemeral nor secrets of the workspace.
-    ///
-    /// # Errors
-    /// The document cannot be read.
     pub(crate) fn without_secrets(
         &self,
         checked: &CheckedConfiguration,
@@ -173,9 +167,6 @@ impl Variables {
     /// blocks before it reads the plan, and compares the values of files that it finds by their names with those in the plan.
     ///
     /// `log` also hides what the plan has under the names of secrets, because a secret may have changed since.
-    ///
-    /// # Errors
-    /// The document cannot be read.
     pub(crate) fn for_apply(
         &self,
         ephemeral: &BTreeSet<String>,

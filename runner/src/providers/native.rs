@@ -10,9 +10,6 @@ use crate::error::{Result, io};
 const HEADER: u64 = 20;
 
 /// Whether the programs of the provider's package in `folder` are scripts, or for the same machine as the runner.
-///
-/// # Errors
-/// They cannot be read.
 pub(crate) fn is_native(folder: &Path) -> Result<bool> {
     let own = header(&std::env::current_exe().map_err(io("find the runner binary"))?)?;
     for entry in fs::read_dir(folder).map_err(io("list a provider's package"))? {

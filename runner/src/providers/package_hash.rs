@@ -85,9 +85,6 @@ fn collect(folder: &Path, prefix: &str, files: &mut Vec<(String, PathBuf)>) -> R
 }
 
 /// The digest of a file, however large.
-///
-/// # Errors
-/// It cannot be read.
 pub(crate) fn file_digest(path: &Path) -> Result<Digest> {
     // What is no plain file, such as a pipe, is not waited for.
     let flags = OFlags::RDONLY | OFlags::NONBLOCK | OFlags::CLOEXEC;

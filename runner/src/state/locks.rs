@@ -56,9 +56,6 @@ impl HeldLock {
 }
 
 /// Reads those of the order's locks that are held.
-///
-/// # Errors
-/// One cannot be read.
 pub(crate) fn held(cloud: &dyn Cloud, order: &WorkOrder) -> Result<Vec<HeldLock>> {
     let state = &order.state;
     let mut locks = Vec::new();

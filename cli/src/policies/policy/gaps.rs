@@ -48,9 +48,6 @@ struct Gap {
 }
 
 /// Counts the findings of recent runs over all workspaces.
-///
-/// # Errors
-/// The API refuses.
 pub(super) fn gaps(api: &Api<'_>, console: &Console, args: &PolicyGaps) -> Result<Exit, CliError> {
     let rules = toggles(api)?;
     let since = match args.since {

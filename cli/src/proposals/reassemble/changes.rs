@@ -43,9 +43,6 @@ impl<'a> ChangedFolder<'a> {
     }
 
     /// The same with its values, as it is proposed.
-    ///
-    /// # Errors
-    /// A variable file cannot be read.
     pub(super) fn proposed(&self) -> Result<Source, CliError> {
         let source = self.source();
         let assigned = self.assignment.map(|assignment| assigned_values(&source, assignment)).transpose()?;
@@ -79,9 +76,6 @@ impl<'a> ChangedFolder<'a> {
     }
 
     /// Writes the changed files.
-    ///
-    /// # Errors
-    /// A file cannot be written.
     pub(super) fn write(&self) -> Result<(), CliError> {
         for (path, content) in &self.files {
             let file = self.source.top().join(path);

@@ -129,9 +129,6 @@ impl Report {
     }
 
     /// Prints the result.
-    ///
-    /// # Errors
-    /// The output cannot be written.
     pub(super) fn show(&self, console: &Console, is_written: bool) -> Result<(), CliError> {
         if console.json {
             return console.out_json(self);

@@ -12,9 +12,6 @@ use crate::output::console::Console;
 use crate::runs::find_run::{Candidates, find};
 
 /// Adds a note to a run's audit events.
-///
-/// # Errors
-/// The API refuses or does not respond.
 pub(crate) fn annotate(api: &Api<'_>, console: &Console, args: Annotate) -> Result<Exit, CliError> {
     let Annotate { run, note, corrects } = args;
     let run = find(api, console, run.as_ref(), Candidates::Newest)?;

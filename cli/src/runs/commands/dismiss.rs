@@ -16,9 +16,6 @@ use crate::output::console::Console;
 use crate::runs::find_run::{Candidates, find, find_to_decide};
 
 /// Ends a stopped change, and the pause that it causes.
-///
-/// # Errors
-/// The API refuses or does not respond.
 pub(crate) fn dismiss(api: &Api<'_>, console: &Console, args: Dismiss) -> Result<Exit, CliError> {
     let Dismiss { run, pull_request, workspace, everywhere, yes, reason } = args;
     if everywhere {

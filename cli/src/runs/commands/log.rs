@@ -19,9 +19,6 @@ use crate::runs::find_run::{Candidates, find};
 const EMPTY_PAGES: u32 = 5;
 
 /// Prints the log of a phase; with `--follow` until the phase has ended.
-///
-/// # Errors
-/// The API refuses or does not respond.
 pub(crate) fn log(api: &Api<'_>, console: &Console, args: &Log) -> Result<Exit, CliError> {
     let run = find(api, console, args.run.as_ref(), Candidates::Newest)?;
     let phase = match args.phase {

@@ -11,9 +11,6 @@ use crate::output::console::Console;
 use crate::runs::find_run::{Candidates, find};
 
 /// Deletes the configuration of a run from the exchange bucket.
-///
-/// # Errors
-/// The API refuses or does not respond.
 pub(crate) fn purge_bundle(api: &Api<'_>, console: &Console, args: PurgeBundle) -> Result<Exit, CliError> {
     let run = find(api, console, Some(&args.run), Candidates::Newest)?;
     let path = ["v1", "runs", run.as_str(), "purge-bundle"];

@@ -12,9 +12,6 @@ use crate::runs::find_run::{Candidates, find};
 use crate::runs::follow::{Until, follow, print_outcome};
 
 /// Plans an expired run again, and follows the new run if that is wanted.
-///
-/// # Errors
-/// The API refuses or does not respond.
 pub(crate) fn renew(api: &Api<'_>, console: &Console, args: &Renew) -> Result<Exit, CliError> {
     let expired = find(api, console, Some(&args.run), Candidates::Newest)?;
     let path = ["v1", "runs", expired.as_str(), "renew"];

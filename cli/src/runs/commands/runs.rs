@@ -13,9 +13,6 @@ use crate::runs::run_list::{self, RunFilter};
 use crate::runs::run_table::RunTable;
 
 /// Lists runs, newest first. If only those that wait are asked for, people get the gravest first.
-///
-/// # Errors
-/// The API refuses or does not respond.
 pub(crate) fn runs(api: &Api<'_>, console: &Console, args: &Runs) -> Result<Exit, CliError> {
     let workspace = args.workspace.as_deref().map(|name| settings::workspace_id(api, name)).transpose()?;
     let statuses = if args.waiting { Candidates::Waiting.statuses() } else { args.status.clone() };

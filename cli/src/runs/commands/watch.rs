@@ -9,9 +9,6 @@ use crate::runs::find_run::{Candidates, find};
 use crate::runs::follow::{Until, follow, print_outcome};
 
 /// Follows a run until it ends or waits for approval.
-///
-/// # Errors
-/// The API refuses or does not respond.
 pub(crate) fn watch(api: &Api<'_>, console: &Console, args: &Watch) -> Result<Exit, CliError> {
     let view = api.run(&find(api, console, args.run.as_ref(), Candidates::Open)?)?;
     let view = follow(api, console, view, Until::of(args.follow.to_end), args.follow.interval)?;

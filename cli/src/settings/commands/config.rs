@@ -15,9 +15,6 @@ use crate::exit::Exit;
 use crate::output::console::Console;
 
 /// Runs a command about the configuration.
-///
-/// # Errors
-/// The API refuses, or a file is invalid.
 pub(crate) fn config(api: &Api<'_>, console: &Console, command: ConfigCommand) -> Result<Exit, CliError> {
     match command {
         ConfigCommand::Plan(args) => plan::plan(api, console, &args),

@@ -20,9 +20,6 @@ use crate::settings::document_write::{report, write};
 use crate::settings::workspace_names::WorkspaceNames;
 
 /// Runs a command about documents of a kind.
-///
-/// # Errors
-/// The API refuses, or the file is invalid.
 pub(crate) fn documents(
     api: &Api<'_>,
     console: &Console,

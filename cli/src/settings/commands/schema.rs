@@ -7,9 +7,6 @@ use crate::exit::Exit;
 use crate::output::console::Console;
 
 /// Prints the JSON schema of files with a document of this kind. This needs no API.
-///
-/// # Errors
-/// The output cannot be written.
 pub(crate) fn schema(console: &Console, kind: DocumentKind) -> Result<Exit, CliError> {
     let schema = published_schema::of_document(kind);
     if console.json {

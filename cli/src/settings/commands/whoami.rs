@@ -19,9 +19,6 @@ use crate::settings::workspace_names::WorkspaceNames;
 const LABELS: usize = 8;
 
 /// Shows the identity that the control plane sees, and what it may do.
-///
-/// # Errors
-/// The API does not respond.
 pub(crate) fn whoami(api: &Api<'_>, console: &Console) -> Result<Exit, CliError> {
     let answer: WhoamiAnswer = api.get(&["v1", "whoami"], &[])?;
     if console.json {

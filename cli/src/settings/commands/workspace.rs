@@ -18,9 +18,6 @@ use crate::output::console::Console;
 use crate::runs::find_run::{Candidates, find};
 
 /// Runs a command about workspaces.
-///
-/// # Errors
-/// The API refuses or does not respond.
 pub(crate) fn workspace(api: &Api<'_>, console: &Console, command: WorkspaceCommand) -> Result<Exit, CliError> {
     const KIND: DocumentKind = DocumentKind::Workspace;
     match command {
@@ -44,9 +41,6 @@ pub(crate) fn workspace(api: &Api<'_>, console: &Console, command: WorkspaceComm
 }
 
 /// Prints a new workspace id. This needs no API.
-///
-/// # Errors
-/// The machine's random number generator fails.
 pub(crate) fn new_id(console: &Console) -> Result<Exit, CliError> {
     let id = random_ids::workspace_id()?;
     if console.json {

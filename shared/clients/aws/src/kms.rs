@@ -18,9 +18,6 @@ struct Signed {
 }
 
 /// Signs the bytes with this digest with an ECDSA key: `ECDSA_SHA_256`, encoded in Base64. `None` if the answer has no signature.
-///
-/// # Errors
-/// KMS does not answer or refuses.
 pub async fn sign(kms: &Service, key_arn: &str, digest: &Digest) -> Result<Option<String>, CallError> {
     let input = json!({
         "KeyId": key_arn,
@@ -45,9 +42,6 @@ struct KeyMetadata {
 }
 
 /// The ARN of the key that an alias stands for.
-///
-/// # Errors
-/// KMS does not answer or refuses.
 pub async fn key_arn(kms: &Service, alias: &str) -> Result<String, CallError> {
     let answer: Described = kms.call("DescribeKey", &json!({ "KeyId": alias })).await?;
     Ok(answer.key_metadata.arn)

@@ -11,9 +11,6 @@ pub const PARAMETERS_AT_ONCE: usize = 10;
 /// Reads at most [`PARAMETERS_AT_ONCE`] parameters. The list has the name and value of each one that exists.
 ///
 /// Returns `None` if the response does not account for every name: a list of approvers must never look absent by accident.
-///
-/// # Errors
-/// SSM does not respond, or refuses.
 pub async fn get_parameters(
     client: &Client,
     names: &[String],

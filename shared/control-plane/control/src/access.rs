@@ -402,9 +402,6 @@ pub struct AccountOwner {
 }
 
 /// Finds the owner of an account, also after their principal was removed.
-///
-/// # Errors
-/// The table does not answer, or the item is corrupt.
 pub async fn account_owner(store: &dyn Store, host: &str, user: u64) -> Result<Option<AccountOwner>, Error> {
     let items = store.get_all(&[forge_identity_key(host, user), former_forge_identity_key(host, user)]).await?;
     let Some(item) = items.iter().flatten().next() else { return Ok(None) };
@@ -422,9 +419,6 @@ pub async fn account_owner(store: &dyn Store, host: &str, user: u64) -> Result<O
 }
 
 /// Whether a bot has proposed a run with its IAM identity, as a pipeline does.
-///
-/// # Errors
-/// The table does not answer, or the item is corrupt.
 pub async fn is_pipeline(store: &dyn Store, proposer: &Proposer) -> Result<bool, Error> {
     let Some(caller) = CallerIdentity::parse(&proposer.arn, None) else { return Ok(false) };
     let identity =
@@ -460,9 +454,6 @@ pub(crate) async fn grants_of(store: &dyn Store, person: &Person, now: Timestamp
 }
 
 /// Whether a person may do `action` on `workspace`, according to the grants at `now`.
-///
-/// # Errors
-/// The table does not answer.
 pub async fn person_may(
     store: &dyn Store,
     person: &Person,

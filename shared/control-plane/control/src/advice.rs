@@ -37,9 +37,6 @@ pub fn adviser<'a>(caller: &'a Caller, workspace: &'a WorkspaceId, spec: &'a Wor
 }
 
 /// The next steps of a run that has ended badly, has found drift, or is urgent and waits for the lock. Other runs cause no request.
-///
-/// # Errors
-/// The table does not answer.
 pub async fn next_steps(
     store: &dyn Store,
     adviser: &Adviser<'_>,
@@ -116,9 +113,6 @@ async fn last_approver(store: &dyn Store, candidates: &Candidates, run: &Run) ->
 }
 
 /// The status of each workspace that has a readable lock.
-///
-/// # Errors
-/// The table does not answer.
 pub async fn statuses(
     store: &dyn Store,
     caller: &Caller,

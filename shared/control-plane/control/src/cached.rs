@@ -28,9 +28,6 @@ impl<T: Clone> Cached<T> {
     }
 
     /// The value, if it was read less than `at_most` ago. Otherwise `read` reads it again.
-    ///
-    /// # Errors
-    /// `read` fails.
     pub async fn get_or_read<E>(&self, at_most: Duration, read: impl AsyncFnOnce() -> Result<T, E>) -> Result<T, E> {
         if let Some(value) = self.get(at_most) {
             return Ok(value);

@@ -73,9 +73,6 @@ async fn update(store: &dyn Store, service: Service<'_>, change: impl Fn(&mut By
 }
 
 /// Records that `service` refused the credential with the error `code`, and raises the alarm.
-///
-/// # Errors
-/// The table does not respond.
 pub async fn record_refused(
     store: &dyn Store,
     service: Service<'_>,
@@ -93,17 +90,11 @@ pub async fn record_refused(
 }
 
 /// Records that a call of `service` succeeded.
-///
-/// # Errors
-/// The table does not respond.
 pub async fn record_accepted(store: &dyn Store, service: Service<'_>) -> Result<(), Error> {
     update(store, service, |all| drop(all.remove(&service.name()))).await
 }
 
 /// Returns the refusal of `service`, if its last call was refused.
-///
-/// # Errors
-/// The table does not respond.
 pub async fn find_refused(store: &dyn Store, service: Service<'_>) -> Result<Option<RefusedCredential>, Error> {
     let mut all = parse(store.get(&service.key()).await?.as_ref());
     Ok(all.remove(&service.name()).map(|refusal| refusal.credential))

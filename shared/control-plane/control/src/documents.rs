@@ -89,18 +89,12 @@ fn document(item: &Item, stored: StoredDocument) -> Document {
 }
 
 /// Reads a document, unless it was deleted.
-///
-/// # Errors
-/// The table does not answer, or the document is corrupt.
 pub async fn get(store: &dyn Store, kind: DocumentKind, id: &str) -> Result<Option<Document>, Error> {
     let Some(item) = store.get(&config_key(kind, id)).await? else { return Ok(None) };
     current(&item)
 }
 
 /// Whether a workspace was deleted.
-///
-/// # Errors
-/// The table does not answer, or the document is corrupt.
 pub(crate) async fn was_deleted(store: &dyn Store, workspace: &WorkspaceId) -> Result<bool, Error> {
     let item = store.get(&config_key(DocumentKind::Workspace, workspace.as_str())).await?;
     Ok(item.as_ref().map(is_retired).transpose()?.unwrap_or_default())
@@ -113,9 +107,6 @@ fn is_retired(item: &Item) -> Result<bool, Error> {
 
 /// All documents of a kind, each read consistently. Only a document that was created a moment ago can be missing, because the index of
 /// documents lags. Workspaces are in a list that does not.
-///
-/// # Errors
-/// The table does not answer, or a document is corrupt.
 pub(crate) async fn all(store: &dyn Store, kind: DocumentKind) -> Result<Vec<StoredDocument>, Error> {
     let keys: Vec<Key> = match kind {
         DocumentKind::Workspace => workspaces(store).await?.iter().map(|id| config_key(kind, id.as_str())).collect(),
@@ -155,9 +146,6 @@ pub(crate) async fn groups_in(
 }
 
 /// The ids of the groups of a person. The list that this reads can lag.
-///
-/// # Errors
-/// The table does not answer.
 pub async fn groups_of(store: &dyn Store, person: &Person) -> Result<Vec<DocumentId>, Error> {
     let items = store.list(&config_list(DocumentKind::Group), None, false, usize::MAX).await?;
     let own = items.iter().filter_map(|item| {
@@ -169,9 +157,6 @@ pub async fn groups_of(store: &dyn Store, person: &Person) -> Result<Vec<Documen
 }
 
 /// A page of the documents of a kind, in the order of their ids, after the id `after`.
-///
-/// # Errors
-/// The table does not answer, or a document is corrupt.
 pub async fn page(
     store: &dyn Store,
     kind: DocumentKind,
@@ -182,17 +167,11 @@ pub async fn page(
 }
 
 /// The documents of these workspaces, without those that do not exist.
-///
-/// # Errors
-/// The table does not answer, or a document is corrupt.
 pub async fn of_workspaces(store: &dyn Store, ids: &[WorkspaceId]) -> Result<Vec<Document>, Error> {
     each_of_workspaces(store, ids).await?.into_iter().collect()
 }
 
 /// The same documents. Each corrupt one is an error of its own.
-///
-/// # Errors
-/// The table does not answer.
 pub async fn each_of_workspaces(store: &dyn Store, ids: &[WorkspaceId]) -> Result<Vec<Result<Document, Error>>, Error> {
     let mut found = Vec::new();
     for ids in ids.chunks(MOST_KEYS) {
@@ -204,9 +183,6 @@ pub async fn each_of_workspaces(store: &dyn Store, ids: &[WorkspaceId]) -> Resul
 }
 
 /// The workspace with this name.
-///
-/// # Errors
-/// The table does not answer, or the reservation of the name is corrupt.
 pub async fn workspace_named(store: &dyn Store, name: &str) -> Result<Option<WorkspaceId>, Error> {
     if !plain(name, 128) {
         return Ok(None);
@@ -251,17 +227,11 @@ pub async fn workspace(store: &dyn Store, id: &WorkspaceId) -> Result<(String, W
 }
 
 /// Reads a workspace's spec, if the workspace exists or has existed: runs of a deleted workspace may still end.
-///
-/// # Errors
-/// The table does not answer, or the document is corrupt.
 pub async fn find_workspace(store: &dyn Store, id: &WorkspaceId) -> Result<Option<WorkspaceSpec>, Error> {
     Ok(read_workspace(store, id).await?.map(|(_, spec)| spec))
 }
 
 /// Reads a workspace's spec, unless the workspace was deleted.
-///
-/// # Errors
-/// The table does not answer, or the document is invalid.
 pub async fn existing_workspace(store: &dyn Store, id: &WorkspaceId) -> Result<Option<WorkspaceSpec>, Error> {
     let document = get(store, DocumentKind::Workspace, id.as_str()).await?;
     document.map(|document| workspace_spec(document.spec)).transpose()
@@ -279,9 +249,6 @@ pub(crate) fn workspace_of(item: &Item) -> Result<WorkspaceSpec, Error> {
 }
 
 /// Parses the spec of a stored workspace.
-///
-/// # Errors
-/// It is corrupt.
 pub fn workspace_spec(spec: serde_json::Value) -> Result<WorkspaceSpec, Error> {
     parse_spec("a workspace", spec)
 }
@@ -314,9 +281,6 @@ pub async fn known_workspace(store: &dyn Store, id: &WorkspaceId) -> Result<Work
 }
 
 /// All workspaces, read consistently.
-///
-/// # Errors
-/// The table does not answer, or an entry is corrupt.
 pub async fn workspaces(store: &dyn Store) -> Result<Vec<WorkspaceId>, Error> {
     let items = store.partition(WORKSPACES, "", usize::MAX).await?;
     items.iter().map(|item| Ok(rows::read(item)?)).collect()
@@ -347,9 +311,6 @@ pub(crate) async fn stored_policy(store: &dyn Store, id: &DocumentId) -> Result<
 }
 
 /// A policy, unless it cannot be read.
-///
-/// # Errors
-/// The table does not answer.
 pub async fn readable_policy(store: &dyn Store, id: &DocumentId) -> Result<Option<Policy>, Error> {
     match stored_policy(store, id).await {
         Ok(policy) => Ok(Some(policy)),

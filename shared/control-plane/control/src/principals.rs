@@ -18,9 +18,6 @@ const PAGES: usize = 20;
 
 /// The person whose principal has this name. A principal also has the id of its document, and the names of its sessions in IAM
 /// Identity Center, with and without their domain. `None` if there is no such person, if it is a bot, or if several persons have the name.
-///
-/// # Errors
-/// The table does not answer, or a principal is corrupt.
 pub async fn person_named(store: &dyn Store, name: &Person) -> Result<Option<Person>, Error> {
     let mut others: Vec<Person> = Vec::new();
     let mut principals = Pages::of(DocumentKind::Principal);
@@ -54,9 +51,6 @@ pub(crate) async fn all(store: &dyn Store) -> Result<BTreeMap<Person, bool>, Err
 }
 
 /// The Slack users of a person, if the person may read this workspace at `now`.
-///
-/// # Errors
-/// The table does not answer, or a document is corrupt.
 pub async fn slack_users(
     store: &dyn Store,
     person: &Person,

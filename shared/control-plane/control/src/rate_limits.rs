@@ -54,9 +54,6 @@ async fn update(store: &dyn Store, change: impl Fn(&mut BTreeMap<String, StoredL
 }
 
 /// Records that a limit has delayed a pull request. The readers of `workspaces` are told.
-///
-/// # Errors
-/// The table does not answer.
 pub async fn record_delayed(
     store: &dyn Store,
     id: &PullRequestId,
@@ -69,9 +66,6 @@ pub async fn record_delayed(
 }
 
 /// Records that no limit has delayed a pull request.
-///
-/// # Errors
-/// The table does not answer.
 pub async fn record_served(store: &dyn Store, id: &PullRequestId) -> Result<(), Error> {
     let is_own =
         |name: &str, one: &StoredLimit| one.number == id.number && name.eq_ignore_ascii_case(id.repository.as_str());

@@ -45,9 +45,6 @@ pub struct Renewed {
 }
 
 /// Renews a run, and those that have failed because they came after it. A run that is renewed already gets no second renewal.
-///
-/// # Errors
-/// A refusal, or AWS does not answer.
 pub async fn renew(context: &StepContext<'_>, caller: &Caller, expired: &RunId) -> Result<Renewed, Error> {
     let run = renew_one(context, caller, expired).await.map_err(hide_missing_run)?;
     let mut later: Vec<Run> = Vec::new();
@@ -154,9 +151,6 @@ fn until(run: &Run) -> Timestamp {
 }
 
 /// Whether a run can be renewed now, by a person with the right.
-///
-/// # Errors
-/// The table does not answer.
 pub async fn is_possible(store: &dyn Store, run: &Run, now: Timestamp) -> Result<bool, Error> {
     match check(store, run, now).await {
         Ok(_) => Ok(true),

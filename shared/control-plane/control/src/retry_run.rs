@@ -36,9 +36,6 @@ fn invalid(message: impl Into<String>) -> Error {
 }
 
 /// Retries a run. `new` is the id for a run that is proposed at once.
-///
-/// # Errors
-/// A refusal, or AWS does not respond.
 pub async fn retry(
     context: &StepContext<'_>,
     caller: &Caller,
@@ -84,9 +81,6 @@ pub enum Recovery {
 }
 
 /// Proposes the whole configuration of `target` as the applicable run `new`.
-///
-/// # Errors
-/// A refusal, or AWS does not respond.
 pub async fn recover(
     context: &StepContext<'_>,
     caller: &Caller,

@@ -55,9 +55,6 @@ pub struct Session {
 
 impl Session {
     /// The person with their present rights. `None` if the identity is no longer that person's, or has become a bot's.
-    ///
-    /// # Errors
-    /// The table does not answer.
     pub async fn caller(
         &self,
         store: &dyn Store,
@@ -133,9 +130,6 @@ pub enum Opened {
 }
 
 /// Begins the session `new` with a link.
-///
-/// # Errors
-/// The table does not answer.
 pub async fn open_link(store: &dyn Store, link: &Digest, new: &Digest, now: Timestamp) -> Result<Opened, Error> {
     commit(store, &new.hex(), async || {
         if let Some(session) = user_of(store, link).await? {
@@ -173,17 +167,11 @@ pub async fn begin(
 }
 
 /// A session, unless it has ended.
-///
-/// # Errors
-/// The table does not answer.
 pub async fn find(store: &dyn Store, session: &Digest, now: Timestamp) -> Result<Option<Session>, Error> {
     Session::find(store, &session_key(session), now).await
 }
 
 /// Ends a session, if there is one.
-///
-/// # Errors
-/// The table does not answer.
 pub async fn end(store: &dyn Store, session: &Digest) -> Result<(), Error> {
     let key = session_key(session);
     commit(store, &key.pk, async || match store.get(&key).await? {
@@ -194,9 +182,6 @@ pub async fn end(store: &dyn Store, session: &Digest) -> Result<(), Error> {
 }
 
 /// Uses a token of a session. Returns whether this is its first use. `attempt` is random, and differs for each call.
-///
-/// # Errors
-/// The table does not answer.
 pub async fn use_once(store: &dyn Store, token: &Digest, attempt: &Digest, now: Timestamp) -> Result<bool, Error> {
     commit(store, &attempt.hex(), async || match user_of(store, token).await? {
         Some(user) => Ok(Attempt::Done(user == *attempt)),

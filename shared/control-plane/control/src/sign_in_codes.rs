@@ -27,9 +27,6 @@ struct StoredCode {
 }
 
 /// Stores a code for a user whose token was verified, and returns it. `random` must be unpredictable.
-///
-/// # Errors
-/// The table does not answer.
 pub async fn issue(store: &dyn Store, user: &SignedInUser, random: &Digest, now: Timestamp) -> Result<String, Error> {
     let digits: Vec<char> = random.hex().to_ascii_uppercase().chars().take(16).collect();
     let code = Vec::from_iter(digits.chunks(4).map(String::from_iter)).join("-");

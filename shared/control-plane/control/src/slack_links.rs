@@ -146,9 +146,6 @@ pub async fn create(
 }
 
 /// Tells what a link is for the browser that has the secret of `session`. It changes nothing, so a preview uses no link up.
-///
-/// # Errors
-/// The table does not respond.
 pub async fn state(
     store: &dyn Store,
     kind: LinkKind,
@@ -185,9 +182,6 @@ pub async fn state(
 /// Gives an unopened link to the browser that has the secret of `session`. Returns whether that browser has the link now.
 ///
 /// If another browser has it, its session ends: one of the two may have stolen the link, and it is unknown which.
-///
-/// # Errors
-/// The table does not respond.
 pub async fn open(
     store: &dyn Store,
     kind: LinkKind,

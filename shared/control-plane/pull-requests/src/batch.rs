@@ -28,9 +28,6 @@ type Positioned = Vec<(usize, PullRequestId)>;
 
 impl Worker<'_> {
     /// Reconciles the pull requests that are due without an event. None begins after `deadline`.
-    ///
-    /// # Errors
-    /// The table does not respond.
     pub async fn reconcile_due(&self, now: Timestamp, deadline: Instant) -> Result<(), Error> {
         let clock = clock_from(now);
         let due = Vec::from_iter(due(self.store, now, MAX_DUE_PULL_REQUESTS).await?.into_iter().enumerate());
@@ -94,9 +91,6 @@ impl Worker<'_> {
 
     /// Reconciles the pull requests that `changed` concerns: the positions and partition keys of a batch of the table's stream.
     /// Returns the position from which the batch has to be delivered again, if any. None begins after `deadline`.
-    ///
-    /// # Errors
-    /// The table does not respond.
     pub async fn reconcile_changed(
         &self,
         changed: &[(usize, &str)],

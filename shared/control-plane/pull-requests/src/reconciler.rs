@@ -116,9 +116,6 @@ pub struct Worker<'a> {
 
 impl Worker<'_> {
     /// Reconciles a pull request, unless another process does it. If its forge does not answer, the record says when to look again.
-    ///
-    /// # Errors
-    /// AWS does not answer, or a record is corrupt.
     pub(crate) async fn reconcile(
         &self,
         id: &PullRequestId,

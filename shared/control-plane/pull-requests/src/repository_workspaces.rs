@@ -40,9 +40,6 @@ impl RepositoryWorkspaces {
     }
 
     /// The workspaces of a repository, as their documents are now.
-    ///
-    /// # Errors
-    /// The table does not answer, or a document of the repository is corrupt.
     pub(crate) async fn load(
         &self,
         store: &dyn Store,

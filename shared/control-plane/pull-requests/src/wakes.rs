@@ -31,9 +31,6 @@ pub(crate) struct Concerned {
 
 /// Runs lead to pull requests by their purpose. The end of an apply concerns the pull requests that can be applied in its workspace, and
 /// the job of a push those that were merged with it.
-///
-/// # Errors
-/// The table does not answer.
 pub(crate) async fn concerned<'a>(
     store: &dyn Store,
     format: RecordFormat,

@@ -32,9 +32,6 @@ pub struct Circumstances<'a> {
 }
 
 /// The input of own rules: what a model would get, without outlines, and the account.
-///
-/// # Errors
-/// The projection cannot be read.
 pub fn input(projection: &[u8], circumstances: Circumstances<'_>) -> Result<Vec<u8>, Cause> {
     let view = RedactedPlanView::parse(projection).map_err(|_| Cause::SubmissionMalformed)?;
     Ok(write_input(&view, circumstances))
@@ -42,9 +39,6 @@ pub fn input(projection: &[u8], circumstances: Circumstances<'_>) -> Result<Vec<
 
 /// Each program of the rules, with its input. The built-in sets get an alias such as `aws_alb` under the name of its type. Own
 /// modules get the names of the plan, which they may rely on.
-///
-/// # Errors
-/// The projection cannot be read.
 pub fn programs_with_input(
     rules: &ReviewRules,
     projection: &[u8],

@@ -45,9 +45,6 @@ pub fn parse<T: DeserializeOwned>(what: &'static str, bytes: &[u8], limit: usize
 
 /// Reads a field as strictly as [`parse`]. Fields of structures inside an internally tagged enum need this: serde
 /// buffers them until it knows the tag, and then reads the buffer without `parse`'s restrictions.
-///
-/// # Errors
-/// As [`parse`].
 pub fn by_name<'de, D: Deserializer<'de>, T: Deserialize<'de>>(deserializer: D) -> Result<T, D::Error> {
     T::deserialize(fields::ByName(deserializer))
 }

@@ -248,9 +248,6 @@ impl RedactedPlan {
     }
 
     /// Like [`Self::view`], with only what `select` leaves of each resource. That needs much less memory.
-    ///
-    /// # Errors
-    /// As for [`Self::view`].
     pub fn partial_view<'a>(
         &'a self,
         select: impl Fn(ResourceChange<'a, Value<'a>>) -> Option<ResourceChange<'a, Value<'a>>>,

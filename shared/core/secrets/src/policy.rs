@@ -16,9 +16,6 @@ pub struct RedactionPolicy {
 
 impl RedactionPolicy {
     /// Compiles the `withhold` rules of a policy or a work order.
-    ///
-    /// # Errors
-    /// A pattern is invalid.
     pub fn from_rules(rules: &[RedactionRule]) -> Result<Self, PatternError> {
         let compile = |texts: &[String]| texts.iter().map(Pattern::new).collect::<Result<Vec<_>, _>>();
         rules

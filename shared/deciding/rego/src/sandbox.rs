@@ -67,9 +67,6 @@ impl Sandbox {
     }
 
     /// The same for the rules of a reviewer.
-    ///
-    /// # Errors
-    /// As [`Sandbox::explain`].
     pub fn explain_review(&self, rules: &CustomRules, input: Option<&[u8]>) -> io::Result<Explanation> {
         self.explain_set(RuleSet::Accept, rules, input)
     }

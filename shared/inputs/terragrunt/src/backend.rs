@@ -114,9 +114,6 @@ impl TerragruntUnit {
 
     /// Reads the unit's module, if it is in the repository, with the unit's backend. Without the `terragrunt` binary,
     /// values that come from a command or from AWS are unknown. `backend_config` overrides the unit's settings.
-    ///
-    /// # Errors
-    /// A file cannot be read, or Terragrunt fails.
     pub fn root_module(
         &self,
         engine_workspace: &str,

@@ -18,9 +18,6 @@ pub fn find_stack(directory: &Path) -> Option<&Path> {
 }
 
 /// Generates `.terragrunt-stack` in the directory `stack`. `is_interactive` allows git and ssh to prompt the user.
-///
-/// # Errors
-/// Terragrunt is missing or fails.
 pub fn generate_stack(binary: &Path, stack: &Path, is_interactive: bool) -> Result<(), BundleError> {
     remove_generated_values(&stack.join(STACK_FOLDER))?;
 

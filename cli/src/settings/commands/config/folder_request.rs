@@ -71,18 +71,12 @@ impl FolderRequest {
     }
 
     /// Asks what the folder would change.
-    ///
-    /// # Errors
-    /// The API refuses or does not respond.
     pub(super) fn plan(&self, api: &Api<'_>) -> Result<Report, CliError> {
         self.send(api, &self.request)
     }
 
     /// Writes as many documents as one request has time for, and only the changes with the digest `seen` if there is one. Waits while the limit
     /// of writes in a minute is reached.
-    ///
-    /// # Errors
-    /// The API refuses or does not respond.
     pub(super) fn apply(&self, api: &Api<'_>, console: &Console, seen: Option<Digest>) -> Result<Report, CliError> {
         let request = ConfigurationRequest { validate_only: false, digest: seen, ..self.request.clone() };
         loop {

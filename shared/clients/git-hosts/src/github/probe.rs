@@ -46,9 +46,6 @@ struct Delivery {
 
 impl GitHub {
     /// Reads the repository as the App.
-    ///
-    /// # Errors
-    /// GitHub refuses, or does not respond.
     pub async fn identity(&self) -> Result<RepositoryIdentity, CallError> {
         // This asks for the permissions of everyday work, and so shows that the App has them.
         let repository = self.call(Request::get("")).await?.json()?;
@@ -59,9 +56,6 @@ impl GitHub {
 
     /// The HTTP status of the App's newest webhook: 0 if it got no response, and `None` if GitHub remembers none. With `repeats`, one
     /// without an effect is sent again after a failure. The first ones always fail, because the App exists before its route.
-    ///
-    /// # Errors
-    /// GitHub refuses, or does not respond.
     pub async fn newest_webhook(&self, repeats: bool) -> Result<Option<u16>, CallError> {
         let (api, token) = (&self.app.api, self.app.own_token().await?);
         let deliveries: Vec<Delivery> = api.send(&token, Request::get("/app/hook/deliveries")).await?.json()?;

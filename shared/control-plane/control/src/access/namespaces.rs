@@ -29,18 +29,12 @@ struct Entry {
 }
 
 /// The workspaces of a namespace, also the retired ones, because their record can still be read.
-///
-/// # Errors
-/// The table does not answer.
 pub(crate) async fn workspaces(store: &dyn Store, namespace: &str) -> Result<BTreeSet<WorkspaceId>, Error> {
     let items = store.partition(&namespace_partition(namespace), WORKSPACES, usize::MAX).await?;
     Ok(items.iter().filter_map(|item| item.key.sk.parse().ok()).collect())
 }
 
 /// The number of workspaces in a namespace that are not retired.
-///
-/// # Errors
-/// The table does not answer, or an entry is corrupt.
 pub(crate) async fn size(store: &dyn Store, namespace: &str) -> Result<usize, Error> {
     let items = store.partition(&namespace_partition(namespace), WORKSPACES, usize::MAX).await?;
     let entries = items.iter().map(rows::read::<Entry>).collect::<Result<Vec<_>, _>>()?;
@@ -48,17 +42,11 @@ pub(crate) async fn size(store: &dyn Store, namespace: &str) -> Result<usize, Er
 }
 
 /// Whether a grant has ever named this namespace. If not, it gives nobody any right.
-///
-/// # Errors
-/// The table does not answer.
 pub(crate) async fn gives_rights(store: &dyn Store, namespace: &str) -> Result<bool, Error> {
     Ok(store.get(&Key::new(namespace_partition(namespace), NAMED)).await?.is_some())
 }
 
 /// The writes that keep the lists of the namespaces up to date when `before` becomes `after`.
-///
-/// # Errors
-/// The table does not answer.
 pub(crate) async fn writes(
     store: &dyn Store,
     before: Option<&StoredDocument>,
@@ -94,9 +82,6 @@ pub(crate) async fn writes(
 
 /// The writes that correct the lists of the namespaces that a grant names anew. Release 0.1 does not keep these lists. There can be more
 /// of them than fit in one transaction: call this again until there are none, and write the grant only then.
-///
-/// # Errors
-/// The table does not answer, or a document is corrupt.
 pub(crate) async fn corrections(
     store: &dyn Store,
     before: Option<&StoredDocument>,

@@ -22,9 +22,6 @@ use crate::workspaces::last_applied::last_applied;
 use crate::workspaces::{outputs, state_tracker};
 
 /// Releases the lock of `workspace` on behalf of `caller`, and grants it to the next queued run. Returns what is left to do.
-///
-/// # Errors
-/// A refusal, or AWS does not answer.
 pub async fn acknowledge(
     context: &StepContext<'_>,
     caller: &Caller,

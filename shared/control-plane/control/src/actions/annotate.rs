@@ -19,9 +19,6 @@ use crate::table::rows::{ChainRow, RunRow, events_until};
 pub const ANNOTATIONS: usize = 50;
 
 /// Adds a note to `run` on behalf of `caller`, a person who may approve or administer.
-///
-/// # Errors
-/// A refusal, or AWS does not answer.
 pub async fn annotate(
     context: &StepContext<'_>,
     caller: &Caller,

@@ -62,9 +62,6 @@ pub(crate) async fn advance(context: &StepContext<'_>, run: &Run, function: &str
 
 /// Advances the check that `changed` needs or is, and resumes the approved run once it has passed. A run that waits for GitHub or
 /// GitLab is left to the reconciler, so that no check runs out while its CI is still busy. `function` names the caller in the audit.
-///
-/// # Errors
-/// AWS does not answer.
 pub async fn follow(context: &StepContext<'_>, changed: &Run, function: &str) -> Result<(), Error> {
     let StepContext { store, workflow, now, .. } = *context;
     let approved = match changed.checked_run() {

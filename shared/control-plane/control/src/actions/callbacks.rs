@@ -144,9 +144,6 @@ pub struct PrivateReply {
 }
 
 /// Stores the reply to `action`. The function `notify` follows the table's stream and sends it. Stored again, it is sent again.
-///
-/// # Errors
-/// The table does not answer.
 pub async fn store_reply(
     store: &dyn Store,
     action: &Digest,
@@ -163,9 +160,6 @@ pub async fn store_reply(
 }
 
 /// The reply to an action, if there is one.
-///
-/// # Errors
-/// The table does not answer, or the reply is corrupt.
 pub async fn find_reply(store: &dyn Store, action: &str) -> Result<Option<PrivateReply>, Error> {
     Ok(store.get(&reply_key(action)).await?.as_ref().map(rows::read).transpose()?)
 }

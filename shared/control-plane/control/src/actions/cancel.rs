@@ -75,9 +75,6 @@ fn require_effect(caller: &Caller, run: &Run) -> Result<(), Refusal> {
 }
 
 /// Cancels a run on behalf of `actor`, whatever its rights. A run that is being applied or has ended stays as it is.
-///
-/// # Errors
-/// AWS does not answer.
 pub async fn cancel_if_open(context: &StepContext<'_>, actor: &Actor, run: &RunId, why: &str) -> Result<(), Error> {
     let request = CancelRequest { reason: Some(why.to_owned()) };
     let mut next = Some(run.clone());
@@ -164,9 +161,6 @@ async fn end_now(
 /// Cancels the holder of the lock for the queued run `urgent`, if that asks for it. The holder must only wait for a decision or for its
 /// turn to apply, and not be urgent itself. The lock goes to the first urgent run, so this comes after `urgent` has joined the queue.
 /// A holder whose apply would fail on a state lock also yields to the run that removes this lock.
-///
-/// # Errors
-/// AWS does not answer.
 pub(crate) async fn make_way(context: &StepContext<'_>, urgent: &Run) -> Result<bool, Error> {
     let StepContext { store, workflow, now, .. } = *context;
     if !urgent.cancels_waiting() && !urgent.unlocks() {

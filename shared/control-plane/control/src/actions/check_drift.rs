@@ -19,9 +19,6 @@ use crate::workspaces::drift_results::DriftCheckRow;
 use crate::workspaces::state_tracker::{StateTrackerRow, is_applying};
 
 /// Proposes a drift check with the id `new`, or returns the one in progress.
-///
-/// # Errors
-/// A refusal, or AWS does not respond.
 pub async fn check_drift(
     context: &StepContext<'_>,
     caller: &Caller,

@@ -38,9 +38,6 @@ use crate::waiting::queue::wake;
 /// Decides on a run on behalf of `caller`. The first decision that the table accepts is effective (`R46`); a later one is
 /// recorded and refused. If the policy asks for several people, the approval that completes their number is the decision, and those
 /// before it are recorded and refused with `approvals-missing`. So is each approval of a run that awaits its merge.
-///
-/// # Errors
-/// A refusal, or AWS does not answer.
 pub async fn decide(
     context: &StepContext<'_>,
     caller: &Caller,
@@ -79,9 +76,6 @@ enum Taken {
 }
 
 /// As [`decide`]. The time of `decision` may be earlier than the call: Slack may deliver the same action again.
-///
-/// # Errors
-/// As [`decide`].
 pub(crate) async fn decide_with(
     context: &StepContext<'_>,
     caller: &Caller,

@@ -14,18 +14,12 @@ use crate::workspaces::pauses::WorkspacePause;
 use crate::workspaces::stops::{Stops, permit_approver};
 
 /// Dismisses what `run` has caused in its own workspace. Returns whether there was something.
-///
-/// # Errors
-/// A refusal, or the table does not respond.
 pub async fn dismiss(context: &StepContext<'_>, caller: &Caller, run: &RunId, reason: &str) -> Result<bool, Error> {
     let workspace = RunRow::load(context.store, run).await.map_err(hide_missing_run)?.run.workspace;
     dismiss_in(context, caller, &workspace, &Dismissed::Run(run.clone()), reason).await
 }
 
 /// Dismisses the stops and the cause of a pause that `name` has in `workspace`. Returns whether there was one.
-///
-/// # Errors
-/// A refusal, or the table does not respond.
 pub async fn dismiss_in(
     context: &StepContext<'_>,
     caller: &Caller,

@@ -19,9 +19,6 @@ use crate::table::rows::RunRow;
 
 /// Stops a run for a `caller` with the action `approve` or `administer`. The run is canceled if its apply is not ordered yet. Otherwise the
 /// runner is asked to interrupt it, and the run keeps its status and its lock until the runner has reported the result.
-///
-/// # Errors
-/// A refusal, or AWS does not answer.
 pub async fn interrupt(context: &StepContext<'_>, caller: &Caller, run: &RunId, reason: &str) -> Result<Run, Error> {
     Refusal::validate_reason("reason", reason)?;
     let permit = |run: &Run| if may_interrupt(caller, run) { Ok(()) } else { Err(not_permitted()) };

@@ -24,9 +24,6 @@ use crate::workspaces::migration::MigrationRow;
 use crate::workspaces::state_tracker::StateTrackerRow;
 
 /// Returns the migration of a workspace.
-///
-/// # Errors
-/// A refusal, or the table does not respond.
 pub async fn read(store: &dyn Store, caller: &Caller, workspace: &WorkspaceId) -> Result<MigrationAnswer, Error> {
     caller.require(Action::Read, Some(workspace))?;
     let spec = known_workspace(store, workspace).await?;

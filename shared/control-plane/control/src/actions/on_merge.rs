@@ -31,9 +31,6 @@ fn reconciler() -> Actor {
 }
 
 /// Ends a run that collects approvals, which end with it. Returns the run as it is then: any other one stays as it is.
-///
-/// # Errors
-/// AWS does not answer.
 pub async fn set_aside(context: &StepContext<'_>, run: &RunId, cause: Outdated) -> Result<Run, Error> {
     end_if(context, run, cause, Run::collects_approvals).await
 }
@@ -71,9 +68,6 @@ pub async fn start_fresh_run(context: &StepContext<'_>, run: &Run) {
 /// Records the authors of an open pull request and the `earlier` merges that its merge will apply too, so that the run asks the people
 /// whom it will need. `None` has no principal. The merge determines all of that anew, so no decision rests on this. It also confirms
 /// the run as the plan that the pull request shows.
-///
-/// # Errors
-/// The table does not answer.
 pub async fn record_authors(
     context: &StepContext<'_>,
     run: &Run,

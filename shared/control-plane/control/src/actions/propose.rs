@@ -36,9 +36,6 @@ use crate::table::rows::{ChainRow, RunRow};
 use crate::waiting::earlier_runs;
 
 /// Gives the repetition of a partial run the instance keys that its proposer could not read.
-///
-/// # Errors
-/// AWS does not answer.
 pub async fn restore_keys(store: &dyn Store, request: &mut ProposeRequest) -> Result<(), Error> {
     if request.options.is_partial()
         && let Some(first) = &request.derived_from
@@ -55,9 +52,6 @@ pub async fn restore_keys(store: &dyn Store, request: &mut ProposeRequest) -> Re
 }
 
 /// Requires that `caller` may send this request to the API. Without `propose`, a CI job can ask only for an ordinary plan.
-///
-/// # Errors
-/// As [`permit`].
 pub fn permit_request(caller: &Caller, request: &ProposeRequest) -> Result<(), Refusal> {
     let ProposeRequest { workspace, options, .. } = request;
     if request.on_merge.is_some() {
@@ -95,9 +89,6 @@ fn permit_on_merge(caller: &Caller, request: &ProposeRequest) -> Result<(), Refu
 }
 
 /// Requires that the merges of a pull request's repository apply their plans in the workspace.
-///
-/// # Errors
-/// They do not.
 pub fn require_on_merge(spec: &WorkspaceSpec, id: &PullRequestId) -> Result<(), Refusal> {
     if spec.applies_on_merge()
         && spec.pull_requests.as_ref().is_some_and(|rules| rules.repository.is_same(&id.repository))
@@ -131,9 +122,6 @@ pub fn permit(caller: &Caller, workspace: &WorkspaceId, options: &PlanOptions) -
 }
 
 /// Requires that the engine of a workspace has these options.
-///
-/// # Errors
-/// It does not.
 pub fn require_engine(spec: &WorkspaceSpec, options: &PlanOptions) -> Result<(), Refusal> {
     if options.exclude.is_empty() || spec.engine.can_exclude() {
         return Ok(());
@@ -171,9 +159,6 @@ pub fn permit_urgent(caller: &Caller, request: &ProposeRequest, proposer: &Propo
 }
 
 /// Requires that the settings of a workspace allow an applicable run by `proposer` that no pull request has proposed.
-///
-/// # Errors
-/// They do not.
 pub fn require_allowed(
     workspace: &WorkspaceId,
     spec: &WorkspaceSpec,
@@ -223,9 +208,6 @@ pub fn require_person(spec: &WorkspaceSpec, proposer: &Proposer, is_bot: bool) -
 }
 
 /// The runs in `after` of a request, if `caller` may name them.
-///
-/// # Errors
-/// A refusal, or the table does not answer.
 pub async fn earlier(
     context: &StepContext<'_>,
     caller: &Caller,
@@ -238,9 +220,6 @@ pub async fn earlier(
 }
 
 /// Prefetches what a proposal reads: the workspace, the answer to an earlier request with this id, and the ledger.
-///
-/// # Errors
-/// The table does not answer, or an item is corrupt.
 pub async fn prefetch<'a>(
     store: &'a dyn Store,
     request: &ProposeRequest,
@@ -298,9 +277,6 @@ pub(crate) enum Channel<'a> {
 }
 
 /// As [`propose`], by a proposer whom the events name as `actor`.
-///
-/// # Errors
-/// As [`propose`].
 pub(crate) async fn propose_as(
     context: &StepContext<'_>,
     channel: Channel<'_>,

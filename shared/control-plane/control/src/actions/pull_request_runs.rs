@@ -31,9 +31,6 @@ use crate::waiting::queue::wake;
 use crate::workspaces::apply_history::ApplyHistory;
 
 /// Proposes a plan-only run from the bundle of an earlier one. It needs [`FormatFeature::PullRequestCommands`], as every command does.
-///
-/// # Errors
-/// A refusal, or AWS does not answer.
 pub async fn plan_again(
     context: &StepContext<'_>,
     bucket: &str,
@@ -119,9 +116,6 @@ pub struct ApplyRequest {
 
 /// Proposes an applicable run from a bundle of the pipeline. The people behind the change count as proposers. If one of them has no
 /// principal, two people must approve.
-///
-/// # Errors
-/// A refusal, or AWS does not answer.
 pub async fn apply(
     context: &StepContext<'_>,
     bucket: &str,
@@ -238,9 +232,6 @@ fn id_of_request(person: &Person, request: &RequestId, now: Timestamp) -> RunId 
 
 /// Plans the bundle of a pipeline's `plan` again, so that the merge of `commit` can apply it. The pipeline stays the proposer, because
 /// it made the bundle. So whoever asks for the plan can still approve it.
-///
-/// # Errors
-/// A refusal, or AWS does not answer.
 pub async fn plan_for_merge(
     context: &StepContext<'_>,
     bucket: &str,
@@ -273,9 +264,6 @@ pub async fn plan_for_merge(
 }
 
 /// Cancels a run that a new push or the end of its pull request has replaced. A run that is being applied or has ended stays as it is.
-///
-/// # Errors
-/// AWS does not answer.
 pub async fn end_replaced(context: &StepContext<'_>, run: &RunId, why: &str) -> Result<(), Error> {
     if on_merge::set_aside(context, run, Outdated::Replaced).await?.status.is_terminal() {
         return Ok(());
@@ -284,9 +272,6 @@ pub async fn end_replaced(context: &StepContext<'_>, run: &RunId, why: &str) -> 
 }
 
 /// Records that the forge still allows the apply of an approved run, and resumes the run. After the merge, it reserves nothing.
-///
-/// # Errors
-/// AWS does not answer.
 pub async fn verify(context: &StepContext<'_>, run: &RunId, is_merged: bool) -> Result<(), Error> {
     let StepContext { store, workflow, now, .. } = *context;
     let token = commit(store, run.as_str(), async || {
@@ -313,9 +298,6 @@ pub async fn verify(context: &StepContext<'_>, run: &RunId, is_merged: bool) -> 
 }
 
 /// Records in a run that has not been decided yet that `by` takes a part of its change back.
-///
-/// # Errors
-/// The table does not answer.
 pub async fn note_partial_revert(context: &StepContext<'_>, run: &RunId, by: &str) -> Result<Run, Error> {
     commit(context.store, run.as_str(), async || {
         let mut row = RunRow::load(context.store, run).await?;
@@ -331,9 +313,6 @@ pub async fn note_partial_revert(context: &StepContext<'_>, run: &RunId, by: &st
 }
 
 /// Ends the reservation of a workspace for a pull request, if it has it: because `by` unlocks it, or else because of the merge.
-///
-/// # Errors
-/// A refusal, or the table does not answer.
 pub async fn end_reservation(
     context: &StepContext<'_>,
     workspace: &WorkspaceId,

@@ -76,9 +76,6 @@ pub async fn purge(
 }
 
 /// When and why a bundle was purged, if it was. It may have been uploaded again since then.
-///
-/// # Errors
-/// The table does not answer, or the item is corrupt.
 pub async fn purged_bundle(
     store: &dyn Store,
     workspace: &WorkspaceId,

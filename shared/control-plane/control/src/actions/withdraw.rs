@@ -49,9 +49,6 @@ pub enum Withdrawal {
 
 /// Pauses the workspace, records the stopped change, and cancels the merge's run. It can be repeated. The caller has
 /// checked that `by` may cancel.
-///
-/// # Errors
-/// AWS does not respond.
 pub async fn withdraw(context: &StepContext<'_>, by: &Actor, merge: &MergeToWithdraw<'_>) -> Result<Withdrawal, Error> {
     let store = context.store;
     if holder_with(store, merge).await?.is_some_and(|run| run.status == Status::Applying) {

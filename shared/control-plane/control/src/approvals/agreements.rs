@@ -134,9 +134,6 @@ pub(crate) async fn is_stored(store: &dyn Store, run: &Run, approval: &DecisionR
 }
 
 /// Removes from a waiting run the approvals of people who may not approve any more. Returns whether there was one.
-///
-/// # Errors
-/// The table does not answer.
 pub async fn drop_lapsed(store: &dyn Store, run: &mut Run, now: Timestamp) -> Result<bool, Error> {
     if run.status != Status::AwaitingApproval {
         return Ok(false);

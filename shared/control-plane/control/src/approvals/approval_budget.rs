@@ -15,9 +15,6 @@ use crate::table::keys::{approval_budget_key, global_approval_budget_key};
 use crate::table::rows::{read, write};
 
 /// What a workspace has spent on the day of `now`.
-///
-/// # Errors
-/// The table does not answer, or the item is corrupt.
 pub async fn spent(store: &dyn Store, workspace: &WorkspaceId, now: Timestamp) -> Result<SpentBudget, Error> {
     let item = store.get(&approval_budget_key(workspace)).await?;
     Ok(SpentBudget::at(now, item.as_ref().map(read).transpose()?))

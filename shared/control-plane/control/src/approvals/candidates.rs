@@ -37,9 +37,6 @@ pub struct Candidates {
 
 impl Candidates {
     /// Reads the grants that allow approvals at `now`.
-    ///
-    /// # Errors
-    /// The table does not answer.
     pub async fn load(store: &dyn Store, now: Timestamp) -> Result<Self, Error> {
         let mut grants: Vec<GrantSpec> = specs(store, DocumentKind::Grant).await?;
         // The groups of other grants are not read.
@@ -84,18 +81,12 @@ impl Candidates {
     }
 
     /// The people with a grant for `approve` in a workspace.
-    ///
-    /// # Errors
-    /// The table does not answer.
     pub async fn of(&self, store: &dyn Store, workspace: &WorkspaceId) -> Result<BTreeSet<Person>, Error> {
         let document = documents::get(store, DocumentKind::Workspace, workspace.as_str()).await?;
         Ok(self.granted(Action::Approve, workspace, namespace_of(document.as_ref())))
     }
 
     /// The same for the workspace of a run, each with those of their groups that the run asks for.
-    ///
-    /// # Errors
-    /// The table does not answer.
     pub async fn with_groups(&self, store: &dyn Store, run: &Run) -> Result<Vec<(Person, Vec<DocumentId>)>, Error> {
         let people = self.of(store, &run.workspace).await?;
         Ok(Groups::load(store, run).await?.of_each(people))
@@ -164,9 +155,6 @@ async fn of_run<'a>(
 }
 
 /// The approvers that a run still needs, sorted. Showing them to a caller requires `read` in the workspace.
-///
-/// # Errors
-/// The table does not answer.
 pub async fn awaited(store: &dyn Store, run: &Run, now: Timestamp) -> Result<Vec<Person>, Error> {
     let (rights, mut people) = of_run(store, run, now).await?;
     people.retain(|(person, groups)| rights.awaits(Approver::human(person), groups));

@@ -19,9 +19,6 @@ use crate::error::Error;
 use crate::ports::store::Store;
 
 /// Who can approve `run`, and where. Showing that to a caller requires `read` in the workspace.
-///
-/// # Errors
-/// The table does not answer.
 pub async fn find(
     store: &dyn Store,
     settings: &DecisionSettings<'_>,
@@ -37,9 +34,6 @@ pub async fn find(
 }
 
 /// The same among `people`, who have the permission. Each comes with their groups.
-///
-/// # Errors
-/// The name of the first administrator is invalid.
 pub fn of_people(
     candidates: &Candidates,
     settings: &DecisionSettings<'_>,
@@ -62,9 +56,6 @@ pub fn of_people(
 }
 
 /// Whether the person has an IAM role, which the CLI needs.
-///
-/// # Errors
-/// The table does not answer.
 pub async fn has_cli(store: &dyn Store, caller: &Caller) -> Result<bool, Error> {
     if matches!(caller.actor(), Actor::Person { .. }) {
         return Ok(true);

@@ -75,9 +75,6 @@ pub(crate) async fn write(
 }
 
 /// The signed approvals of an approved run. `None` if it needs none.
-///
-/// # Errors
-/// The table does not answer, or an approval is corrupt.
 pub(crate) async fn load(store: &dyn Store, run: &Run) -> Result<Option<Vec<SignedApproval>>, Error> {
     if run.approvers().is_none() {
         return Ok(None);

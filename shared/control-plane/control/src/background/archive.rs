@@ -148,9 +148,6 @@ const PAGE: u64 = 100;
 const PARALLEL: usize = 16;
 
 /// Compares the table with the archive, for all events since `since`, and archives the missing ones.
-///
-/// # Errors
-/// AWS does not answer.
 pub async fn backfill(
     store: &dyn Store,
     objects: &dyn Objects,

@@ -195,9 +195,6 @@ fn put(key: Key, stored: &StoredNotice, version: u64) -> Result<Write, Error> {
 }
 
 /// The message on a topic, if there is one.
-///
-/// # Errors
-/// The table does not answer, or the notice is corrupt.
 pub async fn find(store: &dyn Store, topic: Topic<'_>) -> Result<Option<Notice>, Error> {
     let Some(item) = store.get(&topic.key()).await? else { return Ok(None) };
     let stored: StoredNotice = rows::read(&item)?;
@@ -205,9 +202,6 @@ pub async fn find(store: &dyn Store, topic: Topic<'_>) -> Result<Option<Notice>,
 }
 
 /// Whether the plan of a run expires soon, Slack has asked for a decision, and has not reminded yet.
-///
-/// # Errors
-/// The table does not answer, or a notice is corrupt.
 pub async fn needs_reminder(store: &dyn Store, run: &Run, now: Timestamp) -> Result<bool, Error> {
     Ok(run.expires_soon(now)
         && find(store, Topic::Run(&run.id)).await?.is_some_and(|notice| notice.posted.is_some())
@@ -215,9 +209,6 @@ pub async fn needs_reminder(store: &dyn Store, run: &Run, now: Timestamp) -> Res
 }
 
 /// Whether Slack has to be told something about a run only because time has passed.
-///
-/// # Errors
-/// The table does not respond, or a notice is corrupt.
 pub async fn is_due(store: &dyn Store, run: &Run, now: Timestamp) -> Result<bool, Error> {
     if needs_reminder(store, run, now).await? {
         return Ok(true);
@@ -314,9 +305,6 @@ pub async fn release(
 }
 
 /// Records in a run's chain that a private reply could not be sent.
-///
-/// # Errors
-/// The table does not answer.
 pub async fn record_failure(store: &dyn Store, run: &RunId, problem: &str, now: Timestamp) -> Result<(), Error> {
     commit(store, run.as_str(), async || {
         let mut chain = ChainRow::of_run(store, run).await?;

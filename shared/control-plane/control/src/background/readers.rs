@@ -24,9 +24,6 @@ use crate::workspaces::owned_objects::Relation;
 use crate::workspaces::{outputs, owned_objects, search_index, workspace_overview};
 
 /// Checks the readers of all applies whose mark is open. Returns the number of proposed runs.
-///
-/// # Errors
-/// The list of these applies cannot be read.
 pub async fn check_all(
     context: &StepContext<'_>,
     bucket: &str,
@@ -99,9 +96,6 @@ pub async fn check(
 }
 
 /// Opens the mark of the `plan` of a reviewed merge in side-by-side mode, so that the next check adopts the list of what it uses.
-///
-/// # Errors
-/// The table does not answer.
 pub async fn request_adoption(store: &dyn Store, plan: &RunId) -> Result<(), Error> {
     commit(store, plan.as_str(), async || {
         if store.get(&readers_key(plan)).await?.is_some() {
@@ -114,9 +108,6 @@ pub async fn request_adoption(store: &dyn Store, plan: &RunId) -> Result<(), Err
 }
 
 /// Indexes what the last apply of a workspace has published: its objects, what it uses, and its resources.
-///
-/// # Errors
-/// AWS does not answer.
 pub async fn index_publication(context: &StepContext<'_>, workspace: &WorkspaceId) -> Result<(), Error> {
     let StepContext { store, objects, format, .. } = *context;
     owned_objects::index(store, objects, Relation::Owns, workspace).await?;

@@ -18,9 +18,6 @@ fn key(digest: &Digest) -> Key {
 }
 
 /// Stores a batch. Call it before a message has its button.
-///
-/// # Errors
-/// The table does not respond.
 pub async fn store(store: &dyn Store, batch: &RunBatch, now: Timestamp) -> Result<(), Error> {
     let mut item = Item::new(key(&batch.digest()), rows::write("a batch of runs", batch)?);
     item.ttl = Some(now.unix_seconds() + KEPT_SECONDS);
@@ -33,9 +30,6 @@ pub async fn store(store: &dyn Store, batch: &RunBatch, now: Timestamp) -> Resul
 }
 
 /// Returns the batch with this digest. An item whose content was changed counts as missing.
-///
-/// # Errors
-/// The table does not respond, or the item is corrupt.
 pub async fn find(store: &dyn Store, digest: &Digest) -> Result<Option<RunBatch>, Error> {
     let batch: Option<RunBatch> = store.get(&key(digest)).await?.as_ref().map(rows::read).transpose()?;
     Ok(batch.filter(|batch| batch.digest() == *digest))

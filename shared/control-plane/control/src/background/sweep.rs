@@ -103,9 +103,6 @@ impl Sweeper {
 }
 
 /// Sweeps all open runs once, and emits their statistics. The failure of one run does not affect the others.
-///
-/// # Errors
-/// The index of open runs cannot be read.
 pub async fn sweep(context: &StepContext<'_>, tasks: &dyn Tasks) -> Result<(Swept, Vec<Run>), Error> {
     let mut swept = Swept::default();
     let mut sweeper = Sweeper { knows_running: true, ..Sweeper::default() };

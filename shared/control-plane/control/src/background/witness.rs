@@ -30,9 +30,6 @@ pub struct Witnessed {
 }
 
 /// Writes the next witness: the last event of each chain that has changed since the previous one.
-///
-/// # Errors
-/// AWS does not answer, or the head of a chain is corrupt.
 pub async fn witness(store: &dyn Store, objects: &dyn Objects, now: Timestamp) -> Result<Witnessed, Error> {
     let (before, since) = match last(objects).await? {
         0 => (None, now.minus_seconds(FIRST)),

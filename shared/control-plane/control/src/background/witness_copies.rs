@@ -12,9 +12,6 @@ const AT_ONCE: u64 = 1000;
 
 /// Copies the witnesses up to the number `newest` that have no copy yet, byte for byte under the same keys. They are copied in their
 /// order, so the copies have no gaps either, and the next call continues after an error. Returns how many were copied.
-///
-/// # Errors
-/// A bucket does not answer, or refuses.
 pub async fn copy_witnesses(archive: &dyn Objects, copies: &dyn Objects, newest: u64) -> Result<u64, Error> {
     let copied = last(copies).await?;
     let end = newest.min(copied + AT_ONCE);

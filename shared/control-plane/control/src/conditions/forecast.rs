@@ -30,8 +30,6 @@ pub enum Staleness {
     NewFinding,
 }
 
-/// # Errors
-/// The table does not respond, or an item is corrupt.
 pub async fn staleness(context: &StepContext<'_>, run: &Run) -> Result<Option<Staleness>, Error> {
     let workspace = &run.workspace;
     let keys = [apply_history_key, migration_key, pause_key, state_tracker_key, stops_key].map(|key| key(workspace));

@@ -20,9 +20,6 @@ use crate::workspaces::stops::Stops;
 
 /// Adds new violations, stops and causes of a pause to the findings of a run that waits for approval. Returns the run if it has changed.
 /// `function` names the caller in the audit.
-///
-/// # Errors
-/// The table does not respond, or an item is corrupt.
 pub async fn show_late_findings(context: &StepContext<'_>, run: &Run, function: &str) -> Result<Option<Run>, Error> {
     // Before a merge nothing is decided, and the evaluation after it finds the same.
     if run.status != Status::AwaitingApproval || run.guardrails.is_none() || run.awaits_merge() {

@@ -97,17 +97,11 @@ impl ShownReasons {
 
 /// Ends those of `candidates` that the approvers of `run` were shown. The caller knows that the run, which no pull request proposed,
 /// has applied the newest configuration of the branch.
-///
-/// # Errors
-/// The table does not respond.
 pub async fn end_shown_stops(context: &StepContext<'_>, run: &Run, candidates: &[&Stop]) -> Result<(), Error> {
     stops::end_overruled(context, run, &ShownReasons::load(context.store, &run.id).await?.stops, candidates).await
 }
 
 /// Ends the pause if the approvers of such a run were shown its latest cause.
-///
-/// # Errors
-/// The table does not respond.
 pub async fn end_shown_pause(context: &StepContext<'_>, run: &Run) -> Result<(), Error> {
     pauses::resume_by_cli_run(context, run, ShownReasons::load(context.store, &run.id).await?.pause).await
 }

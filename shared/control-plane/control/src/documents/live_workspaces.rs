@@ -20,18 +20,12 @@ use crate::table::keys::{applied_state_key, destroyed_key, live_key, state_track
 use crate::table::rows::{self, LockRow};
 
 /// Whether a workspace with this state is live. A new workspace is if its state was that of another one.
-///
-/// # Errors
-/// The table does not answer, or an item is corrupt.
 pub(crate) async fn is_live(store: &dyn Store, workspace: &WorkspaceId, state: &StateLocation) -> Result<bool, Error> {
     let was_applied = !applied(store, std::slice::from_ref(workspace)).await?.is_empty();
     Ok(was_applied || store.get(&applied_state_key(state)).await?.is_some())
 }
 
 /// The documents of live workspaces among `workspaces`.
-///
-/// # Errors
-/// As [`is_live`].
 pub(crate) async fn live_among(
     store: &dyn Store,
     workspaces: Vec<StoredDocument>,
@@ -80,9 +74,6 @@ pub(crate) async fn mark_destroyed(store: &dyn Store, run: &Run) -> Result<Optio
 }
 
 /// Whether there is or was any live workspace.
-///
-/// # Errors
-/// As [`is_live`].
 pub(crate) async fn is_any_live(store: &dyn Store) -> Result<bool, Error> {
     if store.get(&live_key()).await?.is_some() {
         return Ok(true);
@@ -96,9 +87,6 @@ pub(crate) async fn is_any_live(store: &dyn Store) -> Result<bool, Error> {
 }
 
 /// The write that remembers for [`is_any_live`] that a workspace was live, if a change deletes it.
-///
-/// # Errors
-/// As [`is_live`].
 pub(crate) async fn remember(
     store: &dyn Store,
     before: Option<&StoredDocument>,

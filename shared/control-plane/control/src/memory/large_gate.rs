@@ -62,9 +62,6 @@ pub fn workspace_name(number: u32) -> String {
 
 /// Fills a gate with `size` workspaces, `size` runs in the queue of one workspace, and `recorded` runs that have ended, one every ten
 /// minutes until `now`. Each workspace has at least one of these.
-///
-/// # Errors
-/// An item cannot be written.
 pub async fn fill(
     store: &MemoryStore,
     objects: &MemoryObjects,

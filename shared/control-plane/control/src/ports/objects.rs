@@ -111,9 +111,6 @@ pub trait Presigner: Send + Sync {
 }
 
 /// Writes `bytes` if the key has no object, and returns whether the object has these bytes then. A step may repeat this.
-///
-/// # Errors
-/// The bucket does not answer.
 pub async fn put_same(objects: &dyn Objects, key: &str, bytes: &[u8]) -> Result<bool, ObjectError> {
     match objects.put_new(key, bytes.to_vec()).await? {
         PutOutcome::Written { .. } => Ok(true),

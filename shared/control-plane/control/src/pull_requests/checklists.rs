@@ -70,8 +70,6 @@ impl Checklists {
         kept
     }
 
-    /// # Errors
-    /// The table does not respond.
     pub async fn load(store: &dyn Store, id: &PullRequestId) -> Result<Self, Error> {
         Ok(Self::from_item(store.get(&checklists_key(id)).await?.as_ref()))
     }
@@ -82,9 +80,6 @@ impl Checklists {
     }
 
     /// Stores them, unless they are stored already. `notify` follows each write.
-    ///
-    /// # Errors
-    /// The table does not respond.
     pub async fn store(&self, store: &dyn Store, id: &PullRequestId, now: Timestamp) -> Result<(), Error> {
         let key = checklists_key(id);
         commit(store, &key.pk, async || {
@@ -135,9 +130,6 @@ impl Checklists {
 }
 
 /// Gives each of the runs the checklist that its pull request has for it.
-///
-/// # Errors
-/// The table does not respond.
 pub async fn add_to(store: &dyn Store, views: impl IntoIterator<Item = &mut RunView>) -> Result<(), Error> {
     let mut by_key = BTreeMap::<Key, Vec<&mut RunView>>::new();
     for view in views {

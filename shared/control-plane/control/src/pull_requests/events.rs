@@ -36,25 +36,16 @@ pub struct Press {
 }
 
 /// Asks for another look at a pull request.
-///
-/// # Errors
-/// The table does not answer.
 pub async fn wake(store: &dyn Store, id: &PullRequestId, now: Timestamp) -> Result<(), Error> {
     put_event(store, pull_request_event_key(id), now).await
 }
 
 /// Asks for another look at the pull requests that wait for a check of `commit`.
-///
-/// # Errors
-/// The table does not respond.
 pub async fn wake_for_check(store: &dyn Store, commit: &CommitId, now: Timestamp) -> Result<(), Error> {
     put_event(store, check_event_key(commit), now).await
 }
 
 /// Asks for another look at a pull request, so that its comment links to the card of a failure.
-///
-/// # Errors
-/// The table does not respond.
 pub async fn wake_for_card(store: &dyn Store, id: &PullRequestId, now: Timestamp) -> Result<(), Error> {
     put_event(store, posted_failure_key(id), now).await
 }
@@ -75,9 +66,6 @@ async fn put_event(store: &dyn Store, key: Key, now: Timestamp) -> Result<(), Er
 }
 
 /// Stores a pressed button. The same delivery again changes nothing.
-///
-/// # Errors
-/// The table does not answer.
 pub async fn put_press(store: &dyn Store, id: &PullRequestId, press: &Press) -> Result<(), Error> {
     let key = press_key(id, &press.delivery);
     commit(store, &press.delivery, async || {
@@ -92,9 +80,6 @@ pub async fn put_press(store: &dyn Store, id: &PullRequestId, press: &Press) -> 
 }
 
 /// The pressed buttons of the last day, oldest first. DynamoDB may keep older ones for some days.
-///
-/// # Errors
-/// The table does not answer, or an item is corrupt.
 pub async fn presses(store: &dyn Store, id: &PullRequestId) -> Result<Vec<Press>, Error> {
     let items = store.partition(&pull_request_event_key(id).pk, PRESSES, usize::MAX).await?;
     let mut found: Vec<Press> = items.iter().map(rows::read).collect::<Result<_, _>>()?;

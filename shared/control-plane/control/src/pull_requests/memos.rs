@@ -31,17 +31,11 @@ impl Memo {
     }
 
     /// Reads the memo, if there is an intact one.
-    ///
-    /// # Errors
-    /// The table does not answer.
     pub async fn read<T: DeserializeOwned>(&self, store: &dyn Store) -> Result<Option<T>, Error> {
         Ok(store.get(&self.0).await?.and_then(|item| rows::read(&item).ok()))
     }
 
     /// Replaces the memo. Each writer's value is true by itself, so the last one wins.
-    ///
-    /// # Errors
-    /// The table does not answer.
     pub async fn write(&self, store: &dyn Store, value: &impl Serialize, now: Timestamp) -> Result<(), Error> {
         let item = Item::new(self.0.clone(), rows::write("a memo", value)?);
         commit(store, &self.0.pk, async || {

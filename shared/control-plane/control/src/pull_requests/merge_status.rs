@@ -22,9 +22,6 @@ pub enum MergeStatus {
 
 impl MergeStatus {
     /// `None` for a run that has no pull request, or has not succeeded.
-    ///
-    /// # Errors
-    /// The table does not respond, or the record is corrupt.
     pub async fn find(store: &dyn Store, run: &Run) -> Result<Option<Self>, Error> {
         let id = match (run.status, run.pull_request()) {
             (Status::Applied, Some(source)) if source.merged => return Ok(Some(Self::Merged)),

@@ -209,9 +209,6 @@ impl LeasedPullRequest {
 
 /// Leases the record of a pull request for `seconds`. `by` is different for each process. `None` if another process has it; that process
 /// looks again at its end.
-///
-/// # Errors
-/// The table does not answer, or the record is corrupt.
 pub async fn lease(
     store: &dyn Store,
     id: &PullRequestId,
@@ -240,9 +237,6 @@ pub async fn lease(
 }
 
 /// Makes a pull request [`due`], unless it has ended or has no record. Returns whether it is due.
-///
-/// # Errors
-/// The table does not answer, or the record is corrupt.
 pub async fn want(store: &dyn Store, id: &PullRequestId, now: Timestamp) -> Result<bool, Error> {
     commit(store, id.repository.as_str(), async || {
         let (mut stored, version) = StoredPullRequest::load(store, id).await?;
@@ -294,9 +288,6 @@ async fn save(
 
 /// At most `limit` pull requests at which somebody has to look: their time has come, or the process that had leased them has crashed. The
 /// most urgent ones come first.
-///
-/// # Errors
-/// The table does not answer.
 pub async fn due(store: &dyn Store, now: Timestamp, limit: usize) -> Result<Vec<PullRequestId>, Error> {
     let items = store.list(DUE_PULL_REQUESTS, None, false, limit).await?;
     let now = now.to_string();
@@ -305,18 +296,12 @@ pub async fn due(store: &dyn Store, now: Timestamp, limit: usize) -> Result<Vec<
 }
 
 /// The record of a pull request, to read it.
-///
-/// # Errors
-/// The table does not answer, or the record is corrupt.
 pub async fn find(store: &dyn Store, id: &PullRequestId) -> Result<PullRequestRecord, Error> {
     Ok(StoredPullRequest::load(store, id).await?.0.record)
 }
 
 /// Whether an approved run waits for this pull request, or in a workspace to which it has merged a change. A comment there can still
 /// withdraw what that run would apply.
-///
-/// # Errors
-/// The table does not answer.
 pub async fn concerns_approved_run(
     store: &dyn Store,
     record: &PullRequestRecord,
@@ -341,9 +326,6 @@ pub async fn concerns_approved_run(
 }
 
 /// The readable records of all pull requests that have not ended, each with whether a process is changing it.
-///
-/// # Errors
-/// The table does not answer.
 pub async fn followed(store: &dyn Store) -> Result<Vec<(PullRequestRecord, bool)>, Error> {
     let items = store.list(DUE_PULL_REQUESTS, None, false, usize::MAX).await?;
     let stored = items.iter().filter_map(|item| StoredPullRequest::from_item(item).ok());
@@ -351,9 +333,6 @@ pub async fn followed(store: &dyn Store) -> Result<Vec<(PullRequestRecord, bool)
 }
 
 /// The record of the pull request whose newest commit is `commit`. After a merge, that is the merged one.
-///
-/// # Errors
-/// The table does not answer.
 pub(crate) async fn with_commit(
     store: &dyn Store,
     repository: &RepositoryName,

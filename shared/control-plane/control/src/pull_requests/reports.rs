@@ -116,9 +116,6 @@ async fn target_of(store: &dyn Store, id: &PullRequestId, report: &PullRequestRe
 }
 
 /// The workspaces that a stored report calls unaffected, although they are reserved for its pull request or one that it merges.
-///
-/// # Errors
-/// The table does not answer, or an item is corrupt.
 pub async fn applied_before(store: &dyn Store, report: &PullRequestReport) -> Result<Vec<WorkspaceId>, Error> {
     let unaffected = report.workspaces.iter().filter(|one| one.result == ReportedResult::Unaffected {});
     let ids: Vec<&WorkspaceId> = unaffected.map(|one| &one.workspace).collect();

@@ -42,17 +42,11 @@ pub(crate) async fn put(store: &dyn Store, id: &PullRequestId, request: &RetryRe
 }
 
 /// Reads one request.
-///
-/// # Errors
-/// The table does not respond, or the item is corrupt.
 pub async fn find(store: &dyn Store, id: &PullRequestId, request: &str) -> Result<Option<RetryRequest>, Error> {
     Ok(store.get(&retry_key(id, request)).await?.as_ref().map(rows::read).transpose()?)
 }
 
 /// Lists the requests of the last day, oldest first.
-///
-/// # Errors
-/// The table does not respond, or an item is corrupt.
 pub async fn list(store: &dyn Store, id: &PullRequestId) -> Result<Vec<RetryRequest>, Error> {
     let items = store.partition(&retry_key(id, "").pk, RETRIES, usize::MAX).await?;
     let mut requests: Vec<RetryRequest> = items.iter().map(rows::read).collect::<Result<_, _>>()?;

@@ -26,9 +26,6 @@ pub struct Uploads {
 }
 
 /// Answers a report that was stored. Without a known merge there is nothing to wait for, so the job of a direct push plans at once.
-///
-/// # Errors
-/// The table does not answer, or an item is corrupt.
 pub async fn uploads(context: &StepContext<'_>, caller: &Caller, report: &PullRequestReport) -> Result<Uploads, Error> {
     let mut uploads = Uploads::default();
     if report.push.is_none() || !caller.is_bot() || !context.format.allows(FormatFeature::Uploads) {
@@ -55,9 +52,6 @@ pub async fn uploads(context: &StepContext<'_>, caller: &Caller, report: &PullRe
 }
 
 /// The workspaces in which the job of an open pull request should ask for a plan that the merge can apply.
-///
-/// # Errors
-/// The table does not answer, or an item is corrupt.
 pub async fn planned_on_merge(
     context: &StepContext<'_>,
     caller: &Caller,

@@ -53,9 +53,6 @@ pub(crate) async fn open(store: &dyn Store) -> Result<Vec<RunId>, Error> {
 }
 
 /// Adds to applied runs whether they are confirmed. There can be at most a hundred runs.
-///
-/// # Errors
-/// The table does not answer, or an item is corrupt.
 pub async fn add_to(store: &dyn Store, views: &mut [RunView]) -> Result<(), Error> {
     let needs = |view: &&mut RunView| view.run.status == Status::Applied && view.run.needs_confirmation();
     let views: Vec<&mut RunView> = views.iter_mut().filter(needs).collect();

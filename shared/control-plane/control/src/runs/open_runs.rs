@@ -8,9 +8,6 @@ use crate::table::keys::OPEN_RUNS;
 use crate::table::rows::RunRow;
 
 /// The open runs of a workspace. This reads the open runs of all workspaces, from an index that may lag.
-///
-/// # Errors
-/// The table does not answer, or one of the runs is corrupt.
 pub(crate) async fn of_workspace(store: &dyn Store, workspace: &WorkspaceId) -> Result<Vec<RunRow>, Error> {
     let items = store.list(OPEN_RUNS, None, false, usize::MAX).await?;
     let is_of = |name: &String| name == workspace.as_str();

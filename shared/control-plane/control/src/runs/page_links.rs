@@ -27,9 +27,6 @@ pub struct PageLinks<'a> {
 
 impl PageLinks<'_> {
     /// The link to the page of a run, if it has a page at `now`. It is the same each time.
-    ///
-    /// # Errors
-    /// KMS does not answer.
     pub async fn of(&self, run: &Run, now: Timestamp) -> Result<Option<String>, WorkflowError> {
         if !has_page(run, now) {
             return Ok(None);
@@ -47,9 +44,6 @@ pub fn has_page(run: &Run, now: Timestamp) -> bool {
 }
 
 /// The run of a link, if plangate has made this link.
-///
-/// # Errors
-/// KMS does not answer.
 pub async fn open(key: &dyn PageKey, run: &str, signature: &str) -> Result<Option<RunId>, WorkflowError> {
     let (Ok(run), Ok(mac)) = (run.parse::<RunId>(), URL_SAFE_NO_PAD.decode(signature)) else { return Ok(None) };
     // KMS answers other lengths with another error.

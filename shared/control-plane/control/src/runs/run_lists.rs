@@ -40,9 +40,6 @@ pub struct StatusLists {
 
 impl StatusLists {
     /// The lists by status, if a request has noted their beginning.
-    ///
-    /// # Errors
-    /// The table does not answer, or the item is corrupt.
     pub async fn noted(store: &dyn Store, format: RecordFormat) -> Result<Option<Self>, Error> {
         if !format.allows(FormatFeature::StatusLists) {
             return Ok(None);
@@ -51,9 +48,6 @@ impl StatusLists {
     }
 
     /// The lists by status, if this installation has them. The first call notes their beginning.
-    ///
-    /// # Errors
-    /// The table does not answer, or the item is corrupt.
     pub async fn find(store: &dyn Store, format: RecordFormat, now: Timestamp) -> Result<Option<Self>, Error> {
         let noted = Self::noted(store, format).await?;
         if noted.is_some() || !format.allows(FormatFeature::StatusLists) {
@@ -160,9 +154,6 @@ impl RunLists {
     }
 
     /// The runs of all workspaces that have one of these statuses, or one that is in the same list.
-    ///
-    /// # Errors
-    /// The table does not answer, or an item is corrupt.
     pub async fn with_status(
         store: &dyn Store,
         lists: &StatusLists,
@@ -188,9 +179,6 @@ impl RunLists {
     }
 
     /// All open runs, for installations without lists by status.
-    ///
-    /// # Errors
-    /// The table does not answer.
     pub async fn open(store: &dyn Store, before: Option<&RunId>) -> Result<Self, Error> {
         let mut runs = Vec::new();
         let mut page = None;
@@ -205,9 +193,6 @@ impl RunLists {
     }
 
     /// The next run.
-    ///
-    /// # Errors
-    /// The table does not answer, or an item is corrupt.
     pub async fn next(&mut self, store: &dyn Store) -> Result<Option<ListedRun>, Error> {
         loop {
             if self.lists.iter().any(List::is_unread) {
@@ -274,9 +259,6 @@ impl List {
 }
 
 /// The records of listed runs, in the same order. Those that the lists did not contain are read.
-///
-/// # Errors
-/// The table does not answer, or an item is corrupt.
 pub async fn records(store: &dyn Store, listed: Vec<ListedRun>) -> Result<Vec<Run>, Error> {
     let mut found = Vec::with_capacity(listed.len());
     let is_read = |run: &ListedRun| matches!(run.content, Content::Record(_));

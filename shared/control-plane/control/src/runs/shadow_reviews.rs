@@ -42,9 +42,6 @@ pub(crate) async fn record(store: &dyn Store, run: &Run, review: ReviewRecord) -
 }
 
 /// Compares the newest reviews of a workspace with the decisions of people.
-///
-/// # Errors
-/// The table does not answer, or an item is corrupt.
 pub async fn comparison(
     store: &dyn Store,
     workspace: &WorkspaceId,

@@ -79,9 +79,6 @@ pub(crate) async fn hand_over(objects: &dyn Objects, run: &Run) -> Result<(), Er
 
 /// Lets the task that has written the heartbeat `key` end, if it should not wait any more. `definition` is the ARN of the current task definition.
 /// Returns the reason.
-///
-/// # Errors
-/// AWS does not answer.
 pub async fn after_heartbeat(
     context: &StepContext<'_>,
     key: &str,
@@ -111,9 +108,6 @@ pub async fn after_heartbeat(
 }
 
 /// The token with which the execution of a run waits for the task that has taken its order.
-///
-/// # Errors
-/// The table does not answer.
 pub async fn awaiting_token(context: &StepContext<'_>, run: &RunId) -> Result<Option<String>, Error> {
     Ok(RunRow::find(context.store, run).await?.and_then(|row| row.token_of_apply()))
 }

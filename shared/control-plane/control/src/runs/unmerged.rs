@@ -67,9 +67,6 @@ pub(crate) async fn add(store: &dyn Store, run: &Run, now: Timestamp) -> Result<
 }
 
 /// Reads the listed runs of a pull request in these workspaces.
-///
-/// # Errors
-/// The table does not respond, or an item is corrupt.
 pub async fn find(store: &dyn Store, id: &PullRequestId, workspaces: &[&WorkspaceId]) -> Result<UnmergedRuns, Error> {
     let mut keys = Vec::new();
     for some in workspaces.chunks(MOST_KEYS) {
@@ -90,9 +87,6 @@ pub async fn find(store: &dyn Store, id: &PullRequestId, workspaces: &[&Workspac
 }
 
 /// Takes runs off the list.
-///
-/// # Errors
-/// The table does not respond.
 pub async fn remove(
     store: &dyn Store,
     workspace: &WorkspaceId,

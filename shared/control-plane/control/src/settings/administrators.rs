@@ -67,9 +67,6 @@ pub(crate) struct Administrators {
 
 impl Administrators {
     /// Reads the administrators of the present and of the past.
-    ///
-    /// # Errors
-    /// The table does not answer, or a document is corrupt.
     pub(crate) async fn load(store: &dyn Store) -> Result<Self, Error> {
         let mut found = Self::default();
         for document in documents::all(store, DocumentKind::Principal).await? {
@@ -131,9 +128,6 @@ fn administered<'a>(grants: impl Iterator<Item = &'a GrantSpec>) -> BTreeMap<&'a
 
 /// The writes that remember an administrator, if changing `before` to `after` can end this person's rights. The only administrator who gives
 /// up the own rights is not remembered, and neither is anybody as long as one person may loosen control.
-///
-/// # Errors
-/// The table does not answer, or a document is corrupt.
 pub(crate) async fn writes(
     store: &dyn Store,
     rules: &ConfigurationRules,

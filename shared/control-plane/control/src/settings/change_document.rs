@@ -14,9 +14,6 @@ use crate::settings::{new_bots, revocation};
 use crate::table::requests::IdempotentRequest;
 
 /// Writes a document on behalf of `caller`.
-///
-/// # Errors
-/// A refusal, or AWS does not answer.
 pub async fn put(
     context: &StepContext<'_>,
     rules: &ConfigurationRules,
@@ -35,9 +32,6 @@ pub async fn put(
 }
 
 /// Deletes a document on behalf of `caller`.
-///
-/// # Errors
-/// A refusal, or AWS does not answer.
 pub async fn delete(
     context: &StepContext<'_>,
     rules: &ConfigurationRules,

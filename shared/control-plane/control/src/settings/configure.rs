@@ -42,9 +42,6 @@ pub use warnings::{account_warning, engine_warning, reviewer_warning};
 
 /// Writes a document for a test, as in an installation where nothing waits for a second person. Returns the new document, and whether it was
 /// written.
-///
-/// # Errors
-/// As [`write`].
 #[cfg(any(test, feature = "memory"))]
 pub async fn put(
     context: &StepContext<'_>,
@@ -67,9 +64,6 @@ pub async fn put(
 /// After a deletion was written, call [`cancel_runs`].
 ///
 /// The order of the checks is: rights, source, etag, validation, uniqueness and references, and whether a second person must accept the change.
-///
-/// # Errors
-/// A refusal, or AWS does not answer.
 pub(crate) async fn write(
     context: &StepContext<'_>,
     rules: &ConfigurationRules,

@@ -20,9 +20,6 @@ use crate::error::Error;
 use crate::ports::store::Store;
 
 /// The warnings about a grant, or about the grants of a principal.
-///
-/// # Errors
-/// The table does not answer.
 pub async fn warnings(store: &dyn Store, document: &Document, now: Timestamp) -> Result<Vec<String>, Error> {
     match document.kind {
         DocumentKind::Grant => match spec_of(document.spec.clone()) {
@@ -93,9 +90,6 @@ pub struct KnownPeople(BTreeSet<Person>);
 
 impl KnownPeople {
     /// Reads the principals if one of these kinds of documents names people.
-    ///
-    /// # Errors
-    /// The table does not answer.
     pub async fn load(store: &dyn Store, kinds: &[DocumentKind]) -> Result<Self, Error> {
         if !kinds.iter().any(|kind| matches!(kind, DocumentKind::Grant | DocumentKind::Group)) {
             return Ok(Self::default());

@@ -26,9 +26,6 @@ use crate::table::keys::config_key;
 
 /// The effects of changing `before` to `after` that loosen control over workspaces in which a run was applied. `before` can be the document of a
 /// deleted workspace. Without `after`, the document is deleted.
-///
-/// # Errors
-/// The table does not answer, or a document is corrupt.
 pub(crate) async fn effects(
     store: &dyn Store,
     before: Option<&StoredDocument>,

@@ -43,9 +43,6 @@ const EFFECTS_IN_EVENT: usize = 300;
 
 /// Stores a change that waits for a second person. The same change again finds the first one. Another change of the same documents by the
 /// same author replaces it.
-///
-/// # Errors
-/// A refusal, or AWS does not answer.
 pub async fn hold(
     context: &StepContext<'_>,
     rules: &ConfigurationRules,
@@ -113,9 +110,6 @@ pub async fn hold(
 }
 
 /// Stores the change of one document that `write` did not write, because a second person must accept it.
-///
-/// # Errors
-/// As [`hold`].
 pub(crate) async fn hold_one(
     context: &StepContext<'_>,
     rules: &ConfigurationRules,
@@ -134,9 +128,6 @@ pub(crate) async fn hold_one(
 }
 
 /// A change with its documents.
-///
-/// # Errors
-/// The table does not answer, or the change is corrupt.
 pub async fn find(context: &StepContext<'_>, id: &ChangeId) -> Result<Option<ChangeView>, Error> {
     let Some(row) = ChangeRow::find(context.store, id).await? else { return Ok(None) };
     Ok(Some(view_of(context.store, &row, &row.documents(context.store).await?).await?))
@@ -174,9 +165,6 @@ async fn present_view(
 
 /// The changes that the caller may read, without the content of their documents: first those that wait, oldest first, then those that
 /// ended and were asked for in the last week.
-///
-/// # Errors
-/// The table does not answer, or a change is corrupt.
 pub async fn list(context: &StepContext<'_>, caller: &Caller) -> Result<Vec<ChangeView>, Error> {
     let StepContext { store, now, .. } = *context;
     let mut found = Vec::new();

@@ -25,9 +25,6 @@ pub(crate) struct Expanded {
 }
 
 /// Adds the fixed fields of its profile to the spec of the workspace `id`. Other specs stay as they are.
-///
-/// # Errors
-/// The table does not answer, or the profile is corrupt.
 pub(crate) async fn expand(
     store: &dyn Store,
     kind: DocumentKind,

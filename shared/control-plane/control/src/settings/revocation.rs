@@ -135,9 +135,6 @@ async fn covered(store: &dyn Store, grant: &GrantSpec, other: &GrantSpec) -> Res
 
 /// What follows from removing people: open approvals that no longer count, and a missing second administrator. `after` has the
 /// changed configuration.
-///
-/// # Errors
-/// The table does not answer.
 pub async fn warnings(
     store: &dyn Store,
     after: &dyn Store,
@@ -179,9 +176,6 @@ pub async fn warnings(
 }
 
 /// The keys and the memberships of people without a principal.
-///
-/// # Errors
-/// The table does not answer.
 pub async fn leftovers(store: &dyn Store, caller: &Caller) -> Result<Vec<String>, Error> {
     let known = KnownPeople::all(store).await?;
     let mut warnings = remaining_keys(store, caller, &known).await?;

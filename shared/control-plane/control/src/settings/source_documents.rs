@@ -13,18 +13,12 @@ use crate::table::keys::{config_key, source_partition};
 use crate::table::rows;
 
 /// The documents of a source.
-///
-/// # Errors
-/// The table does not answer, or an entry is corrupt.
 pub(crate) async fn of(store: &dyn Store, source: &Source) -> Result<BTreeSet<DocumentName>, Error> {
     let items = store.partition(&source_partition(source), "", usize::MAX).await?;
     items.iter().map(|item| Ok(rows::read(item)?)).collect()
 }
 
 /// The writes that keep the lists up to date when `before` becomes `after`.
-///
-/// # Errors
-/// The table does not answer.
 pub(crate) async fn writes(
     store: &dyn Store,
     before: Option<&StoredDocument>,

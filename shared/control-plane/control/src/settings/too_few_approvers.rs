@@ -25,9 +25,6 @@ const PAGES: usize = 10;
 const WARNINGS: usize = 5;
 
 /// The warnings after `written` was written at `now`, or if it would be. Without it, those about all documents.
-///
-/// # Errors
-/// The table does not answer.
 pub async fn warnings(store: &dyn Store, written: Option<&Document>, now: Timestamp) -> Result<Vec<String>, Error> {
     let policies: BTreeMap<DocumentId, Policy> = match written {
         Some(Document { kind: DocumentKind::Principal | DocumentKind::Profile, .. }) => return Ok(Vec::new()),

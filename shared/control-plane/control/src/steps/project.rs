@@ -381,9 +381,6 @@ pub(crate) enum StoredDocument {
 }
 
 /// Reads the recorded version of a plan document, and verifies its digest.
-///
-/// # Errors
-/// AWS does not answer.
 pub(crate) async fn read_document(
     objects: &dyn Objects,
     run: &Run,

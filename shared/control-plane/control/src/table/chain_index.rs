@@ -16,9 +16,6 @@ const PAGE: usize = 500;
 const DAY: u32 = 86_400;
 
 /// The chains with an event since `since`, and the last event of each. The index may lag, so ask for more time than you need.
-///
-/// # Errors
-/// The table does not answer, or a head is corrupt.
 pub(crate) async fn changed_since(
     store: &dyn Store,
     since: Timestamp,

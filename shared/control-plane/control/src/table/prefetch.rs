@@ -52,9 +52,6 @@ pub struct PrefetchedStore<'a> {
 
 impl<'a> PrefetchedStore<'a> {
     /// Reads the items of these keys, which must all differ.
-    ///
-    /// # Errors
-    /// The table does not answer.
     pub async fn of(store: &'a dyn Store, keys: &[Key]) -> Result<Self, StoreError> {
         let prefetched = Self { store, items: Mutex::default(), reused: BTreeSet::new() };
         prefetched.prefetch(keys).await?;

@@ -28,9 +28,6 @@ pub struct StoredReport {
 }
 
 /// The report about the push that has brought a commit to a branch, if there is one.
-///
-/// # Errors
-/// The table does not answer, or the item is corrupt.
 pub async fn find_push_report(
     store: &dyn Store,
     repository: &RepositoryName,
@@ -50,9 +47,6 @@ pub async fn find_push_report(
 }
 
 /// Who has reported `bundle` as uploaded to a workspace by the push whose newest commit is `commit`.
-///
-/// # Errors
-/// The table does not respond.
 pub async fn find_uploader(
     store: &dyn Store,
     (repository, branch, commit): (&RepositoryName, &str, &CommitId),
@@ -69,9 +63,6 @@ pub async fn find_uploader(
 
 /// Finds the report of the push that brought each of `commits` to a branch, and keeps what `extract` makes of it. A history can have
 /// thousands of large reports.
-///
-/// # Errors
-/// The table does not respond, or an item is corrupt.
 pub async fn find_push_reports<T: Clone>(
     store: &dyn Store,
     repository: &RepositoryName,
@@ -103,9 +94,6 @@ pub async fn find_push_reports<T: Clone>(
 }
 
 /// The report about a commit, if there is one.
-///
-/// # Errors
-/// The table does not answer, or the item is corrupt.
 pub async fn find_report(
     store: &dyn Store,
     id: &PullRequestId,
@@ -115,9 +103,6 @@ pub async fn find_report(
 }
 
 /// The same, with how far it can be trusted.
-///
-/// # Errors
-/// The table does not answer, or the item is corrupt.
 pub async fn find_stored_report(
     store: &dyn Store,
     id: &PullRequestId,

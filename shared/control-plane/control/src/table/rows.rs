@@ -70,17 +70,11 @@ impl RunRow {
     }
 
     /// Reads a run, if it exists.
-    ///
-    /// # Errors
-    /// The table does not answer, or the item is corrupt.
     pub async fn find(store: &dyn Store, run: &RunId) -> Result<Option<Self>, Error> {
         store.get(&run_key(run)).await?.as_ref().map(Self::from_item).transpose()
     }
 
     /// Reads a run from its item.
-    ///
-    /// # Errors
-    /// The item is corrupt.
     pub fn from_item(item: &Item) -> Result<Self, Error> {
         let mut run: Run = read(item)?;
         run.late_findings = item.attributes.get(LATE_FINDINGS).and_then(|number| number.parse().ok());
@@ -170,9 +164,6 @@ pub struct LockRow {
 
 impl LockRow {
     /// Reads a workspace's lock, or creates one if the workspace never had a run.
-    ///
-    /// # Errors
-    /// The table does not answer, or the item is corrupt.
     pub async fn load(store: &dyn Store, workspace: &WorkspaceId) -> Result<Self, Error> {
         match store.get(&lock_key(workspace)).await? {
             Some(item) => Ok(Self { lock: read(&item)?, version: item.version }),

@@ -119,9 +119,6 @@ pub(crate) fn are_over(policy: &Policy, now: Timestamp) -> Result<bool, Error> {
 }
 
 /// The hours of a workspace for people, if its policy limits them and can be read.
-///
-/// # Errors
-/// The table does not answer.
 pub async fn view(store: &dyn Store, workspace: &WorkspaceId, now: Timestamp) -> Result<Option<ApplyHoursView>, Error> {
     Ok(readable(calendar(store, workspace).await)?.map(|calendar| ApplyHoursView::of(&calendar, now)))
 }

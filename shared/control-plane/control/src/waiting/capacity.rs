@@ -65,9 +65,6 @@ impl TaskRefusal {
 }
 
 /// Resumes the execution that waits with `token` for a task that has stopped. If the task never started, the execution starts another.
-///
-/// # Errors
-/// AWS does not answer.
 pub async fn resume_after_task(workflow: &dyn Workflow, token: &str, task: &AwaitedTask) -> Result<(), Error> {
     match &task.start_failure {
         Some(reason) if task.earlier_failures < RESTARTS || reason.contains(NO_ADDRESS) => {

@@ -11,9 +11,6 @@ use crate::table::rows::LockRow;
 use crate::waiting::{apply_hours, freeze_state, queue};
 
 /// The hours, the queue and the freeze, as far as they concern `run` in its present status.
-///
-/// # Errors
-/// The table does not answer, or an item is corrupt.
 pub async fn waiting(store: &dyn Store, run: &Run, now: Timestamp) -> Result<Waiting, Error> {
     let mut waiting = Waiting::default();
     if run.keeps_hours() && matches!(run.status, Status::AwaitingApproval | Status::Approved) {

@@ -35,9 +35,6 @@ impl GlobalFreezeRow {
 
 /// The freeze that applies to a workspace whose lock was read: its own, else the global one. The answer is valid for a
 /// transaction that requires the lock to be unchanged.
-///
-/// # Errors
-/// The table does not answer, or the global freeze is corrupt.
 pub async fn active_freeze(store: &dyn Store, lock: &LockRow) -> Result<Option<Frozen>, Error> {
     match &lock.lock.frozen {
         Some(own) => Ok(Some(own.clone())),
@@ -46,17 +43,11 @@ pub async fn active_freeze(store: &dyn Store, lock: &LockRow) -> Result<Option<F
 }
 
 /// The freeze that applies to a workspace, for callers whose transaction does not depend on it.
-///
-/// # Errors
-/// The table does not answer, or an item is corrupt.
 pub(crate) async fn active_freeze_of(store: &dyn Store, workspace: &WorkspaceId) -> Result<Option<Frozen>, Error> {
     active_freeze(store, &LockRow::load(store, workspace).await?).await
 }
 
 /// All freezes that apply to a workspace, for the API.
-///
-/// # Errors
-/// The table does not answer, or the global freeze is corrupt.
 pub async fn views(store: &dyn Store, lock: &LockRow) -> Result<Vec<FreezeView>, Error> {
     let lift = format!("plangate unfreeze {} --reason TEXT", lock.lock.workspace);
     let own = lock.lock.frozen.as_ref().map(|frozen| view(FreezeScope::Workspace, frozen, lift));
@@ -64,9 +55,6 @@ pub async fn views(store: &dyn Store, lock: &LockRow) -> Result<Vec<FreezeView>,
 }
 
 /// The global freeze, for the API.
-///
-/// # Errors
-/// The table does not answer, or the item is corrupt.
 pub async fn global_view(store: &dyn Store) -> Result<Option<FreezeView>, Error> {
     let frozen = GlobalFreezeRow::load(store).await?.freeze.frozen;
     let lift = "plangate unfreeze --gate --reason TEXT";

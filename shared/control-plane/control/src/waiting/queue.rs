@@ -27,9 +27,6 @@ pub struct QueueEntry {
 
 impl QueueEntry {
     /// Reads the first `limit` entries of a workspace's queue.
-    ///
-    /// # Errors
-    /// The table does not answer, or an entry is corrupt.
     pub async fn first(store: &dyn Store, workspace: &WorkspaceId, limit: usize) -> Result<Vec<Self>, Error> {
         let items = store.partition(&workspace_partition(workspace), QUEUE, limit).await?;
         let entry = |item: &Item| Ok(Self { key: item.key.clone(), run: read(item)?, version: item.version });
@@ -60,9 +57,6 @@ const COUNTED: usize = 250;
 
 /// The length of a workspace's queue, and the position of `run` in it. Beyond the first 250 entries, the numbers also count runs that
 /// have left the queue, because they follow from the numbers that entries got in their order.
-///
-/// # Errors
-/// The table does not answer, or an entry is corrupt.
 pub async fn count(store: &dyn Store, lock: &Lock, run: Option<&Run>) -> Result<(u64, Option<u64>), Error> {
     if lock.tail == 0 {
         // No run of this workspace was ever queued.

@@ -55,17 +55,11 @@ impl ApplyHistory {
     }
 
     /// Reads the history of a workspace.
-    ///
-    /// # Errors
-    /// The table does not respond, or an item is corrupt.
     pub async fn load(store: &dyn Store, workspace: &WorkspaceId) -> Result<Self, Error> {
         Ok(Self::load_all(store, &[workspace]).await?.pop().unwrap_or_default())
     }
 
     /// The histories of workspaces, in their order.
-    ///
-    /// # Errors
-    /// The table does not answer, or an item is corrupt.
     pub async fn load_all(store: &dyn Store, workspaces: &[&WorkspaceId]) -> Result<Vec<Self>, Error> {
         let mut found = Vec::with_capacity(workspaces.len());
         for ids in workspaces.chunks(MOST_KEYS / 2) {

@@ -126,18 +126,12 @@ impl BranchFacts {
     }
 
     /// Reads the facts for a run that a pull request has proposed.
-    ///
-    /// # Errors
-    /// The table does not respond, or the item is corrupt.
     pub async fn find(store: &dyn Store, run: &Run) -> Result<Option<Self>, Error> {
         let Some(commit) = run.commit().filter(|_| run.is_from_forge()) else { return Ok(None) };
         store.get(&branch_facts_key(&run.workspace, commit)).await?.as_ref().map(Self::from_item).transpose()
     }
 
     /// Stores the facts for the runs of the commit `at`, and returns them as stored.
-    ///
-    /// # Errors
-    /// The table does not respond.
     pub async fn record(
         self,
         store: &dyn Store,

@@ -24,9 +24,6 @@ pub(crate) async fn record(
 }
 
 /// Returns those of `workspaces` that were created before release 0.5.
-///
-/// # Errors
-/// The table does not respond.
 pub async fn created_before_0_5(
     store: &dyn Store,
     workspaces: &[&WorkspaceId],

@@ -38,17 +38,11 @@ impl DriftCheckRow {
 }
 
 /// When a workspace was last checked for drift, and by which run.
-///
-/// # Errors
-/// The table does not answer, or the item is corrupt.
 pub async fn last_check(store: &dyn Store, workspace: &WorkspaceId) -> Result<Option<LastLook>, Error> {
     Ok(DriftCheckRow::load(store, workspace).await?.last)
 }
 
 /// The drift of a workspace as it was last found; none before the first conclusive check.
-///
-/// # Errors
-/// The table does not answer, or the item is corrupt.
 pub async fn last_result(store: &dyn Store, workspace: &WorkspaceId) -> Result<Option<Drift>, Error> {
     Ok(store.get(&drift_key(workspace)).await?.as_ref().map(read).transpose()?)
 }

@@ -25,9 +25,6 @@ pub struct Inventory {
 }
 
 /// Reads the inventory of a workspace. `None` if it has published none, or an invalid one.
-///
-/// # Errors
-/// The bucket does not answer.
 pub async fn read(objects: &dyn Objects, workspace: &WorkspaceId) -> Result<Option<Inventory>, Error> {
     let Some(run) = owned_objects::last_publisher(objects, workspace).await? else { return Ok(None) };
     if let Some(mut resources) = parse::<Vec<PublishedResource>>(objects, &inventory_key(workspace, &run)).await? {
@@ -49,9 +46,6 @@ async fn parse<T: DeserializeOwned>(objects: &dyn Objects, key: &str) -> Result<
 }
 
 /// The other workspaces that use the object of a `resource` of `workspace`.
-///
-/// # Errors
-/// AWS does not answer.
 pub async fn other_users(
     store: &dyn Store,
     objects: &dyn Objects,

@@ -12,9 +12,6 @@ use crate::table::rows::RunRow;
 use crate::workspaces::state_tracker::StateTrackerRow;
 
 /// The last applied run of a workspace.
-///
-/// # Errors
-/// The table does not answer.
 pub async fn last_applied(store: &dyn Store, workspace: &WorkspaceId) -> Result<Option<Run>, Error> {
     let Some(applied) = StateTrackerRow::load(store, workspace).await?.tracker.applied else { return Ok(None) };
     Ok(RunRow::find(store, &applied).await?.map(|row| row.run))

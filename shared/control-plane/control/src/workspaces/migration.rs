@@ -43,9 +43,6 @@ impl MigrationRow {
     }
 
     /// Reads what is stored.
-    ///
-    /// # Errors
-    /// The table does not respond, or the item is corrupt.
     pub async fn load(store: &dyn Store, workspace: &WorkspaceId) -> Result<Self, Error> {
         Self::from_item(workspace, store.get(&migration_key(workspace)).await?.as_ref())
     }

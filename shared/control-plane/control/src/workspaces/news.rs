@@ -47,9 +47,6 @@ pub struct News {
 
 impl News {
     /// Reads the news whose item the stream has named.
-    ///
-    /// # Errors
-    /// The table does not respond, or the item is corrupt.
     pub async fn find(store: &dyn Store, key: &Key) -> Result<Option<Self>, Error> {
         Ok(store.get(key).await?.as_ref().map(rows::read).transpose()?)
     }
@@ -62,9 +59,6 @@ impl News {
 }
 
 /// Has Slack told that a merge is held back in `workspaces`, unless it was told before.
-///
-/// # Errors
-/// The table does not respond.
 pub async fn announce_held_back(
     store: &dyn Store,
     id: &PullRequestId,

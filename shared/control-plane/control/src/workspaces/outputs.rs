@@ -27,9 +27,6 @@ fn invalid(error: impl ToString) -> Error {
 }
 
 /// What a workspace has published last, if anything.
-///
-/// # Errors
-/// The bucket does not answer, or the object is corrupt.
 pub async fn head(objects: &dyn Objects, workspace: &WorkspaceId) -> Result<Option<Head>, Error> {
     let object = objects.get(&outputs_head_key(workspace), None, HEAD_LIMIT as u64).await?;
     object.map(|object| untrusted::parse("head", &object.bytes, HEAD_LIMIT).map_err(invalid)).transpose()

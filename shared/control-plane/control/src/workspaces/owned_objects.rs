@@ -307,9 +307,6 @@ pub(crate) fn put_matches(relation: Relation, run: &RunId, matches: &[Match]) ->
 }
 
 /// The matches of a run.
-///
-/// # Errors
-/// The table does not answer.
 pub async fn matches(store: &dyn Store, relation: Relation, run: &RunId) -> Result<Vec<Match>, Error> {
     Ok(store.get(&relation.matches_key(run)).await?.as_ref().map(rows::read).transpose()?.unwrap_or_default())
 }

@@ -149,9 +149,6 @@ impl Search {
 }
 
 /// Finds the resources in `workspaces` whose address, id or ARN have all words of `text`, whatever their case.
-///
-/// # Errors
-/// AWS does not answer.
 pub async fn search(
     store: &dyn Store,
     objects: &dyn Objects,

@@ -30,9 +30,6 @@ pub struct StateTrackerRow {
 
 impl StateTrackerRow {
     /// Reads the last recorded state. It is empty before the first plan.
-    ///
-    /// # Errors
-    /// The table does not answer, or the item is corrupt.
     pub async fn load(store: &dyn Store, workspace: &WorkspaceId) -> Result<Self, Error> {
         match store.get(&state_tracker_key(workspace)).await? {
             Some(item) => Ok(Self { tracker: read(&item)?, version: item.version }),

@@ -87,17 +87,11 @@ impl Stops {
     }
 
     /// Reads the stops of a workspace.
-    ///
-    /// # Errors
-    /// The table does not respond, or the item is corrupt.
     pub async fn load(store: &dyn Store, workspace: &WorkspaceId) -> Result<Self, Error> {
         Self::of(store.get(&stops_key(workspace)).await?.as_ref())
     }
 
     /// The stops of workspaces, in their order.
-    ///
-    /// # Errors
-    /// The table does not answer, or an item is corrupt.
     pub async fn load_all(store: &dyn Store, workspaces: &[&WorkspaceId]) -> Result<Vec<Self>, Error> {
         let mut found = Vec::with_capacity(workspaces.len());
         for ids in workspaces.chunks(MOST_KEYS) {

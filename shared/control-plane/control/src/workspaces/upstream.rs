@@ -31,9 +31,6 @@ pub enum UpstreamState {
 }
 
 /// Replays the applies that have followed the run `id` in its workspace.
-///
-/// # Errors
-/// The table does not respond, or an item is corrupt.
 pub async fn upstream_state(store: &dyn Store, objects: &dyn Objects, id: &RunId) -> Result<UpstreamState, Error> {
     replay(store, objects, id, false).await
 }

@@ -37,9 +37,6 @@ pub(crate) async fn find(store: &dyn Store, run: &Run) -> Result<Vec<UpstreamCha
 }
 
 /// Stores the changes for the runs of the commit `at`.
-///
-/// # Errors
-/// The table does not respond.
 pub async fn record(
     store: &dyn Store,
     workspace: &WorkspaceId,

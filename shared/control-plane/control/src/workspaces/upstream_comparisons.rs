@@ -142,9 +142,6 @@ pub(crate) fn put(run: &RunId, comparisons: &[UpstreamComparison], now: Timestam
 }
 
 /// Returns all comparisons of a run. The caller drops those that its reader is not allowed to see.
-///
-/// # Errors
-/// The table does not respond, or the item is corrupt.
 pub async fn find(store: &dyn Store, run: &Run) -> Result<Vec<UpstreamComparison>, Error> {
     // What an upstream workspace once applied says nothing after it has lost the change.
     let is_outdated = run.findings().iter().any(|finding| finding.reason == FindingCode::UpstreamChanged.code());

@@ -58,9 +58,6 @@ pub(crate) fn note_run(ledger: &mut ChainRow, run: &Run, format: RecordFormat) {
 }
 
 /// The status of each workspace. One whose lock cannot be read is left out.
-///
-/// # Errors
-/// The table does not answer.
 pub(crate) async fn statuses(
     store: &dyn Store,
     caller: &Caller,

@@ -125,9 +125,6 @@ pub fn roles_of_phase(roles: &[AwsRole], phase: Phase) -> BTreeSet<String> {
 }
 
 /// Checks the entries of the workspace `id`.
-///
-/// # Errors
-/// The first invalid field.
 pub(crate) fn validate(roles: &[AwsRole], id: &WorkspaceId) -> Result<(), SpecError> {
     require("aws_roles", roles.len() <= MOST_ROLES, "must have at most 100 entries")?;
     roles.iter().try_for_each(|role| role.validate(id))?;

@@ -84,9 +84,6 @@ impl KeptBackend {
     }
 
     /// Checks the settings, which become part of IAM policies.
-    ///
-    /// # Errors
-    /// The first invalid field.
     pub fn validate_settings(&self) -> Result<(), SpecError> {
         let is_bucket = is_literal(&self.bucket, 63) && !self.bucket.contains('/');
         require(

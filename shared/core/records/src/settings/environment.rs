@@ -204,9 +204,6 @@ pub fn without_line_end(secret: &str) -> &str {
 }
 
 /// Checks the variables of the workspace `id`.
-///
-/// # Errors
-/// The first invalid field.
 pub(crate) fn validate(all: &[EnvironmentVariable], id: &WorkspaceId) -> Result<(), SpecError> {
     require("environment", all.len() <= MOST_VARIABLES, "must have at most 100 entries")?;
     all.iter().try_for_each(|one| one.validate(id))?;

@@ -60,9 +60,6 @@ fn is_mirror(text: &str) -> bool {
 
 impl ProviderSources {
     /// Checks the settings of workspace `id`.
-    ///
-    /// # Errors
-    /// The first invalid field.
     pub(crate) fn validate(&self, id: &WorkspaceId) -> Result<(), SpecError> {
         require("providers.credentials", self.credentials.len() <= 16, "must have at most 16 entries")?;
         let mut seen = std::collections::BTreeSet::new();

@@ -475,9 +475,6 @@ impl KeptBackend {
     }
 
     /// Checks the settings, and that `engine` can take their locks.
-    ///
-    /// # Errors
-    /// The first invalid field.
     pub fn validate(&self, engine: &Engine) -> Result<(), SpecError> {
         self.validate_settings()?;
         let is_able = if self.takes_lock_file() { engine.has_lock_file() } else { engine.release() >= (1, 9) };
@@ -586,9 +583,6 @@ impl WorkspaceSpec {
     }
 
     /// Checks the spec of workspace `id`, without access to other documents or to AWS.
-    ///
-    /// # Errors
-    /// The first invalid field.
     pub fn validate(&self, id: &WorkspaceId) -> Result<(), SpecError> {
         require("name", plain(&self.name, 128), "must have 1 to 128 characters, without control characters")?;
         require("name", self.name.parse::<WorkspaceId>().is_err(), "must not look like a workspace id")?;

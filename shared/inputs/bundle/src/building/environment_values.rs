@@ -36,9 +36,6 @@ pub struct EnvironmentValues {
 
 impl EnvironmentValues {
     /// Reads the environment for the folder of `source`. `secrets` are the variables that the workspace sets as such.
-    ///
-    /// # Errors
-    /// The variables of the folder cannot be read.
     pub fn of(
         source: &Source,
         secrets: &[String],

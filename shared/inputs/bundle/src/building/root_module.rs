@@ -95,9 +95,6 @@ impl RootModule {
     }
 
     /// Gives the backend these settings, as `-backend-config` does.
-    ///
-    /// # Errors
-    /// A file is invalid.
     pub fn override_backend(&mut self, backend_config: &[Value], limits: &Limits) -> Result<(), BundleError> {
         for value in backend_config {
             for Attribute { key, value, .. } in body(value, limits)?.attributes {

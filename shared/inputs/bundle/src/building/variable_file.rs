@@ -112,9 +112,6 @@ impl Source {
     }
 
     /// The variable files that the engine finds by their names, in the order in which it reads them. A later value wins.
-    ///
-    /// # Errors
-    /// A file cannot be read.
     pub fn found_variable_files(&self, limits: &Limits) -> Result<Vec<VariableFile>, BundleError> {
         let folder = self.planned();
         let names = fs::read_dir(&folder).map_err(BundleError::io("read", &folder))?.flatten();

@@ -47,9 +47,6 @@ impl VerifiedBundle {
     }
 
     /// The AWS account of the unit's `iam_role`, in which Terragrunt itself would act.
-    ///
-    /// # Errors
-    /// The bundle cannot be read.
     pub fn role_account(&self) -> Result<Option<String>, BundleError> {
         let account = self.tree.read(ROLE_ACCOUNT_FILE, &self.limits)?.and_then(|bytes| String::from_utf8(bytes).ok());
         Ok(account.filter(|account| is_account(account)))

@@ -18,9 +18,6 @@ impl VerifiedBundle {
     }
 
     /// Finds where the resources, their arguments and the calls of modules are written, without those inside of downloaded modules.
-    ///
-    /// # Errors
-    /// A file cannot be read.
     pub fn source_lines(
         &self,
         configuration: &CheckedConfiguration,
@@ -58,9 +55,6 @@ impl VerifiedBundle {
     }
 
     /// Parses all modules, before any of their code runs. Workspace secrets set the root variables `secret_variables`.
-    ///
-    /// # Errors
-    /// A file cannot be read.
     pub fn read_modules(
         &self,
         secret_variables: &[&str],

@@ -17,9 +17,6 @@ use crate::table::rows::{self, RunRow};
 
 /// Records the `reviews` that can count for `run` now. Once the merge has proposed the run, reviews can only be taken away. If it was
 /// approved with one of those, it ends, and a fresh run asks a person. Returns the run as it is then.
-///
-/// # Errors
-/// AWS does not answer.
 pub async fn record_reviews(context: &StepContext<'_>, run: &Run, reviews: Vec<DecisionRecord>) -> Result<Run, Error> {
     let StepContext { store, now, .. } = *context;
     let given = Vec::from_iter(reviews.into_iter().map(|decision| Agreement { decision, groups: Vec::new() }));

@@ -40,9 +40,6 @@ struct Comparison<'a> {
 }
 
 /// The effects of each change, in the order of `changes`. `after` has all of them, and `before` none.
-///
-/// # Errors
-/// The table does not answer, or a document is corrupt.
 pub(super) async fn of(
     before: &dyn Store,
     after: &dyn Store,

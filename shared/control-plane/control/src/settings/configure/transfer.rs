@@ -19,9 +19,6 @@ use crate::table::retry::{Attempt, commit};
 use crate::table::rows;
 
 /// Gives a document another source on behalf of `caller`, who may change it at once. Pipelines whose changes wait for a person cannot do this.
-///
-/// # Errors
-/// A refusal, or AWS does not answer.
 pub async fn transfer(
     context: &StepContext<'_>,
     rules: &ConfigurationRules,

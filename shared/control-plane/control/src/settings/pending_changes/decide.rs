@@ -17,9 +17,6 @@ use crate::table::retry::{Attempt, commit};
 use crate::table::rows;
 
 /// Records a person's decision about a change. The first decision counts. [`carry_out`](super::carry_out) does the rest.
-///
-/// # Errors
-/// A refusal, or AWS does not answer.
 pub async fn decide(
     context: &StepContext<'_>,
     rules: &ConfigurationRules,

@@ -32,9 +32,6 @@ struct Question {
 
 /// The answer of `reviewer` about `run`. If an earlier call has asked, this is the recorded answer, or a cause to ask a person if
 /// that call ended without one.
-///
-/// # Errors
-/// The table does not answer.
 pub(super) async fn ask_once(
     store: &dyn Store,
     reviewer: &dyn Reviewer,

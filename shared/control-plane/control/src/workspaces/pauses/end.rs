@@ -59,9 +59,6 @@ pub(crate) async fn resume_by_cli_run(context: &StepContext<'_>, run: &Run, show
 
 /// Resumes the workspace if `plan` is a pipeline's, is newer than the pause, and has no changes. The caller knows that a job has
 /// reported it for the head of the branch, and which commits are `older`.
-///
-/// # Errors
-/// The table does not respond.
 pub async fn resume_by_plan(context: &StepContext<'_>, plan: &Run, older: &[CommitId]) -> Result<(), Error> {
     if plan.kind != Kind::PlanOnly || plan.status != Status::NoChanges || !is_full(plan) {
         return Ok(());
@@ -74,9 +71,6 @@ pub async fn resume_by_plan(context: &StepContext<'_>, plan: &Run, older: &[Comm
 }
 
 /// The pull requests whose reconciliation can tell whether one of these workspaces resumes. A push or a run from the CLI has none of its own.
-///
-/// # Errors
-/// The table does not respond.
 pub async fn merges_to_reconcile(
     store: &dyn Store,
     workspaces: &[&WorkspaceId],

@@ -51,17 +51,11 @@ impl WorkspacePause {
     }
 
     /// Reads the pause of a workspace.
-    ///
-    /// # Errors
-    /// The table does not respond, or the item is corrupt.
     pub async fn load(store: &dyn Store, workspace: &WorkspaceId) -> Result<Self, Error> {
         Self::from_item(workspace, store.get(&pause_key(workspace)).await?.as_ref())
     }
 
     /// Reads the pauses of those `workspaces` that are paused. A corrupt item is left out: it fails the runs of its own workspace.
-    ///
-    /// # Errors
-    /// The table does not respond.
     pub async fn load_paused(store: &dyn Store, workspaces: &[&WorkspaceId]) -> Result<Vec<Self>, Error> {
         let mut found = Vec::new();
         for ids in workspaces.chunks(MOST_KEYS) {

@@ -19,9 +19,6 @@ use crate::workspaces::plan_comparison::Touched;
 use crate::workspaces::upstream::{UpstreamState, upstream_state};
 
 /// Notes that the merge `id` is held back in a workspace by `cause`, or with `None` that it no longer is.
-///
-/// # Errors
-/// The table does not answer.
 pub async fn note_merge(
     context: &StepContext<'_>,
     workspace: &WorkspaceId,
@@ -54,9 +51,6 @@ pub async fn note_merge(
 }
 
 /// Ends those of `candidates` whose change `plan` does not have. The caller knows that it has planned the newest commit of the target branch.
-///
-/// # Errors
-/// The table does not answer.
 pub async fn end_absent(context: &StepContext<'_>, plan: &Run, candidates: &[&Stop]) -> Result<(), Error> {
     let touched = Touched::by_run(context.objects, plan).await;
     let mut absent = Vec::new();
@@ -89,9 +83,6 @@ pub(crate) async fn end_overruled(
 }
 
 /// Ends the stops of changes that were missing upstream and are applied there now. Returns the stops that are left.
-///
-/// # Errors
-/// The table does not respond.
 pub async fn end_recovered(
     context: &StepContext<'_>,
     workspace: &WorkspaceId,

@@ -122,9 +122,6 @@ impl WithdrawnChanges {
 }
 
 /// Remembers a withdrawn change that has no stop.
-///
-/// # Errors
-/// The table does not respond.
 pub async fn remember_withdrawn(
     context: &StepContext<'_>,
     workspace: &WorkspaceId,
