@@ -22,8 +22,8 @@ impl Threshold {
         };
         // A record without a sentence counts as medium, although people see it as "not checked".
         let findings = review.plans.iter().flat_map(|plan| plan.all_findings().map(move |finding| (plan, finding)));
-        let reaching = findings.filter(|(plan, one)| one.severity <= level && !plan.is_accepted(one));
-        let gravest = reaching.min_by_key(|(_, one)| (one.severity, one.is_vague));
+        let reaching = findings.filter(|(plan, one)| one.severity.is_at_least(level) && !plan.is_accepted(one));
+        let gravest = reaching.min_by_key(|(_, one)| (one.severity.sort_key(), one.is_vague));
 
         let first =
             |why: fn(&PlanSummary<'_>) -> Option<String>| review.plans.iter().find_map(|plan| Some((plan, why(plan)?)));

@@ -71,7 +71,10 @@ impl Approvals {
 
     /// The listed findings that are critical or high.
     pub(super) fn severe_findings(&self) -> impl Iterator<Item = &ShownFinding> {
-        self.shown.iter().flat_map(|shown| &shown.findings).filter(|finding| finding.severity <= Severity::High)
+        self.shown
+            .iter()
+            .flat_map(|shown| &shown.findings)
+            .filter(|finding| finding.severity.is_at_least(Severity::High))
     }
 }
 

@@ -34,7 +34,7 @@ pub(super) fn rows(
         headline: count(number, "further finding"),
         detail: String::new(),
     }));
-    rows.retain(|row| row.severity <= lowest);
+    rows.retain(|row| row.severity.is_at_least(lowest));
     rows
 }
 

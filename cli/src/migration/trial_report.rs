@@ -1,6 +1,6 @@
 //! `plangate repo report`: what plangate would have done during a side-by-side trial.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::{BTreeMap, BTreeSet, HashMap};
 
 use plangate_api::RunView;
 use plangate_auto_approval::rules;
@@ -49,7 +49,7 @@ struct TrialReport {
     findings: BTreeMap<String, Vec<String>>,
     /// The runs by the severities and the headlines of their findings. `None` is an unknown severity.
     #[serde(skip)]
-    headlines: BTreeMap<(Option<Severity>, String), BTreeSet<String>>,
+    headlines: HashMap<(Option<Severity>, String), BTreeSet<String>>,
     /// The runs that each choice of rule sets would have approved.
     auto_approved: BTreeMap<String, Vec<String>>,
 }
@@ -126,7 +126,9 @@ impl TrialReport {
     /// The most severe first, and of those the most frequent.
     fn headline_rows(&self) -> Vec<Vec<String>> {
         let mut all = Vec::from_iter(&self.headlines);
-        all.sort_by_key(|((severity, _), runs)| (*severity, std::cmp::Reverse(runs.len())));
+        all.sort_by_key(|((severity, headline), runs)| {
+            (severity.map(Severity::sort_key), std::cmp::Reverse(runs.len()), headline)
+        });
         let rows = all.into_iter().map(|((severity, headline), runs)| {
             let severity = severity.map_or("unknown", Severity::code).to_owned();
             vec![severity, runs.len().to_string(), runs.last().cloned().unwrap_or_default(), headline.clone()]

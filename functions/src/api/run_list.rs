@@ -92,7 +92,10 @@ impl Filter {
             && self.contributor.as_ref().is_none_or(|person| run.proposer.includes(person))
             && (self.allows_message(run) || run.findings_total() > 0)
             && self.severity.is_none_or(|least| {
-                Judgement::of_run(run, None, RunContext::default()).verdict.worst().is_some_and(|worst| worst <= least)
+                Judgement::of_run(run, None, RunContext::default())
+                    .verdict
+                    .worst()
+                    .is_some_and(|worst| worst.is_at_least(least))
             })
     }
 

@@ -26,7 +26,7 @@ struct Annotation<'a> {
 pub(crate) fn write(review: &ReviewSummary<'_>, plans: &[JudgedPlan]) -> String {
     let all = review.plans.iter().zip(plans).flat_map(|(summary, plan)| annotations(summary, plan));
     let mut all = Vec::from_iter(all);
-    all.sort_by_key(|annotation| annotation.severity);
+    all.sort_by_key(|annotation| annotation.severity.sort_key());
 
     let mut notifications = vec![notification("note", ReviewSummary::NOTICE)];
     notifications.extend(review.errors.iter().map(|error| notification("error", error)));

@@ -102,7 +102,7 @@ fn severe_findings<'a>(runs: impl IntoIterator<Item = &'a Run>) -> Option<String
     let counts =
         Vec::from_iter(runs.into_iter().filter(|run| run.status != Status::Applied).filter_map(|run| run.severities));
     let all = counts.iter().copied().fold(SeverityCounts::default(), SeverityCounts::plus);
-    let (severity, number) = all.highest().filter(|(severity, _)| *severity <= Severity::High)?;
+    let (severity, number) = all.highest().filter(|(severity, _)| severity.is_at_least(Severity::High))?;
     Some(if counts.len() == 1 { count(number, &format!("{severity} finding")) } else { format!("{severity} findings") })
 }
 

@@ -4,6 +4,7 @@
 /// a variant is its `meaning`.
 ///
 /// If the name of the enum is followed by `=> TYPE`, each variant also has a value of that type: `Variant = "code" => value`.
+/// An `unordered enum` has no `Ord`.
 #[macro_export]
 macro_rules! coded_enum {
     (
@@ -25,10 +26,20 @@ macro_rules! coded_enum {
     };
     (
         $(#[$meta:meta])*
-        pub enum $enum:ident { $($(#[doc = $doc:literal])+ $name:ident = $code:literal,)* }
+        pub enum $enum:ident { $($variants:tt)* }
+    ) => {
+        $crate::coded_enum! {
+            $(#[$meta])*
+            #[derive(PartialOrd, Ord)]
+            pub unordered enum $enum { $($variants)* }
+        }
+    };
+    (
+        $(#[$meta:meta])*
+        pub unordered enum $enum:ident { $($(#[doc = $doc:literal])+ $name:ident = $code:literal,)* }
     ) => {
         $(#[$meta])*
-        #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, ::serde::Serialize, ::serde::Deserialize)]
+        #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, ::serde::Serialize, ::serde::Deserialize)]
         pub enum $enum {
             $($(#[doc = $doc])+ #[serde(rename = $code)] $name,)*
         }

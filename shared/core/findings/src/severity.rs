@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 
 coded_enum! {
     /// How much a finding matters. The most severe sorts first.
-    pub enum Severity {
+    pub unordered enum Severity {
         /// Irreversible, or exposes the account.
         Critical = "critical",
         /// A likely outage, or access that matters.
@@ -17,6 +17,46 @@ coded_enum! {
         Medium = "medium",
         /// Housekeeping.
         Low = "low",
+    }
+}
+
+// Without `Ord`, because "the larger one" could mean the more severe or the later.
+impl Severity {
+    /// A key that sorts the most severe first.
+    pub const fn sort_key(self) -> u8 {
+        self as u8
+    }
+
+    pub const fn is_at_least(self, other: Self) -> bool {
+        self.sort_key() <= other.sort_key()
+    }
+
+    pub const fn is_above(self, other: Self) -> bool {
+        !other.is_at_least(self)
+    }
+
+    pub const fn is_at_most(self, other: Self) -> bool {
+        other.is_at_least(self)
+    }
+
+    pub const fn is_below(self, other: Self) -> bool {
+        !self.is_at_least(other)
+    }
+
+    /// Raises it to `floor`.
+    #[must_use]
+    pub const fn at_least(self, floor: Self) -> Self {
+        if self.is_at_least(floor) { self } else { floor }
+    }
+
+    /// Lowers it to `ceiling`.
+    #[must_use]
+    pub const fn at_most(self, ceiling: Self) -> Self {
+        if self.is_at_least(ceiling) { ceiling } else { self }
+    }
+
+    pub fn highest(severities: impl IntoIterator<Item = Self>) -> Option<Self> {
+        severities.into_iter().reduce(Self::at_least)
     }
 }
 

@@ -173,13 +173,13 @@ impl Described<'_> {
     }
 
     /// Returns a key that sorts by severity, and then by how far access reaches.
-    pub fn rank(&self) -> (Severity, u8) {
+    pub fn rank(&self) -> (u8, u8) {
         let position = match &self.description {
             Some(one) if !one.is_certain => 3,
             Some(one) if one.is_unlimited || one.grades.contains(&Grade::Public) => 0,
             Some(_) => 1,
             None => 2,
         };
-        (self.severity(), position)
+        (self.severity().sort_key(), position)
     }
 }

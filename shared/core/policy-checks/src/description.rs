@@ -167,10 +167,16 @@ impl Description {
     pub(super) fn joined(mut all: Vec<Self>) -> Option<Self> {
         all.sort_by_key(|one| {
             let grade = one.grades.first().copied().unwrap_or(Grade::FurtherActions);
-            (one.severity().unwrap_or(Severity::Medium), one.is_vague, !one.is_certain, grade, !one.is_unlimited)
+            (
+                one.severity().unwrap_or(Severity::Medium).sort_key(),
+                one.is_vague,
+                !one.is_certain,
+                grade,
+                !one.is_unlimited,
+            )
         });
         for one in &mut all {
-            one.text.is_severe = one.severity().is_some_and(|severity| severity <= Severity::High);
+            one.text.is_severe = one.severity().is_some_and(|severity| severity.is_at_least(Severity::High));
         }
         let mut seen = BTreeSet::new();
         let mut texts = all.iter().flat_map(Self::sentences).filter(|text| seen.insert(&text.claim)).cloned();

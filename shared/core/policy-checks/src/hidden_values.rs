@@ -50,7 +50,7 @@ impl HiddenValues {
             let excerpts = Excerpts::new(plan, policy, projection.secrets(plan, policy));
             for (address, severity) in harmful_drift(plan, &excerpts, account) {
                 let known = values.drift.entry(displayed(address)).or_insert(severity);
-                *known = severity.min(*known);
+                *known = severity.at_least(*known);
             }
         }
         values

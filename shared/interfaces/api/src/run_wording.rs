@@ -52,7 +52,9 @@ impl RunView {
     pub fn is_worth_describing(&self, top: Option<&TopFinding>) -> bool {
         let is_small = self.projection_bytes().is_some_and(|bytes| bytes <= LARGEST_IN_LIST);
         let least = if self.run.status == Status::AwaitingApproval { Severity::Medium } else { Severity::High };
-        self.judgement.is_none() && is_small && top.is_some_and(|top| top.severity().is_none_or(|own| own <= least))
+        self.judgement.is_none()
+            && is_small
+            && top.is_some_and(|top| top.severity().is_none_or(|own| own.is_at_least(least)))
     }
 
     /// Whether the apply was confirmed, in one line. `None` if its workspace does not ask for that.

@@ -81,13 +81,14 @@ impl Explanation {
             let hidden =
                 judged.hidden.filter(|_| finding.reasons.iter().any(|code| code == FindingCode::DriftPresent.code()));
             let of_drift = finding.subjects.iter().filter_map(|subject| hidden?.severity_of_drift(&subject.address));
-            let severity = own.iter().filter_map(|one| one.severity).chain(of_drift).min();
-            if let Some(severity) = severity.filter(|severity| finding.is_vague || *severity < finding.severity) {
+            let severity = Severity::highest(own.iter().filter_map(|one| one.severity).chain(of_drift));
+            if let Some(severity) = severity.filter(|severity| finding.is_vague || severity.is_above(finding.severity))
+            {
                 (finding.severity, finding.is_vague) = (severity, false);
                 details.push(grades::decided_by_hidden_value());
             }
         }
-        findings.sort_by_key(|one| one.finding.severity);
+        findings.sort_by_key(|one| one.finding.severity.sort_key());
 
         let empty = Directory::default();
         let (vague, effects) = split(findings, Draft::merge_key)
@@ -114,13 +115,13 @@ pub(crate) fn to_facts(findings: Vec<(Finding, String)>) -> Vec<Fact> {
     });
 
     let kind = |(finding, (workspaces, _)): &(Finding, (String, u64))| {
-        (finding.severity, finding.reasons.first().cloned(), workspaces.clone(), finding.acceptance.clone())
+        (finding.severity.sort_key(), finding.reasons.first().cloned(), workspaces.clone(), finding.acceptance.clone())
     };
     let mut seen = BTreeMap::<_, usize>::new();
     let (kept, folded): (Vec<_>, Vec<_>) = findings.partition(|one| {
         let count = seen.entry(kind(one)).or_default();
         *count += 1;
-        one.0.severity <= Severity::High || one.0.is_unverified || *count <= MAX_SIMILAR_FINDINGS
+        one.0.severity.is_at_least(Severity::High) || one.0.is_unverified || *count <= MAX_SIMILAR_FINDINGS
     });
 
     let rows = kept.into_iter().map(|one| vec![one]).chain(split(folded, kind)).filter_map(|similar| {
@@ -130,7 +131,7 @@ pub(crate) fn to_facts(findings: Vec<(Finding, String)>) -> Vec<Fact> {
         Some((finding.severity, Fact { workspaces: places.pop()?.0, finding_count, ..finding.to_fact() }))
     });
     let mut rows = Vec::from_iter(rows);
-    rows.sort_by_key(|(severity, _)| *severity);
+    rows.sort_by_key(|(severity, _)| severity.sort_key());
     rows.into_iter().map(|(_, fact)| fact).collect()
 }
 

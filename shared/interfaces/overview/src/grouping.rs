@@ -17,7 +17,7 @@ use std::cmp::Reverse;
 use std::hash::Hash;
 
 use plangate_base::display::count;
-use plangate_findings::{Severity, SeverityCounts};
+use plangate_findings::SeverityCounts;
 
 use crate::fact::{Fact, FactKind};
 use crate::findings::{Finding, severities, to_facts};
@@ -132,13 +132,13 @@ fn compare(runs: &[GroupInput<'_>]) -> Comparison {
     Comparison { sections, differences }
 }
 
-fn position(fact: &Fact) -> (u8, Option<Severity>) {
+fn position(fact: &Fact) -> (u8, Option<u8>) {
     match fact.kind {
         FactKind::Summary => (0, None),
         FactKind::Forbidden | FactKind::Partial => (1, None),
-        FactKind::Finding(severity) if fact.is_severe() => (2, Some(severity)),
+        FactKind::Finding(severity) if fact.is_severe() => (2, Some(severity.sort_key())),
         FactKind::Unreviewable | FactKind::Limitation => (3, None),
-        FactKind::Finding(severity) => (4, Some(severity)),
+        FactKind::Finding(severity) => (4, Some(severity.sort_key())),
         _ if fact.needs_attention() => (5, None),
         _ => (6, None),
     }
@@ -153,7 +153,7 @@ fn merged_findings<K: Eq + Hash>(runs: &[GroupInput<'_>], further_key: impl Fn(&
     // With other addresses, the row would claim resources for workspaces that do not have them.
     let mut equal =
         split(all.collect(), |(_, finding)| (finding.merge_key(), finding.resources.clone(), further_key(finding)));
-    equal.sort_by_key(|same| (same.first().map(|(_, finding)| finding.severity), same.len()));
+    equal.sort_by_key(|same| (same.first().map(|(_, finding)| finding.severity.sort_key()), same.len()));
 
     let merged = equal.into_iter().filter_map(|same| {
         let (runs, findings) = same.into_iter().unzip();

@@ -60,7 +60,7 @@ impl Judgement {
         let mut judgement = self.clone();
         judgement.verdict.severities = self.verdict.severities.plus(severities(&late));
         judgement.effects.splice(..0, late);
-        judgement.effects.sort_by_key(|effect| effect.severity);
+        judgement.effects.sort_by_key(|effect| effect.severity.sort_key());
         judgement
     }
 
@@ -75,7 +75,7 @@ impl Judgement {
 
         let mut unverified = Vec::new();
         for stored in self.findings() {
-            if !own.findings().any(|one| is_about_same(one, stored) && one.severity <= stored.severity) {
+            if !own.findings().any(|one| is_about_same(one, stored) && one.severity.is_at_least(stored.severity)) {
                 let details = [UNVERIFIED.to_owned()].into_iter().chain(stored.details.clone()).collect();
                 unverified.push(Finding {
                     details,
@@ -86,7 +86,7 @@ impl Judgement {
             }
         }
         own.effects.extend(unverified);
-        own.effects.sort_by_key(|effect| effect.severity);
+        own.effects.sort_by_key(|effect| effect.severity.sort_key());
 
         let subjects = Vec::from_iter(self.effects.iter().flat_map(|finding| &finding.subjects));
         for subject in own.effects.iter_mut().flat_map(|finding| &mut finding.subjects) {
@@ -139,7 +139,7 @@ impl Judgement {
         for finding in effects.iter_mut().filter(|finding| needs_plan(finding)) {
             (finding.severity, finding.is_unrated) = (Severity::Critical, true);
         }
-        effects.sort_by_key(|effect| (effect.severity, effect.is_unrated));
+        effects.sort_by_key(|effect| (effect.severity.sort_key(), effect.is_unrated));
 
         // Releases 0.5 and 0.6 have counted the findings, with the plan.
         let rated = severities(&effects);

@@ -61,7 +61,7 @@ impl Badge {
 }
 
 /// A label on the color of a severity.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Template)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Template)]
 #[template(ext = "html", source = r#"<span class="severity {{+ severity }}">{{ self.text() }}</span>"#)]
 pub(crate) struct Pill {
     severity: Severity,
@@ -79,6 +79,10 @@ impl Pill {
             (_, Weight::Notice) => Severity::Medium,
         };
         Self { severity, label: fact.label }
+    }
+
+    pub(crate) fn graver(self, other: Self) -> Self {
+        std::cmp::min_by_key(self, other, |pill| (pill.severity.sort_key(), pill.label))
     }
 
     fn text(&self) -> String {

@@ -36,7 +36,7 @@ impl ResourceLinks {
             for address in fact.addresses.iter().filter(|address| shown.contains(address)) {
                 let new = LinkTarget { number: targets.len(), pill: Pill::from_fact(fact) };
                 let target = targets.entry(address.clone()).or_insert(new);
-                target.pill = target.pill.min(new.pill);
+                target.pill = target.pill.graver(new.pill);
             }
         }
         Self { targets, verdicts: BTreeMap::new() }

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 
 use plangate_api::Checklist;
 use plangate_base::display::{capital, count, inert, list_some, truncate};
-use plangate_overview::{Fact, GroupSummary, RunSummary, TextStyle, VerdictLine};
+use plangate_overview::{Fact, GroupSummary, RunSummary, Severity, TextStyle, VerdictLine};
 use plangate_records::run::Run;
 use plangate_records::run::batch::{MAX_BATCH_RUNS, RunBatch};
 use plangate_records::run::lifecycle::Status;
@@ -164,7 +164,7 @@ impl PullRequestRuns<'_> {
         }));
 
         let runs = || new.iter().chain(expiring).map(|(run, _)| *run);
-        let worst = runs().filter_map(|run| Some(run.severities?.highest()?.0)).min();
+        let worst = Severity::highest(runs().filter_map(|run| Some(run.severities?.highest()?.0)));
         let text = card::notification(worst, runs().next(), &rows.first()?.1);
         Some(Message { text, blocks: rows.into_iter().map(|(block, _)| block).collect() })
     }

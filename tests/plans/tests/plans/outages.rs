@@ -74,9 +74,9 @@ fn check(reasons: &[&str], cases: Vec<(&str, Vec<Value>, Option<Severity>)>) -> 
     for (name, rows, expected) in cases {
         let (_, findings) = judge_by(&plan(&rows), json!({}), None);
         let found = findings.iter().find(|one| one.reasons.iter().any(|reason| reasons.contains(&reason.as_str())));
-        let passes = findings.iter().all(|one| one.severity > Severity::High);
+        let passes = findings.iter().all(|one| one.severity.is_below(Severity::High));
         if found.map(|one| one.severity) != expected
-            || expected.is_none_or(|one| one > Severity::High) && !passes && !name.starts_with('!')
+            || expected.is_none_or(|one| one.is_below(Severity::High)) && !passes && !name.starts_with('!')
         {
             wrong.push(format!(
                 "{name}: {:?}",

@@ -59,6 +59,6 @@ pub(crate) async fn load(store: &dyn Store, run: &Run, unseen: u64) -> Result<Op
     let late = from_records(&Vec::from_iter(late.map(|(_, record)| record.clone())));
     shown.severities = shown.severities.plus(late.severities);
     shown.findings.splice(..0, late.findings.into_iter().map(|finding| ShownFinding { late: true, ..finding }));
-    shown.findings.sort_by_key(|finding| finding.severity);
+    shown.findings.sort_by_key(|finding| finding.severity.sort_key());
     Ok(Some(shown))
 }

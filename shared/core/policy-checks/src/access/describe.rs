@@ -130,7 +130,7 @@ impl Subject<'_> {
                 let Some(mut widest) = widest else { return Some(vec![graded]) };
                 let how = if is_hidden(after.get("source_arn")) { "redacted" } else { "unknown until apply" };
                 widest.text.append(&say!("unseen-source", ", for a source that is {how}", how));
-                let has_unseen_part = widest.severity().is_some_and(|severity| severity < Severity::Medium);
+                let has_unseen_part = widest.severity().is_some_and(|severity| severity.is_above(Severity::Medium));
                 Some(vec![Description { has_unseen_part, ..graded.reworded(widest) }])
             }
             RowShape::AclRule | RowShape::Attributes => None,

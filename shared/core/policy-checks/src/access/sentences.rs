@@ -131,7 +131,7 @@ fn with_outsiders(
         description.grades.remove(&Grade::FurtherActions);
         // With this grade, the sentence has weighed the outsider already.
         if description.grades.insert(Grade::OtherAccount) {
-            description.severity = description.severity.map(|severity| severity.min(Severity::High));
+            description.severity = description.severity.map(|severity| severity.at_least(Severity::High));
         }
         if SIGN_IN_AND_CORS_TYPES.contains(&change.kind) && new.iter().all(|one| matches!(one, Outsider::Address(_))) {
             description = description.into_website();

@@ -37,7 +37,7 @@ pub(crate) fn with_context(
 
     let has_new_owner = OWNERS.iter().map(|name| change.after.get(name)).all(|id| id.is_empty() || *id == UNKNOWN);
     if found.is_website && !(is_new && has_new_owner) {
-        found.severity = found.severity().min(Some(Severity::High));
+        found.severity = found.severity().map(|severity| severity.at_least(Severity::High));
     }
 
     // Whom a role trusts matters as much as what it may do.
@@ -67,7 +67,7 @@ fn visible_part(
 
     let [before, after] = &[without_unseen(change.before), without_unseen(&with_known_port(change.after))];
     let visible = describe(Change { before, after, ..change }, path);
-    visible.severity().is_some_and(|severity| severity <= Severity::High).then_some(visible)
+    visible.severity().is_some_and(|severity| severity.is_at_least(Severity::High)).then_some(visible)
 }
 
 /// Completes each network rule of which one port is known to the least that it opens.
@@ -91,13 +91,13 @@ fn with_known_port<'v>(value: &Value<'v>) -> Value<'v> {
 fn lead_with(found: Description, mut words: Description) -> Description {
     let severity = |description: &Description| description.severity().unwrap_or(Severity::Medium);
     // A sentence about the public already weighs what is exposed.
-    let is_said = found.grades.contains(&Grade::Public) || severity(&found) <= severity(&words);
+    let is_said = found.grades.contains(&Grade::Public) || severity(&found).is_at_least(severity(&words));
     if words.is_vague || !found.is_vague && is_said {
         return found;
     }
 
     if !found.is_vague || found.has_unseen_part {
-        words.details.push(Sentence { is_severe: severity(&found) <= Severity::High, ..found.text.clone() });
+        words.details.push(Sentence { is_severe: severity(&found).is_at_least(Severity::High), ..found.text.clone() });
         words.details.extend_from_slice(&found.details);
     }
     found.reworded(words)

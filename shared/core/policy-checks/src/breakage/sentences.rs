@@ -50,7 +50,7 @@ fn broken(constraint: &Constraint, rule: &BrokenRule, who: &str, resource: &Reso
         FindingCode::FirewallWeakened => "is weakened",
         FindingCode::IndexRebuilt => "rebuilds an index",
         FindingCode::MadePublic => "becomes public",
-        _ if constraint.severity > Severity::High => "may not work",
+        _ if constraint.severity.is_below(Severity::High) => "may not work",
         _ => "cannot work",
     };
     let claim = |words| Sentence::new("constraint", &[&rule.kind, &rule.id, &who, &name], words);

@@ -58,7 +58,7 @@ pub(crate) fn describe_one<'a>(
 
     // Grades are for `approvals` and `forbid`, to which this stays drift.
     let joined = Description::joined(all)?;
-    let severity = joined.severity().unwrap_or(Severity::Medium).min(Severity::Medium);
+    let severity = joined.severity().unwrap_or(Severity::Medium).at_least(Severity::Medium);
     let mut description = Description { grades: BTreeSet::new(), ..joined.with_severity(severity) };
     description
         .details

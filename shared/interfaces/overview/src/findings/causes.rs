@@ -50,7 +50,7 @@ pub(super) fn describe<'a>(
     // "Encryption will end" says more than "will be destroyed".
     let says_little = |part: &Part<'_>| !part.draft.finding.is_recorded() && part.draft.details.is_empty();
     parts.sort_by_key(|part| {
-        (part.draft.finding.is_vague, part.is_implied, part.draft.finding.severity, says_little(part))
+        (part.draft.finding.is_vague, part.is_implied, part.draft.finding.severity.sort_key(), says_little(part))
     });
 
     let by_cause = split(parts.into_iter().enumerate().collect(), |(index, part)| part.cause.clone().ok_or(*index));
@@ -58,7 +58,7 @@ pub(super) fn describe<'a>(
     let mut findings = Vec::from_iter(joined);
     headlines::join_verification(&mut findings, records);
     add_users(&mut findings, users.iter().map(|record| plan.record_part(record, judged).draft));
-    findings.sort_by_key(|one| one.finding.severity);
+    findings.sort_by_key(|one| one.finding.severity.sort_key());
     findings
 }
 
@@ -88,8 +88,8 @@ fn add_users(findings: &mut Vec<Draft>, users: impl ExactSizeIterator<Item = Dra
             findings.push(used);
             continue;
         };
-        finding.severity = finding.severity.min(used.finding.severity);
-        details.push(Sentence { is_severe: used.finding.severity <= Severity::High, ..used.headline });
+        finding.severity = finding.severity.at_least(used.finding.severity);
+        details.push(Sentence { is_severe: used.finding.severity.is_at_least(Severity::High), ..used.headline });
         if let Some(joined) = Finding::union(vec![finding.clone(), used.finding]) {
             *finding = joined;
         }
@@ -104,7 +104,7 @@ fn join(parts: Vec<Part<'_>>) -> Option<Draft> {
     let (mut findings, mut sentences, mut remedies) = (Vec::new(), Vec::new(), Vec::new());
     for Part { draft, is_implied, .. } in parts {
         if findings.is_empty() || !is_implied {
-            let is_severe = !is_implied && draft.finding.severity <= Severity::High;
+            let is_severe = !is_implied && draft.finding.severity.is_at_least(Severity::High);
             sentences.push(Sentence { is_severe, ..draft.headline });
             sentences
                 .extend(draft.details.into_iter().map(|one| Sentence { is_severe: is_severe && one.is_severe, ..one }));
@@ -248,7 +248,10 @@ impl<'a> Effects<'a> {
             Some(Actions::Update) => Some((subject, path)),
             // What a replacement also opens or switches off must not end as a detail of the replacement.
             Some(actions)
-                if actions.replaces() && is_about_settings && !is_implied && finding.severity <= Severity::High =>
+                if actions.replaces()
+                    && is_about_settings
+                    && !is_implied
+                    && finding.severity.is_at_least(Severity::High) =>
             {
                 Some((subject, path))
             }
@@ -261,7 +264,7 @@ impl<'a> Effects<'a> {
 fn from_description(severity: Severity, description: &Description, object: Option<&ObjectName>) -> Draft {
     let mut details = description.details.clone();
     // The last sentence of a critical finding can be as grave as its headline.
-    if severity > Severity::High && details.len() > MAX_DETAILS + 1 {
+    if severity.is_below(Severity::High) && details.len() > MAX_DETAILS + 1 {
         let more = details.split_off(MAX_DETAILS).len();
         details.push(say!("more", "The diff shows {more} more such changes", more));
     }

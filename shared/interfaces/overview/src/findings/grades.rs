@@ -43,11 +43,11 @@ pub(super) fn apply(
     let is_redacted =
         parts.flat_map(|part| part.before.iter().chain(&part.after)).any(|side| *side == Shown::Sensitive);
     let ungraded = (subject.is_unreviewable && is_redacted).then_some(Severity::High);
-    let Some(severity) = grade.into_iter().chain(ungraded).min() else { return };
+    let Some(severity) = Severity::highest(grade.into_iter().chain(ungraded)) else { return };
 
-    if !finding.is_vague && severity >= finding.severity {
+    if !finding.is_vague && severity.is_at_most(finding.severity) {
         // The headline has assumed the worst of what it cannot see.
-        if severity > finding.severity && is_complete {
+        if severity.is_below(finding.severity) && is_complete {
             finding.severity = severity;
             details.insert(0, decided_by_hidden_value());
         }

@@ -159,7 +159,9 @@ impl Search<'_> {
         let severity = |workspace: &usize| self.severities.get(workspace)?.get(&address).copied();
         let mut groups = split(form.workspaces.clone(), severity);
         // Of two equally common ones, the graver is the unusual one.
-        groups.sort_by_key(|group| Reverse((group.len(), group.first().and_then(severity).ok_or(()))));
+        groups.sort_by_key(|group| {
+            Reverse((group.len(), group.first().and_then(severity).map(Severity::sort_key).ok_or(())))
+        });
 
         let words = |group: &[usize]| match group.first().and_then(severity) {
             Some(severity) => format!("a {severity} finding"),

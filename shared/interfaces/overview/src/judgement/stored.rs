@@ -31,10 +31,10 @@ impl Judgement {
         cut(&mut self.records, MAX_LIST_BYTES);
 
         // A deletion that the policy allows must not displace a finding.
-        self.effects.sort_by_key(|effect| (!effect.is_recorded(), effect.severity));
+        self.effects.sort_by_key(|effect| (!effect.is_recorded(), effect.severity.sort_key()));
         self.effects.iter_mut().take(MAX_FINDINGS).for_each(shorten);
         self.keep_findings(fitting(&self.effects, MAX_FINDINGS_BYTES).min(MAX_FINDINGS));
-        self.effects.sort_by_key(|effect| effect.severity);
+        self.effects.sort_by_key(|effect| effect.severity.sort_key());
 
         let mut resources = Vec::from_iter(std::mem::take(&mut self.resources));
         resources.sort_by_key(|(_, verdict)| *verdict);

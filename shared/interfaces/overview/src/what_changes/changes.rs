@@ -111,8 +111,10 @@ impl<'c> Changes<'c> {
         index: &'c WorkspaceIndex<'c, 'c>,
         findings: &[Finding],
     ) -> Self {
-        let severe =
-            findings.iter().filter(|finding| finding.severity <= Severity::High).flat_map(|finding| &finding.subjects);
+        let severe = findings
+            .iter()
+            .filter(|finding| finding.severity.is_at_least(Severity::High))
+            .flat_map(|finding| &finding.subjects);
         let severe: HashSet<&str> = severe.map(|subject| subject.address.as_str()).collect();
 
         let directory = index.directory();

@@ -37,7 +37,12 @@ impl ResourceGroup<'_> {
     }
 
     fn pill(&self) -> Option<Pill> {
-        self.group.members.iter().filter_map(|member| self.target(member)).map(|target| target.pill).min()
+        self.group
+            .members
+            .iter()
+            .filter_map(|member| self.target(member))
+            .map(|target| target.pill)
+            .reduce(Pill::graver)
     }
 
     /// The class and the words for the verdict on these members, if they share it.

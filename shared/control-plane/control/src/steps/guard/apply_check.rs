@@ -110,7 +110,9 @@ fn is_new_and_severe(finding: &ShownFinding, known: &ShownFindings) -> bool {
     }
     let is_known = |code: &String| {
         // The most severe sorts first.
-        let alike = || known.findings.iter().filter(|one| one.severity <= finding.severity && one.codes.contains(code));
+        let alike = || {
+            known.findings.iter().filter(|one| one.severity.is_at_least(finding.severity) && one.codes.contains(code))
+        };
         let has = |address: &String| alike().any(|one| one.more_addresses || one.addresses.contains(address));
         alike().next().is_some() && finding.addresses.iter().all(has)
     };

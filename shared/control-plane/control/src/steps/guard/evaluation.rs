@@ -126,7 +126,9 @@ pub(super) async fn evaluate(
     history_findings.extend(impact.findings);
     // The code of a plan can write its document, so this does not depend on the options that the runner has put there.
     history_findings.extend(option_findings(&run.options));
-    history_findings.extend(run.has_skipped_refresh().then(|| Finding::plan(FindingCode::RefreshSkipped)));
+    if run.has_skipped_refresh() {
+        history_findings.push(Finding::plan(FindingCode::RefreshSkipped));
+    }
     let (mut matches, mut users) = (Vec::new(), Vec::new());
     if let (Ok(document), Some(projection), Ok(withhold)) = (&parsed, &projection, redactions(pinned, &policy))
         && context.format.allows(FormatFeature::Objects)
@@ -174,7 +176,8 @@ pub(super) async fn evaluate(
     });
     let summary = StoredSummary::new(context, engine, run, applied.as_ref(), plan);
     // From that format on, every comment that shows a plan says whether it has redacted values.
-    let view = projection.as_ref().filter(|_| run.on_merge.is_some()).and_then(|projection| projection.view().ok());
+    let view =
+        if run.on_merge.is_some() { projection.as_ref().and_then(|projection| projection.view().ok()) } else { None };
     let hides_changes =
         view.is_none_or(|view| !context.format.allows(FormatFeature::RedactedReviews) && view.hides_changes());
     Ok(Evaluation {

@@ -77,7 +77,7 @@ impl<'s> StandIns<'s> {
         if self.has_unproven_group {
             description.is_vague |= self.words.len() == 1
                 && description.details.is_empty()
-                && description.severity().is_none_or(|one| one >= Severity::Medium);
+                && description.severity().is_none_or(|one| one.is_at_most(Severity::Medium));
             description.possible = if description.possible.is_empty() { &[Grade::OtherAccount] } else { Grade::ALL };
         }
         description

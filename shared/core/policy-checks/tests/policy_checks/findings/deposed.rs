@@ -1,6 +1,6 @@
 //! A deposed object is a subject of its own, and takes nothing from the findings about the object in use.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::{BTreeMap, BTreeSet, HashSet};
 use std::process::Command;
 
 use plangate_findings::{FindingCode, FindingRecord, Grade, Severity};
@@ -24,7 +24,7 @@ fn deposed(row: &Value, action: &str) -> Value {
 }
 
 /// The records and consequences that have this deposed `key`, each with its severity and grades.
-fn effects(judged: &Judgement, key: Option<&str>) -> BTreeSet<(String, Severity, BTreeSet<Grade>)> {
+fn effects(judged: &Judgement, key: Option<&str>) -> HashSet<(String, Severity, BTreeSet<Grade>)> {
     let bytes = judged.projection.to_string();
     let view = RedactedPlanView::parse(bytes.as_bytes()).unwrap();
     let records = Vec::from_iter(judged.outcome.findings().iter().map(FindingRecord::from));
@@ -44,8 +44,9 @@ fn effects(judged: &Judgement, key: Option<&str>) -> BTreeSet<(String, Severity,
 #[test]
 fn an_open_port_stays_critical_and_forbidden() {
     let judge = |rows: Vec<Value>| judge_by(&plan(rows), forbids_public(), GuardContext::default());
-    let at_address =
-        |judged: &Judgement| Vec::from_iter(effects(judged, None).into_iter().filter(|one| one.0.contains("aws_")));
+    let at_address = |judged: &Judgement| -> HashSet<_> {
+        effects(judged, None).into_iter().filter(|one| one.0.contains("aws_")).collect()
+    };
     let alone = judge(vec![opens_ssh()]);
     assert!(alone.outcome.forbid()[0].is_blocking());
     assert!(effects(&alone, None).iter().any(|one| one.1 == Severity::Critical));
@@ -122,7 +123,7 @@ fn deposed_objects_lower_no_severity_and_lift_no_forbid_entry_in_the_corpus() {
 
             let found = effects(&both, None);
             for (what, severity, grades) in &expected {
-                let stays = found.iter().any(|one| one.0 == *what && one.1 <= *severity && one.2 == *grades);
+                let stays = found.iter().any(|one| one.0 == *what && one.1.is_at_least(*severity) && one.2 == *grades);
                 assert!(stays, "{name}, {action} at {position}: {what} was {severity}");
             }
             for old in alone.outcome.forbid() {
