@@ -13,6 +13,7 @@ mod rate_limits;
 mod status;
 mod tree;
 pub mod webhook;
+mod written;
 
 pub use checks::{Check, CheckState, Checks};
 pub use error::{CallError, ClientError, is_credential_refused};

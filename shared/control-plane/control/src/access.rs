@@ -93,6 +93,21 @@ pub struct Caller {
 }
 
 impl Caller {
+    fn new(person: Person, identity: String, actor: Actor, bot: bool, grants: Vec<HeldGrant>, now: Timestamp) -> Self {
+        let merged_in = BTreeSet::new();
+        Self {
+            person,
+            identity,
+            actor,
+            bot,
+            grants,
+            administrator: false,
+            identified_at: now,
+            on_behalf_of: None,
+            merged_in,
+        }
+    }
+
     /// The person's name.
     pub const fn person(&self) -> &Person {
         &self.person
@@ -271,17 +286,7 @@ pub async fn identify(
     };
     let grants = grants_of(store, &person, now).await?;
     let actor = Actor::Person { person: person.clone(), arn: caller.arn.clone() };
-    Ok(Caller {
-        person,
-        identity: caller.arn.clone(),
-        actor,
-        bot,
-        grants,
-        administrator: first,
-        identified_at: now,
-        on_behalf_of: None,
-        merged_in: BTreeSet::new(),
-    })
+    Ok(Caller { administrator: first, ..Caller::new(person, caller.arn.clone(), actor, bot, grants, now) })
 }
 
 /// Identifies a Slack user by the ids in a message that Slack has signed. The person has the same permissions as in the API
@@ -294,22 +299,12 @@ pub async fn identify_slack(store: &dyn Store, team: &str, user: &str, now: Time
     let Identity { person, bot, .. } = rows::read(&item)?;
     let grants = grants_of(store, &person, now).await?;
     let actor = Actor::Slack { person: person.clone(), team: team.to_owned(), user: user.to_owned() };
-    Ok(Caller {
-        person,
-        identity: format!("slack:{team}/{user}"),
-        actor,
-        bot,
-        grants,
-        administrator: false,
-        identified_at: now,
-        on_behalf_of: None,
-        merged_in: BTreeSet::new(),
-    })
+    Ok(Caller::new(person, format!("slack:{team}/{user}"), actor, bot, grants, now))
 }
 
 /// Identifies the person who has an account of GitHub or GitLab, by its number, which the forge's API or a signed message names. The
 /// person has the same permissions as in the API (`R48`, `R50`). Only installations with record format 2 may let the caller act, because
-/// release 0.1's functions cannot read [`Actor::GitHost`].
+/// release 0.1's functions cannot read [`Actor::Forge`].
 ///
 /// # Errors
 /// The account has no principal, or the table does not answer.
@@ -320,17 +315,7 @@ pub async fn identify_forge(store: &dyn Store, host: &str, user: u64, now: Times
     let host = host.to_ascii_lowercase();
     let identity = format!("{user}@{host}");
     let actor = Actor::Forge { person: person.clone(), host, user };
-    Ok(Caller {
-        person,
-        identity,
-        actor,
-        bot,
-        grants,
-        administrator: false,
-        identified_at: now,
-        on_behalf_of: None,
-        merged_in: BTreeSet::new(),
-    })
+    Ok(Caller::new(person, identity, actor, bot, grants, now))
 }
 
 /// Identifies the user that a verified token of an OpenID Connect provider names. The person has the same permissions as in the API
@@ -344,17 +329,7 @@ pub(crate) async fn identify_oidc(store: &dyn Store, user: &OidcMatch, now: Time
     let grants = grants_of(store, &person, now).await?;
     let identity = format!("{subject}@{issuer}");
     let actor = Actor::Oidc { person: person.clone(), issuer, subject };
-    Ok(Caller {
-        person,
-        identity,
-        actor,
-        bot,
-        grants,
-        administrator: false,
-        identified_at: now,
-        on_behalf_of: None,
-        merged_in: BTreeSet::new(),
-    })
+    Ok(Caller::new(person, identity, actor, bot, grants, now))
 }
 
 /// Identifies a user whose verified token has the group of readers. The user can read, and nothing else.
@@ -376,17 +351,10 @@ pub(crate) async fn identify_guest(store: &dyn Store, user: &OidcMatch, now: Tim
         until: None,
         limits: None,
     };
-    Ok(Caller {
-        person: Person::guest(),
-        identity: format!("{subject}@{issuer}"),
-        actor: Actor::Oidc { person: Person::guest(), issuer, subject },
-        bot: false,
-        grants: vec![HeldGrant { spec, in_namespaces: BTreeSet::new() }],
-        administrator: false,
-        identified_at: now,
-        on_behalf_of: None,
-        merged_in: BTreeSet::new(),
-    })
+    let identity = format!("{subject}@{issuer}");
+    let actor = Actor::Oidc { person: Person::guest(), issuer, subject };
+    let grants = vec![HeldGrant { spec, in_namespaces: BTreeSet::new() }];
+    Ok(Caller::new(Person::guest(), identity, actor, false, grants, now))
 }
 
 /// Whose account on GitHub or GitLab it is or was. This gives no permissions.

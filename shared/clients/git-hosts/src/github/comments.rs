@@ -12,6 +12,7 @@ use crate::error::CallError;
 use crate::facts::{Comment, LastEdit, WrittenComment, has_same_beginning};
 use crate::http::{PAGE, Request, twice_if_missing};
 use crate::moment::Moment;
+use crate::written::Written;
 
 /// Asks whether comments were edited.
 const EDITS: &str = "query($ids: [ID!]!) { nodes(ids: $ids) { id ... on IssueComment { lastEditedAt } } }";
@@ -65,18 +66,6 @@ struct Node {
 #[derive(Deserialize)]
 struct App {
     id: u64,
-}
-
-#[derive(Deserialize)]
-struct Written {
-    id: u64,
-    updated_at: Moment,
-}
-
-impl From<Written> for WrittenComment {
-    fn from(written: Written) -> Self {
-        Self { id: written.id, at: written.updated_at.timestamp() }
-    }
 }
 
 impl GitHub {

@@ -9,6 +9,7 @@ use crate::error::CallError;
 use crate::facts::{Comment, LastEdit, WrittenComment, has_same_beginning};
 use crate::http::{Request, all_pages, twice_if_missing};
 use crate::moment::Moment;
+use crate::written::Written;
 
 /// The REST API does not tell who has edited a note.
 const LAST_EDIT: &str =
@@ -33,18 +34,6 @@ pub(super) struct Note {
     updated_at: Moment,
     /// Whether GitLab has written it.
     system: bool,
-}
-
-#[derive(Deserialize)]
-struct Written {
-    id: u64,
-    updated_at: Moment,
-}
-
-impl From<Written> for WrittenComment {
-    fn from(written: Written) -> Self {
-        Self { id: written.id, at: written.updated_at.timestamp() }
-    }
 }
 
 impl GitLab {
