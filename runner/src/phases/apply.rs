@@ -1,7 +1,7 @@
 //! The apply phase (`R9`): that very plan, once, after everything that made it that plan has been checked again.
 
 use std::ffi::OsString;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use plangate_base::digest::Digest;
@@ -83,21 +83,23 @@ fn ready(context: &mut PhaseContext<'_>, given_order: &WorkOrder) -> Result<Read
             "the work order for the apply does not specify an approved plan",
         ));
     };
+
+    // The signatures come first, so that an order which no approver has signed reads no secret.
     let signers = approvers::check_signed(context, &approved)?;
     let is_signed = signers.is_some();
     let secrets = secrets::resolve(context.cloud, &context.order.secrets, context.log)?;
     let mut prepared = Prepared::unpack(context, &secrets)?;
+
+    // No provider has started yet, so the plan file and the lock file are checked before any of their code runs.
     let artifact = fetch_artifact(context, &approved)?;
-    if prepared.lock_file != approved.lock_file {
-        let detail =
-            "the lock file in the uploaded configuration differs from the lock file that the plan was made with";
-        return Err(RunnerError::failed(FailureReason::LockFileInvalid, detail));
-    }
+    check_lock_file(&prepared, &approved)?;
     partial::check_plan_file(&artifact, context)?;
     kept_backend::check_plan_file(&artifact, context, &approved)?;
     let mismatch = mismatch_reason(context.order, is_signed);
     let compared = mismatch.map(|reason| check_plan_file(context, &prepared, &artifact, reason)).transpose()?;
     let given = mismatch.map(|reason| GivenValues::of(context, &prepared, reason)).transpose()?;
+
+    // The providers that `init` has installed must be those of the plan.
     let installed = prepared.initialise(context)?;
     prepared.pinned.check_plan_file(&artifact)?;
     let mut schemas = Schemas::fetch(context, &prepared.packages(&installed), &prepared.platform);
@@ -106,6 +108,7 @@ fn ready(context: &mut PhaseContext<'_>, given_order: &WorkOrder) -> Result<Read
         schemas.record(context, &prepared.engine, &prepared.folder);
     }
 
+    // The plan file is shown and redacted again, because the approval names the redacted plan and not the file.
     written_files::restore(context, &prepared.folder, &artifact)?;
     let plan = GivenPlan::new(&prepared, compared.as_ref().unwrap_or(&artifact))?;
     let document = show::document(context, &mut prepared, &plan, &schemas.stored)?;
@@ -119,6 +122,8 @@ fn ready(context: &mut PhaseContext<'_>, given_order: &WorkOrder) -> Result<Read
     if let Some(given) = given {
         given.check(&prepared, &document)?;
     }
+
+    // Before the apply prints anything.
     redaction::learn_plan(
         context,
         &prepared.configuration,
@@ -127,9 +132,28 @@ fn ready(context: &mut PhaseContext<'_>, given_order: &WorkOrder) -> Result<Read
         &withhold,
         RemoteOutputRule::FromPlan,
     )?;
+    let variables = give_variables(context, &mut prepared, &document)?;
+
+    // Last, because everything above can take minutes, and only what follows can change meanwhile.
+    let before = check_nothing_has_changed(context, &prepared, &approved, given_order)?;
+    let publisher = Publisher { document, redactions: withhold };
+    Ok(Ready { prepared, plan: plan.path, variables, before, copies, publisher, signers })
+}
+
+fn check_lock_file(prepared: &Prepared, approved: &ApprovedPlan) -> Result<()> {
+    if prepared.lock_file != approved.lock_file {
+        let detail =
+            "the lock file in the uploaded configuration differs from the lock file that the plan was made with";
+        return Err(RunnerError::failed(FailureReason::LockFileInvalid, detail));
+    }
+    Ok(())
+}
+
+/// Passes the variables that a plan file does not keep. Returns their file, if they need one.
+fn give_variables(context: &mut PhaseContext<'_>, prepared: &mut Prepared, document: &[u8]) -> Result<Option<PathBuf>> {
     let ephemeral = prepared.configuration.ephemeral_variables();
-    let again = prepared.variables.for_apply(ephemeral, prepared.dialect, &document, context.log)?;
-    let variables = if again.is_empty() {
+    let again = prepared.variables.for_apply(ephemeral, prepared.dialect, document, context.log)?;
+    Ok(if again.is_empty() {
         None
     } else if abilities::applies_with_variables(&context.order.engine) {
         Some(prepared.folder.give("apply.tfvars.json", &again.file())?)
@@ -137,19 +161,33 @@ fn ready(context: &mut PhaseContext<'_>, given_order: &WorkOrder) -> Result<Read
         // This engine has no ephemeral variables. Those of an `encryption` block can only come from its environment.
         prepared.engine.environment.extend(again.environment().map(|(name, value)| (name.into(), value.into())));
         None
-    };
+    })
+}
 
+/// Returns the identity of the state.
+fn check_nothing_has_changed(
+    context: &mut PhaseContext<'_>,
+    prepared: &Prepared,
+    approved: &ApprovedPlan,
+    given_order: &WorkOrder,
+) -> Result<StateIdentity> {
+    // The holder of a lock may write the state, and the wait uses up the plan's time.
     kept_backend::wait_for_locks(context)?;
     order::check_expiry(context.order, (context.clock)())?;
-    let before = check_state(context, &approved)?;
+    let before = check_state(context, approved)?;
     state_key::check_backend(context).map_err(|error| error.because(FailureReason::ApplyNotStarted))?;
+
+    // The plan also depends on the outputs of other workspaces.
     prepared.reads.verify(context)?;
     live_outputs::check_unchanged(context, given_order, &prepared.reads)?;
+
+    // Before the apply, which can put secrets into the state that only this workspace knows to be secret.
     kept_backend::name_owner(context, &prepared.folder)?;
+
+    // The last moment at which a stop or an interruption leaves no claim behind.
     context.check_stop()?;
     Interruption::of(context).check()?;
-    let publisher = Publisher { document, redactions: withhold };
-    Ok(Ready { prepared, plan: plan.path, variables, before, copies, publisher, signers })
+    Ok(before)
 }
 
 /// The identity of the state, if it is still that of the plan (`R12`).
@@ -211,22 +249,21 @@ pub(super) fn check_projection(document: &[u8], approved: &ApprovedPlan, is_sign
 /// Writes the claim and applies.
 fn start(context: &mut PhaseContext<'_>, order_digest: Digest, ready: Ready) -> Outcome {
     let Ready { ref prepared, plan, variables, before, copies, publisher, signers } = ready;
+
+    // The claim can be written once, so a repeated task never applies the plan a second time.
     if let Err(error) = claim(context) {
         return Outcome { applied: None, failure: Some(error) };
     }
+    // After the claim: whoever revokes and then finds no claim knows that the apply will not start.
     if let Some(Err(error)) = signers.map(|signers| revocation::check(context, &signers)) {
         return with_unchanged_state(context, order_digest, before, Some(error));
     }
+
+    // Before the engine, because an apply that crashes has changed things too.
     let former_head = publisher.announce(context, &prepared.folder);
     remember_providers(context, prepared);
-    let mut arguments: Vec<OsString> = ["apply", "-input=false", "-json", LOCK_TIMEOUT].map(OsString::from).into();
-    if context.order.options.destroy && abilities::reports_forgetting_as_error(&context.order.engine) {
-        // The approved plan shows each object that is forgotten.
-        arguments.push("-suppress-forget-errors".into());
-    }
-    arguments.extend(prepared.parallelism_argument());
-    arguments.extend(variables.as_deref().map(variable_argument));
-    arguments.push(plan.into());
+
+    let arguments = engine_arguments(context.order, prepared, variables.as_deref(), plan);
     context.log.text("plangate: apply");
     context.evidence.engine_ran = true;
     context.log.hold_diagnostics();
@@ -245,6 +282,8 @@ fn start(context: &mut PhaseContext<'_>, order_digest: Digest, ready: Ready) -> 
         publish::restore_head(context, &prepared.folder, former_head);
         return with_unchanged_state(context, order_digest, before, Some(error));
     }
+
+    // First of all, because a state that the engine could not save exists only in this task.
     let unsaved = keep_errored_state(context, prepared);
     let cause = ended.as_ref().ok().and_then(Ended::cause);
     let failure = failure(&ended, &unsaved, &context.describe_time_limit()).map(|failure| failure.caused_by(cause));
@@ -305,6 +344,18 @@ fn start(context: &mut PhaseContext<'_>, order_digest: Digest, ready: Ready) -> 
         context.evidence.progress = progress::count(context.log, &publisher);
     }
     Outcome { applied: Some(applied), failure }
+}
+
+fn engine_arguments(order: &WorkOrder, prepared: &Prepared, variables: Option<&Path>, plan: PathBuf) -> Vec<OsString> {
+    let mut arguments: Vec<OsString> = ["apply", "-input=false", "-json", LOCK_TIMEOUT].map(OsString::from).into();
+    if order.options.destroy && abilities::reports_forgetting_as_error(&order.engine) {
+        // The approved plan shows each object that is forgotten.
+        arguments.push("-suppress-forget-errors".into());
+    }
+    arguments.extend(prepared.parallelism_argument());
+    arguments.extend(variables.map(variable_argument));
+    arguments.push(plan.into());
+    arguments
 }
 
 /// Leaves later plans the lock file. It comes before the engine, because an apply that crashes can have created resources too.

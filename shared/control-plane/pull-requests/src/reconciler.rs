@@ -152,8 +152,11 @@ impl Worker<'_> {
                     tracing::warn!(code = error.code(), after, "the forge does not answer as expected");
                     let until = now.plus_seconds(after);
                     // All but the write was done, and may need another look before the limit ends.
-                    let next =
-                        record.next.filter(|_| limit == Some(RateLimit::Writes)).map_or(until, |next| next.min(until));
+                    let next = if limit == Some(RateLimit::Writes) {
+                        record.next.map_or(until, |next| next.min(until))
+                    } else {
+                        until
+                    };
                     (record.next, record.ended) = (Some(next), false);
                     self.record_failure(id, &error, workspaces.keys().cloned().collect(), now, until).await.err()
                 }
@@ -235,12 +238,13 @@ impl Worker<'_> {
         now: Timestamp,
     ) -> Result<(), ReconcileError> {
         let id = leased.record.id.clone();
-        let last = self.readings.take(&id).filter(|_| occasion == Occasion::Progress);
+        let last = self.readings.take(&id);
         let forge = if workspaces.is_empty() { None } else { self.forges.client(&id.repository).await? };
         let found = match &forge {
             Some(forge) => {
                 // A comment on a merge can withdraw it from any run, also from one of the command line.
-                if let Some(after) = forge.reserved_for().filter(|_| !leased.record.merged)
+                if let Some(after) = forge.reserved_for()
+                    && !leased.record.merged
                     && !concerns_approved_run(self.store, &leased.record, now).await?
                 {
                     return Err(RateLimit::Reserve.error(after).into());
@@ -268,6 +272,7 @@ impl Worker<'_> {
         }
         let (mut surveyor, mut reused_from) = (Surveyor::new(&context, forge.as_ref(), &id, &situation), None);
         if let Some(last) = last
+            && occasion == Occasion::Progress
             && last.suffices(self.store, leased, &inbox, &situation).await?
         {
             (surveyor, reused_from) = (surveyor.reusing(last.responses), Some(last.at));
@@ -287,25 +292,9 @@ impl Worker<'_> {
             id: &id,
             look_again_at: None,
         };
-        Box::pin(follow_renewals(self.store, &mut reconciler.leased.record, &mut reconciler.situation)).await?;
-        Box::pin(reconciler.complete_accepted()).await?;
-        Box::pin(reconciler.end_replaced()).await?;
-        Box::pin(reconciler.surveyor.survey(&mut reconciler.situation)).await?;
-        let Reconciler { context, surveyor, leased, situation, .. } = &mut reconciler;
-        Box::pin(shown_plans::update(surveyor, &mut leased.record, situation)).await?;
-        Box::pin(notice_reverts(context, surveyor, &mut leased.record, situation)).await?;
-        Box::pin(reconciler.keeper().update()).await?;
-        let allowed = Box::pin(reconciler.follow_up()).await?;
-        Box::pin(reconciler.withdrawer().carry_out_held_cancels()).await?;
-        Box::pin(reconciler.update_stops()).await?;
-        Box::pin(reconciler.answer_commands(inbox)).await?;
-        // After the commands, so that no apply overtakes a cancellation that is already written.
-        Box::pin(reconciler.release_applies(allowed)).await?;
-        Box::pin(reconciler.propose_uploaded()).await?;
-        Box::pin(reconciler.propose_merged()).await?;
-        if reconciler.is_recent_merge() {
-            held_back::announce(&reconciler.context, &reconciler.situation, &reconciler.leased.record).await?;
-        }
+        reconciler.run_steps(inbox).await?;
+
+        // Last, so that people see the result of all steps. A write that has to wait loses nothing, because the record has the work.
         let published = Box::pin(reconciler.publish()).await;
         if published.as_ref().err().is_none_or(ReconcileError::only_delays_writes) {
             Box::pin(reconciler.record_what_is_left()).await?;
@@ -337,7 +326,7 @@ impl Worker<'_> {
         let (runs, newest) = (BTreeMap::new(), BTreeMap::new());
         let mismatch = report.as_ref().and_then(|report| ReportMismatch::find(report, &facts, record));
         // In any mode, because an administrator can change it while a run collects approvals.
-        let listed = Vec::from_iter(workspaces.keys().filter(|_| self.format.allows(FormatFeature::OnMerge)));
+        let listed = if self.format.allows(FormatFeature::OnMerge) { workspaces.keys().collect() } else { Vec::new() };
         let survey = Survey {
             mismatch,
             unmerged: unmerged::find(self.store, &record.id, &listed).await?,
@@ -381,6 +370,40 @@ struct Reconciler<'a> {
 }
 
 impl<'a> Reconciler<'a> {
+    /// Everything that can stop an apply comes before anything that starts one.
+    async fn run_steps(&mut self, inbox: Inbox) -> Result<(), ReconcileError> {
+        // Which runs count: renewals and an interrupted command add some, and only then can a newer commit replace them.
+        Box::pin(follow_renewals(self.worker.store, &mut self.leased.record, &mut self.situation)).await?;
+        Box::pin(self.complete_accepted()).await?;
+        Box::pin(self.end_replaced()).await?;
+
+        // What the git host says about those runs: reviews, checks, the branch and reverts.
+        let Self { context, surveyor, leased, situation, .. } = self;
+        Box::pin(surveyor.survey(situation)).await?;
+        Box::pin(shown_plans::update(surveyor, &mut leased.record, situation)).await?;
+        Box::pin(notice_reverts(context, surveyor, &mut leased.record, situation)).await?;
+
+        // The plans that await the merge follow the survey, and applies whose approval has lapsed end. `allowed` only notes the others.
+        Box::pin(self.keeper().update()).await?;
+        let allowed = Box::pin(self.follow_up()).await?;
+
+        // Withdrawals, first the known ones and then those in new comments.
+        Box::pin(self.withdrawer().carry_out_held_cancels()).await?;
+        Box::pin(self.update_stops()).await?;
+        Box::pin(self.answer_commands(inbox)).await?;
+
+        // Only now, so that no apply overtakes a cancellation that is already written.
+        Box::pin(self.release_applies(allowed)).await?;
+        Box::pin(self.propose_uploaded()).await?;
+        Box::pin(self.propose_merged()).await?;
+
+        // What was not proposed just now is held back.
+        if self.is_recent_merge() {
+            held_back::announce(&self.context, &self.situation, &self.leased.record).await?;
+        }
+        Ok(())
+    }
+
     fn withdrawer(&mut self) -> Withdrawer<'_, 'a> {
         let Self { context, surveyor, situation, leased, .. } = self;
         Withdrawer { context, surveyor, situation, record: &mut leased.record }
@@ -480,8 +503,11 @@ impl<'a> Reconciler<'a> {
 
         let awaited = facts.awaited(run, context.now).cloned();
         let awaits_own_checks = run.renewal().is_some() && situation.has_running_checks(workspace);
-        let allowed =
-            (run.awaits_forge(context.now) && awaited.is_none() && !awaits_own_checks).then(|| run.id.clone());
+        let allowed = if run.awaits_forge(context.now) && awaited.is_none() && !awaits_own_checks {
+            Some(run.id.clone())
+        } else {
+            None
+        };
         if let Some(run) = show_late_findings(context, run, "pull-requests").await? {
             situation.add(run);
         }
@@ -634,9 +660,10 @@ impl<'a> Reconciler<'a> {
             if caller.is_some() && message.is_apply() {
                 self.surveyor.requirements(&mut self.situation).await?;
             }
-            let places = match caller.is_some() && message.is_decision() {
-                true => Box::pin(self.approval_places()).await?,
-                false => ApprovalPlaces::default(),
+            let places = if caller.is_some() && message.is_decision() {
+                Box::pin(self.approval_places()).await?
+            } else {
+                ApprovalPlaces::default()
             };
             let response = CommandInterpreter {
                 situation: &self.situation,
@@ -752,8 +779,10 @@ impl<'a> Reconciler<'a> {
         };
         let answer = Box::pin(executor.execute(command, &mut self.situation)).await?;
         // Only now are the runs of the upstream workspaces known. A run that comes after them cannot have begun yet.
-        for workspace in contents.keys().filter(|_| contents.len() > 1) {
-            Box::pin(self.surveyor.record_upstream_changes(&self.situation, workspace)).await?;
+        if contents.len() > 1 {
+            for workspace in contents.keys() {
+                Box::pin(self.surveyor.record_upstream_changes(&self.situation, workspace)).await?;
+            }
         }
         let record = &mut self.leased.record;
         record.runs.extend(self.situation.newest.clone());
@@ -842,7 +871,8 @@ impl<'a> Reconciler<'a> {
         if record.shown == Some(digest) {
             return Ok(());
         }
-        let milestone = display.milestone(pipeline).filter(|_| self.worker.format.allows(FormatFeature::FewerRequests));
+        let milestone =
+            if self.worker.format.allows(FormatFeature::FewerRequests) { display.milestone(pipeline) } else { None };
         let unchanged = record.written.filter(|(_, written)| record.shown.is_some() && Some(*written) == milestone);
         if let Some(due) = unchanged.map(|(at, _)| at.plus_seconds(PROGRESS_SECONDS)).filter(|due| *due > now) {
             self.look_again_at.get_or_insert(due);

@@ -16,6 +16,7 @@ use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{Actor, Choice, DecisionRecord, Run, Surface};
 use plangate_records::settings::DocumentKind;
 use plangate_records::settings::grant::Action;
+use plangate_records::settings::workspace::WorkspaceSpec;
 
 use crate::access::{Caller, hide_missing_run};
 use crate::approvals::agreements::Count;
@@ -83,72 +84,9 @@ pub(crate) async fn decide_with(
     decision: DecisionRecord,
     signed: Option<&SignedApproval>,
 ) -> Result<(Run, DecisionRecord), Error> {
-    let StepContext { store, workflow, now, .. } = *context;
-    let taken = commit(store, caller.identity(), async || {
-        let (store, mut row) = PrefetchedStore::load_run(store, run).await?;
-        caller.require(Action::Approve, Some(&row.run.workspace))?;
-        let token = row.token.clone();
-        let (projection, unseen_findings) = named_plan(&row.run, &decision);
-        let mut decision = DecisionRecord { projection, ..decision.clone() };
-        let verified = signed_approvals::verify(&row.run, caller, &decision, signed, now);
-        decision.signed_with = verified.as_ref().ok().cloned().flatten();
-        if row.run.decision.as_ref() == Some(&decision) {
-            // An earlier attempt was committed, and its answer was lost.
-            return Ok(Attempt::Done(Taken::Decided(row.run, token)));
-        }
-        let workspace = row.run.workspace.clone();
-        let settings = config_key(DocumentKind::Workspace, workspace.as_str());
-        store.prefetch(&[lock_key(&workspace), settings, shown_findings_key(run)]).await?;
-        let (_, spec, unchanged) = workspace_and_check(&store, &workspace).await?;
-        let rights = ApprovalRights::of(&row.run, Some(&spec));
-        let unseen = || unseen_refusal(&row.run, caller, &decision, unseen_findings);
-        if let Some(refusal) = refusal(&row.run, caller, &decision, rights, now).or_else(unseen).or(verified.err()) {
-            record_without_effect(&store, &row.run, &decision, refusal.reason, now).await?;
-            return Err(with_approvers(&store, caller, &row.run, refusal).await?.into());
-        }
-        let shown = shown_findings::load(&store, &row.run, unseen_findings).await?;
-        if decision.choice == Choice::Reject {
-            row.run.decision = Some(decision.clone());
-            let mut termination = Termination::new(Status::Rejected, decision.by.clone());
-            termination.events.push(EventKind::Decided { decision: decision.clone(), shown });
-            termination.writes.extend([put_decision(run, &decision)?, unchanged]);
-            return Ok(terminate(&store, row, termination, context)
-                .await?
-                .map(|ended| Taken::Decided(ended.run, token)));
-        }
-        if row.run.pinned.as_ref().is_some_and(|pinned| pinned.spec.state != spec.state) {
-            // Rights in the workspace are rights over its present infrastructure.
-            let message = "the workspace's `state` setting has changed since this plan was made";
-            let refusal = Refusal::new(ErrorCode::PlanExpired, message);
-            record_without_effect(&store, &row.run, &decision, refusal.reason, now).await?;
-            return Err(refusal.into());
-        }
-        let lock = LockRow::load(&store, &workspace).await?;
-        // The global freeze is read after the lock.
-        store.prefetch(&[global_freeze_key(), config_key(DocumentKind::Policy, spec.policy.as_str())]).await?;
-        if let Some(refusal) = active_freeze(&store, &lock).await?.as_ref().map(freeze_state::refusal) {
-            record_without_effect(&store, &row.run, &decision, refusal.reason, now).await?;
-            return Err(refusal.into());
-        }
-        if let Some(refusal) = never_applied(&store, &row.run, &spec.policy, now).await? {
-            record_without_effect(&store, &row.run, &decision, refusal.reason, now).await?;
-            return Err(refusal.into());
-        }
-        let signature = signed_approvals::write(&store, run, &decision, signed).await?;
-        if row.run.counts_approvals() || row.run.awaits_merge() {
-            let count = Count::of(&store, &row.run, &decision, rights).await?;
-            if !count.missing.is_empty() || row.run.awaits_merge() {
-                let agreed = count.record(&store, row, signature, shown, now).await?;
-                return Ok(agreed.map(|(run, missing)| Taken::Agreed { run, missing }));
-            }
-            row.run.agreements = count.earlier;
-        }
-        let approval =
-            Approval { decision: &decision, signature, shown, reviewed: None, unchanged: [unchanged, lock.check()] };
-        Ok(approve(&store, row, approval, now).await?.map(|run| Taken::Decided(run, token)))
-    })
-    .await
-    .map_err(hide_missing_run)?;
+    let StepContext { store, workflow, .. } = *context;
+    let attempt = async || try_decision(context, caller, run, &decision, signed).await;
+    let taken = commit(store, caller.identity(), attempt).await.map_err(hide_missing_run)?;
     let (decided, token) = match taken {
         Taken::Decided(run, token) => (run, token),
         Taken::Agreed { run, missing } => {
@@ -160,6 +98,100 @@ pub(crate) async fn decide_with(
     }
     let decision = decided.decision.clone().unwrap_or(decision);
     Ok((decided, decision))
+}
+
+/// Checks the conditions of a decision, in this order.
+async fn try_decision(
+    context: &StepContext<'_>,
+    caller: &Caller,
+    run: &RunId,
+    decision: &DecisionRecord,
+    signed: Option<&SignedApproval>,
+) -> Result<Attempt<Taken>, Error> {
+    let now = context.now;
+    let (store, mut row) = PrefetchedStore::load_run(context.store, run).await?;
+
+    // First, because every later refusal tells something about the run, and is written to its audit log.
+    caller.require(Action::Approve, Some(&row.run.workspace))?;
+
+    let token = row.token.clone();
+    let (projection, unseen_findings) = named_plan(&row.run, decision);
+    let mut decision = DecisionRecord { projection, ..decision.clone() };
+    let verified = signed_approvals::verify(&row.run, caller, &decision, signed, now);
+    decision.signed_with = verified.as_ref().ok().cloned().flatten();
+
+    // An earlier attempt was committed, and its answer was lost. The next step would refuse it as `already-decided`.
+    if row.run.decision.as_ref() == Some(&decision) {
+        return Ok(Attempt::Done(Taken::Decided(row.run, token)));
+    }
+
+    // The present settings say who can approve, so a change of them counts at once.
+    let workspace = row.run.workspace.clone();
+    let settings = config_key(DocumentKind::Workspace, workspace.as_str());
+    store.prefetch(&[lock_key(&workspace), settings, shown_findings_key(run)]).await?;
+    let (_, spec, unchanged) = workspace_and_check(&store, &workspace).await?;
+    let rights = ApprovalRights::of(&row.run, Some(&spec));
+
+    // The decision must name this plan with all its findings, and come from somebody who can make it.
+    let unseen = || unseen_refusal(&row.run, caller, &decision, unseen_findings);
+    if let Some(refusal) = refusal(&row.run, caller, &decision, rights, now).or_else(unseen).or(verified.err()) {
+        record_without_effect(&store, &row.run, &decision, refusal.reason, now).await?;
+        return Err(with_approvers(&store, caller, &row.run, refusal).await?.into());
+    }
+
+    // Before the remaining conditions: stopping a change is safe even during a freeze.
+    let shown = shown_findings::load(&store, &row.run, unseen_findings).await?;
+    if decision.choice == Choice::Reject {
+        row.run.decision = Some(decision.clone());
+        let mut termination = Termination::new(Status::Rejected, decision.by.clone());
+        termination.events.push(EventKind::Decided { decision: decision.clone(), shown });
+        termination.writes.extend([put_decision(run, &decision)?, unchanged]);
+        return Ok(terminate(&store, row, termination, context).await?.map(|ended| Taken::Decided(ended.run, token)));
+    }
+
+    // Before it is counted, so that a refused approval never helps to complete a later one.
+    let lock = LockRow::load(&store, &workspace).await?;
+    if let Some(refusal) = why_not_approvable(&store, &row.run, &spec, &lock, now).await? {
+        record_without_effect(&store, &row.run, &decision, refusal.reason, now).await?;
+        return Err(refusal.into());
+    }
+
+    // Only the approval that completes the required number decides. Before a merge, none does.
+    let signature = signed_approvals::write(&store, run, &decision, signed).await?;
+    if row.run.counts_approvals() || row.run.awaits_merge() {
+        let count = Count::of(&store, &row.run, &decision, rights).await?;
+        if !count.missing.is_empty() || row.run.awaits_merge() {
+            let agreed = count.record(&store, row, signature, shown, now).await?;
+            return Ok(agreed.map(|(run, missing)| Taken::Agreed { run, missing }));
+        }
+        row.run.agreements = count.earlier;
+    }
+
+    let unchanged = [unchanged, lock.check()];
+    let approval = Approval { decision: &decision, signature, shown, reviewed: None, unchanged };
+    Ok(approve(&store, row, approval, now).await?.map(|run| Taken::Decided(run, token)))
+}
+
+/// Why the workspace takes no approval of this run now, from anybody.
+async fn why_not_approvable(
+    store: &PrefetchedStore<'_>,
+    run: &Run,
+    spec: &WorkspaceSpec,
+    lock: &LockRow,
+    now: Timestamp,
+) -> Result<Option<Refusal>, Error> {
+    // Permissions in the workspace are about its present infrastructure.
+    if run.pinned.as_ref().is_some_and(|pinned| pinned.spec.state != spec.state) {
+        let message = "the workspace's `state` setting has changed since this plan was made";
+        return Ok(Some(Refusal::new(ErrorCode::PlanExpired, message)));
+    }
+
+    // The global freeze is read after the lock, because the transaction checks only the lock.
+    store.prefetch(&[global_freeze_key(), config_key(DocumentKind::Policy, spec.policy.as_str())]).await?;
+    if let Some(freeze) = active_freeze(store, lock).await? {
+        return Ok(Some(freeze_state::refusal(&freeze)));
+    }
+    never_applied(store, run, &spec.policy, now).await
 }
 
 /// The refusal of an approval that could have no effect, because the plan expires before applies are allowed again.

@@ -3,6 +3,7 @@
 mod apply_check;
 mod evaluation;
 mod merged_plan;
+mod recording;
 mod repeated_plan;
 
 use plangate_auto_approval::rules::Engines;
@@ -12,9 +13,8 @@ use plangate_base::time::Timestamp;
 use plangate_base::types::Kind;
 use plangate_policy_checks::Installation;
 use plangate_records::audit::EventKind;
-use plangate_records::run::approvers::add_people;
+use plangate_records::protocol::receipt::PhaseFailure;
 use plangate_records::run::lifecycle::Status;
-use plangate_records::run::on_merge::ReviewGap;
 use plangate_records::run::{Actor, Run};
 use serde::Serialize;
 
@@ -22,16 +22,15 @@ use self::evaluation::{Evaluation, evaluate, refusal};
 use crate::approvals::shown_findings;
 use crate::context::StepContext;
 use crate::error::Error;
+use crate::ports::store::Store;
 use crate::runs::task_ahead::TaskAhead;
-use crate::runs::terminate::{Termination, terminate};
+use crate::runs::terminate::{TerminatedRun, Termination, terminate};
 use crate::table::keys::{apply_history_key, migration_key, pause_key, policy_key, state_tracker_key, stops_key};
 use crate::table::prefetch::PrefetchedStore;
 use crate::table::retry::{Attempt, commit};
 use crate::table::rows::RunRow;
 use crate::workspaces::apply_history::ApplyHistory;
 use crate::workspaces::migration::MigrationRow;
-use crate::workspaces::owned_objects::Relation;
-use crate::workspaces::{owned_objects, upstream_comparisons};
 
 /// The next state of the run's execution.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
@@ -67,7 +66,7 @@ impl Guarded {
     pub(crate) fn by(route: Route, run: &Run, now: Timestamp) -> Self {
         let seconds_left = run.plan.as_ref().map_or(1, |plan| now.seconds_until(plan.expires_at)).max(1);
         let in_shadow = route == Route::Ask && run.is_reviewed_in_shadow();
-        let ahead = TaskAhead::of(run, now).filter(|_| matches!(route, Route::Ask | Route::Review));
+        let ahead = if matches!(route, Route::Ask | Route::Review) { TaskAhead::of(run, now) } else { None };
         Self { route, seconds_left, in_shadow, ahead }
     }
 }
@@ -84,127 +83,106 @@ pub async fn guard(
     run: &RunId,
 ) -> Result<Guarded, Error> {
     let StepContext { store, now, .. } = *context;
-    let actor = Actor::gate("guard");
     let (mut store, row) = PrefetchedStore::load_run(store, run).await?;
+
+    // A repeated call must not evaluate again: people may have read the findings.
     if let Some(route) = recorded_route(&row.run) {
         return Ok(Guarded::by(route, &row.run, now));
     }
+    // This plan was evaluated before its merge, and has collected approvals since.
     if row.run.has_merged_plan() {
         let run = Box::pin(merged_plan::decide(context, engine, installation, &row.run)).await?;
         return Ok(Guarded::by(recorded_route(&run).ok_or(Error::not_ready(run.status))?, &run, now));
     }
-    let workspace = &row.run.workspace;
-    let keys = [apply_history_key(workspace), state_tracker_key(workspace), stops_key(workspace), pause_key(workspace)];
-    let policy = row.run.pinned.as_ref().map(|pinned| policy_key(&pinned.policy));
-    store.prefetch(&[&keys[..], &[migration_key(workspace)], policy.as_slice()].concat()).await?;
-    store.reuse([state_tracker_key(workspace)]);
+
+    // Outside the transaction, which a conflict repeats: a large plan takes seconds.
+    prefetch(&mut store, &row.run).await?;
     let history = ApplyHistory::load(&store, &row.run.workspace).await?;
     let migration = MigrationRow::load(&store, &row.run.workspace).await?;
-    let Evaluation {
-        outcome,
-        approvals,
-        setup,
-        paths,
-        notes,
-        targets,
-        readers,
-        matches,
-        users,
-        shown,
-        summary,
-        hides_changes,
-        is_paused,
-    } = evaluate(&store, context, engine, installation, &row.run, &history, &migration).await?;
-    let refusal = match !row.run.is_preview() && context.format.allows(FormatFeature::TeamRules) {
-        true => refusal(&store, &row.run, &history, &outcome, now).await?,
-        false => None,
-    };
-    let refusal = migration.failure_of(&store, &row.run, context.format).await?.or(refusal);
-    let check_result = Box::pin(apply_check::record(context, &row.run, &outcome, summary.findings.as_ref())).await?;
+    let evaluation = evaluate(&store, context, engine, installation, &row.run, &history, &migration).await?;
+
+    // A preview only shows what would refuse it. A migration's failure wins, because no other plan would help.
+    let mut refused = None;
+    if !row.run.is_preview() && context.format.allows(FormatFeature::TeamRules) {
+        refused = refusal(&store, &row.run, &history, &evaluation.outcome, now).await?;
+    }
+    let refused = migration.failure_of(&store, &row.run, context.format).await?.or(refused);
+
+    let shown = evaluation.summary.findings.as_ref();
+    let check_result = Box::pin(apply_check::record(context, &row.run, &evaluation.outcome, shown)).await?;
+
     let mut first = Some(row);
     let guarded = commit(&store, run.as_str(), async || {
         let mut row = match first.take() {
             Some(row) => row,
             None => RunRow::load(&store, run).await?,
         };
+        // Another call, or a cancellation, can have come during the evaluation.
         if let Some(route) = recorded_route(&row.run) {
             return Ok(Attempt::Done(Guarded::by(route, &row.run, now)));
         }
         if row.run.status != Status::Evaluating || row.run.projection.is_none() {
             return Err(Error::not_ready(row.run.status));
         }
-        row.run.guardrails = Some(outcome.clone());
-        let mut approvals = approvals.clone();
-        add_people(&mut approvals, &row.run);
-        row.run.required_approvals = approvals.clone();
-        row.run.updated_at = now;
-        if context.format.allows(FormatFeature::PlanSetup) {
-            row.run.provider_versions = setup.providers.clone();
-            row.run.engine_warnings = Some(setup.warnings.clone()).filter(|warnings| warnings.count > 0);
-            row.run.paths = paths.clone();
-        }
-        if context.format.allows(FormatFeature::ConfigurationNotes) {
-            *row.run.configuration_notes = notes.clone();
-        }
-        if context.format.allows(FormatFeature::SourceLines) {
-            row.run.source_lines =
-                setup.source_lines.select(outcome.findings.iter().filter_map(|one| one.address.as_deref()));
-        }
-        row.run.repository_files =
-            setup.repository_files.filter(|_| context.format.allows(FormatFeature::RepositoryFiles));
-        row.run.readers = readers.clone().filter(|_| context.format.allows(FormatFeature::Readers));
-        row.run.severities = summary.severities;
-        row.run.verdicts.clone_from(&summary.verdicts);
-        row.run.kept_replacements = summary.kept_replacements;
-        if let Some(warnings) = &summary.apply_warnings {
-            *row.run.apply_warnings = warnings.clone();
-        }
-        let gap = ReviewGap::of(&row.run, hides_changes, is_paused);
-        if let Some(on_merge) = &mut row.run.on_merge {
-            on_merge.review_gap = gap;
-        }
-        let earlier = Box::pin(repeated_plan::compare(context, &row.run)).await?;
-        if let Some(on_merge) = row.run.on_merge.as_mut().filter(|_| earlier.is_some()) {
-            on_merge.earlier = earlier;
-        }
-        let mut beside = Vec::from_iter(shown.put(run)?);
-        beside.extend(check_result.clone());
-        beside.extend(owned_objects::put_matches(Relation::Owns, run, &matches)?);
-        beside.extend(owned_objects::put_matches(Relation::Uses, run, &users)?);
-        beside.extend(upstream_comparisons::put(run, &summary.upstream, now)?);
-        let mut events = Vec::new();
-        if !targets.is_empty() && context.format.allows(FormatFeature::ProviderTargets) {
-            row.run.providers = targets.clone();
-            events.push(EventKind::ProvidersRecorded { providers: targets.clone() });
-        }
-        events.push(EventKind::GuardrailsEvaluated { outcome: outcome.clone(), approvals: approvals.clone() });
-        // Nobody is asked about a plan that no merge could apply, or that an earlier run has too.
-        let is_forbidden = row.run.awaits_merge() && outcome.forbidden_by().is_some();
-        if row.run.kind == Kind::PlanOnly || is_forbidden || row.run.kept_run().is_some() {
-            let mut termination = Termination::new(Status::Planned, actor.clone());
-            termination.events.extend(events);
-            let ended = terminate(&store, row, termination, context).await?;
-            return Ok(ended.with(beside).map(|ended| Guarded::by(Route::Planned, &ended.run, now)));
-        }
-        if let Some(failure) = refusal.clone() {
-            let termination = Termination { events, ..Termination::failed(failure, actor.clone()) };
-            let ended = terminate(&store, row, termination, context).await?;
-            return Ok(ended.with(beside).map(|ended| Guarded::by(Route::Planned, &ended.run, now)));
-        }
-        if context.format.allows(FormatFeature::ShownFindings) {
-            let findings = summary.findings.clone().unwrap_or_else(|| shown_findings::from_records(&outcome.findings));
-            beside.push(shown_findings::put(run, &findings)?);
-        }
-        let mut route = Route::Ask;
-        if row.run.is_to_be_reviewed(row.run.kind, &outcome) {
-            row.run.step(Status::Reviewing, now)?;
-            route = Route::Review;
-        }
-        let writes = row.put_with_events(&store, now, &actor, events).await?;
-        Ok(Attempt::Write(writes, Guarded::by(route, &row.run, now)).with(beside))
+
+        let events = recording::put_into_run(context, &mut row.run, &evaluation).await?;
+        let beside = recording::writes_beside(run, &evaluation, check_result.clone(), now)?;
+        Ok(route(context, &store, row, &evaluation, refused.clone(), events).await?.with(beside))
     })
     .await?;
-    if refusal.is_some() { Err(Error::Ended { status: Status::Failed }) } else { Ok(guarded) }
+    if refused.is_some() { Err(Error::Ended { status: Status::Failed }) } else { Ok(guarded) }
+}
+
+/// Decides where an evaluated run goes. The first case that fits holds.
+async fn route(
+    context: &StepContext<'_>,
+    store: &dyn Store,
+    mut row: RunRow,
+    evaluation: &Evaluation,
+    refused: Option<PhaseFailure>,
+    events: Vec<EventKind>,
+) -> Result<Attempt<Guarded>, Error> {
+    let (now, actor, outcome) = (context.now, Actor::gate("guard"), &evaluation.outcome);
+    let ended = |ended: TerminatedRun| Guarded::by(Route::Planned, &ended.run, now);
+
+    // Nobody is asked about a plan that is never applied, that no merge could apply, or that an earlier run has too.
+    let is_forbidden = row.run.awaits_merge() && outcome.forbidden_by().is_some();
+    if row.run.kind == Kind::PlanOnly || is_forbidden || row.run.kept_run().is_some() {
+        let mut termination = Termination::new(Status::Planned, actor);
+        termination.events.extend(events);
+        return Ok(terminate(store, row, termination, context).await?.map(ended));
+    }
+
+    // Before any reviewer or person, because no approval overrides a refusal.
+    if let Some(failure) = refused {
+        let termination = Termination { events, ..Termination::failed(failure, actor) };
+        return Ok(terminate(store, row, termination, context).await?.map(ended));
+    }
+
+    // Only a plan without findings reaches the automated reviewer. All others go to a person.
+    let mut route = Route::Ask;
+    if row.run.is_to_be_reviewed(row.run.kind, outcome) {
+        row.run.step(Status::Reviewing, now)?;
+        route = Route::Review;
+    }
+    let mut writes = row.put_with_events(store, now, &actor, events).await?;
+    // In the same transaction, so that no approval is recorded without what its approver was shown.
+    if context.format.allows(FormatFeature::ShownFindings) {
+        let findings = evaluation.summary.findings.clone();
+        let findings = findings.unwrap_or_else(|| shown_findings::from_records(&outcome.findings));
+        writes.push(shown_findings::put(&row.run.id, &findings)?);
+    }
+    Ok(Attempt::Write(writes, Guarded::by(route, &row.run, now)))
+}
+
+async fn prefetch(store: &mut PrefetchedStore<'_>, run: &Run) -> Result<(), Error> {
+    let workspace = &run.workspace;
+    let mut keys = vec![apply_history_key(workspace), state_tracker_key(workspace), stops_key(workspace)];
+    keys.extend([pause_key(workspace), migration_key(workspace)]);
+    keys.extend(run.pinned.as_ref().map(|pinned| policy_key(&pinned.policy)));
+    store.prefetch(&keys).await?;
+    store.reuse([state_tracker_key(workspace)]);
+    Ok(())
 }
 
 /// The next state of a run whose outcome is recorded already.

@@ -50,19 +50,24 @@ pub(super) async fn decide(
             Status::Planning if row.run.cancel.is_none() => {}
             _ => return Ok(Attempt::Done(row.run)),
         }
+
+        // Only the holder of the lock knows that no other apply changes what the next steps read.
         let lock = LockRow::load(store, &run.workspace).await?;
         if !lock.lock.held_by(&run.id, row.run.fence) {
             return Err(Error::NotReady { status: row.run.status });
         }
+        // The findings must be those of the moment of the apply, so any wait comes first.
         if must_wait(store, &lock, &row.run, now).await? {
             return Err(Error::Frozen);
         }
+        // An outdated plan is made again, so its findings and approvals do not matter.
         let (_, spec) = workspace(store, &run.workspace).await?;
         if let Some(cause) = outdated(context, &row.run, &spec).await? {
             let termination = Termination::outdated(&row.run, cause, actor.clone());
             return Ok(terminate(store, row, termination, context).await?.map(|ended| ended.run));
         }
 
+        // Who merged, and what was applied meanwhile, are known only now. No approval overrides a refusal.
         let history = ApplyHistory::load(store, &run.workspace).await?;
         let migration = MigrationRow::load(store, &run.workspace).await?;
         let evaluation =
@@ -81,6 +86,7 @@ pub(super) async fn decide(
         let mut chain = ChainRow::of_run(store, &run.id).await?;
         chain.append(now, &actor, evaluated)?;
         row.run.step(Status::Evaluating, now)?;
+        // After the late findings, which can ask for further approvers.
         let decided = take_approvals(context, &mut row.run, &spec).await?;
         let counted = row.run.agreements.iter().map(|one| &one.decision).chain(&row.run.decision);
         chain.append(now, &actor, EventKind::ApprovalsCounted { approvals: counted.cloned().collect() })?;
