@@ -12,7 +12,9 @@ from local.lint.sources import SEPARATE_PACKAGES
 
 ROOT = pathlib.Path(__file__).resolve().parents[1]
 # Each may import those before it.
-CORE = ["base", "plan", "hcl", "findings", "catalog", "secrets", "completion", "projection", "policy", "records", "guardrails", "auto-approval", "overview"]
+LAYERS = ["support", "core", "clients", "deciding", "interfaces", "inputs", "control-plane"]
+CORE = ["base", "plan", "hcl", "findings", "catalog", "secrets", "predictions", "redacted-plan", "policy", "records", "policy-checks", "auto-approval"]
+ARCHITECTURE = ROOT / "docs/develop/architecture.md"
 
 
 @pytest.fixture(scope="module")
@@ -31,17 +33,49 @@ def imports(packages):
 
 @pytest.mark.parametrize("crate", CORE)
 def test_a_crate_of_the_core_imports_only_those_below_it(imports, crate):
-    assert imports[crate] <= {*CORE[:CORE.index(crate)], "features", "test-inputs"}
+    assert imports[crate] <= {*CORE[:CORE.index(crate)], "workspace-hack", "test-inputs"}
 
 
-def test_the_guardrails_cannot_import_the_reviewer(imports):
-    reached, waiting = set(), ["guardrails"]
+def test_a_crate_imports_no_higher_layer(packages):
+    def layer(directory):
+        top, *below = pathlib.Path(directory).relative_to(ROOT).parts
+        return LAYERS.index(below[0]) if top == "shared" else len(LAYERS)
+
+    upward = [(package["name"], each["name"]) for package in packages for each in package["dependencies"]
+              if "path" in each and each["kind"] != "dev" and layer(each["path"]) > layer(package["manifest_path"])]
+    assert upward == []
+    assert sorted(CORE) == sorted(path.name for path in (ROOT / "shared/core").iterdir())
+
+
+def test_the_tree_of_the_architecture_has_every_directory_and_crate():
+    tree = ARCHITECTURE.read_text().partition("```text")[2].partition("```")[0]
+    drawn, path = [], []
+    for indent, name in re.findall(r"^( *)([\w-]+)/", tree, re.MULTILINE):
+        path[len(indent) // 2:] = [name]
+        drawn.append("/".join(path))
+    files = [file.split("/") for file in subprocess.check_output(["git", "ls-files"], cwd=ROOT, text=True).splitlines() if file[0] != "."]
+    real = {"/".join(file[:depth]) for file in files for depth in range(1, min(len(file), 4 if file[0] == "shared" else 2))}
+    assert sorted(drawn) == sorted(real | {"cli/review"})
+    assert [each.removeprefix("shared/") for each in drawn if each.count("/") == 1 and each != "cli/review"] == LAYERS
+    assert [each.removeprefix("shared/core/") for each in drawn if each.startswith("shared/core/")] == CORE
+
+
+def test_the_paths_that_contributors_are_sent_to_exist():
+    pages = "".join((ROOT / "docs/develop" / f"{name}.md").read_text() for name in ("architecture", "recipes", "suites", "testing", "writing"))
+    paths = re.findall(r"`((?:shared|cli|functions|runner|tests|local|deploy|infra|control)/[a-z0-9_./-]+)`", pages)
+    control = ROOT / "shared/control-plane/control/src"
+    assert len(paths) > 100
+    assert [path for path in paths if not (control / path[8:] if path.startswith("control/") else ROOT / path).exists()] == []
+
+
+def test_the_policy_checks_cannot_import_the_automated_reviewer(imports):
+    reached, waiting = set(), ["policy-checks"]
     while waiting:
         new = imports[waiting.pop()] - reached
         reached |= new
         waiting += new
     assert (ROOT / "shared/core/records/src/automated_review.rs").is_file()
-    assert "plan" in reached and not reached & {"records", "auto-approval", "reviewer"}
+    assert "plan" in reached and not reached & {"records", "auto-approval", "automated-reviewer"}
 
 
 def test_only_crates_that_call_aws_compile_its_sdk(packages):
@@ -89,11 +123,11 @@ def test_the_diagram_of_the_architecture_has_the_imports_of_the_crates(packages)
             found |= new
         return found
 
-    diagram = (ROOT / "docs/develop/architecture.md").read_text().partition("```mermaid")[2].partition("```")[0]
+    diagram = ARCHITECTURE.read_text().partition("```mermaid")[2].partition("```")[0]
     rows = [[part.strip().split(" & ") for part in line.split("-->")] for line in diagram.splitlines()]
     drawn = {(one, other) for row in rows for left, right in zip(row, row[1:], strict=False) for one in left for other in right}
     names = {package["name"]: pathlib.Path(package["manifest_path"]).parent.relative_to(ROOT) for package in packages}
-    shown = {name: path.name for name, path in names.items() if path.parts[0] != "tests" and path.name not in ("faults", "features", "release")}
+    shown = {name: path.name for name, path in names.items() if path.parts[0] != "tests" and path.parent.name != "support"}
     real = {(shown[package["name"]], shown[each["name"]]) for package in packages for each in package["dependencies"]
             if each["kind"] is None and {package["name"], each["name"]} <= shown.keys()}
     assert reached(drawn) == reached(real)
