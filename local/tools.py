@@ -363,7 +363,7 @@ def main() -> None:
     """The command line."""
     commands = {
         "engine": (install_engine, "Install one yourself (https://opentofu.org/docs/intro/install), and set PLANGATE_ENGINE to its path"),
-        "providers": (install_providers, "Fill a mirror yourself, and set PLANGATE_PROVIDER_MIRROR to it (CONTRIBUTING.md)"),
+        "providers": (install_providers, "Fill a mirror yourself, and set PLANGATE_PROVIDER_MIRROR to it (docs/develop/suites.md)"),
         "catalog": (install_catalog_providers, "Install micromamba or conda"),
         "judges": (install_judges, "It needs Python 3.11 or later, and micromamba or conda"),
         "kubernetes": (install_kubernetes, "Install micromamba or conda"),

@@ -1,4 +1,4 @@
-"""Configurations with real providers, unchanged from plan to apply. `PLANGATE_PROVIDER_MIRROR` names a mirror that has them (CONTRIBUTING.md)."""
+"""Configurations with real providers, unchanged from plan to apply. `PLANGATE_PROVIDER_MIRROR` names a mirror that has them (docs/develop/suites.md)."""
 
 import os
 import pathlib
