@@ -1,4 +1,4 @@
-//! Decides whether a run can be applied without a person. This is where the result of the policy checks (`guardrails`) meets the
+//! Decides whether a run can be applied without a person. This is where the result of `policy-checks` meets the
 //! automated reviewer's verdict (`records`). Neither of those crates knows the other.
 
 mod acceptance;

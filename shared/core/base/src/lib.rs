@@ -1,7 +1,6 @@
 //! The basic types that every other crate speaks in: ids, digests, times, patterns, and the strict reading of untrusted JSON.
 //!
-//! With `plan`, `hcl`, `secrets`, `projection`, `guardrails`, `records` and `overview` it makes up the core, which is pure: no I/O, no async code, no clock,
-//! no randomness and no AWS.
+//! Like all of `shared/core`, it has no I/O, no async code, no clock, no randomness and no AWS.
 
 #[macro_use]
 mod macros;

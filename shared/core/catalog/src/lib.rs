@@ -1,7 +1,7 @@
 //! What plangate knows about resource types. Each fact stands once, in the files of `types/`, which `README.md` explains.
 //!
 //! The build script indexes those files, and an entry is parsed when it is first asked for. This crate only holds facts.
-//! The checks that compare them with a plan are in `guardrails`.
+//! The checks that compare them with a plan are in `policy-checks`.
 //!
 //! ```text
 //! find("aws_alb") ──► the entry of aws_lb ──► its name, access class, deletion, ...

@@ -1,14 +1,14 @@
 //! What a finding is: a reason why a run cannot be auto-approved.
 //!
-//! 1. A check in `guardrails` or `control` reports a [`Finding`]: a [`FindingCode`], an address and a typed [`Detail`].
+//! 1. A check in `policy-checks` or `control` reports a [`Finding`]: a [`FindingCode`], an address and a typed [`Detail`].
 //! 2. The run stores it as a [`FindingRecord`], in a [`PolicyChecksRecord`]. The detail becomes the text `path`.
 //! 3. Readers get the typed finding back, and [`Headline`] gives its words and its [`Severity`]. With the redacted plan at hand,
 //!    `overview` can say more.
 //!
 //! ```
-//! use plangate_findings::{Detail, Finding, FindingRecord, Headline, Reason};
+//! use plangate_findings::{Detail, Finding, FindingCode, FindingRecord, Headline};
 //!
-//! let finding = Finding::plan(Reason::Rollback).with(Detail::Undoes("#4".into()));
+//! let finding = Finding::plan(FindingCode::Rollback).with(Detail::Undoes("#4".into()));
 //! let stored = FindingRecord::from(&finding);
 //! assert_eq!(stored.detail(), finding.detail);
 //! println!("{}", Headline::new(&finding).text);

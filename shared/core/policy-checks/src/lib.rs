@@ -1,4 +1,4 @@
-//! The guardrails: deterministic rules over a plan document and a policy. Only they decide whether a run is eligible for
+//! The policy checks: deterministic rules over plan JSON and a policy. Only they decide whether a run is eligible for
 //! automatic approval (`R30`-`R35`).
 //!
 //! A rule can only add a reason against eligibility. A plan without any reason results in an [`Eligible`], a proof that

@@ -537,7 +537,7 @@ fn a_changed_table_changes_the_digest_of_the_rule_set() {
     let in_code = PolicyChecks::rules_in_code();
     assert_eq!(
         Digest::of(in_code.as_bytes()).to_string(),
-        "sha256:704a5801d0544691f6de72e98268d0d7771ade73b10c6b0365b3c9aae2d127f2"
+        "sha256:aa219c77acb9d61473ff2312a6e90e28c2d0073968e59dff2af9218d6c2b951a"
     );
 
     let rules = PolicyChecks::rule_set();

@@ -1,6 +1,6 @@
 //! The policy of a workspace: what people write, how it is validated, and which findings its entries select.
 //!
-//! This crate reads no plan's values. `guardrails` compares a plan with a [`Policy`].
+//! This crate reads no plan's values. `policy-checks` compares a plan with a [`Policy`].
 
 mod address_patterns;
 pub mod apply_hours;

@@ -1,4 +1,4 @@
-//! The redacted plan, or projection: the only form in which a change leaves the control plane (`R23`-`R29`).
+//! The redacted plan (`projection` in JSON): the only form in which a change leaves the control plane (`R23`-`R29`).
 //!
 //! ```text
 //! PlanDocument ── attributes, assemble ── write ── RedactedPlan ── RedactedPlanView ──┬── people, automated reviewers

@@ -1,6 +1,6 @@
-//! The reviewer's contract and its bindings (`R36`-`R44`): a projection and the workspace's prose in, a verdict's text out.
+//! The automated reviewer and its bindings (`R36`-`R44`): a redacted plan and the workspace's prose in, a verdict's text out.
 //!
-//! A [`Reviewer`] can only be called with proof that the guardrails found the run eligible (`R36`). It gets a
+//! A [`Reviewer`] can only be called with proof that the policy checks found the run eligible (`R36`). It gets a
 //! [`Submission`], which has no field for eligibility, reasons or thresholds (`R44`), and what comes back is text that the
 //! gate reads strictly, or a cause to ask a person. Everything about a provider stays below this: a binding is one file.
 

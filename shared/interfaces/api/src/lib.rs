@@ -1,4 +1,4 @@
-//! The words of the API: requests, answers and refusals, as the command line sends and the gate reads them.
+//! The API: its routes, requests, responses and error codes.
 //!
 //! Requests deny unknown fields; [`Shapes`] lets programs of other releases read the answers.
 

@@ -75,13 +75,13 @@ fn the_model_of_a_merge_has_the_functions_of_the_code() {
         ("reconciler", "control/src/actions/on_merge/merge", &["propose_merge"]),
         ("reconciler", "control/src/actions/on_merge/reviews", &["record_reviews"]),
         ("reconciler", "control/src/actions/pull_request_runs", &["end_replaced", "verify"]),
-        ("reconciler", "reconciler/src/executor", &["merged_plan"]),
-        ("reconciler", "reconciler/src/on_merge", &["end_unwanted"]),
-        ("reconciler", "reconciler/src/situation", &["run_for_merge"]),
-        ("reconciler", "reconciler/src/survey/on_merge", &["note_plan_for_merge"]),
-        ("reconciler", "reconciler/src/withdrawal", &["withdraw_merge"]),
+        ("reconciler", "pull-requests/src/executor", &["merged_plan"]),
+        ("reconciler", "pull-requests/src/on_merge", &["end_unwanted"]),
+        ("reconciler", "pull-requests/src/situation", &["run_for_merge"]),
+        ("reconciler", "pull-requests/src/survey/on_merge", &["note_plan_for_merge"]),
+        ("reconciler", "pull-requests/src/withdrawal", &["withdraw_merge"]),
     ] {
-        for file in [format!("tests/model/src/on_merge/{model}.rs"), format!("shared/{code}.rs")] {
+        for file in [format!("tests/model/src/on_merge/{model}.rs"), format!("shared/control-plane/{code}.rs")] {
             for function in functions {
                 assert!(read(&file).contains(&format!("fn {function}(")), "`{file}` has no function `{function}`");
             }
@@ -97,7 +97,7 @@ fn the_steps_are_functions_of_the_code() {
         ("Intake", "steps/intake.rs", "intake"),
         ("Project", "steps/project.rs", "project"),
         ("Guard", "steps/guard.rs", "guard"),
-        ("Review", "steps/review.rs", "review"),
+        ("Review", "steps/ask_reviewer.rs", "review"),
         ("RequestApproval", "steps/request_approval.rs", "request_approval"),
         ("Authorize", "steps/authorize.rs", "authorize"),
         ("Conclude", "steps/conclude.rs", "conclude"),
@@ -149,7 +149,7 @@ const MODELLED: [&str; 19] = [
     "steps/intake.rs",
     "steps/project.rs",
     "steps/request_approval.rs",
-    "steps/review.rs",
+    "steps/ask_reviewer.rs",
     "waiting/queue.rs",
 ];
 
