@@ -108,7 +108,7 @@ fn ready(context: &mut PhaseContext<'_>, given_order: &WorkOrder) -> Result<Read
         schemas.record(context, &prepared.engine, &prepared.folder);
     }
 
-    // The plan file is shown and redacted again, because the approval names the redacted plan and not the file.
+    // The plan file is shown and redacted again, because people approved the redacted plan, and never saw the file.
     written_files::restore(context, &prepared.folder, &artifact)?;
     let plan = GivenPlan::new(&prepared, compared.as_ref().unwrap_or(&artifact))?;
     let document = show::document(context, &mut prepared, &plan, &schemas.stored)?;

@@ -372,7 +372,7 @@ struct Reconciler<'a> {
 impl<'a> Reconciler<'a> {
     /// Everything that can stop an apply comes before anything that starts one.
     async fn run_steps(&mut self, inbox: Inbox) -> Result<(), ReconcileError> {
-        // Which runs count: renewals and an interrupted command add some, and only then can a newer commit replace them.
+        // Which runs count. Renewals and an interrupted command come first, so that a newer commit replaces their runs too.
         Box::pin(follow_renewals(self.worker.store, &mut self.leased.record, &mut self.situation)).await?;
         Box::pin(self.complete_accepted()).await?;
         Box::pin(self.end_replaced()).await?;
@@ -397,7 +397,7 @@ impl<'a> Reconciler<'a> {
         Box::pin(self.propose_uploaded()).await?;
         Box::pin(self.propose_merged()).await?;
 
-        // What was not proposed just now is held back.
+        // Last, so that Slack is not told of an obstacle that this pass has removed.
         if self.is_recent_merge() {
             held_back::announce(&self.context, &self.situation, &self.leased.record).await?;
         }
@@ -540,8 +540,8 @@ impl<'a> Reconciler<'a> {
             if record.merged && is_report_due(record, context.now) {
                 record.unplanned = surveyor.unplanned(situation).await?;
             }
-            let own =
-                situation.newest.keys().any(|workspace| situation.depends_on_checks(workspace)).then_some(id.number);
+            let depends_on_checks = situation.newest.keys().any(|workspace| situation.depends_on_checks(workspace));
+            let own = if depends_on_checks { Some(id.number) } else { None };
             let awaited = situation.survey.awaited.values().filter_map(|change| change.pull_request).chain(own);
             record.awaited_checks = awaited.flat_map(|number| surveyor.checked_commits(number)).collect();
         }

@@ -49,12 +49,6 @@ impl Severity {
         if self.is_at_least(floor) { self } else { floor }
     }
 
-    /// Lowers it to `ceiling`.
-    #[must_use]
-    pub const fn at_most(self, ceiling: Self) -> Self {
-        if self.is_at_least(ceiling) { ceiling } else { self }
-    }
-
     pub fn highest(severities: impl IntoIterator<Item = Self>) -> Option<Self> {
         severities.into_iter().reduce(Self::at_least)
     }

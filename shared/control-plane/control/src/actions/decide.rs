@@ -186,7 +186,7 @@ async fn why_not_approvable(
         return Ok(Some(Refusal::new(ErrorCode::PlanExpired, message)));
     }
 
-    // The global freeze is read after the lock, because the transaction checks only the lock.
+    // The global freeze is read after the lock, because the transaction checks the lock, but not that freeze.
     store.prefetch(&[global_freeze_key(), config_key(DocumentKind::Policy, spec.policy.as_str())]).await?;
     if let Some(freeze) = active_freeze(store, lock).await? {
         return Ok(Some(freeze_state::refusal(&freeze)));

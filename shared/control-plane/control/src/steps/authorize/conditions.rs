@@ -1,4 +1,4 @@
-//! The conditions of an apply. [`check`] is their one list, and [`still_hold`] repeats those that can end while an ordered apply waits.
+//! The conditions of an apply. [`check`] lists them, and [`still_hold`] asks again after an ordered apply has waited.
 
 use plangate_auto_approval::is_auto_approved;
 use plangate_base::record_format::FormatFeature;
@@ -54,7 +54,7 @@ pub(super) struct Passed {
     pub(super) unchanged: Vec<Write>,
 }
 
-/// Checks every condition, in this order. `Err(Frozen)` means that the run waits, and is checked again from the start.
+/// The order matters. `Err(Frozen)` means that the run waits, and is checked again from the start.
 pub(super) async fn check(
     context: &StepContext<'_>,
     store: &dyn Store,
@@ -72,7 +72,7 @@ pub(super) async fn check(
     }
 
     // Waits come before the approvals, which must hold when the apply starts, and not when it began to wait. The global freeze is
-    // read after the lock, because the transaction checks only the lock.
+    // read after the lock, because the transaction checks the lock, but not that freeze.
     if run.awaits_forge(now) || must_wait(store, &lock, run, now).await? || awaits_check(store, run, now).await? {
         return Err(Error::Frozen);
     }

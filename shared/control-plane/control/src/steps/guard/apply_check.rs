@@ -109,7 +109,6 @@ fn is_new_and_severe(finding: &ShownFinding, known: &ShownFindings) -> bool {
         return false;
     }
     let is_known = |code: &String| {
-        // The most severe sorts first.
         let alike = || {
             known.findings.iter().filter(|one| one.severity.is_at_least(finding.severity) && one.codes.contains(code))
         };

@@ -130,7 +130,7 @@ pub(super) async fn outdated(
     };
     let differs = |(old, new): (&Offer, &Offer)| is_used(old) && digest(old) != digest(new) && !was_read(new);
     let has_changed = run.sources.iter().zip(&offers).any(differs);
-    Ok(has_changed.then_some(Outdated::OtherOutputs))
+    Ok(if has_changed { Some(Outdated::OtherOutputs) } else { None })
 }
 
 /// Adds what is new in `evaluation` to the run, as late findings. Returns the writes of what is stored beside the run, and the
