@@ -205,6 +205,28 @@ async fn an_automatic_approval_is_checked_again_before_the_apply() {
 }
 
 #[tokio::test]
+async fn an_automatic_approval_is_checked_again_after_a_wait_for_capacity() {
+    for (is_stopped, stays_on) in [(false, true), (true, true), (false, false)] {
+        let mut shop = Shop::new().await;
+        let run = shop.proposes(json!({})).await;
+        shop.world.to_judgement(&run, CREATES).await;
+        shop.world.review_by(&StubReviewer::text(APPROVES), &run).await.unwrap();
+        let queued = shop.proposes(json!({})).await;
+        shop.world.authorize(&run, at(7)).await.unwrap();
+
+        if is_stopped {
+            shop.canceled_by("bob", &queued).await;
+        }
+        let (_, mut spec) = crate::documents::workspace(&shop.world.store, &shop.world.workspace).await.unwrap();
+        spec.automatic_approval = stays_on;
+        shop.world.put(DocumentKind::Workspace, shop.world.workspace.as_str(), json!(spec)).await;
+
+        let has_lapsed = matches!(shop.world.authorize(&run, at(8)).await, Err(Error::ApprovalsLapsed));
+        assert_eq!(has_lapsed, is_stopped || !stays_on);
+    }
+}
+
+#[tokio::test]
 async fn only_an_approver_who_is_not_behind_the_change_dismisses_its_stop() {
     let mut shop = Shop::new().await;
     let run = shop.rejected("app").await;

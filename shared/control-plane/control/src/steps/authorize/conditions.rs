@@ -128,7 +128,19 @@ pub(super) async fn still_hold(
     let pause = WorkspacePause::load(store, &run.workspace).await?;
     Ok(lapsed(store, run, approvals, context).await?.is_none()
         && broken_condition(context, run, &pause).await?.is_none()
-        && forbidden::check(store, trials, run, policy).await?.is_none())
+        && forbidden::check(store, trials, run, policy).await?.is_none()
+        && !has_lost_auto_approval(context, store, run).await?)
+}
+
+/// Whether people have turned auto-approval off since the run got it, or have stopped a change that the run may bring back.
+async fn has_lost_auto_approval(context: &StepContext<'_>, store: &dyn Store, run: &Run) -> Result<bool, Error> {
+    if !is_auto_approved(run) {
+        return Ok(false);
+    }
+    let (_, workspace) = documents::workspace(store, &run.workspace).await?;
+    let stops = Stops::load(store, &run.workspace).await?;
+    Ok(!workspace.approves_automatically()
+        || !stops::compare(context, &stops, run, &mut Compared::default()).await?.is_empty())
 }
 
 /// Reads in one request most of what [`check`] needs.
