@@ -12,7 +12,8 @@ from collections.abc import Iterator
 import pytest
 
 ROOT = pathlib.Path(__file__).resolve().parents[1]
-CRATES = sorted(str(src.parent.relative_to(ROOT)) for pattern in ("*/src", "cli/*/src", "shared/*/*/src", "tests/*/src", "tests/*/*/src") for src in ROOT.glob(pattern))
+MANIFESTS = subprocess.check_output(["git", "ls-files", "*/Cargo.toml"], cwd=ROOT, text=True).split()
+CRATES = [crate for crate in (manifest.removesuffix("/Cargo.toml") for manifest in MANIFESTS) if (ROOT / crate / "src").is_dir()]
 
 Module = tuple[str, ...]
 
@@ -83,12 +84,6 @@ def test_no_modules_import_each_other_in_a_circle(crate):
         folders.setdefault(module[:1], set()).update(other[:1] for other in imported if other[0] != module[0])
     assert circle(modules) == []
     assert circle(folders) == []
-
-
-def test_every_crate_is_searched():
-    manifests = subprocess.check_output(["git", "ls-files", "*/Cargo.toml"], cwd=ROOT, text=True).split()
-    with_modules = [directory for directory in (manifest.removesuffix("/Cargo.toml") for manifest in manifests) if (ROOT / directory / "src").is_dir()]
-    assert sorted(with_modules) == CRATES
 
 
 def test_a_circle_is_found(tmp_path):
