@@ -50,10 +50,10 @@ def test_a_feature_that_a_shipped_build_lacks_needs_a_reason(tmp_path, cli, runn
 @pytest.mark.parametrize(("source", "passes"), [("fn main() {}\n", True), ("fn main( ) {}\n", False), ("fn main() {\n    return;\n}\n", False)])
 def test_rustfmt_and_clippy_judge_only_the_new_fuzzer(repository, source, passes):
     binaries = "".join(f'[[bin]]\nname = "{name}"\npath = "fuzz_targets/{name}.rs"\n' for name in ("document", "new"))
-    write(repository / "fuzz", {
+    write(repository / "tests/fuzz", {
         "Cargo.toml": manifest("fuzz", binaries), "fuzz_targets/document.rs": "fn main( ) { return; }", "fuzz_targets/new.rs": source})
-    subprocess.run(["cargo", "generate-lockfile", "--offline"], cwd=repository / "fuzz", check=True)
-    assert sources.check_separate_package(repository, "fuzz") == passes
+    subprocess.run(["cargo", "generate-lockfile", "--offline"], cwd=repository / "tests/fuzz", check=True)
+    assert sources.check_separate_package(repository, "tests/fuzz") == passes
 
 
 def test_new_scripts_reach_their_linter_and_its_failure_counts(repository, monkeypatch):

@@ -28,8 +28,10 @@ def test_todays_readers_open_old_documents(examples):
 
 def test_released_operation_ids_and_metrics_keep_their_names():
     def ids(path):
-        return {(route, method, each["operationId"]) for route, methods in json.loads(path.read_text())["paths"].items() for method, each in methods.items()}
+        routes = json.loads(path.read_text())["paths"].items()
+        return {(route, method, each["operationId"]) for route, item in routes for method, each in item.items() if "operationId" in each}
 
+    assert len(ids(RELEASES / "0.7/openapi.json")) > 50
     for released in RELEASES.glob("*/openapi.json"):
         assert ids(released) <= ids(RELEASES.parent / "docs/openapi.json"), released
 
