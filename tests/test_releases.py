@@ -27,13 +27,9 @@ def test_todays_readers_open_old_documents(examples):
 
 
 def test_released_operation_ids_and_metrics_keep_their_names():
-    def ids(path):
-        routes = json.loads(path.read_text())["paths"].items()
-        return {(route, method, each["operationId"]) for route, item in routes for method, each in item.items() if "operationId" in each}
-
-    assert len(ids(RELEASES / "0.7/openapi.json")) > 50
-    for released in RELEASES.glob("*/openapi.json"):
-        assert ids(released) <= ids(RELEASES.parent / "docs/openapi.json"), released
+    routes = json.loads((RELEASES.parent / "docs/openapi.json").read_text())["paths"].items()
+    ids = {f"{method} {route} {each['operationId']}" for route, item in routes for method, each in item.items() if method != "parameters"}
+    assert set((RELEASES.parent / "tests/released_operation_ids.txt").read_text().splitlines()) <= ids
 
     metrics = {metric["name"] for metric in json.loads((RELEASES.parent / "docs/metrics.json").read_text())["metrics"]}
     assert set((RELEASES.parent / "tests/released_metrics.txt").read_text().split()) <= metrics
