@@ -8,9 +8,9 @@ import subprocess
 import sys
 
 from deploy.template import read
+from infra.render import render
 from local.generate import code_pages, deploy_schema, examples, fields, json_text, self_contained, template_pages
 from local.generate.markdown import MARK
-from infra.render import render
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 PROGRAM = pathlib.Path(os.environ.get("CARGO_TARGET_DIR", ROOT / "target")) / "debug/plangate"

@@ -6,9 +6,9 @@ import time
 
 import pytest
 
-from tests.page import chromium
 from local.website import contents, markdown
 from local.website.__main__ import OUT, build
+from tests.page import chromium
 
 INDEX = "# All\n\n## Start\n\n[a](guides/A.md)\n\n## Guides\n\n- **Daily:** [again](guides/A.md),\n  [records](records/README.md)\n"
 FILES = {
