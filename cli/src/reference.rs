@@ -1,7 +1,7 @@
 //! `plangate generate-reference`, a hidden command: prints what `make generate` needs to know of the Rust code.
 
 use clap::CommandFactory as _;
-use plangate_api::{ChangeState, ErrorCode, StepCode, published_files};
+use plangate_api::{ChangeState, ErrorCode, StepCode, StepHelp, published_files};
 use plangate_base::schema::catalog::{Catalog, Side};
 use plangate_records::audit::measure::{GATE, Metric, NAMESPACE};
 use plangate_records::automated_review::Cause;
@@ -32,6 +32,7 @@ pub(crate) fn print(console: &Console) -> Result<Exit, CliError> {
         "causes": rows(Cause::ALL, |each| json!([each, each.meaning()])),
         "states": rows(ChangeState::ALL, |each| json!([each, each.in_words(), each.meaning()])),
         "steps": rows(StepCode::ALL, |each| json!([each, each.role(), each.meaning()])),
+        "waiting": { "title": StepHelp::TITLE, "introduction": StepHelp::INTRODUCTION, "entries": StepHelp::all() },
         "metrics": { "namespace": NAMESPACE, "gate": GATE, "metrics": rows(Metric::ALL, metric) },
     }))?;
     Ok(Exit::Success)

@@ -37,6 +37,7 @@ def generated() -> dict[str, str]:
         "docs/reference/reasons.md": code_pages.reasons(code),
         "docs/reference/roles.md": template_pages.roles(templates),
         "docs/reference/routes.md": code_pages.routes(api, schemas),
+        "docs/reference/waiting.md": code_pages.waiting(code["waiting"]),
     }
 
 

@@ -83,9 +83,16 @@ def reasons(code: Json) -> str:
         table(["cause", "meaning"], coded("causes")),
         "## States and steps",
         prose("A pull request has one state and one list of steps in each workspace. The API and `plangate show --json` have them as `checklist` "
-              "of its run. Of several workspaces, the one whose state comes first here counts. See docs/guides/pull-requests.md#see-what-is-missing."),
+              "of its run. Of several workspaces, the one whose state comes first here counts. docs/reference/waiting.md says how to take each step."),
         table(["state", "heading", "meaning"], coded("states")),
         table(["step", "who takes it", "meaning"], coded("steps")))
+
+
+def waiting(help_page: Json) -> str:
+    blocks = [help_page["introduction"]]
+    for entry in help_page["entries"]:
+        blocks += [f'<a name="{entry["code"]}"></a>', f"## {entry['title']}", prose(entry["text"]), "\n".join(f"- {prose(case)}" for case in entry["cases"])]
+    return page(help_page["title"], "shared/interfaces/api/src/checklist", *blocks)
 
 
 def metrics(published: Json) -> str:

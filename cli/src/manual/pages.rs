@@ -7,7 +7,7 @@ use crate::manual::markdown;
 /// The path and the text of each page, from `build.rs`.
 static CARRIED: &[(&str, &str)] = include!(concat!(env!("OUT_DIR"), "/pages.rs"));
 /// Where a name without a folder is looked for, in this order.
-const FOLDERS: [&str; 4] = ["guides", "operate", "reference", "develop"];
+const FOLDERS: [&str; 5] = ["start", "guides", "operate", "reference", "develop"];
 
 /// Each line has a former `PATH` or `PATH#ANCHOR`, and the present one.
 const REDIRECTS: &str = "docs/redirects.txt";

@@ -398,6 +398,7 @@ impl Results<'_> {
         let notice = self.notices.join(" ");
         Some(of_pull_request(&PullRequestComment {
             console: None,
+            help: None,
             some_lack_credentials: false,
             commit: &self.change.commit,
             checklist: &Checklist::combine(

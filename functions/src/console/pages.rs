@@ -29,6 +29,7 @@ pub(super) mod runs;
 pub(super) mod search;
 mod setting_rows;
 mod timeline;
+pub(super) mod waiting;
 mod words;
 pub(super) mod workspace;
 pub(super) mod workspaces;

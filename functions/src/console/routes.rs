@@ -1,4 +1,4 @@
-//! The routes of the console. All but those for signing in and for review links need a session.
+//! The routes of the console. All but those for signing in, for review links and for help need a session.
 
 use std::sync::OnceLock;
 
@@ -12,7 +12,8 @@ use plangate_records::audit::measure::Measurement;
 
 use super::answers::{Answer, Page};
 use super::pages::{
-    decisions, home, log, people, policies, pull_request, resource, retry, run, runs, search, workspace, workspaces,
+    decisions, home, log, people, policies, pull_request, resource, retry, run, runs, search, waiting, workspace,
+    workspaces,
 };
 use super::visit::{Console, Entry, Visit};
 use super::{act, decide, review, sign_in};
@@ -53,6 +54,7 @@ async fn route(console: &Console<'_>, request: &HttpRequest, identified: &mut Op
         ("GET", ["sign-in", "callback"]) => return sign_in::return_from_provider(console, request).await,
         (_, ["review", rest @ ..]) => return Box::pin(review::route(console, request, LinkKind::Review, rest)).await,
         (_, ["failure", rest @ ..]) => return Box::pin(review::route(console, request, LinkKind::Failure, rest)).await,
+        ("GET", ["waiting"]) => return waiting::page(),
         ("POST", ["sign-out"]) => return sign_in::sign_out(console, request).await,
         _ => {}
     }

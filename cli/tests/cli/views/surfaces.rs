@@ -168,6 +168,7 @@ fn comment(runs: &[(&str, &Waiting)]) -> String {
     let commit = &"a".repeat(40).parse().unwrap();
     of_pull_request(&PullRequestComment {
         console: None,
+        help: None,
         some_lack_credentials: false,
         commit,
         workspaces,

@@ -66,3 +66,13 @@ async fn a_sign_in_link_returns_to_the_page_that_asked_for_it_and_only_to_a_page
         assert_eq!(arrival(&cookie).await, format!("{ORIGIN}/"), "{place}");
     }
 }
+
+#[tokio::test]
+async fn the_help_that_comments_link_to_needs_no_session_and_has_every_step() {
+    let world = World::new().await;
+    let page = world.page("", &plangate_control::console_urls::ConsoleUrls::RELATIVE.help()).await;
+    for code in plangate_api::StepCode::ALL {
+        assert!(page.contains(&format!(r#"id="{code}""#)), "{code}");
+    }
+    assert_ne!(world.status("", "/runs").await, 200);
+}

@@ -25,10 +25,15 @@ impl<'a> ConsoleUrls<'a> {
         format!("{}/runs/{id}", self.0)
     }
 
-    /// Unlike the others, this URL soon stops working. `secret` is that of a [review link](crate::review_links).
+    /// Unlike the others, this URL soon stops working. `secret` is that of a [review link](crate::slack_links).
     pub fn link(self, kind: LinkKind, secret: &str) -> String {
         let path = if kind == LinkKind::Review { "review" } else { "failure" };
         format!("{}/{path}?link={secret}", self.0)
+    }
+
+    /// "Why is my change waiting?", which needs no sign-in.
+    pub fn help(self) -> String {
+        format!("{}/waiting", self.0)
     }
 
     /// Has the id, because a name can change.

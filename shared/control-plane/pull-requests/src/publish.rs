@@ -136,6 +136,7 @@ impl Publisher<'_> {
             notice: display.notice.as_deref(),
             warnings: &display.warnings,
             console: self.console_url(display).as_deref(),
+            help: self.console.map(ConsoleUrls::help).as_deref(),
             some_lack_credentials: self.some_lack_credentials,
         })
     }

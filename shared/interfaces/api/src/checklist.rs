@@ -6,6 +6,7 @@
 
 mod approval;
 mod codes;
+mod help;
 mod run;
 mod step;
 
@@ -13,6 +14,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Deserializer, Serialize};
 
 pub use self::codes::{ChangeState, Role, StepCode};
+pub use self::help::StepHelp;
 pub use self::step::Step;
 
 /// Where a change stands, and the steps that it needs.

@@ -197,9 +197,15 @@ fn footer(comment: &PullRequestComment<'_>) -> String {
 
     let parts = link
         .into_iter()
+        .chain(help_link(comment))
         .chain([code(comment.commit.short())])
         .chain(expiry.map(|at| format!("expires {}", moment_utc(at))));
     format!("\n<sub>{}</sub>\n", Vec::from_iter(parts).join(" · "))
+}
+
+/// Leads to the entry of the next step.
+fn help_link(comment: &PullRequestComment<'_>) -> Option<String> {
+    link("Help", &format!("{}#{}", comment.help?, comment.checklist.first_open()?.code))
 }
 
 #[cfg(test)]

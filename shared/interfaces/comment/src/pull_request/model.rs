@@ -30,6 +30,8 @@ pub struct PullRequestComment<'a> {
     pub warnings: &'a [String],
     /// The URL of the pull request in the console.
     pub console: Option<&'a str>,
+    /// The URL of "Why is my change waiting?", which everybody can open.
+    pub help: Option<&'a str>,
     /// Whether some people can use neither the CLI nor the console, because both need AWS credentials here.
     pub some_lack_credentials: bool,
 }

@@ -129,6 +129,7 @@ fn comment_for(workspaces: &[Section<'_>], some_lack_credentials: bool) -> (Stri
         notice: None,
         warnings: &[],
         console: None,
+        help: None,
         some_lack_credentials,
     })
 }
@@ -235,6 +236,7 @@ proptest! {
         for workspaces in [&workspaces[..], &workspaces[..1], &[]] {
             check(&of_pull_request(&PullRequestComment {
                 console: None,
+                help: None,
                 some_lack_credentials: can_decide,
                 commit: &commit,
                 workspaces,
