@@ -63,8 +63,12 @@ USE_RELEASE = $(if $(RELEASE),PLANGATE_PROGRAMS=$$($(PYTHON) -m local.released "
 demo up: ONLY_NEEDS := $(if $(RELEASE),engine)
 workspace workspaces down: ONLY_NEEDS := python
 
+.PHONY: build-notice
+build-notice:
+	@echo "Building plangate. The first time, this takes 10 to 15 minutes on two cores."
+
 .PHONY: demo
-demo: $(SANDBOX) ## show pull requests with a reviewed, a routine and a dangerous change, a stale plan and an audit in a local sandbox; ALL=1 adds more chapters; with RELEASE=URL, Rust is not needed
+demo: $(if $(RELEASE),,build-notice) $(SANDBOX) ## show a dangerous pull request from its comment to its apply, in a local sandbox; ALL=1 adds more chapters; with RELEASE=URL, Rust is not needed
 	@$(USE_RELEASE) $(PYTHON) -m local.demo $(if $(call on,ALL),--all)
 
 .PHONY: up

@@ -1,4 +1,4 @@
-"""Shows a pull request from its comment to its apply, a stale plan and the audit in a local sandbox: `make demo`. With `ALL=1`, more chapters follow.
+"""Shows a dangerous pull request from its comment to its apply in a local sandbox: `make demo`. With `ALL=1`, more chapters follow.
 
 Everything in it is real but AWS, GitHub, Slack and one recorded plan: the functions, the state machine, the templates, the runner, the engine, the command line tool, and
 IAM, under which a proposer, an approver and an administrator act, each with a role of their own. Each step is checked; the story
@@ -34,11 +34,11 @@ class Narrator:
     """Prints what a reader sees: chapters, commands with their output, what was checked."""
 
     def __init__(self):
-        self._colour = sys.stdout.isatty() and "NO_COLOR" not in os.environ and os.environ.get("TERM") != "dumb"
+        self.colour = sys.stdout.isatty() and "NO_COLOR" not in os.environ and os.environ.get("TERM") != "dumb"
         self._chapter = 0
 
     def _paint(self, code, text):
-        return f"\x1b[{code}m{text}\x1b[0m" if self._colour else text
+        return f"\x1b[{code}m{text}\x1b[0m" if self.colour else text
 
     def _print(self, text=""):
         print(text.rstrip(), flush=True)
@@ -155,12 +155,12 @@ class Story:
         """The story, and with `everything` the further chapters."""
         self.install()
         self.pull_requests.open_the_shop()
-        self.pull_requests.add_a_queue()
-        self.pull_requests.change_the_banner()
         run, version, state = self.pull_requests.lose_the_table()
-        self.move_the_state()
-        self.verify_the_audit()
         if everything:
+            self.pull_requests.add_a_queue()
+            self.pull_requests.change_the_banner()
+            self.move_the_state()
+            self.verify_the_audit()
             self.find_an_overwrite()
             self.read_the_record(run, version, state)
             self.change_the_secret()
@@ -173,7 +173,8 @@ class Story:
     def install(self):
         tell = self.narrator.tell
         self.narrator.part("Setup")
-        self.gate = deploy.deploy_gate(self.stack, self._profile, engine=recorded.replaying(self.stack, deploy.find_engine()), say=tell,
+        tell("installing plangate with the workspace `shop`, which takes about half a minute")
+        self.gate = deploy.deploy_gate(self.stack, self._profile, engine=recorded.replaying(self.stack, deploy.find_engine()), say=lambda _: None,
                                        slack=self.slack, github=self.github, settings=defaults.PARAMETERS)
         self.github.connect(self.gate.api)
         self.administrator = Person(self, "administrator", self.gate.admin())
@@ -182,7 +183,6 @@ class Story:
         # From here on everything is new, and so are the passwords.
         self._search = Search(self.stack)
         self.first_secret, self.second_secret = (f"sesame-{secrets.token_hex(12)}" for _ in range(2))
-        tell("creating the workspace `shop` for alice and bob, and applying examples/shop")
         self.outputs = self.gate.workspace(self.workspace, **defaults.ROLES)
         self.bucket = self.outputs["StateBucket"]
         self.gate.secret(self.outputs, "database_password", self.first_secret)
@@ -227,7 +227,7 @@ class Story:
             approval = "auto-approved" if row["decided_by"] == "automatic" else f"approved by {row['decided_by']}"
             self.narrator.output(f"{row['run']}  {approval:<16} {row['result']}")
         self.check([(row["decided_by"], row["result"]) for row in rows] == [
-            ("bob", "applied"), ("bob", "applied"), ("automatic", "applied"), ("bob", "applied"), ("bob", "failed")], "the report has all five approvals")
+            ("bob", "applied"), ("bob", "applied"), ("bob", "applied"), ("automatic", "applied"), ("bob", "failed")], "the report has all five approvals")
 
     def find_an_overwrite(self):
         self.narrator.chapter("A plan can mislead", "This plan from the real AWS provider shows only `1 to add`, but applying it would remove a Deny statement "
@@ -402,7 +402,7 @@ def main():
     """Tells the story; gives the exit code."""
     parser = argparse.ArgumentParser(prog="python -m local.demo", description=__doc__.splitlines()[0])
     parser.add_argument("--profile", default="dev", help="the cargo profile of the binaries")
-    parser.add_argument("--all", action="store_true", help="also show an overwrite, a run's record, secrets and variants")
+    parser.add_argument("--all", action="store_true", help="also show auto-approval, a stale plan, the audit, secrets and more")
     arguments = parser.parse_args()
     for number in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
         signal.signal(number, interrupted)
@@ -410,7 +410,7 @@ def main():
     try:
         engine = deploy.find_engine()
         narrator.title(
-            "plangate: a pull request, a stale plan and their audit",
+            "plangate: from a pull request to its apply",
             f"Engine: {engine.name} {engine.version}. AWS: emulated on 127.0.0.1, with IAM enforced. The demo changes nothing outside this repository.")
         with Stack.start(f"demo-{os.getpid()}") as stack:
             # A folder of the stack's, so that it goes when the stack goes.
@@ -420,7 +420,7 @@ def main():
                 Story(narrator, stack, folder, arguments.profile, slack, github).tell(arguments.all)
             narrator.part("The end")
         narrator.tell(f"All checks have passed. The sandbox has been stopped and its files removed. ({time.monotonic() - began:.0f} s)")
-        narrator.tell("`make up SAMPLE=1` starts plangate with runs to look at, and for your own changes." + ("" if arguments.all else " `make demo ALL=1` shows six more chapters."))
+        narrator.tell("`make up SAMPLE=1` starts plangate with runs to look at, and for your own changes." + ("" if arguments.all else " `make demo ALL=1` shows ten more chapters."))
         return 0
     except NotAsTold as error:
         narrator.bad("Failed:", error)

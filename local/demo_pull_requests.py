@@ -1,7 +1,6 @@
 """The chapters of `make demo` in which a pull request is planned, approved and merged."""
 
 import json
-import re
 import secrets
 import subprocess
 import time
@@ -10,7 +9,7 @@ from typing import Any
 
 import boto3
 
-from . import forge_jobs, git_repository, recorded, shop, slack_blocks
+from . import forge_jobs, git_repository, recorded, shop, slack_blocks, terminal_comment
 from .console_visit import Visit
 from .github_data import PullRequest
 from .slack import Message
@@ -83,23 +82,21 @@ class PullRequestChapters:
 
     def lose_the_table(self) -> tuple[dict[str, Any], str, tuple[bytes, str]]:
         self.narrator.chapter(
-            "A dangerous change is approved in Slack", "Alice's next pull request changes the key of a table and the source of a firewall rule.",
-            f"Its plan is a recording of the real AWS provider ({recorded.EXAMPLE}), which would be a large download. The apply creates only a placeholder.")
+            "A pull request would lose a table and break a task",
+            f"Its plan is a recording of the real AWS provider ({recorded.EXAMPLE}). The apply creates only a placeholder.")
         pull = self.github.open(self.repository, "alice", "ledger", {"recorded.tf": recorded.PLACEHOLDER}, "Key the ledger by entry, and let the vendor in")
         self.plan(pull)
-        self.comment(pull, "will be lost")
-
         run, version = self.story.last_run(), self.story.state()[1]
         message = self.slack.about(run["id"], SECONDS)
-        self.narrator.tell("", "(before the merge, this appears in Slack)")
-        self.show_card(message)
-        self.story.check(run["severities"]["critical"] == 2 and run["on_merge"]["review_gap"] == "critical" and self.story.first_secret not in message.text,
-                         "the lost table and the open port are critical findings, which no review of the pull request approves")
+        self.shows(pull, "will be lost")
 
-        self.narrator.tell("", "(Review replies privately with a link that works once. It opens the whole plan in the console, without AWS credentials)")
+        self.narrator.tell("", "A review of the pull request does not approve a critical finding, so plangate asks in Slack.")
+        self.show_card(message)
+        is_held = run["severities"]["critical"] == 2 and run["on_merge"]["review_gap"] == "critical" and self.story.first_secret not in message.text
         buttons = self.review(message, "alice").buttons
-        self.story.check("Reject" in buttons and APPROVE not in buttons, "alice cannot approve her own change there")
-        self.narrator.tell("", "(bob presses Review, accepts the critical findings, and approves. After his review and alice's merge, the message becomes)")
+        self.story.check(is_held and "Reject" in buttons and APPROVE not in buttons, "alice cannot approve her own change")
+
+        self.narrator.tell("", "Bob presses Review, reads the plan, and accepts the findings. He also reviews the code, and alice merges.")
         self.review(message, "bob").press(APPROVE)
         self.github.review(pull, "bob")
         self.merge(pull)
@@ -109,7 +106,7 @@ class PullRequestChapters:
         record = self.story.run(run["id"])
         self.story.check(record["status"] == "applied" and record["decision"]["projection"] == digest(run)
                          and record["plan"]["artifact"] == run["plan"]["artifact"],
-                         "bob's approval names the plan that he saw, and the stored plan file is applied")
+                         "plangate has applied exactly the plan that bob approved")
         return run, version, self.story.state()
 
     def pipeline_role(self, name: str, action: str) -> boto3.Session:
@@ -147,16 +144,10 @@ class PullRequestChapters:
 
     def shows(self, pull: PullRequest, part: str) -> None:
         """Prints that comment without its folds."""
-        text = self.comment(pull, part)
-        self.narrator.tell("", f"(plangate's comment on #{pull.number})")
-        unfolded = re.sub(r"(?s)<details.*?</details>", "", text)
-        for line in re.sub(r"\[([^\]]+)\]\([^)]+\)", r"\1", unfolded).splitlines():
-            if line and not line.startswith(("<!--", "<sub>", "pull request", "|---", "```")):
-                self.narrator.output(line)
+        self.narrator.tell("", *terminal_comment.draw(f"plangate on pull request #{pull.number}", self.comment(pull, part), self.narrator.colour))
 
     def show_card(self, message: Message) -> None:
-        for line in slack_blocks.plain(message.blocks).strip().splitlines():
-            self.narrator.output(line)
+        self.narrator.tell(*terminal_comment.frame("Slack", slack_blocks.plain(message.blocks).strip().splitlines()))
 
     def review(self, message: Message, name: str) -> Visit:
         """Somebody presses Review, and opens the link in a browser."""

@@ -17,13 +17,15 @@ SERVICE = 'resource "terraform_data" "service" {\n  input = { image = "app:%s", 
 TYPOS = 'resource "terraform_data" "index" {\n  inptu = "products"\n}\n\nresource "terraform_data" "synonyms" {\n  imput = ["sofa", "couch"]\n}\n'
 # Each workspace is applied once, and then gets this proposal: its message, its file, and what becomes of it.
 CHANGES = {
-    "ledger": ("Key the ledger by entry, and let the vendor in (a recorded plan)", recorded.PLACEHOLDER + SERVICE % "1.4.2", "awaiting_approval"),
     "storefront": ("Release storefront 1.5.0", SERVICE % "1.5.0", "awaiting_approval"),
     "payments": ("Release payments 1.5.0", SERVICE % "1.5.0", "rejected"),
     "search": ("Add the search index", SERVICE % "1.4.2" + TYPOS, "failed"),
 }
-# The workspace that pull requests change.
-CATALOG = "catalog"
+# The workspaces that pull requests change, each with the title and the file of its open one. The first needs only a review.
+PULL_REQUESTS = {
+    "catalog": ("Release catalog 1.5.0", SERVICE % "1.5.0"),
+    "ledger": ("Key the ledger by entry, and let the vendor in (a recorded plan)", recorded.PLACEHOLDER + SERVICE % "1.4.2"),
+}
 
 
 def fill(gate: deploy.Gate, add_workspace: Callable[[str, bool], None], github_page: str) -> None:
@@ -51,34 +53,39 @@ def fill(gate: deploy.Gate, add_workspace: Callable[[str, bool], None], github_p
             elif run["status"] != status:
                 raise StackError(f"the sample run of `{name}` is `{run['status']}` instead of `{status}`")
 
-        def waiting() -> Any:
-            """The newest run of the pull requests, if it awaits approval."""
-            listed = subprocess.run([deploy.binary("plangate", "dev"), "--json", "runs", "--workspace", CATALOG], env={"HOME": top, **bob},
+        def waiting(name: str) -> Any:
+            """The newest run of a workspace, if it awaits approval."""
+            listed = subprocess.run([deploy.binary("plangate", "dev"), "--json", "runs", "--workspace", name], env={"HOME": top, **bob},
                                     capture_output=True, check=True)
             return next((run for run in json.loads(listed.stdout)["runs"][:1] if run["status"] == "awaiting_approval"), {})
 
-        # The first apply is approved after its merge. The second pull request needs only a review.
-        add_workspace(CATALOG, True)
-        _push(gate, "set-up", f"Set up {CATALOG}", SERVICE % "1.4.2")
-        wait_for(waiting, PATIENCE, "the plan of the first pull request", 0.5)
+        # The first apply of a workspace is approved after its merge.
+        for name in PULL_REQUESTS:
+            add_workspace(name, True)
+        _push(gate, "set-up", "Set up the catalog and the ledger", dict.fromkeys(PULL_REQUESTS, SERVICE % "1.4.2"))
+        wait_for(lambda: all(map(waiting, PULL_REQUESTS)), PATIENCE, "the plans of the first pull request", 0.5)
         _press(f"{github_page}/pull/1", "review", "bob")
         _press(f"{github_page}/pull/1", "merge", "alice")
-        merged = wait_for(lambda: "provenance" in (run := waiting()) and run, PATIENCE, "the run of the merge", 0.5)
-        plangate(bob, "approve", merged["id"], "--yes", "--watch")
-        _push(gate, "release", f"Release {CATALOG} 1.5.0", SERVICE % "1.5.0")
-        wait_for(waiting, PATIENCE, "the plan of the second pull request", 0.5)
+        for name in PULL_REQUESTS:
+            merged = wait_for(lambda name=name: "provenance" in (run := waiting(name)) and run, PATIENCE, "the run of the merge", 0.5)
+            plangate(bob, "approve", merged["id"], "--yes", "--watch")
+
+        for name, (title, text) in PULL_REQUESTS.items():
+            _push(gate, name, title, {name: text})
+            wait_for(lambda name=name: waiting(name), PATIENCE, f"the plan of `{name}`", 0.5)
 
 
-def _push(gate: deploy.Gate, branch: str, message: str, text: str) -> None:
-    """Opens a pull request on the fake GitHub."""
+def _push(gate: deploy.Gate, branch: str, message: str, texts: dict[str, str]) -> None:
+    """Opens a pull request on the fake GitHub. `texts` has the new `main.tf` of each directory."""
     with tempfile.TemporaryDirectory() as clone:
         def git(*arguments: str) -> None:
             identity = ("-c", "user.name=alice", "-c", "user.email=alice@example.com")
             subprocess.run(["git", *identity, *arguments], cwd=clone, env=git_repository.ENVIRONMENT, capture_output=True, check=True)
 
         git("clone", str(github_beside.remote(gate.stack)), ".")
-        pathlib.Path(clone, CATALOG).mkdir(exist_ok=True)
-        pathlib.Path(clone, CATALOG, "main.tf").write_text(text)
+        for name, text in texts.items():
+            pathlib.Path(clone, name).mkdir(exist_ok=True)
+            pathlib.Path(clone, name, "main.tf").write_text(text)
         git("add", "--all")
         git("commit", "--message", message)
         git("push", "origin", f"HEAD:refs/heads/{branch}")

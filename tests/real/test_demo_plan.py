@@ -9,12 +9,16 @@ from tests.real.newcomer import engine
 
 EXAMPLE = ROOT / "examples/ledger"
 CHANGED = {"aws_dynamodb_table.ledger": "hash_key", "aws_security_group.web": "ingress", "aws_cloudwatch_event_rule.settle": "schedule_expression",
-           "aws_cloudwatch_log_group.web": "retention_in_days"}
+           "aws_cloudwatch_log_group.web": "retention_in_days", "aws_ecs_task_definition.api": "container_definitions"}
 
 
 def changes(plan):
-    return {row["address"]: (row["change"]["actions"], *(row["change"][side][CHANGED[row["address"]]] for side in ("before", "after")))
-            for row in plan["resource_changes"]}
+    def value(row, side):
+        # The ARN of a secret ends in random letters.
+        return re.sub(r"(:secret:\w+)-\w{6}", r"\1", json.dumps(row["change"][side][CHANGED[row["address"]]]))
+
+    changed = [row for row in plan["resource_changes"] if row["change"]["actions"] != ["no-op"]]
+    return {row["address"]: (row["change"]["actions"], value(row, "before"), value(row, "after")) for row in changed}
 
 
 def test_the_recorded_plan_is_what_the_provider_plans(newcomer, tmp_path):

@@ -47,7 +47,7 @@ def test_every_interface_has_the_same_verdict_and_worst_finding(world, team, pad
     assert run.record["projection"]["object"]["bytes"] > padding
     assert judgement["verdict"]["severities"]["critical"] == 2
     resources = judgement["verdict"]["resources"]
-    assert (resources["with_findings"], sum(resources.values())) == (2, 4)
+    assert (resources["with_findings"], sum(resources.values())) == (3, 5)
 
     visit = Visit(reader)
     pages = [visit.page(place) for place in (f"/runs/{run.id}", "/", "/runs", "/search?q=port+22")]

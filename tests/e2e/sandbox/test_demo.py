@@ -56,11 +56,9 @@ def test_the_story_is_short_and_names_what_is_lost_and_opened(tmp_path):
     demo = Telling(tmp_path)
     assert demo.process.wait(300) == 0, demo.text
     assert demo.left() == []
-    assert re.findall(r"^\d+\. (.+)$", demo.text, re.M) == [
-        "The plan that was reviewed is applied", "A routine change is auto-approved", "A dangerous change is approved in Slack", "A stale plan is not applied",
-        "An auditor verifies the audit log"]
-    assert len(demo.text.splitlines()) <= 120
-    assert all(words in demo.text for words in ("Autumn sale", "🔴 All data in table ledger will be lost", "Port 22 opens", "a recording"))
+    assert len(demo.text.splitlines()) <= 58, "make adds two lines"
+    assert not re.search(r"[0-9a-f]{12}|sha256|\*\*|###", demo.text)
+    assert all(words in demo.text for words in ("🔴 All data in table ledger will be lost", "🟠 Task definition api cannot read", "Applied", "a recording"))
 
 
 @pytest.mark.stack
@@ -68,13 +66,13 @@ def test_the_demo_is_told_to_its_end_and_leaves_nothing(tmp_path):
     demo = Telling(tmp_path, "--all")
     assert demo.process.wait(300) == 0, demo.text
     assert demo.left() == []
-    for words in ("1. The plan that was reviewed is applied", "distinct-approver-required", "state-identity-mismatch", "10. A plan with a finding becomes a suggestion without findings", "11. Where the passwords are", "All checks have passed."):
+    for words in ("2. The plan that was reviewed is applied", "distinct-approver-required", "state-identity-mismatch", "10. A plan with a finding becomes a suggestion without findings", "11. Where the passwords are", "All checks have passed."):
         assert words in demo.text
     assert "\x1b" not in demo.text, "colour is for terminals"
 
 
 @pytest.mark.parametrize(("number", "words"), [
-    (signal.SIGINT, "alice merges"), (signal.SIGINT, "uploading the functions"), (signal.SIGTERM, "bob$ plangate approve")])
+    (signal.SIGINT, "alice merges"), (signal.SIGINT, "installing plangate"), (signal.SIGTERM, "asks in Slack")])
 @pytest.mark.deep
 @pytest.mark.stack
 def test_a_demo_that_is_broken_off_leaves_nothing(tmp_path, number, words):
