@@ -93,7 +93,7 @@ The console is at {known["outputs"].get("ConsoleUrl")}. To open it and sign in, 
 
     plangate console
 
-Pull requests are on {known["github"]}, a page that fakes GitHub (docs/guides/pull-requests.md).
+Pull requests are on {known["github"]}, a page that fakes GitHub (docs/start/try-it-locally.md).
 
     make workspace NAME=network    # adds a workspace for a configuration of your own
     make down                      # stops everything and deletes its data

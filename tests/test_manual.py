@@ -72,7 +72,7 @@ def test_the_pages_and_sections_that_released_binaries_name_exist_or_are_redirec
 
 def test_every_page_is_in_the_index_or_in_the_guide_for_contributors():
     listed = {target(page, link) for page in (INDEX, ROOT / "CONTRIBUTING.md") for link in links(page.read_text())}
-    assert [page for page in pages() if page.parent.name in ("guides", "operate", "develop", "reference") and page not in listed] == []
+    assert [page for page in pages() if page.parent.name in ("start", "guides", "operate", "develop", "reference") and page not in listed] == []
 
 
 def test_of_the_pages_for_users_only_the_upgrade_page_mentions_earlier_releases():
@@ -80,7 +80,7 @@ def test_of_the_pages_for_users_only_the_upgrade_page_mentions_earlier_releases(
     # The same number with a unit is a figure.
     unit = r"\s+(?:%|cents?|dollars?|s|seconds?|vCPUs?)(?!\w)"
     earlier = re.compile(rf"(?<![\w.])(?:{names})(?:\.\d+)?\b(?!{unit})|(?:older|earlier|former|previous)\s+releases?\b")
-    for_users = [page for page in pages() if page.parent.name in ("guides", "operate") or page == ROOT / "README.md"]
+    for_users = [page for page in pages() if page.parent.name in ("start", "guides", "operate") or page == ROOT / "README.md"]
     found = {page.name: mentions for page in for_users if (mentions := earlier.findall(page.read_text()))}
     assert found.pop("upgrade.md") and found == {}
 
@@ -92,3 +92,9 @@ def test_a_page_names_no_other_command_of_cargo_without_its_installation():
         others = set(re.findall(r"\bcargo ([a-z][a-z-]+)", text)) - CARGO
         missing += [f"{page.relative_to(ROOT)}: cargo {name}" for name in sorted(others) if f"cargo install cargo-{name}" not in text]
     assert missing == []
+
+
+def test_the_ordinary_path_is_nine_pages_of_at_most_8000_words_with_the_readme():
+    start = list((ROOT / "docs/start").glob("*.md"))
+    assert len(start) == 9
+    assert sum(len(page.read_text().split()) for page in [ROOT / "README.md", *start]) <= 8000

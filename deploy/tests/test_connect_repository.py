@@ -81,7 +81,7 @@ def written_by_the_installer(clone):
 
 
 def test_five_commands_lead_to_a_plan_comment_on_github(clone, tmp_path):
-    commands, = (block for block in blocks("operate/install.md", "sh") if block.startswith("uv tool "))
+    commands, = (block for block in blocks("start/install-in-aws.md", "sh") if block.startswith("uv tool "))
     start, install, *commit = re.findall(r"^(\S.*?)(?: +#.*)?$", commands, re.MULTILINE)
     assert len([start, install, *commit]) == 5 and "&&" not in commands
     s3, ssm, iam = (clone.stack.client(name) for name in ("s3", "ssm", "iam"))

@@ -3,7 +3,7 @@
 import urllib.parse
 import urllib.request
 
-from local.stack import PATIENCE, wait_for
+from local.stack import PATIENCE, StackError, wait_for
 
 
 def fetch(address: str, **form: str) -> str:
@@ -14,4 +14,7 @@ def fetch(address: str, **form: str) -> str:
 
 def showing(address: str, part: str) -> str:
     """The text at an address, once it has this part."""
-    return wait_for(lambda: part in (text := fetch(address)) and text, PATIENCE, f"`{part}` in {address}", pause=0.2)
+    try:
+        return wait_for(lambda: part in (text := fetch(address)) and text, PATIENCE, f"`{part}` in {address}", pause=0.2)
+    except StackError as error:
+        raise AssertionError(f"{error}. It has:\n{fetch(address)}") from None

@@ -27,12 +27,12 @@ class Laptop:
 
 
 @pytest.fixture(scope="module")
-def laptop(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Laptop]:
-    """A new stack for each file, because lists of runs show what other stories have left."""
+def laptop(request: pytest.FixtureRequest, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Laptop]:
+    """A new stack for each file, because lists of runs show what other stories have left. A file can name its command as `START`."""
     laptop = Laptop(f"manual-{os.getpid()}")
     terminal = laptop.terminal(tmp_path_factory.mktemp("laptop"))
     try:
-        laptop.started = terminal.run("make up")
+        laptop.started = terminal.run(getattr(request.module, "START", "make up"))
         yield laptop
     finally:
         terminal.run("make down")

@@ -4,6 +4,7 @@ import shutil
 
 from local.stack import ROOT
 from tests.manual.examples import Examples
+from tests.manual.pages import excerpt
 
 
 def test_alice_proposes_bob_approves_and_an_auditor_verifies(laptop, tmp_path):
@@ -13,5 +14,7 @@ def test_alice_proposes_bob_approves_and_an_auditor_verifies(laptop, tmp_path):
     with Examples("getting-started") as examples:
         examples.console("up", laptop.started)
         examples.console("propose", alice.become("alice"), alice.run("plangate propose examples/shop --workspace shop --watch", expect=8))
-        examples.console("approve", bob.become("bob"), bob.run("plangate approve --watch", answers=[("[number]", "1"), ("[y/N]", "y")]))
+        became = bob.become("bob")
+        approved = bob.run("plangate approve --watch", answers=[("[number]", "1"), ("[y/N]", "y")])
+        examples.console("approve", became, excerpt(approved, "Which run", "Apply this", "approved ", "applied", "4 added"))
         examples.console("audit", auditor.become("auditor"), auditor.run("plangate audit verify"))

@@ -37,9 +37,10 @@ def test_the_guides_judge_recorded_plans(tmp_path):
     guard = "plangate guard plan.json --policy policy.yaml"
     with Examples("plans") as examples:
         reviewed = checkout.run("plangate review examples/second-policy/plan.json")
-        examples.console("review", reviewed)
+        examples.given("review", "console", reviewed)
         ledger = checkout.run("plangate review examples/ledger/plan.json")
-        examples.console("first-screen", excerpt(ledger, "  CRITICAL ", r" +aws_\S+ at ", "  NOT CHECKED ", "2 critical"))
+        # Readers can run these two commands, so the ids stay as they are.
+        examples.given("first-screen", "console", excerpt(ledger, "  CRITICAL ", "  HIGH ", "  MEDIUM ", r" +aws_\S+ at ", "  NOT CHECKED ", "4 findings"))
         examples.console("guard", findings(beside("customers/dangerous/no backups").run("plangate review plan.json --policy policy.yaml")))
 
         replaced = beside("customers/dangerous/database replaced")

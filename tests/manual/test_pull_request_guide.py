@@ -1,4 +1,4 @@
-"""Plays docs/guides/pull-requests.md with git, and on the page that `make up` has in place of GitHub."""
+"""Plays docs/start/pull-request-to-apply.md with git, and on the page that `make up` has in place of GitHub."""
 
 import json
 import re
@@ -8,6 +8,7 @@ import urllib.error
 import pytest
 
 from local.stack import PATIENCE, STATE, wait_for
+from local.terminal_comment import without_folds
 from tests.manual.browser import fetch, showing
 from tests.manual.examples import Examples
 
@@ -56,11 +57,11 @@ def test_a_configuration_goes_from_a_push_to_its_apply(laptop, clone, tmp_path):
         examples.given("configuration", "hcl", TOPIC)
         alice.commit("Add a topic for refunds")
         page = re.search(r"http://\S+", alice.output("git push origin refunds"))[0]
-        examples.comment("planned", showing(f"{page}.md", "1 to add"))
+        examples.comment("planned", without_folds(showing(f"{page}.md", "1 to add")))
         reviewed, *earlier = runs(bob)
 
         review_and_merge(page)
-        examples.comment("applied", showing(f"{page}.md", "✅ Applied"))
+        examples.comment("applied", without_folds(showing(f"{page}.md", "✅ Applied")))
     applied, *others = runs(bob)
     assert (applied["id"], applied["plan"]["artifact"], len(others)) == (reviewed["id"], reviewed["plan"]["artifact"], len(earlier))
     assert "terraform_data.topic" in bob.output("plangate state list orders")

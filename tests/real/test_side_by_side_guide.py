@@ -34,7 +34,8 @@ def test_plans_read_the_state_that_was_applied_by_hand(newcomer, tmp_path):
     subprocess.run(["git", "init", "-q", clone], check=True)
     newcomer.stack.client("s3").create_bucket(Bucket="acme-states", CreateBucketConfiguration={"LocationConstraint": "eu-central-1"})
 
-    by_hand, = (block for block in blocks("guides/getting-started.md", "sh") if "tofu -chdir=network apply" in block)
+    by_hand, = (block for block in blocks("start/try-it-locally.md", "sh") if "tofu -chdir=network apply" in block)
+    by_hand = by_hand[by_hand.index("tofu "):]
     by_hand = by_hand.replace("tofu ", f"{shlex.quote(str(find_engine().path))} ")
     options = {"TF_CLI_ARGS_init": f"-plugin-dir={newcomer.mirror}", "TF_CLI_ARGS_apply": "-auto-approve", "CHECKPOINT_DISABLE": "1"}
     applied = subprocess.run(["sh", "-ec", f"{newcomer.shells['administrator']}\n{by_hand}"], cwd=clone, capture_output=True, text=True, timeout=600,
