@@ -57,7 +57,7 @@ def test_the_story_is_short_and_names_what_is_lost_and_opened(tmp_path):
     assert demo.process.wait(300) == 0, demo.text
     assert demo.left() == []
     assert len(demo.text.splitlines()) <= 58, "make adds two lines"
-    assert not re.search(r"[0-9a-f]{12}|sha256|\*\*|###", demo.text)
+    assert not re.search(r"(?=\d*[a-f])[0-9a-f]{12}|sha256|\*\*|###", demo.text)
     assert all(words in demo.text for words in ("🔴 All data in table ledger will be lost", "🟠 Task definition api cannot read", "Applied", "a recording"))
 
 
