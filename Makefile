@@ -64,7 +64,7 @@ demo up: ONLY_NEEDS := $(if $(RELEASE),engine)
 workspace workspaces down: ONLY_NEEDS := python
 
 .PHONY: build-notice
-build-notice:
+build-notice: prerequisites
 	@echo "Building plangate. The first time, this takes 10 to 15 minutes on two cores."
 
 .PHONY: demo

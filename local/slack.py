@@ -507,8 +507,8 @@ class Page:
             self._slack.views.pop(form["view"], None)
         for message in [each for each in self._slack.messages if each.ts == form.get("ts") and form["action"] in each.buttons]:
             # The page that follows has to show the link.
-            if form["action"] == slack_review.REVIEW:
-                self._slack.review_link(self._api(), message, user)
+            if form["action"] in (slack_review.REVIEW, slack_review.SEE_WHY):
+                self._slack.review_link(self._api(), message, user, form["action"])
             else:
                 self._slack.press(self._api(), message, form["action"], user)
 

@@ -59,7 +59,7 @@ def open_from_slack(laptop, title, button):
 
     earlier = links()
     fetch(slack, **dict(re.findall(r'name=(\w+) value="([^"]*)"', wait_for(form, PATIENCE, f"`{button}` in Slack", 0.3))))
-    link, = wait_for(lambda: links() - earlier, PATIENCE, "the link", 0.3)
+    link, = links() - earlier
     visit = Visit(link)
     visit.press(visit.buttons[0])
     return visit

@@ -55,8 +55,8 @@ const fn advice(code: StepCode) -> (&'static str, &'static str) {
         StepCode::MergeThenApply => ("merge, and then comment", ""),
         StepCode::Merge => (
             "merge",
-            "The comment says who must not merge. The author always can. With `reviewer_may_merge`, which the installer sets, \
-             so can the approver if all of this is true:",
+            "The comment says who must not merge. With `reviewer_may_merge`, which the installer sets, the person who merges can \
+             also approve if all of this is true:",
         ),
         StepCode::Apply => {
             ("propose the apply", "Comment `/plangate apply`, or `/plangate renew` for an expired plan.")
@@ -109,7 +109,9 @@ const fn advice(code: StepCode) -> (&'static str, &'static str) {
         }
         StepCode::LiftFreeze => ("lift the freeze", "`plangate status` says who has frozen it, and why."),
         StepCode::WaitForPlan => ("wait for the plan", ""),
-        StepCode::Wait => ("wait for something else", "The change continues by itself."),
+        StepCode::Wait => {
+            ("wait for something else", "The change continues by itself once that has finished. The comment names it.")
+        }
         StepCode::WaitForApply => ("wait for the apply", ""),
         StepCode::SeeComment => ("read the comment", ""),
     }
