@@ -188,7 +188,8 @@ async fn a_sign_in_returns_to_the_console_alone() {
 async fn a_sign_in_returns_to_each_kind_of_page() {
     let login = Login::new().await;
     let routes = include_str!("../routes.rs").split("(\"GET\", [\"").skip(1).filter_map(|rest| rest.split('"').next());
-    let pages = Vec::from_iter(routes.filter(|area| *area != "sign-in").map(|area| format!("/{area}?q=a.b")));
+    let needs_session = |area: &&str| !["sign-in", "waiting"].contains(area);
+    let pages = Vec::from_iter(routes.filter(needs_session).map(|area| format!("/{area}?q=a.b")));
     assert!(pages.contains(&"/resource?q=a.b".to_owned()));
     for page in pages {
         let answer = login.with(&plangate_http::address::encoded(&page), |claims| signed(&claims)).await;
