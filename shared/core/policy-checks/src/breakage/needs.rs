@@ -19,7 +19,7 @@ use self::traffic::Traffic;
 use super::clauses::Scope;
 use super::record;
 use super::values::{entered, is_unseen};
-use super::workspace::{Object, Side, Workspace};
+use super::workspace::{Kept, Object, Side, Workspace};
 use crate::access::losses::gives_access;
 use crate::sides;
 
@@ -38,6 +38,14 @@ struct Demand<'w, 'm, 'd> {
     involved: Vec<&'w Object<'m, 'd>>,
 }
 
+/// A resource with needs.
+struct Holder<'w, 'm, 'd> {
+    object: &'w Object<'m, 'd>,
+    needs: &'w [Need],
+    /// Only the attributes that the needs read.
+    values: Kept,
+}
+
 /// What is known about one side.
 struct Judge<'w, 'm, 'd> {
     workspace: &'w Workspace<'m, 'd>,
@@ -48,9 +56,9 @@ struct Judge<'w, 'm, 'd> {
 
 pub(super) fn check(workspace: &Workspace<'_, '_>) -> Vec<Finding> {
     let needs_of = |kind| plangate_catalog::find(kind).map_or(&[][..], |entry| &entry.needs);
-    let holders =
-        workspace.kinds().flat_map(|(kind, objects)| objects.iter().map(move |object| (object, needs_of(kind))));
-    let holders = Vec::from_iter(holders.filter(|(_, needs)| !needs.is_empty()));
+    let objects = workspace.kinds().filter(|(kind, _)| !needs_of(kind).is_empty()).flat_map(|(_, objects)| objects);
+    let holders: Vec<_> =
+        objects.map(|object| Holder { object, needs: needs_of(object.kind), values: Kept::default() }).collect();
     let hops = workspace.kinds().flat_map(|(kind, _)| needs_of(kind)).flat_map(Need::paths).flat_map(|path| &path.hops);
     let passed = BTreeSet::from_iter(hops.map(|(kind, _)| kind.as_str()));
     let mut deciding = workspace.kinds().filter(|(kind, _)| matters(kind) || passed.contains(kind));
@@ -59,24 +67,24 @@ pub(super) fn check(workspace: &Workspace<'_, '_>) -> Vec<Finding> {
     }
 
     let [before, after] = [Side::Before, Side::After].map(|side| Judge::new(workspace, side));
-    let each = || holders.iter().flat_map(|(object, needs)| needs.iter().map(move |need| (*object, need)));
+    let each = || holders.iter().flat_map(|holder| holder.needs.iter().map(move |need| (holder, need)));
     let old = LazyCell::new(|| {
-        let demands = each().flat_map(|(object, need)| before.demands(object, need).unwrap_or_default());
+        let demands = each().flat_map(|(holder, need)| before.demands(holder, need).unwrap_or_default());
         BTreeMap::from_iter(demands.map(|demand| (demand.key.clone(), demand)))
     });
 
     let (mut findings, mut named) = (Vec::new(), BTreeSet::new());
     // The guesses come last, because they only add what is not yet named.
-    for (object, need) in each().filter(|(_, need)| !need.is_guess).chain(each().filter(|(_, need)| need.is_guess)) {
-        let unmet = after.demands(object, need).into_iter().flatten().filter(|demand| demand.is_met == Some(false));
+    for (holder, need) in each().filter(|(_, need)| !need.is_guess).chain(each().filter(|(_, need)| need.is_guess)) {
+        let unmet = after.demands(holder, need).into_iter().flatten().filter(|demand| demand.is_met == Some(false));
         let mut reported = BTreeSet::new();
         for demand in unmet {
             let former = old.get(&demand.key);
-            let is_news = former.map_or_else(|| before.demands(object, need).is_some(), |old| old.is_met == Some(true));
+            let is_news = former.map_or_else(|| before.demands(holder, need).is_some(), |old| old.is_met == Some(true));
             let is_repeated = is_news && !named.insert(demand.key.clone()) && need.is_guess;
             // One missing action is enough to name.
             if is_news && !is_repeated && reported.insert((demand.parties.what.clone(), demand.parties.at)) {
-                findings.extend(finding(workspace, object, need, demand, former));
+                findings.extend(finding(workspace, holder.object, need, demand, former));
             }
         }
     }
@@ -125,8 +133,9 @@ impl<'w, 'm, 'd> Judge<'w, 'm, 'd> {
     }
 
     /// `None` if the resource may have other demands, which cannot be read. Those before the apply could then be any.
-    fn demands(&self, object: &'w Object<'m, 'd>, need: &Need) -> Option<Vec<Demand<'w, 'm, 'd>>> {
+    fn demands(&self, holder: &Holder<'w, 'm, 'd>, need: &Need) -> Option<Vec<Demand<'w, 'm, 'd>>> {
         let Self { workspace, side, .. } = *self;
+        let object = holder.object;
         let mut all = Vec::new();
         // A guess is only about objects of the workspace, and this spares most plans the reading of all policies.
         let is_idle = need.is_guess && need.kind.as_ref().is_some_and(|kind| workspace.all(kind).is_empty());
@@ -134,7 +143,10 @@ impl<'w, 'm, 'd> Judge<'w, 'm, 'd> {
             return Some(all);
         }
 
-        let resource = workspace.values(object, side);
+        let resource = holder.values.get_or_read(side, || {
+            let attributes: BTreeSet<_> = holder.needs.iter().flat_map(Need::attributes).collect();
+            workspace.read(object, |name| attributes.contains(name))
+        });
         let passed = RefCell::default();
         let top = Scope { workspace, side, resource, block: resource, former: None, visited: &passed };
         let blocks = need.each.as_ref().map(|each| Vec::from_iter(top.values(each).into_iter().flat_map(entered)));

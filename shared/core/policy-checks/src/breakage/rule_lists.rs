@@ -25,6 +25,9 @@ pub(super) const ALL_KINDS: [ListKind; 3] = [
     ListKind { lists: ["aws_route_table", "aws_default_route_table"], rules: &["aws_route"], link: "route_table_id" },
 ];
 
+/// The attributes in which a separate rule has its direction.
+const DIRECTIONS: [&str; 2] = ["type", "egress"];
+
 #[derive(Clone, Copy)]
 pub(super) struct ListKind {
     pub(super) lists: [&'static str; 2],
@@ -55,7 +58,8 @@ impl ListKind {
     ) -> SeparateRules<'w, 'm, 'd> {
         let mut all = SeparateRules { by_list: HashMap::new(), has_unclear: false };
         for rule in self.rules.iter().flat_map(|kind| workspace.existing(kind, side)) {
-            let values = workspace.values(rule, side);
+            let [before, after] = &workspace.read(rule, |name| name == self.link || DIRECTIONS.contains(&name));
+            let values = if side == Side::Before { before } else { after };
             let list = self.find(workspace, values.get(self.link).unwrap_or(values), side);
             match (list, attribute_for(rule.kind, values)) {
                 (Named::Managed(list), Some(attribute)) => {
@@ -76,7 +80,7 @@ impl<'w, 'm, 'd> SeparateRules<'w, 'm, 'd> {
 }
 
 fn attribute_for(kind: &str, rule: &Json) -> Option<&'static str> {
-    let [direction, flag] = ["type", "egress"].map(|name| rule.get(name).unwrap_or(&Json::Null));
+    let [direction, flag] = DIRECTIONS.map(|name| rule.get(name).unwrap_or(&Json::Null));
     match kind {
         "aws_route" => Some("route"),
         _ if is_unseen(direction) || is_unseen(flag) => None,

@@ -55,7 +55,22 @@ pub(crate) struct Object<'m, 'd> {
     /// The type, or the one that it is an alias of.
     pub(crate) kind: &'m str,
     pub(crate) row: &'m Row<'d>,
-    values: OnceCell<Box<[Rc<Json>; 2]>>,
+    values: Kept,
+}
+
+/// Attributes of both sides, once they have been read. An unchanged resource has them only once.
+#[derive(Default)]
+pub(crate) struct Kept(OnceCell<Box<[Rc<Json>; 2]>>);
+
+impl Kept {
+    pub(crate) fn get_or_read(&self, side: Side, read: impl FnOnce() -> [Json; 2]) -> &Json {
+        let [before, after] = &**self.0.get_or_init(|| {
+            let [before, after] = read().map(Rc::new);
+            let after = if after == before { Rc::clone(&before) } else { after };
+            Box::new([before, after])
+        });
+        if side == Side::Before { before } else { after }
+    }
 }
 
 /// What a text names.
@@ -98,7 +113,7 @@ impl<'m, 'd> Workspace<'m, 'd> {
         let mut by_kind = BTreeMap::<_, Vec<_>>::new();
         for row in document.planned().rows.iter().filter(|row| !row.is_deposed() && is_managed(&row.address)) {
             let kind = plangate_catalog::canonical(&row.kind);
-            by_kind.entry(kind).or_default().push(Object { kind, row, values: OnceCell::new() });
+            by_kind.entry(kind).or_default().push(Object { kind, row, values: Kept::default() });
         }
         let (predictions, identifiers) = Default::default();
         Self {
@@ -140,14 +155,10 @@ impl<'m, 'd> Workspace<'m, 'd> {
         self.unproven.block_of(object.row)
     }
 
-    /// The values of a resource without its tags, which are kept for the next question.
+    /// The values of a resource without its tags, which are kept for the next question. A pass over all resources of a type uses
+    /// [`Self::read`] instead, or its memory would grow with the unchanged ones.
     pub(crate) fn values<'o>(&self, object: &'o Object<'m, 'd>, side: Side) -> &'o Json {
-        let [before, after] = &**object.values.get_or_init(|| {
-            let [before, after] = self.read(object, |name| !matches!(name, "tags" | "tags_all")).map(Rc::new);
-            let after = if after == before { Rc::clone(&before) } else { after };
-            Box::new([before, after])
-        });
-        if side == Side::Before { before } else { after }
+        object.values.get_or_read(side, || self.read(object, |name| !matches!(name, "tags" | "tags_all")))
     }
 
     /// Some attributes of both sides. An unknown value has its prediction, or is a hole with the address that it comes from.
