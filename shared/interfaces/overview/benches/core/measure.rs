@@ -49,14 +49,16 @@ impl FromStr for What {
 /// Runs the measurement on a file. The result is in seconds, or in bytes for memory.
 pub(crate) fn run(what: What, path: &str) -> Outcome<Vec<f64>> {
     // Run once on a small document first, so that the result does not include the memory and time of the
-    // initialisation.
-    core(plans::document(10_000, plans::ORDINARY).as_bytes())?;
-    let before = resident("self", "VmRSS")?;
+    // initialisation. The catalog is read type by type, so that document changes a resource of each.
+    core(plans::document(100_000, plans::EVERYTHING).as_bytes())?;
+    let (before, code) = (resident("self", "VmRSS")?, resident("self", "RssFile")?);
     let bytes = read(path)?;
     Ok(match what {
         What::Memory => {
             core(&bytes)?;
-            vec![resident("self", "VmHWM")? - before]
+            // The kernel loads the program's code in large steps, which differ from run to run.
+            let loaded = resident("self", "RssFile")? - code;
+            vec![resident("self", "VmHWM")? - before - loaded]
         }
         What::Dom => vec![seconds(|| tree(&bytes))?],
         What::Speed => {
