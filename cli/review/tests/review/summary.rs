@@ -59,6 +59,14 @@ fn renamed_queue(name: &str) -> Value {
     with(with(row, "actions", json!(["delete", "create"])), "replace_paths", json!([["name"]]))
 }
 
+fn filled_in(essential: bool, protocol: &str) -> Value {
+    let old = json!([{ "name": "app", "image": "shop:1", "essential": essential, "portMappings": [{ "containerPort": 80, "protocol": protocol }] }]);
+    let new = json!([{ "name": "app", "image": "shop:2", "portMappings": [{ "containerPort": 80 }] }]);
+    let before = json!({ "family": "web", "container_definitions": old.to_string() });
+    let row = update("aws_ecs_task_definition.web", &before, &json!({ "container_definitions": new.to_string() }));
+    with(row, "actions", json!(["delete", "create"]))
+}
+
 fn destroyed(address: &str) -> Value {
     row(address, "delete", &json!({ "id": format!("rtb-0{}", address.len()) }), &Value::Null)
 }
@@ -119,6 +127,8 @@ fn cases() -> Vec<(&'static str, Vec<Value>)> {
                 .collect(),
         ),
         ("a variable of a task", vec![with(revision, "actions", json!(["delete", "create"]))]),
+        ("defaults that ECS has filled in", vec![filled_in(true, "tcp")]),
+        ("other values than those defaults", vec![filled_in(false, "udp")]),
         ("a release", vec![release("registry.example/team/api:8")]),
         ("a release from another registry", vec![release("other.example/team/api:8")]),
         (
