@@ -3,7 +3,7 @@
 use plangate_auto_approval::is_auto_approved;
 use plangate_base::record_format::FormatFeature;
 use plangate_base::time::Timestamp;
-use plangate_findings::{Detail, Finding};
+use plangate_findings::Detail;
 use plangate_policy::Policy;
 use plangate_policy_checks::are_recorded;
 use plangate_records::failure::FailureReason;
@@ -107,8 +107,8 @@ pub(super) async fn check(
     let mut unchanged = vec![lock.check(), migration.check()];
     if is_auto_approved(run) {
         let stops = Stops::load(store, &run.workspace).await?;
-        if let Some(finding) = stops::compare(context, &stops, run, &mut Compared::default()).await?.pop() {
-            return fails(stopped_meanwhile(&finding));
+        if let Some(failure) = stopped_meanwhile(context, &stops, run).await? {
+            return fails(failure);
         }
         unchanged.push(stops.check(&run.workspace));
     }
@@ -137,10 +137,13 @@ async fn has_lost_auto_approval(context: &StepContext<'_>, store: &dyn Store, ru
     if !is_auto_approved(run) {
         return Ok(false);
     }
-    let (_, workspace) = documents::workspace(store, &run.workspace).await?;
     let stops = Stops::load(store, &run.workspace).await?;
-    Ok(!workspace.approves_automatically()
-        || !stops::compare(context, &stops, run, &mut Compared::default()).await?.is_empty())
+    Ok(!allows_auto_approval(store, run).await? || stopped_meanwhile(context, &stops, run).await?.is_some())
+}
+
+async fn allows_auto_approval(store: &dyn Store, run: &Run) -> Result<bool, Error> {
+    let (_, workspace) = documents::workspace(store, &run.workspace).await?;
+    Ok(workspace.approves_automatically())
 }
 
 /// Reads in one request most of what [`check`] needs.
@@ -205,11 +208,9 @@ async fn check_decision(store: &dyn Store, run: &Run) -> Result<(), Error> {
     if *decision != stored {
         return Err(invalid("its decision differs from the stored one"));
     }
-    if decision.by == Actor::Automatic || decision.surface == Surface::Automatic {
-        let (_, workspace) = documents::workspace(store, &run.workspace).await?;
-        if !is_auto_approved(run) || !workspace.approves_automatically() {
-            return Err(invalid("it does not meet the conditions for auto-approval"));
-        }
+    let is_automatic = decision.by == Actor::Automatic || decision.surface == Surface::Automatic;
+    if is_automatic && !(is_auto_approved(run) && allows_auto_approval(store, run).await?) {
+        return Err(invalid("it does not meet the conditions for auto-approval"));
     }
     Ok(())
 }
@@ -262,10 +263,11 @@ fn lapse_reason(context: &StepContext<'_>) -> FailureReason {
 }
 
 /// The end of an automatically approved run that has the finding of a newer stop.
-fn stopped_meanwhile(finding: &Finding) -> PhaseFailure {
+async fn stopped_meanwhile(context: &StepContext<'_>, stops: &Stops, run: &Run) -> Result<Option<PhaseFailure>, Error> {
+    let Some(finding) = stops::compare(context, stops, run, &mut Compared::default()).await?.pop() else {
+        return Ok(None);
+    };
     let stop = finding.detail.as_ref().map(Detail::to_path).unwrap_or_default();
-    failure(
-        FailureReason::ApprovalsLapsed,
-        format!("the run requires manual approval, because it may bring back {stop}"),
-    )
+    let detail = format!("the run requires manual approval, because it may bring back {stop}");
+    Ok(Some(failure(FailureReason::ApprovalsLapsed, detail)))
 }
