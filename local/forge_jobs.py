@@ -6,7 +6,7 @@ import subprocess
 from dataclasses import dataclass
 
 from .git_repository import ENVIRONMENT, MAIN, GitRepository
-from .github_data import JSON, PullRequest
+from .github_data import JSON, PullRequest, Repository
 from .gitlab_api import MergeRequest
 
 
@@ -21,15 +21,21 @@ class Job:
 def on_github(pull: PullRequest, folder: pathlib.Path) -> Job:
     """The job that GitHub Actions starts for the newest commit of a pull request, or after its merge for the target branch."""
     repository = pull.repository
-    if pull.merge_commit is None:
-        # GitHub checks out the merge on trial.
-        reference, commit = f"refs/pull/{pull.number}/merge", repository.git.resolve(f"refs/pull/{pull.number}/merge")
-        event: JSON = {"number": pull.number, "pull_request": pull.json}
-    else:
-        reference, commit = f"refs/heads/{pull.base}", pull.merge_commit
-        message, by = repository.git.message(commit), pull.merged_by.login if pull.merged_by else ""
-        before = pull.batch_base or repository.git.parents(commit)[0]
-        event = {"before": before, "head_commit": {"id": commit, "message": message, "author": {"name": by}}}
+    if pull.merge_commit:
+        before = pull.batch_base or repository.git.parents(pull.merge_commit)[0]
+        return on_github_push(repository, pull.base, before, pull.merge_commit, pull.merged_by.login if pull.merged_by else "", folder)
+    # GitHub checks out the merge on trial.
+    reference = f"refs/pull/{pull.number}/merge"
+    return _github_job(repository, reference, repository.git.resolve(reference), {"number": pull.number, "pull_request": pull.json}, folder)
+
+
+def on_github_push(repository: Repository, branch: str, before: str, commit: str, by: str, folder: pathlib.Path) -> Job:
+    """The job for a branch that has moved from the commit `before`."""
+    event = {"before": before, "head_commit": {"id": commit, "message": repository.git.message(commit), "author": {"name": by}}}
+    return _github_job(repository, f"refs/heads/{branch}", commit, event, folder)
+
+
+def _github_job(repository: Repository, reference: str, commit: str, event: JSON, folder: pathlib.Path) -> Job:
     checkout = _check_out(repository.git, commit, f"{repository.url}.git", folder)
     (folder / "event.json").write_text(json.dumps({**event, "repository": {"default_branch": MAIN}}))
     return Job(checkout, {

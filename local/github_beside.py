@@ -69,8 +69,8 @@ class Site:
             if request.path == "/":
                 return Answer(200, github_page.index(REPOSITORY, self.repository.pulls.values()), github_page.HEADERS)
             if (request.method, request.path) == ("POST", "/pushed"):
-                branches = re.findall(r" refs/heads/(\S+)$", request.body.decode(), re.M)
-                return Answer(200, "".join(map(self._pushed, branches)).encode())
+                pushes = re.findall(r"^(\S+) (\S+) refs/heads/(\S+)$", request.body.decode(), re.M)
+                return Answer(200, "".join(self._pushed(*push) for push in pushes).encode())
             found = re.fullmatch(r"/pull/(\d+)(\.md)?", request.path)
             if not found or not (pull := self.repository.pulls.get(int(found[1]))):
                 raise Refused(404, "there is no such page")
@@ -83,7 +83,7 @@ class Site:
             job, checks = self.newest_job[pull.number], {name: run.state for name, run in self.github.checks(pull, pull.merge_commit).items()}
             return Answer(200, github_page.conversation(pull, checks, job.result() if job.done() else None, shop.PEOPLE), github_page.HEADERS)
 
-    def _pushed(self, branch: str) -> str:
+    def _pushed(self, before: str, commit: str, branch: str) -> str:
         """Returns what the pusher is told."""
         # The gate is deployed after this program has started.
         self.github.connect(self._api())
@@ -94,7 +94,8 @@ class Site:
             return ""
         self.github.pushed(self.repository, PUSHER, branch)
         if branch == MAIN:
-            return "Pushed to main. Only pull requests are planned here, so the next merge applies this commit, after a manual approval.\n"
+            self.jobs.submit(self._job_of_push, before, commit)
+            return "Pushed to main. A push applies nothing: the next merge applies this commit, after a manual approval.\n"
         try:
             self.repository.git.base(MAIN, branch)
         except RuntimeError:
@@ -135,7 +136,7 @@ class Site:
             self.github.server.lock.wait_for(lambda: any(commit[:7] in comment.body for comment in self.github.own_comments(pull)), timeout=10)
 
     def _job(self, pull: PullRequest) -> str:
-        """Does what the workflow of docs/guides/pull-requests.md#the-ci-job does. Returns its log."""
+        """Does what the workflow of docs/guides/ci.md does. Returns its log."""
         with tempfile.TemporaryDirectory(dir=self.github.folder) as folder:
             with self.github.server.lock:
                 if not pull.merge_commit and not self.repository.git.find(f"refs/pull/{pull.number}/merge"):
@@ -144,13 +145,23 @@ class Site:
                 role = BRANCH_PIPELINE if pull.merge_commit else PIPELINE
             if pull.merge_commit:
                 self._await_webhook(pull, pull.merge_commit)
-            environment = {
-                **{name: os.environ[name] for name in PASSED_ON if name in os.environ},
-                "HOME": folder, "PLANGATE_API": self._api(), "PLANGATE_ENGINE": deploy.installed_engines()[0],
-                **profiles.environment(self.stack, role, deploy.make_person(self.stack, role)), **job.variables}
-            self.process = subprocess.Popen([deploy.binary("plangate", "dev"), "repo", "plan", "--plan-once"], cwd=job.checkout, env=environment,
-                                            stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
-            return f"$ plangate repo plan --plan-once\n{self.process.communicate()[0]}"
+            return self._run(job, role, folder)
+
+    def _job_of_push(self, before: str, commit: str) -> str:
+        """Without this job, plangate would not know which workspaces the push affects, and a merge would wait for it."""
+        with tempfile.TemporaryDirectory(dir=self.github.folder) as folder:
+            with self.github.server.lock:
+                job = forge_jobs.on_github_push(self.repository, MAIN, before, commit, PUSHER, pathlib.Path(folder))
+            return self._run(job, BRANCH_PIPELINE, folder)
+
+    def _run(self, job: forge_jobs.Job, role: str, home: str) -> str:
+        environment = {
+            **{name: os.environ[name] for name in PASSED_ON if name in os.environ},
+            "HOME": home, "PLANGATE_API": self._api(), "PLANGATE_ENGINE": deploy.installed_engines()[0],
+            **profiles.environment(self.stack, role, deploy.make_person(self.stack, role)), **job.variables}
+        self.process = subprocess.Popen([deploy.binary("plangate", "dev"), "repo", "plan", "--plan-once"], cwd=job.checkout, env=environment,
+                                        stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
+        return f"$ plangate repo plan --plan-once\n{self.process.communicate()[0]}"
 
     def _api(self) -> str:
         return str(self.stack.api_url(json.loads((self.stack.directory / "gate.json").read_text())["outputs"]["ApiId"]))

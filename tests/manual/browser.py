@@ -1,5 +1,6 @@
 """Reads the pages that `make up` has in place of GitHub and Slack, and sends their forms."""
 
+import time
 import urllib.parse
 import urllib.request
 
@@ -18,3 +19,9 @@ def showing(address: str, part: str) -> str:
         return wait_for(lambda: part in (text := fetch(address)) and text, PATIENCE, f"`{part}` in {address}", pause=0.2)
     except StackError as error:
         raise AssertionError(f"{error}. It has:\n{fetch(address)}") from None
+
+
+def review_and_merge(page: str) -> None:
+    time.sleep(1)  # GitHub tells whole seconds, and a review has to be later than the plan
+    fetch(page, action="review", person="bob")
+    fetch(page, action="merge", person="alice")

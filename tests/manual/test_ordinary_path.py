@@ -4,13 +4,12 @@ import html
 import json
 import re
 import shlex
-import time
 
 from local.console_visit import Visit
 from local.deploy import find_engine
 from local.stack import PATIENCE, ROOT, STATE, wait_for
 from local.terminal_comment import without_folds
-from tests.manual.browser import fetch, showing
+from tests.manual.browser import fetch, review_and_merge, showing
 from tests.manual.examples import Examples
 from tests.manual.pages import blocks
 
@@ -63,12 +62,6 @@ def open_from_slack(laptop, title, button):
     visit = Visit(link)
     visit.press(visit.buttons[0])
     return visit
-
-
-def review_and_merge(page):
-    time.sleep(1)  # GitHub tells whole seconds, and a review has to be later than the plan
-    fetch(page, action="review", person="bob")
-    fetch(page, action="merge", person="alice")
 
 
 def test_the_sample_with_critical_findings_is_approved_in_slack_and_applied(laptop):

@@ -2,14 +2,13 @@
 
 import json
 import re
-import time
 import urllib.error
 
 import pytest
 
 from local.stack import PATIENCE, STATE, wait_for
 from local.terminal_comment import without_folds
-from tests.manual.browser import fetch, showing
+from tests.manual.browser import fetch, review_and_merge, showing
 from tests.manual.examples import Examples
 
 QUEUE = """resource "terraform_data" "queue" {
@@ -71,12 +70,6 @@ def runs(terminal):
     return json.loads(terminal.output("plangate --json runs --workspace orders"))["runs"]
 
 
-def review_and_merge(page):
-    time.sleep(1)  # GitHub tells whole seconds, and a review has to be later than the plan
-    fetch(page, action="review", person="bob")
-    fetch(page, action="merge", person="alice")
-
-
 def test_the_page_follows_further_pushes_comments_and_conflicts(laptop, tmp_path):
     alice = laptop.terminal(tmp_path / "playground")
     alice.output("make workspace NAME=notes PULL_REQUESTS=1")
@@ -90,7 +83,7 @@ def test_the_page_follows_further_pushes_comments_and_conflicts(laptop, tmp_path
         fetch(page, action="review", person="alice")
 
     on_main = "git switch main && echo two >notes.txt && git add . && git commit -m Other && git push origin main"
-    assert "Only pull requests are planned" in alice.output(on_main)
+    assert "A push applies nothing" in alice.output(on_main)
     assert page in alice.output("git switch notes && git commit --allow-empty -m Again && git push origin notes")
     showing(page, "main has changed the same file")
     with pytest.raises(urllib.error.HTTPError, match="409"):
