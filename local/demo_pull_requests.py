@@ -92,9 +92,12 @@ class PullRequestChapters:
 
         self.narrator.tell("", "A review of the pull request does not approve a critical finding, so plangate asks in Slack.")
         self.show_card(message)
-        is_held = run["severities"]["critical"] == 2 and run["on_merge"]["review_gap"] == "critical" and self.story.first_secret not in message.text
+        if (run["severities"]["critical"], run["on_merge"]["review_gap"]) != (2, "critical"):
+            raise NotAsTold("two critical findings need more than a review")
+        if self.story.first_secret in message.text:
+            raise NotAsTold("the card has no secret")
         buttons = self.review(message, "alice").buttons
-        self.story.check(is_held and "Reject" in buttons and APPROVE not in buttons, "alice cannot approve her own change")
+        self.story.check("Reject" in buttons and APPROVE not in buttons, "alice cannot approve her own change")
 
         self.narrator.tell("", "Bob presses Review, reads the plan, and accepts the findings. He also reviews the code, and alice merges.")
         self.review(message, "bob").press(APPROVE)
