@@ -40,6 +40,9 @@ struct Workspace<'a> {
     name: &'a str,
     /// Whether the command has assigned it.
     new: bool,
+    /// Whether the settings have lacked it. A pattern in `plangate.yaml` can have assigned it before.
+    #[serde(skip)]
+    is_added: bool,
     /// Where its state is now.
     state: Option<String>,
     /// Whether its root module has neither a backend nor a state here.
@@ -70,6 +73,7 @@ impl<'a> Report<'a> {
             folder: shown(&local.folder),
             name: local.name(),
             new,
+            is_added: survey.engines.contains_key(local.name()),
             engine: survey.engine_choices.get(local.name()).map(|(engine, _)| engine),
             engine_reason: survey.engine_choices.get(local.name()).map(|(_, reason)| reason.as_str()),
             state: local.old_state(top).and(local.location().ok()),
@@ -124,7 +128,7 @@ impl<'a> Report<'a> {
         text += &format!(
             "\n{}, {} new. {mapped} of {} mapped. Remote modules were not read.\n",
             count(self.workspaces.len() as u64, "workspace"),
-            self.workspaces.iter().filter(|workspace| workspace.new).count(),
+            self.workspaces.iter().filter(|workspace| workspace.new || workspace.is_added).count(),
             count((mapped + unmapped) as u64, "remote-state block"),
         );
         text.extend(self.written.iter().map(|path| format!("Wrote {}.\n", inert(&path.to_string_lossy()))));
@@ -172,12 +176,12 @@ fn next_steps(args: &RepoInit, is_installed: bool, keeps_states: bool) -> String
     if keeps_states {
         return format!(
             "\nStop the applies of your old tool. The states stay in your backends, so plangate notices a write from outside, but \
-             cannot prevent it (docs/guides/keeping-state.md#what-is-not-protected).\n\nNext:\n{}{install}",
+             cannot prevent it (docs/guides/keeping-state.md#what-is-not-protected).\n\nNext:\n{}  plangate repo check\n{install}",
             String::from_iter(missing)
         );
     }
     let last = if args.beside {
-        "Connect the repository, if it is not yet (docs/guides/pull-requests.md#set-up-pull-requests). After a week: plangate repo report"
+        "Connect the repository, if it is not yet (docs/guides/pull-requests.md). After a week: plangate repo report"
     } else {
         "plangate repo adopt --verify"
     };
