@@ -186,8 +186,8 @@ test-model: setup ## test the automated reviewer with a small real model through
 	@$(PYTHON) -m tests.real_model cargo test --locked --workspace --test bindings -- --ignored a_real_server
 
 .PHONY: test-access-analyzer
-test-access-analyzer: prerequisites ## compare the access rules with AWS's samples for IAM Access Analyzer; POLICY_SAMPLES is a clone of them (docs/guides/findings.md)
-	@test -d "$(POLICY_SAMPLES)" || { echo "error: POLICY_SAMPLES must name a clone of AWS's samples: see docs/guides/findings.md" >&2; exit 2; }
+test-access-analyzer: prerequisites ## compare the access rules with AWS's samples for IAM Access Analyzer; POLICY_SAMPLES is a clone of them (docs/reference/accuracy.md)
+	@test -d "$(POLICY_SAMPLES)" || { echo "error: POLICY_SAMPLES must name a clone of AWS's samples: see docs/reference/accuracy.md" >&2; exit 2; }
 	@POLICY_SAMPLES="$(abspath $(POLICY_SAMPLES))" cargo test --locked --workspace --test policy_checks -- --ignored access_analyzer_finds_new_access
 
 .PHONY: test-prices

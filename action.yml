@@ -6,7 +6,7 @@ inputs:
   plans:
     description: >-
       Plan files, plan JSON files, directories or glob patterns to review, separated by spaces or line breaks. Reviewing them needs no plangate installation in
-      AWS (docs/guides/review.md).
+      AWS (docs/guides/review-on-github.md).
     required: false
     default: ""
   fail-on:
@@ -145,7 +145,7 @@ inputs:
   plan-json:
     description: >-
       A directory to write each workspace's redacted plan to, as NAME.json in the plan JSON format of OpenTofu and Terraform, for scanners and cost tools
-      (docs/guides/review.md#run-scanners-and-cost-tools).
+      (docs/guides/scanners.md).
     required: false
     default: ""
 

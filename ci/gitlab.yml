@@ -1,4 +1,4 @@
-# Plans the change of each merge request with plangate (docs/guides/pull-requests.md#the-ci-job). Include this file and extend the job:
+# Plans the change of each merge request with plangate (docs/guides/ci.md). Include this file and extend the job:
 #
 #   plangate:
 #     extends: .plangate
@@ -13,7 +13,7 @@
 # with the scope `api`, because a job's own token cannot write comments. Store it as a masked and hidden variable that is not protected, or set
 # PLANGATE_COMMENT to "false". Authors of merge requests can read the token, so give it the lowest role that can comment.
 # PLANGATE_MODULE_ENV lists variables that are passed only to the download of modules, such as CI_JOB_TOKEN for a git credential helper.
-# PLANGATE_PLAN_JSON is a directory to write each workspace's redacted plan to, for scanners (docs/guides/review.md#run-scanners-and-cost-tools).
+# PLANGATE_PLAN_JSON is a directory to write each workspace's redacted plan to, for scanners (docs/guides/scanners.md).
 .plangate:
   needs: []
   inherit: {default: [image, tags]}

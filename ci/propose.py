@@ -452,7 +452,7 @@ def propose(job):
             if code and re.search(r'"reason": ?"credentials"', answer):
                 claims = json.loads(base64.urlsafe_b64decode(token.read_text().split(".")[1] + "=="))
                 print(f"plangate: the subject of this job is {json.dumps(claims['sub'])}. The trust policy of {variables['AWS_ROLE_ARN']} must list it "
-                      "(docs/guides/troubleshooting.md#a-ci-job-cannot-sign-in)", file=sys.stderr)
+                      "(docs/guides/troubleshoot-integrations.md#a-ci-job-cannot-sign-in)", file=sys.stderr)
             return code, answer
 
         return propose_folder(job, gate) if one else plan_repository(job, gate)

@@ -1,6 +1,6 @@
 """The first list of the people who can sign approvals of a workspace, from its settings.
 
-Its own people change it later (docs/guides/administration.md#require-signed-approvals).
+Its own people change it later (docs/guides/signed-approvals.md).
 """
 
 import pathlib
@@ -15,7 +15,7 @@ def write_first_list(account: Account, administrator: Any, identity: str, approv
     name, ssm = f"/plangate/{identity}/approvers/1", account.client("ssm")
     if ssm.get_parameters(Names=[name])["Parameters"]:
         say("the workspace already has an approver list, so `approvers` in the settings file is ignored. Change the list with `plangate approvers` "
-            "(docs/guides/administration.md#require-signed-approvals)")
+            "(docs/guides/signed-approvals.md)")
         return False
     keys = [text for person, several in approvers["people"].items() for key in several for text in ("--add", f"{person}={key}")]
     with tempfile.TemporaryDirectory() as folder:

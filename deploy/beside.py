@@ -1,4 +1,4 @@
-"""The states that a workspace reads in the team's own buckets, side by side or in place (docs/guides/migrating.md#permissions)."""
+"""The states that a workspace reads in the team's own buckets, side by side or in place (docs/guides/side-by-side.md#what-plans-can-access)."""
 
 from typing import Any
 

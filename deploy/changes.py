@@ -99,7 +99,7 @@ def _refuse_replacements(cloudformation, change_set, status):
         discard(cloudformation, change_set)
         raise DeployError(f"`{change_set.stack}` is {status}, and CloudFormation cannot replace resources before the stack is complete: {', '.join(replaced)}. "
                           "Revert these properties, run the command again, and change them once the stack is complete "
-                          "(docs/operate/install.md#after-a-failed-deployment)")
+                          "(docs/operate/failed-installation.md#after-a-failed-deployment)")
 
 
 def _ready(cloudformation, identity, stack, pause):
@@ -194,7 +194,7 @@ def execute(cloudformation, change_set, pause=PAUSE):
         if not unfinished:
             raise
         raise DeployError(f"{error}\nThe resources that were created are kept. Fix the cause, and run the command again to resume the deployment "
-                          "(docs/operate/install.md#after-a-failed-deployment)") from None
+                          "(docs/operate/failed-installation.md#after-a-failed-deployment)") from None
 
 
 def _executed(cloudformation: Any, change_set: ChangeSet, pause: float) -> None:

@@ -60,7 +60,7 @@ def destroy(account, settings, confirm=None, quiet=False, states=None):
     say("\nThese resources were retained. To delete them permanently:")
     for stack, things in stays.items():
         say(f"  Keep those of {stack} until you have downloaded its state." if states.protects(stack) else removal(things))
-    say("docs/operate/install.md explains how to import them into a new installation.")
+    say("docs/operate/removal.md#remove-a-control-plane explains how to import them into a new installation.")
     return stays
 
 

@@ -16,7 +16,7 @@ SIGN_IN = "Sign in again (`aws login` or `aws sso login`), or set AWS_PROFILE"
 # By the kind of policy that has denied an action.
 DENIALS = {
     **{name: f"A {name} of your AWS organization denies {{action}}, so no other identity in the account helps. Ask the organization's administrators to "
-             "allow it (docs/guides/permissions.md#organization-policies)" for name in causes.OF_ORGANIZATION},
+             "allow it (docs/operate/aws-account.md#organization-policies)" for name in causes.OF_ORGANIZATION},
     "permissions boundary": "Allow {action} in the permissions boundary of the role that was denied",
     "session policy": "Sign in without the session policy that does not allow {action}",
     "VPC endpoint policy": "Allow {action} in the policy of the VPC endpoint through which the request goes",
@@ -24,7 +24,7 @@ DENIALS = {
     "resource-based policy": "Allow {action} in the policy of that resource",
 }
 OWN_DENIAL = ("Allow {action} and remove any Deny of it, or use an AWS identity with deployment permissions, not plangate's administrator role "
-              "(docs/operate/install.md#permissions)")
+              "(docs/reference/installer.md#permissions)")
 # By the code or the class of any other error. The first that matches counts.
 ADVICE = (
     (causes.CLOCK, "Correct the clock of this machine"),

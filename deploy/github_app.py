@@ -90,7 +90,7 @@ def install(kms: Any, told: dict[str, str], key: rsa.RSAPrivateKey, chosen: str)
             return f"{done}\nplangate now signs with this key. Delete the key file, which is no longer needed"
         return f"{done}\nplangate still signs with the previous key. Set `GitHubAppKey` to `{NEXT[chosen]}` in `parameters`, and run `plangate-install`"
     raise DeployError(f"KMS already holds a different private key for the GitHub App, and cannot replace it. Set `GitHubAppKey` to `{NEXT[chosen]}` in "
-                      "`parameters`, run `plangate-install`, and run this command again (docs/operate/recovery.md#private-key-of-the-github-app)")
+                      "`parameters`, run `plangate-install`, and run this command again (docs/operate/key-rotation.md#private-key-of-the-github-app)")
 
 
 def main(parser: argparse.ArgumentParser) -> None:

@@ -11,7 +11,7 @@ def deployer(account: Account) -> str:
     """The caller as a trust policy names it."""
     kind, _, rest = account.caller["Arn"].split(":", 5)[5].partition("/")
     if kind == "root":
-        raise DeployError("the root user cannot assume roles: sign in with a role or an IAM user (docs/operate/install.md#permissions)")
+        raise DeployError("the root user cannot assume roles: sign in with a role or an IAM user (docs/reference/installer.md#permissions)")
     return str(account.client("iam").get_role(RoleName=rest.split("/")[0])["Role"]["Arn"] if kind == "assumed-role" else account.caller["Arn"])
 
 

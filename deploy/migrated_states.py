@@ -15,9 +15,9 @@ from .account import Account
 from .journal import Journal
 from .settings import Settings
 
-LEAVING = "Give the states back first with `plangate repo leave` (docs/guides/migrating.md#leave-plangate)"
+LEAVING = "Give the states back first with `plangate repo leave` (docs/guides/leave.md#if-the-states-are-sealed)"
 RECOVERING = "Recover it first (docs/operate/recovery.md#recover-a-state-that-was-not-saved)"
-GUIDE = "docs/operate/install.md#if-plangate-is-broken-or-gone"
+GUIDE = "docs/operate/removal.md#if-plangate-is-broken-or-gone"
 # Begins the entries of the journal, which end with the id of a workspace.
 ENTRY = "migration/"
 AT_A_TIME = 8

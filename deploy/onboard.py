@@ -111,7 +111,7 @@ class Administrator:
                     raise
                 raise DeployError(f"{account.caller['Arn']} is not allowed to assume plangate's administrator role {role}: {errors.told(error)}. In that "
                                   "role's trust policy, allow your role or user sts:AssumeRole and sts:SetSourceIdentity "
-                                  "(docs/operate/install.md#administrator-role)") from None
+                                  "(docs/reference/installer.md#administrator-role)") from None
             self.arn = assumed["AssumedRoleUser"]["Arn"]
             _use_session(self.environment, assumed)
         self.environment.update(PLANGATE_API=api, AWS_REGION=account.region)

@@ -1,4 +1,4 @@
-"""The keys that sign the receipts of a workspace: whether its stack has them, and their public keys for auditors (docs/operate/audit.md)."""
+"""The keys that sign the receipts of a workspace: whether its stack has them, and their public keys for auditors (docs/operate/signatures.md)."""
 
 import base64
 import datetime
@@ -30,7 +30,7 @@ def parameter(account: Account, release: Release, identity: str, settings: dict[
     is_known, told = bool(_stored(account, identity)), settings.get("parameters", {}).get("SignReceipts")
     if is_known and told == "DISABLED":
         raise DeployError("SignReceipts cannot be disabled yet, because the runner already signs its reports (receipts) for this workspace. First export the "
-                          f"audit log, and delete the SSM parameter {name(identity)} (docs/operate/audit.md)")
+                          f"audit log, and delete the SSM parameter {name(identity)} (docs/operate/signatures.md)")
     return {"SignReceipts": "ENABLED" if is_known or "approvers" in settings else "DISABLED"}
 
 

@@ -75,7 +75,7 @@ def read(path: pathlib.Path) -> Any:
             text = file.read(LIMIT + 1)
     except OSError as error:
         raise DeployError(f"{path} cannot be read ({error.strerror}). Run `plangate-install` to create the settings file, or write it by hand "
-                          "(docs/operate/install.md#settings)") from None
+                          "(docs/operate/settings.md#settings)") from None
     if len(text) > LIMIT:
         raise DeployError(f"{path} is larger than {LIMIT} bytes")
     try:

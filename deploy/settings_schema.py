@@ -60,4 +60,4 @@ def _describe(error: Any, where: str) -> str:
     if "errorMessage" in error.schema:
         return f"{subject} {error.schema['errorMessage']}"
     types = error.validator_value if isinstance(error.validator_value, list) else [error.validator_value]
-    return f"{subject} has the wrong type: it must be {' or '.join(TYPE_NAMES[each] for each in types if each != 'null')} (docs/operate/install.md#settings)"
+    return f"{subject} has the wrong type: it must be {' or '.join(TYPE_NAMES[each] for each in types if each != 'null')} (docs/operate/settings.md#settings)"

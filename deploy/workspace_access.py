@@ -94,12 +94,12 @@ def ask(account: Account, settings: Settings, name: str, questions: bool) -> Set
     given: dict[str, str] = {}
     if questions and sys.stdin.isatty() and not decides_break_glass(parameters):
         say(f"\nWho is allowed to change the infrastructure of `{name}` manually if plangate is unavailable "
-            "(docs/operate/recovery.md#apply-manually-in-an-emergency)?")
+            "(docs/operate/break-glass.md)?")
         say("Enter ARNs of IAM users, separated by commas, or the name of a permission set of IAM Identity Center. Leave it empty to allow nobody.")
         given = _answer(account)
     if not given:
         say(f"the workspace `{name}` has no break-glass access: if plangate is unavailable, nobody can apply it manually or read its state. To allow that, set "
-            f"{PRINCIPALS} or {PERMISSION_SET} in its `parameters`, and run this command again (docs/operate/recovery.md#apply-manually-in-an-emergency)")
+            f"{PRINCIPALS} or {PERMISSION_SET} in its `parameters`, and run this command again (docs/operate/break-glass.md)")
         return settings
     own = settings.workspaces[name]
     return dataclasses.replace(settings, workspaces={**settings.workspaces, name: {**own, "parameters": {**own.get("parameters", {}), **given}}})

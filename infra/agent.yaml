@@ -1,7 +1,7 @@
 AWSTemplateFormatVersion: "2010-09-09"
 Description: plangate, the role of a coding agent, which proposes changes and reads their plans.
 
-# Deployed in the account and the region of the control plane. See docs/guides/reviewer.md#let-a-coding-agent-propose-changes.
+# Deployed in the account and the region of the control plane. See docs/guides/coding-agents.md.
 
 Parameters:
   ApiId:

@@ -2,7 +2,7 @@ AWSTemplateFormatVersion: "2010-09-09"
 Description: plangate, what one workspace needs in the account of its estate, where that is another than the gate's.
 
 # Deployed in the estate's account, in one region, by whoever runs that account or by a StackSet; after workspace.yaml in the
-# gate's account, since a role that is trusted has to be there. See docs/guides/permissions.md#other-aws-accounts.
+# gate's account, since a role that is trusted has to be there. See docs/operate/accounts.md.
 # Conditions are in block style, because the AWS provider, which deploys this for target-account/, misreads them in flow style.
 
 Parameters:
@@ -25,7 +25,7 @@ Parameters:
     Default: ""
     Description: >-
       ARNs of the Secrets Manager secrets whose values the plan role can read, which ReadOnlyAccess does not allow. An ARN can contain `*` and `?`. Plans run
-      before any review, so anyone who can start a plan can get these values. See docs/guides/workspaces.md.
+      before any review, so anyone who can start a plan can get these values. See docs/guides/permissions.md.
   ApplyPolicyArns: {Type: CommaDelimitedList, Default: "", Description: Managed policies of this account that allow the apply role and the break-glass role to change the managed infrastructure.}
   PermissionsBoundaryArn:
     Type: String
@@ -124,7 +124,7 @@ Resources:
           Condition: {StringLike: {sts:SourceIdentity: "run-??????????????????????????"}}
       ManagedPolicyArns: !If [HasApplyPolicies, !Ref ApplyPolicyArns, !Ref AWS::NoValue]
 
-  # For people, if plangate cannot apply (docs/operate/recovery.md#apply-manually-in-an-emergency). Only the workspace's break-glass role can assume it, and that role requires a
+  # For people, if plangate cannot apply (docs/operate/break-glass.md). Only the workspace's break-glass role can assume it, and that role requires a
   # second factor. The condition names it because IAM would refuse a principal that does not exist, and many workspaces have no such role.
   BreakGlassRole:
     Type: AWS::IAM::Role

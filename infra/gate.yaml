@@ -74,7 +74,7 @@ Parameters:
     AllowedValues: [first, first-second, second-first, second]
     Description: >-
       Which of the two KMS keys for signing work orders exist. A work order tells the runner to apply an approved plan. plangate signs with the key that the value
-      lists first. Change this to rotate the key (docs/operate/recovery.md#rotate-keys-and-secrets).
+      lists first. Change this to rotate the key (docs/operate/key-rotation.md).
   RunnerCpu: {Type: String, Default: "1024", Description: "CPU units of the Fargate task that runs a plan or an apply, unless the workspace sets `task_size`. 1024 units are one vCPU."}
   RunnerMemory: {Type: String, Default: "4096", Description: "Memory in MiB of the Fargate task that runs a plan or an apply, unless the workspace sets `task_size`."}
   AdministratorRoleArn:
@@ -87,8 +87,8 @@ Parameters:
     AllowedValues: [ENABLED, DISABLED]
     Description: >-
       Whether a change that relaxes a control requires a second administrator. This covers changes to workspaces, policies, grants and principals
-      (docs/guides/administration.md). `plangate-install` enables this when you choose a production installation.
-  VpcId: {Type: String, Default: "", Description: "VPC in which plans and applies run. If empty, the stack creates a VPC with two public subnets in the region's first two availability zones, and allows only outbound HTTPS. Some zones of us-west-1 and ap-northeast-1 do not have Fargate, so specify a VPC in those regions (docs/guides/permissions.md#own-subnets)."}
+      (docs/guides/second-administrator.md). `plangate-install` enables this when you choose a production installation.
+  VpcId: {Type: String, Default: "", Description: "VPC in which plans and applies run. If empty, the stack creates a VPC with two public subnets in the region's first two availability zones, and allows only outbound HTTPS. Some zones of us-west-1 and ap-northeast-1 do not have Fargate, so specify a VPC in those regions (docs/operate/network.md#use-your-own-subnets)."}
   Subnets: {Type: CommaDelimitedList, Default: "", Description: "Subnets of VpcId in which plans and applies run."}
   FunctionSubnets:
     Type: String
@@ -153,7 +153,7 @@ Parameters:
     Type: String
     Default: default
     AllowedPattern: "[A-Za-z0-9._-]{1,256}"
-    Description: EventBridge bus in this account and region that receives each status change of a run. See docs/guides/api.md#receive-run-events-from-eventbridge.
+    Description: EventBridge bus in this account and region that receives each status change of a run. See docs/guides/events.md.
   AlarmTopicArn:
     Type: String
     Default: ""
@@ -170,12 +170,12 @@ Parameters:
     AllowedValues: [ENABLED, DISABLED]
     Description: >-
       Whether plangate creates signed links to a web page that shows a run's redacted plan. Anyone who has such a link can read the page until the plan expires.
-  # The console (docs/guides/approving.md#in-the-console).
+  # The console (docs/guides/console.md).
   Console:
     Type: String
     Default: DISABLED
     AllowedValues: [ENABLED, DISABLED]
-    Description: Whether the web console is deployed. `plangate-install` enables it for a new installation. See docs/guides/approving.md#in-the-console.
+    Description: Whether the web console is deployed. `plangate-install` enables it for a new installation. See docs/guides/console.md.
   ConsoleDecisions:
     Type: String
     Default: DISABLED
@@ -228,15 +228,15 @@ Parameters:
     MaxLength: 256
     Description: >-
       A group in the ID tokens of ConsoleIssuer. Its members can read all workspaces in the web console without a principal, and can do nothing else. See
-      docs/guides/people.md#let-a-group-read.
-  # Slack (docs/guides/approving.md#in-slack). Without SlackSigningSecretParameter and SlackBotTokenParameter there is no route, no function and no message.
+      docs/guides/single-sign-on.md#let-a-group-read.
+  # Slack (docs/guides/slack.md#cards-and-buttons). Without SlackSigningSecretParameter and SlackBotTokenParameter there is no route, no function and no message.
   SlackSigningSecretParameter:
     Type: String
     Default: ""
     AllowedPattern: "(/(?!plangate/)[A-Za-z0-9_./-]+)?"
     Description: >-
       Name of the SSM parameter with the Slack app's signing secret. It must be a SecureString encrypted with the key in the output GateKeyArn. Its name must not
-      start with /plangate/, which is reserved for workspaces. If empty, the Slack integration is disabled. See docs/guides/approving.md#in-slack.
+      start with /plangate/, which is reserved for workspaces. If empty, the Slack integration is disabled. See docs/guides/slack.md#cards-and-buttons.
   SlackPreviousSecretParameter:
     Type: String
     Default: ""
@@ -258,7 +258,7 @@ Parameters:
     Description: >-
       Whether a run's message in Slack is a short card whose Review button gives an approver a one-time link, to read the whole plan and decide in the web
       console. It needs Slack and Console, but not ConsoleDecisions. `plangate-install` enables this for a new installation with Slack. See
-      docs/guides/approving.md#in-slack.
+      docs/guides/slack.md#cards-and-buttons.
   SlackFailureLinks:
     Type: String
     Default: DISABLED
@@ -266,7 +266,7 @@ Parameters:
     Description: >-
       Whether the card of a failed run has the button See why, which gives a person with `read-logs` a one-time link to its errors and log, as far as
       ConsoleErrors and ConsoleLogs allow. A pull request whose plan fails then gets a card too. It needs SlackReviewLinks. `plangate-install` enables this
-      for a new installation with Slack. See docs/guides/approving.md#see-why-a-run-failed.
+      for a new installation with Slack. See docs/guides/slack.md#see-why-a-run-failed.
   SlackApiUrl:
     Type: String
     Default: https://slack.com/api
@@ -289,7 +289,7 @@ Parameters:
     AllowedPattern: "[0-9]*"
     Description: >-
       App ID of the GitHub App that shows plans in pull requests. `plangate-install github-app` imports the App's private key into KMS. If empty, the GitHub
-      integration is disabled. See docs/guides/pull-requests.md#setting-it-up.
+      integration is disabled. See docs/guides/pull-requests.md.
   GitHubWebhookSecretParameter:
     Type: String
     Default: ""
@@ -313,7 +313,7 @@ Parameters:
     AllowedValues: [first, first-second, second-first, second]
     Description: >-
       Which of the two KMS keys for the GitHub App's private key exist. plangate signs with the key that the value lists first. Change this to rotate the private
-      key (docs/operate/recovery.md#rotate-keys-and-secrets).
+      key (docs/operate/key-rotation.md).
   GitLabTokenParameter:
     Type: String
     Default: ""
@@ -350,7 +350,7 @@ Parameters:
       also by an approving review. Whoever controls GitHub or GitLab can then approve in an approver's name. If disabled, the Lambda function `pull-requests` has
       no permission to record decisions.
   LogRetentionDays: {Type: Number, Default: 365, AllowedValues: [30, 60, 90, 180, 365, 400, 731, 1096, 1827, 3653], Description: "Days for which the CloudWatch logs of the Lambda functions, the runner and the API are kept. The plan and apply logs of runs are stored in S3 (output ExchangeBucket), and do not expire."}
-  # Limits for all workspaces, and resources that an account already has (docs/guides/permissions.md#your-own-network-and-keys).
+  # Limits for all workspaces, and resources that an account already has (docs/operate/network.md).
   SharedRolePaths:
     Type: String
     Default: ENABLED
@@ -425,14 +425,14 @@ Parameters:
     Description: >-
       Which partition keys plangate's IAM policies expect AWS to check for a write in a DynamoDB transaction: only the key of the item being written (ITEM), or
       the keys of all the transaction's items in that table (TABLE). Use TABLE only if plangate's functions fail with AccessDenied, because it allows some
-      functions to write more (docs/guides/permissions.md#your-own-network-and-keys).
+      functions to write more (docs/operate/network.md).
   IndexKeys:
     Type: String
     Default: CHECKED
     AllowedValues: [CHECKED, UNCHECKED]
     Description: >-
       Whether plangate's IAM policies restrict queries on a DynamoDB index to specific partition keys. Use UNCHECKED only if plangate's functions fail with
-      AccessDenied (docs/guides/permissions.md#your-own-network-and-keys).
+      AccessDenied (docs/operate/network.md).
   PermissionsBoundaryArn:
     Type: String
     Default: ""
@@ -643,7 +643,7 @@ Resources:
             StringNotEquals: {aws:PrincipalTag/plangate-manages-gate: !Ref GateName}
 
   # Apply orders: authorize signs; every role with a policy for it can fetch the public key and verify. There are two keys, so that one can
-  # replace the other (docs/operate/recovery.md#rotate-keys-and-secrets).
+  # replace the other (docs/operate/key-rotation.md).
   OrderKey:
     Type: AWS::KMS::Key
     Condition: FirstOrderKey
@@ -775,7 +775,7 @@ Resources:
             StringNotEquals: {aws:PrincipalTag/plangate-manages-gate: !Ref GateName}
 
   # For the private key of the GitHub App, which `plangate-install github-app` imports. KMS never replaces an imported key, so there are two KMS keys, as for
-  # apply orders (docs/operate/recovery.md#rotate-keys-and-secrets). They may go with their stack, because GitHub creates a new private key at any time.
+  # apply orders (docs/operate/key-rotation.md). They may go with their stack, because GitHub creates a new private key at any time.
   GitHubKey:
     Type: AWS::KMS::Key
     Condition: FirstGitHubKey
@@ -4464,7 +4464,7 @@ Resources:
           OutputLocation: !Sub "s3://${ExchangeBucket}/queries/"
           EncryptionConfiguration: {EncryptionOption: SSE_KMS, KmsKey: !If [MakesGateKey, !GetAtt GateKey.Arn, !Ref ExistingGateKeyArn]}
 
-  # Tables for Athena; docs/operate/audit.md has queries. Partitions are computed from the object keys, so no crawler is needed.
+  # Tables for Athena; docs/reference/audit-queries.md has queries. Partitions are computed from the object keys, so no crawler is needed.
   AuditDatabase:
     Type: AWS::Glue::Database
     Condition: HasAthenaQueries
@@ -4596,7 +4596,7 @@ Resources:
     Properties:
       Tags: [{Key: "plangate:gate", Value: !Ref GateName}]
       AlarmName: !Sub ${GateName}-audit-tampering
-      AlarmDescription: An event in plangate's audit log was changed, replaced or removed. See `plangate docs docs/operate/monitoring.md`.
+      AlarmDescription: An event in plangate's audit log was changed, replaced or removed. See `plangate docs docs/reference/alarms.md`.
       Namespace: plangate
       MetricName: AuditTampering
       Dimensions: [{Name: Gate, Value: !Ref GateName}]
@@ -4612,7 +4612,7 @@ Resources:
     Properties:
       Tags: [{Key: "plangate:gate", Value: !Ref GateName}]
       AlarmName: !Sub ${GateName}-audit-gaps
-      AlarmDescription: The audit table's stream did not deliver some events to the audit archive. A scheduled backfill has copied them. See `plangate docs docs/operate/monitoring.md`.
+      AlarmDescription: The audit table's stream did not deliver some events to the audit archive. A scheduled backfill has copied them. See `plangate docs docs/reference/alarms.md`.
       Namespace: plangate
       MetricName: AuditGaps
       Dimensions: [{Name: Gate, Value: !Ref GateName}]
@@ -4628,7 +4628,7 @@ Resources:
     Properties:
       Tags: [{Key: "plangate:gate", Value: !Ref GateName}]
       AlarmName: !Sub ${GateName}-audit-behind
-      AlarmDescription: The audit archive is at least 15 minutes behind the audit table. See `plangate docs docs/operate/monitoring.md`.
+      AlarmDescription: The audit archive is at least 15 minutes behind the audit table. See `plangate docs docs/reference/alarms.md`.
       Namespace: AWS/Lambda
       MetricName: IteratorAge
       Dimensions: [{Name: FunctionName, Value: !Ref ArchiveFunction}]
@@ -4644,7 +4644,7 @@ Resources:
     Properties:
       Tags: [{Key: "plangate:gate", Value: !Ref GateName}]
       AlarmName: !Sub ${GateName}-archive-failures
-      AlarmDescription: The Lambda function `archive` stopped retrying a batch of audit events that it could not copy to the audit archive. See `plangate docs docs/operate/monitoring.md`.
+      AlarmDescription: The Lambda function `archive` stopped retrying a batch of audit events that it could not copy to the audit archive. See `plangate docs docs/reference/alarms.md`.
       Namespace: AWS/SQS
       MetricName: ApproximateNumberOfMessagesVisible
       Dimensions: [{Name: QueueName, Value: !GetAtt ArchiveFailures.QueueName}]
@@ -4660,7 +4660,7 @@ Resources:
     Properties:
       Tags: [{Key: "plangate:gate", Value: !Ref GateName}]
       AlarmName: !Sub ${GateName}-runs-failing
-      AlarmDescription: A run failed because of an error in plangate itself. See `plangate docs docs/operate/monitoring.md`.
+      AlarmDescription: A run failed because of an error in plangate itself. See `plangate docs docs/reference/alarms.md`.
       Namespace: plangate
       MetricName: RunsFailed
       Dimensions: [{Name: Gate, Value: !Ref GateName}, {Name: Class, Value: gate}]
@@ -4676,7 +4676,7 @@ Resources:
     Properties:
       Tags: [{Key: "plangate:gate", Value: !Ref GateName}]
       AlarmName: !Sub ${GateName}-tasks-failing
-      AlarmDescription: The ECS task or the Step Functions execution of a run stopped prematurely. Nothing was applied. See `plangate docs docs/operate/monitoring.md`.
+      AlarmDescription: The ECS task or the Step Functions execution of a run stopped prematurely. Nothing was applied. See `plangate docs docs/reference/alarms.md`.
       Namespace: plangate
       MetricName: RunsFailed
       Dimensions: [{Name: Gate, Value: !Ref GateName}, {Name: Class, Value: task}]
@@ -4692,7 +4692,7 @@ Resources:
     Properties:
       Tags: [{Key: "plangate:gate", Value: !Ref GateName}]
       AlarmName: !Sub ${GateName}-runs-unsound
-      AlarmDescription: plangate stopped a run because a stored object, the runner's work order or receipt, or an identity did not match the run's record. See `plangate docs docs/operate/monitoring.md`.
+      AlarmDescription: plangate stopped a run because a stored object, the runner's work order or receipt, or an identity did not match the run's record. See `plangate docs docs/reference/alarms.md`.
       Namespace: plangate
       MetricName: RunsFailed
       Dimensions: [{Name: Gate, Value: !Ref GateName}, {Name: Class, Value: integrity}]
@@ -4708,7 +4708,7 @@ Resources:
     Properties:
       Tags: [{Key: "plangate:gate", Value: !Ref GateName}]
       AlarmName: !Sub ${GateName}-workspace-closed
-      AlarmDescription: The result of an apply is unknown, so its workspace is quarantined. See `plangate docs docs/operate/monitoring.md`.
+      AlarmDescription: The result of an apply is unknown, so its workspace is quarantined. See `plangate docs docs/reference/alarms.md`.
       Namespace: plangate
       MetricName: LocksClosed
       Dimensions: [{Name: Gate, Value: !Ref GateName}]
@@ -4724,7 +4724,7 @@ Resources:
     Properties:
       Tags: [{Key: "plangate:gate", Value: !Ref GateName}]
       AlarmName: !Sub ${GateName}-state-locked
-      AlarmDescription: After an apply, the state was still locked. Further applies of the workspace fail until the lock is removed. See `plangate docs docs/operate/monitoring.md`.
+      AlarmDescription: After an apply, the state was still locked. Further applies of the workspace fail until the lock is removed. See `plangate docs docs/reference/alarms.md`.
       Namespace: plangate
       MetricName: StatesLeftLocked
       Dimensions: [{Name: Gate, Value: !Ref GateName}]
@@ -4740,7 +4740,7 @@ Resources:
     Properties:
       Tags: [{Key: "plangate:gate", Value: !Ref GateName}]
       AlarmName: !Sub ${GateName}-items-unreadable
-      AlarmDescription: The record of an open run or the lock of its workspace is corrupt, and has to be repaired by hand. See `plangate docs docs/operate/monitoring.md`.
+      AlarmDescription: The record of an open run or the lock of its workspace is corrupt, and has to be repaired by hand. See `plangate docs docs/reference/alarms.md`.
       Namespace: plangate
       MetricName: ItemsUnreadable
       Dimensions: [{Name: Gate, Value: !Ref GateName}]
@@ -4756,7 +4756,7 @@ Resources:
     Properties:
       Tags: [{Key: "plangate:gate", Value: !Ref GateName}]
       AlarmName: !Sub ${GateName}-locks-held
-      AlarmDescription: A run has held its workspace's lock for at least 15 minutes past the run's time limit. See `plangate docs docs/operate/monitoring.md`.
+      AlarmDescription: A run has held its workspace's lock for at least 15 minutes past the run's time limit. See `plangate docs docs/reference/alarms.md`.
       Namespace: plangate
       MetricName: LockOverdue
       Dimensions: [{Name: Gate, Value: !Ref GateName}]
@@ -4772,7 +4772,7 @@ Resources:
     Properties:
       Tags: [{Key: "plangate:gate", Value: !Ref GateName}]
       AlarmName: !Sub ${GateName}-runs-reaped
-      AlarmDescription: plangate's periodic cleanup (the function `sweep`) closed a run whose Step Functions execution had stopped without finishing the run. See `plangate docs docs/operate/monitoring.md`.
+      AlarmDescription: plangate's periodic cleanup (the function `sweep`) closed a run whose Step Functions execution had stopped without finishing the run. See `plangate docs docs/reference/alarms.md`.
       Namespace: plangate
       MetricName: RunsReaped
       Dimensions: [{Name: Gate, Value: !Ref GateName}]
@@ -4788,7 +4788,7 @@ Resources:
     Properties:
       Tags: [{Key: "plangate:gate", Value: !Ref GateName}]
       AlarmName: !Sub ${GateName}-runs-not-seen-to
-      AlarmDescription: For the last 15 minutes, every pass of plangate's periodic cleanup (the function `sweep`) failed to process at least one unfinished run. See `plangate docs docs/operate/monitoring.md`.
+      AlarmDescription: For the last 15 minutes, every pass of plangate's periodic cleanup (the function `sweep`) failed to process at least one unfinished run. See `plangate docs docs/reference/alarms.md`.
       Namespace: plangate
       MetricName: RunsNotSeenTo
       Dimensions: [{Name: Gate, Value: !Ref GateName}]
@@ -4804,7 +4804,7 @@ Resources:
     Properties:
       Tags: [{Key: "plangate:gate", Value: !Ref GateName}]
       AlarmName: !Sub ${GateName}-sweeper-silent
-      AlarmDescription: plangate's periodic cleanup (the function `sweep`) has not finished a pass in the last 15 minutes, so crashed runs keep their locks. See `plangate docs docs/operate/monitoring.md`.
+      AlarmDescription: plangate's periodic cleanup (the function `sweep`) has not finished a pass in the last 15 minutes, so crashed runs keep their locks. See `plangate docs docs/reference/alarms.md`.
       Namespace: plangate
       MetricName: Sweeps
       Dimensions: [{Name: Gate, Value: !Ref GateName}]
@@ -4820,7 +4820,7 @@ Resources:
     Properties:
       Tags: [{Key: "plangate:gate", Value: !Ref GateName}]
       AlarmName: !Sub ${GateName}-api-failing
-      AlarmDescription: A request to plangate's API failed with an internal error. See `plangate docs docs/operate/monitoring.md`.
+      AlarmDescription: A request to plangate's API failed with an internal error. See `plangate docs docs/reference/alarms.md`.
       Namespace: plangate
       MetricName: Refusals
       Dimensions: [{Name: Gate, Value: !Ref GateName}, {Name: Reason, Value: internal}]
@@ -4836,7 +4836,7 @@ Resources:
     Properties:
       Tags: [{Key: "plangate:gate", Value: !Ref GateName}]
       AlarmName: !Sub ${GateName}-functions-throttled
-      AlarmDescription: Lambda has throttled functions in this account and region for 15 minutes, because the concurrency limit is reached. See `plangate docs docs/operate/monitoring.md`.
+      AlarmDescription: Lambda has throttled functions in this account and region for 15 minutes, because the concurrency limit is reached. See `plangate docs docs/reference/alarms.md`.
       Namespace: AWS/Lambda
       MetricName: Throttles
       Statistic: Sum
@@ -4852,7 +4852,7 @@ Resources:
     Properties:
       Tags: [{Key: "plangate:gate", Value: !Ref GateName}]
       AlarmName: !Sub ${GateName}-pull-requests-failures
-      AlarmDescription: The Lambda function `pull-requests` stopped retrying some updates, so pull requests may show an outdated status. See `plangate docs docs/operate/monitoring.md`.
+      AlarmDescription: The Lambda function `pull-requests` stopped retrying some updates, so pull requests may show an outdated status. See `plangate docs docs/reference/alarms.md`.
       Namespace: AWS/SQS
       MetricName: ApproximateNumberOfMessagesVisible
       Dimensions: [{Name: QueueName, Value: !GetAtt PullRequestsFailures.QueueName}]
@@ -4869,7 +4869,7 @@ Resources:
     Properties:
       Tags: [{Key: "plangate:gate", Value: !Ref GateName}]
       AlarmName: !Sub ${GateName}-pull-requests-behind
-      AlarmDescription: plangate's updates to pull requests are at least 15 minutes behind. See `plangate docs docs/operate/monitoring.md`.
+      AlarmDescription: plangate's updates to pull requests are at least 15 minutes behind. See `plangate docs docs/reference/alarms.md`.
       Namespace: AWS/Lambda
       MetricName: IteratorAge
       Dimensions: [{Name: FunctionName, Value: !Ref PullRequestsFunction}]
@@ -4885,7 +4885,7 @@ Resources:
     Properties:
       Tags: [{Key: "plangate:gate", Value: !Ref GateName}]
       AlarmName: !Sub ${GateName}-announce-failures
-      AlarmDescription: The Lambda function `announce` stopped retrying some status changes of runs, so they were not published to EventBridge. See `plangate docs docs/operate/monitoring.md`.
+      AlarmDescription: The Lambda function `announce` stopped retrying some status changes of runs, so they were not published to EventBridge. See `plangate docs docs/reference/alarms.md`.
       Namespace: AWS/SQS
       MetricName: ApproximateNumberOfMessagesVisible
       Dimensions: [{Name: QueueName, Value: !GetAtt AnnounceFailures.QueueName}]
@@ -4901,7 +4901,7 @@ Resources:
     Properties:
       Tags: [{Key: "plangate:gate", Value: !Ref GateName}]
       AlarmName: !Sub ${GateName}-announce-behind
-      AlarmDescription: Status changes of runs are published to EventBridge at least 15 minutes late. See `plangate docs docs/operate/monitoring.md`.
+      AlarmDescription: Status changes of runs are published to EventBridge at least 15 minutes late. See `plangate docs docs/reference/alarms.md`.
       Namespace: AWS/Lambda
       MetricName: IteratorAge
       Dimensions: [{Name: FunctionName, Value: !Ref AnnounceFunction}]
@@ -4918,7 +4918,7 @@ Resources:
     Properties:
       Tags: [{Key: "plangate:gate", Value: !Ref GateName}]
       AlarmName: !Sub ${GateName}-callbacks-refused
-      AlarmDescription: plangate rejected ten or more requests from Slack, GitHub or GitLab in five minutes (bad signature, replay, invalid content or unknown user). See `plangate docs docs/operate/monitoring.md`.
+      AlarmDescription: plangate rejected ten or more requests from Slack, GitHub or GitLab in five minutes (bad signature, replay, invalid content or unknown user). See `plangate docs docs/reference/alarms.md`.
       Namespace: plangate
       MetricName: CallbacksRefused
       Dimensions: [{Name: Gate, Value: !Ref GateName}]
@@ -4935,7 +4935,7 @@ Resources:
     Properties:
       Tags: [{Key: "plangate:gate", Value: !Ref GateName}]
       AlarmName: !Sub ${GateName}-notifications-failed
-      AlarmDescription: Slack, GitHub or GitLab did not accept a message about a run. See `plangate docs docs/operate/monitoring.md`.
+      AlarmDescription: Slack, GitHub or GitLab did not accept a message about a run. See `plangate docs docs/reference/alarms.md`.
       Namespace: plangate
       MetricName: NotificationsFailed
       Dimensions: [{Name: Gate, Value: !Ref GateName}]
@@ -4952,7 +4952,7 @@ Resources:
     Properties:
       Tags: [{Key: "plangate:gate", Value: !Ref GateName}]
       AlarmName: !Sub ${GateName}-slack-throttled
-      AlarmDescription: More Slack interactions arrived at once than SlackConcurrency allows. See `plangate docs docs/operate/monitoring.md`.
+      AlarmDescription: More Slack interactions arrived at once than SlackConcurrency allows. See `plangate docs docs/reference/alarms.md`.
       Namespace: AWS/Lambda
       MetricName: Throttles
       Dimensions: [{Name: FunctionName, Value: !Ref SlackFunction}]
@@ -4968,7 +4968,7 @@ Resources:
     Properties:
       Tags: [{Key: "plangate:gate", Value: !Ref GateName}]
       AlarmName: !Sub ${GateName}-errors-admit
-      AlarmDescription: Three or more invocations of the Lambda function `admit` failed in 15 minutes. See `plangate docs docs/operate/monitoring.md`.
+      AlarmDescription: Three or more invocations of the Lambda function `admit` failed in 15 minutes. See `plangate docs docs/reference/alarms.md`.
       Namespace: plangate
       MetricName: FunctionFailures
       Dimensions: [{Name: Gate, Value: !Ref GateName}, {Name: Function, Value: admit}]
@@ -4984,7 +4984,7 @@ Resources:
     Properties:
       Tags: [{Key: "plangate:gate", Value: !Ref GateName}]
       AlarmName: !Sub ${GateName}-errors-prepare
-      AlarmDescription: Three or more invocations of the Lambda function `prepare` failed in 15 minutes. See `plangate docs docs/operate/monitoring.md`.
+      AlarmDescription: Three or more invocations of the Lambda function `prepare` failed in 15 minutes. See `plangate docs docs/reference/alarms.md`.
       Namespace: plangate
       MetricName: FunctionFailures
       Dimensions: [{Name: Gate, Value: !Ref GateName}, {Name: Function, Value: prepare}]
@@ -5000,7 +5000,7 @@ Resources:
     Properties:
       Tags: [{Key: "plangate:gate", Value: !Ref GateName}]
       AlarmName: !Sub ${GateName}-errors-intake
-      AlarmDescription: Three or more invocations of the Lambda function `intake` failed in 15 minutes. See `plangate docs docs/operate/monitoring.md`.
+      AlarmDescription: Three or more invocations of the Lambda function `intake` failed in 15 minutes. See `plangate docs docs/reference/alarms.md`.
       Namespace: plangate
       MetricName: FunctionFailures
       Dimensions: [{Name: Gate, Value: !Ref GateName}, {Name: Function, Value: intake}]
@@ -5016,7 +5016,7 @@ Resources:
     Properties:
       Tags: [{Key: "plangate:gate", Value: !Ref GateName}]
       AlarmName: !Sub ${GateName}-errors-project
-      AlarmDescription: Three or more invocations of the Lambda function `project` failed in 15 minutes. See `plangate docs docs/operate/monitoring.md`.
+      AlarmDescription: Three or more invocations of the Lambda function `project` failed in 15 minutes. See `plangate docs docs/reference/alarms.md`.
       Namespace: plangate
       MetricName: FunctionFailures
       Dimensions: [{Name: Gate, Value: !Ref GateName}, {Name: Function, Value: project}]
@@ -5032,7 +5032,7 @@ Resources:
     Properties:
       Tags: [{Key: "plangate:gate", Value: !Ref GateName}]
       AlarmName: !Sub ${GateName}-errors-guard
-      AlarmDescription: Three or more invocations of the Lambda function `guard` failed in 15 minutes. See `plangate docs docs/operate/monitoring.md`.
+      AlarmDescription: Three or more invocations of the Lambda function `guard` failed in 15 minutes. See `plangate docs docs/reference/alarms.md`.
       Namespace: plangate
       MetricName: FunctionFailures
       Dimensions: [{Name: Gate, Value: !Ref GateName}, {Name: Function, Value: guard}]
@@ -5048,7 +5048,7 @@ Resources:
     Properties:
       Tags: [{Key: "plangate:gate", Value: !Ref GateName}]
       AlarmName: !Sub ${GateName}-errors-review
-      AlarmDescription: Three or more invocations of the Lambda function `review` failed in 15 minutes. See `plangate docs docs/operate/monitoring.md`.
+      AlarmDescription: Three or more invocations of the Lambda function `review` failed in 15 minutes. See `plangate docs docs/reference/alarms.md`.
       Namespace: plangate
       MetricName: FunctionFailures
       Dimensions: [{Name: Gate, Value: !Ref GateName}, {Name: Function, Value: review}]
@@ -5064,7 +5064,7 @@ Resources:
     Properties:
       Tags: [{Key: "plangate:gate", Value: !Ref GateName}]
       AlarmName: !Sub ${GateName}-errors-request-approval
-      AlarmDescription: Three or more invocations of the Lambda function `request-approval` failed in 15 minutes. See `plangate docs docs/operate/monitoring.md`.
+      AlarmDescription: Three or more invocations of the Lambda function `request-approval` failed in 15 minutes. See `plangate docs docs/reference/alarms.md`.
       Namespace: plangate
       MetricName: FunctionFailures
       Dimensions: [{Name: Gate, Value: !Ref GateName}, {Name: Function, Value: request-approval}]
@@ -5080,7 +5080,7 @@ Resources:
     Properties:
       Tags: [{Key: "plangate:gate", Value: !Ref GateName}]
       AlarmName: !Sub ${GateName}-errors-authorize
-      AlarmDescription: Three or more invocations of the Lambda function `authorize` failed in 15 minutes. See `plangate docs docs/operate/monitoring.md`.
+      AlarmDescription: Three or more invocations of the Lambda function `authorize` failed in 15 minutes. See `plangate docs docs/reference/alarms.md`.
       Namespace: plangate
       MetricName: FunctionFailures
       Dimensions: [{Name: Gate, Value: !Ref GateName}, {Name: Function, Value: authorize}]
@@ -5096,7 +5096,7 @@ Resources:
     Properties:
       Tags: [{Key: "plangate:gate", Value: !Ref GateName}]
       AlarmName: !Sub ${GateName}-errors-conclude
-      AlarmDescription: Three or more invocations of the Lambda function `conclude` failed in 15 minutes. See `plangate docs docs/operate/monitoring.md`.
+      AlarmDescription: Three or more invocations of the Lambda function `conclude` failed in 15 minutes. See `plangate docs docs/reference/alarms.md`.
       Namespace: plangate
       MetricName: FunctionFailures
       Dimensions: [{Name: Gate, Value: !Ref GateName}, {Name: Function, Value: conclude}]
@@ -5112,7 +5112,7 @@ Resources:
     Properties:
       Tags: [{Key: "plangate:gate", Value: !Ref GateName}]
       AlarmName: !Sub ${GateName}-errors-api
-      AlarmDescription: Three or more invocations of the Lambda function `api` failed in 15 minutes. See `plangate docs docs/operate/monitoring.md`.
+      AlarmDescription: Three or more invocations of the Lambda function `api` failed in 15 minutes. See `plangate docs docs/reference/alarms.md`.
       Namespace: AWS/Lambda
       MetricName: Errors
       Dimensions: [{Name: FunctionName, Value: !Ref ApiFunction}]
@@ -5129,7 +5129,7 @@ Resources:
     Properties:
       Tags: [{Key: "plangate:gate", Value: !Ref GateName}]
       AlarmName: !Sub ${GateName}-errors-console
-      AlarmDescription: Three or more invocations of the Lambda function `console` failed in 15 minutes. See `plangate docs docs/operate/monitoring.md`.
+      AlarmDescription: Three or more invocations of the Lambda function `console` failed in 15 minutes. See `plangate docs docs/reference/alarms.md`.
       Namespace: AWS/Lambda
       MetricName: Errors
       Dimensions: [{Name: FunctionName, Value: !Ref ConsoleFunction}]
@@ -5146,7 +5146,7 @@ Resources:
     Properties:
       Tags: [{Key: "plangate:gate", Value: !Ref GateName}]
       AlarmName: !Sub ${GateName}-errors-page
-      AlarmDescription: Three or more invocations of the Lambda function `page` failed in 15 minutes. See `plangate docs docs/operate/monitoring.md`.
+      AlarmDescription: Three or more invocations of the Lambda function `page` failed in 15 minutes. See `plangate docs docs/reference/alarms.md`.
       Namespace: AWS/Lambda
       MetricName: Errors
       Dimensions: [{Name: FunctionName, Value: !Ref PageFunction}]
@@ -5162,7 +5162,7 @@ Resources:
     Properties:
       Tags: [{Key: "plangate:gate", Value: !Ref GateName}]
       AlarmName: !Sub ${GateName}-errors-purge
-      AlarmDescription: Three or more invocations of the Lambda function `purge` failed in 15 minutes. See `plangate docs docs/operate/monitoring.md`.
+      AlarmDescription: Three or more invocations of the Lambda function `purge` failed in 15 minutes. See `plangate docs docs/reference/alarms.md`.
       Namespace: AWS/Lambda
       MetricName: Errors
       Dimensions: [{Name: FunctionName, Value: !Ref PurgeFunction}]
@@ -5178,7 +5178,7 @@ Resources:
     Properties:
       Tags: [{Key: "plangate:gate", Value: !Ref GateName}]
       AlarmName: !Sub ${GateName}-errors-test-reviewer
-      AlarmDescription: Three or more invocations of the Lambda function `test-reviewer` failed in 15 minutes. See `plangate docs docs/operate/monitoring.md`.
+      AlarmDescription: Three or more invocations of the Lambda function `test-reviewer` failed in 15 minutes. See `plangate docs docs/reference/alarms.md`.
       Namespace: AWS/Lambda
       MetricName: Errors
       Dimensions: [{Name: FunctionName, Value: !Ref TestReviewerFunction}]
@@ -5195,7 +5195,7 @@ Resources:
     Properties:
       Tags: [{Key: "plangate:gate", Value: !Ref GateName}]
       AlarmName: !Sub ${GateName}-errors-slack
-      AlarmDescription: Three or more invocations of the Lambda function `slack` failed in 15 minutes. See `plangate docs docs/operate/monitoring.md`.
+      AlarmDescription: Three or more invocations of the Lambda function `slack` failed in 15 minutes. See `plangate docs docs/reference/alarms.md`.
       Namespace: AWS/Lambda
       MetricName: Errors
       Dimensions: [{Name: FunctionName, Value: !Ref SlackFunction}]
@@ -5212,7 +5212,7 @@ Resources:
     Properties:
       Tags: [{Key: "plangate:gate", Value: !Ref GateName}]
       AlarmName: !Sub ${GateName}-errors-webhook
-      AlarmDescription: Three or more invocations of the Lambda function `webhook` failed in 15 minutes. See `plangate docs docs/operate/monitoring.md`.
+      AlarmDescription: Three or more invocations of the Lambda function `webhook` failed in 15 minutes. See `plangate docs docs/reference/alarms.md`.
       Namespace: AWS/Lambda
       MetricName: Errors
       Dimensions: [{Name: FunctionName, Value: !Ref WebhookFunction}]
@@ -5228,7 +5228,7 @@ Resources:
     Properties:
       Tags: [{Key: "plangate:gate", Value: !Ref GateName}]
       AlarmName: !Sub ${GateName}-errors-sweep
-      AlarmDescription: Three or more invocations of the Lambda function `sweep` failed in 15 minutes. See `plangate docs docs/operate/monitoring.md`.
+      AlarmDescription: Three or more invocations of the Lambda function `sweep` failed in 15 minutes. See `plangate docs docs/reference/alarms.md`.
       Namespace: AWS/Lambda
       MetricName: Errors
       Dimensions: [{Name: FunctionName, Value: !Ref SweepFunction}]
@@ -5244,7 +5244,7 @@ Resources:
     Properties:
       Tags: [{Key: "plangate:gate", Value: !Ref GateName}]
       AlarmName: !Sub ${GateName}-errors-drift
-      AlarmDescription: Three or more invocations of the Lambda function `drift` failed in 15 minutes. See `plangate docs docs/operate/monitoring.md`.
+      AlarmDescription: Three or more invocations of the Lambda function `drift` failed in 15 minutes. See `plangate docs docs/reference/alarms.md`.
       Namespace: AWS/Lambda
       MetricName: Errors
       Dimensions: [{Name: FunctionName, Value: !Ref DriftFunction}]
@@ -5260,7 +5260,7 @@ Resources:
     Properties:
       Tags: [{Key: "plangate:gate", Value: !Ref GateName}]
       AlarmName: !Sub ${GateName}-errors-configure
-      AlarmDescription: Three or more invocations of the Lambda function `configure` failed in 15 minutes. See `plangate docs docs/operate/monitoring.md`.
+      AlarmDescription: Three or more invocations of the Lambda function `configure` failed in 15 minutes. See `plangate docs docs/reference/alarms.md`.
       Namespace: AWS/Lambda
       MetricName: Errors
       Dimensions: [{Name: FunctionName, Value: !Ref ConfigureFunction}]
@@ -5276,7 +5276,7 @@ Resources:
     Properties:
       Tags: [{Key: "plangate:gate", Value: !Ref GateName}]
       AlarmName: !Sub ${GateName}-errors-archive
-      AlarmDescription: Three or more invocations of the Lambda function `archive` failed in 15 minutes. See `plangate docs docs/operate/monitoring.md`.
+      AlarmDescription: Three or more invocations of the Lambda function `archive` failed in 15 minutes. See `plangate docs docs/reference/alarms.md`.
       Namespace: AWS/Lambda
       MetricName: Errors
       Dimensions: [{Name: FunctionName, Value: !Ref ArchiveFunction}]
@@ -5292,7 +5292,7 @@ Resources:
     Properties:
       Tags: [{Key: "plangate:gate", Value: !Ref GateName}]
       AlarmName: !Sub ${GateName}-errors-witness
-      AlarmDescription: Three or more invocations of the Lambda function `witness` failed in 15 minutes. See `plangate docs docs/operate/monitoring.md`.
+      AlarmDescription: Three or more invocations of the Lambda function `witness` failed in 15 minutes. See `plangate docs docs/reference/alarms.md`.
       Namespace: AWS/Lambda
       MetricName: Errors
       Dimensions: [{Name: FunctionName, Value: !Ref WitnessFunction}]
@@ -5308,7 +5308,7 @@ Resources:
     Properties:
       Tags: [{Key: "plangate:gate", Value: !Ref GateName}]
       AlarmName: !Sub ${GateName}-errors-announce
-      AlarmDescription: Three or more invocations of the Lambda function `announce` failed in 15 minutes. See `plangate docs docs/operate/monitoring.md`.
+      AlarmDescription: Three or more invocations of the Lambda function `announce` failed in 15 minutes. See `plangate docs docs/reference/alarms.md`.
       Namespace: AWS/Lambda
       MetricName: Errors
       Dimensions: [{Name: FunctionName, Value: !Ref AnnounceFunction}]
@@ -5325,7 +5325,7 @@ Resources:
     Properties:
       Tags: [{Key: "plangate:gate", Value: !Ref GateName}]
       AlarmName: !Sub ${GateName}-errors-notify
-      AlarmDescription: Three or more invocations of the Lambda function `notify` failed in 15 minutes. See `plangate docs docs/operate/monitoring.md`.
+      AlarmDescription: Three or more invocations of the Lambda function `notify` failed in 15 minutes. See `plangate docs docs/reference/alarms.md`.
       Namespace: AWS/Lambda
       MetricName: Errors
       Dimensions: [{Name: FunctionName, Value: !Ref NotifyFunction}]
@@ -5342,7 +5342,7 @@ Resources:
     Properties:
       Tags: [{Key: "plangate:gate", Value: !Ref GateName}]
       AlarmName: !Sub ${GateName}-errors-pull-requests
-      AlarmDescription: Three or more invocations of the Lambda function `pull-requests` failed in 15 minutes. See `plangate docs docs/operate/monitoring.md`.
+      AlarmDescription: Three or more invocations of the Lambda function `pull-requests` failed in 15 minutes. See `plangate docs docs/reference/alarms.md`.
       Namespace: AWS/Lambda
       MetricName: Errors
       Dimensions: [{Name: FunctionName, Value: !Ref PullRequestsFunction}]

@@ -1,7 +1,7 @@
 AWSTemplateFormatVersion: "2010-09-09"
 Description: plangate, copies of the audit's witnesses in an account that administrators of the control plane cannot change.
 
-# Deployed in the account of auditors or log archives, in the region of the control plane. See docs/operate/audit.md.
+# Deployed in the account of auditors or log archives, in the region of the control plane. See docs/operate/audit-checkpoints.md.
 
 Parameters:
   GateAccountId:

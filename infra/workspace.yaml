@@ -34,7 +34,7 @@ Parameters:
     Default: ""
     Description: >-
       ARNs of the Secrets Manager secrets whose values the plan role can read, which ReadOnlyAccess does not allow. An ARN can contain `*` and `?`. Plans run
-      before any review, so anyone who can start a plan can get these values. See docs/guides/workspaces.md.
+      before any review, so anyone who can start a plan can get these values. See docs/guides/permissions.md.
   ApplyPolicyArns: {Type: CommaDelimitedList, Default: "", Description: "Managed IAM policies that allow the apply role, and the break-glass role for emergencies, to change the infrastructure that the workspace manages."}
   PermissionsBoundaryArn: {Type: String, Default: "", Description: "Permissions boundary for the workspace's IAM roles. It must allow everything that the roles' own policies allow."}
   GateSecretArns:
@@ -62,8 +62,8 @@ Parameters:
     AllowedValues: [ENABLED, DISABLED]
     Description: >-
       `ENABLED` creates one KMS key for the plan role and one for the apply role, with which the runner signs its receipts (its reports of each plan and apply).
-      `plangate-install` stores the public keys for auditors. See docs/operate/audit.md.
-  # Where the estate is in another account (docs/guides/permissions.md#other-aws-accounts): the roles that infra/estate.yaml makes there, and nobody else assumes.
+      `plangate-install` stores the public keys for auditors. See docs/operate/signatures.md.
+  # Where the estate is in another account (docs/operate/accounts.md): the roles that infra/estate.yaml makes there, and nobody else assumes.
   EstatePlanRoleArn:
     Type: String
     Default: ""
@@ -82,7 +82,7 @@ Parameters:
     Description: >-
       S3 bucket for the workspace's state in the target account (where the managed infrastructure is), created by estate.yaml. With `none`, the state is in this
       account.
-  # For `aws_roles` and `environment` of the workspace (docs/guides/permissions.md#provider-credentials).
+  # For `aws_roles` and `environment` of the workspace (docs/guides/credentials.md).
   MappedPlanRoleArns:
     Type: CommaDelimitedList
     Default: ""
@@ -102,7 +102,7 @@ Parameters:
     Type: CommaDelimitedList
     Default: ""
     Description: >-
-      IAM users or roles that can assume the break-glass role with MFA, to apply manually when plangate is unavailable. See docs/operate/recovery.md#apply-manually-in-an-emergency.
+      IAM users or roles that can assume the break-glass role with MFA, to apply manually when plangate is unavailable. See docs/operate/break-glass.md.
   BreakGlassPermissionSet:
     Type: String
     Default: ""
@@ -130,7 +130,7 @@ Parameters:
     Description: >-
       The states in your own buckets that the plan role can read. Without BackendState, this is side-by-side mode, in which the apply role, the break-glass
       role and the role for migrating state are denied everything. `plangate-install` sets this from the workspace settings `beside`, `backend` and `reads`.
-      See docs/guides/migrating.md#side-by-side-mode.
+      See docs/guides/side-by-side.md.
   BesideBucketArns:
     Type: CommaDelimitedList
     Default: ""
@@ -612,7 +612,7 @@ Resources:
               Action: kms:Sign
               Resource: !GetAtt PlanReceiptKey.Arn
             - !Ref AWS::NoValue
-          - Sid: LeaveApprovers # whatever other policies allow: an apply must not change who can sign the next one (docs/guides/administration.md#require-signed-approvals)
+          - Sid: LeaveApprovers # whatever other policies allow: an apply must not change who can sign the next one (docs/guides/signed-approvals.md)
             Effect: Deny
             Action: [ssm:PutParameter, ssm:DeleteParameter, ssm:DeleteParameters, ssm:LabelParameterVersion, ssm:UnlabelParameterVersion]
             Resource: !Sub arn:${AWS::Partition}:ssm:*:${AWS::AccountId}:parameter/plangate/ws-*/approvers/*
@@ -1286,7 +1286,7 @@ Resources:
           - !Sub arn:${AWS::Partition}:s3:::${ExchangeBucket}/results/${WorkspaceId}/*
           - !Sub arn:${AWS::Partition}:s3:::${ExchangeBucket}/receipts/${WorkspaceId}/*/apply.json
           - !Sub arn:${AWS::Partition}:s3:::${ExchangeBucket}/logs/${WorkspaceId}/*/apply.log
-        - Sid: LeaveApprovers # whatever other policies allow: an apply must not change who can sign the next one (docs/guides/administration.md#require-signed-approvals)
+        - Sid: LeaveApprovers # whatever other policies allow: an apply must not change who can sign the next one (docs/guides/signed-approvals.md)
           Effect: Deny
           Action: [ssm:PutParameter, ssm:DeleteParameter, ssm:DeleteParameters, ssm:LabelParameterVersion, ssm:UnlabelParameterVersion]
           Resource: !Sub arn:${AWS::Partition}:ssm:*:${AWS::AccountId}:parameter/plangate/ws-*/approvers/*

@@ -27,7 +27,7 @@ def page(title: str, content: str, busy: bool = False) -> bytes:
 def index(name: str, pulls: Iterable[PullRequest]) -> bytes:
     """The list of pull requests."""
     items = "".join(f'<li><a href="/pull/{pull.number}">#{pull.number} {html.escape(pull.title)}</a> ({_state(pull)})' for pull in pulls)
-    return page(name, f"<ul>{items}</ul>" if items else "<p>Push a branch to open a pull request (docs/guides/pull-requests.md).")
+    return page(name, f"<ul>{items}</ul>" if items else "<p>Push a branch to open a pull request (docs/start/try-it-locally.md).")
 
 
 def conversation(pull: PullRequest, checks: dict[str, str], log: str | None, people: Iterable[str]) -> bytes:

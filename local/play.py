@@ -199,7 +199,7 @@ To migrate an existing state, first run this as the administrator:
 
     plangate state adopt {shlex.quote(name)} FILE
 
-Resources are created in the AWS emulator, not in AWS. docs/guides/getting-started.md lists what the emulator does not support.
+Resources are created in the AWS emulator, not in AWS. docs/reference/emulator.md lists what the emulator does not support.
 """)
 
 

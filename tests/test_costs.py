@@ -1,4 +1,4 @@
-"""docs/operate/monitoring.md#costs-and-run-times has the monthly costs that `make bench-run` prints, as far as they do not depend on its measurements."""
+"""docs/operate/costs.md has the monthly costs that `make bench-run` prints, as far as they do not depend on its measurements."""
 
 import json
 import re
@@ -13,7 +13,7 @@ PRICES = {name: told["dollars"] for name, told in json.loads((ROOT / "tests/benc
 
 
 def documented(column: int) -> dict[str, float]:
-    table = re.search(r"^\| a month .+\n\|[-|]+\n((?:\|.+\n)+)", (ROOT / "docs/operate/monitoring.md").read_text(), re.M)
+    table = re.search(r"^\| a month .+\n\|[-|]+\n((?:\|.+\n)+)", (ROOT / "docs/operate/costs.md").read_text(), re.M)
     assert table
     return {part.strip("*"): float(row[column].strip("*")) for part, *row in re.findall(r"^\| (.+?) \| (\S+) \| (\S+) \| (\S+) \|$", table[1], re.M)}
 

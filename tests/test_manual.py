@@ -4,6 +4,7 @@ import pathlib
 import re
 import subprocess
 
+from local.generate.examples import PLACE
 from local.website import contents
 
 ROOT = pathlib.Path(__file__).resolve().parents[1]
@@ -98,3 +99,9 @@ def test_the_ordinary_path_is_nine_pages_of_at_most_8000_words_with_the_readme()
     start = list((ROOT / "docs/start").glob("*.md"))
     assert len(start) == 9
     assert sum(len(page.read_text().split()) for page in [ROOT / "README.md", *start]) <= 8000
+
+
+def test_a_guide_has_at_most_700_words_besides_its_recorded_examples():
+    guides = [page for page in pages() if page.parent.name in ("guides", "operate")]
+    long = {page.stem for page in guides if len(PLACE.sub("", page.read_text()).split()) > 700}
+    assert long == {"comparison", "threat-model", "upgrade"}, "split the page by its tasks"

@@ -97,7 +97,7 @@ def test_the_gate_reads_each_example():
 
 
 def test_the_announcement_that_is_documented_is_as_the_schema_says():
-    document = (ROOT / "docs/guides/api.md").read_text().split("\n## Receive run events")[1]
+    document = (ROOT / "docs/guides/events.md").read_text().split("\n## What an event contains")[1]
     assert "(../schemas/run-status.v1.json)" in document
     assert problems("run-status.v1.json", json.loads(re.search(r"^```json\n(.+?)^```", document, re.S | re.M)[1])) == []
 

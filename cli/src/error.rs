@@ -117,7 +117,7 @@ pub(crate) enum CliError {
         message: String,
     },
     /// The state of a workspace was not written.
-    #[error("the state was not written: {0}; see docs/guides/migrating.md")]
+    #[error("the state was not written: {0}; see docs/guides/migrate-by-hand.md")]
     StateNotWritten(String),
     /// The downloaded bytes do not have the expected digest.
     #[error(
@@ -221,7 +221,7 @@ pub(crate) const CHECK_NETWORK: &str = "check PLANGATE_API, the network and any 
 
 fn after_refused_upload(cause: &str) -> &'static str {
     if cause.contains("AccessDenied") {
-        "if this repeats, a policy of your organization may deny presigned uploads (docs/guides/permissions.md#organization-policies)"
+        "if this repeats, a policy of your organization may deny presigned uploads (docs/operate/aws-account.md#organization-policies)"
     } else {
         "run the command again"
     }

@@ -65,7 +65,7 @@ def _download(package: Package) -> None:
             return
         except downloads.DownloadError as error:
             errors.append(str(error))
-    raise DeployError("\n".join(["a Debian package for `image.tools` could not be downloaded (docs/operate/install.md#image):", *errors]))
+    raise DeployError("\n".join(["a Debian package for `image.tools` could not be downloaded (docs/guides/programs.md#image):", *errors]))
 
 
 def layer(architecture: str) -> bytes:

@@ -17,7 +17,7 @@ ADVICE = {
     "app_key_refused": "Import a private key of this GitHub App, with `plangate-install github-app --key FILE`",
     "app_key_unavailable": "Import the private key of the GitHub App, with `plangate-install github-app --key FILE`",
 }
-UNREACHABLE = "Let the functions reach GitHub (docs/guides/permissions.md#reach-github-gitlab-slack-or-your-identity-provider)"
+UNREACHABLE = "Let the functions reach GitHub (docs/operate/network.md#reach-github-gitlab-slack-or-your-identity-provider)"
 
 
 class ProbeError(ForgeError):

@@ -36,7 +36,7 @@ def configured(top: pathlib.Path) -> list[str]:
 def ask_for(ask: Ask, here: Checkout, kind: str) -> dict[str, Any]:
     """The entries for `bots`."""
     say("If a dependency bot is registered, the person who reviews its update can also merge and approve it "
-        "(docs/guides/pull-requests.md#let-a-bot-merge-updates).")
+        "(docs/guides/bots.md#let-the-reviewer-merge).")
     one = f"({'|'.join(CONFIGURATIONS)})"
     answer = ask("Dependency bots to register: dependabot, renovate, or none", f"|{one}(( and |[ ,]+){one})*", "enter one or both names, or none",
                  " ".join(configured(here.top)))

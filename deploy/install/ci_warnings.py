@@ -14,7 +14,7 @@ from .ci_roles import Job
 from .forges import ForgeError
 from .workspaces import Workspace
 
-ROLES = "docs/guides/pull-requests.md#the-roles-of-the-job"
+ROLES = "docs/guides/job-roles.md"
 STEPS = "docs/operate/upgrade.md#split-the-role-of-your-ci-jobs"
 
 

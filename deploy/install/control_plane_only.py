@@ -63,7 +63,7 @@ def main(parser: argparse.ArgumentParser) -> None:
     parser.add_argument("--release", type=pathlib.Path, default=OUT, help="the release directory")
     parser.add_argument("--yes", action="store_true", help="apply the change set without asking for confirmation")
     parser.add_argument("--retire-runners", action="store_true",
-                        help="disallow earlier task definitions of the runner (docs/operate/recovery.md#rotate-keys-and-secrets)")
+                        help="disallow earlier task definitions of the runner (docs/operate/key-rotation.md)")
     parser.add_argument("--anyway", action="store_true", help="apply the update even if it breaks runs in progress")
     parser.add_argument("--keep-format", action="store_true", help="do not raise RecordFormat, so that you can still downgrade to the previous release")
     parser.add_argument("--unchecked", action="store_true", help="skip the preflight checks")

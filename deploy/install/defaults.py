@@ -34,4 +34,4 @@ def show(settings: Settings, record_format: int) -> list[str]:
         "alarms notify nobody (`AlarmEmail`)": not (parameters.get("AlarmEmail") or parameters.get("AlarmTopicArn")),
         "one administrator can relax a control alone (`ConfigurationReview`)": parameters.get("ConfigurationReview") != "ENABLED"}
     lines = [f"  {text}" for text, holds in defaults.items() if holds]
-    return ["defaults, which you can change in the settings file at any time (docs/operate/install.md#settings):", *lines] if lines else []
+    return ["defaults, which you can change in the settings file at any time (docs/operate/settings.md#settings):", *lines] if lines else []

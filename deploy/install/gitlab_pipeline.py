@@ -50,7 +50,7 @@ class Pipeline:
             notes.append(f"a part of your pipeline cannot be read here. If it has no stage `{self.stage}`, name its last stage in {job_file}")
         if missing := [name for name, is_request in (("merge requests", True), ("pushes", False)) if not self.runs_for(is_request)]:
             notes.append(f"the `workflow` rules of {MAIN_FILE} seem to start no pipeline for {' or '.join(missing)}, which plangate needs. "
-                         "Before you change them, give your own jobs rules, or they run there too (docs/guides/pull-requests.md#gitlab)")
+                         "Before you change them, give your own jobs rules, or they run there too (docs/guides/gitlab.md)")
         return notes
 
 

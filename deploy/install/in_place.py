@@ -45,5 +45,6 @@ def grants(account: Account, workspaces: list[tuple[dict[str, Any], list[dict[st
         if name in own_buckets if service == "s3" else owner == account.number:
             continue
         ownership = ". The bucket must own the objects that others write: disable its ACLs, or set `acl = \"bucket-owner-full-control\"`" * (service == "s3")
-        yield ToDo("grant-backend", f"{arn} is in another account{ownership}. Add these statements to its policy ({GUIDE}#a-backend-in-another-account)",
+        yield ToDo("grant-backend", f"{arn} is in another account{ownership}. Add these statements to its policy "
+                   "(docs/guides/change-the-backend.md#a-backend-in-another-account)",
                    (",\n     ".join(map(json.dumps, statements)),))

@@ -38,7 +38,7 @@ from .to_do import ToDo
 from .workspaces import Workspace
 
 SAMPLE = "sample-run-is-due"
-COSTS = "docs/operate/monitoring.md#what-it-costs"
+COSTS = "docs/operate/costs.md#what-it-costs"
 
 
 def confirm(yes: bool) -> None:
@@ -352,7 +352,7 @@ class Installation:
         applying = [each for each in map(self.settings.workspace, self.settings.workspaces) if not beside.shared_state(each)]
         if any(not workspace_access.decides_break_glass(each.get("parameters", {})) for each in applying):
             yield ("some workspaces have no break-glass access, so nobody can apply them manually if plangate is unavailable "
-                   "(docs/operate/recovery.md#apply-manually-in-an-emergency)")
+                   "(docs/operate/break-glass.md)")
         if not (self.settings.trial or stack.get("AlarmEmail") or stack.get("AlarmTopicArn")):
             yield ("alarms notify nobody, not even the alarm for tampering with the audit log. Set the parameter AlarmEmail or AlarmTopicArn "
                    "(docs/operate/monitoring.md)")

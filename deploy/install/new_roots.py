@@ -12,7 +12,7 @@ from .checkout import printable
 from .progress import some_of
 from .to_do import ToDo
 
-GUIDE = "docs/guides/migrating.md#start-empty"
+GUIDE = "docs/guides/start-empty.md"
 STARTS_EMPTY = "starts_empty"
 
 

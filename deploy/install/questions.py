@@ -24,7 +24,7 @@ def settings(ask: Ask, written: dict[str, Any], here: Checkout | None = None) ->
     """Asks, and changes nothing in AWS. `written` has the workspaces that `plangate repo init` has found, and their defaults."""
     if not sys.stdin.isatty():
         raise DeployError("the installer needs a complete settings file, or a terminal to ask for the settings. Write the file as described in "
-                          "docs/operate/install.md#settings")
+                          "docs/operate/settings.md#settings")
     account = Account.of(ask("AWS region", REGION, "enter a region such as eu-central-1", os.environ.get("AWS_REGION") or Account.of(None).region or ""))
     say(f"  you are signed in as {account.caller['Arn']}")
     say("A trial installation can be deleted completely after one day. A production installation locks its audit archive for seven years.")
@@ -74,14 +74,14 @@ def _offer(ask: Ask, here: Checkout, written: dict[str, Any]) -> str | None:
     found = here.root_modules(written)
     if not found and not written.get("workspaces"):
         say(f"{here.repository} is not connected now, because none of its directories has a backend, a provider block or a state, and so is known to be a "
-            "root module. To add it later, see docs/guides/pull-requests.md#set-up-pull-requests")
+            "root module. To add it later, see docs/guides/pull-requests.md")
         return None
     say(f"plangate can plan the pull requests of {here.repository}" + (", in a workspace for each root module:" if found else "."))
     for each in found:
         say(checkout.printable(f"  {each['folder']}: {each['name']}" + (f", state in {each['state']}" if each["state"] else "")))
 
     if checkout.has_s3_states(found):
-        say("  beside  plans read these states, and your current tool keeps applying (docs/guides/migrating.md#side-by-side-mode)")
+        say("  beside  plans read these states, and your current tool keeps applying (docs/guides/side-by-side.md)")
         say("  keep    plangate applies, and these states stay where they are (docs/guides/keeping-state.md)")
         say("  yes     plangate applies, once you have copied these states into it (docs/guides/migrating.md)")
         answer = ask("Connect this repository: beside, keep, yes or no", "beside|keep|yes|no|y|n", "enter beside, keep, yes or no", "beside")
@@ -108,7 +108,7 @@ def _server(ask: Ask, here: Checkout) -> tuple[Checkout, str]:
 
 def _approval_place(ask: Ask, begun: dict[str, Any]) -> str:
     """Adds what the answer needs to the settings."""
-    say("Approvers decide on a plan in one of these places. You can add the others later (docs/guides/approving.md):")
+    say("Approvers decide on a plan in one of these places. You can add the others later (docs/operate/install.md#choose-where-people-approve):")
     say("  slack  in a Slack channel. They need no AWS credentials, and you create a Slack app")
     say("  sso    in the web console, with single sign-on. You register it at your OpenID Connect provider")
     say("  cli    with the CLI. Each of them needs an IAM role")
@@ -134,7 +134,7 @@ def _production(ask: Ask, begun: dict[str, Any], common: dict[str, Any]) -> None
 
 
 def _issuer(ask: Ask) -> str:
-    say("  docs/guides/people.md#set-up-single-sign-on lists the issuers of common providers")
+    say("  docs/guides/single-sign-on.md lists the issuers of common providers")
     answer = ask("OpenID Connect issuer, like https://accounts.google.com", r"https://[!-~]{1,247}|http://(localhost|127\.0\.0\.1):\d+(/[!-~]*)?",
                  "enter the issuer's HTTPS URL")
     return answer.removesuffix("/.well-known/openid-configuration")
@@ -184,7 +184,7 @@ def _first_workspace(ask: Ask) -> dict[str, Any]:
 
 
 def _rule_sets(ask: Ask) -> list[str]:
-    say("Plans without findings can be auto-approved, up to 20 a day, if they match a rule set (docs/guides/reviewer.md):")
+    say("Plans without findings can be auto-approved, up to 20 a day, if they match a rule set (docs/guides/rule-sets.md):")
     say("  basic            tags, descriptions, small scaling steps")
     say("  everyday         basic, plus new alarms, queues and private buckets, bounded increases, tuning")
     say("  module-defaults  everyday, also when made through public modules with their harmless defaults")
@@ -204,7 +204,7 @@ def _reviews(ask: Ask, told: dict[str, Any], existing: Container[str] = ()) -> N
         return
 
     say("An approver's review of a pull request can count as the approval of its plan. Whoever controls GitHub, GitLab or an approver's account there can "
-        "then approve applies, by a review or a comment (docs/guides/pull-requests.md#approve-once).")
+        "then approve applies, by a review or a comment (docs/guides/review-as-approval.md).")
     answer = ask("Count an approver's review as the approval, yes or no", "yes|no|y|n", "enter yes or no", "yes" if told.get("trial") else "no")
     if answer.startswith("y"):
         told["parameters"] |= new_installation.REVIEW_PARAMETERS
@@ -235,7 +235,7 @@ def _secrets(ask: Ask) -> list[str]:
 
 def _tools(ask: Ask) -> dict[str, bool]:
     say("Runs execute in a container image without a shell. `local-exec`, `external` and modules that package Lambda code need extra tools "
-        "(docs/operate/install.md#image).")
+        "(docs/guides/programs.md#image).")
     answer = ask("Add bash, git, jq, Python and the AWS CLI to the image, yes or no", "yes|no|y|n", "enter yes or no", "no")
     return {"tools": True} if answer.startswith("y") else {}
 

@@ -56,7 +56,7 @@ def _stated(workspace: Workspace, absent: dict[str, Workspace], workspaces: list
     name, former = workspace.name, workspace.told.get("renamed_from")
     if workspace.has_stack and former in absent:
         raise DeployError(f"nothing was changed: `{former}` cannot be renamed to `{name}`, because both workspaces exist. If `{name}` was created by mistake, "
-                          "remove it first (docs/operate/install.md#remove-a-workspace). Otherwise remove `renamed_from`")
+                          "remove it first (docs/operate/removal.md#remove-a-workspace). Otherwise remove `renamed_from`")
     if workspace.has_stack or former is None:
         return None
     if former not in absent and any(each.has_stack for each in workspaces):

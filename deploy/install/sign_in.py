@@ -42,7 +42,7 @@ def connect(account: Account, settings: Settings, stack: dict[str, str]) -> bool
     if "ConsoleUrl" not in stack:
         say("The console gets its URL with this update. Run the command again to connect single sign-on.")
         return False
-    say(f"At {settings.parameters[ISSUER]}, register a web application with this redirect URL (docs/guides/people.md#set-up-single-sign-on):\n"
+    say(f"At {settings.parameters[ISSUER]}, register a web application with this redirect URL (docs/guides/single-sign-on.md):\n"
         f"  {stack['ConsoleUrl']}/sign-in/callback\nTo do this later, press Enter.")
     while not re.fullmatch("[!-~]*", client := input("Client ID: ").strip() if sys.stdin.isatty() else ""):
         say("  a client ID has no spaces")

@@ -79,7 +79,7 @@ def _call(settings: Settings, token: str, method: str, **arguments: str) -> Any:
         raise DeployError(f"{url} did not respond ({causes.fault(error) or type(error).__name__}). Run the command again to resume") from None
     if not answer.get("ok"):
         calls.note(causes.of_answer(f"slack:{method}", str(answer.get("error")), "", None))
-        about, advice = next(iter(arguments.values()), "the token"), ADVICE.get(answer.get("error"), "See docs/guides/approving.md#in-slack")
+        about, advice = next(iter(arguments.values()), "the token"), ADVICE.get(answer.get("error"), "See docs/guides/slack.md#cards-and-buttons")
         raise Refused(f"Slack returned the error `{answer.get('error')}` for {about}", advice, answer.get("error"))
     return answer
 
@@ -188,7 +188,7 @@ def connect(account: Account, settings: Settings, administrator: Administrator, 
         if exists:
             value = stored(name)
             say(f"the secret {name} was not encrypted with this installation's KMS key, so others may have read it: rotate it in Slack "
-                "(docs/guides/approving.md#in-slack)")
+                "(docs/guides/slack.md#cards-and-buttons)")
         elif name == settings.parameters[TOKEN]:
             value = secret.line("Bot User OAuth Token, under OAuth & Permissions", "xoxb-[!-~]+", "starts with xoxb-")
             if value:

@@ -22,7 +22,6 @@ from .workspaces import Workspace
 
 SERVICES = {"Slack": "nobody can approve there", "GitHub": "pull requests get no plan", "GitLab": "merge requests get no plan",
             "single sign-on": "nobody can sign in that way"}
-MIGRATING = "docs/guides/migrating.md"
 
 
 @dataclasses.dataclass
@@ -130,13 +129,13 @@ class Summary:
             return
 
         if any(each.identity in self.access.signers for each in needs_two):
-            way = "Signed approvals need an IAM role, and a key in the workspace's approver list (docs/guides/administration.md#require-signed-approvals)"
+            way = "Signed approvals need an IAM role, and a key in the workspace's approver list (docs/guides/signed-approvals.md)"
         elif not nowhere:
             way = f"Add a person with the action `approve` under `people` in {path} (docs/guides/people.md)"
         elif self.access.has_slack:
             way = f"Under `people` in {path}, give {some_of(nowhere)} `slack` with their email address, or an IAM `role` (docs/guides/people.md)"
         else:
-            way = f"In {path}, set up Slack (docs/guides/approving.md#set-up-slack), or give {some_of(nowhere)} an IAM `role` (docs/guides/people.md)"
+            way = f"In {path}, set up Slack (docs/guides/slack.md), or give {some_of(nowhere)} an IAM `role` (docs/guides/people.md)"
         yield ToDo("add-approver", f"Let two people approve. {way}. Then run the installer again")
 
     def _values(self) -> Iterator[ToDo]:
@@ -167,16 +166,17 @@ class Summary:
         moving = at("awaiting-state", "adopted", "verified")
         if lacking := [each for each in moving if not workspace_access.decides_break_glass(each.told.get("parameters", {}))]:
             yield ToDo("set-break-glass", f"To be able to move the states of {names(lacking)} back, set {workspace_access.PERMISSION_SET} or "
-                       f"{workspace_access.PRINCIPALS} in their `parameters` (docs/operate/recovery.md#create-the-break-glass-role), and run the "
+                       f"{workspace_access.PRINCIPALS} in their `parameters` (docs/operate/break-glass.md#create-the-break-glass-role), and run the "
                        "installer again")
 
         place = "" if self.here else ", in the checkout of their repository"
         if empty := [each for each in self.workspaces if each.name in self.without_old_state]:
             who = "let" if self._may({"administer", "read"}, empty) else "ask an administrator to let"
             yield ToDo("start-empty", f"There is no state at the location of {names(empty)}. If that is the wrong location, correct it "
-                       f"({MIGRATING}#correct-a-location). If they were never applied, {who} them start empty{place}", ("plangate repo adopt --empty",))
+                       f"(docs/guides/repo-init.md#correct-a-location). If they were never applied, {who} them start empty{place}",
+                       ("plangate repo adopt --empty",))
         if unprotected := [each for each in self.workspaces if self._awaits_unrecorded_state(each)]:
-            yield ToDo("migrate-states", f"Migrate the states of {names(unprotected)} before you approve a run ({MIGRATING}#migrate-your-states). Until the "
+            yield ToDo("migrate-states", f"Migrate the states of {names(unprotected)} before you approve a run (docs/guides/migrating.md). Until the "
                        "record format is upgraded and the installer has run again, plangate does not refuse a run that creates everything again")
         if waiting := at("awaiting-state", "adopted"):
             commands = ["plangate repo adopt --verify"]
@@ -220,7 +220,7 @@ class Summary:
             yield f"no CI job of {name} has signed in yet, so that is untried. `plangate status` says so until one has"
         if any("slack-card" in each.places for each in survey.approvers) and REVIEW_LINKS in self.stack and REVIEW_LINKS not in self.one.settings.parameters:
             needed = REVIEW_LINKS if self.access.is_enabled("Console") else f"Console and {REVIEW_LINKS}"
-            yield f"to approve plans of any size from Slack, set {needed} to ENABLED under `parameters` (docs/guides/approving.md#in-slack)"
+            yield f"to approve plans of any size from Slack, set {needed} to ENABLED under `parameters` (docs/guides/slack.md#cards-and-buttons)"
 
 
 def _untried(one: Installation, caller: onboard.Administrator) -> tuple[str, ...]:

@@ -14,7 +14,7 @@ from . import bots, documents, to_do
 from .bots import WRITES_ON_REQUEST, WRITES_ON_REQUEST_FORMAT
 from .to_do import ToDo
 
-GUIDE = "docs/guides/people.md#register-a-bot"
+GUIDE = "docs/guides/bots.md"
 
 
 def find(administrator: Administrator, settings: Settings, record_format: int) -> list[dict[str, Any]]:

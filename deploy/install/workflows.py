@@ -27,7 +27,7 @@ GITHUB_FILE, GITLAB_FILE, GITLAB_MAIN_FILE = ".github/workflows/plangate.yml", "
 RUNS_PLANGATE = re.compile(r"PLANGATE_|plangate repo |(uses|local|remote|project):.*plangate")
 
 GITHUB = """\
-# Plans each pull request and each merge with plangate (docs/guides/pull-requests.md#the-ci-job).
+# Plans each pull request and each merge with plangate (docs/guides/ci.md).
 name: plangate
 on:
   pull_request:
@@ -68,7 +68,7 @@ jobs:
           curl -fsS --retry 3 -H @- "$ACTIONS_ID_TOKEN_REQUEST_URL&audience=sts.amazonaws.com" | jq -j .value > "$tools/token"
 %{download}"""
 GITLAB = """\
-# Plans each merge request and each merge with plangate (docs/guides/pull-requests.md#the-ci-job).
+# Plans each merge request and each merge with plangate (docs/guides/ci.md).
 plangate-plan:
   # It starts at once, no other job waits for it, and it runs none of your default scripts.
   stage: %stage
@@ -102,7 +102,7 @@ env -u AWS_ACCESS_KEY_ID -u AWS_SECRET_ACCESS_KEY -u AWS_PROFILE -u AWS_DEFAULT_
   python3 -c 'import base64, json, sys
 claims = json.loads(base64.urlsafe_b64decode(open(sys.argv[1]).read().split(".")[1] + "=="))
 print("plangate: the subject of this job is", json.dumps(claims["sub"]), "and its role expects one of", sys.argv[2:])
-print("If the subject is not among them, run plangate-install (docs/guides/troubleshooting.md#a-ci-job-cannot-sign-in)")' \\
+print("If the subject is not among them, run plangate-install (docs/guides/troubleshoot-integrations.md#a-ci-job-cannot-sign-in)")' \\
     "$tools/token" %subjects >&2
   exit 1
 }
@@ -160,9 +160,9 @@ def write(account: Account, settings: Settings, journal: Journal, release: Relea
             if not update(here.top, file, text) and (missing := [each for each in needed if each not in _read(here.top / file)]):
                 if RUNS_PLANGATE.search(_read(here.top / file)):
                     say(f"note: {file} was not changed, because it has your own edits. It does not mention {' or '.join(missing)} "
-                        "(docs/guides/pull-requests.md#the-ci-job)")
+                        "(docs/guides/ci.md)")
                 elif file == GITLAB_MAIN_FILE:
-                    edits.append((file, f"Include {GITLAB_FILE} in {file}, which has no job of plangate (docs/guides/pull-requests.md#the-ci-job)"))
+                    edits.append((file, f"Include {GITLAB_FILE} in {file}, which has no job of plangate (docs/guides/ci.md)"))
                 else:
                     edits.append((file, f"Rename {file}, which has no job of plangate, and run the installer again"))
             present = _read(here.top / file)

@@ -45,7 +45,7 @@ def remove_workspace(account: Account, settings: Settings, name: str, confirm: s
     destroy.delete(cloudformation, stack["StackName"], account.pause)
     say(f"deleted {stack['StackName']}")
     if changes.parameters(stack).get("EstateApplyRoleArn") or changes.parameters(stack).get("MappedApplyRoleArns"):
-        say("The workspace's IAM roles in other AWS accounts were not deleted: delete them in those accounts (docs/guides/permissions.md#other-aws-accounts)")
+        say("The workspace's IAM roles in other AWS accounts were not deleted: delete them in those accounts (docs/operate/accounts.md)")
 
 
 def _require_unused(settings: Settings, caller: onboard.Administrator, tags: dict[str, str], others: list[tuple[dict[str, str], Any]]) -> None:

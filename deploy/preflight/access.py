@@ -122,7 +122,7 @@ def deployer_rights(target: Target) -> Iterator[Finding]:
                    f"If the deployment fails on these actions, ask the organization's administrators whether {account.region} and your role are allowed")
     if missing:
         yield Finding("\n  ".join([f"{source} is missing these permissions:", *missing]),
-                      "Deploy with a role that is allowed to create everything in infra/gate.yaml (docs/operate/install.md#permissions)")
+                      "Deploy with a role that is allowed to create everything in infra/gate.yaml (docs/reference/installer.md#permissions)")
 
 
 def image_rights(target: Target) -> Iterator[Finding]:
@@ -139,7 +139,7 @@ def image_rights(target: Target) -> Iterator[Finding]:
 def administrator(target: Target) -> Iterator[Finding]:
     """The administrator role exists, may call the API, and the caller can assume it."""
     account, arn = target.account, target.template.values.get("AdministratorRoleArn")
-    iam, documented = account.client("iam"), "docs/operate/install.md#administrator-role"
+    iam, documented = account.client("iam"), "docs/reference/installer.md#administrator-role"
     if not arn:
         yield Finding("The settings file has no `parameters.AdministratorRoleArn`.", f"Create the role, and set that parameter to its ARN ({documented})")
         return

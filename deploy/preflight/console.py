@@ -18,7 +18,7 @@ def sign_in(target: Target) -> Iterator[Finding]:
     missing = [name for name in TOGETHER if not given.get(name)]
     if named and missing:
         yield Finding(f"`parameters` has {named[0]} but no {missing[0]}, so people could not sign in to the console through your identity provider.",
-                      f"Add {missing[0]}. See docs/guides/people.md#set-up-single-sign-on")
+                      f"Add {missing[0]}. See docs/guides/single-sign-on.md")
     deployed = changes.parameters(target.stack or {})
     stays_off = target.stack and "Console" not in given and deployed.get("Console") != "ENABLED"
     if stays_off and (named or "ENABLED" in map(given.get, ("ConsoleDecisions", "ConsoleActions", "ConsoleErrors", "ConsoleLogs", REVIEW_LINKS))):

@@ -8,7 +8,7 @@ from .findings import Finding, Target, note
 
 # Parameters that have an effect only together.
 TOGETHER = {"GitHub": ("GitHubAppId", "GitHubWebhookSecretParameter"), "GitLab": ("GitLabTokenParameter", "GitLabWebhookSecretParameter")}
-REGISTER = {"GitHub": "`plangate-install github-app` prints how to register the App", "GitLab": "See docs/guides/pull-requests.md#setting-it-up"}
+REGISTER = {"GitHub": "`plangate-install github-app` prints how to register the App", "GitLab": "See docs/guides/gitlab.md"}
 
 
 def connections(target: Target) -> Iterator[Finding]:
@@ -55,7 +55,7 @@ def _private_key(target: Target) -> Iterator[Finding]:
     if signs(deployed[0]):
         yield Finding(f"GitHubAppKey would make plangate sign with the {wanted} KMS key, but the GitHub App's private key has not been imported into that key "
                       "yet.",
-                      f"Set GitHubAppKey to {deployed[0]}-{wanted}, and follow docs/operate/recovery.md#private-key-of-the-github-app")
+                      f"Set GitHubAppKey to {deployed[0]}-{wanted}, and follow docs/operate/key-rotation.md#private-key-of-the-github-app")
     else:
         yield note("The private key of the GitHub App is not imported yet, so plangate cannot show anything on GitHub.",
                    "After the deployment, run `plangate-install github-app --key FILE`")

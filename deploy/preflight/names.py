@@ -56,4 +56,4 @@ def taken(target: Target) -> Iterator[Finding]:
             f"These resource names are taken, either by resources left from an earlier stack or by another installation named `{target.gate}`:\n"
             f"{removal(found)}",
             "Choose another `stack` in the settings file, or delete these resources. To keep the data in the tables and buckets, import them into the new "
-            "stack (docs/operate/install.md#remove-a-control-plane)")
+            "stack (docs/operate/removal.md#remove-a-control-plane)")

@@ -17,7 +17,7 @@ FARGATE_ZONES = {
     "us-west-1": {"usw1-az1", "usw1-az3"},
 }
 NO_ARM = "use1-az3"
-OWN = "Set VpcId and Subnets to a VPC and subnets in availability zones that support Fargate (docs/guides/permissions.md#your-own-network-and-keys)"
+OWN = "Set VpcId and Subnets to a VPC and subnets in availability zones that support Fargate (docs/operate/network.md)"
 # What a public VPC needs, each with its resource.
 PUBLIC = {"ec2:CreateVpc": "vpc", "ec2:CreateInternetGateway": "internet-gateway", "ec2:AttachInternetGateway": "internet-gateway"}
 
@@ -41,7 +41,7 @@ def gateway(target: Target) -> Iterator[Finding]:
     """The runner can reach the internet from the VPC that the stack creates."""
     if "InternetGatewayAttachment" in target.new and (reason := obstacle(target.account, target.stack)):
         yield Finding(f"The stack creates a VPC with an internet gateway, but {reason}.",
-                      "Set VpcId and Subnets to subnets with internet access (docs/guides/permissions.md#own-subnets)")
+                      "Set VpcId and Subnets to subnets with internet access (docs/operate/network.md#use-your-own-subnets)")
 
 
 def zones(target: Target) -> Iterator[Finding]:
@@ -71,7 +71,7 @@ def _without_arm(target: Target, zones: list[str]) -> Iterator[Finding]:
     """An existing stack only gets a note, so that it can still be updated."""
     if target.architecture == "arm64" and NO_ARM in zones:
         yield Finding(f"The release is built for arm64, but Fargate does not run arm64 tasks in the availability zone {NO_ARM}.",
-                      "Install a release for x86_64, or set VpcId and Subnets in other zones (docs/guides/permissions.md#own-subnets)", stops=not target.stack)
+                      "Install a release for x86_64, or set VpcId and Subnets in other zones (docs/operate/network.md)", stops=not target.stack)
 
 
 def _given(target: Target, chosen: set[str] | None) -> Iterator[Finding]:

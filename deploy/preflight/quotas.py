@@ -100,5 +100,5 @@ def networks(target: Target) -> Iterator[Finding]:
     allowed = applied(target.account, VPCS)
     if existing + 1 > allowed:
         yield Finding(f"The stack creates a VPC, but the region already has {existing} of {allowed:g} allowed VPCs.",
-                      "Set VpcId and Subnets to an existing VPC (docs/guides/permissions.md#your-own-network-and-keys), or request a higher quota: "
+                      "Set VpcId and Subnets to an existing VPC (docs/operate/network.md), or request a higher quota: "
                       f"{more(VPCS, int(allowed) + 5, target.account.region)}")

@@ -38,7 +38,7 @@ def engines(settings: Settings) -> Iterator[Finding]:
     """The engine files are those of the settings. `make deploy` does not need them, but `make image` does."""
     given = settings.image.get("engines", [])
     if not given:
-        yield note("`image.engines` is empty.", "Add an OpenTofu or Terraform version (docs/operate/install.md#settings)")
+        yield note("`image.engines` is empty.", "Add an OpenTofu or Terraform version (docs/operate/settings.md#settings)")
     for engine in (each for each in given if "file" in each):
         label, path = f"{engine['name']} {engine['version']}", pathlib.Path(engine["file"])
         if not path.is_file():
@@ -57,7 +57,7 @@ def engines(settings: Settings) -> Iterator[Finding]:
                     yield note(f"{path} needs shared libraries, but the runner image has none.", "Use the official OpenTofu or Terraform binary")
                 elif program.loader and program.loader not in [each["path"] for each in settings.image.get("programs", [])]:
                     yield note(f"{path} needs the dynamic loader {program.loader}, which the runner image does not have.",
-                               "Add the loader to `image.programs` (docs/operate/install.md#image), or use the official OpenTofu or Terraform binary")
+                               "Add the loader to `image.programs` (docs/guides/programs.md#image), or use the official OpenTofu or Terraform binary")
             except DeployError as error:
                 yield note(f"{error}. The file cannot be added to the runner image.", "Use the Linux build of OpenTofu or Terraform")
     known = [(engine["name"], engine["version"]) for engine in given]

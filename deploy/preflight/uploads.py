@@ -10,7 +10,7 @@ from ..account import Account
 from .findings import ERRORS
 
 KEY = "preflight/upload"
-PAGE = "docs/guides/permissions.md#organization-policies"
+PAGE = "docs/operate/aws-account.md#organization-policies"
 
 
 def require(account: Account, gate: str) -> None:

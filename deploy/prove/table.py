@@ -7,7 +7,7 @@ from .checks import audit, denials, functions, gateway, monitoring, price_keys, 
 from .trial import Trial
 
 ORGANIZATION = "Look for a permissions boundary or a service control policy that denies an AWS action which this check needs"
-REFUSALS = "docs/guides/permissions.md#if-aws-refuses-a-permission"
+REFUSALS = "docs/operate/refused-permissions.md"
 REPORT = "No setting fixes this: report it as a bug"
 ISOLATION = "Give workspaces narrower policies in ApplyPolicyArns and PlanPolicyArns, and report this as a bug"
 
@@ -35,7 +35,7 @@ class Assumption:
 RUN = ("run",)
 TABLE = (
     Assumption("install", "You can create the stacks and push the runner image", stacks.install,
-               "Fix the problem that the error describes (docs/operate/install.md#permissions, docs/guides/permissions.md#your-own-network-and-keys)",
+               "Fix the problem that the error describes (docs/reference/installer.md#permissions, docs/operate/network.md)",
                12, needs=()),
     Assumption("run", "A runner task gets its image, role, secret and keys, and applies an approved plan", runs.approved, ORGANIZATION, 3),
     Assumption("wake-up", f"A run resumes within {runs.WAKE_SECONDS} s after the runner reports a result", runs.wake_up,
@@ -62,7 +62,7 @@ TABLE = (
     Assumption("identity-token", "STS gives a run an identity token", providers.identity_token,
                "Run `aws iam enable-outbound-web-identity-federation`, and let the Subnets reach STS", 1.5, needs=RUN, on_request=True),
     Assumption("aws-provider", "The runner downloads the AWS provider, which creates and destroys an SSM parameter", providers.aws_provider,
-               "Let this machine and the Subnets reach the registry, github.com and releases.hashicorp.com (docs/guides/permissions.md#own-subnets)",
+               "Let this machine and the Subnets reach the registry, github.com and releases.hashicorp.com (docs/operate/network.md#use-your-own-subnets)",
                8, needs=RUN),
     Assumption("mapped-role", "A provider assumes the role that is mapped to its AWS profile", providers.mapped_role,
                f"Let the Subnets reach STS. Otherwise: {ORGANIZATION}", 2.5, needs=("aws-provider",)),
@@ -70,7 +70,7 @@ TABLE = (
                providers.function, ORGANIZATION, 7,
                needs=("aws-provider",)),
     Assumption("bedrock", "A model in Bedrock returns a review verdict", providers.bedrock,
-               "Specify the inference profile and its models with --model or in ReviewModelArns (docs/guides/reviewer.md#models)", on_request=True),
+               "Specify the inference profile and its models with --model or in ReviewModelArns (docs/guides/language-model.md)", on_request=True),
     Assumption("long-apply", "A provider's AWS session is renewed after an hour", providers.long_apply, "Keep `apply_minutes` below 60",
                providers.LONG_MINUTES + 5, needs=("mapped-role",), on_request=True),
     Assumption("denied-data", "A workspace cannot access plangate's records and logs, or another workspace's state and secrets",

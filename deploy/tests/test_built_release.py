@@ -59,7 +59,7 @@ def first_connection(root, variables, *command):
 def test_the_manual_is_among_the_files_and_in_the_command_line(release):
     assert f"  plangate-{package.version()}-manual.tar.gz\n" in (dist.OUT / "SHA256SUMS").read_text()
     program = release.folder / "plangate"
-    assert json.loads(subprocess.check_output([program, "docs", "slack", "--json"]))["page"] == "docs/guides/approving.md"
+    assert json.loads(subprocess.check_output([program, "docs", "slack", "--json"]))["page"] == "docs/guides/slack.md"
     assert f"{ROOT}/cli".encode() not in program.read_bytes(), "the program would read its pages from this checkout"
 
 

@@ -127,7 +127,7 @@ def test_a_job_installs_the_pinned_programs(url, tmp_path, forge, replaced):
 def test_actionlint_accepts_our_workflows_and_the_documented_one(tmp_path):
     guide = (ROOT / "docs/reference/custom-ci-jobs.md").read_text()
     (tmp_path / "documented.yml").write_text(re.search(r"## Write a GitHub job\n.*?```yaml\n(.*?)```", guide, re.DOTALL)[1])
-    recipes = "".join((ROOT / page).read_text() for page in ("docs/guides/review.md", "docs/reference/review-recipes.md"))
+    recipes = "".join((ROOT / page).read_text() for page in ("docs/guides/review-on-github.md", "docs/reference/review-recipes.md"))
     for number, workflow in enumerate(re.findall(r"```yaml\n(on:.*?)```", recipes, re.DOTALL)):
         (tmp_path / f"review-{number}.yml").write_text(workflow)
     done = subprocess.run([ACTIONLINT, *tmp_path.glob("*.yml"), *(ROOT / ".github/workflows").iterdir()], capture_output=True, text=True)

@@ -71,7 +71,7 @@ def test_without_a_checkout_an_error_leads_to_the_page_that_it_cites(packed, tmp
 
 
 @pytest.mark.parametrize(("note", "hint"), [
-    ("see docs/guides/approving.md#in-slack.", f"the documentation page mentioned above is at {ROOT}/docs/guides/approving.md\n"), ("done", ""),
+    ("see docs/guides/slack.md#cards-and-buttons.", f"the documentation page mentioned above is at {ROOT}/docs/guides/slack.md\n"), ("done", ""),
     ("see docs/guides/approving.md and docs/guides/people.md", f"the documentation pages mentioned above are in {ROOT}\n")])
 def test_a_command_that_succeeds_ends_with_the_page_of_its_note(note, hint, capsys):
     citations.forget()  # what other tests have said
@@ -82,7 +82,7 @@ def test_a_command_that_succeeds_ends_with_the_page_of_its_note(note, hint, caps
 @pytest.mark.parametrize("ends", ["question", "step"])
 def test_an_error_does_not_lead_to_the_page_of_an_earlier_question_or_step(ends, tmp_path):
     def install():
-        say("see docs/guides/approving.md#in-the-console")
+        say("see docs/guides/console.md")
         Answers(tmp_path / "s").ask("Console", "no", "") if ends == "question" else steps.step("engines")
         raise DeployError("the engine does not start")
 

@@ -238,7 +238,7 @@ def test_a_program_tells_its_version_and_that_it_is_no_release():
 @pytest.mark.deep
 def test_cargo_installs_the_command_line_as_documented(tmp_path):
     """From this checkout. Dependencies stay compiled in the target folder; from there, cargo would also take the program of other tests."""
-    command, = re.findall(r"^(cargo install .+)$", (ROOT / "docs/guides/approving.md").read_text(), re.M)
+    command, = re.findall(r"^(cargo install .+)$", (ROOT / "docs/guides/command-line.md").read_text(), re.M)
     target = os.environ.get("CARGO_TARGET_DIR", str(ROOT / "target"))
     subprocess.run([*command.split(), "--debug", "--root", tmp_path], cwd=ROOT, check=True,
                    env={**os.environ, "CARGO_BUILD_BUILD_DIR": target, "CARGO_TARGET_DIR": str(tmp_path / "target")})

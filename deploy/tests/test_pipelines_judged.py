@@ -35,7 +35,7 @@ JOBS = {
     "template": lambda _: (from_guide("reference/custom-ci-jobs.md", "extends: .plangate") | INCLUDE,
                            {workflows.GITLAB_FILE: (ROOT / "ci/gitlab.yml").read_text()}),
     "own runner": lambda _: (from_guide("reference/custom-ci-jobs.md", "$RUNNER"), {}),
-    "review": lambda _: (from_guide("guides/review.md", "review-job"), {}),
+    "review": lambda _: (from_guide("guides/review-on-gitlab.md", "review-job"), {}),
 }
 
 
@@ -68,7 +68,7 @@ def test_the_stage_of_the_installer_exists_wherever_the_stages_are_defined(tmp_p
 
 
 def test_zizmor_finds_only_what_two_recipes_do_on_purpose(tmp_path):
-    pages = ("guides/review.md", "reference/review-recipes.md", "reference/custom-ci-jobs.md")
+    pages = ("guides/review-on-github.md", "reference/review-recipes.md", "reference/custom-ci-jobs.md")
     texts = [block for page in pages for block in blocks(page, "yaml") if re.match(r"on:", block)]
     texts += workflows.job_files("github", VALUES, ["main"], "true\n", "x86_64").values()
     assert len(texts) >= 7

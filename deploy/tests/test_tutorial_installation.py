@@ -70,12 +70,12 @@ def test_the_manual_shows_the_installer(tmp_path, monkeypatch, capsys):
 
     settings = read(path)
     assert settings["people"]["bob"]["github"] == "bob" and list(settings["repositories"]) == [here.repository]
-    step, = blocks("operate/install.md", "json")
+    step, = blocks("guides/reviewer.md", "json")
     assert parse(merged(settings, json.loads(step))).workspaces["shop"]["automatic_approval"]
 
 
 def test_the_installer_has_each_message_that_troubleshooting_quotes():
-    section = (ROOT / "docs/guides/troubleshooting.md").read_text().split("\n## The installation fails\n")[1].split("\n## ")[0]
+    section = (ROOT / "docs/operate/failed-installation.md").read_text().split("\n## ")[0]
     quoted = [text for cell in re.findall(r"^\| (`.+?) \|", section, re.M) for text in re.findall("`(.+?)`", cell)]
     sources = [ROOT / "ci/install.py", *(path for path in (ROOT / "deploy").rglob("*.py") if "tests" not in path.relative_to(ROOT).parts)]
     code = "".join(path.read_text() for path in sources)

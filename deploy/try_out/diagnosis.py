@@ -4,7 +4,7 @@ import dataclasses
 import re
 from typing import Any
 
-PRIVATE = "docs/guides/permissions.md#own-subnets"
+PRIVATE = "docs/operate/network.md#use-your-own-subnets"
 
 
 @dataclasses.dataclass(frozen=True)
@@ -47,7 +47,7 @@ REASONS = {
 def refused_upload(message: str, api_role: str) -> Fault:
     """S3 has refused the configuration, which the CLI uploads with a URL that the API's role has presigned."""
     return Fault("upload", message, "If a policy of your organization denies presigned URLs, as Control Tower's CT.S3.PV.2 does, ask for an exemption of "
-                                    f"{api_role} from its condition on s3:authType (docs/guides/permissions.md#organization-policies)")
+                                    f"{api_role} from its condition on s3:authType (docs/operate/aws-account.md#organization-policies)")
 
 
 def find(run: dict[str, Any], log: list[str]) -> Fault:

@@ -12,7 +12,7 @@ from ..prove.results import NOT_TRIED
 
 # Each takes five seconds.
 PRESS_PAUSES = 36
-CHECK_SLACK = "In the Slack app's settings, check the Request URL under Interactivity, and the Signing Secret (docs/guides/approving.md#set-up-slack)"
+CHECK_SLACK = "In the Slack app's settings, check the Request URL under Interactivity, and the Signing Secret (docs/guides/slack.md)"
 
 
 def await_press(account: Account, gate: str, run: str) -> None:

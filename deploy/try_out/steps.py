@@ -217,7 +217,7 @@ class TryOut:
         else:
             self.fails(Fault("Slack", f"no message about the run {run} is in the channel {channel} after {SLACK_SECONDS} seconds",
                              "Invite the app to the channel, and check the bot token. The log of the function `notify` has the reason "
-                             "(docs/guides/approving.md#in-slack)"))
+                             "(docs/guides/slack.md#cards-and-buttons)"))
 
     def sample(self, channel: str | None) -> None:
         """Creates and destroys a resource that exists only in the state."""
@@ -248,7 +248,7 @@ class TryOut:
             return None
         fault = diagnosis.find(found, self.log(found["id"], "plan"))
         advice = (f"Let the runner's subnets reach {registry} and github.com by HTTPS, or configure a provider mirror "
-                  "(docs/guides/workspaces.md#use-private-registries-and-mirrors)")
+                  "(docs/guides/providers.md#use-private-registries-and-mirrors)")
         return Fault("registry", fault.what, fault.advice if fault.part == "registry" else advice)
 
 

@@ -1,4 +1,4 @@
-# The table of alarms. Each has a section in docs/operate/monitoring.md. The alarms on the errors of functions are made from functions.yaml.
+# The table of alarms. Each has a section in docs/reference/alarms.md. The alarms on the errors of functions are made from functions.yaml.
 # `Alarm` in infra/render.py explains the columns and has their defaults.
 
 # Audit

@@ -111,7 +111,7 @@ AuditWorkGroup:
         OutputLocation: !Sub "s3://${ExchangeBucket}/queries/"
         EncryptionConfiguration: {EncryptionOption: SSE_KMS, KmsKey: !If [MakesGateKey, !GetAtt GateKey.Arn, !Ref ExistingGateKeyArn]}
 
-# Tables for Athena; docs/operate/audit.md has queries. Partitions are computed from the object keys, so no crawler is needed.
+# Tables for Athena; docs/reference/audit-queries.md has queries. Partitions are computed from the object keys, so no crawler is needed.
 AuditDatabase:
   Type: AWS::Glue::Database
   Condition: HasAthenaQueries

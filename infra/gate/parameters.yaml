@@ -53,7 +53,7 @@ OrderKeys:
   AllowedValues: [first, first-second, second-first, second]
   Description: >-
     Which of the two KMS keys for signing work orders exist. A work order tells the runner to apply an approved plan. plangate signs with the key that the value
-    lists first. Change this to rotate the key (docs/operate/recovery.md#rotate-keys-and-secrets).
+    lists first. Change this to rotate the key (docs/operate/key-rotation.md).
 RunnerCpu: {Type: String, Default: "1024", Description: "CPU units of the Fargate task that runs a plan or an apply, unless the workspace sets `task_size`. 1024 units are one vCPU."}
 RunnerMemory: {Type: String, Default: "4096", Description: "Memory in MiB of the Fargate task that runs a plan or an apply, unless the workspace sets `task_size`."}
 AdministratorRoleArn:
@@ -66,8 +66,8 @@ ConfigurationReview:
   AllowedValues: [ENABLED, DISABLED]
   Description: >-
     Whether a change that relaxes a control requires a second administrator. This covers changes to workspaces, policies, grants and principals
-    (docs/guides/administration.md). `plangate-install` enables this when you choose a production installation.
-VpcId: {Type: String, Default: "", Description: "VPC in which plans and applies run. If empty, the stack creates a VPC with two public subnets in the region's first two availability zones, and allows only outbound HTTPS. Some zones of us-west-1 and ap-northeast-1 do not have Fargate, so specify a VPC in those regions (docs/guides/permissions.md#own-subnets)."}
+    (docs/guides/second-administrator.md). `plangate-install` enables this when you choose a production installation.
+VpcId: {Type: String, Default: "", Description: "VPC in which plans and applies run. If empty, the stack creates a VPC with two public subnets in the region's first two availability zones, and allows only outbound HTTPS. Some zones of us-west-1 and ap-northeast-1 do not have Fargate, so specify a VPC in those regions (docs/operate/network.md#use-your-own-subnets)."}
 Subnets: {Type: CommaDelimitedList, Default: "", Description: "Subnets of VpcId in which plans and applies run."}
 FunctionSubnets:
   Type: String
@@ -132,7 +132,7 @@ EventBusName:
   Type: String
   Default: default
   AllowedPattern: "[A-Za-z0-9._-]{1,256}"
-  Description: EventBridge bus in this account and region that receives each status change of a run. See docs/guides/api.md#receive-run-events-from-eventbridge.
+  Description: EventBridge bus in this account and region that receives each status change of a run. See docs/guides/events.md.
 AlarmTopicArn:
   Type: String
   Default: ""
@@ -149,12 +149,12 @@ PageLinks:
   AllowedValues: [ENABLED, DISABLED]
   Description: >-
     Whether plangate creates signed links to a web page that shows a run's redacted plan. Anyone who has such a link can read the page until the plan expires.
-# The console (docs/guides/approving.md#in-the-console).
+# The console (docs/guides/console.md).
 Console:
   Type: String
   Default: DISABLED
   AllowedValues: [ENABLED, DISABLED]
-  Description: Whether the web console is deployed. `plangate-install` enables it for a new installation. See docs/guides/approving.md#in-the-console.
+  Description: Whether the web console is deployed. `plangate-install` enables it for a new installation. See docs/guides/console.md.
 ConsoleDecisions:
   Type: String
   Default: DISABLED
@@ -207,15 +207,15 @@ ConsoleReaderGroup:
   MaxLength: 256
   Description: >-
     A group in the ID tokens of ConsoleIssuer. Its members can read all workspaces in the web console without a principal, and can do nothing else. See
-    docs/guides/people.md#let-a-group-read.
-# Slack (docs/guides/approving.md#in-slack). Without SlackSigningSecretParameter and SlackBotTokenParameter there is no route, no function and no message.
+    docs/guides/single-sign-on.md#let-a-group-read.
+# Slack (docs/guides/slack.md#cards-and-buttons). Without SlackSigningSecretParameter and SlackBotTokenParameter there is no route, no function and no message.
 SlackSigningSecretParameter:
   Type: String
   Default: ""
   AllowedPattern: "(/(?!plangate/)[A-Za-z0-9_./-]+)?"
   Description: >-
     Name of the SSM parameter with the Slack app's signing secret. It must be a SecureString encrypted with the key in the output GateKeyArn. Its name must not
-    start with /plangate/, which is reserved for workspaces. If empty, the Slack integration is disabled. See docs/guides/approving.md#in-slack.
+    start with /plangate/, which is reserved for workspaces. If empty, the Slack integration is disabled. See docs/guides/slack.md#cards-and-buttons.
 SlackPreviousSecretParameter:
   Type: String
   Default: ""
@@ -237,7 +237,7 @@ SlackReviewLinks:
   Description: >-
     Whether a run's message in Slack is a short card whose Review button gives an approver a one-time link, to read the whole plan and decide in the web
     console. It needs Slack and Console, but not ConsoleDecisions. `plangate-install` enables this for a new installation with Slack. See
-    docs/guides/approving.md#in-slack.
+    docs/guides/slack.md#cards-and-buttons.
 SlackFailureLinks:
   Type: String
   Default: DISABLED
@@ -245,7 +245,7 @@ SlackFailureLinks:
   Description: >-
     Whether the card of a failed run has the button See why, which gives a person with `read-logs` a one-time link to its errors and log, as far as
     ConsoleErrors and ConsoleLogs allow. A pull request whose plan fails then gets a card too. It needs SlackReviewLinks. `plangate-install` enables this
-    for a new installation with Slack. See docs/guides/approving.md#see-why-a-run-failed.
+    for a new installation with Slack. See docs/guides/slack.md#see-why-a-run-failed.
 SlackApiUrl:
   Type: String
   Default: https://slack.com/api
@@ -268,7 +268,7 @@ GitHubAppId:
   AllowedPattern: "[0-9]*"
   Description: >-
     App ID of the GitHub App that shows plans in pull requests. `plangate-install github-app` imports the App's private key into KMS. If empty, the GitHub
-    integration is disabled. See docs/guides/pull-requests.md#setting-it-up.
+    integration is disabled. See docs/guides/pull-requests.md.
 GitHubWebhookSecretParameter:
   Type: String
   Default: ""
@@ -292,7 +292,7 @@ GitHubAppKey:
   AllowedValues: [first, first-second, second-first, second]
   Description: >-
     Which of the two KMS keys for the GitHub App's private key exist. plangate signs with the key that the value lists first. Change this to rotate the private
-    key (docs/operate/recovery.md#rotate-keys-and-secrets).
+    key (docs/operate/key-rotation.md).
 GitLabTokenParameter:
   Type: String
   Default: ""
@@ -329,7 +329,7 @@ PullRequestDecisions:
     also by an approving review. Whoever controls GitHub or GitLab can then approve in an approver's name. If disabled, the Lambda function `pull-requests` has
     no permission to record decisions.
 LogRetentionDays: {Type: Number, Default: 365, AllowedValues: [30, 60, 90, 180, 365, 400, 731, 1096, 1827, 3653], Description: "Days for which the CloudWatch logs of the Lambda functions, the runner and the API are kept. The plan and apply logs of runs are stored in S3 (output ExchangeBucket), and do not expire."}
-# Limits for all workspaces, and resources that an account already has (docs/guides/permissions.md#your-own-network-and-keys).
+# Limits for all workspaces, and resources that an account already has (docs/operate/network.md).
 SharedRolePaths:
   Type: String
   Default: ENABLED
@@ -404,14 +404,14 @@ TransactionKeys:
   Description: >-
     Which partition keys plangate's IAM policies expect AWS to check for a write in a DynamoDB transaction: only the key of the item being written (ITEM), or
     the keys of all the transaction's items in that table (TABLE). Use TABLE only if plangate's functions fail with AccessDenied, because it allows some
-    functions to write more (docs/guides/permissions.md#your-own-network-and-keys).
+    functions to write more (docs/operate/network.md).
 IndexKeys:
   Type: String
   Default: CHECKED
   AllowedValues: [CHECKED, UNCHECKED]
   Description: >-
     Whether plangate's IAM policies restrict queries on a DynamoDB index to specific partition keys. Use UNCHECKED only if plangate's functions fail with
-    AccessDenied (docs/guides/permissions.md#your-own-network-and-keys).
+    AccessDenied (docs/operate/network.md).
 PermissionsBoundaryArn:
   Type: String
   Default: ""

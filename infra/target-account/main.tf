@@ -1,4 +1,4 @@
-# The IAM roles of one plangate workspace in the account of its infrastructure: docs/guides/permissions.md#set-up-a-target-account.
+# The IAM roles of one plangate workspace in the account of its infrastructure: docs/operate/accounts.md.
 # CloudFormation creates them from estate.yaml, so they are the same however you deploy that template.
 
 terraform {

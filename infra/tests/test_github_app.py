@@ -95,7 +95,7 @@ def test_the_printed_steps_lead_to_an_app_whose_private_key_can_be_replaced(oper
         assert expected in operator.calls("--key", "first.pem")
     assert operator.has_signed(first)
 
-    # Another private key, as docs/operate/recovery.md#rotate-keys-and-secrets describes it.
+    # Another private key, as docs/operate/key-rotation.md describes it.
     for expected in ("first-second", "second"):
         said = operator.calls("--key", "second.pem", refused=expected == "first-second")
         assert f"Set `GitHubAppKey` to `{expected}`" in said

@@ -1,5 +1,5 @@
 """What is watched: alarms and dashboard against the vocabulary of what the code measures (docs/metrics.json, which a test of the code
-holds against itself), functions that must all be watched alike, and docs/operate/monitoring.md, which has to tell what each alarm wants."""
+holds against itself), functions that must all be watched alike, and docs/reference/alarms.md, which has to tell what each alarm wants."""
 
 import copy
 import json
@@ -152,8 +152,8 @@ def test_what_is_watched_is_what_is_told(rule):
 
 
 def test_each_alarm_has_its_section_and_each_section_its_alarm():
-    """docs/operate/monitoring.md: a heading by the alarm's name, and below it what it means, what to look at, and what to do."""
-    text = (DOCS / "operate/monitoring.md").read_text()
+    """docs/reference/alarms.md: a heading by the alarm's name, and below it what it means, what to look at, and what to do."""
+    text = (DOCS / "reference/alarms.md").read_text()
     sections = dict(re.findall(r"^### ([^\n]+)\n(.*?)(?=^#|\Z)", text, re.MULTILINE | re.DOTALL))
     alarms = {each["AlarmName"]["Fn::Sub"].removeprefix("${GateName}-") for each in of_type(GATE, "AWS::CloudWatch::Alarm").values()}
     of_functions = {f"errors-{name}" for name in functions(GATE)}

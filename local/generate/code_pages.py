@@ -13,7 +13,7 @@ def commands(program: Json) -> str:
     index = table(["command", "purpose"], [
         (f"[`{each['name']}`](#{each['name'].replace(' ', '-')})", each["about"].split("\n")[0]) for each in program["commands"]])
     introduction = prose("`plangate COMMAND --help` prints the same text as this page. "
-                         "docs/guides/approving.md#in-the-cli describes what all commands have in common.")
+                         "docs/guides/approving.md describes what all commands have in common.")
     return page("Commands", "cli/src/args", introduction, index, *command_blocks(program, []))
 
 
@@ -69,7 +69,7 @@ def reasons(code: Json) -> str:
         "plangate reports API errors, failed runs, findings, automated reviews and what a change still needs with the codes on this page. "
         "The codes are stable, so scripts can match on them, but a later release can add new ones.",
         '<a name="refusals"></a>', "## API errors",
-        prose("When an API request fails, `error.reason` in the response has one of these codes. See docs/guides/api.md#refusals."),
+        prose("When an API request fails, `error.reason` in the response has one of these codes. See docs/guides/api.md#send-requests."),
         table(["reason", "HTTP status", "meaning", "what to do next"], coded("refusals")),
         "## Failures", "When a run fails, `failure.reason` in the run's record has one of these codes. `plangate show RUN` prints it with the details.",
         table(["reason", "meaning", "what to do next"], coded("failures")),

@@ -15,7 +15,7 @@ COLUMNS = ["statement", "actions", "resources", "conditions"]
 
 def parameters(templates: dict[str, Json]) -> str:
     blocks = [prose("This page lists the parameters of plangate's CloudFormation templates. "
-                    "docs/guides/permissions.md#your-own-network-and-keys explains where to set them. "
+                    "docs/operate/network.md explains where to set them. "
                     "`plangate-install` fills in the values that it can derive from the release or from another stack.")]
     for file, template in templates.items():
         rows = []

@@ -60,7 +60,7 @@ class Handler(http.server.BaseHTTPRequestHandler):
         """Notes the host, and says why in the status line, which is all that a client shows of a refused tunnel."""
         with open("proxy.refused", "a") as refused:
             print(host, file=refused)
-        self.send_error(403, "In the local sandbox, providers reach only the emulator (docs/guides/getting-started.md)")
+        self.send_error(403, "In the local sandbox, providers reach only the emulator (docs/reference/emulator.md)")
         # To close with an unread body would reset the connection before the client has the answer.
         with contextlib.suppress(OSError):
             self.connection.shutdown(socket.SHUT_WR)

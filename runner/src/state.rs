@@ -47,8 +47,9 @@ pub(crate) fn read(cloud: &dyn Cloud, order: &WorkOrder, limit: u64) -> Result<(
 pub(crate) fn fetch_foreign(cloud: &dyn Cloud, place: Place<'_>, limit: u64) -> Result<Option<Fetched>> {
     cloud.fetch(place, limit).map_err(|error| {
         let cause = error.for_receipt().detail;
-        let detail =
-            format!("the workspace's role cannot read a state ({cause}); see docs/guides/migrating.md#permissions");
+        let detail = format!(
+            "the workspace's role cannot read a state ({cause}); see docs/guides/side-by-side.md#what-plans-can-access"
+        );
         RunnerError::failed(FailureReason::InitFailed, detail)
     })
 }

@@ -14,9 +14,11 @@ ACTION = yaml.safe_load((ROOT / "action.yml").read_text())
 
 
 def recipes(heading):
-    """The YAML blocks of a section of the guide or its further recipes, up to the next heading."""
-    pages = "".join((ROOT / page).read_text() for page in ("docs/reference/review-recipes.md", "docs/guides/review.md"))
-    section = re.search(rf"^#+ {heading}\n(.*?)^##", pages, re.DOTALL | re.MULTILINE)[1]
+    """The YAML blocks of a pipeline's guide, or of a section of the further recipes."""
+    if guide := {"GitHub Actions": "on-github", "GitLab": "on-gitlab", "Atlantis": "in-atlantis"}.get(heading):
+        section = (ROOT / f"docs/guides/review-{guide}.md").read_text()
+    else:
+        section = re.search(rf"^#+ {heading}\n(.*?)(^##|\Z)", (ROOT / "docs/reference/review-recipes.md").read_text(), re.DOTALL | re.MULTILINE)[1]
     return re.findall(r"```yaml\n(.*?)```", section, re.DOTALL)
 
 

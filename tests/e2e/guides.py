@@ -19,11 +19,10 @@ class Block:
         return [words for words in lines if words]
 
 
-def sections(guide: str, within: str | None = None) -> dict[str, list[Block]]:
-    """The fenced blocks of a guide or of one of its sections, by the heading above them."""
-    found, text = {}, (ROOT / "docs/guides" / guide).read_text()
-    parts = text.split(f"\n## {within}\n")[1].split("\n## ")[0].split("\n### ") if within else text.split("\n## ")
-    for section in parts[1:]:
+def sections(*guides: str) -> dict[str, list[Block]]:
+    """The fenced blocks of some guides, by the heading above them."""
+    found = {}
+    for section in (part for guide in guides for part in (ROOT / "docs/guides" / guide).read_text().split("\n## ")[1:]):
         blocks = re.findall(r"^ *```(\w+)\n(.*?)^ *```", section, re.S | re.M)
         found[section.splitlines()[0]] = [Block(language, textwrap.dedent(text)) for language, text in blocks]
     return found

@@ -6,6 +6,7 @@ import shutil
 from local.stack import ROOT
 from tests.manual.browser import showing
 from tests.manual.examples import Examples
+from tests.manual.pages import excerpt
 from tests.manual.terminal import Terminal
 
 QUICKLY = "--watch --interval 0.2"
@@ -39,9 +40,11 @@ def test_a_release_is_read_approved_and_rolled_back(laptop, tmp_path):
     slack = re.search(r"(http://\S+), a page that fakes Slack", laptop.started)[1]
     with Examples("release") as examples:
         assert "[Review] [Reject…]" in showing(f"{slack}/newest.txt", "end the sale")
-        examples.console("approve", bob.run(f"plangate approve {run}", answers=[("[y/N]", "y")]))
+        approved = bob.run(f"plangate approve {run}", answers=[("[y/N]", "y")])
+        examples.console("approve", excerpt(approved, "shop: ", "  (proposed by|why|from|expires|MEDIUM) ", "Apply this", "approved "))
         bob.output(f"plangate watch {run} --interval 0.2")
-        examples.console("rollback", alice.run("plangate rollback shop --watch", expect=8))
+        rolled_back = alice.run("plangate rollback shop --watch", expect=8)
+        examples.console("rollback", excerpt(rolled_back, "rolling back", "shop: ", "  (why|HIGH) ", "bob can approve"))
 
 
 def test_a_variable_of_the_environment_is_refused(laptop, tmp_path):

@@ -13,7 +13,9 @@ from tests.manual.examples import Examples
 from tests.manual.pages import blocks, excerpt
 from tests.manual.terminal import Terminal
 
-POLICY, *PARTS = blocks("guides/policies.md", "yaml")
+POLICY, = blocks("guides/policies.md", "yaml")
+PARTS = [block for page in ("more-approvers", "forbid", "cost-estimates", "policy-tests", "maintenance-window")
+         for block in blocks(f"guides/{page}.md", "yaml")]
 
 
 def test_the_guides_judge_recorded_plans(tmp_path):
@@ -49,7 +51,7 @@ def test_the_guides_judge_recorded_plans(tmp_path):
         password = beside("customers/person/another password")
         examples.console("masking", excerpt(password.run("plangate review plan.json"), "  ~ ", " +~ password", "1 change", "  aws_db", "    OpenTofu"))
 
-        tags, = blocks("guides/policies.md", "rego")
+        tags, = blocks("guides/custom-rules.md", "rego")
         alarm = beside("customers/routine/little free storage", {"tags.rego": tags})
         examples.console("own-rule", findings(alarm.run("plangate review plan.json --policy tags.rego")))
         part = "own_rules:\n  modules:\n    tags.rego: |\n" + "".join(f"      {line}\n" for line in tags.splitlines())
@@ -60,7 +62,7 @@ def test_the_guides_judge_recorded_plans(tmp_path):
         review = "plangate reviewer try plan.json --set everyday"
         release = beside("storefront/routine/next version")
         examples.console("reviewer", judged(release.run(f"{review} --set releases")), judged(release.run(review, expect=3)))
-        storage, = blocks("guides/reviewer.md", "rego")
+        storage, = blocks("guides/auto-approval-rules.md", "rego")
         grown = beside("customers/routine/more storage", {"storage.rego": storage})
         examples.console("own-reviewer", judged(grown.run("plangate reviewer try plan.json --set basic --rules storage.rego")))
 
@@ -73,7 +75,7 @@ def with_part(part):
     return json.dumps({**policy, "spec": policy["spec"] | yaml.safe_load(part)})
 
 
-@pytest.mark.parametrize("part", [*PARTS, *blocks("guides/reviewer.md", "yaml")], ids=lambda part: part.partition(":")[0])
+@pytest.mark.parametrize("part", [*PARTS, *blocks("guides/variants.md", "yaml")], ids=lambda part: part.partition(":")[0])
 def test_each_part_of_a_policy_in_the_guides_is_valid(tmp_path, part):
     terminal = Terminal(tmp_path)
     policy = yaml.safe_load(POLICY)
@@ -90,7 +92,7 @@ def test_the_guides_custom_rule_denies_a_moved_resource_only_without_its_tag(tmp
     change = {"actions": actions, "before": before, "after": before if actions == ["no-op"] else {**before, "delay_seconds": 5}}
     queue = {"address": "aws_sqs_queue.jobs", "previous_address": "aws_sqs_queue.old", "mode": "managed", "type": "aws_sqs_queue", "name": "jobs",
              "provider_name": "registry.opentofu.org/hashicorp/aws", "change": {**change, "after_unknown": {}, "before_sensitive": {}, "after_sensitive": {}}}
-    rule, = blocks("guides/policies.md", "rego")
+    rule, = blocks("guides/custom-rules.md", "rego")
     terminal = Terminal(tmp_path)
     terminal.write({"tags.rego": rule, "plan.json": json.dumps({"format_version": "1.2", "terraform_version": "1.11.5", "resource_changes": [queue]})})
 

@@ -9,6 +9,7 @@ import pytest
 from tests.corpus import rows
 from tests.corpus.cases import WORKSPACES, Case
 from tests.manual.examples import Examples
+from tests.manual.pages import excerpt
 from tests.manual.terminal import Terminal
 
 
@@ -38,4 +39,4 @@ def test_a_change_by_hand_is_drift(plans, tmp_path):
     case, alice = with_plan(plans, "retention shortened by hand", tmp_path)
     with Examples("drift") as examples:
         examples.given("by-hand", "sh", f"aws {WORKSPACES[case.workspace]['by hand']}")
-        examples.console("plan", alice.run("plangate review plan.json"))
+        examples.console("plan", excerpt(alice.run("plangate review plan.json"), "Changed outside", "  aws_cloudwatch_log_group", ".* 365 -> 7", "  MEDIUM"))

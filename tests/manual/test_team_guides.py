@@ -1,4 +1,4 @@
-"""Plays the runs of docs/operate/install.md, and the daily work of a team in the other guides."""
+"""Plays the runs of docs/guides/propose.md, and the daily work of a team in the other guides."""
 
 import base64
 import json
@@ -90,7 +90,7 @@ def test_a_team_works_as_the_guides_say(laptop, tmp_path):
         approved(first)
         examples.console("first-run", alice.run("plangate runs --workspace shop"))
 
-        change_shop(administrator, json.loads(blocks("operate/install.md", "json")[0])["workspaces"]["shop"])
+        change_shop(administrator, json.loads(blocks("guides/reviewer.md", "json")[0])["workspaces"]["shop"])
         edit("Summer sale", "Autumn sale")
         propose(expect=0)
         examples.console("automatic", excerpt(alice.run("plangate show latest"), "  status", "  summary", "  decided"))

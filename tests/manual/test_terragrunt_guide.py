@@ -1,6 +1,7 @@
 """Plays docs/guides/terragrunt.md with the real Terragrunt."""
 
 from tests.manual.examples import Examples
+from tests.manual.pages import excerpt
 
 UNIT = """# live/queue/terragrunt.hcl
 terraform {
@@ -30,6 +31,7 @@ def test_a_unit_is_proposed_and_an_undeclared_variable_is_refused(laptop, tmp_pa
     with Examples("terragrunt") as examples:
         examples.given("unit", "hcl", UNIT)
         examples.given("module", "hcl", MODULE)
-        examples.console("propose", alice.run("plangate propose live/queue --workspace queue --watch", expect=8))
+        proposed = alice.run("plangate propose live/queue --workspace queue --watch", expect=8)
+        examples.console("propose", excerpt(proposed, "rendering", r" +\+ ", "queue: "))
         alice.write({"live/queue/terragrunt.hcl": UNIT.replace('"orders"', 'get_env("QUEUE")')})
         examples.console("secret", alice.run("QUEUE=orders plangate propose live/queue --workspace queue", expect=3))

@@ -1,4 +1,4 @@
-"""Somebody who follows docs/guides/getting-started.md, with a terminal for alice and one for bob."""
+"""Somebody who follows docs/guides/sandbox-configuration.md, with a terminal for alice and one for bob."""
 
 import contextlib
 import io

@@ -120,7 +120,7 @@ def test_every_unit_of_terragrunt_is_reviewed_under_its_name(new_runner, forge, 
         (tmp_path / "repo" / unit).mkdir()
         (tmp_path / "repo" / unit / "terragrunt.hcl").write_text(f'terraform {{ source = "../module" }}\ninputs = {{ env = "{unit}" }}\n')
     job = recipe("GitHub Actions")["jobs"]["review"]
-    job["steps"][2]["run"] = re.search(r"plan with `(find .*?)`", (ROOT / "docs/guides/review.md").read_text())[1]
+    job["steps"][2]["run"] = re.search(r"plan with `(find .*?)`", (ROOT / "docs/guides/review-on-github.md").read_text())[1]
     job["steps"][3]["with"]["plans"] = "."
 
     runner = new_runner()

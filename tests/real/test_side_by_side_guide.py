@@ -1,4 +1,4 @@
-"""The rehearsal of a migration in docs/guides/getting-started.md, with the real AWS provider."""
+"""The rehearsal of a migration in docs/guides/sandbox-migration.md, with the real AWS provider."""
 
 import json
 import os

@@ -1,4 +1,4 @@
-"""Both engines in one sandbox, and the recipes of docs/guides/drift.md#change-the-state that need the real providers."""
+"""Both engines in one sandbox, and the recipes of docs/guides/state-surgery.md that need the real providers."""
 
 import json
 import os
@@ -40,7 +40,7 @@ def install(top, engines, path=None):
 
 
 def recipe(language, part):
-    block, = (block for block in blocks("guides/drift.md", language) if part in block)
+    block, = (block for page in ("state-surgery", "move-resources") for block in blocks(f"guides/{page}.md", language) if part in block)
     return block.replace("tofu ", f"{shlex.quote(str(find_engine().path))} ")
 
 

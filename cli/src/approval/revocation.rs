@@ -113,7 +113,7 @@ fn explain(error: &CliError) -> String {
     match error {
         CliError::Store { place, detail, .. } => format!(
             "`{place}`: {detail}. Check that the run is in that installation and workspace, and that your IAM role \
-             has the policy in the stack output SignerPolicyArn (docs/guides/administration.md#revoke-a-signed-approval)"
+             has the policy in the stack output SignerPolicyArn (docs/guides/revoke-a-signature.md)"
         ),
         CliError::NotSigned(why) => why.clone(),
         other => other.to_string(),

@@ -115,9 +115,9 @@ pub(crate) enum WorkspaceCommand {
 /// Commands for states.
 #[derive(Debug, Subcommand)]
 pub(crate) enum StateCommand {
-    /// Migrate an existing state file into a workspace that has no state yet (docs/guides/migrating.md)
+    /// Migrate an existing state file into a workspace that has no state yet (docs/guides/migrate-by-hand.md)
     Adopt(StateAdopt),
-    /// Record that you have retired a workspace's old state by hand (docs/guides/migrating.md#migrate-by-hand)
+    /// Record that you have retired a workspace's old state by hand (docs/guides/migrate-by-hand.md)
     Retire {
         /// Workspace name or ID
         workspace: String,
@@ -133,7 +133,7 @@ pub(crate) enum StateCommand {
         #[arg(long, conflicts_with = "moved")]
         dry_run: bool,
     },
-    /// Start a run that removes a stale state lock. The run requires approval, like an apply (docs/operate/recovery.md#remove-a-stale-state-lock)
+    /// Start a run that removes a stale state lock. The run requires approval, like an apply (docs/operate/state-lock.md)
     Unlock {
         #[command(flatten)]
         recovery: Recovery,

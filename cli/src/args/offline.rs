@@ -25,7 +25,7 @@ pub(crate) struct Project {
     /// Format version of the redacted plan that `--json` prints. Only format 2 includes everything that an apply does
     #[arg(long, value_name = "NUMBER", default_value_t = 1, value_parser = clap::value_parser!(u32).range(1..=2))]
     pub(crate) format: u32,
-    /// Print the redacted plan in the format of `terraform show -json`, for scanners and cost tools (docs/guides/review.md)
+    /// Print the redacted plan in the format of `terraform show -json`, for scanners and cost tools (docs/guides/scanners.md)
     #[arg(long, conflicts_with_all = ["json", "html", "format", "only", "full"])]
     pub(crate) plan_json: bool,
     #[command(flatten)]

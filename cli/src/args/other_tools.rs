@@ -35,21 +35,24 @@ const COMMANDS: &[(&[&str], &str)] = &[
     (&["refresh"], "`plangate propose --refresh-only` plans an update of the state"),
     (
         &["taint", "replace"],
-        "`plangate propose --replace ADDRESS` plans to replace a resource; see docs/guides/drift.md#change-the-state",
+        "`plangate propose --replace ADDRESS` plans to replace a resource; see docs/guides/state-surgery.md",
     ),
-    (&["untaint"], "propose a `removed` and an `import` block, as in docs/guides/drift.md#keep-a-tainted-resource"),
-    (&["import", "state import"], "propose an `import` block, as in docs/guides/drift.md#change-the-state"),
+    (
+        &["untaint"],
+        "propose a `removed` and an `import` block, as in docs/guides/state-surgery.md#keep-a-tainted-resource",
+    ),
+    (&["import", "state import"], "propose an `import` block, as in docs/guides/state-surgery.md"),
     (
         &["state mv"],
-        "propose a `moved` block, or for another workspace a `removed` and an `import` block, as in docs/guides/drift.md#change-the-state",
+        "propose a `moved` block, or for another workspace a `removed` and an `import` block, as in docs/guides/state-surgery.md",
     ),
     (
         &["state rm"],
-        "propose a `removed` block with `destroy = false`, also if the resource can no longer be read, as in docs/guides/drift.md#change-the-state",
+        "propose a `removed` block with `destroy = false`, also if the resource can no longer be read, as in docs/guides/state-surgery.md",
     ),
     (
         &["state pull", "state push", "state replace-provider"],
-        "only runs can read or change a workspace's state; see docs/guides/drift.md#change-the-state",
+        "only runs can read or change a workspace's state; see docs/guides/state-surgery.md",
     ),
     (
         &["people list", "people ls", "people show", "people get"],
@@ -87,7 +90,7 @@ const OPTIONS: &[(&[&str], &str)] = &[
     (&["state", "state-out", "backend-config", "backend"], "plangate manages the backend and state of each workspace"),
     (
         &["refresh"],
-        "plangate always refreshes the state, because findings depend on what really exists. To forget a resource whose refresh fails, see docs/guides/drift.md#forget-a-resource-that-cannot-be-refreshed",
+        "plangate always refreshes the state, because findings depend on what really exists. To forget a resource whose refresh fails, see docs/guides/forget-resources.md#forget-a-resource-that-cannot-be-refreshed",
     ),
     (&["no-color"], "set NO_COLOR=1"),
     (&["parallelism"], "set `parallelism` in the workspace's settings"),

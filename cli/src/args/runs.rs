@@ -49,14 +49,14 @@ pub(crate) struct Cancel {
     #[arg(long)]
     pub(crate) reason: Option<String>,
     /// Also stop a running apply gracefully, like pressing Ctrl-C once. Only for approvers and administrators
-    /// (docs/operate/recovery.md#interrupt-an-apply)
+    /// (docs/operate/interrupt.md)
     #[arg(long, requires = "reason")]
     pub(crate) interrupt: bool,
     /// SSH key that signs the revocation, if approvals are signed. Defaults to your key on the approver list [env: PLANGATE_SSH_KEY]
     #[arg(long, value_name = "FILE")]
     pub(crate) key: Option<std::path::PathBuf>,
     /// ID of the run's workspace, to revoke a signed approval without relying on the API
-    /// (docs/guides/administration.md#revoke-a-signed-approval)
+    /// (docs/guides/revoke-a-signature.md)
     #[arg(long, value_name = "ID", requires = "run")]
     pub(crate) workspace: Option<plangate_base::ids::WorkspaceId>,
 }

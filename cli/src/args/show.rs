@@ -21,7 +21,7 @@ pub(crate) struct Show {
     /// Print the run as a Markdown comment for a pull or merge request, at most 65,536 characters long
     #[arg(long, conflicts_with_all = ["json", "html"])]
     pub(crate) markdown: bool,
-    /// Print the redacted plan in the format of `terraform show -json`, for scanners and cost tools (docs/guides/review.md)
+    /// Print the redacted plan in the format of `terraform show -json`, for scanners and cost tools (docs/guides/scanners.md)
     #[arg(long, conflicts_with_all = ["json", "html", "markdown", "record", "no_projection", "only", "full"])]
     pub(crate) plan_json: bool,
     #[command(flatten)]

@@ -29,13 +29,10 @@ mod tests {
         for (text, cited) in [
             ("see docs/guides/approving.md.", Some("docs/guides/approving.md")),
             (
-                "docs/guides/review.md (docs/operate/install.md#settings), in docs/OURS.md",
-                Some("docs/operate/install.md#settings"),
+                "docs/guides/review.md (docs/operate/settings.md#settings), in docs/OURS.md",
+                Some("docs/operate/settings.md#settings"),
             ),
-            (
-                "docs/guides/review.md#run-scanners-and-cost-tools;rm $(b)",
-                Some("docs/guides/review.md#run-scanners-and-cost-tools"),
-            ),
+            ("docs/guides/scanners.md;rm $(b)", Some("docs/guides/scanners.md")),
             ("https://example.com/docs/api.md", None),
             ("cannot read docs/api", None),
             (concat!("an older API cites docs/", "slack.md"), Some(concat!("docs/", "slack.md"))),

@@ -38,7 +38,7 @@ fn message(workspace: &Workspace, obstacle: &Obstacle) -> String {
 
     match obstacle {
         Obstacle::Beside => {
-            "the workspace is in side-by-side mode: end that first (docs/guides/migrating.md#end-side-by-side-mode)"
+            "the workspace is in side-by-side mode: end that first (docs/guides/migrating.md#1-create-the-workspaces)"
                 .to_owned()
         }
         Obstacle::Locked => {
@@ -64,7 +64,7 @@ fn message(workspace: &Workspace, obstacle: &Obstacle) -> String {
              To continue with plangate, then run `{adopt} --replace --verify`"
         ),
         Obstacle::NoOwnState => {
-            "the workspace's state is missing: restore an earlier version of the state (docs/operate/recovery.md)"
+            "the workspace's state is missing: restore an earlier version of the state (docs/operate/restore.md#where-the-data-is-stored)"
                 .to_owned()
         }
         Obstacle::OutOfDate => format!(

@@ -107,7 +107,7 @@ impl<'p> Deployment<'p> {
         let text = if path.exists() { read_text(path, LIMIT)? } else { b"{}\n".to_vec() };
         let text = String::from_utf8(text).map_err(|_| invalid(path, "the file is not valid UTF-8 text"))?;
         let known = serde_json::from_str(&text)
-            .map_err(|error| invalid(path, format!("{error}; see docs/operate/install.md#settings")))?;
+            .map_err(|error| invalid(path, format!("{error}; see docs/operate/settings.md#settings")))?;
         Ok(Self { path, text, known })
     }
 

@@ -70,7 +70,7 @@ pub(crate) fn leave(api: &Api<'_>, console: &Console, args: &RepoLeave) -> Resul
     let next = if outcomes.iter().all(|outcome| outcome.status == Status::Present) {
         "To stop a side-by-side trial, remove its CI job."
     } else if outcomes.iter().any(|outcome| outcome.status == Status::Skipped) {
-        "Your own tool can apply. Delete the workspaces: docs/guides/keeping-state.md#leave-plangate"
+        "Your own tool can apply. Delete the workspaces: docs/guides/leave.md#if-the-states-are-in-your-own-backend"
     } else {
         "Your own tool can apply again, and plangate cannot. You can delete the workspaces."
     };

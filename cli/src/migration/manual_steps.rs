@@ -23,7 +23,7 @@ pub(super) fn reconcile(workspace: &Workspace, old_serial: u64) -> Vec<Step> {
         Step::text("stop the old tool from applying"),
         Step::text(
             "make the configuration describe the changes of both tools. Add an `import` block for each object that only the old tool \
-             has created or replaced. If both tools have created the same resource, two objects exist: choose one (docs/guides/migrating.md#if-both-tools-have-applied)",
+             has created or replaced. If both tools have created the same resource, two objects exist: choose one (docs/guides/old-tool.md#if-both-tools-have-applied)",
         ),
         Step::run(
             "keep plangate's state, and have its run approved. That plan must create nothing that already exists",

@@ -93,7 +93,7 @@ impl<'a> OldBackend<'a> {
         let state = State::parse(&bytes);
         if state.is_encrypted() && !self.workspace.local.root.has_encryption {
             return Err(Obstacle::Failed(format!(
-                "`{}` is encrypted, but the configuration has no `encryption` block (docs/guides/migrating.md#encrypted-states)",
+                "`{}` is encrypted, but the configuration has no `encryption` block (docs/guides/migrate-by-hand.md#migrate-an-encrypted-state)",
                 self.workspace.old_location()
             )));
         }

@@ -137,7 +137,7 @@ impl NewHolder for OwnState<'_> {
         refuse_quarantined(&RemoteWorkspace::read(self.api, id)?)?;
         if self.user.is_some() && self.bucket()?.get(&self.workspace.spec.state.lock_key())?.is_some() {
             let cause = "the workspace's state is locked, so someone may be applying manually \
-                (docs/operate/recovery.md#remove-a-stale-state-lock)";
+                (docs/operate/state-lock.md)";
             return Err(Obstacle::Failed(cause.to_owned()));
         }
         Ok(())

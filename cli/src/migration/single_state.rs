@@ -157,7 +157,7 @@ fn replace(
         Err(Obstacle::Diverged(differences)) => {
             list_differences(&differences).iter().for_each(|line| console.note(&inert(line)));
             let message = "the workspace's state has changes of its own, so it was not replaced \
-                (docs/guides/migrating.md#if-the-old-tool-applies-again)";
+                (docs/guides/old-tool.md)";
             Err(CliError::refused(ErrorCode::NotAdoptable, message.to_owned()))
         }
         Err(obstacle) => Err(to_error(obstacle)),

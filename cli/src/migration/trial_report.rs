@@ -139,8 +139,7 @@ impl TrialReport {
     fn to_text(&self) -> String {
         let Self { plans, with_changes, no_changes, failed, .. } = *self;
         if plans == 0 {
-            return "No plan has finished in a side-by-side trial yet (docs/guides/migrating.md#side-by-side-mode).\n"
-                .to_owned();
+            return "No plan has finished in a side-by-side trial yet (docs/guides/side-by-side.md).\n".to_owned();
         }
         let section = |headings: &[&str], rows: Vec<Vec<String>>| match rows.is_empty() {
             true => String::new(),

@@ -60,7 +60,7 @@ pub(crate) fn output(api: &Api<'_>, console: &Console, args: &OutputArguments) -
         .ok_or_else(|| match withheld.get(name) {
             Some(why) => refusal(format!(
                 "is redacted, because {why}. To give it to people, let the configuration store it in Secrets Manager or \
-                 Parameter Store, where IAM decides who reads it (docs/guides/masking.md#give-a-secret-to-a-person)"
+                 Parameter Store, where IAM decides who reads it (docs/guides/variables.md#give-a-secret-to-a-person)"
             )),
             None => refusal(format!("does not exist: `plangate output {}` lists all outputs", inert(&args.workspace))),
         })?

@@ -52,7 +52,7 @@ impl RemoteWorkspace {
         (!others.is_empty()).then(|| {
             format!(
                 "warning: the state of `{}` has resources in the AWS account {}, where the workspace has no role. Its plans may \
-                 create them again in another account: set `estate` or `aws_roles` (docs/guides/permissions.md#other-aws-accounts)",
+                 create them again in another account: set `estate` or `aws_roles` (docs/operate/accounts.md)",
                 inert(&spec.name),
                 others.join(" and ")
             )

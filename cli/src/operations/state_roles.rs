@@ -50,7 +50,7 @@ impl BreakGlassUser {
         }
 
         let remedy = "your identity must be listed in the workspace's BreakGlassPrincipalArns or BreakGlassPermissionSet. Select those credentials \
-         with `--break-glass-profile`; an IAM user also needs `--mfa-serial` (docs/operate/recovery.md#create-the-break-glass-role)";
+         with `--break-glass-profile`; an IAM user also needs `--mfa-serial` (docs/operate/break-glass.md#create-the-break-glass-role)";
         open_as(&role, "plangate-state-move", (runtime, config), &spec.state)
             .map_err(|cause| format!("{cause}: {remedy}"))
     }

@@ -93,7 +93,7 @@ pub(crate) fn build_bundle(
                     format!("names the repository's root directory `{name}`")
                 });
                 console.note(&inert(&format!(
-                    "note: {} reads an absolute path, which can differ between your machine and the runner. The workspace {how} (docs/guides/workspaces.md#use-absolute-paths)",
+                    "note: {} reads an absolute path, which can differ between your machine and the runner. The workspace {how} (docs/reference/differences.md#use-absolute-paths)",
                     reader.place
                 )));
             }
@@ -180,7 +180,7 @@ fn download(source: &Source, workspace: Option<&ProposedWorkspace>, console: &Co
     let starts = || {
         console.note(
             "completing the lock file before the upload; commit a complete `.terraform.lock.hcl` to skip this download \
-         (docs/guides/workspaces.md#commit-the-provider-lock-file)",
+         (docs/guides/providers.md#commit-the-provider-lock-file)",
         )
     };
     let lock_file = match locker.complete(source, &modules, known, &limits, &starts) {

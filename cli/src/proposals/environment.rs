@@ -62,7 +62,7 @@ pub(super) fn check_engine_workspace(
     }
     let detail = format!(
         "{} reads `terraform.workspace`, which is `{own}` in this workspace, and `TF_WORKSPACE` selects another one: unset it, or \
-         set `engine_workspace` (docs/guides/workspaces.md#use-terraformworkspace)",
+         set `engine_workspace` (docs/reference/differences.md#use-terraformworkspace)",
         reader.place
     );
     Err(BundleError::Environment { detail: inert(&detail) }.into())

@@ -49,7 +49,7 @@ pub(crate) fn reassemble(api: &Api<'_>, console: &Console, args: &Reassemble) ->
     let workspace = settings::proposed_workspace(api, run.workspace.as_str())?;
     let Some(rules) = workspace.reassembly.clone() else {
         return Err(CliError::Usage(format!(
-            "the policy of `{}` lists no variable values to try for avoiding findings; an administrator can add some (docs/guides/reviewer.md#find-variable-values-that-avoid-a-finding)",
+            "the policy of `{}` lists no variable values to try for avoiding findings; an administrator can add some (docs/guides/variants.md)",
             inert(run.workspace_name())
         )));
     };

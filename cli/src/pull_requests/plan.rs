@@ -71,7 +71,7 @@ impl Checkout {
         let mut settings = SettingsFile::read(&top)?;
         if change.settings.is_none() && settings.is_none() {
             let [name, _] = SETTINGS_FILE_NAMES;
-            let next = "this file assigns directories to workspaces; see docs/guides/workspaces.md#assign-directories-to-workspaces";
+            let next = "this file assigns directories to workspaces; see docs/guides/directories.md";
             return Err(CliError::Usage(format!("the repository has no `{name}`: {next}")));
         }
         // The workspaces that a pull request itself assigns have no effect before people have merged it.

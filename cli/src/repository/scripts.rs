@@ -34,11 +34,11 @@ impl Blindspot {
                  steps in your pipeline, and move the values to `plangate.yaml`"
             }
             Self::Targets => {
-                "`-target` and `-exclude` are set per run: pass them to `plangate propose` or `/plangate apply` (docs/guides/drift.md#partial-plans)"
+                "`-target` and `-exclude` are set per run: pass them to `plangate propose` or `/plangate apply` (docs/guides/partial-plans.md)"
             }
             Self::ShortLivedWorkspaces => {
                 "this script creates or deletes OpenTofu/Terraform workspaces. Each of them needs its own plangate workspace, installed in \
-                 advance (docs/guides/workspaces.md#use-terraformworkspace)"
+                 advance (docs/reference/differences.md#use-terraformworkspace)"
             }
         }
     }

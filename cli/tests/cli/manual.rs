@@ -25,22 +25,22 @@ fn a_page_is_found_by_its_title_in_the_index_or_its_heading() {
         ("Auto-approval", "docs/guides/reviewer.md"),
         ("aws access", "docs/guides/permissions.md"),
         ("Keep secrets out of plans and logs", "docs/guides/masking.md"),
-        ("atlantis", "docs/guides/comparison.md"),
-        ("stricter", "docs/guides/administration.md"),
+        ("spacelift", "docs/guides/comparison.md"),
+        ("second", "docs/guides/second-administrator.md"),
     ] {
         assert_eq!(page(name), path);
     }
     assert_eq!(page("and"), serde_json::Value::Null, "several titles have this word");
-    assert_eq!(run(None, &["docs", "Understand", "findings", "--json"], &[]).json()["page"], "docs/guides/findings.md");
+    assert_eq!(run(None, &["docs", "Read", "a", "review", "--json"], &[]).json()["page"], "docs/guides/findings.md");
 }
 
 #[test]
 fn a_former_path_gives_the_present_section() {
     for (former, present) in [
-        ("slack.md", "approving#in-slack"),
-        ("guides/slack.html#unknown", "approving#in-slack"),
+        ("approving#in-slack", "slack#cards-and-buttons"),
+        ("guides/repositories.html#unknown", "workspaces"),
         ("deploy", "install"),
-        ("deploy.md#settings", "install#settings"),
+        ("deploy.md#settings", "settings#settings"),
     ] {
         let [former, present] = [former, present].map(|place| run(None, &["docs", place], &[]));
         assert_eq!((former.code, &former.out, former.err.is_empty()), (0, &present.out, false), "{former:?}");
@@ -63,7 +63,7 @@ fn an_unknown_section_gives_the_whole_page_and_an_unknown_page_an_error() {
 #[test]
 fn a_message_that_cites_a_page_is_followed_by_the_command_that_prints_it() {
     let reason = plangate_api::ErrorCode::NotPermitted;
-    let citing = Gate::answering(move |_, _| refuse(reason, "no (docs/operate/install.md#settings)"));
+    let citing = Gate::answering(move |_, _| refuse(reason, "no (docs/operate/settings.md#settings)"));
     for (arguments, heading) in [(&["whoami"][..], "Settings"), (&["untaint", "a.b"], "Keep a tainted resource")] {
         let said = citing.run(arguments);
         let cited = said.err.lines().find_map(|line| line.strip_prefix("to read the page: plangate docs "));

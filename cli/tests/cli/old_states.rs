@@ -86,7 +86,7 @@ fn without_a_terminal_nothing_is_assumed_of_a_root_module_without_a_backend() {
         Vec::from_iter(roots.map(|root| json!([root["name"], root["state"]]))),
         [json!(["mail", null]), json!(["queue", null])]
     );
-    let notes = report["notes"].as_array().unwrap().iter().filter(|note| note.to_string().contains("#start-empty"));
+    let notes = report["notes"].as_array().unwrap().iter().filter(|note| note.to_string().contains("start-empty.md"));
     assert_eq!((said.code, notes.count()), (0, 2));
 }
 

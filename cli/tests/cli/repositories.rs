@@ -560,7 +560,7 @@ fn check_prints_equal_notes_once_and_points_at_scripts() {
     let said = repo(None, &repository, top, &["check"], &[]);
     assert_eq!((said.code, said.out.matches("there is no lock file").count()), (0, 1), "{said:?}");
     assert!(said.out.contains("app1, app2, app3, app4, app5 and 2 more"), "{said:?}");
-    assert!(said.out.contains("drift.md#partial-plans)\n        Makefile:5\n"), "{said:?}");
+    assert!(said.out.contains("partial-plans.md)\n        Makefile:5\n"), "{said:?}");
     let answer = repo(None, &repository, top, &["check", "--json"], &[]).json();
     let places: Vec<&Value> = answer["scripts"].as_array().unwrap().iter().map(|script| &script["place"]).collect();
     assert_eq!(places, ["Makefile:5", "ci/clean.sh:1", "ci/clean.sh:2"]);

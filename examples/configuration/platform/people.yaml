@@ -37,7 +37,7 @@ spec:
   iam:
     - {account: "111122223333", role: plangate-configure}
 ---
-# Two administrators, because each accepts the changes of the other that loosen control (docs/guides/administration.md, "Require a second administrator").
+# Two administrators, because each accepts the changes of the other that loosen control (docs/guides/second-administrator.md, "Require a second administrator").
 kind: grant
 id: bob-administers
 namespace: platform

@@ -7,6 +7,7 @@
         ["docs/operate/upgrade.", 0.7],
         ["docs/operate/threat-model.", 0.7],
         ["docs/guides/comparison.", 0.7],
+        ["docs/start/", 1],
         ["docs/guides/", 1],
         ["docs/operate/", 1],
         ["README.", 1],

@@ -78,10 +78,10 @@ def found(browser, question):
 
 
 @pytest.mark.parametrize(("question", "page"), [
-    ("how do I set up Slack?", "docs/guides/approving.html"), ("how much does it cost", "docs/operate/monitoring.html"),
-    ("s3 backend", "docs/guides/workspaces.html#your-backend"), ("roll back", "docs/guides/drift.html"),
+    ("how do I set up Slack?", "docs/guides/slack.html"), ("how much does it cost", "docs/operate/costs.html"),
+    ("s3 backend", "docs/guides/workspaces.html#your-backend"), ("roll back", "docs/guides/rollback.html"),
     ("distinct-approver-required", "docs/reference/reasons.html"),
-    ("docs/operate/install.md#settings", "docs/operate/install.html#settings")])
+    ("docs/operate/settings.md#settings", "docs/operate/settings.html#settings")])
 def test_the_search_has_the_answer_among_its_first_results(browser, question, page):
     best = found(browser, question)[:3]
     assert any(address.startswith(page) for address in best), best

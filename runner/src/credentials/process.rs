@@ -71,9 +71,7 @@ pub(crate) fn serve(arguments: &[OsString]) -> Option<ExitCode> {
         Some((number, configuration)) => std::fs::read(Path::new(&configuration).with_file_name(session_file(number)))
             .and_then(|session| std::io::stdout().write_all(&session))
             .map_err(|error| format!("cannot read the AWS session credentials: {}", error.kind())),
-        None => {
-            Err("the runner's image has no shell (docs/guides/workspaces.md#run-scripts-and-other-programs)".to_owned())
-        }
+        None => Err("the runner's image has no shell (docs/guides/programs.md)".to_owned()),
     };
     Some(printed.map_or_else(
         |problem| {

@@ -26,7 +26,10 @@ const REMEDIES: [(&str, &str); 7] = [
     ("Invalid AWS Region: \"", NO_REGION),
     ("Missing Region", NO_REGION),
     ("No value for required variable", UNSET_VARIABLE),
-    ("unencrypted payload", "the configuration expects an encrypted state (docs/guides/migrating.md#encrypted-states)"),
+    (
+        "unencrypted payload",
+        "the configuration expects an encrypted state (docs/guides/migrate-by-hand.md#migrate-an-encrypted-state)",
+    ),
 ];
 
 /// Texts in errors that do not come from a mistake in the configuration.

@@ -180,7 +180,7 @@ pub(super) fn secrets_of_plan(context: &mut PhaseContext<'_>, reads: &Reads, doc
     for (address, outputs) in unmapped_outputs(document, &reads.replaced)? {
         context.log.text(&format!(
             "plangate: the outputs of {address} are redacted, because the state that it reads matches no entry in the \
-             workspace's `reads` (docs/guides/migrating.md#outputs)"
+             workspace's `reads` (docs/guides/side-by-side.md#outputs-of-other-root-modules)"
         ));
         secrets.extend(texts(vec![&outputs]));
     }

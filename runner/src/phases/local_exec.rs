@@ -11,7 +11,7 @@ use crate::error::{Result, RunnerError};
 use crate::phases::plan_document;
 use crate::phases::plan_document::ResourceChanges;
 
-const REMEDY: &str = "use the tools image, or add the program to the image's `programs` (docs/guides/workspaces.md#run-scripts-and-other-programs)";
+const REMEDY: &str = "use the tools image, or add the program to the image's `programs` (docs/guides/programs.md)";
 
 /// Checks that the image has the programs that the apply of the plan in `document` would start.
 ///

@@ -14,16 +14,16 @@ use crate::phase_context::PhaseContext;
 use crate::phases::refresh::{self, RECIPE};
 
 const REMOTE_STATE_DENIED: &str = "S3 denied access to the state that `terraform_remote_state` reads: list its workspace under `reads` \
-    (docs/guides/workspaces.md#let-one-workspace-read-anothers-outputs), read the value from Parameter Store, or allow reading the whole state \
+    (docs/guides/layers.md), read the value from Parameter Store, or allow reading the whole state \
     with the parameter StateReaderArns";
 const REMOTE_STATE_UNMAPPED: &str = "a `terraform_remote_state` block matches no entry in the workspace's `reads` \
-    (docs/guides/workspaces.md#let-one-workspace-read-anothers-outputs)";
+    (docs/guides/layers.md)";
 const IDENTITY_MISSING: &str = "the configuration uses an AWS profile or role that the workspace does not have: map it in the \
-    workspace's `aws_roles`, or for a `terraform_remote_state` in `reads` (docs/guides/permissions.md#provider-credentials)";
+    workspace's `aws_roles`, or for a `terraform_remote_state` in `reads` (docs/guides/credentials.md)";
 const PROVIDER_DENIED: &str = "if plans should be able to make this call, add an IAM policy that allows it to the parameter \
-    PlanPolicyArns (docs/guides/workspaces.md#rights-of-the-plan-role)";
+    PlanPolicyArns (docs/guides/permissions.md#give-plans-more-permissions)";
 const INSTANCES_UNKNOWN: &str = "a `count` or `for_each` is known only after an apply: first propose what it depends on, alone or with \
-    `--target` (docs/guides/drift.md#partial-plans)";
+    `--target` (docs/guides/partial-plans.md)";
 
 const MAX_NAMED_BLOCKS: usize = 3;
 

@@ -10,7 +10,7 @@ use plangate_records::failure::FailureReason;
 
 use crate::error::{Result, RunnerError};
 
-pub(super) const RECIPE: &str = "docs/guides/drift.md#forget-a-resource-that-cannot-be-refreshed";
+pub(super) const RECIPE: &str = "docs/guides/forget-resources.md#forget-a-resource-that-cannot-be-refreshed";
 
 /// Whether a plan can be one that only forgets.
 pub(super) const fn suits(options: &PlanOptions) -> bool {

@@ -136,7 +136,7 @@ impl StateSource {
         if outputs.is_none() {
             context.log.text(&format!(
                 "plangate: the outputs of {} are redacted unless their form is public, because the plan's role cannot read that state \
-                 in S3, or the state is encrypted (docs/guides/masking.md#read-outputs-of-another-state)",
+                 in S3, or the state is encrypted (docs/guides/redacted-changes.md#read-outputs-of-another-state)",
                 block_of_address(&block.address)
             ));
         }

@@ -163,7 +163,7 @@ fn an_error_about_a_computed_value_has_only_its_place() {
     assert_eq!(failure.reason, FailureReason::PlanErrored);
     let log = program.log("plan");
     assert!(
-        log.contains("Error: Invalid function argument\n  in main.tf line 3\n") && log.contains("#computed-values"),
+        log.contains("Error: Invalid function argument\n  in main.tf line 3\n") && log.contains("omitted-errors.md"),
         "{log}"
     );
     assert!(!stored_for_readers(&program).contains("WALNUT"));

@@ -12,7 +12,7 @@ needs:
     action: secretsmanager:GetSecretValue
     setting: PlanSecretArns
     advice: "plans read this secret: add it to the parameter `PlanSecretArns`. Every proposer can then read it
-      (docs/guides/workspaces.md#give-plans-more-permissions)"
+      (docs/guides/permissions.md#give-plans-more-permissions)"
   - code: plan-permissions
     providers: [sops]
     action: kms:Decrypt
@@ -20,13 +20,13 @@ needs:
     replaces_credentials: true
     explains: [Error getting data key]
     advice: "plans decrypt the file: allow `kms:Decrypt` on the key that it names, by a policy in `PlanPolicyArns`. For an age key, set
-      `SOPS_AGE_KEY` in `environment`. Every proposer can then read the file (docs/guides/workspaces.md#give-plans-more-permissions)"
+      `SOPS_AGE_KEY` in `environment`. Every proposer can then read the file (docs/guides/permissions.md#give-plans-more-permissions)"
   - code: plan-permissions
     types: [aws_kms_secrets]
     action: kms:Decrypt
     setting: PlanPolicyArns
     advice: "plans decrypt this: allow `kms:Decrypt` on its key, by a policy in `PlanPolicyArns`. Every proposer can then read it
-      (docs/guides/workspaces.md#give-plans-more-permissions)"
+      (docs/guides/permissions.md#give-plans-more-permissions)"
   - code: plan-permissions
     blocks: [resource]
     types: [aws_ssm_parameter]
@@ -34,20 +34,20 @@ needs:
     action: kms:Decrypt
     setting: PlanPolicyArns
     advice: "plans decrypt this value: for a key of your own, allow `kms:Decrypt` by a policy in `PlanPolicyArns`. Every proposer can then
-      read it (docs/guides/workspaces.md#give-plans-more-permissions)"
+      read it (docs/guides/permissions.md#give-plans-more-permissions)"
   - code: plan-permissions
     blocks: [data, ephemeral]
     types: [aws_lambda_invocation]
     action: lambda:InvokeFunction
     setting: PlanPolicyArns
     advice: "plans call this function: allow `lambda:InvokeFunction` by a policy in `PlanPolicyArns`, but only if the function changes
-      nothing (docs/guides/workspaces.md#give-plans-more-permissions)"
+      nothing (docs/guides/permissions.md#give-plans-more-permissions)"
   - code: plan-permissions
     types: [aws_ecrpublic_authorization_token, aws_codeartifact_authorization_token]
     action: sts:GetServiceBearerToken
     setting: PlanPolicyArns
     advice: "plans fetch this token: allow `sts:GetServiceBearerToken` by a policy in `PlanPolicyArns`
-      (docs/guides/workspaces.md#give-plans-more-permissions)"
+      (docs/guides/permissions.md#give-plans-more-permissions)"
 
   # Clusters.
   - code: kubeconfig

@@ -1,4 +1,4 @@
-"""Plays docs/guides/reviewer.md#let-a-coding-agent-propose-changes under the role of infra/agent.yaml, and tries what the agent must not do."""
+"""Plays docs/guides/coding-agents.md under the role of infra/agent.yaml, and tries what the agent must not do."""
 
 import json
 import pathlib
@@ -11,7 +11,7 @@ from people import Person
 from runs import ACTIONS
 from test_unlock import OUTSIDE, lock_of, put_lock
 
-GUIDE = sections("reviewer.md", within="Let a coding agent propose changes")
+GUIDE = sections("coding-agents.md")
 NAME = "coding-agent"
 FORBIDDEN = (403, {"message": "Forbidden"})  # the answer of API Gateway, before plangate sees the request
 

@@ -10,8 +10,8 @@ from patience import wait_until
 
 from local.stack import ACCOUNT, REGION, ROOT
 
-DOCUMENT = (ROOT / "docs/guides/api.md").read_text().split("\n## Receive run events")[1]
-EXAMPLE, *PATTERNS = (json.loads(block) for block in re.findall(r"^```json\n(.+?)^```", DOCUMENT, re.S | re.M))
+DOCUMENT = (ROOT / "docs/guides/events.md").read_text()
+*PATTERNS, EXAMPLE = (json.loads(block) for block in re.findall(r"^```json\n(.+?)^```", DOCUMENT, re.S | re.M))
 ASKED = ["proposed", "planning", "evaluating", "awaiting_approval"]
 
 
@@ -57,7 +57,7 @@ class Subscription:
 
 
 def each_once(events):
-    """The events in the order of their runs, without those that have come again. The bus promises neither (docs/guides/api.md#receive-run-events-from-eventbridge)."""
+    """The events in the order of their runs, without those that have come again. The bus promises neither (docs/guides/events.md)."""
     return sorted({event["detail"]["id"]: event for event in events}.values(), key=lambda event: (event["detail"]["run"], event["detail"]["event"]["seq"]))
 
 

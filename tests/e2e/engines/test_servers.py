@@ -99,7 +99,7 @@ def forgets(shop, file, address):
     _, failure = fails_to_plan(shop, "delete", {file: None})
     assert failure["cause"] == "refresh-failed" and f"`{address}`" in failure["detail"], failure
 
-    recipe, = guides.sections("drift.md", "Change the state")["Forget a resource that cannot be refreshed"]
+    recipe, = guides.sections("forget-resources.md")["Forget a resource that cannot be refreshed"]
     removed = recipe.text.replace("kubernetes_config_map_v1.settings", address)
     _, failure = fails_to_plan(shop, "too-much", {file: removed, "more.tf": 'resource "terraform_data" "more" {}\n'})
     assert "terraform_data.more" in failure["detail"], failure
@@ -169,7 +169,7 @@ def test_a_release_is_created_upgraded_and_removed_and_then_its_cluster_is_lost(
 
 def test_a_role_with_a_secret_is_created_changed_and_removed_and_then_its_database_is_lost(world, branch_role, mirror, tmp_path):
     provider, environment, _ = GUIDE["Connect a database"]
-    secret = guides.sections("masking.md")["Give a secret to a person"][0].text
+    secret = guides.sections("variables.md")["Give a secret to a person"][0].text
     needs_edit, needs = checked(tmp_path / "check", POSTGRESQL + AWS + provider.text + PASSWORD + secret)
     assert not needs_edit and (needs["plan-secrets"], needs["network"]) == ("PlanSecretArns", "SecurityGroups") and "provider-credentials" in needs
 

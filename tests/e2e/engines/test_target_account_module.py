@@ -24,7 +24,7 @@ def secrets_stay_where_they_belong():
 
 @pytest.mark.parametrize("engine", ENGINES)
 def test_for_each_gives_each_workspace_its_roles(engine, tmp_path):
-    configuration, = (block for block in blocks("guides/permissions.md", "hcl") if 'module "plangate"' in block)
+    configuration, = (block for block in blocks("operate/accounts.md", "hcl") if 'module "plangate"' in block)
     shutil.copytree(ROOT / "infra/target-account", tmp_path / "modules/target-account")
     (tmp_path / "main.tf").write_text(configuration + OUTPUT)
     (tmp_path / "workspaces.json").write_text(json.dumps({"documents": [{"id": identity, "spec": {"name": name}} for name, identity in WORKSPACES.items()]}))

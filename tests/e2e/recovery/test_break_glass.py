@@ -128,7 +128,7 @@ def test_infrastructure_in_another_account_is_changed_by_hand_under_the_break_gl
         iam.detach_role_policy(**role, PolicyArn=policy["PolicyArn"])
     iam.delete_role(**role)
     code, said = named.runs(script, named.code())
-    assert code != 0 and "update both" in said and "docs/guides/permissions.md#other-aws-accounts" in said, said
+    assert code != 0 and "update both" in said and "docs/operate/accounts.md" in said, said
 
 
 def test_providers_get_the_profiles_and_the_environment_of_an_apply_by_hand(world, tmp_path):
@@ -183,7 +183,7 @@ def test_with_the_gate_gone_a_named_person_with_a_second_factor_plans_and_applie
     failed = workspace.waiting()
     failed.approve()
     failed.ended_well("failed", "apply-errored")
-    # Kept for such a night, as docs/operate/recovery.md#apply-manually-in-an-emergency advises.
+    # Kept for such a night, as docs/operate/break-glass.md advises.
     saved = tmp_path / "workspace.json"
     saved.write_text(world.admin.cli("workspace", "get", workspace.id).out)
     before = json.loads(workspace.state()[0])

@@ -1,4 +1,4 @@
-"""The key of apply orders is replaced (docs/operate/recovery.md#rotate-keys-and-secrets) while runs are in flight: none is stopped, and a retired key orders nothing."""
+"""The key of apply orders is replaced (docs/operate/key-rotation.md) while runs are in flight: none is stopped, and a retired key orders nothing."""
 
 import json
 import shutil

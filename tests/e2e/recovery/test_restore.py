@@ -1,4 +1,4 @@
-"""Restoring what somebody has damaged in the tables, with the very commands of docs/operate/recovery.md."""
+"""Restoring what somebody has damaged in the tables, with the very commands of docs/operate/restore.md."""
 
 import json
 import re
@@ -14,7 +14,7 @@ from local import deploy
 from local.stack import ROOT
 
 pytestmark = pytest.mark.xdist_group("restore")  # one gate for all
-GUIDE = (ROOT / "docs/operate/recovery.md").read_text()
+GUIDE = (ROOT / "docs/operate/restore.md").read_text()
 
 
 @pytest.fixture(scope="module")
@@ -31,7 +31,7 @@ def auditor(world):
 
 def commands(heading):
     """The commands of a section, as one script."""
-    section = GUIDE.split(f"\n### {heading}\n")[1].split("\n#")[0]
+    section = GUIDE.split(f"\n## {heading}\n")[1].split("\n#")[0]
     return "".join(textwrap.dedent(block) for block in re.findall(r"```sh\n(.*?)^ *```", section, re.S | re.M))
 
 

@@ -1,4 +1,4 @@
-"""Plays docs/guides/drift.md#change-the-state with the engine. `test_both_engines.py` repeats it with each."""
+"""Plays docs/guides/state-surgery.md with the engine. `test_both_engines.py` repeats it with each."""
 
 import json
 import pathlib
@@ -10,7 +10,7 @@ from patience import wait_until
 from runs import ACTIONS
 from test_interrupted_outputs import typed
 
-PAGE = "docs/guides/drift.md#change-the-state"
+PAGE = "docs/guides/state-surgery.md"
 GROUP = "aws_cloudwatch_log_group"
 ORDERS = f"{GROUP}.orders"
 BILLING = [f'module.billing.{GROUP}.service["{name}"]' for name in ("invoices", "refunds")]
@@ -103,7 +103,7 @@ def is_handed_over(runs: list[Any], addresses: list[str]) -> None:
 
 
 def the_recipes_keep_every_object(world: Any, root: pathlib.Path, mirror: pathlib.Path) -> None:
-    recipes, repository = sections("drift.md", "Change the state"), Repository(world, root, mirror)
+    recipes, repository = sections("state-surgery.md", "move-resources.md", "forget-resources.md"), Repository(world, root, mirror)
     shop = repository.workspaces["shop"]
     with world.runner(provider_mirror=mirror):
         failed = shop.waiting()

@@ -1,4 +1,4 @@
-"""Plays docs/guides/migrating.md, and then docs/guides/workspaces.md#let-one-workspace-read-anothers-outputs with the workspaces that have moved in."""
+"""Plays docs/guides/migrating.md, and then docs/guides/layers.md with the workspaces that have moved in."""
 
 import re
 import shutil

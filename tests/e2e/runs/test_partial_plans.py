@@ -106,7 +106,7 @@ def targets_then_applies_the_rest(world: Any, workspace: Callable[..., Any]) -> 
 def gets_past_an_unknown_for_each(shop: Any, *option: str) -> None:
     shop.configure(UNKNOWN_KEYS)
     failed = shop.propose().ended_well("failed", "plan-errored")
-    assert failed.record["failure"]["detail"].endswith("first propose what it depends on, alone or with `--target` (docs/guides/drift.md#partial-plans)")
+    assert failed.record["failure"]["detail"].endswith("first propose what it depends on, alone or with `--target` (docs/guides/partial-plans.md)")
     assert full_plan_after(approved(shop.propose(*option))).record["projection"]["counts"]["create"] == 1
     shop.applied().settled()
     assert [each["name"] for each in json.loads(shop.state()[0])["resources"]] == ["each", "first"]

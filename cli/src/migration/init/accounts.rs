@@ -23,7 +23,7 @@ pub(super) fn notes(
     let note = |(account, names)| {
         format!(
             "plangate does not assume Terragrunt's role in account {account}. Unless plangate is installed in that account, set `estate` \
-             for {} (docs/guides/permissions.md#other-aws-accounts)",
+             for {} (docs/operate/accounts.md)",
             listed(names)
         )
     };

@@ -15,11 +15,11 @@ pub(super) const fn note(are_new: Option<bool>) -> &'static str {
         Some(true) => "new, so the installer starts the workspace empty",
         Some(false) => {
             "nothing can be applied until you copy its state with `plangate state adopt WORKSPACE FILE`, or start it empty \
-             (docs/guides/migrating.md#start-empty)"
+             (docs/guides/start-empty.md)"
         }
         None => {
             "no backend and no state found, so its first apply has a high finding. The installer asks whether it is new \
-             (docs/guides/migrating.md#start-empty)"
+             (docs/guides/start-empty.md)"
         }
     }
 }

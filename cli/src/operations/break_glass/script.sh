@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Plans and applies one workspace manually, using its break-glass IAM role. It uses no function, state machine or API of plangate.
-# `plangate break-glass print` printed this script. docs/operate/recovery.md#apply-manually-in-an-emergency describes when to use it and who is allowed to.
+# `plangate break-glass print` printed this script. docs/operate/break-glass.md describes when to use it and who is allowed to.
 #
 # Read it, then run it in a terminal with `bash THIS-FILE`. It asks before it plans and before it applies. It needs bash, the AWS
 # CLI, the command `plangate`, the workspace's exact OpenTofu or Terraform version, and your own AWS credentials (for example AWS_PROFILE).
@@ -95,9 +95,9 @@ if [ -n "$profiles" ]; then
       printf 'The profile %s gets the role %s.\n' "$profile" "$assumed" >&2
       given=$(aws sts assume-role --role-arn "$assumed" --role-session-name "$session" --external-id "$workspace" --duration-seconds 3600 \
         --query 'Credentials.[AccessKeyId,SecretAccessKey,SessionToken]' --output text) || stop "$role cannot assume $assumed.
-A role of your own has to trust it (docs/guides/permissions.md#provider-credentials). If release 0.1 created the stacks of this workspace, update both: the
+A role of your own has to trust it (docs/guides/credentials.md). If release 0.1 created the stacks of this workspace, update both: the
 workspace's stack (plangate-install), and infra/estate.yaml in the target account. Until then, use your own access to that account.
-See docs/guides/permissions.md#other-aws-accounts"
+See docs/operate/accounts.md"
       IFS=$'\t' read -r -a keys <<< "$given"
     fi
     printf '[%s]\naws_access_key_id = %s\naws_secret_access_key = %s\naws_session_token = %s\n' "$profile" "${keys[@]}" >> "$work/aws-credentials"

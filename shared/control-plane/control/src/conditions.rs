@@ -1,4 +1,4 @@
-//! The conditions of auto-approval that a plan does not show (docs/guides/pull-requests.md#auto-approve-merges).
+//! The conditions of auto-approval that a plan does not show (docs/guides/merges.md).
 //!
 //! `facts` reads what is recorded about the state, upstream workspaces and the branch. `rule` turns that into violations, and `shown`
 //! remembers which of them a run displays. `guard` makes findings of them, `late_findings` adds those that arise while approvers

@@ -166,7 +166,7 @@ pub struct PlanOptions {
     #[schemars(length(max = 100))]
     #[schemars(inner(length(max = 1024), pattern(schema::expand(r"^([A-Za-z_]|[^\u0000-\u009f])<text>\.<text>$"))))]
     pub replace: Vec<String>,
-    /// The modules and resources to which the plan is limited, with what they depend on (`-target`). See docs/guides/drift.md#partial-plans.
+    /// The modules and resources to which the plan is limited, with what they depend on (`-target`). See docs/guides/partial-plans.md.
     #[serde(skip_serializing_if = "Vec::is_empty", default)]
     #[schemars(length(max = 100), inner(length(max = 1024), pattern(part_address::pattern())))]
     pub target: Vec<String>,

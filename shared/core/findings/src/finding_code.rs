@@ -28,7 +28,7 @@ coded_enum! {
         /// resource that is named like one or refers to one.
         TouchesGate = "touches-gate" => None,
         /// The workspace's plan role gains permissions, which every plan can use before anyone has reviewed it. See
-        /// docs/guides/findings.md#rights-for-the-plan-role.
+        /// docs/reference/access-findings.md#permissions-granted-to-the-plan-role.
         PlanRoleGranted = "plan-role-granted" => None,
         /// An AWS provider uses a different account, role or region than in the last applied run, or a different account
         /// than Terragrunt's `iam_role`. Or new resources would go to the default region although the provider's other
@@ -40,7 +40,7 @@ coded_enum! {
         /// `.terraform.lock.hcl`.
         ProviderVersionUnlocked = "provider-version-unlocked" => None,
         /// A credential is written in plain text. Use the ARN or path of a secret instead, or a sensitive variable. See
-        /// docs/guides/masking.md#credentials-without-a-mark.
+        /// docs/reference/redaction.md#credentials-written-in-plain-text.
         CredentialInPlainText = "credential-in-plain-text" => None,
         /// The policy has a pattern that no resource type can match. An administrator must correct the policy.
         PolicyPatternUseless = "policy-pattern-useless" => None,
@@ -59,10 +59,10 @@ coded_enum! {
         ChangeCountExceeded = "change-count-exceeded" => Some("max_changes"),
         /// The redacted plan is larger than the policy's size limit for auto-approval.
         ProjectionOverBudget = "projection-over-budget" => Some("projection_budget_bytes"),
-        /// The fixed monthly cost rises by more than the policy's `max_monthly_increase`. See docs/guides/policies.md#limit-the-cost.
+        /// The fixed monthly cost rises by more than the policy's `max_monthly_increase`. See docs/guides/cost-estimates.md#limit-the-cost.
         CostExceeded = "cost-exceeded" => Some("max_monthly_increase"),
         /// The policy has `max_monthly_increase`, but there is no price file, or a new or resized resource is not priced. See
-        /// docs/guides/policies.md#limit-the-cost.
+        /// docs/guides/cost-estimates.md#limit-the-cost.
         CostUnknown = "cost-unknown" => Some("max_monthly_increase"),
         /// The plan changes a resource whose type is not in the policy's `allowed_types`.
         TypeNotAllowed = "type-not-allowed" => Some("allowed_types"),
@@ -71,7 +71,7 @@ coded_enum! {
         ProviderNotAllowed = "provider-not-allowed" => Some("allowed_providers"),
         /// The plan changes an output of the root module.
         OutputChanged = "output-changed" => Some("deny_output_changes"),
-        /// The plan removes an output that other workspaces can read. See docs/guides/workspaces.md#change-or-remove-an-output.
+        /// The plan removes an output that other workspaces can read. See docs/guides/layers.md#change-or-remove-an-output.
         OutputRemoved = "output-removed" => None,
         /// A resource has drifted: it was changed outside the configuration.
         DriftPresent = "drift-present" => Some("deny_drift"),
@@ -85,28 +85,28 @@ coded_enum! {
         /// missing the last applied commit.
         Rollback = "rollback" => None,
         /// The run may bring back a stopped change: one that was rejected, canceled or rolled back. See
-        /// docs/guides/findings.md#stopped-changes.
+        /// docs/guides/stops.md.
         StoppedChange = "stopped-change" => None,
         /// The state was written outside plangate, for example by an emergency fix, and this run may undo that change.
-        /// See docs/guides/pull-requests.md#auto-approve-merges.
+        /// See docs/guides/merges.md.
         StateWrittenOutside = "state-written-outside" => None,
         /// A workspace that had to apply this change first, such as staging, may no longer have it, for example after a
-        /// rollback there. See docs/guides/pull-requests.md#auto-approve-merges.
+        /// rollback there. See docs/guides/merges.md.
         UpstreamChanged = "upstream-changed" => None,
         /// Since the merge that this run applies, the target branch has received a revert or an unreviewed change for
-        /// this workspace, or plangate cannot rule that out. See docs/guides/pull-requests.md#auto-approve-merges.
+        /// this workspace, or plangate cannot rule that out. See docs/guides/merges.md.
         MergeOutdated = "merge-outdated" => None,
         /// The run may contain commits that did not meet the workspace's pull request requirements, such as a direct
-        /// push. See docs/guides/pull-requests.md#auto-approve-merges.
+        /// push. See docs/guides/merges.md.
         CommitUnreviewed = "commit-unreviewed" => None,
         /// The run contains a pull request that was both opened and merged by a bot. See
-        /// docs/guides/pull-requests.md#auto-approve-merges.
+        /// docs/guides/merges.md.
         MergedByBot = "merged-by-bot" => None,
         /// A pipeline proposed the run outside any pull request, in a workspace that has pull requests. See
         /// docs/reference/custom-ci-jobs.md#propose-a-single-directory.
         PullRequestBypassed = "pull-request-bypassed" => None,
         /// Auto-approval is paused in the workspace, for example after a rollback, or the run is older than the commit
-        /// that ended the pause. See docs/guides/reviewer.md#pause.
+        /// that ended the pause. See docs/guides/pause.md.
         WorkspacePaused = "workspace-paused" => None,
         /// No resource changes, but applying the run makes its configuration the workspace's current one, which drift
         /// checks and emergency (break-glass) applies then use.
@@ -115,7 +115,7 @@ coded_enum! {
         /// apply converts the state.
         EngineChanged = "engine-changed" => None,
         /// The first apply of a committed root module that has no backend. A pipeline may add one, and keep a state there. See
-        /// docs/guides/migrating.md#start-empty.
+        /// docs/guides/start-empty.md.
         StateMayExist = "state-may-exist" => None,
         /// The proposer requested the replacement of a resource with `--replace`.
         ReplacementRequested = "replacement-requested" => None,
@@ -123,18 +123,18 @@ coded_enum! {
         /// configuration.
         RefreshOnly = "refresh-only" => None,
         /// The plan was made without a refresh, and only forgets resources whose refresh fails. See
-        /// docs/guides/drift.md#forget-a-resource-that-cannot-be-refreshed.
+        /// docs/guides/forget-resources.md#forget-a-resource-that-cannot-be-refreshed.
         RefreshSkipped = "refresh-skipped" => None,
         /// The refresh did not find a resource, which can also mean that the plan role may not read it. See
         /// docs/guides/drift.md#when-a-resource-is-not-found.
         ResourceNotFound = "resource-not-found" => None,
         /// The plan role cannot read a resource that this apply creates, so later plans will fail. See
-        /// docs/guides/workspaces.md#give-plans-more-permissions.
+        /// docs/guides/permissions.md#give-plans-more-permissions.
         NextPlanFails = "next-plan-fails" => None,
         /// The plan uses `--target` or `--exclude`, so it covers only a part of the configuration. See
-        /// docs/guides/drift.md#partial-plans.
+        /// docs/guides/partial-plans.md.
         PartialPlan = "partial-plan" => None,
-        /// The run removes a state lock, like `force-unlock`. See docs/operate/recovery.md#remove-a-stale-state-lock.
+        /// The run removes a state lock, like `force-unlock`. See docs/operate/state-lock.md.
         UnlockRequested = "unlock-requested" => None,
         /// A check in the configuration, such as an assertion in a `check` block, failed.
         CheckFailed = "check-failed" => None,
@@ -150,33 +150,33 @@ coded_enum! {
         /// The change reduces monitoring, such as logs, alarms, audit trails or threat detection.
         MonitoringReduced = "monitoring-reduced" => Some("deny_harm"),
         /// A principal or a network loses all its access to something that remains, is newly denied, or loses a route. See
-        /// docs/guides/findings.md#harmful-changes.
+        /// docs/reference/harm-findings.md#harmful-changes.
         AccessLost = "access-lost" => Some("deny_harm"),
         /// The change sends traffic elsewhere, restarts or resizes an instance, or removes an object that is still in use. See
-        /// docs/guides/findings.md#harmful-changes.
+        /// docs/reference/harm-findings.md#harmful-changes.
         ServiceDisrupted = "service-disrupted" => Some("deny_harm"),
         /// A role, a service or a load balancer lacks the access that a reference needs, such as a task's role for its secret.
-        /// See docs/guides/findings.md#missing-access.
+        /// See docs/reference/access-findings.md#missing-access.
         AccessMissing = "access-missing" => Some("deny_harm"),
-        /// A principal loses some actions or resources, or gets a new condition. See docs/guides/findings.md#missing-access.
+        /// A principal loses some actions or resources, or gets a new condition. See docs/reference/access-findings.md#missing-access.
         AccessReduced = "access-reduced" => Some("deny_harm"),
         /// A separate rule or route belongs to a group, an ACL or a table that also has inline ones, so applies undo each
-        /// other. See docs/guides/findings.md#missing-access.
+        /// other. See docs/reference/access-findings.md#missing-access.
         RulesConflict = "rules-conflict" => Some("deny_harm"),
-        /// An index of a table is deleted and built again. See docs/guides/findings.md#firewalls-indexes-and-public-settings.
+        /// An index of a table is deleted and built again. See docs/reference/harm-findings.md#firewalls-indexes-and-public-settings.
         IndexRebuilt = "index-rebuilt" => Some("deny_harm"),
-        /// A rule of a firewall stops blocking. See docs/guides/findings.md#firewalls-indexes-and-public-settings.
+        /// A rule of a firewall stops blocking. See docs/reference/harm-findings.md#firewalls-indexes-and-public-settings.
         FirewallWeakened = "firewall-weakened" => Some("access_widening"),
-        /// A setting makes something private public. See docs/guides/findings.md#firewalls-indexes-and-public-settings.
+        /// A setting makes something private public. See docs/reference/harm-findings.md#firewalls-indexes-and-public-settings.
         MadePublic = "made-public" => Some("access_widening"),
         /// AWS refuses a setting that the provider accepts, or the setting cannot work. See
-        /// docs/guides/findings.md#settings-that-cannot-work.
+        /// docs/reference/harm-findings.md#settings-that-cannot-work.
         SettingInvalid = "setting-invalid" => None,
         /// Two resource addresses, in this workspace or in two workspaces, manage the same real object. See
-        /// docs/guides/findings.md#one-object-two-addresses.
+        /// docs/guides/objects.md#fix-two-resources-that-manage-the-same-object.
         SameObject = "same-object" => None,
         /// The provider or AWS may reject one of the changes, so the apply may fail halfway. See
-        /// docs/guides/findings.md#applies-that-fail.
+        /// docs/guides/objects.md#fix-an-apply-that-would-fail.
         ApplyMayFail = "apply-may-fail" => None,
         /// One of the policy's custom Rego rules denies the plan. The finding's `path` is the id of that rule.
         CustomRuleDenied = "own-rule-denied" => Some("own_rules"),

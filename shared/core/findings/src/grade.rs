@@ -4,7 +4,7 @@ use plangate_base::coded_enum;
 use schemars::JsonSchema;
 
 coded_enum! {
-    /// The kind of access that a change adds, from most to least severe. See docs/guides/findings.md#grades.
+    /// The kind of access that a change adds, from most to least severe. See docs/reference/access-findings.md#grades.
     #[derive(JsonSchema)]
     #[schemars(inline)]
     pub enum Grade {

@@ -183,7 +183,7 @@ fn from_reason(reason: FindingCode) -> Headline {
         FindingCode::EngineChanged => medium("The migrated state was written by another engine than this workspace uses")
             .with_remedy("Unless you mean to switch, correct the workspace's `engine` before you approve"),
         FindingCode::StateMayExist => high("This creates everything, but the root module may have a state elsewhere")
-            .with_remedy("It has no backend. If a pipeline adds one, migrate that state before you approve (docs/guides/migrating.md#start-empty)"),
+            .with_remedy("It has no backend. If a pipeline adds one, migrate that state before you approve (docs/guides/start-empty.md)"),
         FindingCode::ReplacementRequested => medium("The proposer requested a replacement"),
         FindingCode::RefreshOnly => medium("The state will accept changes that were made outside the configuration"),
         FindingCode::RefreshSkipped => medium("Nothing was refreshed, because this plan only forgets what cannot be read")

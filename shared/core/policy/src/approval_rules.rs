@@ -28,7 +28,7 @@ pub struct ApprovalRule {
     #[schemars(with = "Vec<schema::FindingCode>")]
     pub reasons: Vec<String>,
     /// Requires these approvers for `access-widened` findings of these grades (kinds of wider access). `reasons` does
-    /// not need to list that code. See docs/guides/findings.md#grades.
+    /// not need to list that code. See docs/reference/access-findings.md#grades.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub grades: Vec<Grade>,
     /// Limits the entry to findings on resource types that match these patterns. Default: all types.

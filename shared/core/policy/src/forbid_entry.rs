@@ -38,7 +38,7 @@ pub struct ForbidEntry {
     #[schemars(with = "Vec<schema::FindingCode>")]
     pub reasons: Vec<String>,
     /// Forbids `access-widened` findings of these grades (kinds of wider access). `reasons` does not need to list that
-    /// code. See docs/guides/findings.md#grades.
+    /// code. See docs/reference/access-findings.md#grades.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub grades: Vec<Grade>,
     /// Forbids the denials (`own-rule-denied`) of the custom rules with these ids. `reasons` does not need to list that

@@ -164,16 +164,16 @@ pub struct Policy {
     /// The format and version of the policy.
     pub schema: PolicySchema,
     /// Protected resources: changing one in a way that its entry lists under `on` raises a finding that requires manual
-    /// approval. `[]` protects nothing. See docs/guides/policies.md#write-a-policy.
+    /// approval. `[]` protects nothing. See docs/guides/policies.md.
     #[serde(default = "default_protect")]
     pub protect: Vec<Protect>,
     /// If true, `protect` treats a replacement that only creates a new revision, such as that of an ECS task
-    /// definition, as an update. See docs/guides/policies.md#revisions.
+    /// definition, as an update. See docs/guides/policies.md#allow-the-replacements-of-a-normal-release.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     #[schemars(!skip_serializing_if)]
     pub allow_revisions: bool,
     /// If true, resources that each application release replaces by design, such as the permissions of a Lambda
-    /// version, are checked as updates instead of replacements. See docs/guides/policies.md#revisions.
+    /// version, are checked as updates instead of replacements. See docs/guides/policies.md#allow-the-replacements-of-a-normal-release.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     #[schemars(!skip_serializing_if)]
     pub allow_release_replacements: bool,
@@ -182,12 +182,12 @@ pub struct Policy {
     #[schemars(!skip_serializing_if)]
     pub count_tag_updates_once: bool,
     /// Limits on the number of changed resources. A plan that exceeds a limit raises a finding that requires manual
-    /// approval. An omitted field sets no limit, so `{}` sets none at all. See docs/guides/policies.md#write-a-policy.
+    /// approval. An omitted field sets no limit, so `{}` sets none at all. See docs/guides/policies.md.
     #[serde(default = "default_max_changes")]
     pub max_changes: MaxChanges,
     /// The most US dollars by which a plan can raise the fixed monthly cost without a finding. With it, a missing price file
     /// and a new or resized resource that is not priced are findings too. Default: no limit. See
-    /// docs/guides/policies.md#limit-the-cost.
+    /// docs/guides/cost-estimates.md#limit-the-cost.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub max_monthly_increase: Option<u32>,
     /// The maximum size of the redacted plan, in bytes of canonical JSON. A larger plan raises a finding that requires
@@ -216,31 +216,31 @@ pub struct Policy {
     #[serde(default = "default_true")]
     pub deny_moves_and_imports: bool,
     /// If true, a provisioner, a data source or a provider action that runs a program raises a finding that requires
-    /// manual approval. It does not keep the program from running. See docs/guides/workspaces.md#run-scripts-and-other-programs.
+    /// manual approval. It does not keep the program from running. See docs/guides/programs.md.
     #[serde(default = "default_true")]
     pub deny_program_execution: bool,
     /// With `deny`, a change that may widen access, such as a new IAM permission or an open port, raises a finding that
     /// requires manual approval. It does not block the change. `allow` turns this check off. See
-    /// docs/guides/findings.md#access.
+    /// docs/reference/access-findings.md#changes-that-widen-access.
     #[serde(default)]
     pub access_widening: AccessWidening,
     /// If true, a change that removes a safeguard (such as backups), stops or disrupts a service, takes access away or
     /// reduces monitoring raises a finding that requires manual approval. It does not block the change. See
-    /// docs/guides/findings.md#harm.
+    /// docs/reference/harm-findings.md#harmful-changes.
     #[serde(default = "default_true", skip_serializing_if = "Clone::clone")]
     #[schemars(!skip_serializing_if)]
     pub deny_harm: bool,
     /// Test cases for the policy: sample changes and their expected findings. A policy with a failing case cannot be
-    /// stored. The cases do not affect any run. See docs/guides/policies.md#test-cases.
+    /// stored. The cases do not affect any run. See docs/guides/policy-tests.md#add-test-cases-to-a-policy.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub tests: Vec<TestCase>,
     /// Attributes that are always redacted in plans, even if they are not marked as sensitive. See
-    /// docs/guides/policies.md#write-a-policy.
+    /// docs/guides/policies.md.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub withhold: Vec<RedactionRule>,
     /// Values that are not secrets although a plan marks them as sensitive. The marked attribute stays redacted, but
     /// other attributes that contain such a value stay readable. Each value can have at most 256 bytes. See
-    /// docs/guides/masking.md#exceptions.
+    /// docs/reference/redaction.md#exceptions.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 100), inner(length(min = 1, max = 256)))]
     pub public_values: Vec<String>,
@@ -250,25 +250,25 @@ pub struct Policy {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub gate_resources: Vec<Pattern>,
     /// Custom rules in Rego, at most 32768 bytes in total. Each denial raises a finding that requires manual approval.
-    /// See docs/guides/policies.md#write-custom-rules-in-rego.
+    /// See docs/guides/custom-rules.md.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub own_rules: Option<CustomRules>,
     /// The hours in which an apply is allowed to start (a maintenance window). They do not affect findings. Default:
-    /// any time. See docs/guides/policies.md#hours-of-applies.
+    /// any time. See docs/guides/maintenance-window.md.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub apply_hours: Option<ApplyHours>,
     /// Requires several approvers, or approvers from a group, for plans with certain findings. One person's approval
     /// counts for every entry that the person qualifies for. Default: one approver. See
-    /// docs/guides/policies.md#approvers.
+    /// docs/guides/more-approvers.md.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 20))]
     pub approvals: Vec<ApprovalRule>,
-    /// Changes that are blocked: a matching run fails, and no approval can override that. See docs/guides/policies.md#forbid-a-change.
+    /// Changes that are blocked: a matching run fails, and no approval can override that. See docs/guides/forbid.md.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 50))]
     pub forbid: Vec<ForbidEntry>,
     /// Alternative variable values that `plangate reassemble` tries in order to find a plan without findings. Other
-    /// runs are not affected. See docs/guides/reviewer.md#find-variable-values-that-avoid-a-finding.
+    /// runs are not affected. See docs/guides/variants.md.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reassembly: Option<ReassemblyRules>,
 }

@@ -20,12 +20,12 @@ coded_enum! {
         TimeLimit = "time-limit" =>
             "plangate stopped this apply at its time limit, so raise `apply_minutes` in the workspace settings. AWS may \
              still be creating or changing the unfinished resources: wait until they are ready. The next plan replaces a \
-             resource whose creation was stopped, unless you keep it (docs/guides/drift.md#keep-a-tainted-resource)",
+             resource whose creation was stopped, unless you keep it (docs/guides/state-surgery.md#keep-a-tainted-resource)",
         /// Fargate or an administrator stopped the runner's task.
         TaskStopped = "task-stopped" =>
             "the runner's task was stopped, which is no error in the configuration. After an apply, wait for what AWS \
              may still be changing, and check whether the next plan replaces a resource that you want to keep \
-             (docs/guides/drift.md#keep-a-tainted-resource). Then propose again",
+             (docs/guides/state-surgery.md#keep-a-tainted-resource). Then propose again",
         /// A process of the runner crashed or was killed, often for lack of memory.
         OutOfMemory = "out-of-memory" =>
             "the runner's task has probably run out of memory: raise `task_size` in the workspace settings, then propose again",
@@ -42,7 +42,7 @@ coded_enum! {
         /// A resource could not be refreshed.
         RefreshFailed = "refresh-failed" =>
             "let plans reach the resource again, or forget it if it is gone for good. To forget it, replace its block with a \
-             `removed` block, and change nothing else (docs/guides/drift.md#forget-a-resource-that-cannot-be-refreshed)",
+             `removed` block, and change nothing else (docs/guides/forget-resources.md#forget-a-resource-that-cannot-be-refreshed)",
         /// The configuration's `required_version` excludes the workspace's engine.
         EngineExcluded = "engine-excluded" =>
             "have an administrator add that version to `image.engines` in `deploy.json`, and set it as the workspace's \
@@ -174,7 +174,7 @@ coded_enum! {
         StateNotAdopted = "state-not-adopted" =>
             "an administrator must run `plangate repo adopt --verify` in the repository, with `--replace` if the workspace has left; then propose again",
         /// The workspace's own S3 backend has no state, and the workspace was not started empty. See
-        /// docs/guides/keeping-state.md#if-the-state-is-missing.
+        /// docs/guides/change-the-backend.md#if-the-state-is-missing.
         StateMissing = "state-missing" =>
             "restore the state, or correct its location with `plangate repo init DIRECTORY`; if the root module is new, an administrator runs `plangate repo adopt DIRECTORY --empty`",
         /// The workspace's list of people who can sign approvals is invalid or cannot be read.

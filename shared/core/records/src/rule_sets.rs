@@ -8,7 +8,7 @@ use plangate_policy::CustomRules;
 use schemars::JsonSchema;
 
 coded_enum! {
-    /// A built-in rule set for the automated reviewer. See docs/guides/reviewer.md#rule-sets.
+    /// A built-in rule set for the automated reviewer. See docs/guides/rule-sets.md.
     #[derive(JsonSchema)]
     #[schemars(inline)]
     pub enum NamedSet {

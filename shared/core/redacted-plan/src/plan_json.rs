@@ -1,4 +1,4 @@
-//! A projection in the form of the engines' `show -json`, for scanners and cost tools. See docs/guides/review.md.
+//! A projection in the form of the engines' `show -json`, for scanners and cost tools. See docs/guides/scanners.md.
 //!
 //! It is made from the projection alone, so it cannot contain a redacted value.
 

@@ -234,7 +234,7 @@ pub enum BundleError {
     #[error(
         "the configuration reads its own absolute path and files outside its directory, but the workspace still \
          uses the layout of plangate 0.2, in which the directory is unpacked alone under the name `source`: an \
-         administrator must set the workspace's `top_folder` (docs/guides/workspaces.md#use-absolute-paths)"
+         administrator must set the workspace's `top_folder` (docs/reference/differences.md#use-absolute-paths)"
     )]
     PathWouldChange,
     /// The configuration needs a part of the repository that this clone lacks.

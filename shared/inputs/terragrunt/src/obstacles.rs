@@ -67,7 +67,7 @@ impl TerragruntUnit {
         notes.extend(self.skipped_hook_notes());
         if self.configuration.get("iam_role").can_be_present() {
             notes.push(
-                "the providers use the workspace's role, not Terragrunt's `iam_role` (docs/guides/permissions.md#other-aws-accounts)"
+                "the providers use the workspace's role, not Terragrunt's `iam_role` (docs/operate/accounts.md)"
                     .to_owned(),
             );
         }

@@ -39,7 +39,7 @@ plangate_base::coded_enum! {
             .takes(of::<runs::ProposeRequest>)
             .answers(201, of::<runs::RunAnswer>)
             .refuses(&[StateLockInUse, NotFound, RequestIdReused, BundleMissing, LimitReached]),
-        /// Lists runs, newest first. See docs/guides/api.md#lists.
+        /// Lists runs, newest first. See docs/guides/api.md#page-through-lists.
         ListRuns = "GET /v1/runs" => |_| iam("runs", "the `read` permission")
             .query("workspace", of::<WorkspaceId>, "Only runs of this workspace.")
             .query("status", list_of::<Status>, "Only runs with one of these statuses, separated by commas.")
@@ -48,12 +48,12 @@ plangate_base::coded_enum! {
             .query("cursor", of::<RunId>, CURSOR)
             .query("limit", page_size, "The maximum number of runs per page.")
             .answers(200, of::<runs::RunsAnswer>),
-        /// Returns the record of a run, and what the run is waiting for. See docs/guides/api.md#runs.
+        /// Returns the record of a run, and what the run is waiting for. See docs/guides/api.md#read-a-run.
         GetRun = "GET /v1/runs/{run}" => |_| iam("runs", "the `read` permission")
             .answers(200, of::<runs::RunAnswer>)
             .refuses(&[NoSuchRoute]),
         /// Returns the exact bytes of the run's redacted plan (projection), and their digest. Above 3 MB, it returns a
-        /// presigned URL instead. See docs/guides/api.md#formats-of-the-projection.
+        /// presigned URL instead. See docs/guides/api.md#approve-a-run.
         GetProjection = "GET /v1/runs/{run}/projection" => |_| iam("runs", "the `read` permission")
             .query("format", |_, _| json_schema!({ "enum": ["1", "2"], "default": "1" }), "The format of the redacted plan. Use 2 if the run has a `whole_projection`.")
             .answers(200, of::<runs::RedactedPlanAnswer>)
@@ -73,7 +73,7 @@ plangate_base::coded_enum! {
             .answers(200, of::<decision_places::ApproversAnswer>)
             .refuses(&[NoSuchRoute]),
         /// Approves or rejects a run. The request must include the digest of the redacted plan that the approver read,
-        /// and a rejection needs a reason. For `signed`, see docs/guides/api.md#signed-approvals.
+        /// and a rejection needs a reason. For `signed`, see docs/guides/api.md#sign-an-approval.
         Decide = "POST /v1/runs/{run}/decision" => |_| iam("runs", "the `approve` permission")
             .takes(of::<decisions::DecisionRequest>)
             .answers(200, of::<decisions::DecisionAnswer>)
@@ -86,13 +86,13 @@ plangate_base::coded_enum! {
             .answers(200, of::<runs::RunAnswer>)
             .refuses(&[NoSuchRoute, RunEnded, AlreadyApplying]),
         /// Interrupts a running apply, or cancels the run if its apply has not started. See
-        /// docs/operate/recovery.md#interrupt-an-apply.
+        /// docs/operate/interrupt.md.
         InterruptRun = "POST /v1/runs/{run}/interrupt" => |_| iam("runs", "the `approve` or `administer` permission")
             .takes(of::<runs::InterruptRequest>)
             .answers(200, of::<runs::RunAnswer>)
             .refuses(&[NoSuchRoute, RunEnded, NotInterruptible]),
         /// Plans an expired run again, keeping its original proposers. A repeated request returns the same new run. See
-        /// docs/guides/approving.md#renew-an-expired-plan.
+        /// docs/guides/renew.md.
         RenewRun = "POST /v1/runs/{run}/renew" => |_| iam("runs", "the `propose` or `approve` permission")
             .answers(201, of::<runs::RenewAnswer>)
             .refuses(&[NoSuchRoute, NotRenewable, BundleMissing, LimitReached]),
@@ -102,26 +102,26 @@ plangate_base::coded_enum! {
             .answers(201, of::<runs::RunAnswer>)
             .refuses(&[InvalidRequest, NotFound, NoSuchRoute, BundleMissing, LimitReached]),
         /// Dismisses the run's stopped (rejected, canceled or rolled-back) change, so that later runs get no finding
-        /// for bringing it back. See docs/guides/findings.md#stopped-changes.
+        /// for bringing it back. See docs/guides/stops.md.
         DismissStop = "POST /v1/runs/{run}/dismiss-stop" => |_| iam("runs", "the `approve` permission")
             .takes(of::<stops::DismissRequest>)
             .answers(200, of::<stops::DismissAnswer>)
             .refuses(&[NoSuchRoute, DistinctApproverRequired]),
         /// Dismisses one cause of the workspace's pause, and the stopped change that belongs to it. Other workspaces
-        /// stay paused. See docs/guides/reviewer.md#pause.
+        /// stay paused. See docs/guides/pause.md.
         DismissCause = "POST /v1/workspaces/{workspace}/dismiss" => |_| iam("runs", "the `approve` permission")
             .takes(of::<stops::DismissCauseRequest>)
             .answers(200, of::<stops::DismissCauseAnswer>)
             .refuses(&[NoSuchRoute, DistinctApproverRequired]),
         /// Deletes all versions of a finished run's uploaded configuration. The run's record keeps the digest, and who
-        /// deleted the upload, when and why. See docs/operate/recovery.md#purge-a-bundle-with-a-secret.
+        /// deleted the upload, when and why. See docs/operate/purge.md.
         PurgeBundle = "POST /v1/runs/{run}/purge-bundle" => |_|
             iam("runs", "the IAM role in the stack parameter `AdministratorRoleArn`")
             .takes(of::<bundles::PurgeRequest>)
             .answers(200, of::<runs::RunAnswer>)
             .refuses(&[NotFound, NoSuchRoute, BundleInUse]),
         /// Checks the plan of a past run against a different policy. Nothing is recorded. See
-        /// docs/guides/policies.md#try-a-policy-on-past-runs.
+        /// docs/guides/policy-tests.md#try-a-policy-on-past-runs.
         TryPolicy = "POST /v1/runs/{run}/trial" => |_| iam("runs", "the `administer` permission on all workspaces (`*`)")
             .takes(of::<trial::TrialRequest>)
             .answers(200, of::<trial::TrialAnswer>)
@@ -134,14 +134,14 @@ plangate_base::coded_enum! {
             .refuses(&[NoSuchRoute, RequestIdReused, TooManyAnnotations]),
         /// Reports which workspaces a commit of a pull request affects. A later report for the same commit replaces an
         /// earlier one. Each workspace must specify the repository in `pull_requests`. The body can have at most 4 MiB.
-        /// See docs/guides/api.md#reports.
+        /// See docs/guides/api.md#report-a-commit-from-ci.
         ReportPullRequest = "PUT /v1/pull-requests" => |_| iam("runs", "in each reported workspace, the `plan-pull-request` permission, or `report-push` for a push. `propose` includes both")
             .takes(of::<pull_requests::PullRequestReport>)
             .answers(200, of::<pull_requests::PullRequestAnswer>)
             .refuses(&[InvalidDocument]),
         /// Creates, updates and deletes the configuration documents that a source manages, so that they match the
         /// documents in the request. If any document has a problem, nothing is written. If time runs out, send the same
-        /// request again to continue. The body can have at most 4 MiB. See docs/guides/api.md#documents.
+        /// request again to continue. The body can have at most 4 MiB. See docs/guides/api.md#change-configuration-documents.
         ApplyConfiguration = "POST /v1/configuration" => |_|
             iam("configuration", "the `administer` or `configure` permission for each document")
             .takes(of::<settings::ConfigurationRequest>)
@@ -149,7 +149,7 @@ plangate_base::coded_enum! {
             .refuses(&[ChangeMoved, LimitReached]),
         /// Lists the configuration changes that are waiting for a second administrator, oldest first, and those that
         /// finished in the last week. The content of their documents is omitted. See
-        /// docs/guides/administration.md#a-second-person.
+        /// docs/guides/second-administrator.md.
         ListChanges = "GET /v1/configuration/changes" => |_|
             iam("configuration", "the `administer` permission for every document in the change, or being the change's author")
             .answers(200, of::<settings::ChangesAnswer>)
@@ -174,7 +174,7 @@ plangate_base::coded_enum! {
             .answers(200, of::<locks::LockView>)
             .refuses(&[NoSuchRoute, RequestIdReused, NothingToAcknowledge]),
         /// Starts migrating an existing state into the workspace. The response has the IAM role with which the caller
-        /// can upload the state file. See docs/guides/migrating.md.
+        /// can upload the state file. See docs/guides/migrate-by-hand.md.
         Adopt = "POST /v1/workspaces/{workspace}/adopt" => |_| iam("configuration", "the `administer` permission")
             .takes(of::<state::AdoptRequest>)
             .answers(200, of::<state::AdoptAnswer>)
@@ -190,18 +190,18 @@ plangate_base::coded_enum! {
             .answers(200, of::<state::MigrationAnswer>)
             .refuses(&[NotFound, NoSuchRoute, RequestIdReused, WrongMigrationStatus]),
         /// Returns the outputs and resource addresses that the workspace's last apply published. See
-        /// docs/guides/workspaces.md#look-up-outputs-and-resource-addresses.
+        /// docs/guides/find-a-resource.md#look-up-outputs-and-resource-addresses.
         GetOutputs = "GET /v1/workspaces/{workspace}/outputs" => |_| iam("configuration", "the `read-outputs` permission")
             .answers(200, of::<state::OutputsAnswer>)
             .refuses(&[NotFound, NoSuchRoute, NotThereYet]),
         /// Returns a resource's id and ARN, what uses it, and the runs that changed it, newest first. See
-        /// docs/guides/approving.md#find-a-resource.
+        /// docs/guides/find-a-resource.md.
         GetResource = "GET /v1/workspaces/{workspace}/resource" => |_| iam("configuration", "the `read` and `read-outputs` permissions")
             .requires("query", "address", |_, _| json_schema!({ "type": "string", "minLength": 1 }), "The address of the resource.")
             .query("cursor", |_, _| json_schema!({ "type": "string", "pattern": "^run-[0-7][0-9a-hjkmnp-tv-z]{25}:.+$" }), CURSOR)
             .answers(200, of::<resources::ResourceAnswer>)
             .refuses(&[NotFound, NoSuchRoute]),
-        /// Freezes the workspace, so that no run is planned, approved or applied. See docs/guides/policies.md#freezes.
+        /// Freezes the workspace, so that no run is planned, approved or applied. See docs/guides/freeze.md.
         FreezeWorkspace = "POST /v1/workspaces/{workspace}/freeze" => |_| iam("freezes", "the `administer` permission")
             .takes(of::<freezes::FreezeRequest>)
             .answers(200, of::<locks::LockView>)
@@ -212,7 +212,7 @@ plangate_base::coded_enum! {
             .answers(200, of::<locks::LockView>)
             .refuses(&[NoSuchRoute, RequestIdReused, NotFrozen]),
         /// Tests the workspace's automated reviewer on a sample plan. The model has 20 seconds to respond. Requests are
-        /// limited to one per second. See docs/guides/reviewer.md#test-a-reviewer.
+        /// limited to one per second. See docs/guides/language-model.md#test-the-connection-to-the-model.
         TestReviewer = "POST /v1/workspaces/{workspace}/test-reviewer" => |_| iam("configuration", "the `administer` permission")
             .query("size", |_, _| json_schema!({ "enum": ["small", "largest"], "default": "small" }), "The size of the sample plan. `largest` is almost 128 KiB.")
             .answers(200, of::<reviewer_test::ReviewerTest>)
@@ -235,12 +235,12 @@ plangate_base::coded_enum! {
         Whoami = "GET /v1/whoami" => |_| iam("configuration", "an assumed IAM role, but no permission")
             .answers(200, of::<whoami::WhoamiAnswer>),
         /// Returns a link that signs the caller in to the console. The link works once, and expires after a minute. See
-        /// docs/guides/approving.md#in-the-console.
+        /// docs/guides/console.md.
         MakeSignInLink = "POST /v1/sign-in-links" => |_| iam("configuration", "a principal that is not a bot")
             .answers(201, of::<sign_in::SignInLink>)
             .refuses(&[NotFound]),
         /// Returns the user to whom the console has shown a sign-in code. A code works once, and expires after 30
-        /// minutes. See docs/guides/people.md#link-a-person.
+        /// minutes. See docs/guides/single-sign-on.md#link-a-person.
         RedeemSignInCode = "POST /v1/sign-in-codes" => |_| iam("configuration", "the `administer` permission on all workspaces (`*`)")
             .takes(of::<sign_in::SignInCodeRequest>)
             .answers(200, of::<sign_in::SignedInUser>)
@@ -248,12 +248,12 @@ plangate_base::coded_enum! {
         /// Lists the configuration documents of this kind that the caller is allowed to read, sorted by id.
         ListDocuments = "GET /v1/{kind}" => list_documents,
         /// Returns one configuration document. For a workspace, the response also has its status and the runner's
-        /// `platform`. See docs/guides/api.md#workspaces.
+        /// `platform`. See docs/guides/api.md#read-a-workspace.
         GetDocument = "GET /v1/{kind}/{id}" => |kind| on_documents(kind, "get<Kind>", "the `read` permission")
             .answers(200, document_answer)
             .refuses(&[NotFound, NoSuchRoute]),
         /// Creates or updates a configuration document. An update must include the `etag` of the version that the
-        /// caller read. See docs/guides/api.md#documents.
+        /// caller read. See docs/guides/api.md#change-configuration-documents.
         PutDocument = "PUT /v1/{kind}/{id}" => |kind| write_document(kind, "put<Kind>")
             .takes(|_, kind| reference(&with_kind("api.<Kind>Put", kind)))
             .refuses(&[InvalidDocument])
@@ -263,27 +263,27 @@ plangate_base::coded_enum! {
                 DocumentKind::Principal => &[NotUnique],
                 DocumentKind::Group => &[],
             }),
-        /// Deletes a configuration document, and returns its last version. See docs/guides/api.md#documents.
+        /// Deletes a configuration document, and returns its last version. See docs/guides/api.md#change-configuration-documents.
         DeleteDocument = "DELETE /v1/{kind}/{id}" => |kind| write_document(kind, "delete<Kind>")
             .requires("query", "etag", of::<String>, "The etag of the version that the caller read.")
             .requires("query", "request_id", of::<RequestId>, "An idempotency key. For a day, a request that is sent again gets the first response.")
             .query("validate_only", |_, _| json_schema!({ "type": "boolean", "default": false }), "Validates the request without deleting anything.")
             .refuses(&[NotFound, InUse]),
         /// Transfers a configuration document to another source, which then manages it. The content does not change.
-        /// See docs/guides/administration.md#sources.
+        /// See docs/guides/configuration-repository.md#choose-where-each-document-is-managed.
         TransferDocument = "POST /v1/{kind}/{id}/transfer" => |_|
             iam("configuration", "the `administer` permission in the workspace, or on all workspaces (`*`) for other kinds of documents")
             .takes(of::<documents::TransferRequest>)
             .answers(200, any_document_answer)
             .refuses(&[NotFound, NoSuchRoute, RequestIdReused, EtagMismatch, LimitReached]),
         /// Shows a run's redacted plan as a web page. The run's `page` field has the whole link. See
-        /// docs/guides/approving.md#as-a-link.
+        /// docs/guides/page-links.md.
         ReadPage = "GET /page/{run}" => |_| without_iam("runs", "link", "the signature in the link, instead of IAM")
             .responds(200, HTML, "The page.")
             .responds(404, HTML, "The link is not valid.")
             .responds(410, HTML, "The plan has expired, or the run has finished.")
             .responds(413, HTML, "The plan is too large for a link. The page shows the command that writes the plan to a file."),
-        /// Receives button clicks and form submissions from Slack. See docs/guides/approving.md#in-slack.
+        /// Receives button clicks and form submissions from Slack. See docs/guides/slack.md#cards-and-buttons.
         Interact = "POST /slack/interactions" => |_| without_iam("slack", "slack", "Slack's signature instead of IAM")
             .requires("header", "X-Slack-Request-Timestamp", digits, "When Slack signed the request, in seconds since 1970.")
             .takes_as("application/x-www-form-urlencoded", slack_form)
@@ -294,11 +294,11 @@ plangate_base::coded_enum! {
             .responds(503, None, "plangate is unavailable. Slack shows an error to the user."),
         /// Receives GitHub webhooks about pull requests. plangate treats a webhook only as a signal that something has
         /// changed, except that it stores a button press with the numeric id of the account. See
-        /// docs/guides/pull-requests.md.
+        /// docs/guides/ci.md.
         ReceiveGitHubEvent = "POST /github/events" => |_|
             webhook("github", "GitHub's signature instead of IAM", "X-GitHub-Event"),
         /// Receives GitLab webhooks about merge requests. plangate treats a webhook only as a signal that something has
-        /// changed. See docs/guides/pull-requests.md.
+        /// changed. See docs/guides/ci.md.
         ReceiveGitLabEvent = "POST /gitlab/events" => |_|
             webhook("gitlab", "GitLab's token instead of IAM", "X-Gitlab-Event"),
     }

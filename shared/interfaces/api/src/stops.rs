@@ -6,7 +6,7 @@ use plangate_base::schema;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-/// A stopped (rejected, canceled or rolled-back) change that plangate is still tracking. See docs/guides/findings.md#stopped-changes.
+/// A stopped (rejected, canceled or rolled-back) change that plangate is still tracking. See docs/guides/stops.md.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[schemars(rename = "api.OpenStop")]
 pub struct OpenStop {
@@ -81,7 +81,7 @@ pub struct DismissAnswer {
     pub dismissed: bool,
 }
 
-/// One reason why auto-approval is paused in a workspace. See docs/guides/reviewer.md#pause.
+/// One reason why auto-approval is paused in a workspace. See docs/guides/pause.md.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[schemars(rename = "api.OpenPauseCause")]
 pub struct OpenPauseCause {

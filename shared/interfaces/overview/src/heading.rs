@@ -55,7 +55,7 @@ pub(super) fn because(reason: &str, replaced_by: &[String]) -> String {
         "replace_because_cannot_update" if causes.is_empty() => "it cannot be changed in place",
         "replace_because_cannot_update" => return format!("because this cannot be changed in place: {causes}"),
         "replace_because_tainted" => {
-            "it is tainted: its creation failed, or a person marked it. To keep it, see docs/guides/drift.md#change-the-state"
+            "it is tainted: its creation failed, or a person marked it. To keep it, see docs/guides/state-surgery.md"
         }
         "replace_by_request" => "this run asks for it",
         "replace_by_triggers" => "`replace_triggered_by` names something that changes",

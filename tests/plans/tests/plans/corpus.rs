@@ -37,7 +37,7 @@ fn secrets(bytes: &[u8]) -> Vec<String> {
         masked(&change["before"], &change["before_sensitive"], &mut found);
         masked(&change["after"], &change["after_sensitive"], &mut found);
     }
-    // ARNs stay readable in other attributes: docs/guides/masking.md.
+    // ARNs stay readable in other attributes: docs/reference/redaction.md.
     found.retain(|text| text.chars().count() >= 8 && !text.starts_with("arn:aws:"));
     found
 }

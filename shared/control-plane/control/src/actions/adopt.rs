@@ -133,7 +133,7 @@ async fn after_adoption(
     }
     match migration.adopt(request.digest, request.replaces) {
         Ok(()) => Ok(migration),
-        Err(error) => refuse(&format!("{error} (docs/guides/migrating.md#if-the-old-tool-applies-again)")),
+        Err(error) => refuse(&format!("{error} (docs/guides/old-tool.md)")),
     }
 }
 

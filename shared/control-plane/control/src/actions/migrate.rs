@@ -102,7 +102,7 @@ pub(super) fn require_sealed_state(spec: &WorkspaceSpec, reason: ErrorCode) -> R
     let Some(backend) = &spec.backend else { return Ok(()) };
     let message = format!(
         "`{}` keeps its state at `{}`. To leave plangate, delete the workspace. To copy the state into plangate, see \
-         docs/guides/keeping-state.md#seal-the-state-later",
+         docs/guides/change-the-backend.md#seal-the-state-later",
         spec.name,
         backend.location().url()
     );

@@ -189,7 +189,7 @@ pub fn require_own_state(spec: &WorkspaceSpec) -> Result<(), Refusal> {
     }
     let message = format!(
         "`{}` is in side-by-side mode, where plangate makes only plan-only runs and cannot apply or write the state. \
-         To allow that, end side-by-side mode (docs/guides/migrating.md#end-side-by-side-mode)",
+         To allow that, end side-by-side mode (docs/guides/migrating.md#1-create-the-workspaces)",
         spec.name
     );
     Err(Refusal::new(ErrorCode::InvalidRequest, message))

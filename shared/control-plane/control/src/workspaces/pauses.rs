@@ -1,4 +1,4 @@
-//! A workspace is following or paused. While it is paused, nothing is auto-approved there. See docs/guides/reviewer.md#pause.
+//! A workspace is following or paused. While it is paused, nothing is auto-approved there. See docs/guides/pause.md.
 //!
 //! A merged change often has no run yet, so protection that belongs to runs depends on timing. The pause belongs to the workspace.
 //!

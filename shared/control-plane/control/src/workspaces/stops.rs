@@ -1,5 +1,5 @@
 //! What people have stopped in a workspace. A merge applies all that its branch has, so without this memory the next unrelated
-//! merge would bring a stopped change back. See docs/guides/findings.md#stopped-changes.
+//! merge would bring a stopped change back. See docs/guides/stops.md.
 
 mod changes;
 mod findings;

@@ -120,8 +120,10 @@ fn removal(resource: &Resource<'_>, changed_users: &[&str]) -> Description {
     if is_lost {
         description.text =
             say!("secret-forgotten", "The secret of {OBJECT} will be lost: only the state has it", OBJECT);
-        description.remedy =
-            Some(say!("move-entry", "Move its state entry instead (docs/guides/drift.md#move-keys-and-passwords)"));
+        description.remedy = Some(say!(
+            "move-entry",
+            "Move its state entry instead (docs/guides/move-resources.md#move-keys-and-passwords)"
+        ));
     }
     description.with_severity(if is_outage || is_lost { Severity::High } else { Severity::Medium })
 }

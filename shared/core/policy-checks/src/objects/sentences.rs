@@ -124,8 +124,7 @@ impl<'v, 'a> Sentences<'v, 'a> {
         };
         if is_elsewhere {
             let gap = if description.remedy.is_some() { ". " } else { "" };
-            let guide =
-                say!("move", "{gap}To move it between workspaces, see docs/guides/drift.md#change-the-state", gap);
+            let guide = say!("move", "{gap}To move it between workspaces, see docs/guides/state-surgery.md", gap);
             description.remedy.get_or_insert_default().append(&guide);
         }
         description
@@ -226,7 +225,7 @@ fn use_keys() -> Sentence {
 /// The blocks that forget the object at `address`. A `removed` block cannot name an instance.
 fn removal(address: &str) -> &'static str {
     if address.contains('[') {
-        "a `moved` block to an unused address and a `removed` block for that (docs/guides/drift.md#forget-one-instance)"
+        "a `moved` block to an unused address and a `removed` block for that (docs/guides/forget-resources.md#forget-one-instance)"
     } else {
         "a `removed` block with `destroy = false`"
     }

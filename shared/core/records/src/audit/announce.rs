@@ -23,7 +23,7 @@ pub const SOURCE: &str = "plangate";
 
 schema_tag!(pub AnnouncementSchema = "plangate.run-status.v1");
 
-/// A change of a run's status: the `detail` of an EventBridge event. See docs/guides/api.md#receive-run-events-from-eventbridge.
+/// A change of a run's status: the `detail` of an EventBridge event. See docs/guides/events.md.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "run-status.v1", title = "A run status event")]
@@ -223,8 +223,8 @@ mod tests {
 
     #[test]
     fn the_documentation_has_every_detail_type_and_field() {
-        let page = include_str!("../../../../../docs/guides/api.md");
-        let (_, document) = page.split_once("## Receive run events").unwrap();
+        let page = include_str!("../../../../../docs/guides/events.md");
+        let (_, document) = page.split_once("## What an event contains").unwrap();
         for status in Status::ALL {
             assert!(document.contains(&format!("`{}`", detail_type(*status))), "{status}");
         }

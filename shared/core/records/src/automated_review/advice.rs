@@ -23,7 +23,7 @@ const BEDROCK: [(&str, &str); 9] = [
     ("resourcenotfound", WRONG_MODEL),
 ];
 const SUBSCRIBE: &str = "call the model once in the Bedrock console, as a user who is allowed to subscribe to it \
-         (docs/guides/reviewer.md)";
+         (docs/guides/language-model.md)";
 const WRONG_MODEL: &str = "set `reviewer.model` to a model that exists in the region where plangate is installed";
 
 const OTHERS: [(&str, &str); 13] = [
@@ -57,7 +57,7 @@ pub fn next_step(binding: &ReviewerBinding, cause: Cause, said: &str) -> Option<
         }
         Cause::AddressForbidden => {
             "set `reviewer.base_url` to a public URL, or connect the workspace's review function to your private \
-             network (docs/guides/reviewer.md)"
+             network (docs/guides/language-model.md)"
         }
         Cause::Unavailable if matches!(binding, ReviewerBinding::Bedrock { .. }) => {
             "test again; if the model remains unavailable, choose one that runs in the region where plangate is \

@@ -106,7 +106,7 @@ pub struct PrincipalSpec {
     pub bot: bool,
     /// Whether a person can ask this bot to write a change, as with a coding agent. Its changes then need two
     /// approvers, and are never auto-approved. Allowed only for a bot. If omitted, it is `false` for Dependabot and
-    /// Renovate, and `true` for other new bots with a GitHub or GitLab account. See docs/guides/people.md#register-a-bot.
+    /// Renovate, and `true` for other new bots with a GitHub or GitLab account. See docs/guides/bots.md.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub writes_on_request: Option<bool>,
     /// The IAM roles that identify this person or bot to the CLI and the API. A person who uses only Slack, pull

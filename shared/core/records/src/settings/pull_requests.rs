@@ -23,11 +23,11 @@ pub struct PullRequestRules {
     #[serde(default = "everything")]
     pub require: Vec<Requirement>,
     /// The names of the pull request's checks that `checks-passed` counts. Each must appear and pass. If omitted, all
-    /// checks count. See docs/guides/pull-requests.md#checks.
+    /// checks count. See docs/guides/required-checks.md#choose-which-ci-checks-must-pass.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub checks: Option<Vec<Label>>,
     /// The names of checks that must also pass on the merged commit when `checks-passed` is required. If omitted, none
-    /// must, except in workspaces created before release 0.5, where all must. See docs/guides/pull-requests.md#checks.
+    /// must, except in workspaces created before release 0.5, where all must. See docs/guides/required-checks.md#choose-which-ci-checks-must-pass.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub merge_checks: Option<Vec<Label>>,
     /// Allows approving and rejecting runs in pull request comments. With `apply: on-merge`, an approver's review also
@@ -53,13 +53,13 @@ pub struct PullRequestRules {
     #[schemars(!skip_serializing_if)]
     pub propose_on_merge: bool,
     /// Lets a person who only merged someone else's reviewed commits approve the run. See
-    /// docs/guides/pull-requests.md#decide-who-merges-and-who-approves.
+    /// docs/guides/review-as-approval.md#decide-who-merges-and-who-approves.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     #[schemars(!skip_serializing_if)]
     pub reviewer_may_merge: bool,
     /// Extends `reviewer_may_merge` to the pull requests of a registered bot, if GitHub or GitLab shows that only this
     /// bot pushed. One person can then review, merge and approve its update. See
-    /// docs/guides/pull-requests.md#let-a-bot-merge-updates.
+    /// docs/guides/bots.md#let-the-reviewer-merge.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     #[schemars(!skip_serializing_if)]
     pub reviewer_may_merge_bots: bool,

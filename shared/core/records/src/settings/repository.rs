@@ -167,7 +167,7 @@ pub struct Assignment {
     #[schemars(with = "Option<BTreeMap<String, String>>")]
     pub env: BTreeMap<String, String>,
     /// The ids or names of workspaces that are applied before this workspace when one change affects both. See
-    /// docs/guides/workspaces.md#apply-workspaces-in-order.
+    /// docs/guides/order.md.
     #[serde(default, skip_serializing_if = "Vec::is_empty", deserialize_with = "one_or_several")]
     #[schemars(with = "Option<Names>")]
     pub after: Vec<String>,

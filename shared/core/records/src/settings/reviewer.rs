@@ -47,7 +47,7 @@ pub enum ReviewerBinding {
     /// Rego rules review the plan, without a model. A plan passes only if the rules accept every change in it.
     Rules {
         /// The built-in rule sets to use. A change passes if any set or any of `modules` accepts it. If both are
-        /// omitted, `basic` is used. See docs/guides/reviewer.md#rule-sets.
+        /// omitted, `basic` is used. See docs/guides/rule-sets.md.
         #[serde(default, skip_serializing_if = "Vec::is_empty")]
         sets: Vec<NamedSet>,
         /// Your own review rules, as Rego v1 modules by file name. They define the set `accept` in `package main`. At

@@ -234,12 +234,12 @@ pub struct WorkspaceSpec {
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub backend: Option<KeptBackend>,
     /// Turns on side-by-side mode: the location of a state that another tool still applies. While this is set, the
-    /// workspace plans against that state and cannot apply. See docs/guides/migrating.md#side-by-side-mode.
+    /// workspace plans against that state and cannot apply. See docs/guides/side-by-side.md.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub beside: Option<StateLocation>,
     /// Where your previous tool has the state, such as `s3://acme-states/shop.tfstate`, or `unknown`. `plangate repo init`
     /// writes it. A workspace without a state then applies nothing until that state is copied, or an administrator
-    /// starts it empty. No two workspaces can have the same location. See docs/guides/migrating.md#migrate-your-states.
+    /// starts it empty. No two workspaces can have the same location. See docs/guides/migrating.md.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     #[schemars(length(max = 1024), pattern(schema::LINE))]
     pub old_state: Option<String>,
@@ -258,16 +258,16 @@ pub struct WorkspaceSpec {
     #[schemars(pattern(schema::expand("^arn:aws<text>:role/plangate/apply/<text><workspace><text>$")))]
     pub apply_role: String,
     /// The roles in the target account, if the infrastructure is in another AWS account than plangate. `plan_role` and
-    /// `apply_role` then only assume these roles. See docs/guides/permissions.md#other-aws-accounts.
+    /// `apply_role` then only assume these roles. See docs/operate/accounts.md.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub estate: Option<Estate>,
     /// Maps the AWS profiles and `assume_role` blocks in the configuration to the roles that plans and applies use
-    /// instead. See docs/guides/permissions.md#aws-profiles-and-roles.
+    /// instead. See docs/guides/credentials.md#map-aws-profiles-and-roles.
     #[serde(skip_serializing_if = "Vec::is_empty", default)]
     #[schemars(length(max = MOST_ROLES))]
     pub aws_roles: Vec<AwsRole>,
     /// Environment variables for providers. Each entry has exactly one of `value`, `parameter`, `identity_token` and
-    /// `identity_token_file`. See docs/guides/permissions.md#environment-variables.
+    /// `identity_token_file`. See docs/guides/provider-variables.md.
     #[serde(skip_serializing_if = "Vec::is_empty", default)]
     #[schemars(length(max = MOST_VARIABLES))]
     pub environment: Vec<EnvironmentVariable>,
@@ -283,18 +283,18 @@ pub struct WorkspaceSpec {
     #[schemars(length(max = 64))]
     pub secrets: Vec<SecretReference>,
     /// The OpenTofu or Terraform CLI workspace (`terraform.workspace`) to select. The state key must then have the form
-    /// `PREFIX/NAME/KEY`. If omitted, `default` is used. See docs/guides/workspaces.md#use-terraformworkspace.
+    /// `PREFIX/NAME/KEY`. If omitted, `default` is used. See docs/reference/differences.md#use-terraformworkspace.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     #[schemars(pattern("^[A-Za-z0-9_-]{1,90}$"), extend("not" = { "const": "default" }))]
     pub engine_workspace: Option<String>,
     /// The name of the repository's root directory as it appears in `path.cwd` and `abspath()`. If omitted, the first
     /// applied run that reads an absolute path fixes the name. Setting it also switches an upgraded workspace from its
-    /// former paths to those of a checkout. See docs/guides/workspaces.md#use-absolute-paths.
+    /// former paths to those of a checkout. See docs/reference/differences.md#use-absolute-paths.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     #[schemars(pattern(r"^[ -.0-~]{1,255}$"), extend("not" = { "enum": [".", ".."] }))]
     pub top_folder: Option<String>,
     /// Values for input variables, which must not be secret. They override `var_files` and the values that a run is
-    /// proposed with. See docs/guides/workspaces.md#set-variables-and-secrets.
+    /// proposed with. See docs/guides/variables.md.
     #[serde(skip_serializing_if = "BTreeMap::is_empty", default)]
     #[schemars(extend("propertyNames" = { "pattern": schema::VARIABLE }, "maxProperties" = 200))]
     pub variables: BTreeMap<String, Value>,
@@ -305,11 +305,11 @@ pub struct WorkspaceSpec {
     #[schemars(inner(length(max = 512), pattern(schema::expand(r"^[^/~\\<control>-][^\\<control>]*$"))))]
     pub var_files: Vec<String>,
     /// Credentials for private provider registries, and a provider mirror. See
-    /// docs/guides/workspaces.md#use-private-registries-and-mirrors.
+    /// docs/guides/providers.md#use-private-registries-and-mirrors.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub providers: Option<ProviderSources>,
     /// The other workspaces whose outputs this workspace's configuration reads. When one change affects both, the other
-    /// workspace is applied first. See docs/guides/workspaces.md#let-one-workspace-read-anothers-outputs.
+    /// workspace is applied first. See docs/guides/layers.md.
     #[serde(skip_serializing_if = "Vec::is_empty", default)]
     #[schemars(length(max = MOST_READS))]
     pub reads: Vec<Read>,
@@ -329,17 +329,17 @@ pub struct WorkspaceSpec {
     pub apply_minutes: Option<u16>,
     /// Starts the apply task as soon as a run is awaiting approval, and keeps the task waiting for up to this many
     /// minutes, so that the apply starts sooner. If omitted, the task starts after the approval. See
-    /// docs/operate/monitoring.md#a-task-that-waits-for-the-approval.
+    /// docs/operate/task-size.md#start-the-apply-task-before-the-approval.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     #[schemars(range(min = 1, max = LONGEST_WAIT))]
     pub apply_ahead_minutes: Option<u16>,
     /// The Fargate task size for plans and applies. For example, `{"cpu": 2048, "memory": 8192}` is 2 vCPU and 8 GiB.
     /// If omitted, the stack parameters `RunnerCpu` and `RunnerMemory` apply. See
-    /// docs/operate/monitoring.md#the-size-of-a-task.
+    /// docs/operate/task-size.md#change-the-task-size.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub task_size: Option<TaskSize>,
     /// The number of concurrent operations in plans and applies (`-parallelism`). If omitted, OpenTofu and Terraform
-    /// use 10. See docs/operate/monitoring.md#parallelism.
+    /// use 10. See docs/operate/task-size.md#parallelism.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     #[schemars(range(min = 1, max = MOST_PARALLELISM))]
     pub parallelism: Option<u16>,
@@ -348,7 +348,7 @@ pub struct WorkspaceSpec {
     #[schemars(range(min = 60, max = LONGEST_PLAN_EXPIRY))]
     pub plan_expiry_seconds: u32,
     /// Turns on auto-approval: a plan without findings is approved automatically if the automated reviewer (`reviewer`)
-    /// also accepts it. Cannot be combined with `manages_gate`. See docs/guides/policies.md#automatic-approval.
+    /// also accepts it. Cannot be combined with `manages_gate`. See docs/guides/reviewer.md.
     #[serde(default)]
     pub automatic_approval: bool,
     /// Limits auto-approval per day, starting at midnight UTC. Further runs require manual approval. If omitted, the
@@ -357,7 +357,7 @@ pub struct WorkspaceSpec {
     pub automatic_approval_budget: Option<ApprovalBudget>,
     /// Turns on shadow mode: the automated reviewer examines plans without findings, but its verdicts have no effect,
     /// and are only compared with the approvers' decisions. Requires a `reviewer` other than `always-escalate`. Cannot
-    /// be combined with `automatic_approval` or `manages_gate`. See docs/guides/reviewer.md#shadow-mode.
+    /// be combined with `automatic_approval` or `manages_gate`. See docs/guides/reviewer.md#evaluate-a-reviewer-in-shadow-mode.
     #[serde(skip_serializing_if = "std::ops::Not::not", default)]
     #[schemars(!skip_serializing_if)]
     pub shadow_review: bool,
@@ -383,7 +383,7 @@ pub struct WorkspaceSpec {
     #[schemars(length(max = LONGEST_REVIEW_POLICY), pattern(r"^[^\u0000-\u0008\u000b-\u001f\u007f-\u009f]*$"))]
     pub review_policy: String,
     /// The Slack channel in which this workspace's runs are posted and can be approved. If omitted, they are not
-    /// posted. See docs/guides/approving.md#in-slack.
+    /// posted. See docs/guides/slack.md#cards-and-buttons.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub slack: Option<SlackChannel>,
     /// The number of hours between scheduled drift checks. If omitted, no drift checks are scheduled.
@@ -391,7 +391,7 @@ pub struct WorkspaceSpec {
     #[schemars(range(min = 1, max = 720))]
     pub drift_hours: Option<u16>,
     /// Starts a plan-only run after each apply, to confirm that no changes remain. Always on in a workspace with signed
-    /// approvals. See docs/guides/drift.md#confirmed-applies.
+    /// approvals. See docs/guides/drift.md#confirm-that-an-apply-took-effect.
     #[serde(skip_serializing_if = "std::ops::Not::not", default)]
     #[schemars(!skip_serializing_if)]
     pub confirm_applies: bool,
@@ -401,7 +401,7 @@ pub struct WorkspaceSpec {
     pub pull_requests: Option<PullRequestRules>,
     /// What CI pipelines do with a variant, which is a set of variable values that `plangate reassemble` found to avoid
     /// a plan's findings: only record it (`shadow`), or also suggest it in the pull request (`suggest`). See
-    /// docs/guides/reviewer.md#suggest-variants-in-pull-requests.
+    /// docs/guides/variants.md#suggest-variants-in-pull-requests.
     #[serde(default, skip_serializing_if = "Variants::are_shadows")]
     #[schemars(!skip_serializing_if)]
     pub variants: Variants,

@@ -17,7 +17,7 @@ use crate::taint::{ComputingBlocks, Exposure, matches_header};
 const ADDRESSES: [&str; 3] = ["/diagnostic/address", "/hook/resource/addr", "/change/resource/addr"];
 /// The control plane reads the progress of an apply from these messages. They have values only in brackets.
 const PROGRESS: [&str; 4] = ["apply_start", "apply_progress", "apply_complete", "apply_errored"];
-const REASON: &str = "it can repeat what is computed from a secret (docs/guides/masking.md#computed-values)";
+const REASON: &str = "it can repeat what is computed from a secret (docs/guides/omitted-errors.md)";
 
 /// Replaces the omitted text of this common first error.
 const UNSET_VARIABLE: &str =

@@ -1,4 +1,4 @@
-//! The closed list of marked values whose copies stay readable. `docs/guides/masking.md` gives the reason for each.
+//! The closed list of marked values whose copies stay readable. `docs/reference/redaction.md` gives the reason for each.
 
 use std::net::IpAddr;
 

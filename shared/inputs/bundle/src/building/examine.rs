@@ -213,7 +213,7 @@ fn unset_variables(source: &Source, blocks: &[&Block], given: &BTreeSet<String>)
     let names = unset.join("`, `");
     let message = format!(
         "no variable file sets `{names}`: use the workspace's `var_files` or `secrets` \
-         (docs/guides/workspaces.md#set-variables-and-secrets)"
+         (docs/guides/variables.md)"
     );
     Some(Obstacle::unset_variables(place(source), &unset, message))
 }

@@ -108,17 +108,17 @@ const fn error(code: &'static str, message: &'static str) -> Kind {
 
 const PROFILE: Kind = setting(
     "aws-profile",
-    "map this AWS profile in the workspace's `aws_roles` (docs/guides/permissions.md#aws-profiles-and-roles)",
+    "map this AWS profile in the workspace's `aws_roles` (docs/guides/credentials.md#map-aws-profiles-and-roles)",
 );
 const ROLE: Kind = setting(
     "assume-role",
     "map this IAM role in the workspace's `aws_roles`, so that plans use a read-only role \
-     (docs/guides/permissions.md#aws-profiles-and-roles)",
+     (docs/guides/credentials.md#map-aws-profiles-and-roles)",
 );
 const NO_REGION: Kind = setting(
     "aws-region",
     "the AWS provider has no region, and the runner does not inherit one from your pipeline or profile: set \
-     `region`, or `default_region` on the workspace (docs/guides/permissions.md#default-region)",
+     `region`, or `default_region` on the workspace (docs/guides/credentials.md#set-the-default-aws-region)",
 );
 const ACCESS_KEY: Kind = edit(
     "aws-credentials",
@@ -138,11 +138,11 @@ const WEB_IDENTITY: Kind = edit(
 const REMOTE_STATE: Kind = setting(
     "remote-state",
     "this `terraform_remote_state` gets only the published outputs of a workspace if `reads` maps its state \
-     location to that workspace. Otherwise it reads the whole state (docs/guides/workspaces.md#let-one-workspace-read-anothers-outputs)",
+     location to that workspace. Otherwise it reads the whole state (docs/guides/layers.md)",
 );
 const PROGRAM: Kind = setting(
     "program",
-    "the configuration runs a program that is not in the runner's default image (docs/guides/workspaces.md#run-scripts-and-other-programs)",
+    "the configuration runs a program that is not in the runner's default image (docs/guides/programs.md)",
 );
 pub(super) const PROGRAM_FILES: &str = "scripts on the runner get the repository's tracked files, but no git history. To plan a pull request that \
     changes only a file that a script reads, list that file under `include` in `plangate.yaml`";
@@ -150,7 +150,7 @@ const SCRIPTS: Kind = setting("files", PROGRAM_FILES);
 const LAMBDA_SOURCE: Kind = setting(
     "program",
     "with `source_path`, this module runs `python3`: add Python and the module's build tools to the runner's \
-     image (docs/guides/workspaces.md#run-scripts-and-other-programs)",
+     image (docs/guides/programs.md)",
 );
 const DOCKER: Kind = edit(
     "docker",
@@ -165,7 +165,7 @@ const CALLER: Kind = setting(
     "assume-role",
     "this provider depends on the ARN from `aws_caller_identity`, which is the plan role's ARN even during the \
      apply: in `aws_roles`, map the role that the provider chooses for that ARN \
-     (docs/guides/permissions.md#aws-profiles-and-roles)",
+     (docs/guides/credentials.md#map-aws-profiles-and-roles)",
 );
 const OUTPUT_PATH: Kind =
     error("output-path", "the runner cannot write to this path: use a path under `path.module` or `/tmp`");
@@ -178,12 +178,12 @@ const OLD_ENGINE: Kind =
 const WORKSPACE: Kind = setting(
     "engine-workspace",
     "`terraform.workspace` is `default` on the runner, even with a `cloud` block, unless the workspace sets \
-     `engine_workspace` (docs/guides/workspaces.md#use-terraformworkspace)",
+     `engine_workspace` (docs/reference/differences.md#use-terraformworkspace)",
 );
 const OWN_PATH: Kind = setting(
     "own-path",
     "this expression reads an absolute path, which on the runner matches your checkout only from the \
-     repository's directory name onward (docs/guides/workspaces.md#use-absolute-paths)",
+     repository's directory name onward (docs/reference/differences.md#use-absolute-paths)",
 );
 
 /// The first use of each kind.

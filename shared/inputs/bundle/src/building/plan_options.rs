@@ -29,8 +29,8 @@ pub fn shown(option: &str) -> String {
 pub fn removal_advice(option: &str) -> &'static str {
     if option == "refresh" {
         "but plangate always refreshes the state, because findings depend on what really exists: remove it \
-         (docs/guides/workspaces.md#unsupported-features)"
+         (docs/reference/differences.md#unsupported-features)"
     } else {
-        "but the runner would not get that argument: remove it (docs/guides/workspaces.md#destroy-replace-or-refresh-resources)"
+        "but the runner would not get that argument: remove it (docs/guides/propose.md#destroy-replace-or-refresh-resources)"
     }
 }

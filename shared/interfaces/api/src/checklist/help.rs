@@ -109,9 +109,10 @@ const fn advice(code: StepCode) -> (&'static str, &'static str) {
         }
         StepCode::LiftFreeze => ("lift the freeze", "`plangate status` says who has frozen it, and why."),
         StepCode::WaitForPlan => ("wait for the plan", ""),
-        StepCode::Wait => {
-            ("wait for something else", "The change continues by itself once that has finished. The comment names it.")
-        }
+        StepCode::Wait => (
+            "wait for a check or a run",
+            "The change continues by itself once that has finished. The comment names it.",
+        ),
         StepCode::WaitForApply => ("wait for the apply", ""),
         StepCode::SeeComment => ("read the comment", ""),
     }

@@ -63,7 +63,7 @@ fn every_action_set_has_its_own_words() {
 fn every_reason_of_the_engines_is_explained() {
     for (actions, reason, words) in [
         (r#""delete","create""#, "replace_because_tainted", "it is tainted"),
-        (r#""delete","create""#, "replace_because_tainted", "docs/guides/drift.md#change-the-state"),
+        (r#""delete","create""#, "replace_because_tainted", "docs/guides/state-surgery.md"),
         (r#""delete","create""#, "replace_because_cannot_update", "it cannot be changed in place"),
         (r#""delete","create""#, "replace_by_request", "this run asks for it"),
         (r#""delete","create""#, "replace_by_triggers", "`replace_triggered_by`"),

@@ -117,7 +117,7 @@ fn only_copy_refusal(spec: &WorkspaceSpec, change: &str, tracker: &StateTracker)
             unsaved.run
         ),
         None => "plangate may hold the only current copy of its migrated state. Give the state back first with \
-                 `plangate repo leave` (docs/guides/migrating.md#leave-plangate)"
+                 `plangate repo leave` (docs/guides/leave.md#if-the-states-are-sealed)"
             .to_owned(),
     };
     let message = format!("the workspace `{}` cannot be {change}, because {cause}", spec.name);

@@ -16,7 +16,7 @@ fn metrics_have_few_dimension_values_and_none_is_a_run_or_workspace() {
         assert!(metric.by().is_some() || metric.total(), "{} is told nowhere", metric.name());
         names += values + usize::from(metric.total());
     }
-    // CloudWatch charges for each metric. `docs/operate/monitoring.md` contains the costs.
+    // CloudWatch charges for each metric. `docs/operate/costs.md` contains the costs.
     assert!(names < 200, "{names}");
     let by = |metric: &Metric| metric.by().map(|by| by.name()).unwrap_or_default();
     assert!(Metric::ALL.iter().all(|metric| !["Run", "Workspace"].contains(&by(metric))));

@@ -12,9 +12,9 @@ use crate::building::obstacles::{Obstacle, provider_of};
 use crate::configuration::flows::FlowGraph;
 
 const CREDENTIALS: &str = "if this provider needs credentials, set them in the workspace's `environment` \
-    (docs/guides/permissions.md#environment-variables)";
+    (docs/guides/provider-variables.md)";
 const PRIVATE_REGISTRY: &str = "if this registry needs a token, add it to the workspace's `providers.credentials` \
-    (docs/guides/workspaces.md#use-private-registries-and-mirrors)";
+    (docs/guides/providers.md#use-private-registries-and-mirrors)";
 
 /// The needs of all blocks that are not switched off. `further` are the files that Terragrunt adds to the root module.
 pub(super) fn find(analysis: Option<&Analysis>, further: &[(String, Body)]) -> Vec<Obstacle> {
