@@ -9,6 +9,7 @@ use plangate_control::conditions::forecast::{Staleness, finding_of_branch, stale
 use plangate_control::table::rows::LockRow;
 use plangate_control::waiting::freeze_state::active_freeze;
 use plangate_control::workspaces::branch_facts::{BranchFacts, BranchHead};
+use plangate_git_hosts::CallError;
 use plangate_records::automated_review::reviewed_plan::Doubt;
 use plangate_records::pull_request::command::listed;
 use plangate_records::pull_request::requirements::Stage;
@@ -39,12 +40,14 @@ impl Surveyor<'_> {
     /// Reads what the merge would bring into each workspace besides the pull request.
     pub(super) async fn foresee_branch(&mut self, situation: &mut Situation) -> Result<(), ReconcileError> {
         let waiting = plans_for_merge(situation).filter(|run| run.collects_approvals());
+        let mut has_push = false;
         for workspace in Vec::from_iter(waiting.map(|run| run.workspace.clone())) {
             let Some(applies) = situation.survey.histories.get(&workspace) else { continue };
             if situation.other_target(&workspace).is_some() {
                 continue;
             }
             let landings = self.included_landings(situation, &workspace, applies).await?;
+            has_push |= landings.list.iter().any(|landing| landing.number().is_none());
             let finding = finding_of_branch(BranchFacts {
                 included: Box::pin(self.unapplied_changes(situation, &workspace, applies, &landings)).await?,
                 is_complete: landings.is_complete,
@@ -58,6 +61,12 @@ impl Surveyor<'_> {
                 earlier = Box::pin(self.contents_of(situation, &workspace, applies, landings)).await?.earlier;
             }
             situation.survey.branch_forecasts.insert(workspace, BranchForecast { earlier, finding });
+        }
+
+        // Auto-merge follows a review within seconds. If it has come since the pull request was read, the pull request's own merge
+        // looks like somebody's push, and the review would stop counting.
+        if has_push && self.forge.pull_request(self.id.number).await?.is_some_and(|facts| facts.merged_as.is_some()) {
+            return Err(CallError::later("merged_meanwhile").into());
         }
         Ok(())
     }

@@ -51,3 +51,18 @@ async fn a_late_read_conceals_neither_an_edit_nor_the_commit_that_a_cancel_is_fo
         assert_eq!(team.applies.len(), 1, "{event}");
     }
 }
+
+#[tokio::test]
+async fn a_merge_that_comes_while_its_review_is_read_applies_the_plan() {
+    let mut team = on_merge_team(true, false).await;
+    let number = team.opens(ANA).await;
+    team.host.get().merges_meanwhile = Some((number, ANA));
+    team.reviews(number, BOB).await;
+    assert!(team.host.get().merges_meanwhile.is_none());
+    //X    assert_eq!(team.plan_of(number).expected_merges(), None);
+
+    team.webhook(number).await;
+    let merge = team.host.get().tip();
+    team.repeats_job_of_merge(merge).await;
+    assert_eq!(team.plan_of(number).status, Status::Applied);
+}

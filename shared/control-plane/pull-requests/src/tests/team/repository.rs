@@ -144,6 +144,8 @@ pub(super) struct Repository {
     pub(super) with_settings: BTreeSet<String>,
     /// Whether the first read after each edit of a comment, and after each push to a pull request, misses it.
     pub(super) has_late_reads: bool,
+    /// The pull request that is merged just before the next read of the branch, and by whom.
+    pub(super) merges_meanwhile: Option<(u64, u64)>,
     read_edits: BTreeMap<u64, Option<LastEdit>>,
     read_heads: BTreeMap<u64, CommitId>,
     /// The time of the reconciliation in progress.
@@ -528,6 +530,10 @@ impl GitHost for Host {
     }
 
     async fn branch_head(&self, branch: &str) -> Result<Option<CommitId>, CallError> {
+        let meanwhile = self.get().merges_meanwhile.take();
+        if let Some((number, by)) = meanwhile {
+            self.get().merge(number, by, Method::Squash);
+        }
         Ok((branch == "main").then(|| self.request().tip()))
     }
 
