@@ -2,13 +2,14 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use plangate_base::ids::RunId;
+use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::record_format::{FormatFeature, RecordFormat};
 use plangate_base::time::Timestamp;
 use plangate_control::Error;
 use plangate_control::documents::known_workspace;
 use plangate_control::ports::store::{Key, MOST_KEYS, Store};
-use plangate_control::pull_requests::records::followed;
+use plangate_control::pull_requests::checklists::Checklists;
+use plangate_control::pull_requests::records::{PullRequestRecord, followed};
 use plangate_control::table::keys::{
     checked_commit_of_key, pull_request_of_key, pushed_commit_of_key, run_key, run_of_key,
 };
@@ -62,6 +63,7 @@ pub(crate) async fn concerned<'a>(
     let mut planned_workspaces = BTreeSet::new();
     let mut may_resume = BTreeMap::new();
     let mut checks = Vec::new();
+    let mut changed_states = BTreeSet::new();
     for runs in runs.chunks(MOST_KEYS) {
         let keys: Vec<Key> = runs.iter().map(|(run, _)| run_key(run)).collect();
         for ((run, position), item) in runs.iter().zip(store.get_all(&keys).await?) {
@@ -70,6 +72,7 @@ pub(crate) async fn concerned<'a>(
                 Ok(RunRow { run, .. }) => {
                     if run.status.is_terminal() && !run.is_preview() {
                         applied.entry(run.workspace.clone()).or_insert(*position);
+                        changed_states.extend(run.apply.as_ref().map(|_| run.workspace.clone()));
                     } else if run.status.is_terminal() && run.origin == Origin::Ci {
                         planned.insert(run.id.clone(), *position);
                         planned_commits.extend(run.commit().cloned());
@@ -103,10 +106,14 @@ pub(crate) async fn concerned<'a>(
         }
     }
 
-    // Where applies follow the merge, an open pull request shows nothing about them. Older formats do not record which are open.
+    // Where applies follow the merge, an open pull request shows nothing about them, except that they outdate a plan that its merge
+    // would apply. Older formats do not record which are open.
     let mut applied_after_merge = BTreeSet::new();
+    let mut overtaken = BTreeSet::new();
     for workspace in applied.keys().filter(|_| format.allows(FormatFeature::WaysOut)) {
         let rules = known_workspace(store, workspace).await.ok().and_then(|spec| spec.pull_requests);
+        let applies_on_merge = rules.as_ref().is_some_and(|rules| rules.apply == ApplyTime::OnMerge);
+        overtaken.extend(changed_states.get(workspace).filter(|_| applies_on_merge));
         applied_after_merge.extend(rules.filter(|rules| rules.apply != ApplyTime::BeforeMerge).map(|_| workspace));
     }
 
@@ -127,12 +134,13 @@ pub(crate) async fn concerned<'a>(
             // A record that is being changed may be about to name the commit or the run.
             if is_leased
                 || may_be_reverted
-                || record.newest.is_some_and(|newest| {
+                || record.newest.as_ref().is_some_and(|newest| {
                     commits.contains_key(&newest.commit) || planned_commits.contains(&newest.commit)
                 })
                 || record.runs.iter().any(|(workspace, run)| shows_apply(workspace) || planned.contains_key(run))
                 || record.unplanned.keys().any(shows_apply)
                 || record.awaited_checks.iter().any(|commit| checked.contains_key(commit))
+                || is_newly_overtaken(store, &record, &overtaken).await?
             {
                 found.entry(to_lowercase(record.id)).or_insert(*earliest);
             }
@@ -141,6 +149,20 @@ pub(crate) async fn concerned<'a>(
     let mut found: Vec<_> = found.into_iter().map(|(id, position)| (position, id)).collect();
     found.sort();
     Ok(Concerned { pull_requests: found, progressed, checks })
+}
+
+/// Whether a reviewer could spend a review on a plan in one of `workspaces`. Each plan is told once, which spares the forge's requests.
+async fn is_newly_overtaken(
+    store: &dyn Store,
+    record: &PullRequestRecord,
+    workspaces: &BTreeSet<&WorkspaceId>,
+) -> Result<bool, Error> {
+    let plans: Vec<_> = workspaces.iter().filter_map(|workspace| record.runs.get(workspace)).collect();
+    if plans.is_empty() {
+        return Ok(false);
+    }
+    let shown = Checklists::load(store, &record.id).await?;
+    Ok(plans.into_iter().any(|run| !shown.is_out_of_date(run)))
 }
 
 /// The id as the keys of the table have it.

@@ -5,7 +5,7 @@
 
 use std::collections::BTreeMap;
 
-use plangate_api::{Checklist, DecisionPlace, RunView, StepCode};
+use plangate_api::{ChangeState, Checklist, DecisionPlace, RunView, StepCode};
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::purpose::PullRequestId;
 use plangate_base::time::Timestamp;
@@ -115,6 +115,12 @@ impl Checklists {
     fn of_other(&self, run: &Run, counts: impl Fn(&RunId) -> bool) -> Option<&Checklist> {
         let (_, entry) = self.runs.iter().find(|(id, entry)| entry.workspace == run.workspace && counts(id))?;
         self.distinct.get(entry.checklist)
+    }
+
+    /// Whether people have been told that the plan of this run is out of date.
+    pub fn is_out_of_date(&self, run: &RunId) -> bool {
+        let checklist = self.runs.get(run).and_then(|entry| self.distinct.get(entry.checklist));
+        checklist.is_some_and(|checklist| checklist.state == ChangeState::OutOfDate)
     }
 
     /// Whether a step sends people to Slack for the log of a failed run.

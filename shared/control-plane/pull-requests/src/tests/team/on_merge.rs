@@ -163,7 +163,8 @@ async fn an_open_pull_request_keeps_nobody_waiting() {
     let other = team.approved_pull_request().await;
     team.says(open, ANA, "apply").await;
     team.squashes(other).await;
-    assert_eq!((team.plan_of(open).status, team.plan_of(other).status), (Status::AwaitingApproval, Status::Applied));
+    assert_eq!(team.plan_of(other).status, Status::Applied);
+    assert_eq!(team.plan_of(open).outdated(), Some(Outdated::OtherState));
 }
 
 #[tokio::test]
@@ -395,7 +396,7 @@ async fn the_approver_of_an_overtaken_plan_is_told_that_the_changes_are_the_same
     let (first, second) = (team.approved_pull_request().await, team.approved_pull_request().await);
     team.squashes(first).await;
     team.squashes(second).await;
-    assert_eq!(team.cause_of_fresh_run(second).await, Outdated::OtherFiles);
+    assert_eq!(team.cause_of_fresh_run(second).await, Outdated::OtherState);
     assert_eq!(team.waiting().await.unwrap().pull_request().unwrap().difference.as_ref().unwrap().total, 0);
 }
 

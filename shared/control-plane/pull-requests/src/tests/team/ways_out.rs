@@ -333,3 +333,16 @@ async fn a_pull_request_that_follows_a_failed_apply_still_shows_what_it_undoes()
     team.says(2, BOB, "apply").await;
     has(&told(&team.waiting().await.unwrap()), "This is a rollback");
 }
+
+#[tokio::test]
+async fn an_apply_wakes_an_open_pull_request_only_until_its_plan_is_shown_as_out_of_date() {
+    let mut team = super::on_merge::on_merge_team(true, false).await;
+    let open = team.opens(ANA).await;
+    let landed = team.lands(ANA, BOB).await;
+    assert_eq!(team.checklist(open).await.state, plangate_api::ChangeState::OutOfDate);
+
+    let key = run_key(&team.plan_of(landed).id);
+    let written = [(0, key.pk.as_str())].into_iter();
+    let woken = concerned(&team.world.store, team.world.format, team.world.now(), written).await.unwrap();
+    assert!(woken.pull_requests.iter().all(|(_, id)| id.number != open));
+}

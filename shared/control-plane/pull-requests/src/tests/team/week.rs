@@ -324,7 +324,7 @@ async fn sixteen_of_twenty_pull_requests_take_one_decision() {
             let Change { content, fate, passes_staging, .. } = cost.change;
             let workspaces = 1 + usize::from(passes_staging);
             let (cause, plans) = match (content, fate) {
-                (_, Fate::Overtaken) => (Some("other-files"), None),
+                (_, Fate::Overtaken) => (Some("other-state"), None),
                 (_, Fate::Fails) => (Some("apply-errored"), None),
                 (Content::Finding(Finding::OpenPort), _) => (Some("critical"), Some(workspaces)),
                 // The job of the merge confirms it.

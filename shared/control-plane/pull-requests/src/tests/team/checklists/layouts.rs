@@ -102,7 +102,6 @@ async fn another_apply_outdates_the_plan() {
     let mut team = team(false).await;
     let number = team.opens(ANA).await;
     team.lands(ANA, BOB).await;
-    team.webhook(number).await;
     team.assert_layout("out_of_date", number, MAX_WORDS_WITHOUT_FINDINGS).await;
 }
 
