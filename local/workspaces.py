@@ -25,6 +25,7 @@ from .slack import CHANNEL
 from .stack import REGION, ROOT, StackError
 
 GRANTED = ["read", "read-logs", "read-outputs", "propose", "destroy", "approve"]
+IGNORED = ("people", "bots", "parameters")
 
 
 @contextlib.contextmanager
@@ -84,6 +85,8 @@ def _for_sandbox(gate: deploy.Gate, path: pathlib.Path) -> settings.Settings:
 
 
 def _update_workspaces(gate: deploy.Gate, arguments: argparse.Namespace) -> None:
+    if ignored := [f"`{name}`" for name in IGNORED if _read(gate, arguments.settings)[0].get(name)]:
+        print(f"note: the sandbox takes only the workspaces of the settings, and ignores {', '.join(ignored)}")
     ids = install(_for_sandbox(gate, arguments.settings), arguments.settings, asks=not arguments.yes and sys.stdin.isatty())
     for person in (*shop.PEOPLE, "administrator"):
         play.put(gate, "grant", f"{person}-in-all", {"person": person, "workspaces": ["*"], "actions": GRANTED})
@@ -113,7 +116,9 @@ def main() -> None:
         secret.add_arguments(parser)
     else:
         parser.add_argument("--yes", action="store_true", help="ask nothing")
-    arguments = parser.parse_args(sys.argv[1 + is_secret:])
+    arguments, unknown = parser.parse_known_args(sys.argv[1 + is_secret:])
+    if unknown:
+        parser.error(f"the sandbox has no `{unknown[0]}`: it only sets up workspaces, and stores their secrets")
 
     try:
         gate = play.running()

@@ -107,7 +107,7 @@ fn best_places(approvers: &[&RunApprover]) -> Vec<DecisionPlace> {
 /// Why people are asked again, or more of them than usual.
 fn why_needed(run: &Run) -> Option<String> {
     if run.late_findings.is_some() {
-        return Some("A finding is newer than the plan, so approvals from before it do not count.".to_owned());
+        return Some("A finding was added after the plan was made, so earlier approvals do not count.".to_owned());
     }
     let own = run.pull_request_id().map(|id| format!("#{}", id.number));
     let counted = run.merges().iter().map(|merge| &merge.name).filter(|name| Some(*name) != own.as_ref());
