@@ -49,9 +49,10 @@ def section(requirement: str, sentence: str, shown: Evidence) -> str:
 def render() -> str:
     """The text of the page."""
     requirements = (ROOT / "docs/develop/requirements.md").read_text().split("\n## Deviations\n")[0]
+    unwrapped = re.sub(r"\n +", " ", requirements)
     shown = evidence()
     parts = [INTRODUCTION.rstrip()]
-    for topic, requirement, sentence in re.findall(r"^## (.+)$|^- \*\*(R\d+)\*\* (.+)$", requirements, re.MULTILINE):
+    for topic, requirement, sentence in re.findall(r"^## (.+)$|^- \*\*(R\d+)\*\* (.+)$", unwrapped, re.MULTILINE):
         parts.append(f"## {topic}" if topic else section(requirement, sentence, shown[requirement]))
     return "\n\n".join(parts) + "\n"
 

@@ -35,6 +35,12 @@ def test_the_page_has_every_requirement_and_is_up_to_date():
     assert conformance.PAGE.read_text() == page, "run `.venv/bin/python -m tests.conformance`"
 
 
+def test_a_requirement_of_several_lines_is_quoted_to_its_end():
+    rules = re.findall(r"^- \*\*R\d+\*\* (.+?)(?=\n\S|\n\n)", (ROOT / "docs/develop/requirements.md").read_text(), re.M | re.S)
+    page = " ".join(conformance.render().split())
+    assert len(rules) == len(ROWS) and [rule for rule in rules if " ".join(rule.split()) not in page] == []
+
+
 def test_the_allow_list_has_every_section_that_the_parser_reads():
     table = (ROOT / "docs/develop/requirements.md").read_text().partition("## The allow-list")[2].partition("\n## ")[0]
     source = "".join(path.read_text() for path in (ROOT / "shared/core/plan/src").rglob("*.rs"))
