@@ -59,7 +59,6 @@ async fn a_merge_that_comes_while_its_review_is_read_applies_the_plan() {
     team.host.get().merges_meanwhile = Some((number, ANA));
     team.reviews(number, BOB).await;
     assert!(team.host.get().merges_meanwhile.is_none());
-    //X    assert_eq!(team.plan_of(number).expected_merges(), None);
 
     team.webhook(number).await;
     let merge = team.host.get().tip();
