@@ -20,8 +20,8 @@ use crate::runs::confirmations::ConfirmationRow;
 use crate::runs::open::{fresh_run, open};
 use crate::runs::revoked_approvals;
 use crate::table::keys::{
-    UNCHECKED_READERS, apply_history_key, chain_head_key, lock_key, queue_key_of, readers_key, shown_reasons_key,
-    state_tracker_key, stops_key,
+    UNCHECKED_READERS, apply_history_key, chain_head_key, lock_key, migration_key, queue_key_of, readers_key,
+    shown_reasons_key, state_tracker_key, stops_key,
 };
 use crate::table::prefetch::PrefetchedStore;
 use crate::table::retry::Attempt;
@@ -121,7 +121,7 @@ pub(crate) async fn terminate(
     let (run_chain, ledger) = (Chain::Run(id.clone()), Chain::Workspace(workspace.clone()));
     let mut keys = vec![chain_head_key(&run_chain), chain_head_key(&ledger), lock_key(&workspace)];
     if before == Status::Applying {
-        keys.extend([state_tracker_key(&workspace), apply_history_key(&workspace)]);
+        keys.extend([state_tracker_key(&workspace), apply_history_key(&workspace), migration_key(&workspace)]);
     }
     keys.extend((!row.run.is_preview()).then(|| stops_key(&workspace)));
     let was_shown = matches!(before, Status::AwaitingApproval | Status::Approved | Status::Applying);
