@@ -149,6 +149,7 @@ def with_real_provider(programs, mirror, sizes):
             ahead = bench.ahead(sizes[0] + 1)
             laps += [bench.lap(size) for size in sizes[1:]]
             (world.stack.directory / "task-delay").write_text("0")
+            bench.warms_memory = True
             changes = [bench.lap(sizes[-1], revision) for revision in range(1, RUNS + 1)]
     print(f"\nthe real AWS provider; tasks start after {delay:.1f} s, which is calculated\n{real.table(first, laps, ahead)}")
     print(f"from the approval until `apply` itself starts: {laps[0].apply.until('apply'):.1f} s, with a waiting task {ahead.until('apply'):.1f} s")

@@ -4,6 +4,7 @@ Tasks start as late as on Fargate (aws_times.json). The provider calls the emula
 """
 
 import dataclasses
+import mmap
 import os
 import pathlib
 import re
@@ -42,6 +43,8 @@ exit $code
 """
 NOTE = re.compile(r"(\S+) (\S+)\n.*\n(\d+)m(\S+)s (\d+)m(\S+)s\n")
 TASK = "task"
+# More than the unpacked provider and the processes of a phase take.
+PHASE_BYTES = 3 << 30
 
 
 @dataclasses.dataclass(frozen=True)
@@ -106,6 +109,7 @@ class Bench:
     def __init__(self, world: Any, folder: pathlib.Path, mirror: pathlib.Path) -> None:
         self.world, self.mirror, self.server = world, mirror, folder / "server"
         self.notes, self.is_first = folder / "notes", folder / "is-first"
+        self.warms_memory = False
         self.notes.touch()
         self.notes.chmod(0o666)  # the engine may be another user
         self.engine = self._noted_engine(folder / "noted-engine")
@@ -148,6 +152,9 @@ class Bench:
 
     def _phase(self, act: Callable[[], object], is_task: bool = False) -> Phase:
         """Notes what `act` causes. A task ends a little after the run has gone on."""
+        if self.warms_memory:
+            # In a virtual machine, the first use of free memory can cost ten times as much as the next, as processor time of whoever uses it.
+            mmap.mmap(-1, PHASE_BYTES, flags=mmap.MAP_PRIVATE | mmap.MAP_POPULATE).close()
         before, begun = len(self.notes.read_text()), time.time()
         act()
         ended = time.time()
