@@ -16,7 +16,7 @@ const SIZE: usize = 46_000_000;
 /// How often each command runs. They alternate, and the shortest time counts, because noise only adds time.
 const ROUNDS: usize = 5;
 /// The memory that is allowed besides the share of the document, in bytes.
-const FIXED_MEMORY: f64 = 30e6;
+const FIXED_MEMORY: f64 = 20e6;
 
 /// The outputs, with their arguments.
 const OUTPUTS: [(&str, &[&str]); 3] = [
@@ -40,19 +40,19 @@ const CASES: [Case; 3] = [
     Case {
         name: "mixed",
         document: || plans::document(SIZE, plans::BUSY),
-        baselines: [(2.5, 71.0), (2.5, 71.0), (1.6, 71.0)],
+        baselines: [(2.5, 61.0), (2.5, 61.0), (1.6, 56.0)],
         goals: [(10.0, MOST_MEMORY), (10.0, MOST_MEMORY), (3.0, 1.5)],
     },
     Case {
         name: "fleet",
         document: || fleet::document(SIZE, Secrets::Numbered),
-        baselines: [(3.0, 90.0), (3.0, 90.0), (2.0, 96.0)],
+        baselines: [(3.0, 80.0), (3.0, 80.0), (2.0, 79.0)],
         goals: [(8.0, MOST_MEMORY), (8.0, MOST_MEMORY), (2.0, 2.25)],
     },
     Case {
         name: "secrets",
         document: || fleet::document(SIZE, Secrets::Random),
-        baselines: [(1.4, 107.0), (1.4, 107.0), (0.95, 109.0)],
+        baselines: [(1.4, 97.0), (1.4, 97.0), (0.95, 92.0)],
         goals: [(3.5, 1.5), (3.5, 1.5), (1.5, 2.25)],
     },
 ];
@@ -73,6 +73,12 @@ fn seconds_of_children() -> Outcome<f64> {
     Ok(ticks.sum::<Result<f64, _>>()? / 100.0)
 }
 
+/// The peak memory without the program's file. The state of the page cache decides how much of that is mapped.
+fn own_peak(process: &str) -> Outcome<f64> {
+    let code = resident(process, "RssFile")?;
+    Ok(resident(process, "VmHWM")? - code)
+}
+
 fn run(program: &str, arguments: &[&str], file: &Path) -> Outcome<Usage> {
     let before = seconds_of_children()?;
     let mut command = Command::new(program);
@@ -82,7 +88,7 @@ fn run(program: &str, arguments: &[&str], file: &Path) -> Outcome<Usage> {
     let (mut bytes, mut buffer) = (0.0, vec![0; 1 << 16]);
     // The kernel reports the peak only while the process lives. An output that is larger than the pipe keeps it alive.
     while output.read(&mut buffer)? > 0 {
-        bytes = resident(&child.id().to_string(), "VmHWM").unwrap_or(bytes);
+        bytes = own_peak(&child.id().to_string()).unwrap_or(bytes);
     }
     let ended = child.wait_with_output()?;
     if !ended.status.success() {
