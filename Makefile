@@ -65,7 +65,7 @@ workspace workspaces down: ONLY_NEEDS := python
 
 .PHONY: build-notice
 build-notice: prerequisites
-	@echo "Building plangate. The first time, this takes 10 to 15 minutes on two cores."
+	@echo "Building plangate. The first time, this takes 4 to 15 minutes on two cores."
 
 .PHONY: demo
 demo: $(if $(RELEASE),,build-notice) $(SANDBOX) ## show a dangerous pull request from its comment to its apply, in a local sandbox; ALL=1 adds more chapters; with RELEASE=URL, Rust is not needed
