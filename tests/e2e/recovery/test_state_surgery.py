@@ -131,8 +131,9 @@ def the_recipes_keep_every_object(world: Any, root: pathlib.Path, mirror: pathli
         forgetting, = repository.play(recipes.pop("Forget one instance"))
         assert changes(forgetting) == {f"module.billing.{GROUP}.refunds": ["forget"]}
 
-    # tests/real/test_state_entries.py plays these with the real providers.
-    assert set(recipes) == {"Move keys and passwords", "Generate the configuration of an import"}, "a recipe is not played"
+    # tests/real/test_state_entries.py plays the first two with the real providers, and test_servers.py the third with a real cluster.
+    elsewhere = {"Move keys and passwords", "Generate the configuration of an import", "Forget a resource that cannot be refreshed"}
+    assert set(recipes) == elsewhere, "a recipe is not played"
     assert repository.objects("shop") == {}
     assert repository.objects("platform") == {"/shop/orders": "ready"}
     assert repository.objects("billing") == {"/billing/invoices": "ready"}
