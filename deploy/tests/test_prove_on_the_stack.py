@@ -85,7 +85,7 @@ def test_broken_assumptions_are_not_held_and_the_trial_is_removed(stack, tmp_pat
 
     monkeypatch.setattr(installer, "install", broken)
     with pytest.raises(SystemExit, match="did not hold: schedules, firewall, denied-data, denied-keys, index-keys\n"
-                                         "the documentation page mentioned above is at .*/permissions.md$"):
+                                         "the documentation page mentioned above is at .*/refused-permissions.md$"):
         prove("--yes", "--release", str(release.folder), "--only", *SAMPLE)
     (trial,), screen = trials, capsys.readouterr().out
     text = (trial.folder / "report.json").read_text()
