@@ -15,10 +15,16 @@ def printed(cited):
     return json.loads(done.stdout).get("text", ""), done.stderr
 
 
+def is_section(place):
+    """Whether a place is a part of a page. The anchor of the title stands for the whole page."""
+    page, _, anchor = place.partition("#")
+    return bool(anchor) and anchor != (ROOT / page).read_text().splitlines()[0].removeprefix("# ").lower().replace(" ", "-")
+
+
 @pytest.mark.slow
 def test_each_citation_gives_its_page_or_section():
     command = ["git", "grep", "-hoIP", r"(?<![\w/.-])docs/[a-z/-]+\.md(#[\w-]+)?", "--", ":!releases"]
     cited = set(subprocess.check_output(command, cwd=ROOT, text=True).split())
     answers = {each: printed(each) for each in cited}
-    sections = {each for each in cited if "#" in MOVED.get(each, each)}
+    sections = {each for each in cited if is_section(MOVED.get(each, each))}
     assert [each for each, (text, said) in answers.items() if not text.startswith("##" if each in sections else "# ") or "no section" in said] == []
