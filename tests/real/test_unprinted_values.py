@@ -71,7 +71,8 @@ def test_planted_values_are_only_where_the_engine_prints_them(newcomer, tmp_path
 
     newcomer.approve(run)
     later = slack()
-    assert run in later and [value for value in [*PLANTED, generated] if later.count(value) > earlier.count(value)] == []
+    assert "Port 22" in later and "Port 22" not in earlier, "the search covers the card of the second plan"
+    assert [value for value in [*PLANTED, generated] if later.count(value) > earlier.count(value)] == []
 
     events.put_rule(Name="ignored", ScheduleExpression="rate(1 day)", Description="to be accepted")
     assert "to be accepted" in newcomer.plangate("bob", "show", newcomer.propose(folder, "--refresh-only", *options))
