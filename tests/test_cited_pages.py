@@ -6,7 +6,7 @@ import subprocess
 import pytest
 
 from local.generate.__main__ import PROGRAM
-from tests.test_manual import MOVED, ROOT
+from tests.test_manual import MOVED, ROOT, anchor_of
 
 
 def printed(cited):
@@ -18,7 +18,7 @@ def printed(cited):
 def is_section(place):
     """Whether a place is a part of a page. The anchor of the title stands for the whole page."""
     page, _, anchor = place.partition("#")
-    return bool(anchor) and anchor != (ROOT / page).read_text().splitlines()[0].removeprefix("# ").lower().replace(" ", "-")
+    return bool(anchor) and anchor != anchor_of((ROOT / page).read_text().splitlines()[0].removeprefix("# "))
 
 
 @pytest.mark.slow

@@ -23,11 +23,16 @@ def pages() -> list[pathlib.Path]:
     return [ROOT / name for name in listed.split()]
 
 
+def anchor_of(heading: str) -> str:
+    """The anchor that forges make of a heading."""
+    return re.sub(r"[^\w\- ]", "", heading.strip().lower()).replace(" ", "-")
+
+
 def anchors(page: pathlib.Path) -> set[str]:
     """The anchors of a page: of its headings, as forges make them, and those that it names."""
     text = page.read_text()
     headings = re.findall(r"^#+ (.+)$", re.sub(r"^```.*?^```", "", text, flags=re.S | re.M), re.M)
-    made = {re.sub(r"[^\w\- ]", "", heading.strip().lower()).replace(" ", "-") for heading in headings}
+    made = {anchor_of(heading) for heading in headings}
     return made | set(re.findall(r'<a name="([^"]+)">', text))
 
 
