@@ -15,8 +15,8 @@ use serde::Deserialize;
 
 /// The deepest nesting of a value that is read. Skipped values have no limit.
 pub const MAX_DEPTH: usize = 128;
-/// The most keys of an object that are compared each with each, which is faster than sorting so few.
-const FEW_KEYS: usize = 24;
+/// The most keys of an object that are compared one by one, which for so few is faster than sorting or bisecting.
+pub(crate) const FEW_KEYS: usize = 24;
 
 /// What is wrong with a text, and where. It contains no part of the text, because the text may be a secret.
 #[derive(Debug, Clone, PartialEq, Eq)]

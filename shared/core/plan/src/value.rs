@@ -3,7 +3,7 @@
 use std::borrow::Cow;
 use std::fmt;
 
-use crate::json::{JsonKind, MAX_DEPTH, ReadResult, Reader, key_order};
+use crate::json::{FEW_KEYS, JsonKind, MAX_DEPTH, ReadResult, Reader, key_order};
 
 /// The value of an attribute or an output.
 #[derive(Clone, PartialEq, Eq)]
@@ -19,8 +19,10 @@ pub enum Value<'a> {
     /// A list.
     Array(Box<[Value<'a>]>),
     /// An object, sorted by the bytes of its keys, without duplicate keys.
-    Object(Box<[(Cow<'a, str>, Value<'a>)]>),
+    Object(Fields<'a>),
 }
+
+type Fields<'a> = Box<[(Cow<'a, str>, Value<'a>)]>;
 
 impl<'a> Value<'a> {
     /// Reads the next value, at most [`MAX_DEPTH`] levels deep.
@@ -58,6 +60,7 @@ impl<'a> Value<'a> {
         reader.end().ok().map(|()| value)
     }
 
+    #[inline(always)]
     fn read_at(reader: &mut Reader<'a>, depth: usize, parts: &mut Parts<'a>) -> ReadResult<Self> {
         let kind = reader.kind()?;
         if depth > MAX_DEPTH {
@@ -68,26 +71,33 @@ impl<'a> Value<'a> {
             JsonKind::Bool => reader.bool().map(Self::Bool),
             JsonKind::Number => reader.number().map(Self::Number),
             JsonKind::String => reader.string().map(Self::String),
-            JsonKind::Array => {
-                let first = parts.items.len();
-                reader.array(|r, _| {
-                    let item = Self::read_at(r, depth + 1, parts)?;
-                    parts.items.push(item);
-                    Ok(())
-                })?;
-                Ok(Self::Array(parts.items.drain(first..).collect()))
-            }
-            JsonKind::Object => {
-                let first = parts.fields.len();
-                reader.object(|r, key| {
-                    // An error contains positions but no keys, because the proposer may choose the keys.
-                    let field = Self::read_at(r, depth + 1, parts).map_err(|error| error.within("*"))?;
-                    parts.fields.push((key, field));
-                    Ok(())
-                })?;
-                Ok(Self::Object(parts.object_from(first)))
-            }
+            JsonKind::Array => Self::read_list(reader, depth, parts).map(Self::Array),
+            JsonKind::Object => Self::read_object(reader, depth, parts).map(Self::Object),
         }
+    }
+
+    // Only containers cost a call.
+    #[inline(never)]
+    fn read_list(reader: &mut Reader<'a>, depth: usize, parts: &mut Parts<'a>) -> ReadResult<Box<[Self]>> {
+        let first = parts.items.len();
+        reader.array(|r, _| {
+            let item = Self::read_at(r, depth + 1, parts)?;
+            parts.items.push(item);
+            Ok(())
+        })?;
+        Ok(take_from(&mut parts.items, first))
+    }
+
+    #[inline(never)]
+    fn read_object(reader: &mut Reader<'a>, depth: usize, parts: &mut Parts<'a>) -> ReadResult<Fields<'a>> {
+        let first = parts.fields.len();
+        reader.object(|r, key| {
+            // An error contains positions but no keys, because the proposer may choose the keys.
+            let field = Self::read_at(r, depth + 1, parts).map_err(|error| error.within("*"))?;
+            parts.fields.push((key, field));
+            Ok(())
+        })?;
+        Ok(parts.object_from(first))
     }
 
     /// Skips the next value, with the same checks as [`Value::read`].
@@ -108,7 +118,6 @@ impl<'a> Value<'a> {
         }
     }
 
-    // Only containers cost a call.
     #[inline(never)]
     fn check_list(reader: &mut Reader<'a>, depth: usize) -> ReadResult<()> {
         reader.array(|r, _| Self::check_at(r, depth + 1))
@@ -122,6 +131,10 @@ impl<'a> Value<'a> {
     /// The field `key` of an object.
     pub fn field(&self, key: &str) -> Option<&Self> {
         match self {
+            // Most keys differ in their length, which is compared first.
+            Self::Object(fields) if fields.len() <= FEW_KEYS => {
+                fields.iter().find(|(name, _)| name == key).map(|(_, value)| value)
+            }
             Self::Object(fields) => {
                 let found = fields.binary_search_by(|(name, _)| key_order(name, key)).ok()?;
                 fields.get(found).map(|(_, value)| value)
@@ -241,18 +254,23 @@ struct Parts<'a> {
 }
 
 impl<'a> Parts<'a> {
-    /// With room for the attributes of a small resource.
+    /// With room for the attributes of a usual resource.
     fn of_resource() -> Self {
-        Self { items: Vec::new(), fields: Vec::with_capacity(16) }
+        Self { items: Vec::with_capacity(8), fields: Vec::with_capacity(64) }
     }
 
     /// Takes the fields from `first` on, sorted by their keys.
-    fn object_from(&mut self, first: usize) -> Box<[(Cow<'a, str>, Value<'a>)]> {
+    fn object_from(&mut self, first: usize) -> Fields<'a> {
         let fields = self.fields.get_mut(first..).unwrap_or_default();
         // The stable sort is faster here: it merges runs that are sorted already.
         fields.sort_by(|(one, _), (other, _)| key_order(one, other));
-        self.fields.drain(first..).collect()
+        take_from(&mut self.fields, first)
     }
+}
+
+/// Moves the parts from `first` on in one copy.
+fn take_from<T>(parts: &mut Vec<T>, first: usize) -> Box<[T]> {
+    parts.split_off(first).into_boxed_slice()
 }
 
 /// The text of a valid value that is not parsed yet. Most values of a plan are never needed.
@@ -350,6 +368,19 @@ mod tests {
             [Value::Number("123456789012345678901234567890"), Value::Number("-0.10")]
         );
         assert_eq!(value.field("b"), None);
+    }
+
+    #[test]
+    fn each_field_is_found_in_objects_of_any_size() {
+        for count in 0..3 * FEW_KEYS {
+            let fields = Vec::from_iter((0..count).rev().map(|number| format!(r#""k{number}":{number}"#)));
+            let text = format!("{{{}}}", fields.join(","));
+            let object = read(&text).unwrap();
+            for number in 0..count {
+                assert_eq!(object.get(&format!("k{number}")), &Value::Number(&number.to_string()));
+            }
+            assert_eq!(object.field(&format!("k{count}")), None);
+        }
     }
 
     #[test]

@@ -92,13 +92,7 @@ impl<'a> Row<'a> {
 
     /// The change with the values of some attributes.
     pub fn excerpt(&self, is_wanted: impl Fn(&str) -> bool) -> RowChange<'_, 'a> {
-        let parse = |side: RawValue<'a>| side.parse_fields(&is_wanted);
-        if !self.actions.is_no_op() || self.sides.before.map(RawValue::source) != self.sides.after.map(RawValue::source)
-        {
-            return self.change_with(self.sides, parse);
-        }
-        let change = self.change_with(RawSides { before: self.sides.before, after: None }, parse);
-        RowChange { after: change.before.clone(), ..change }
+        self.change_with(self.sides, |side| side.parse_fields(&is_wanted))
     }
 
     /// Whether the apply imports the object.
@@ -155,11 +149,14 @@ impl<'a> Row<'a> {
     ) -> RowChange<'_, 'a> {
         // Parsing cannot fail, because the text was checked.
         let parsed = |side: Option<RawValue<'a>>| side.and_then(|side| parse(side).ok());
+        let before = parsed(sides.before);
+        let stays = sides.before.map(RawValue::source) == sides.after.map(RawValue::source);
+        let after = if stays { before.clone() } else { parsed(sides.after) };
         let masks = self.masks();
         RowChange {
             actions: &self.actions,
-            before: parsed(sides.before),
-            after: parsed(sides.after),
+            before,
+            after,
             before_sensitive: &masks.before_sensitive,
             after_sensitive: &masks.after_sensitive,
             after_unknown: &masks.after_unknown,
