@@ -61,8 +61,14 @@ struct Bucket {
     sorted: OnceLock<Vec<SortedPattern>>,
 }
 
-/// The index of a pattern, and the position of its longest prefix in the sorted bucket.
-type SortedPattern = (usize, Option<usize>);
+#[derive(Clone)]
+struct SortedPattern {
+    /// Its first bytes decide most comparisons, which saves a read from elsewhere in memory.
+    window: u64,
+    index: usize,
+    /// The position of its longest prefix in the sorted bucket.
+    prefix: Option<usize>,
+}
 
 impl PatternSet {
     /// Builds the search for the patterns that have at least `min_bytes`.
@@ -136,39 +142,49 @@ impl PatternSet {
         }
 
         let (_, greater) = self.split_bucket(text);
-        greater.first().is_some_and(|(index, _)| self.patterns.get(*index).starts_with(text))
+        greater.first().is_some_and(|next| self.patterns.get(next.index).starts_with(text))
     }
 
     /// Every pattern that is a prefix of `text` is also one of the last pattern that is not greater than `text`.
     fn prefix_lengths(&self, text: &[u8]) -> impl Iterator<Item = usize> {
         let (candidates, _) = self.split_bucket(text);
-        let common = candidates.last().map_or(0, |(index, _)| common_prefix(self.patterns.get(*index), text));
+        let last = candidates.last().filter(|last| last.window == self.window_of(text));
+        let common = last.map_or(0, |last| common_prefix(self.patterns.get(last.index), text));
 
-        std::iter::successors(candidates.last(), |(_, prefix)| candidates.get((*prefix)?))
-            .map(|(index, _)| self.patterns.get(*index).len())
+        std::iter::successors(last, |longer| candidates.get(longer.prefix?))
+            .map(|one| self.patterns.get(one.index).len())
             .filter(move |length| *length <= common)
     }
 
     /// Splits the bucket of `text` into the patterns up to `text` and the greater ones.
     fn split_bucket(&self, text: &[u8]) -> (&[SortedPattern], &[SortedPattern]) {
         let bucket = text.get(..self.window).and_then(|start| self.buckets.get(hash(start, self.buckets.len())));
-        let sorted = bucket.map_or(&[][..], |bucket| bucket.sorted.get_or_init(|| self.sort(bucket.patterns.clone())));
-        sorted.split_at(sorted.partition_point(|(index, _)| self.patterns.get(*index) <= text))
+        let sorted = bucket.map_or(&[][..], |bucket| bucket.sorted.get_or_init(|| self.sort(&bucket.patterns)));
+        let window = self.window_of(text);
+        let order = |one: &SortedPattern| one.window.cmp(&window).then_with(|| self.patterns.get(one.index).cmp(text));
+        sorted.split_at(sorted.partition_point(|one| order(one).is_le()))
     }
 
-    fn sort(&self, mut indices: Vec<usize>) -> Vec<SortedPattern> {
-        indices.sort_unstable_by_key(|index| self.patterns.get(*index));
-        indices.dedup_by_key(|index| self.patterns.get(*index));
+    /// The first bytes of `text`, as a number that sorts like them.
+    fn window_of(&self, text: &[u8]) -> u64 {
+        text.iter().take(self.window).fold(0, |word, byte| word << 8 | u64::from(*byte))
+    }
 
-        let mut sorted: Vec<SortedPattern> = Vec::with_capacity(indices.len());
-        for index in indices {
+    fn sort(&self, indices: &[usize]) -> Vec<SortedPattern> {
+        let patterns = indices.iter().map(|index| (self.patterns.get(*index), *index));
+        let mut patterns = Vec::from_iter(patterns.map(|(pattern, index)| (self.window_of(pattern), pattern, index)));
+        patterns.sort_unstable();
+        patterns.dedup_by_key(|(window, pattern, _)| (*window, *pattern));
+
+        let mut sorted: Vec<SortedPattern> = Vec::with_capacity(patterns.len());
+        for (window, pattern, index) in patterns {
             let mut prefix = sorted.len().checked_sub(1);
-            while let Some((other, shorter)) = prefix.and_then(|position| sorted.get(position))
-                && !self.patterns.get(index).starts_with(self.patterns.get(*other))
+            while let Some(other) = prefix.and_then(|position| sorted.get(position))
+                && !(other.window == window && pattern.starts_with(self.patterns.get(other.index)))
             {
-                prefix = *shorter;
+                prefix = other.prefix;
             }
-            sorted.push((index, prefix));
+            sorted.push(SortedPattern { window, index, prefix });
         }
         sorted
     }
