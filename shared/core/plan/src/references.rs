@@ -91,6 +91,9 @@ impl<'m, 'd> Unproven<'m, 'd> {
 
     /// The unknown values of `row` for which the plan lists exactly one attribute of a resource, by their paths.
     pub fn of_row(&self, row: &Row<'_>) -> BTreeMap<String, Referred> {
+        if row.unknown().is_clear() {
+            return BTreeMap::new();
+        }
         let arguments = self.arguments.get_or_init(|| self.document.sources().arguments());
         let source = arguments.get(&block_of_address(&row.address)).filter(|source| source.contains("\"references\""));
         let Some(expressions) = source.and_then(|source| Value::of_document(source)) else { return BTreeMap::new() };

@@ -1,5 +1,6 @@
 //! Infers the AWS account of a plan outside a run. A run gets it from its providers.
 
+use std::cell::LazyCell;
 use std::collections::BTreeSet;
 
 use plangate_plan::address::block_of_address;
@@ -19,13 +20,12 @@ pub fn from_plan(plan: &PlanDocument<'_>, view: &RedactedPlanView<'_>) -> Option
     let arguments = plan.sources().arguments();
     let mut accounts = BTreeSet::new();
     for resource in &view.resources {
-        let source = arguments.get(&block_of_address(&resource.address));
-        let Some(expressions) = source.and_then(|source| Value::of_document(source)) else { continue };
+        let source = || arguments.get(&block_of_address(&resource.address));
+        let expressions = LazyCell::new(|| source().and_then(|json| Value::of_document(json)).unwrap_or(Value::Null));
         for attribute in &resource.attributes {
-            if let Some(Shown::Known(value)) = &attribute.after
-                && refers_only_to_resources(expressions.get(&attribute.path))
-            {
-                accounts.extend(value.texts().filter_map(account_of));
+            if let Some(Shown::Known(value)) = &attribute.after {
+                let named = value.texts().filter_map(account_of);
+                accounts.extend(named.filter(|_| refers_only_to_resources(expressions.get(&attribute.path))));
             }
         }
     }

@@ -75,20 +75,23 @@ fn changed(tags: &AttributeDiff<'_, '_>) -> Option<Vec<String>> {
 pub(super) fn deciding(document: &PlanDocument<'_>) -> BTreeSet<&'static str> {
     let mut keys = BTreeSet::new();
     for row in document.planned().rows.iter().filter(|row| row.kind.starts_with("aws_")) {
-        let change = row.change();
+        let change = row.excerpt(|name| !OWN.contains(&name) && !is_labelling(name));
         let [before, after] = [&change.before, &change.after].map(|side| side.as_ref().unwrap_or(&Value::Null));
         let changed = after.fields().iter().filter(|(name, value)| before.field(name) != Some(value));
-        let attributes = before.fields().iter().chain(changed);
-        for (name, value) in attributes.filter(|(name, _)| !OWN.contains(&name.as_ref())) {
+        for (name, value) in before.fields().iter().chain(changed) {
             find_keys(name, value, &mut keys);
         }
     }
     keys
 }
 
+fn is_labelling(name: &str) -> bool {
+    LABELLING.iter().any(|end| name.ends_with(end))
+}
+
 fn find_keys(name: &str, value: &Value<'_>, keys: &mut BTreeSet<&'static str>) {
     let name = name.to_ascii_lowercase();
-    if LABELLING.iter().any(|end| name.ends_with(end)) {
+    if is_labelling(&name) {
         return;
     }
     let mut add = |key: &str| keys.extend(DESCRIBING_TAGS.iter().find(|known| known.eq_ignore_ascii_case(key)));

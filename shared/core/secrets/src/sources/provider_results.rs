@@ -54,12 +54,18 @@ pub(super) fn add(
 
     let results = parallel::map_halves(objects, |objects| {
         let mut scanner = ResultScanner { search, found: BTreeMap::new(), examined: Memo::default() };
+        // The instances of a block follow each other, and share its expressions.
+        let (mut parsed_block, mut expressions) = (None, None);
         for object in objects {
             if scanner.may_find_more(object) {
                 let block = block_of_address(object.address);
                 let name = block.rsplit('.').next().unwrap_or_default();
                 let is_dynamic = |key: &str| Some(dynamic_blocks?.contains(&format!("{}.{name}.{key}", object.kind)));
-                scanner.scan(object, arguments.get(&block).copied(), is_dynamic);
+                if parsed_block.as_ref() != Some(&block) {
+                    expressions = arguments.get(&block).and_then(|json| Value::read(&mut Reader::of(json)).ok());
+                    parsed_block = Some(block.clone());
+                }
+                scanner.scan(object, expressions.as_ref(), is_dynamic);
             }
         }
         scanner.found.into_iter().collect()
@@ -96,24 +102,23 @@ impl<'s> ResultScanner<'s> {
             || (strings.any(|text| self.examined.search(text, || is_new(text))) && object.sources().any(looks_encoded))
     }
 
-    /// `expressions` is the JSON of the object's block. `is_dynamic` returns `None` if the `dynamic` blocks are not known.
+    /// `expressions` are those of the object's block. `is_dynamic` returns `None` if the `dynamic` blocks are not known.
     fn scan(
         &mut self,
         object: &ScannedObject<'s>,
-        expressions: Option<&str>,
+        expressions: Option<&Value<'_>>,
         is_dynamic: impl Fn(&str) -> Option<bool>,
     ) {
         let search = self.search;
         let sides = Vec::from_iter(object.sides());
         let attributes = || sides.iter().flat_map(Value::fields);
 
-        let expressions = expressions.and_then(|json| Value::read(&mut Reader::of(json)).ok());
         let mut values = ValuesByOrigin::default();
         // These results are redacted whatever their form.
         let mut opaque = Vec::new();
         for (name, value) in attributes().filter(|(name, _)| !INDEPENDENT_ATTRIBUTES.contains(&name.as_ref())) {
             let earlier = values.computed.len();
-            match (&expressions, is_dynamic(name)) {
+            match (expressions, is_dynamic(name)) {
                 (Some(_), Some(true)) => values.inputs.push(value),
                 (Some(block), dynamic) => values.classify(value, &Vec::from_iter(block.field(name)), dynamic.is_none()),
                 (None, _) => values.add_unknown(value),
