@@ -35,6 +35,10 @@ impl Pattern {
 
     /// Whether the pattern matches the whole `text`.
     pub fn matches(&self, text: &str) -> bool {
+        // Most texts differ from a pattern before its first star, and need no search.
+        if self.0.bytes().take_while(|byte| *byte != b'*').zip(text.bytes()).any(|(own, other)| own != other) {
+            return false;
+        }
         let mut pieces = self.0.split('*');
         let Some(mut rest) = pieces.next().and_then(|first| text.strip_prefix(first)) else { return false };
         let Some(last) = pieces.next_back() else { return rest.is_empty() };

@@ -52,12 +52,14 @@ pub fn access_sentences(kind: &str) -> impl Iterator<Item = &'static Sentence> {
 
 /// The object that a type only configures, if sentences should name that object instead.
 pub fn owner(kind: &str) -> Option<&'static Owner> {
-    shared(kind).flat_map(|rules| &rules.owners).find(|owner| covers(&owner.types, canonical(kind)))
+    let name = canonical(kind);
+    shared(kind).flat_map(|rules| &rules.owners).find(|owner| covers(&owner.types, name))
 }
 
 /// The rule by which a summary names a type, with its position among all rules.
 pub fn summary_rule(kind: &str) -> Option<(usize, &'static SummaryRule)> {
-    shared(kind).flat_map(|rules| &rules.summaries).enumerate().find(|(_, rule)| covers(&rule.types, canonical(kind)))
+    let name = canonical(kind);
+    shared(kind).flat_map(|rules| &rules.summaries).enumerate().find(|(_, rule)| covers(&rule.types, name))
 }
 
 /// The fields that name an element of a list. The first that an element has is its key.

@@ -4,6 +4,7 @@ use std::borrow::Cow;
 use std::collections::HashSet;
 use std::sync::LazyLock;
 
+use plangate_plan::json::key_order;
 use plangate_plan::mask::Mask;
 use plangate_plan::value::Value;
 
@@ -208,8 +209,8 @@ pub(super) fn is_access_attribute(name: &str) -> bool {
 fn matches(name: &str, words: &[&str], parts: &[&str]) -> bool {
     let name =
         if name.bytes().any(|b| b.is_ascii_uppercase() || !b.is_ascii()) { snake_case(name) } else { name.into() };
-    name.split(|c: char| !c.is_alphanumeric()).any(|word| words.binary_search(&word).is_ok())
-        || parts.iter().any(|part| name.contains(part))
+    let is_listed = |word: &str| words.binary_search_by(|listed| key_order(listed, word)).is_ok();
+    name.split(|c: char| !c.is_alphanumeric()).any(is_listed) || parts.iter().any(|part| name.contains(part))
 }
 
 /// Converts camel case: `assumeRole` becomes `assume_role`.

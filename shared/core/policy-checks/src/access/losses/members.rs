@@ -1,6 +1,7 @@
 //! Gathers the members of groups, teams, clusters and databases. A member has access or has none.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeSet, HashMap};
+use std::sync::LazyLock;
 
 use plangate_findings::code;
 use plangate_plan::value::Value;
@@ -47,8 +48,9 @@ struct Member {
 }
 
 fn line(kind: &str) -> Option<[&'static str; 3]> {
-    let kind = plangate_catalog::canonical(kind);
-    let line = TABLE.contains(kind).then(|| TABLE.lines().find(|line| types(line).any(|listed| listed == kind)))??;
+    static BY_TYPE: LazyLock<HashMap<&str, &str>> =
+        LazyLock::new(|| TABLE.lines().flat_map(|line| types(line).map(move |kind| (kind, line))).collect());
+    let line = BY_TYPE.get(plangate_catalog::canonical(kind))?;
     Vec::from_iter(line.split(" | ").skip(1)).try_into().ok()
 }
 
