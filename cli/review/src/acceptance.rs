@@ -1,5 +1,6 @@
 //! Gives each finding an id, and applies `--accept`.
 
+use std::borrow::Cow;
 use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet, HashSet};
 use std::str::FromStr;
@@ -7,10 +8,9 @@ use std::str::FromStr;
 use plangate_base::digest::Digest;
 use plangate_findings::{code, quote};
 use plangate_overview::{Fact, FactKind, FindingId, PlanSummary, Subject, Weight};
+use plangate_plan::json::{ReadResult, Reader};
 use plangate_policy::UNNAMED_RULE;
-use serde::Deserialize;
 use serde_json::json;
-use serde_json::value::RawValue;
 
 use crate::judge::JudgedPlan;
 use crate::names;
@@ -40,18 +40,29 @@ impl FromStr for AcceptedId {
     }
 }
 
-#[derive(Default, Deserialize)]
-#[serde(default)]
-struct IdentifiedPlan<'p> {
-    #[serde(borrow)]
-    resources: Vec<&'p RawValue>,
-    #[serde(borrow)]
-    drift: Vec<&'p RawValue>,
+/// The changes of a redacted plan, each with its address and its JSON.
+#[derive(Default)]
+struct ChangeTexts<'p> {
+    resources: Vec<(Cow<'p, str>, &'p str)>,
+    drift: Vec<(Cow<'p, str>, &'p str)>,
 }
 
-#[derive(Deserialize)]
-struct RedactedResource {
-    address: String,
+impl<'p> ChangeTexts<'p> {
+    fn read(plan: &'p [u8]) -> ReadResult<Self> {
+        let mut texts = Self::default();
+        Reader::new(plan)?.object(|r, key| match key.as_ref() {
+            "resources" => r.array(|r, _| r.with_source(read_address).map(|change| texts.resources.push(change))),
+            "drift" => r.array(|r, _| r.with_source(read_address).map(|change| texts.drift.push(change))),
+            _ => r.skip(),
+        })?;
+        Ok(texts)
+    }
+}
+
+fn read_address<'p>(change: &mut Reader<'p>) -> ReadResult<Cow<'p, str>> {
+    let mut address = Cow::default();
+    change.object(|r, key| if key == "address" { r.string().map(|text| address = text) } else { r.skip() })?;
+    Ok(address)
 }
 
 /// An id changes with anything that the review shows of the finding's resources, and with nothing else: it has no wording, and no secret.
@@ -64,17 +75,16 @@ pub(crate) fn identify(summary: &mut PlanSummary<'_>, plan: &JudgedPlan, review_
     }
     let path = names::in_repository(&plan.path, plan.number);
 
-    let IdentifiedPlan { resources, drift } = serde_json::from_slice(projection).unwrap_or_default();
-    let expected = serde_json::from_str::<IdentifiedPlan<'_>>(&completion.expected).unwrap_or_default().resources;
+    let ChangeTexts { resources, drift } = ChangeTexts::read(projection).unwrap_or_default();
+    let expected = ChangeTexts::read(completion.expected.as_bytes()).unwrap_or_default().resources;
     let mut wanted = HashSet::<String>::from_iter(summary.unreviewable.keys().cloned());
     for finding in summary.findings_mut() {
         wanted.extend(finding.subjects.iter().map(|subject| &subject.address).chain(&finding.resources).cloned());
     }
     let mut changes = BTreeMap::<String, Vec<Digest>>::new();
-    for change in resources.into_iter().chain(drift).chain(expected).map(RawValue::get) {
-        let Ok(RedactedResource { address }) = serde_json::from_str(change) else { continue };
-        if wanted.contains(&address) {
-            changes.entry(address).or_default().push(Digest::of(change.as_bytes()));
+    for (address, change) in resources.into_iter().chain(drift).chain(expected) {
+        if wanted.contains(address.as_ref()) {
+            changes.entry(address.into_owned()).or_default().push(Digest::of(change.as_bytes()));
         }
     }
 
