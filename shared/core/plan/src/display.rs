@@ -33,20 +33,20 @@ fn write_rows(rows: &mut Vec<String>, depth: usize, key: String, value: &Value<'
     }
     match value {
         Value::Array(items) if !fits => {
-            rows.push(format!("{indent}{key}["));
+            rows.push([&indent, &key, "["].concat());
             items.iter().for_each(|item| write_rows(rows, depth + 1, String::new(), item));
-            rows.push(format!("{indent}]"));
+            rows.push([&indent, "]"].concat());
         }
         Value::Object(fields) if !fits => {
-            rows.push(format!("{indent}{key}{{"));
+            rows.push([&indent, &key, "{"].concat());
             for (name, field) in fields {
-                let mut key = String::new();
+                let mut key = String::with_capacity(name.len() + ": ".len());
                 write_key(&mut key, name);
                 write_rows(rows, depth + 1, key, field);
             }
-            rows.push(format!("{indent}}}"));
+            rows.push([&indent, "}"].concat());
         }
-        _ => rows.push(format!("{indent}{key}{}", inline(value))),
+        _ => rows.push([indent, key, inline(value)].concat()),
     }
 }
 
