@@ -12,7 +12,8 @@ from typing import NamedTuple
 
 from . import large_plans
 
-CHANGES, ROUNDS = 6000, 5
+# On a shared host, fewer rounds often have none in which the machine is quiet.
+CHANGES, ROUNDS = 6000, 15
 MAX_MEMORY_BY_SIZE, MAX_GROWTH = 4.0, 12.0
 MAX_AGAINST_JQ = {"fleet": 1.0, "retentions": 1.3, "ports": 2.4}
 
