@@ -52,13 +52,11 @@ class _Handler(http.server.BaseHTTPRequestHandler):
         """Sends an answer, or the error `code`."""
         if code:
             body = f"<Error><Code>{code}</Code><Message>{code}</Message></Error>".encode()
-        self.send_response(status)
-        self.send_header("Content-Type", "application/xml")
+        head = f"{self.protocol_version} {status} {http.HTTPStatus(status).phrase}\r\nDate: {self.date_time_string()}\r\nContent-Type: application/xml\r\n"
         if status != 204:
-            self.send_header("Content-Length", str(len(body)))
-        self.end_headers()
-        if self.command != "HEAD":
-            self.wfile.write(body)
+            head += f"Content-Length: {len(body)}\r\n"
+        # One write: on a busy machine, an engine's AWS SDK can close its connection between the head and a later body.
+        self.wfile.write(f"{head}\r\n".encode() + (b"" if self.command == "HEAD" else body))
 
     def body(self) -> bytes:
         """The content of the request, without the signatures of chunks."""
