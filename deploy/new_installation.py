@@ -11,10 +11,10 @@ REVIEW_LINKS = "SlackReviewLinks"
 FAILURE_LINKS = "SlackFailureLinks"
 # What lets an approver's review count as the approval: in the stack's parameters, and in each workspace's `pull_requests`.
 REVIEW_PARAMETERS, REVIEW_RULES = {"PullRequestDecisions": "ENABLED"}, {"decide": True}
-# What an installation has if it is older than the parameter. An upgrade opens no route, shows no log in a new place, takes no status from a branch
-# protection, and leaves the roles of workspaces in the shared paths.
+# What an installation has if it is older than the parameter. An upgrade opens no route, shows no log in a new place, and takes no status from a
+# branch protection.
 BEFORE_UPGRADE = {"Console": "DISABLED", "ConsoleErrors": "DISABLED", "ConsoleLogs": "DISABLED", REVIEW_LINKS: "DISABLED", FAILURE_LINKS: "DISABLED",
-                  "CondenseWidePullRequests": "DISABLED", "SharedRolePaths": "ENABLED", "OlderWorkspaceStacks": "ENABLED"}
+                  "CondenseWidePullRequests": "DISABLED"}
 
 
 def switches(has_slack: bool, given: dict[str, str]) -> dict[str, str]:
@@ -22,7 +22,7 @@ def switches(has_slack: bool, given: dict[str, str]) -> dict[str, str]:
     has_links = has_slack and given.get("Console", "ENABLED") == "ENABLED"
     links = "ENABLED" if has_links else "DISABLED"
     return {"Console": "ENABLED", "ConsoleErrors": "ENABLED", "ConsoleLogs": "ENABLED", REVIEW_LINKS: links, FAILURE_LINKS: links,
-            "CondenseWidePullRequests": "ALWAYS", "SharedRolePaths": "DISABLED", "OlderWorkspaceStacks": "DISABLED"}
+            "CondenseWidePullRequests": "ALWAYS"}
 
 
 def answered(trial: bool, place: str) -> dict[str, str]:

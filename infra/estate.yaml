@@ -16,8 +16,7 @@ Parameters:
     Description: ID of the AWS account in which plangate is installed.
   GateName:
     Type: String
-    Default: ""
-    AllowedPattern: "|[a-z][a-z0-9]{1,15}"
+    AllowedPattern: "[a-z][a-z0-9]{1,15}"
     Description: Value of the parameter GateName of the workspace's stack, in the account in which plangate is installed.
   PlanPolicyArns: {Type: CommaDelimitedList, Default: "", Description: Managed policies of this account that allow the plan role to read the managed infrastructure.}
   PlanSecretArns:
@@ -41,7 +40,6 @@ Parameters:
       the state stays in the account in which plangate is installed.
 
 Conditions:
-  HasGateName: !Not [!Equals [!Ref GateName, ""]]
   HasPlanPolicies: !Not [!Equals [!Join ["", !Ref PlanPolicyArns], ""]]
   HasPlanSecrets: !Not [!Equals [!Join ["", !Ref PlanSecretArns], ""]]
   HasApplyPolicies: !Not [!Equals [!Join ["", !Ref ApplyPolicyArns], ""]]
@@ -63,7 +61,7 @@ Resources:
         Statement:
         - Sid: TheWorkspacesPlanRole
           Effect: Allow
-          Principal: {AWS: !If [HasGateName, !Sub "arn:${AWS::Partition}:iam::${GateAccountId}:role/plangate/plan/${GateName}/${GateName}-${WorkspaceId}-plan", !Sub "arn:${AWS::Partition}:iam::${GateAccountId}:role/plangate/plan/${WorkspaceId}-plan"]}
+          Principal: {AWS: !Sub "arn:${AWS::Partition}:iam::${GateAccountId}:role/plangate/plan/${GateName}/${GateName}-${WorkspaceId}-plan"}
           Action: sts:AssumeRole
           Condition:
             StringEquals:
@@ -71,7 +69,7 @@ Resources:
             StringLike: {sts:SourceIdentity: "run-??????????????????????????"}
         - Sid: NamesTheRun
           Effect: Allow
-          Principal: {AWS: !If [HasGateName, !Sub "arn:${AWS::Partition}:iam::${GateAccountId}:role/plangate/plan/${GateName}/${GateName}-${WorkspaceId}-plan", !Sub "arn:${AWS::Partition}:iam::${GateAccountId}:role/plangate/plan/${WorkspaceId}-plan"]}
+          Principal: {AWS: !Sub "arn:${AWS::Partition}:iam::${GateAccountId}:role/plangate/plan/${GateName}/${GateName}-${WorkspaceId}-plan"}
           Action: sts:SetSourceIdentity
           Condition: {StringLike: {sts:SourceIdentity: "run-??????????????????????????"}}
       ManagedPolicyArns: !If [HasPlanPolicies, !Ref PlanPolicyArns, !Ref AWS::NoValue]
@@ -111,7 +109,7 @@ Resources:
         Statement:
         - Sid: TheWorkspacesApplyRole
           Effect: Allow
-          Principal: {AWS: !If [HasGateName, !Sub "arn:${AWS::Partition}:iam::${GateAccountId}:role/plangate/apply/${GateName}/${GateName}-${WorkspaceId}-apply", !Sub "arn:${AWS::Partition}:iam::${GateAccountId}:role/plangate/apply/${WorkspaceId}-apply"]}
+          Principal: {AWS: !Sub "arn:${AWS::Partition}:iam::${GateAccountId}:role/plangate/apply/${GateName}/${GateName}-${WorkspaceId}-apply"}
           Action: sts:AssumeRole
           Condition:
             StringEquals:
@@ -119,7 +117,7 @@ Resources:
             StringLike: {sts:SourceIdentity: "run-??????????????????????????"}
         - Sid: NamesTheRun
           Effect: Allow
-          Principal: {AWS: !If [HasGateName, !Sub "arn:${AWS::Partition}:iam::${GateAccountId}:role/plangate/apply/${GateName}/${GateName}-${WorkspaceId}-apply", !Sub "arn:${AWS::Partition}:iam::${GateAccountId}:role/plangate/apply/${WorkspaceId}-apply"]}
+          Principal: {AWS: !Sub "arn:${AWS::Partition}:iam::${GateAccountId}:role/plangate/apply/${GateName}/${GateName}-${WorkspaceId}-apply"}
           Action: sts:SetSourceIdentity
           Condition: {StringLike: {sts:SourceIdentity: "run-??????????????????????????"}}
       ManagedPolicyArns: !If [HasApplyPolicies, !Ref ApplyPolicyArns, !Ref AWS::NoValue]
@@ -194,8 +192,8 @@ Resources:
           Condition:
             ArnNotEquals:
               aws:PrincipalArn:
-              - !If [HasGateName, !Sub "arn:${AWS::Partition}:iam::${GateAccountId}:role/plangate/plan/${GateName}/${GateName}-${WorkspaceId}-plan", !Sub "arn:${AWS::Partition}:iam::${GateAccountId}:role/plangate/plan/${WorkspaceId}-plan"]
-              - !If [HasGateName, !Sub "arn:${AWS::Partition}:iam::${GateAccountId}:role/plangate/apply/${GateName}/${GateName}-${WorkspaceId}-apply", !Sub "arn:${AWS::Partition}:iam::${GateAccountId}:role/plangate/apply/${WorkspaceId}-apply"]
+              - !Sub "arn:${AWS::Partition}:iam::${GateAccountId}:role/plangate/plan/${GateName}/${GateName}-${WorkspaceId}-plan"
+              - !Sub "arn:${AWS::Partition}:iam::${GateAccountId}:role/plangate/apply/${GateName}/${GateName}-${WorkspaceId}-apply"
               - !Sub arn:${AWS::Partition}:iam::${GateAccountId}:role/plangate/break-glass/${WorkspaceId}-break-glass
         - Sid: UnderTheSealedKey # no key named is the bucket's default, which is it
           Effect: Deny
@@ -217,23 +215,23 @@ Resources:
           Effect: Allow
           Principal:
             AWS:
-            - !If [HasGateName, !Sub "arn:${AWS::Partition}:iam::${GateAccountId}:role/plangate/plan/${GateName}/${GateName}-${WorkspaceId}-plan", !Sub "arn:${AWS::Partition}:iam::${GateAccountId}:role/plangate/plan/${WorkspaceId}-plan"]
-            - !If [HasGateName, !Sub "arn:${AWS::Partition}:iam::${GateAccountId}:role/plangate/apply/${GateName}/${GateName}-${WorkspaceId}-apply", !Sub "arn:${AWS::Partition}:iam::${GateAccountId}:role/plangate/apply/${WorkspaceId}-apply"]
+            - !Sub "arn:${AWS::Partition}:iam::${GateAccountId}:role/plangate/plan/${GateName}/${GateName}-${WorkspaceId}-plan"
+            - !Sub "arn:${AWS::Partition}:iam::${GateAccountId}:role/plangate/apply/${GateName}/${GateName}-${WorkspaceId}-apply"
           Action: s3:ListBucket
           Resource: !GetAtt StateBucket.Arn
         - Sid: PlanReads
           Effect: Allow
-          Principal: {AWS: !If [HasGateName, !Sub "arn:${AWS::Partition}:iam::${GateAccountId}:role/plangate/plan/${GateName}/${GateName}-${WorkspaceId}-plan", !Sub "arn:${AWS::Partition}:iam::${GateAccountId}:role/plangate/plan/${WorkspaceId}-plan"]}
+          Principal: {AWS: !Sub "arn:${AWS::Partition}:iam::${GateAccountId}:role/plangate/plan/${GateName}/${GateName}-${WorkspaceId}-plan"}
           Action: s3:GetObject
           Resource: !Sub ${StateBucket.Arn}/state/*
         - Sid: ApplyReadsAndWrites
           Effect: Allow
-          Principal: {AWS: !If [HasGateName, !Sub "arn:${AWS::Partition}:iam::${GateAccountId}:role/plangate/apply/${GateName}/${GateName}-${WorkspaceId}-apply", !Sub "arn:${AWS::Partition}:iam::${GateAccountId}:role/plangate/apply/${WorkspaceId}-apply"]}
+          Principal: {AWS: !Sub "arn:${AWS::Partition}:iam::${GateAccountId}:role/plangate/apply/${GateName}/${GateName}-${WorkspaceId}-apply"}
           Action: [s3:GetObject, s3:PutObject]
           Resource: !Sub ${StateBucket.Arn}/state/*
         - Sid: ApplyReleasesItsLock
           Effect: Allow
-          Principal: {AWS: !If [HasGateName, !Sub "arn:${AWS::Partition}:iam::${GateAccountId}:role/plangate/apply/${GateName}/${GateName}-${WorkspaceId}-apply", !Sub "arn:${AWS::Partition}:iam::${GateAccountId}:role/plangate/apply/${WorkspaceId}-apply"]}
+          Principal: {AWS: !Sub "arn:${AWS::Partition}:iam::${GateAccountId}:role/plangate/apply/${GateName}/${GateName}-${WorkspaceId}-apply"}
           Action: s3:DeleteObject
           Resource: !Sub ${StateBucket.Arn}/state/*.tflock
         - Sid: BreakGlassReadsAndWrites

@@ -47,20 +47,6 @@ Parameters:
     Description: >-
       OpenTofu and Terraform versions in the runner image, for example "opentofu 1.11.4,terraform 1.11.4". Unless this list is empty, the API warns about a
       workspace whose `engine` is not in it. `plangate-install` sets this.
-  RecordFormat:
-    Type: String
-    Default: "1"
-    AllowedValues: ["1", "2", "3", "4", "5", "6", "7", "8"]
-    Description: >-
-      Newest storage format in which plangate writes its records. After you raise it, you cannot downgrade to a release that cannot read that format
-      (docs/operate/upgrade.md#record-formats). `plangate-install` sets this.
-  OldestClient:
-    Type: String
-    Default: "0.2"
-    AllowedValues: ["0.1", "0.2"]
-    Description: >-
-      Release whose API response format is used for clients that do not send their version, such as the CLIs of releases 0.1 and 0.2. `plangate-install` sets 0.1
-      when it upgrades from release 0.1.
   EarlierTaskDefinitions:
     Type: CommaDelimitedList
     Default: ""
@@ -351,21 +337,6 @@ Parameters:
       no permission to record decisions.
   LogRetentionDays: {Type: Number, Default: 365, AllowedValues: [30, 60, 90, 180, 365, 400, 731, 1096, 1827, 3653], Description: "Days for which the CloudWatch logs of the Lambda functions, the runner and the API are kept. The plan and apply logs of runs are stored in S3 (output ExchangeBucket), and do not expire."}
   # Limits for all workspaces, and resources that an account already has (docs/operate/network.md).
-  SharedRolePaths:
-    Type: String
-    Default: ENABLED
-    AllowedValues: [ENABLED, DISABLED]
-    Description: >-
-      Whether runs can use workspace roles directly under the IAM paths /plangate/plan/ and /plangate/apply/. Every plangate installation in the account can use
-      roles in these shared paths. Workspaces from earlier releases can have such roles (docs/operate/upgrade.md). `plangate-install` disables this for a new
-      installation.
-  OlderWorkspaceStacks:
-    Type: String
-    Default: ENABLED
-    AllowedValues: [ENABLED, DISABLED]
-    Description: >-
-      Whether the exchange bucket lets apply roles look for revocations. Workspace stacks from before 0.8 need that to apply, and later ones grant it
-      themselves. `plangate-install` disables this for a new installation.
   AthenaQueries:
     Type: String
     Default: ENABLED
@@ -464,13 +435,10 @@ Conditions:
   MakesGateKey: !Equals [!Ref ExistingGateKeyArn, ""]
   MakesDocumentKey: !Equals [!Ref ExistingDocumentKeyArn, ""]
   ReservesApi: !Not [!Equals [!Ref ApiConcurrency, 0]]
-  HasRecordFormat2: !Not [!Equals [!Ref RecordFormat, "1"]]
   ReservesSweep: !Not [!Equals [!Ref SweepConcurrency, 0]]
   ReservesSlack: !Not [!Equals [!Ref SlackConcurrency, 0]]
-  HasOlderWorkspaceStacks: !Equals [!Ref OlderWorkspaceStacks, ENABLED]
   HasAthenaQueries: !Equals [!Ref AthenaQueries, ENABLED]
   HasDashboard: !Equals [!Ref CloudWatchDashboard, ENABLED]
-  UsesSharedRolePaths: !Equals [!Ref SharedRolePaths, ENABLED]
   ChecksWholeTransactions: !Equals [!Ref TransactionKeys, TABLE]
   ChecksIndexKeys: !Equals [!Ref IndexKeys, CHECKED]
   HasLeastMemory: !Equals [!Ref FunctionMemoryLimit, 512]
@@ -1069,19 +1037,6 @@ Resources:
           Action: s3:PutObject
           Resource: !Sub "${ExchangeBucket.Arn}/orders/*/apply.revocation.json"
           Condition: {ArnLike: {aws:PrincipalArn: !Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:role/plangate/*"}}
-        # A runner that cannot look refuses to apply. This is the bucket's only Allow, so a new installation does not depend on how Block Public Access reads it.
-        - !If
-          - HasOlderWorkspaceStacks
-          - Sid: ApplyRolesFindRevocations
-            Effect: Allow
-            Principal: {AWS: "*"}
-            Action: s3:ListBucket
-            Resource: !GetAtt ExchangeBucket.Arn
-            Condition:
-              StringEquals: {aws:PrincipalAccount: !Ref AWS::AccountId}
-              ArnLike: {aws:PrincipalArn: !Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:role/plangate/apply/*"}
-              StringLike: {s3:prefix: "orders/${aws:PrincipalTag/plangate-workspace}/*/apply.revocation.json"}
-          - !Ref AWS::NoValue
         - Sid: ProjectAloneProjects
           Effect: Deny
           Principal: "*"
@@ -1538,7 +1493,6 @@ Resources:
           PLANGATE_AUDIT_TABLE: !Ref AuditTable
           PLANGATE_BUCKET: !Ref ExchangeBucket
           PLANGATE_GATE_KEY: !If [MakesGateKey, !GetAtt GateKey.Arn, !Ref ExistingGateKeyArn]
-          PLANGATE_RECORD_FORMAT: !Ref RecordFormat
           PLANGATE_LOG_LEVEL: !Ref LogLevel
 
   # prepare: writes the plan's work order.
@@ -1607,7 +1561,6 @@ Resources:
           PLANGATE_AUDIT_TABLE: !Ref AuditTable
           PLANGATE_BUCKET: !Ref ExchangeBucket
           PLANGATE_GATE_KEY: !If [MakesGateKey, !GetAtt GateKey.Arn, !Ref ExistingGateKeyArn]
-          PLANGATE_RECORD_FORMAT: !Ref RecordFormat
           PLANGATE_LOG_LEVEL: !Ref LogLevel
 
   # intake: verifies and records the plan's receipt.
@@ -1649,7 +1602,6 @@ Resources:
           PLANGATE_AUDIT_TABLE: !Ref AuditTable
           PLANGATE_BUCKET: !Ref ExchangeBucket
           PLANGATE_GATE_KEY: !If [MakesGateKey, !GetAtt GateKey.Arn, !Ref ExistingGateKeyArn]
-          PLANGATE_RECORD_FORMAT: !Ref RecordFormat
           PLANGATE_LOG_LEVEL: !Ref LogLevel
           PLANGATE_LONGEST_PLAN_EXPIRY: !Ref LongestPlanExpirySeconds
 
@@ -1704,7 +1656,6 @@ Resources:
           PLANGATE_AUDIT_TABLE: !Ref AuditTable
           PLANGATE_BUCKET: !Ref ExchangeBucket
           PLANGATE_GATE_KEY: !If [MakesGateKey, !GetAtt GateKey.Arn, !Ref ExistingGateKeyArn]
-          PLANGATE_RECORD_FORMAT: !Ref RecordFormat
           PLANGATE_LOG_LEVEL: !Ref LogLevel
 
   # guard: applies the guardrails to the plan document. It makes the projection again and does not trust the stored one. For api, it tries a
@@ -1778,7 +1729,6 @@ Resources:
           PLANGATE_AUDIT_TABLE: !Ref AuditTable
           PLANGATE_BUCKET: !Ref ExchangeBucket
           PLANGATE_GATE_KEY: !If [MakesGateKey, !GetAtt GateKey.Arn, !Ref ExistingGateKeyArn]
-          PLANGATE_RECORD_FORMAT: !Ref RecordFormat
           PLANGATE_LOG_LEVEL: !Ref LogLevel
           PLANGATE_RESOURCES: !Join [",", [!Sub "arn:${AWS::Partition}:ecr:${AWS::Region}:${AWS::AccountId}:repository/${RunnerRepository}", !Sub "arn:${AWS::Partition}:apigateway:${AWS::Region}::/apis/${Api}", !If [HasConsole, !Sub "arn:${AWS::Partition}:apigateway:${AWS::Region}::/apis/${ConsoleApi}", !Ref AWS::NoValue], !If [MakesGateKey, !GetAtt GateKey.Arn, !Ref ExistingGateKeyArn], !If [MakesDocumentKey, !GetAtt DocumentKey.Arn, !Ref ExistingDocumentKeyArn], !If [FirstOrderKey, !GetAtt OrderKey.Arn, ""], !If [SecondOrderKey, !GetAtt SecondOrderKey.Arn, ""], !If [HasPages, !GetAtt PageKey.Arn, ""], !If [FirstGitHubKey, !GetAtt GitHubKey.Arn, !Ref AWS::NoValue], !If [SecondGitHubKey, !GetAtt SecondGitHubKey.Arn, !Ref AWS::NoValue]]]
 
@@ -1856,7 +1806,6 @@ Resources:
           PLANGATE_AUDIT_TABLE: !Ref AuditTable
           PLANGATE_BUCKET: !Ref ExchangeBucket
           PLANGATE_GATE_KEY: !If [MakesGateKey, !GetAtt GateKey.Arn, !Ref ExistingGateKeyArn]
-          PLANGATE_RECORD_FORMAT: !Ref RecordFormat
           PLANGATE_LOG_LEVEL: !Ref LogLevel
           PLANGATE_AUTOMATIC_APPROVALS: !Ref AutomaticApprovalsPerDay
 
@@ -1908,7 +1857,6 @@ Resources:
           PLANGATE_AUDIT_TABLE: !Ref AuditTable
           PLANGATE_BUCKET: !Ref ExchangeBucket
           PLANGATE_GATE_KEY: !If [MakesGateKey, !GetAtt GateKey.Arn, !Ref ExistingGateKeyArn]
-          PLANGATE_RECORD_FORMAT: !Ref RecordFormat
           PLANGATE_LOG_LEVEL: !Ref LogLevel
 
   # authorize: writes and signs the apply order. No other role can sign with its key.
@@ -1982,7 +1930,6 @@ Resources:
           PLANGATE_AUDIT_TABLE: !Ref AuditTable
           PLANGATE_BUCKET: !Ref ExchangeBucket
           PLANGATE_GATE_KEY: !If [MakesGateKey, !GetAtt GateKey.Arn, !Ref ExistingGateKeyArn]
-          PLANGATE_RECORD_FORMAT: !Ref RecordFormat
           PLANGATE_LOG_LEVEL: !Ref LogLevel
           PLANGATE_ORDER_KEY: !If [FirstSigns, !GetAtt OrderKey.Arn, !GetAtt SecondOrderKey.Arn]
 
@@ -2016,7 +1963,6 @@ Resources:
           PLANGATE_AUDIT_TABLE: !Ref AuditTable
           PLANGATE_BUCKET: !Ref ExchangeBucket
           PLANGATE_GATE_KEY: !If [MakesGateKey, !GetAtt GateKey.Arn, !Ref ExistingGateKeyArn]
-          PLANGATE_RECORD_FORMAT: !Ref RecordFormat
           PLANGATE_LOG_LEVEL: !Ref LogLevel
           PLANGATE_CLUSTER: !Ref Cluster
           PLANGATE_LOG_GROUP: !Ref RunnerLogGroup
@@ -2152,7 +2098,6 @@ Resources:
           PLANGATE_AUDIT_TABLE: !Ref AuditTable
           PLANGATE_BUCKET: !Ref ExchangeBucket
           PLANGATE_GATE_KEY: !If [MakesGateKey, !GetAtt GateKey.Arn, !Ref ExistingGateKeyArn]
-          PLANGATE_RECORD_FORMAT: !Ref RecordFormat
           PLANGATE_LOG_LEVEL: !Ref LogLevel
           PLANGATE_MACHINE_PLAN_ONLY: !Sub arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:stateMachine:${GateName}-plan-only
           PLANGATE_MACHINE_APPLICABLE: !Sub arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:stateMachine:${GateName}-applicable
@@ -2165,7 +2110,6 @@ Resources:
           PLANGATE_LINK_KEY: !If [HasPages, !GetAtt PageKey.Arn, ""]
           PLANGATE_PAGES: !If [HasPages, !GetAtt Api.ApiEndpoint, ""]
           PLANGATE_FORGES: !If [HasForge, !Join [",", [!If [HasGitHub, !Ref GitHubHost, !Ref AWS::NoValue], !If [HasGitLab, !Select [0, !Split [":", !Select [2, !Split ["/", !Ref GitLabUrl]]]], !Ref AWS::NoValue]]], !Ref AWS::NoValue]
-          PLANGATE_OLDEST_CLIENT: !Ref OldestClient
           PLANGATE_CONFIGURATION_REVIEW: !Ref ConfigurationReview
           PLANGATE_CONSOLE: !If [HasConsole, !GetAtt ConsoleApi.ApiEndpoint, ""]
           PLANGATE_CONSOLE_DECISIONS: !Ref ConsoleDecisions
@@ -2386,7 +2330,6 @@ Resources:
           PLANGATE_AUDIT_TABLE: !Ref AuditTable
           PLANGATE_BUCKET: !Ref ExchangeBucket
           PLANGATE_GATE_KEY: !If [MakesGateKey, !GetAtt GateKey.Arn, !Ref ExistingGateKeyArn]
-          PLANGATE_RECORD_FORMAT: !Ref RecordFormat
           PLANGATE_LOG_LEVEL: !Ref LogLevel
           PLANGATE_AUTHORITIES: !Ref TrustedAuthoritiesParameter
           PLANGATE_CONSOLE: !GetAtt ConsoleApi.ApiEndpoint
@@ -2460,7 +2403,6 @@ Resources:
           PLANGATE_AUDIT_TABLE: !Ref AuditTable
           PLANGATE_BUCKET: !Ref ExchangeBucket
           PLANGATE_GATE_KEY: !If [MakesGateKey, !GetAtt GateKey.Arn, !Ref ExistingGateKeyArn]
-          PLANGATE_RECORD_FORMAT: !Ref RecordFormat
           PLANGATE_LOG_LEVEL: !Ref LogLevel
           PLANGATE_PAGE_KEY: !GetAtt PageKey.Arn
           PLANGATE_CONSOLE: !If [HasConsole, !GetAtt ConsoleApi.ApiEndpoint, ""]
@@ -2546,7 +2488,6 @@ Resources:
           PLANGATE_AUDIT_TABLE: !Ref AuditTable
           PLANGATE_BUCKET: !Ref ExchangeBucket
           PLANGATE_GATE_KEY: !If [MakesGateKey, !GetAtt GateKey.Arn, !Ref ExistingGateKeyArn]
-          PLANGATE_RECORD_FORMAT: !Ref RecordFormat
           PLANGATE_LOG_LEVEL: !Ref LogLevel
           PLANGATE_ADMINISTRATOR: !Ref AdministratorRoleArn
 
@@ -2613,7 +2554,6 @@ Resources:
           PLANGATE_AUDIT_TABLE: !Ref AuditTable
           PLANGATE_BUCKET: !Ref ExchangeBucket
           PLANGATE_GATE_KEY: !If [MakesGateKey, !GetAtt GateKey.Arn, !Ref ExistingGateKeyArn]
-          PLANGATE_RECORD_FORMAT: !Ref RecordFormat
           PLANGATE_LOG_LEVEL: !Ref LogLevel
           PLANGATE_ADMINISTRATOR: !Ref AdministratorRoleArn
 
@@ -2765,7 +2705,6 @@ Resources:
           PLANGATE_AUDIT_TABLE: !Ref AuditTable
           PLANGATE_BUCKET: !Ref ExchangeBucket
           PLANGATE_GATE_KEY: !If [MakesGateKey, !GetAtt GateKey.Arn, !Ref ExistingGateKeyArn]
-          PLANGATE_RECORD_FORMAT: !Ref RecordFormat
           PLANGATE_LOG_LEVEL: !Ref LogLevel
           PLANGATE_AUTHORITIES: !Ref TrustedAuthoritiesParameter
           PLANGATE_MACHINE_APPLICABLE: !Sub arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:stateMachine:${GateName}-applicable
@@ -2844,7 +2783,6 @@ Resources:
           PLANGATE_AUDIT_TABLE: !Ref AuditTable
           PLANGATE_BUCKET: !Ref ExchangeBucket
           PLANGATE_GATE_KEY: !If [MakesGateKey, !GetAtt GateKey.Arn, !Ref ExistingGateKeyArn]
-          PLANGATE_RECORD_FORMAT: !Ref RecordFormat
           PLANGATE_LOG_LEVEL: !Ref LogLevel
           PLANGATE_GITHUB_HOST: !Ref GitHubHost
           PLANGATE_GITHUB_SECRET: !If [HasGitHub, !Ref GitHubWebhookSecretParameter, ""]
@@ -2937,7 +2875,6 @@ Resources:
           PLANGATE_AUDIT_TABLE: !Ref AuditTable
           PLANGATE_BUCKET: !Ref ExchangeBucket
           PLANGATE_GATE_KEY: !If [MakesGateKey, !GetAtt GateKey.Arn, !Ref ExistingGateKeyArn]
-          PLANGATE_RECORD_FORMAT: !Ref RecordFormat
           PLANGATE_LOG_LEVEL: !Ref LogLevel
           PLANGATE_MACHINE_PLAN_ONLY: !Sub arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:stateMachine:${GateName}-plan-only
           PLANGATE_MACHINE_APPLICABLE: !Sub arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:stateMachine:${GateName}-applicable
@@ -3031,7 +2968,6 @@ Resources:
           PLANGATE_AUDIT_TABLE: !Ref AuditTable
           PLANGATE_BUCKET: !Ref ExchangeBucket
           PLANGATE_GATE_KEY: !If [MakesGateKey, !GetAtt GateKey.Arn, !Ref ExistingGateKeyArn]
-          PLANGATE_RECORD_FORMAT: !Ref RecordFormat
           PLANGATE_LOG_LEVEL: !Ref LogLevel
           PLANGATE_MACHINE_PLAN_ONLY: !Sub arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:stateMachine:${GateName}-plan-only
 
@@ -3122,7 +3058,6 @@ Resources:
           PLANGATE_AUDIT_TABLE: !Ref AuditTable
           PLANGATE_BUCKET: !Ref ExchangeBucket
           PLANGATE_GATE_KEY: !If [MakesGateKey, !GetAtt GateKey.Arn, !Ref ExistingGateKeyArn]
-          PLANGATE_RECORD_FORMAT: !Ref RecordFormat
           PLANGATE_LOG_LEVEL: !Ref LogLevel
           PLANGATE_MACHINE_PLAN_ONLY: !Sub arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:stateMachine:${GateName}-plan-only
           PLANGATE_MACHINE_APPLICABLE: !Sub arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:stateMachine:${GateName}-applicable
@@ -3193,7 +3128,6 @@ Resources:
           PLANGATE_AUDIT_TABLE: !Ref AuditTable
           PLANGATE_BUCKET: !Ref ExchangeBucket
           PLANGATE_GATE_KEY: !If [MakesGateKey, !GetAtt GateKey.Arn, !Ref ExistingGateKeyArn]
-          PLANGATE_RECORD_FORMAT: !Ref RecordFormat
           PLANGATE_LOG_LEVEL: !Ref LogLevel
           PLANGATE_ARCHIVE: !Ref ArchiveBucket
 
@@ -3257,7 +3191,6 @@ Resources:
           PLANGATE_AUDIT_TABLE: !Ref AuditTable
           PLANGATE_BUCKET: !Ref ExchangeBucket
           PLANGATE_GATE_KEY: !If [MakesGateKey, !GetAtt GateKey.Arn, !Ref ExistingGateKeyArn]
-          PLANGATE_RECORD_FORMAT: !Ref RecordFormat
           PLANGATE_LOG_LEVEL: !Ref LogLevel
           PLANGATE_ARCHIVE: !Ref ArchiveBucket
           PLANGATE_WITNESSES: !Ref WitnessCopyBucket
@@ -3317,7 +3250,6 @@ Resources:
           PLANGATE_AUDIT_TABLE: !Ref AuditTable
           PLANGATE_BUCKET: !Ref ExchangeBucket
           PLANGATE_GATE_KEY: !If [MakesGateKey, !GetAtt GateKey.Arn, !Ref ExistingGateKeyArn]
-          PLANGATE_RECORD_FORMAT: !Ref RecordFormat
           PLANGATE_LOG_LEVEL: !Ref LogLevel
           PLANGATE_EVENT_BUS: !Ref EventBusName
 
@@ -3441,7 +3373,6 @@ Resources:
           PLANGATE_AUDIT_TABLE: !Ref AuditTable
           PLANGATE_BUCKET: !Ref ExchangeBucket
           PLANGATE_GATE_KEY: !If [MakesGateKey, !GetAtt GateKey.Arn, !Ref ExistingGateKeyArn]
-          PLANGATE_RECORD_FORMAT: !Ref RecordFormat
           PLANGATE_LOG_LEVEL: !Ref LogLevel
           PLANGATE_AUTHORITIES: !Ref TrustedAuthoritiesParameter
           PLANGATE_SLACK_BOT_TOKEN: !Ref SlackBotTokenParameter
@@ -3621,7 +3552,6 @@ Resources:
           PLANGATE_AUDIT_TABLE: !Ref AuditTable
           PLANGATE_BUCKET: !Ref ExchangeBucket
           PLANGATE_GATE_KEY: !If [MakesGateKey, !GetAtt GateKey.Arn, !Ref ExistingGateKeyArn]
-          PLANGATE_RECORD_FORMAT: !Ref RecordFormat
           PLANGATE_LOG_LEVEL: !Ref LogLevel
           PLANGATE_AUTHORITIES: !Ref TrustedAuthoritiesParameter
           PLANGATE_MACHINE_PLAN_ONLY: !Sub arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:stateMachine:${GateName}-plan-only
@@ -3911,26 +3841,15 @@ Resources:
           Action: ecs:TagResource
           Resource: !Sub arn:${AWS::Partition}:ecs:${AWS::Region}:${AWS::AccountId}:task/${Cluster}/*
           Condition: {StringEquals: {ecs:CreateAction: RunTask}}
-        # FollowTheRunner and HearOfItsEnd are for executions that wait for the end of the task (runTask.sync): those of release 0.1, and with record format 1.
-        - Sid: FollowTheRunner
-          Effect: Allow
-          Action: [ecs:DescribeTasks, ecs:StopTask]
-          Resource: !Sub arn:${AWS::Partition}:ecs:${AWS::Region}:${AWS::AccountId}:task/${Cluster}/*
-        - Sid: HearOfItsEnd # the rule of AWS behind runTask.sync
-          Effect: Allow
-          Action: [events:PutTargets, events:PutRule, events:DescribeRule]
-          Resource: !Sub arn:${AWS::Partition}:events:${AWS::Region}:${AWS::AccountId}:rule/StepFunctionsGetEventsForECSTaskRule
         - Sid: PassTheAgentsRole # it pulls the image and writes the log; the runner has another role
           Effect: Allow
           Action: iam:PassRole
           Resource: !GetAtt ExecutionRole.Arn
           Condition: {StringEquals: {iam:PassedToService: ecs-tasks.amazonaws.com}}
-        - Sid: PassPlanRoles # R20: those of this gate's workspaces. A gate's name has no hyphen, so ws-* matches no role below another gate's path
+        - Sid: PassPlanRoles # R20: those of this gate's workspaces
           Effect: Allow
           Action: iam:PassRole
-          Resource:
-          - !Sub arn:${AWS::Partition}:iam::${AWS::AccountId}:role/plangate/plan/${GateName}/*
-          - !If [UsesSharedRolePaths, !Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:role/plangate/plan/ws-*", !Ref AWS::NoValue]
+          Resource: !Sub arn:${AWS::Partition}:iam::${AWS::AccountId}:role/plangate/plan/${GateName}/*
           Condition: {StringEquals: {iam:PassedToService: ecs-tasks.amazonaws.com}}
         - !If
           - RunsAnEarlierImage
@@ -3989,9 +3908,7 @@ Resources:
           - Sid: PassApplyRoles
             Effect: Allow
             Action: iam:PassRole
-            Resource:
-            - !Sub arn:${AWS::Partition}:iam::${AWS::AccountId}:role/plangate/apply/${GateName}/*
-            - !If [UsesSharedRolePaths, !Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:role/plangate/apply/ws-*", !Ref AWS::NoValue]
+            Resource: !Sub arn:${AWS::Partition}:iam::${AWS::AccountId}:role/plangate/apply/${GateName}/*
             Condition: {StringEquals: {iam:PassedToService: ecs-tasks.amazonaws.com}}
 
   # Two state machines with one definition, which differ in their roles.
@@ -4014,8 +3931,6 @@ Resources:
         RequestApprovalFunction: !GetAtt RequestApprovalFunction.Arn
         AuthorizeFunction: !GetAtt AuthorizeFunction.Arn
         ConcludeFunction: !GetAtt ConcludeFunction.Arn
-        # The functions of release 0.1 do not resume an execution that waits for a receipt.
-        TaskPattern: !If [HasRecordFormat2, waitForTaskToken, sync]
         Cluster: !GetAtt Cluster.Arn
         TaskDefinition: !Ref TaskDefinition
         Subnets: !If [MakesVpc, !Sub "${SubnetA},${SubnetB}", !Join [",", !Ref Subnets]]
@@ -4041,8 +3956,6 @@ Resources:
         RequestApprovalFunction: !GetAtt RequestApprovalFunction.Arn
         AuthorizeFunction: !GetAtt AuthorizeFunction.Arn
         ConcludeFunction: !GetAtt ConcludeFunction.Arn
-        # The functions of release 0.1 do not resume an execution that waits for a receipt.
-        TaskPattern: !If [HasRecordFormat2, waitForTaskToken, sync]
         Cluster: !GetAtt Cluster.Arn
         TaskDefinition: !Ref TaskDefinition
         Subnets: !If [MakesVpc, !Sub "${SubnetA},${SubnetB}", !Join [",", !Ref Subnets]]
@@ -4117,7 +4030,6 @@ Resources:
         User: "65532:65532" # the image's user, who owns the folders of the volumes
         StopTimeout: 120
         Environment:
-        - {Name: PLANGATE_RECORD_FORMAT, Value: !Ref RecordFormat}
         - {Name: PLANGATE_GATE_KEY, Value: !If [MakesGateKey, !GetAtt GateKey.Arn, !Ref ExistingGateKeyArn]}
         MountPoints:
         - {SourceVolume: work, ContainerPath: /var/lib/plangate, ReadOnly: false}
@@ -5389,6 +5301,8 @@ Resources:
 Outputs:
   ApiUrl: {Value: !GetAtt Api.ApiEndpoint}
   ApiId: {Value: !Ref Api}
+  # The format of the stored data that this release reads. Installers compare it, and those of 0.6 to 0.8 find it by this name and refuse to downgrade.
+  RecordFormat: {Value: "9"}
   ConsoleUrl: {Condition: HasConsole, Value: !GetAtt ConsoleApi.ApiEndpoint}
   DashboardName: {Condition: HasDashboard, Value: !Ref Dashboard}
   Table: {Value: !Ref MainTable}

@@ -20,12 +20,10 @@ Parameters:
     Description: ID of the workspace, from `plangate workspace new-id`.
   GateName:
     Type: String
-    Default: ""
-    AllowedPattern: "|[a-z][a-z0-9]{1,15}"
+    AllowedPattern: "[a-z][a-z0-9]{1,15}"
     Description: >-
       Name of the plangate installation (the parameter GateName of its control plane stack). It is part of the paths and names of the plan role and the apply
-      role, so that no other installation in the account can use them. If empty, the roles are in IAM paths that all installations share. Changing it replaces
-      both roles (docs/operate/upgrade.md).
+      role, so that no other installation in the account can use them. Changing it replaces both roles.
   ExchangeBucket: {Type: String, Description: Output ExchangeBucket of the control plane's stack.}
   DocumentKeyArn: {Type: String, Description: Output DocumentKeyArn of the control plane's stack.}
   PlanPolicyArns: {Type: CommaDelimitedList, Default: "", Description: "Managed IAM policies for the plan role. They should allow only reading the infrastructure that the workspace manages."}
@@ -177,7 +175,6 @@ Parameters:
   ProviderDays: {Type: Number, Default: 30, MinValue: 15, Description: "Days after which provider packages that no plan uses any more, and cached provider schemas, are deleted from the workspace's bucket."}
 
 Conditions:
-  HasGateName: !Not [!Equals [!Ref GateName, ""]]
   HasPlanPolicies: !Not [!Equals [!Join ["", !Ref PlanPolicyArns], ""]]
   HasPlanSecrets: !Not [!Equals [!Join ["", !Ref PlanSecretArns], ""]]
   HasApplyPolicies: !Not [!Equals [!Join ["", !Ref ApplyPolicyArns], ""]]
@@ -216,7 +213,7 @@ Resources:
     UpdateReplacePolicy: Retain
     Properties:
       Description: !Sub "plangate ${WorkspaceId}: state, artifacts, secrets"
-      Tags: [{Key: "plangate:gate", Value: !Select [0, !Split ["-", !Ref ExchangeBucket]]}]
+      Tags: [{Key: "plangate:gate", Value: !Ref GateName}]
       EnableKeyRotation: true
       KeyPolicy:
         Version: "2012-10-17"
@@ -236,7 +233,7 @@ Resources:
           Resource: "*"
           Condition:
             ArnLike: {aws:PrincipalArn: [!Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:role/plangate/plan/*", !Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:role/plangate/apply/*", !Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:role/plangate/break-glass/*"]}
-            StringNotEquals: {aws:PrincipalTag/plangate-workspace: !Ref WorkspaceId, aws:PrincipalTag/plangate-manages-gate: !Select [0, !Split ["-", !Ref ExchangeBucket]]}
+            StringNotEquals: {aws:PrincipalTag/plangate-workspace: !Ref WorkspaceId, aws:PrincipalTag/plangate-manages-gate: !Ref GateName}
         - Sid: WorkspaceRoles
           Effect: Allow
           Principal: {AWS: !Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:root"}
@@ -245,8 +242,8 @@ Resources:
           Condition:
             ArnEquals:
               aws:PrincipalArn:
-              - !If [HasGateName, !Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:role/plangate/plan/${GateName}/${GateName}-${WorkspaceId}-plan", !Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:role/plangate/plan/${WorkspaceId}-plan"]
-              - !If [HasGateName, !Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:role/plangate/apply/${GateName}/${GateName}-${WorkspaceId}-apply", !Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:role/plangate/apply/${WorkspaceId}-apply"]
+              - !Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:role/plangate/plan/${GateName}/${GateName}-${WorkspaceId}-plan"
+              - !Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:role/plangate/apply/${GateName}/${GateName}-${WorkspaceId}-apply"
               - !If [HasBreakGlass, !Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:role/plangate/break-glass/${WorkspaceId}-break-glass", !Ref AWS::NoValue]
               - !If [HasAdopters, !Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:role/plangate/adopt/${WorkspaceId}-adopt", !Ref AWS::NoValue]
         - Sid: PlansDoNotOpenSecretsOfApplies
@@ -304,7 +301,7 @@ Resources:
               aws:PrincipalArn: !If
               - HasStateReaders
               - !Ref StateReaderArns
-              - !If [HasGateName, !Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:role/plangate/plan/${GateName}/${GateName}-${WorkspaceId}-plan", !Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:role/plangate/plan/${WorkspaceId}-plan"]
+              - !Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:role/plangate/plan/${GateName}/${GateName}-${WorkspaceId}-plan"
             StringEquals:
               kms:ViaService: !Sub "s3.${AWS::Region}.amazonaws.com"
               kms:EncryptionContext:aws:s3:arn: !Sub arn:${AWS::Partition}:s3:::plangate-${WorkspaceId}-${AWS::AccountId}/${StateKey}
@@ -355,7 +352,7 @@ Resources:
           Resource: "*"
           Condition:
             ArnEquals:
-              aws:PrincipalArn: !If [HasGateName, !Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:role/plangate/plan/${GateName}/${GateName}-${WorkspaceId}-plan", !Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:role/plangate/plan/${WorkspaceId}-plan"]
+              aws:PrincipalArn: !Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:role/plangate/plan/${GateName}/${GateName}-${WorkspaceId}-plan"
 
   ApplyReceiptKey:
     Type: AWS::KMS::Key
@@ -395,7 +392,7 @@ Resources:
           Resource: "*"
           Condition:
             ArnEquals:
-              aws:PrincipalArn: !If [HasGateName, !Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:role/plangate/apply/${GateName}/${GateName}-${WorkspaceId}-apply", !Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:role/plangate/apply/${WorkspaceId}-apply"]
+              aws:PrincipalArn: !Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:role/plangate/apply/${GateName}/${GateName}-${WorkspaceId}-apply"
 
   # The prefix plangate-ws- is what the control plane's roles are denied.
   StateBucket:
@@ -476,7 +473,7 @@ Resources:
           Resource: [!GetAtt StateBucket.Arn, !Sub "${StateBucket.Arn}/*"]
           Condition:
             ArnLike: {aws:PrincipalArn: [!Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:role/plangate/plan/*", !Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:role/plangate/apply/*", !Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:role/plangate/break-glass/*"]}
-            StringNotEquals: {aws:PrincipalTag/plangate-workspace: !Ref WorkspaceId, aws:PrincipalTag/plangate-manages-gate: !Select [0, !Split ["-", !Ref ExchangeBucket]]}
+            StringNotEquals: {aws:PrincipalTag/plangate-workspace: !Ref WorkspaceId, aws:PrincipalTag/plangate-manages-gate: !Ref GateName}
         - Sid: OtherWorkspacesDeleteNothing
           Effect: Deny
           Principal: "*"
@@ -529,12 +526,12 @@ Resources:
   PlanRole:
     Type: AWS::IAM::Role
     Properties:
-      RoleName: !If [HasGateName, !Sub "${GateName}-${WorkspaceId}-plan", !Sub "${WorkspaceId}-plan"]
-      Path: !If [HasGateName, !Sub "/plangate/plan/${GateName}/", /plangate/plan/]
+      RoleName: !Sub "${GateName}-${WorkspaceId}-plan"
+      Path: !Sub "/plangate/plan/${GateName}/"
       Tags: # the policies of keys, tables and buckets go by them
       - {Key: plangate-workspace, Value: !Ref WorkspaceId}
-      - {Key: plangate-manages-gate, Value: !If [ManagesTheGate, !Select [0, !Split ["-", !Ref ExchangeBucket]], DISABLED]}
-      - {Key: "plangate:gate", Value: !Select [0, !Split ["-", !Ref ExchangeBucket]]}
+      - {Key: plangate-manages-gate, Value: !If [ManagesTheGate, !Ref GateName, DISABLED]}
+      - {Key: "plangate:gate", Value: !Ref GateName}
       PermissionsBoundary: !If [HasBoundary, !Ref PermissionsBoundaryArn, !Ref AWS::NoValue]
       AssumeRolePolicyDocument:
         Version: "2012-10-17"
@@ -624,12 +621,12 @@ Resources:
   ApplyRole:
     Type: AWS::IAM::Role
     Properties:
-      RoleName: !If [HasGateName, !Sub "${GateName}-${WorkspaceId}-apply", !Sub "${WorkspaceId}-apply"]
-      Path: !If [HasGateName, !Sub "/plangate/apply/${GateName}/", /plangate/apply/]
+      RoleName: !Sub "${GateName}-${WorkspaceId}-apply"
+      Path: !Sub "/plangate/apply/${GateName}/"
       Tags: # the policies of keys, tables and buckets go by them
       - {Key: plangate-workspace, Value: !Ref WorkspaceId}
-      - {Key: plangate-manages-gate, Value: !If [ManagesTheGate, !Select [0, !Split ["-", !Ref ExchangeBucket]], DISABLED]}
-      - {Key: "plangate:gate", Value: !Select [0, !Split ["-", !Ref ExchangeBucket]]}
+      - {Key: plangate-manages-gate, Value: !If [ManagesTheGate, !Ref GateName, DISABLED]}
+      - {Key: "plangate:gate", Value: !Ref GateName}
       PermissionsBoundary: !If [HasBoundary, !Ref PermissionsBoundaryArn, !Ref AWS::NoValue]
       AssumeRolePolicyDocument:
         Version: "2012-10-17"
@@ -687,7 +684,7 @@ Resources:
         - !Ref AWS::NoValue
 
   # What no attached policy can allow: a plan runs a proposer's code before any approval, often with ReadOnlyAccess. The policies of the buckets protect their
-  # objects. This one is inline, so it takes none of a role's ten places for managed policies. GateName can be empty, so the name comes from the bucket.
+  # objects. This one is inline, so it takes none of a role's ten places for managed policies.
   IsolationPolicy:
     Type: AWS::IAM::Policy
     Properties:
@@ -705,7 +702,7 @@ Resources:
           NotResource: !Sub arn:${AWS::Partition}:iam::*:role/plangate/estate/*
           Condition:
             "Null": {"aws:ResourceTag/plangate:gate": "false"}
-            StringNotEquals: {"aws:ResourceTag/plangate:gate": !If [ManagesTheGate, !Select [0, !Split ["-", !Ref ExchangeBucket]], DISABLED]}
+            StringNotEquals: {"aws:ResourceTag/plangate:gate": !If [ManagesTheGate, !Ref GateName, DISABLED]}
         - !If
           - HasGateResources
           - Sid: LeaveWhatIsNamed
@@ -719,18 +716,18 @@ Resources:
           Action: [dynamodb:*Item, dynamodb:Query, dynamodb:Scan, dynamodb:PartiQL*, dynamodb:GetRecords, dynamodb:GetShardIterator, dynamodb:Export*,
             dynamodb:Restore*, dynamodb:EnableKinesisStreamingDestination]
           Resource:
-          - !Sub ["arn:${AWS::Partition}:dynamodb:${AWS::Region}:${AWS::AccountId}:table/${Gate}", {Gate: !Select [0, !Split ["-", !Ref ExchangeBucket]]}]
-          - !Sub ["arn:${AWS::Partition}:dynamodb:${AWS::Region}:${AWS::AccountId}:table/${Gate}/*", {Gate: !Select [0, !Split ["-", !Ref ExchangeBucket]]}]
-          - !Sub ["arn:${AWS::Partition}:dynamodb:${AWS::Region}:${AWS::AccountId}:table/${Gate}-audit", {Gate: !Select [0, !Split ["-", !Ref ExchangeBucket]]}]
-          - !Sub ["arn:${AWS::Partition}:dynamodb:${AWS::Region}:${AWS::AccountId}:table/${Gate}-audit/*", {Gate: !Select [0, !Split ["-", !Ref ExchangeBucket]]}]
+          - !Sub "arn:${AWS::Partition}:dynamodb:${AWS::Region}:${AWS::AccountId}:table/${GateName}"
+          - !Sub "arn:${AWS::Partition}:dynamodb:${AWS::Region}:${AWS::AccountId}:table/${GateName}/*"
+          - !Sub "arn:${AWS::Partition}:dynamodb:${AWS::Region}:${AWS::AccountId}:table/${GateName}-audit"
+          - !Sub "arn:${AWS::Partition}:dynamodb:${AWS::Region}:${AWS::AccountId}:table/${GateName}-audit/*"
         - Sid: NeverLogs
           Effect: Deny
           Action: [logs:GetLog*, logs:FilterLogEvents, logs:StartQuery, logs:GetQueryResults, logs:StartLiveTail, logs:CreateExportTask, logs:PutLogEvents,
             logs:DeleteLogStream]
           Resource:
-          - !Sub ["arn:${AWS::Partition}:logs:${AWS::Region}:${AWS::AccountId}:log-group:/${Gate}/functions*", {Gate: !Select [0, !Split ["-", !Ref ExchangeBucket]]}]
-          - !Sub ["arn:${AWS::Partition}:logs:${AWS::Region}:${AWS::AccountId}:log-group:/${Gate}/runner*", {Gate: !Select [0, !Split ["-", !Ref ExchangeBucket]]}]
-          - !Sub ["arn:${AWS::Partition}:logs:${AWS::Region}:${AWS::AccountId}:log-group:/${Gate}/access*", {Gate: !Select [0, !Split ["-", !Ref ExchangeBucket]]}]
+          - !Sub "arn:${AWS::Partition}:logs:${AWS::Region}:${AWS::AccountId}:log-group:/${GateName}/functions*"
+          - !Sub "arn:${AWS::Partition}:logs:${AWS::Region}:${AWS::AccountId}:log-group:/${GateName}/runner*"
+          - !Sub "arn:${AWS::Partition}:logs:${AWS::Region}:${AWS::AccountId}:log-group:/${GateName}/access*"
           - !Sub arn:${AWS::Partition}:logs:${AWS::Region}:${AWS::AccountId}:log-group:/plangate/review/*
         - Sid: NeverExecutionsOrTasks # they show the tokens that resume runs
           Effect: Deny
@@ -738,7 +735,7 @@ Resources:
           Resource:
           - !Sub arn:${AWS::Partition}:states:*:${AWS::AccountId}:execution:*-plan-only:run-*
           - !Sub arn:${AWS::Partition}:states:*:${AWS::AccountId}:execution:*-applicable:run-*
-          - !Sub ["arn:${AWS::Partition}:ecs:${AWS::Region}:${AWS::AccountId}:task/${Gate}/*", {Gate: !Select [0, !Split ["-", !Ref ExchangeBucket]]}]
+          - !Sub "arn:${AWS::Partition}:ecs:${AWS::Region}:${AWS::AccountId}:task/${GateName}/*"
         - Sid: NeverFunctions # a direct call can name any person as its caller
           Effect: Deny
           Action: lambda:Invoke*
@@ -748,9 +745,9 @@ Resources:
           Effect: Deny
           Action: [sqs:ReceiveMessage, sqs:PurgeQueue]
           Resource:
-          - !Sub ["arn:${AWS::Partition}:sqs:${AWS::Region}:${AWS::AccountId}:${Gate}-archive-failures", {Gate: !Select [0, !Split ["-", !Ref ExchangeBucket]]}]
-          - !Sub ["arn:${AWS::Partition}:sqs:${AWS::Region}:${AWS::AccountId}:${Gate}-announce-failures", {Gate: !Select [0, !Split ["-", !Ref ExchangeBucket]]}]
-          - !Sub ["arn:${AWS::Partition}:sqs:${AWS::Region}:${AWS::AccountId}:${Gate}-pull-requests-failures", {Gate: !Select [0, !Split ["-", !Ref ExchangeBucket]]}]
+          - !Sub "arn:${AWS::Partition}:sqs:${AWS::Region}:${AWS::AccountId}:${GateName}-archive-failures"
+          - !Sub "arn:${AWS::Partition}:sqs:${AWS::Region}:${AWS::AccountId}:${GateName}-announce-failures"
+          - !Sub "arn:${AWS::Partition}:sqs:${AWS::Region}:${AWS::AccountId}:${GateName}-pull-requests-failures"
         - Sid: NeverSecretsOfTheGate # Slack's signing secret is enough to approve as anybody
           Effect: Deny
           Action: ssm:*
@@ -784,8 +781,8 @@ Resources:
             Effect: Deny
             NotAction: [cloudformation:Describe*, cloudformation:Get*, iam:Get*, iam:List*, ssm:GetParameter*, ssm:List*, sts:*]
             Resource:
-            - !Sub ["arn:${AWS::Partition}:s3:::${Gate}-code-${AWS::AccountId}-${AWS::Region}*", {Gate: !Select [0, !Split ["-", !Ref ExchangeBucket]]}]
-            - !Sub ["arn:${AWS::Partition}:cloudformation:${AWS::Region}:${AWS::AccountId}:stack/${Gate}/*", {Gate: !Select [0, !Split ["-", !Ref ExchangeBucket]]}]
+            - !Sub "arn:${AWS::Partition}:s3:::${GateName}-code-${AWS::AccountId}-${AWS::Region}*"
+            - !Sub "arn:${AWS::Partition}:cloudformation:${AWS::Region}:${AWS::AccountId}:stack/${GateName}/*"
             - !Sub arn:${AWS::Partition}:ssm:*:${AWS::AccountId}:parameter/plangate/ws-*
             - !Sub arn:${AWS::Partition}:ssm:*:${AWS::AccountId}:parameter/plangate/reviewer/*
             - !Sub arn:${AWS::Partition}:iam::${AWS::AccountId}:role/plangate/*/*
@@ -1143,8 +1140,8 @@ Resources:
       Path: /plangate/break-glass/
       Tags: # the policies of keys, tables and buckets go by them
       - {Key: plangate-workspace, Value: !Ref WorkspaceId}
-      - {Key: plangate-manages-gate, Value: !If [ManagesTheGate, !Select [0, !Split ["-", !Ref ExchangeBucket]], DISABLED]}
-      - {Key: "plangate:gate", Value: !Select [0, !Split ["-", !Ref ExchangeBucket]]}
+      - {Key: plangate-manages-gate, Value: !If [ManagesTheGate, !Ref GateName, DISABLED]}
+      - {Key: "plangate:gate", Value: !Ref GateName}
       PermissionsBoundary: !If [HasBoundary, !Ref PermissionsBoundaryArn, !Ref AWS::NoValue]
       AssumeRolePolicyDocument:
         Version: "2012-10-17"
@@ -1191,7 +1188,7 @@ Resources:
     Properties:
       RoleName: !Sub ${WorkspaceId}-adopt
       Path: /plangate/adopt/
-      Tags: [{Key: plangate-workspace, Value: !Ref WorkspaceId}, {Key: "plangate:gate", Value: !Select [0, !Split ["-", !Ref ExchangeBucket]]}]
+      Tags: [{Key: plangate-workspace, Value: !Ref WorkspaceId}, {Key: "plangate:gate", Value: !Ref GateName}]
       PermissionsBoundary: !If [HasBoundary, !Ref PermissionsBoundaryArn, !Ref AWS::NoValue]
       AssumeRolePolicyDocument:
         Version: "2012-10-17"
@@ -1299,7 +1296,7 @@ Resources:
     Properties:
       RoleName: !Sub ${WorkspaceId}-review
       Path: /plangate/review/
-      Tags: [{Key: plangate-workspace, Value: !Ref WorkspaceId}, {Key: "plangate:gate", Value: !Select [0, !Split ["-", !Ref ExchangeBucket]]}] # the exchange bucket's policy goes by it
+      Tags: [{Key: plangate-workspace, Value: !Ref WorkspaceId}, {Key: "plangate:gate", Value: !Ref GateName}] # the exchange bucket's policy goes by it
       PermissionsBoundary: !If [HasBoundary, !Ref PermissionsBoundaryArn, !Ref AWS::NoValue]
       AssumeRolePolicyDocument:
         Version: "2012-10-17"
@@ -1341,13 +1338,13 @@ Resources:
     Type: AWS::Logs::LogGroup
     Condition: HasReviewer
     Properties: {LogGroupName: !Sub "/plangate/review/${WorkspaceId}", RetentionInDays: !Ref LogRetentionDays, KmsKeyId: !GetAtt SealedKey.Arn,
-      Tags: [{Key: "plangate:gate", Value: !Select [0, !Split ["-", !Ref ExchangeBucket]]}]}
+      Tags: [{Key: "plangate:gate", Value: !Ref GateName}]}
   ReviewFunction:
     Type: AWS::Lambda::Function
     Condition: HasReviewer
     Properties:
       FunctionName: !Sub plangate-review-${WorkspaceId}
-      Tags: [{Key: "plangate:gate", Value: !Select [0, !Split ["-", !Ref ExchangeBucket]]}] # no other control plane can call it
+      Tags: [{Key: "plangate:gate", Value: !Ref GateName}] # no other control plane can call it
       Runtime: provided.al2023
       Handler: bootstrap
       Architectures: [!Ref ReviewerArchitecture]

@@ -8,5 +8,4 @@ ENABLED = ("Console", "ConsoleDecisions", "ConsoleActions", "ConsoleErrors", "Co
 def parameters(slack: Slack | None, previous_secret: str, has_forge: bool) -> dict[str, str]:
     """`previous_secret` names the SSM parameter of Slack's former signing secret."""
     chat = {"SlackPreviousSecretParameter": previous_secret, "SlackRetrySeconds": str(slack.retry_seconds), "ConfigurationChannel": CHANNEL} if slack else {}
-    of_new_installation = {"SharedRolePaths": "DISABLED", "OlderWorkspaceStacks": "DISABLED"}
-    return of_new_installation | dict.fromkeys(ENABLED, "ENABLED") | chat | ({"PullRequestDecisions": "ENABLED"} if has_forge else {})
+    return dict.fromkeys(ENABLED, "ENABLED") | chat | ({"PullRequestDecisions": "ENABLED"} if has_forge else {})

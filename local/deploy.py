@@ -18,9 +18,9 @@ import shutil
 import subprocess
 import sys
 
-from deploy import image, key_import, private_key, release
+from deploy import image, key_import, private_key, release, stored_format
 
-from . import all_features, defaults, own_tmp, profiles, programs, released, tools
+from . import all_features, own_tmp, profiles, programs, tools
 from .stack import ACCOUNT, REGION, ROOT, Stack, StackError
 
 OF_WORKSPACES = ("review-workspace",)
@@ -175,12 +175,6 @@ def binary(name, profile):
     return path
 
 
-def uses_this_version() -> bool:
-    """Whether the binaries are this checkout's own, or those that local/released.py has unpacked for it."""
-    named = os.environ.get("PLANGATE_PROGRAMS")
-    return not named or pathlib.Path(named).parent == released.FOLDER
-
-
 def function_command(function, profile):
     """What starts a function: its own program from the folder PLANGATE_PROGRAMS, otherwise the program that contains every function, with its name."""
     if os.environ.get("PLANGATE_PROGRAMS"):
@@ -229,8 +223,8 @@ def build_image(stack, outputs, engines, profile, provider_mirror=None, limits=N
     configuration = image.configuration(
         outputs, REGION, [dataclasses.asdict(engine) for engine in engines], image.order_keys(outputs, stack.client("kms"), retired), limits,
         endpoint_url=stack.endpoint, provider_mirror=str(provider_mirror) if provider_mirror else None, work_root=str(work), engine_user=user)
-    # The runners of earlier releases refuse this setting. An engine of the image can be a script that starts an installed one.
-    if uses_this_version() and own_tmp.provide(stack.directory, [*needed, *installed_engines()]):
+    # An engine of the image can be a script that starts an installed one.
+    if own_tmp.provide(stack.directory, [*needed, *installed_engines()]):
         configuration["temporary_folder"] = str(own_tmp.TMP)
     (directory / "runner.json").write_text(json.dumps(configuration, indent=2) + "\n")
     return directory
@@ -276,9 +270,10 @@ def deploy_gate(stack, profile="dev", name="plangate", engine=None, provider_mir
         forges |= {**GITLAB, "GitLabUrl": gitlab.url}
     parameters = {
         "GateName": name, "CodeBucket": CODE_BUCKET, "CodePrefix": CODE_PREFIX, "RunnerImage": IMAGE,
-        "Architecture": ARCHITECTURE, "RecordFormat": str(defaults.RECORD_FORMAT), "ReviewModelArns": ",".join(review_models),
+        "Architecture": ARCHITECTURE, "ReviewModelArns": ",".join(review_models),
         "AdministratorRoleArn": administrator, **chat, **forges, **(settings or all_features.parameters(slack, SLACK["SlackPreviousSecretParameter"], bool(forges)))}
     outputs = stack.deploy(ROOT / "infra/gate.yaml", name, parameters)
+    stored_format.migrate(stack.client("lambda"), outputs)
     say("building the runner image")
     build_image(stack, outputs, [engine], profile, provider_mirror, limits)
     gate = Gate(stack, name, outputs, engine, administrator, parameters)

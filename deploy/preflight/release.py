@@ -18,7 +18,7 @@ def rendered(definition: str, region: str, account: str, partition: str) -> str:
             return f"arn:{partition}:lambda:{region}:{account}:function:{name}"
         known = {"Cluster": f"arn:{partition}:ecs:{region}:{account}:cluster/plangate", "Subnets": "subnet-1,subnet-2", "SecurityGroup": "sg-1",
                  "TaskDefinition": f"arn:{partition}:ecs:{region}:{account}:task-definition/plangate-runner:1", "AssignPublicIp": "ENABLED",
-                 "TaskPattern": "waitForTaskToken", "Partition": partition}
+                 "Partition": partition}
         return known[name]
     return re.sub(r"\$\{(\w+)\}", value, definition)
 

@@ -84,7 +84,6 @@ functions:
     - PLANGATE_LINK_KEY
     - PLANGATE_PAGES
     - PLANGATE_FORGES
-    - PLANGATE_OLDEST_CLIENT
     - PLANGATE_CONFIGURATION_REVIEW
     - PLANGATE_CONSOLE
     - PLANGATE_CONSOLE_DECISIONS
@@ -283,7 +282,6 @@ variables:
   PLANGATE_LONGEST_PLAN_EXPIRY: "!Ref LongestPlanExpirySeconds"
   PLANGATE_MACHINE_APPLICABLE: "!Sub arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:stateMachine:${GateName}-applicable"
   PLANGATE_MACHINE_PLAN_ONLY: "!Sub arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:stateMachine:${GateName}-plan-only"
-  PLANGATE_OLDEST_CLIENT: "!Ref OldestClient"
   PLANGATE_ORDER_KEY: "!If [FirstSigns, !GetAtt OrderKey.Arn, !GetAtt SecondOrderKey.Arn]"
   PLANGATE_PAGES: '!If [HasPages, !GetAtt Api.ApiEndpoint, ""]'
   PLANGATE_PAGE_KEY: "!GetAtt PageKey.Arn"

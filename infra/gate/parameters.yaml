@@ -26,20 +26,6 @@ RunnerEngines:
   Description: >-
     OpenTofu and Terraform versions in the runner image, for example "opentofu 1.11.4,terraform 1.11.4". Unless this list is empty, the API warns about a
     workspace whose `engine` is not in it. `plangate-install` sets this.
-RecordFormat:
-  Type: String
-  Default: "1"
-  AllowedValues: ["1", "2", "3", "4", "5", "6", "7", "8"]
-  Description: >-
-    Newest storage format in which plangate writes its records. After you raise it, you cannot downgrade to a release that cannot read that format
-    (docs/operate/upgrade.md#record-formats). `plangate-install` sets this.
-OldestClient:
-  Type: String
-  Default: "0.2"
-  AllowedValues: ["0.1", "0.2"]
-  Description: >-
-    Release whose API response format is used for clients that do not send their version, such as the CLIs of releases 0.1 and 0.2. `plangate-install` sets 0.1
-    when it upgrades from release 0.1.
 EarlierTaskDefinitions:
   Type: CommaDelimitedList
   Default: ""
@@ -330,21 +316,6 @@ PullRequestDecisions:
     no permission to record decisions.
 LogRetentionDays: {Type: Number, Default: 365, AllowedValues: [30, 60, 90, 180, 365, 400, 731, 1096, 1827, 3653], Description: "Days for which the CloudWatch logs of the Lambda functions, the runner and the API are kept. The plan and apply logs of runs are stored in S3 (output ExchangeBucket), and do not expire."}
 # Limits for all workspaces, and resources that an account already has (docs/operate/network.md).
-SharedRolePaths:
-  Type: String
-  Default: ENABLED
-  AllowedValues: [ENABLED, DISABLED]
-  Description: >-
-    Whether runs can use workspace roles directly under the IAM paths /plangate/plan/ and /plangate/apply/. Every plangate installation in the account can use
-    roles in these shared paths. Workspaces from earlier releases can have such roles (docs/operate/upgrade.md). `plangate-install` disables this for a new
-    installation.
-OlderWorkspaceStacks:
-  Type: String
-  Default: ENABLED
-  AllowedValues: [ENABLED, DISABLED]
-  Description: >-
-    Whether the exchange bucket lets apply roles look for revocations. Workspace stacks from before 0.8 need that to apply, and later ones grant it
-    themselves. `plangate-install` disables this for a new installation.
 AthenaQueries:
   Type: String
   Default: ENABLED

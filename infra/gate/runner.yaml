@@ -62,7 +62,6 @@ TaskDefinition:
       User: "65532:65532" # the image's user, who owns the folders of the volumes
       StopTimeout: 120
       Environment:
-      - {Name: PLANGATE_RECORD_FORMAT, Value: !Ref RecordFormat}
       - {Name: PLANGATE_GATE_KEY, Value: !If [MakesGateKey, !GetAtt GateKey.Arn, !Ref ExistingGateKeyArn]}
       MountPoints:
       - {SourceVolume: work, ContainerPath: /var/lib/plangate, ReadOnly: false}
