@@ -5,7 +5,6 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use plangate_base::ids::{RunId, WorkspaceId};
-use plangate_base::record_format::RecordFormat;
 use plangate_base::types::Phase;
 use plangate_records::protocol::ahead::AHEAD;
 use plangate_records::settings::workspace::LONGEST_WAIT;
@@ -48,8 +47,6 @@ pub struct Invocation {
     pub run: RunId,
     /// The phase.
     pub phase: Phase,
-    /// The newest format of records that all functions can read.
-    pub record_format: RecordFormat,
     /// The ARN of the exchange bucket's default key. Task definitions before release 0.6 do not name it.
     pub gate_key: Option<String>,
     /// The token with which the run's execution waits for the receipt. Others wait for the end of the task.
@@ -96,9 +93,6 @@ impl Invocation {
             run: read(&variables, "PLANGATE_RUN")?,
             phase: if ahead.is_some() { Phase::Apply } else { read(&variables, "PLANGATE_PHASE")? },
             ahead,
-            record_format: RecordFormat::of_parameter(
-                variables.get("PLANGATE_RECORD_FORMAT").map_or("", String::as_str),
-            ),
             gate_key: variables.get("PLANGATE_GATE_KEY").filter(|key| !key.is_empty()).cloned(),
             task_token: variables.get("PLANGATE_TASK_TOKEN").filter(|token| !token.is_empty()).cloned(),
             credentials,

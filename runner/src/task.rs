@@ -8,7 +8,6 @@ use std::io::Write;
 use std::time::{Duration, Instant};
 
 use plangate_base::digest::Digest;
-use plangate_base::record_format::FormatFeature;
 use plangate_base::time::Timestamp;
 use plangate_base::types::{Kind, Phase, StoredObject};
 use plangate_records::failure::FailureReason;
@@ -116,15 +115,6 @@ pub fn run(task: Task<'_>) -> Result<Option<Receipt>> {
     }
     let failure = result.failure.as_ref().map(|error| {
         let mut failure = error.for_receipt();
-        // The functions of older releases do not know these reasons.
-        let feature = match failure.reason {
-            FailureReason::ApproversInvalid | FailureReason::ApprovalNotSigned => Some(FormatFeature::SignedApprovals),
-            FailureReason::ApprovalRevoked => Some(FormatFeature::Revocations),
-            _ => None,
-        };
-        if feature.is_some_and(|feature| !invocation.record_format.allows(feature)) {
-            failure.reason = FailureReason::ApplyNotStarted;
-        }
         failure.detail = log.masker().mask(&failure.detail).chars().take(500).collect();
         failure
     });
@@ -153,15 +143,8 @@ pub fn run(task: Task<'_>) -> Result<Option<Receipt>> {
         log: stored_log,
         planned: result.planned,
         applied: result.applied,
-        lock_file: evidence
-            .lock_file
-            .filter(|_| failure.is_some() && invocation.record_format.allows(FormatFeature::FailedPlan)),
-        failure: failure.map(|failure| PhaseFailure {
-            file: failure.file.filter(|_| invocation.record_format.allows(FormatFeature::ErrorFiles)),
-            cause: failure.cause.filter(|cause| invocation.record_format.allows(cause.feature())),
-            progress: evidence.progress.filter(|_| invocation.record_format.allows(FormatFeature::FailureProgress)),
-            ..failure
-        }),
+        lock_file: evidence.lock_file.filter(|_| failure.is_some()),
+        failure: failure.map(|failure| PhaseFailure { progress: evidence.progress, ..failure }),
     };
     write(task.cloud, task.config, invocation, &receipt, key.as_deref(), &mut log)?;
     Ok(Some(receipt))

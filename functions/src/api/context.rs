@@ -4,7 +4,6 @@ use std::sync::LazyLock;
 
 use plangate_api::{DecisionSettings, ErrorCode, Release, RunView};
 use plangate_base::ids::RunId;
-use plangate_base::record_format::RecordFormat;
 use plangate_base::time::Timestamp;
 use plangate_control::console_urls::ConsoleUrls;
 use plangate_control::ports::logs::LiveLogs;
@@ -49,10 +48,6 @@ pub(crate) struct RequestContext<'a> {
     pub(crate) longest_plan_expiry: u32,
     /// The rules for changes of the configuration.
     pub(crate) rules: ConfigurationRules,
-    /// What may be written.
-    pub(crate) format: RecordFormat,
-    /// The release of clients that state none.
-    pub(crate) oldest_client: Release,
     /// Makes links to pages, unless this installation has none.
     pub(crate) pages: Option<PageLinks<'a>>,
     /// The address of the console, or an empty text if this installation has none.
@@ -83,8 +78,8 @@ impl<'a> RequestContext<'a> {
 
     /// What an action gets.
     pub(crate) fn step(&self) -> StepContext<'a> {
-        let Self { store, objects, workflow, format, now, .. } = *self;
-        StepContext { store, objects, workflow, format, now }
+        let Self { store, objects, workflow, now, .. } = *self;
+        StepContext { store, objects, workflow, now }
     }
 }
 
@@ -118,7 +113,7 @@ impl Installation {
 
     pub(crate) fn context(&self, surface: Surface, now: Timestamp) -> RequestContext<'_> {
         let Self { clients, trials, link_key, pages, console, engines, platform, forges, issuer } = self;
-        let Clients { store, objects, workflow, logs, administrator, longest_plan_expiry, format, .. } = clients;
+        let Clients { store, objects, workflow, logs, administrator, longest_plan_expiry, .. } = clients;
         RequestContext {
             store,
             objects,
@@ -134,11 +129,9 @@ impl Installation {
             forges,
             longest_plan_expiry: *longest_plan_expiry,
             rules: clients.configuration_rules(),
-            format: *format,
-            oldest_client: Release::parse(&optional_env("PLANGATE_OLDEST_CLIENT")).unwrap_or(Release::V0_1),
             pages: (!pages.is_empty()).then_some(PageLinks { key: link_key, api: pages }),
             console,
-            decisions: decision_settings(*format, issuer),
+            decisions: decision_settings(issuer),
             surface,
             now,
         }

@@ -7,12 +7,12 @@ use crate::events::api_gateway::{HttpAnswer, HttpRequest};
 use crate::runtime::{Clients, FunctionError, add_request_to_log, run_on_events};
 
 mod apply_folder;
+mod client_release;
 pub(crate) mod context;
 mod decode;
 pub(crate) mod document_list;
 mod freezes;
 mod next_steps;
-mod old_clients;
 pub(crate) mod outputs;
 mod owners;
 mod pending_changes;

@@ -30,7 +30,6 @@ use plangate_secrets::log::redact_generated_ids;
 use serde_json::value::RawValue;
 
 use crate::api::context::RequestContext;
-use crate::api::old_clients::fit_chain;
 use crate::api::runs::id;
 use crate::api::{next_steps, owners, waiting};
 use crate::events::api_gateway::{HttpAnswer, HttpRequest};
@@ -251,16 +250,7 @@ pub(crate) async fn audit(
         Some(text) => text.parse::<u64>().map_err(|_| invalid())?,
     };
     let run = readable(context, caller, run, Action::Read).await?;
-    let (chain, release) = (Chain::Run(run.id), event.release(context.oldest_client));
-    let mut stored = if release > Release::V0_2 {
-        context.store.events(&chain, from, EVENTS).await?
-    } else {
-        // The digest of a fitted event depends on all events before it.
-        let before = u32::try_from(from.saturating_sub(1)).unwrap_or(u32::MAX) as usize;
-        let mut events = context.store.events(&chain, 1, before + EVENTS).await?;
-        fit_chain(&chain, &mut events, release);
-        events.into_iter().filter(|event| event.seq >= from).take(EVENTS).collect()
-    };
+    let mut stored = context.store.events(&Chain::Run(run.id), from, EVENTS).await?;
     let texts: Vec<&str> = stored.iter().map(|event| event.bytes.as_str()).collect();
     let fits = within(&texts, EVENTS);
     let more = fits < stored.len() || stored.len() == EVENTS;

@@ -21,15 +21,15 @@ use crate::events::api_gateway::{HttpAnswer, HttpRequest};
 
 /// Answers a request.
 pub(crate) async fn answer(context: &RequestContext<'_>, event: &HttpRequest) -> HttpAnswer {
-    let answer = match authenticated(context, event).await {
+    match authenticated(context, event).await {
         Ok(answer) => answer,
         Err(error) => refuse(context.store, context.refused_callers, "api", event, error, context.now).await,
-    };
-    answer.fitted(event, context.oldest_client)
+    }
 }
 
 /// Identifies the caller, and answers the request.
 async fn authenticated(context: &RequestContext<'_>, event: &HttpRequest) -> Result<HttpAnswer, Error> {
+    event.require_supported_client()?;
     if event.route().is_some_and(|found| found.route == Route::Whoami) {
         return whoami::whoami(context, event).await;
     }

@@ -277,7 +277,7 @@ async fn lists(
     before: Option<&RunId>,
     wanted: usize,
 ) -> Result<RunLists, Error> {
-    let RequestContext { store, format, now, .. } = *context;
+    let RequestContext { store, now, .. } = *context;
     let statuses = if filter.statuses.is_empty() { Status::ALL } else { filter.statuses.as_slice() };
     let are_open = !statuses.iter().any(|status| status.is_terminal());
     let workspaces = match &filter.workspace {
@@ -290,8 +290,8 @@ async fn lists(
     }
     let by_status = match context.surface {
         // Its role may not write the note.
-        Surface::Console => StatusLists::noted(store, format).await?,
-        _ => StatusLists::find(store, format, now).await?,
+        Surface::Console => StatusLists::noted(store).await?,
+        _ => StatusLists::find(store, now).await?,
     };
     match (by_status, workspaces) {
         (Some(lists), _) => RunLists::with_status(store, &lists, statuses, before, wanted).await,

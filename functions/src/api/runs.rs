@@ -6,7 +6,6 @@ use plangate_api::{
     InterruptRequest, ProposeRequest, RenewAnswer, RunAnswer,
 };
 use plangate_base::ids::RunId;
-use plangate_base::record_format::FormatFeature;
 use plangate_base::types::Kind;
 use plangate_control::Error;
 use plangate_control::Refusal;
@@ -29,7 +28,6 @@ use plangate_records::run::{Choice, Origin, Proposer, Surface};
 use plangate_records::settings::grant::Action;
 
 use crate::api::context::RequestContext;
-use crate::api::old_clients;
 use crate::api::{next_steps, waiting};
 use crate::events::api_gateway::{HttpAnswer, HttpRequest};
 
@@ -52,7 +50,7 @@ pub(crate) async fn bundle(
             format!("the configuration bundle has {} bytes; at most {BUNDLE_LIMIT} are allowed", request.bytes);
         return Err(Refusal::new(ErrorCode::BundleTooLarge, message).into());
     }
-    let paths = offered_paths(&spec, last_applied(context.store, &request.workspace).await?.as_ref(), context.format);
+    let paths = offered_paths(&spec, last_applied(context.store, &request.workspace).await?.as_ref());
     let key = bundle_key(&request.workspace, &request.digest);
     let there = context.objects.head(&key).await?;
     if matches!(there, Some((bytes, Some(digest))) if bytes == request.bytes && digest == request.digest) {
@@ -70,22 +68,12 @@ pub(crate) async fn propose(
     caller: &Caller,
 ) -> Result<HttpAnswer, Error> {
     let mut request: ProposeRequest = event.json()?;
-    if !context.format.allows(FormatFeature::Purpose) {
-        request.purpose = None;
-    }
     propose::restore_keys(context.store, &mut request).await?;
     propose::permit_request(caller, &request)?;
-    if !request.options.is_default() {
-        context.format.require(FormatFeature::PlanOptions)?;
-    }
     let mut proposer = Proposer { on_behalf_of: request.on_behalf_of.clone(), ..caller.to_proposer() };
     let store = propose::prefetch(context.store, &request, &proposer, context.now).await?;
     let spec = known_workspace(&store, &request.workspace).await?;
     propose::require_engine(&spec, &request.options)?;
-    if let Some(first) = request.derived_from.as_ref().filter(|_| !request.options.is_partial()) {
-        // An older client has read that run without its addresses, and would now plan everything.
-        old_clients::require_sight_of_options(context, event, caller, Action::Propose, first).await?;
-    }
     if request.options.unlock.is_some() {
         propose::require_own_state(&spec)?;
         // No pull request can remove a lock, so `pull_requests.only` does not hold for it.
@@ -109,7 +97,7 @@ pub(crate) async fn propose(
                 );
                 return Err(Refusal::new(ErrorCode::InvalidRequest, message).into());
             }
-            None => proposer.unknown_person = context.format.allows(FormatFeature::UnknownPerson),
+            None => proposer.unknown_person = true,
         }
     }
     propose::permit_urgent(caller, &request, &proposer)?;
@@ -159,9 +147,6 @@ pub(crate) async fn decide(
 ) -> Result<HttpAnswer, Error> {
     let request: DecisionRequest = event.json()?;
     let run = id(run)?;
-    if request.decision == Choice::Approve {
-        old_clients::require_sight_of_options(context, event, caller, Action::Approve, &run).await?;
-    }
     let (run, decision) = decide::decide(&context.step(), caller, &run, &request, Surface::Api).await?;
     Ok(HttpAnswer::of(200, &DecisionAnswer { run: context.view(run), decision })?)
 }

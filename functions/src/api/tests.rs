@@ -11,7 +11,6 @@ use async_trait::async_trait;
 use plangate_api::TrialAnswer;
 use plangate_base::digest::Digest;
 use plangate_base::ids::{RunId, WorkspaceId};
-use plangate_base::record_format::RecordFormat;
 use plangate_base::time::Timestamp;
 use plangate_base::types::{Counts, Phase, RedactedPlanRecord, StoredObject};
 use plangate_control::StepContext;

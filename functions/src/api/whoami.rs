@@ -21,15 +21,12 @@ pub(crate) async fn whoami(context: &RequestContext<'_>, event: &HttpRequest) ->
         grants: Vec::new(),
         groups: Vec::new(),
         iam: None,
-        old_record_format: None,
     };
     // Users of IAM are nobody to plangate, because they have long-lived keys.
     if let Some(identity) = event.caller() {
         match identify(context.store, &identity, context.administrator, context.now).await {
             Ok(caller) => {
                 answer.person = Some(caller.person().clone());
-                let release = Release::of_format(context.format);
-                answer.old_record_format = (release < Release::CURRENT).then(|| release.record_format());
                 answer.bot = caller.is_bot();
                 answer.first_administrator = caller.is_first_administrator();
                 // Every client expects a person in a grant.

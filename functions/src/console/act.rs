@@ -1,7 +1,6 @@
 //! `POST /act`: does what a button's token names, through the same code as the API.
 
 use plangate_api::{CancelRequest, ErrorCode};
-use plangate_base::record_format::FormatFeature;
 use plangate_control::access::not_permitted;
 use plangate_control::actions::cancel::cancel;
 use plangate_control::actions::check_drift::check_drift;
@@ -28,7 +27,6 @@ pub(super) async fn act(visit: &Visit<'_>, request: &HttpRequest) -> Result<Answ
         )
         .into());
     }
-    api.format.require(FormatFeature::Console)?;
 
     let form = request.form_fields();
     let reason = form.get("reason");

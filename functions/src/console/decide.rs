@@ -5,7 +5,6 @@ use futures_util::future::join_all;
 use plangate_api::{DecisionRequest, ErrorCode};
 use plangate_base::digest::Digest;
 use plangate_base::ids::RunId;
-use plangate_base::record_format::FormatFeature;
 use plangate_control::access::not_permitted;
 use plangate_control::actions::decide;
 use plangate_control::{Error, Refusal, renewals};
@@ -67,7 +66,6 @@ pub(super) async fn decide(console: &Console<'_>, visit: &Visit<'_>, request: &H
         )
         .into());
     }
-    visit.api.format.require(FormatFeature::Console)?;
     let form = request.form_fields();
     let button = match form.get("action") {
         "approve" => Button::Decide(Choice::Approve),

@@ -5,7 +5,6 @@ use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use plangate_api::SignedInUser;
 use plangate_base::display::inert;
-use plangate_base::record_format::FormatFeature;
 use plangate_control::access::Caller;
 use plangate_control::sessions::{self, Opened, SESSION_SECONDS, Session, SignedInAs};
 use plangate_control::{Error, sign_in_codes};
@@ -107,7 +106,7 @@ pub(super) async fn signed_in(
 }
 
 fn reader_group<'a>(console: &Console<'a>) -> Option<&'a str> {
-    console.provider?.reader_group().filter(|_| console.api.format.allows(FormatFeature::Guests))
+    console.provider?.reader_group()
 }
 
 /// The page for a request without a session.

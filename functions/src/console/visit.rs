@@ -5,7 +5,6 @@ use std::sync::OnceLock;
 use plangate_api::ErrorCode;
 use plangate_base::digest::Digest;
 use plangate_base::ids::RunId;
-use plangate_base::record_format::FormatFeature;
 use plangate_control::access::Caller;
 use plangate_control::console_urls::ConsoleUrls;
 use plangate_control::refused_callers::RefusedRequest;
@@ -82,11 +81,11 @@ pub(super) struct Visit<'a> {
 
 impl Visit<'_> {
     pub(super) fn takes_decisions(&self) -> bool {
-        self.enabled.decisions && self.api.format.allows(FormatFeature::Console)
+        self.enabled.decisions
     }
 
     pub(super) fn takes_actions(&self) -> bool {
-        self.enabled.actions && self.api.format.allows(FormatFeature::Console)
+        self.enabled.actions
     }
 
     pub(super) const fn is_review(&self) -> bool {

@@ -5,7 +5,6 @@
 
 use plangate_base::ids::{ChangeId, RunId};
 use plangate_base::purpose::PullRequestId;
-use plangate_base::record_format::FormatFeature;
 use plangate_base::time::Timestamp;
 use plangate_control::background::notices::Lease;
 use plangate_control::console_urls::ConsoleUrls;
@@ -143,7 +142,7 @@ async fn handle(clients: &'static Clients, event: StreamEvent, now: Timestamp) -
     let console = optional_env("PLANGATE_CONSOLE");
     let console = ConsoleUrls::new(&console);
     let is_enabled = |name| optional_env(name) == "ENABLED";
-    let route = match console.filter(|_| clients.format.allows(FormatFeature::Console)) {
+    let route = match console {
         Some(_) if is_enabled("PLANGATE_SLACK_REVIEW_LINKS") => ApprovalRoute::ReviewLink,
         Some(_) if is_enabled("PLANGATE_CONSOLE_DECISIONS") => ApprovalRoute::Console,
         _ => ApprovalRoute::Cli,

@@ -77,7 +77,7 @@ async fn reconcile(
     event: StreamEvent,
     now: Timestamp,
 ) -> Result<StreamAnswer, FunctionError> {
-    let Clients { store, objects, workflow, format, .. } = clients;
+    let Clients { store, objects, workflow, .. } = clients;
     let process = hex::encode(random().ok_or(FunctionError::Clock)?);
     let (key, pages) = (clients.page_key(optional_env("PLANGATE_LINK_KEY")), optional_env("PLANGATE_PAGES"));
     let console = optional_env("PLANGATE_CONSOLE");
@@ -92,8 +92,7 @@ async fn reconcile(
         readings: &READINGS,
         pages: (!pages.is_empty()).then_some(PageLinks { key: &key, api: &pages }),
         console: ConsoleUrls::new(&console),
-        format: *format,
-        decisions: decision_settings(*format, &issuer),
+        decisions: decision_settings(&issuer),
         condensing: match optional_env("PLANGATE_CONDENSE_PULL_REQUESTS").as_str() {
             "ALWAYS" => Condensing::Always,
             "ENABLED" => Condensing::Wide,

@@ -8,8 +8,7 @@
 
 use std::sync::LazyLock;
 
-use plangate_api::{PurgeRequest, Release, Route, RouteMatch, RunAnswer, RunView};
-use plangate_base::record_format::{FormatFeature, RecordFormat};
+use plangate_api::{PurgeRequest, Route, RouteMatch, RunAnswer, RunView};
 use plangate_base::time::Timestamp;
 use plangate_control::Error;
 use plangate_control::access::{identify, not_permitted};
@@ -52,45 +51,36 @@ pub async fn serve() -> Result<(), lambda_runtime::Error> {
 }
 
 async fn handle(clients: &'static Clients, event: Event, now: Timestamp) -> Result<Answer, FunctionError> {
-    let Clients { store, objects, administrator, format, .. } = clients;
+    let Clients { store, objects, administrator, .. } = clients;
     match event {
         Event::Request(request) => {
             add_request_to_log(request.request_id());
-            let settings = Settings { administrator, format: *format };
-            let answer = match answer(store, objects, &settings, &request, now).await {
+            let answer = match answer(store, objects, administrator, &request, now).await {
                 Ok(answer) => answer,
                 Err(error) => refuse(store, &REFUSED_CALLERS, "purge", &request, error, now).await,
             };
-            Ok(Answer::Request(answer.fitted(&request, Release::V0_2)))
+            Ok(Answer::Request(answer))
         }
         Event::Schedule(Schedule {}) => Ok(Answer::Schedule(expire_bundles(store, objects, now).await?)),
     }
-}
-
-/// The settings of the function.
-struct Settings<'a> {
-    /// The ARN of the only role that may purge.
-    administrator: &'a str,
-    /// The newest format of records that all functions can read.
-    format: RecordFormat,
 }
 
 /// `POST /v1/runs/{id}/purge-bundle`.
 async fn answer(
     store: &dyn Store,
     versions: &dyn ObjectVersions,
-    settings: &Settings<'_>,
+    administrator: &str,
     event: &HttpRequest,
     now: Timestamp,
 ) -> Result<HttpAnswer, Error> {
+    event.require_supported_client()?;
     let identity = event.caller().ok_or_else(not_permitted)?;
-    let caller = identify(store, &identity, settings.administrator, now).await?;
+    let caller = identify(store, &identity, administrator, now).await?;
     let Some(RouteMatch { route: Route::PurgeBundle, values: [run, _], .. }) = event.route() else {
         return no_such_route();
     };
     let run = run.parse().map_err(|_| not_permitted())?;
     let request: PurgeRequest = event.json()?;
-    settings.format.require(FormatFeature::Purge)?;
     let (run, purged) = purge(store, versions, &caller, &run, &request, now).await?;
     let run = RunView { bundle_purged: Some(purged), ..run.into() };
     Ok(HttpAnswer::of(200, &RunAnswer { run })?)

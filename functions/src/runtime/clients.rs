@@ -6,7 +6,6 @@ use aws_config::SdkConfig;
 use plangate_auto_approval::rules::AcceptanceEngine;
 use plangate_automated_reviewer::Network;
 use plangate_base::ids::WorkspaceId;
-use plangate_base::record_format::RecordFormat;
 use plangate_base::time::Timestamp;
 use plangate_control::StepContext;
 use plangate_control::ports::parameters::Parameters as _;
@@ -45,8 +44,6 @@ pub struct Clients {
     pub longest_plan_expiry: u32,
     /// The most automatic approvals of all workspaces in a day, if there is a limit.
     pub automatic_approvals_per_day: Option<NonZeroU32>,
-    /// The newest format of records that all functions of this installation can read.
-    pub format: RecordFormat,
 }
 
 impl Clients {
@@ -78,7 +75,6 @@ impl Clients {
             tasks,
             signer: KmsSigner::new(&config, optional_env("PLANGATE_ORDER_KEY")),
             administrator: optional_env("PLANGATE_ADMINISTRATOR"),
-            format: RecordFormat::of_parameter(&optional_env("PLANGATE_RECORD_FORMAT")),
             longest_plan_expiry: seconds_env("PLANGATE_LONGEST_PLAN_EXPIRY", LONGEST_PLAN_EXPIRY)?,
             automatic_approvals_per_day: limit_env("PLANGATE_AUTOMATIC_APPROVALS")?,
             config,
@@ -87,7 +83,7 @@ impl Clients {
 
     /// What a step gets that is called at `now`.
     pub fn context(&self, now: Timestamp) -> StepContext<'_> {
-        StepContext { store: &self.store, objects: &self.objects, workflow: &self.workflow, format: self.format, now }
+        StepContext { store: &self.store, objects: &self.objects, workflow: &self.workflow, now }
     }
 
     /// The rules for changes of the configuration.

@@ -3,7 +3,6 @@
 use std::num::NonZeroU32;
 
 use plangate_api::DecisionSettings;
-use plangate_base::record_format::{FormatFeature, RecordFormat};
 
 /// A missing or invalid environment variable.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -24,9 +23,9 @@ pub fn optional_env(name: &str) -> String {
 }
 
 /// Where the installation lets people approve. `issuer` is the value of `PLANGATE_CONSOLE_ISSUER`.
-pub(crate) fn decision_settings(format: RecordFormat, issuer: &str) -> DecisionSettings<'_> {
+pub(crate) fn decision_settings(issuer: &str) -> DecisionSettings<'_> {
     let is_enabled = |name| optional_env(name) == "ENABLED";
-    let has_console = !optional_env("PLANGATE_CONSOLE").is_empty() && format.allows(FormatFeature::Console);
+    let has_console = !optional_env("PLANGATE_CONSOLE").is_empty();
     DecisionSettings {
         slack: !optional_env("PLANGATE_SLACK_BOT_TOKEN").is_empty(),
         slack_review_links: has_console && is_enabled("PLANGATE_SLACK_REVIEW_LINKS"),

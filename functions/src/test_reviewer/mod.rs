@@ -4,7 +4,7 @@
 
 use std::sync::LazyLock;
 
-use plangate_api::{ErrorCode, Release, Route, RouteMatch};
+use plangate_api::{ErrorCode, Route, RouteMatch};
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::time::Timestamp;
 use plangate_control::access::{identify, not_permitted};
@@ -31,11 +31,10 @@ async fn handle(clients: &'static Clients, request: HttpRequest, now: Timestamp)
     add_request_to_log(request.request_id());
     let Clients { store, administrator, .. } = clients;
     let reviewers = clients.reviewers(Box::new(Sandbox::of_this_program()));
-    let answer = match answer(store, &reviewers, administrator, &request, now).await {
+    Ok(match answer(store, &reviewers, administrator, &request, now).await {
         Ok(answer) => answer,
         Err(error) => refuse(store, &REFUSED_CALLERS, "test-reviewer", &request, error, now).await,
-    };
-    Ok(answer.fitted(&request, Release::V0_2))
+    })
 }
 
 /// `POST /v1/workspaces/{id}/test-reviewer`.
@@ -46,6 +45,7 @@ async fn answer(
     event: &HttpRequest,
     now: Timestamp,
 ) -> Result<HttpAnswer, Error> {
+    event.require_supported_client()?;
     let identity = event.caller().ok_or_else(not_permitted)?;
     let caller = identify(store, &identity, administrator, now).await?;
     let Some(RouteMatch { route: Route::TestReviewer, values: [id, _], .. }) = event.route() else {

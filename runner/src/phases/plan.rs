@@ -4,7 +4,6 @@ use std::collections::BTreeSet;
 use std::ffi::OsString;
 use std::path::Path;
 
-use plangate_base::record_format::FormatFeature;
 use plangate_base::time::Timestamp;
 use plangate_base::types::{PlanExit, PlanOptions};
 use plangate_bundle::{Dialect, FlowGraph};
@@ -53,8 +52,7 @@ pub(crate) fn plan(context: &mut PhaseContext<'_>) -> Result<Planned> {
 }
 
 fn plan_with_outputs(context: &mut PhaseContext<'_>) -> Result<Planned> {
-    let may_name_approvers = context.invocation.record_format.allows(FormatFeature::SignedApprovals);
-    let approvers = if may_name_approvers { approvers::read(context)? } else { None };
+    let approvers = approvers::read(context)?;
     check_lock_file(context.order)?;
     kept_backend::check_missing_state(context)?;
     check_engine_workspace(context)?;
@@ -190,7 +188,7 @@ fn learn_plan(context: &mut PhaseContext<'_>, prepared: &Prepared, json: &[u8], 
     redaction::learn_plan(context, &prepared.configuration, &prepared.modules, json, &RedactionPolicy::default(), rule)
 }
 
-/// The token with which the plan expires. Before format 4 a receipt cannot have it, so only the log names it.
+/// The token with which the plan expires.
 fn short_lived_token(
     context: &mut PhaseContext<'_>,
     document: &[u8],
@@ -200,7 +198,7 @@ fn short_lived_token(
     context
         .log
         .text(&format!("plangate: the token of `{}` in this plan expires at {}", token.data_source, token.expires_at));
-    Ok(if context.invocation.record_format.allows(FormatFeature::TokenExpiry) { Some(token) } else { None })
+    Ok(Some(token))
 }
 
 /// What the engine has planned.
@@ -249,9 +247,6 @@ fn run(
         let can_retry = ended.code == 1 && !refresh_skipped && refresh::suits(&context.order.options);
         if failed.is_empty() || !managed.is_empty() || !can_retry {
             return Err(plan_failure::of_plan(context, &ended, if can_retry { &managed } else { &all_failed }));
-        }
-        if !context.invocation.record_format.allows(FormatFeature::Refreshes) {
-            return Err(plan_failure::of_old_format(context, &all_failed));
         }
         context
             .log

@@ -1,12 +1,10 @@
 //! Says why `init` or `plan` has failed, and what to do. It has names, and nothing of the engine's text.
 
 use plangate_base::display::list_some;
-use plangate_base::record_format::FormatFeature;
 use plangate_catalog::plan_needs;
 use plangate_catalog::plan_needs::PlanNeed;
 use plangate_plan::address::type_of_address;
 use plangate_records::failure::{FailureCause, FailureReason};
-use plangate_records::protocol::receipt::RAISE_FORMAT;
 
 use crate::engine::Ended;
 use crate::error::RunnerError;
@@ -39,9 +37,6 @@ pub(super) fn of_init(context: &PhaseContext<'_>, ended: &Ended) -> RunnerError 
             engine.version
         );
         cause = Some(FailureCause::EngineExcluded);
-        if !context.invocation.record_format.allows(FailureCause::EngineExcluded.feature()) {
-            detail += &format!(": {}", FailureCause::EngineExcluded.next_step());
-        }
     }
     RunnerError::failed_in(ended.error_file(), FailureReason::InitFailed, detail).caused_by(cause)
 }
@@ -57,18 +52,10 @@ pub(super) fn of_plan(context: &PhaseContext<'_>, ended: &Ended, unrefreshed: &[
         parts.push("with `--destroy`, `--replace` or `--refresh-only`, no plan can go without a refresh".to_owned());
     }
 
-    let is_advised =
-        cause == Some(FailureCause::RefreshFailed) && context.invocation.record_format.allows(FormatFeature::Refreshes);
-    if !unrefreshed.is_empty() && !is_advised {
+    if !unrefreshed.is_empty() && cause != Some(FailureCause::RefreshFailed) {
         parts.push(format!("if it is gone for good, see {RECIPE}"));
     }
     RunnerError::failed_in(ended.error_file(), FailureReason::PlanErrored, parts.join("; ")).caused_by(cause)
-}
-
-/// The failure of a plan that could only forget, if the record format had a place for that.
-pub(super) fn of_old_format(context: &PhaseContext<'_>, unrefreshed: &[&str]) -> RunnerError {
-    let blocks = name_blocks(context, unrefreshed).unwrap_or_default();
-    RunnerError::refused(format!("{blocks}, and forgetting without a refresh needs record format 8: {RAISE_FORMAT}"))
 }
 
 /// Adds to the failure of a plan that ran out of time which refreshes it was waiting for.

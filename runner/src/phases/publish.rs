@@ -2,7 +2,6 @@
 
 use plangate_base::ids::WorkspaceId;
 use plangate_base::outputs::{HEAD_LIMIT, Head, MOST_OBJECTS, Publication};
-use plangate_base::record_format::FormatFeature;
 use plangate_base::untrusted;
 use plangate_plan::document::PlanDocument;
 use plangate_plan::provider_target::account_of;
@@ -34,7 +33,7 @@ impl Publisher {
     /// without a publication.
     pub(super) fn announce(&self, context: &mut PhaseContext<'_>, folder: &Folder) -> Option<Head> {
         let changes = || PlanDocument::parse_untrusted(&self.document).is_ok_and(|plan| plan.changes_outputs());
-        if !is_enabled(context) || !changes() {
+        if !changes() {
             return None;
         }
         let head = head(context)?;
@@ -88,19 +87,15 @@ impl Publisher {
         identity: &StateIdentity,
         searched: Option<(&State<'_>, &SecretSearch)>,
     ) {
-        if !is_enabled(context) {
-            return;
-        }
         // Before the head, which leads to this list.
-        if let Some((state, secrets)) =
-            searched.filter(|_| context.invocation.record_format.allows(FormatFeature::Objects))
+        if let Some((state, secrets)) = searched
             && let Err(error) = self.publish_objects(context, folder, state, secrets)
         {
             context.log.text(&format!(
                 "plangate: the list of AWS objects that this workspace manages was not published, so plans of other workspaces may miss that they manage the same objects: {error}"
             ));
         }
-        if let Some(searched) = searched.filter(|_| context.invocation.record_format.allows(FormatFeature::Inventory))
+        if let Some(searched) = searched
             && let Err(error) = self.publish_inventory(context, folder, searched)
         {
             context.log.text(&format!(
@@ -206,10 +201,6 @@ pub(super) fn restore_head(context: &mut PhaseContext<'_>, folder: &Folder, form
 fn mark_changing(context: &PhaseContext<'_>, folder: &Folder, head: Head) -> Result<()> {
     let marked = Head { changing: Some(context.order.run.clone()), ..head };
     write(context, folder, &outputs_head_key(&context.order.workspace), &marked)
-}
-
-fn is_enabled(context: &PhaseContext<'_>) -> bool {
-    context.invocation.record_format.allows(FormatFeature::Layers)
 }
 
 fn write(context: &PhaseContext<'_>, folder: &Folder, key: &str, content: &impl Serialize) -> Result<()> {

@@ -7,7 +7,6 @@
 use std::fmt::Write as _;
 
 use plangate_api::{CancelRequest, DocumentsAnswer, RunsAnswer};
-use plangate_base::record_format::RecordFormat;
 use plangate_control::actions::cancel::cancel;
 use plangate_control::background::archive::backfill;
 use plangate_control::background::drift::propose_drift_checks;

@@ -6,7 +6,6 @@ use askama::filters::HtmlSafe;
 use plangate_api::RunView;
 use plangate_base::display::{capital, inert};
 use plangate_base::ids::RunId;
-use plangate_base::record_format::FormatFeature;
 use plangate_control::Refusal;
 use plangate_control::actions::cancel::{may_cancel, may_interrupt};
 use plangate_control::workspaces::dismissal::Dismissed;
@@ -141,7 +140,6 @@ fn is_retry(visit: &Visit<'_>, step: &NextStep, run: &Run) -> bool {
             step.comment.is_some_and(|command| matches!(command.verb, Verb::Plan | Verb::Apply))
                 && !needs_upstream
                 && step.pull_request == run.pull_request_id()
-                && visit.api.format.allows(FormatFeature::ConsoleRetries)
         }
         _ => false,
     }

@@ -1,7 +1,6 @@
 //! What the console and the API say of a run that only its merge applies.
 
 use plangate_api::{Document, Release, Shapes, WorkspaceCondition};
-use plangate_base::record_format::RecordFormat;
 use plangate_base::types::Kind;
 use plangate_records::migration::MigrationStep;
 

@@ -1,7 +1,6 @@
 //! The page of a resource, the search, and the pages for administrators.
 
 use plangate_base::outputs::{Head, Publication};
-use plangate_base::record_format::RecordFormat;
 use plangate_base::time::Timestamp;
 use plangate_control::background::readers;
 use plangate_records::protocol::keys::{inventory_key, outputs_head_key, resources_key};

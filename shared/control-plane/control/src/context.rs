@@ -1,6 +1,5 @@
 //! What a step of a run or an action of a person works with.
 
-use plangate_base::record_format::RecordFormat;
 use plangate_base::time::Timestamp;
 
 use crate::ports::objects::Objects;
@@ -17,8 +16,6 @@ pub struct StepContext<'a> {
     pub objects: &'a dyn Objects,
     /// The executions of the state machine.
     pub workflow: &'a dyn Workflow,
-    /// What may be written.
-    pub format: RecordFormat,
     /// When the function was called.
     pub now: Timestamp,
 }

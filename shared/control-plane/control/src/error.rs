@@ -1,7 +1,6 @@
 //! The errors of the steps and actions. The state machine matches their names.
 
 use plangate_api::ErrorCode;
-use plangate_base::record_format::FormatTooOld;
 use plangate_base::untrusted::UntrustedError;
 use plangate_records::run::lifecycle::{Status, TransitionError};
 use plangate_records::settings::{WORDS_LIMIT, plain};
@@ -44,13 +43,6 @@ impl Refusal {
     pub fn with(mut self, details: serde_json::Value) -> Self {
         self.details = details;
         self
-    }
-}
-
-impl From<FormatTooOld> for Error {
-    fn from(error: FormatTooOld) -> Self {
-        let details = serde_json::json!({ "records_of": error.format.release() });
-        Refusal::new(ErrorCode::Unavailable, error.to_string()).with(details).into()
     }
 }
 

@@ -5,7 +5,6 @@ use std::collections::VecDeque;
 use plangate_api::ErrorCode;
 use plangate_base::digest::Digest;
 use plangate_base::ids::RunId;
-use plangate_base::record_format::FormatFeature;
 use plangate_base::time::Timestamp;
 use plangate_records::failure::FailureReason;
 use plangate_records::run::lifecycle::Status;
@@ -80,7 +79,6 @@ async fn renew_one(context: &StepContext<'_>, caller: &Caller, expired: &RunId) 
             }
             return Ok(Attempt::Done(known));
         }
-        context.format.require(FormatFeature::WaysOut)?;
         // The check and the proposal read one version of the ledger, so a newer proposal makes the transaction fail.
         let ledger = chain_head_key(&Chain::Workspace(row.run.workspace.clone()));
         let store: &dyn Store = &PrefetchedStore::of(store, &[ledger]).await?;

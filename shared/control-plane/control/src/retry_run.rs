@@ -6,7 +6,6 @@ use plangate_api::{ErrorCode, ProposeRequest};
 use plangate_base::digest::Digest;
 use plangate_base::ids::RunId;
 use plangate_base::purpose::{Message, Purpose};
-use plangate_base::record_format::FormatFeature;
 use plangate_base::types::{Kind, PlanOptions};
 use plangate_records::failure::FailureReason;
 use plangate_records::run::{EarlierRun, Origin, Run};
@@ -52,7 +51,6 @@ pub async fn retry(
     if let Some(id) = run.pull_request_id().filter(|_| run.is_from_forge() || run.is_preview()) {
         let newest = records::find(context.store, &id).await?.runs.remove(&run.workspace);
         if run.is_from_forge() || newest.is_some() {
-            context.format.require(FormatFeature::ConsoleRetries)?;
             if newest.as_ref() != Some(&run.id) {
                 return Err(invalid(format!(
                     "#{} has a newer commit or run in this workspace, so this older run cannot be retried",

@@ -3,7 +3,6 @@
 use std::time::Instant;
 
 use plangate_base::purpose::RepositoryName;
-use plangate_base::record_format::FormatFeature;
 use plangate_base::time::Timestamp;
 use plangate_control::actions::apply_check;
 use plangate_control::pull_requests::records::{concerns_approved_run, due, find};
@@ -38,15 +37,13 @@ impl Worker<'_> {
         }
 
         let mut others = Vec::from_iter(others.into_iter().map(|(_, id)| id));
-        if self.format.allows(FormatFeature::FewerRequests) {
-            for repository in changes::repositories(self.store).await?.iter().take_while(|_| is_in_time()) {
-                match self.want_changed(repository, clock()).await {
-                    Ok(mut changed) => {
-                        changed.retain(|id| !others.contains(id));
-                        others.extend(changed);
-                    }
-                    Err(error) => tracing::warn!(%repository, %error, "the changed pull requests were not listed"),
+        for repository in changes::repositories(self.store).await?.iter().take_while(|_| is_in_time()) {
+            match self.want_changed(repository, clock()).await {
+                Ok(mut changed) => {
+                    changed.retain(|id| !others.contains(id));
+                    others.extend(changed);
                 }
+                Err(error) => tracing::warn!(%repository, %error, "the changed pull requests were not listed"),
             }
         }
         for id in others.iter().take_while(|_| is_in_time()) {
@@ -104,10 +101,9 @@ impl Worker<'_> {
         }
 
         let Concerned { pull_requests, progressed, checks } =
-            wakes::concerned(self.store, self.format, now, changed.iter().copied()).await?;
+            wakes::concerned(self.store, now, changed.iter().copied()).await?;
         // A run from the command line has no pull request that would see to its check. The sweeper does, but minutes later.
-        let context =
-            StepContext { store: self.store, objects: self.objects, workflow: self.workflow, format: self.format, now };
+        let context = StepContext { store: self.store, objects: self.objects, workflow: self.workflow, now };
         for run in &checks {
             if let Err(error) = Box::pin(apply_check::follow(&context, run, "pull-requests")).await {
                 tracing::warn!(run = %run.id, %error, "the check before an apply was left to the sweeper");

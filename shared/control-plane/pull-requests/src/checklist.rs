@@ -21,7 +21,6 @@ use crate::situation::{Situation, is_open};
 /// What the installation offers, so that no step names anything else.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Offers<'a> {
-    pub(crate) commands: bool,
     pub(crate) decisions: bool,
     /// Whether the card of a failure has *See why*.
     pub(crate) failure_links: bool,
@@ -192,7 +191,7 @@ impl Lister<'_> {
 
     /// The comment that proposes the apply, and who must write it.
     fn apply_comment(&self) -> Option<(&str, String)> {
-        let NextStep { command: Some(command), by, .. } = self.next.filter(|_| self.offers.commands)? else {
+        let NextStep { command: Some(command), by, .. } = self.next? else {
             return None;
         };
         let quoted = listed(&[command]);
@@ -227,9 +226,7 @@ impl Lister<'_> {
     }
 
     fn plan_again(&self) -> Step {
-        let command = self.offers.commands.then_some("/plangate plan");
-        let action = if self.offers.commands { "comment `/plangate plan`." } else { "run the CI job again." };
-        Step::new(StepCode::PlanAgain, action).with_comment(command)
+        Step::new(StepCode::PlanAgain, "comment `/plangate plan`.").with_comment(Some("/plangate plan"))
     }
 
     /// Where people read why a run has failed.

@@ -6,7 +6,6 @@ use plangate_api::ReportedResult;
 use plangate_api::Step;
 use plangate_base::ids::WorkspaceId;
 use plangate_base::purpose::CommitId;
-use plangate_base::record_format::{FormatFeature, RecordFormat};
 use plangate_base::time::Timestamp;
 use plangate_base::types::Kind;
 use plangate_control::access::Caller;
@@ -128,8 +127,6 @@ pub(crate) struct CommandInterpreter<'a> {
     pub(crate) host: &'a str,
     /// The author, if their account has a principal.
     pub(crate) caller: Option<&'a Caller>,
-    /// The newest format of records that all functions can read.
-    pub(crate) format: RecordFormat,
     /// Whether this installation lets people approve in pull requests.
     pub(crate) has_decisions: bool,
     pub(crate) places: &'a ApprovalPlaces,
@@ -174,21 +171,8 @@ impl CommandInterpreter<'_> {
         if command.verb == Verb::Help {
             return Ok(CommandResponse::Answer { done: true, text: HELP.to_owned() });
         }
-        self.format.require(FormatFeature::PullRequestCommands).map_err(|error| sentence(&error.to_string()))?;
         if self.situation.is_from_fork() && command.verb != Verb::Cancel {
             return Err(FORK.to_owned());
-        }
-        if command.verb == Verb::Accept {
-            self.format.require(FormatFeature::Provenance).map_err(|error| sentence(&error.to_string()))?;
-        }
-        if command.verb == Verb::Renew || command.urgency.is_some() {
-            self.format.require(FormatFeature::WaysOut).map_err(|error| sentence(&error.to_string()))?;
-        }
-        if command.options.is_partial() {
-            self.format.require(FormatFeature::PartialPlans).map_err(|error| sentence(&error.to_string()))?;
-        }
-        if command.options.destroy || command.options.refresh_only || !command.options.replace.is_empty() {
-            self.format.require(FormatFeature::CommentOptions).map_err(|error| sentence(&error.to_string()))?;
         }
         let known = self.known();
         let one = |workspace: &Named<'_>, action: Action| CommandResponse::Accept {

@@ -213,7 +213,7 @@ impl<'a> PullRequestView<'a> {
             let is_of_commit = record.newest.as_ref().is_none_or(|newest| last.at >= newest.since);
             is_of_commit && (!last.done || is_help(last))
         });
-        let takes_commands = offers.commands && !only_observes && !is_from_fork && stage != Stage::Closed;
+        let takes_commands = !only_observes && !is_from_fork && stage != Stage::Closed;
         let has_rows = !is_from_fork && is_reported;
         let corrects_rows = situation.survey.mismatch.is_some();
         // Before the report, each workspace seems affected.

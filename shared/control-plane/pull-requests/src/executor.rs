@@ -6,7 +6,6 @@ use plangate_api::{CancelRequest, DecisionRequest, ErrorCode, PullRequestCommit,
 use plangate_base::digest::Digest;
 use plangate_base::ids::{RequestId, RunId, WorkspaceId};
 use plangate_base::purpose::Purpose;
-use plangate_base::record_format::FormatFeature;
 use plangate_base::types::PlanOptions;
 use plangate_control::access::{Caller, is_pipeline};
 use plangate_control::actions::cancel::cancel;
@@ -209,7 +208,6 @@ impl CommandExecutor<'_> {
         let Self { context, bucket, id, .. } = self;
         let is_for_merge = situation.takes_plan_for_merge(&plan.workspace)
             && plan.options.is_default()
-            && context.format.allows(FormatFeature::OnMerge)
             && is_pipeline(context.store, &plan.proposer).await?;
         if !is_for_merge || caller.is_bot() {
             return plan_again(context, bucket, caller, plan, request).await;
@@ -279,15 +277,9 @@ impl CommandExecutor<'_> {
         let changed_by = earlier_merges.iter().chain([&own]).flat_map(|merge| merge.people.clone()).collect();
         let has_unknown_person = earlier_merges.iter().chain([&own]).any(|merge| merge.unknown_person);
         own.people.insert(caller.person().clone());
-        let merges = match self.context.format.allows(FormatFeature::CleanMerges) {
-            true => counted_separately(earlier_merges.iter().cloned().chain([own]).collect()),
-            false => Vec::new(),
-        };
+        let merges = counted_separately(earlier_merges.iter().cloned().chain([own]).collect());
 
-        let finished_upstream = match self.context.format.allows(FormatFeature::Summaries) {
-            true => situation.finished_upstream(workspace, earlier),
-            false => Vec::new(),
-        };
+        let finished_upstream = situation.finished_upstream(workspace, earlier);
 
         let source = PullRequestSource {
             finished_upstream,

@@ -4,7 +4,6 @@
 use plangate_api::PullRequestCommit;
 use plangate_base::digest::Digest;
 use plangate_base::ids::{RequestId, RunId, WorkspaceId};
-use plangate_base::record_format::FormatFeature;
 use plangate_control::access::is_pipeline;
 use plangate_control::actions::on_merge::{record_authors, record_reviews, set_aside, start_fresh_run};
 use plangate_control::actions::pull_request_runs::plan_for_merge;
@@ -37,7 +36,7 @@ impl UnmergedRunKeeper<'_, '_> {
     pub(crate) async fn update(&mut self) -> Result<(), ReconcileError> {
         Box::pin(self.end_unwanted()).await?;
         let is_used = self.situation.workspaces.values().any(|spec| spec.applies_on_merge());
-        if is_used && self.context.format.allows(FormatFeature::OnMerge) {
+        if is_used {
             Box::pin(self.follow_draft()).await?;
         }
         for workspace in Vec::from_iter(self.situation.workspaces.keys().cloned()) {

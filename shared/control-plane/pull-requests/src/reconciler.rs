@@ -7,7 +7,6 @@ use std::time::{Duration, Instant};
 use plangate_api::{DecisionSettings, RateLimited};
 use plangate_base::digest::Digest;
 use plangate_base::ids::{RunId, WorkspaceId};
-use plangate_base::record_format::{FormatFeature, RecordFormat};
 use plangate_base::time::Timestamp;
 use plangate_control::access::Caller;
 use plangate_control::actions::pull_request_runs::{end_replaced, end_reservation, verify};
@@ -103,8 +102,6 @@ pub struct Worker<'a> {
     /// Makes links to pages, unless this installation has none.
     pub pages: Option<PageLinks<'a>>,
     pub console: Option<ConsoleUrls<'a>>,
-    /// The newest format of records that all functions can read.
-    pub format: RecordFormat,
     /// Where people may approve.
     pub decisions: DecisionSettings<'a>,
     pub condensing: Condensing,
@@ -260,8 +257,7 @@ impl Worker<'_> {
             (leased.record.next, leased.record.ended) = (None, true);
             return Ok(());
         };
-        let context =
-            StepContext { store: self.store, objects: self.objects, workflow: self.workflow, format: self.format, now };
+        let context = StepContext { store: self.store, objects: self.objects, workflow: self.workflow, now };
         let mut situation = self.read(&leased.record, facts, workspaces.clone(), now).await?;
         // A cancel holds for the commit that is the newest one now, and the runs of any other one end.
         let has_command = situation.stage() == Stage::Open && inbox.has_news(&leased.record);
@@ -326,7 +322,7 @@ impl Worker<'_> {
         let (runs, newest) = (BTreeMap::new(), BTreeMap::new());
         let mismatch = report.as_ref().and_then(|report| ReportMismatch::find(report, &facts, record));
         // In any mode, because an administrator can change it while a run collects approvals.
-        let listed = if self.format.allows(FormatFeature::OnMerge) { workspaces.keys().collect() } else { Vec::new() };
+        let listed: Vec<_> = workspaces.keys().collect();
         let survey = Survey {
             mismatch,
             unmerged: unmerged::find(self.store, &record.id, &listed).await?,
@@ -436,7 +432,7 @@ impl<'a> Reconciler<'a> {
         let record = &mut self.leased.record;
         record.runs = self.situation.newest.clone();
         shown_plans::begin(record, &self.situation);
-        record.newest = Some(seen(record, &self.situation.facts, self.worker.format, self.situation.now));
+        record.newest = Some(seen(record, &self.situation.facts, self.situation.now));
         Ok(())
     }
 
@@ -519,36 +515,26 @@ impl<'a> Reconciler<'a> {
     async fn record_what_is_left(&mut self) -> Result<(), ReconcileError> {
         let Self { context, surveyor, situation, id, .. } = self;
         let record = &mut self.leased.record;
-        if context.format.allows(FormatFeature::ReviewsAtMerge)
-            && situation.stage() == Stage::Merged
+        if situation.stage() == Stage::Merged
             && let Some(reviewers) = surveyor.reviewers(situation, !record.merged).await?
         {
             record.reviewers = reviewers;
         }
-        if context.format.allows(FormatFeature::Inventory)
-            && situation.stage() == Stage::Merged
-            && !record.reviewers.is_empty()
-        {
+        if situation.stage() == Stage::Merged && !record.reviewers.is_empty() {
             adopt_planned_uses(context, surveyor, situation).await?;
         }
-        if context.format.allows(FormatFeature::WaysOut) {
-            record.merged = situation.stage() == Stage::Merged;
-            record.unapplied = situation.unapplied();
+        record.merged = situation.stage() == Stage::Merged;
+        record.unapplied = situation.unapplied();
+        if record.merged && is_report_due(record, context.now) {
+            record.unplanned = surveyor.unplanned(situation).await?;
         }
+        let depends_on_checks = situation.newest.keys().any(|workspace| situation.depends_on_checks(workspace));
+        let own = if depends_on_checks { Some(id.number) } else { None };
+        let awaited = situation.survey.awaited.values().filter_map(|change| change.pull_request).chain(own);
+        record.awaited_checks = awaited.flat_map(|number| surveyor.checked_commits(number)).collect();
 
-        if context.format.allows(FormatFeature::CleanMerges) {
-            if record.merged && is_report_due(record, context.now) {
-                record.unplanned = surveyor.unplanned(situation).await?;
-            }
-            let depends_on_checks = situation.newest.keys().any(|workspace| situation.depends_on_checks(workspace));
-            let own = if depends_on_checks { Some(id.number) } else { None };
-            let awaited = situation.survey.awaited.values().filter_map(|change| change.pull_request).chain(own);
-            record.awaited_checks = awaited.flat_map(|number| surveyor.checked_commits(number)).collect();
-        }
-
-        let is_listed = situation.stage() == Stage::Open
-            && context.format.allows(FormatFeature::FewerRequests)
-            && changes::are_listed(context.store, &id.repository, context.now).await?;
+        let is_listed =
+            situation.stage() == Stage::Open && changes::are_listed(context.store, &id.repository, context.now).await?;
         record.next = requeue_at(situation, record, is_listed).into_iter().chain(self.look_again_at).min();
         record.ended = record.next.is_none();
         Ok(())
@@ -669,7 +655,6 @@ impl<'a> Reconciler<'a> {
                 situation: &self.situation,
                 host: self.id.repository.host(),
                 caller: caller.as_ref(),
-                format: self.worker.format,
                 has_decisions: self.worker.decisions.pull_requests,
                 places: &places,
             }
@@ -843,7 +828,6 @@ impl<'a> Reconciler<'a> {
             && !self.surveyor.candidates(&self.situation).await?.all_have_roles();
         let places = Box::pin(self.approval_places()).await?;
         let offers = Offers {
-            commands: self.worker.format.allows(FormatFeature::PullRequestCommands),
             decisions: decisions.pull_requests,
             failure_links: decisions.slack_failure_links,
             open_console: console.is_some() && !some_lack_credentials,
@@ -871,8 +855,7 @@ impl<'a> Reconciler<'a> {
         if record.shown == Some(digest) {
             return Ok(());
         }
-        let milestone =
-            if self.worker.format.allows(FormatFeature::FewerRequests) { display.milestone(pipeline) } else { None };
+        let milestone = display.milestone(pipeline);
         let unchanged = record.written.filter(|(_, written)| record.shown.is_some() && Some(*written) == milestone);
         if let Some(due) = unchanged.map(|(at, _)| at.plus_seconds(PROGRESS_SECONDS)).filter(|due| *due > now) {
             self.look_again_at.get_or_insert(due);

@@ -1,7 +1,6 @@
 //! Notices that the target branch has reverted or dropped a merge before it was applied.
 
 use plangate_base::ids::{RunId, WorkspaceId};
-use plangate_base::record_format::FormatFeature;
 use plangate_control::StepContext;
 use plangate_control::actions::pull_request_runs::note_partial_revert;
 use plangate_control::pull_requests::records::PullRequestRecord;
@@ -23,7 +22,7 @@ pub(crate) async fn notice_reverts(
     situation: &mut Situation,
 ) -> Result<(), ReconcileError> {
     situation.survey.reverted.clone_from(&record.reverted);
-    if situation.stage() != Stage::Merged || !context.format.allows(FormatFeature::WaysOut) {
+    if situation.stage() != Stage::Merged {
         return Ok(());
     }
 

@@ -26,7 +26,6 @@ use std::time::Duration;
 
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::purpose::CommitId;
-use plangate_base::record_format::{FormatFeature, RecordFormat};
 use plangate_control::approvals::candidates::Candidates;
 use plangate_control::ports::objects::Objects;
 use plangate_control::ports::store::Store;
@@ -75,7 +74,6 @@ const MAX_SINGLE_COMPARISONS: usize = 3;
 pub(crate) struct Surveyor<'a> {
     store: &'a dyn Store,
     objects: &'a dyn Objects,
-    format: RecordFormat,
     forge: &'a dyn GitHost,
     id: &'a PullRequestId,
     default_branch: Option<String>,
@@ -105,7 +103,6 @@ impl<'a> Surveyor<'a> {
         Self {
             store: context.store,
             objects: context.objects,
-            format: context.format,
             forge,
             id,
             default_branch: None,
@@ -352,7 +349,7 @@ impl<'a> Surveyor<'a> {
 
     /// Whether the record of a merged pull request can still have its previews, because the merge was not reconciled yet.
     fn predates_merge(&self, record: &PullRequestRecord) -> bool {
-        !record.merged && self.format.allows(FormatFeature::WaysOut)
+        !record.merged
     }
 
     fn sibling(&self, number: u64) -> PullRequestId {

@@ -1,7 +1,6 @@
 //! For which target branch and commit the plans of a pull request were made. They count for no other. It only computes.
 
 use plangate_api::{PullRequestReport, Step, StepCode};
-use plangate_base::record_format::{FormatFeature, RecordFormat};
 use plangate_base::time::Timestamp;
 use plangate_control::pull_requests::records::PullRequestRecord;
 use plangate_git_hosts::PullRequestFacts;
@@ -67,20 +66,11 @@ pub(crate) fn is_for_other_target(run: &Run, facts: &PullRequestFacts) -> bool {
 }
 
 /// What the record remembers of the newest commit after this reconciliation.
-pub(crate) fn seen(
-    record: &PullRequestRecord,
-    facts: &PullRequestFacts,
-    format: RecordFormat,
-    now: Timestamp,
-) -> SeenCommit {
+pub(crate) fn seen(record: &PullRequestRecord, facts: &PullRequestFacts, now: Timestamp) -> SeenCommit {
     let (commit, last) = (facts.newest_commit().clone(), facts.base_branch().to_owned());
     let known = record.newest.as_ref().filter(|newest| newest.commit == commit);
     let first = known.and_then(|known| known.targets.as_ref()).map_or(&last, |targets| &targets.first).clone();
-    SeenCommit {
-        commit,
-        since: known.map_or(now, |known| known.since),
-        targets: format.allows(FormatFeature::Targets).then_some(SeenTargets { first, last }),
-    }
+    SeenCommit { commit, since: known.map_or(now, |known| known.since), targets: Some(SeenTargets { first, last }) }
 }
 
 /// The targets that were seen with the last commit of the pull request itself.

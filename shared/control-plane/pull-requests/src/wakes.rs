@@ -3,7 +3,6 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use plangate_base::ids::{RunId, WorkspaceId};
-use plangate_base::record_format::{FormatFeature, RecordFormat};
 use plangate_base::time::Timestamp;
 use plangate_control::Error;
 use plangate_control::documents::known_workspace;
@@ -34,7 +33,6 @@ pub(crate) struct Concerned {
 /// the job of a push those that were merged with it.
 pub(crate) async fn concerned<'a>(
     store: &dyn Store,
-    format: RecordFormat,
     now: Timestamp,
     written: impl Iterator<Item = (usize, &'a str)>,
 ) -> Result<Concerned, Error> {
@@ -110,7 +108,7 @@ pub(crate) async fn concerned<'a>(
     // would apply. Older formats do not record which are open.
     let mut applied_after_merge = BTreeSet::new();
     let mut overtaken = BTreeSet::new();
-    for workspace in applied.keys().filter(|_| format.allows(FormatFeature::WaysOut)) {
+    for workspace in applied.keys() {
         let rules = known_workspace(store, workspace).await.ok().and_then(|spec| spec.pull_requests);
         let applies_on_merge = rules.as_ref().is_some_and(|rules| rules.apply == ApplyTime::OnMerge);
         overtaken.extend(changed_states.get(workspace).filter(|_| applies_on_merge));

@@ -15,7 +15,6 @@ pub mod parallel;
 pub mod part_address;
 pub mod pattern;
 pub mod purpose;
-pub mod record_format;
 pub mod schema;
 pub mod suggestion;
 pub mod time;

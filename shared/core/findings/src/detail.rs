@@ -22,7 +22,7 @@ macro_rules! details {
             /// The top-level name of an attribute, or a field of the policy or the plan JSON. Names below it are left out, because
             /// the proposer may choose them. Only a credential has its whole path, if the redacted plan shows that.
             Attribute(String),
-            /// The real reason and detail, if the record format has no code for that reason. See [`FindingCode::stand_in`].
+            /// The real reason and detail, in a stored record from before that reason had a code. See [`FindingCode::stand_in`].
             StandsFor(FindingCode, Option<Box<Detail>>),
             $($(#[doc = $fixed_doc])+ $fixed,)*
             $($(#[doc = $doc])+ $name($type),)*
@@ -157,8 +157,7 @@ impl Detail {
 
     fn read_stand_in(stored: FindingCode, path: &str) -> Option<Self> {
         let (detail, code) = path.rsplit_once(": ").map_or((None, path), |(detail, code)| (Some(detail), code));
-        let real =
-            FindingCode::of_code(code).filter(|real| real.stand_in().is_some_and(|(_, other)| other == stored))?;
+        let real = FindingCode::of_code(code).filter(|real| real.stand_in() == Some(stored))?;
         Some(Self::StandsFor(real, detail.map(|detail| Box::new(Self::from_path(real, detail)))))
     }
 }

@@ -4,8 +4,6 @@ use std::borrow::Cow;
 use std::cmp::Ordering;
 use std::fmt;
 
-use plangate_base::record_format::RecordFormat;
-
 use crate::detail::{Detail, deposed_key, join_path};
 use crate::finding_code::FindingCode;
 
@@ -51,14 +49,6 @@ impl Finding {
     #[must_use]
     pub fn attribute(self, name: &str) -> Self {
         self.with(Detail::Attribute(name.to_owned()))
-    }
-
-    /// Replaces a reason that records of `format` cannot have with its stand-in. The detail names the real one.
-    pub fn use_code_of(&mut self, format: RecordFormat) {
-        if let Some((_, stand_in)) = self.reason.stand_in().filter(|(feature, _)| !format.allows(*feature)) {
-            let real = std::mem::replace(&mut self.reason, stand_in);
-            self.detail = Some(Detail::StandsFor(real, self.detail.take().map(Box::new)));
-        }
     }
 
     /// Undoes [`Self::use_code_of`] for the findings that are described and selected alike in every record format.

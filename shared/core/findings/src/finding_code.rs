@@ -1,7 +1,6 @@
 //! Why a run cannot be auto-approved, as a stable code.
 
 use plangate_base::coded_enum;
-use plangate_base::record_format::FormatFeature;
 use schemars::JsonSchema;
 
 coded_enum! {
@@ -193,21 +192,21 @@ impl FindingCode {
         self.value()
     }
 
-    /// Returns what a record format must allow to store this reason, and the related reason that older formats store instead.
-    pub(crate) const fn stand_in(self) -> Option<(FormatFeature, Self)> {
+    /// Returns the related reason that records from before this one have in its place.
+    pub(crate) const fn stand_in(self) -> Option<Self> {
         Some(match self {
-            Self::PlanRoleGranted => (FormatFeature::HarmFindings, Self::TouchesGate),
-            _ if self.is_breakage() => (FormatFeature::BreakageFindings, Self::ProtectedChanged),
-            _ if self.is_outage() => (FormatFeature::OutageFindings, Self::ProtectedChanged),
-            _ if self.is_harm() => (FormatFeature::HarmFindings, Self::ProtectedChanged),
-            Self::CredentialInPlainText => (FormatFeature::MaskingFindings, Self::ProtectedChanged),
-            Self::PolicyPatternUseless => (FormatFeature::MaskingFindings, Self::TypeNotAllowed),
-            _ if self.is_about_objects() => (FormatFeature::Objects, Self::ProtectedChanged),
-            Self::ProviderChanged => (FormatFeature::ProviderTargets, Self::ProviderNotAllowed),
-            Self::OutputRemoved => (FormatFeature::Readers, Self::OutputChanged),
-            Self::StateMayExist => (FormatFeature::FirstApplies, Self::DriftPresent),
-            Self::ResourceNotFound => (FormatFeature::Refreshes, Self::DriftPresent),
-            Self::NextPlanFails => (FormatFeature::Refreshes, Self::ProtectedChanged),
+            Self::PlanRoleGranted => Self::TouchesGate,
+            _ if self.is_breakage() => Self::ProtectedChanged,
+            _ if self.is_outage() => Self::ProtectedChanged,
+            _ if self.is_harm() => Self::ProtectedChanged,
+            Self::CredentialInPlainText => Self::ProtectedChanged,
+            Self::PolicyPatternUseless => Self::TypeNotAllowed,
+            _ if self.is_about_objects() => Self::ProtectedChanged,
+            Self::ProviderChanged => Self::ProviderNotAllowed,
+            Self::OutputRemoved => Self::OutputChanged,
+            Self::StateMayExist => Self::DriftPresent,
+            Self::ResourceNotFound => Self::DriftPresent,
+            Self::NextPlanFails => Self::ProtectedChanged,
             _ => return None,
         })
     }

@@ -96,7 +96,7 @@ pub(super) fn check<'d>(
 ) {
     let is_denied = policy.access_widening == AccessWidening::Deny;
     let budget = StepBudget::new();
-    let unset = Unset::of(document, context.format.is_some());
+    let unset = Unset::of(document, context.is_run);
     let plan_roles = PlanRoles::of(document, context.plan_role.as_deref());
     let deciding_tags = LazyCell::new(|| tags::deciding(document));
     // These actions grant nothing. Unknown actions are checked like changes.

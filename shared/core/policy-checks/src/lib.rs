@@ -53,7 +53,6 @@ mod withheld;
 use std::sync::LazyLock;
 
 use plangate_base::digest::Digest;
-use plangate_base::record_format::FormatFeature;
 use plangate_findings::{
     Finding, FindingCode, FindingRecord, ForbidMatch, PolicyChecksRecord, RequiredApproval, RuleSetRecord, RuleWarnings,
 };
@@ -281,10 +280,7 @@ impl PolicyChecks {
         } else if let (Checks::All(engine), Some(rules), Ok(document), Some(projection)) =
             (checks, &policy.own_rules, document, projection)
         {
-            let warnings = custom_rules::check(engine, rules, document, projection, &mut findings);
-            if context.format.is_none_or(|format| format.allows(FormatFeature::RuleWarnings)) {
-                rule_warnings = warnings;
-            }
+            rule_warnings = custom_rules::check(engine, rules, document, projection, &mut findings);
         }
         if context.is_standalone {
             findings.retain(|finding| !needs_installation(finding, policy));
@@ -292,9 +288,6 @@ impl PolicyChecks {
         if findings.is_empty() {
             let warnings = forbid::matches(policy, rows(document.ok()), &[], projection);
             return Outcome::Eligible(Eligible { policy: policy.digest(), warnings, rule_warnings });
-        }
-        if let Some(format) = context.format {
-            findings.iter_mut().for_each(|finding| finding.use_code_of(format));
         }
         ineligible(&findings, rule_warnings, document.ok(), projection, policy, context)
     }
@@ -335,8 +328,7 @@ fn ineligible(
     let is_graded = !policy.forbid.is_empty() || policy.approvals.iter().any(|rule| !rule.grades.is_empty());
     // Ranking describes every finding, and only serves a record that must drop some.
     let is_ranked = !context.is_standalone && PolicyChecksRecord::may_cut(&shown);
-    let needs_view =
-        is_ranked || is_graded && shown.iter().any(|one| one.clone().without_stand_in().reason.is_described());
+    let needs_view = is_ranked || is_graded && shown.iter().any(|one| one.reason.is_described());
     let view = projection.filter(|_| needs_view).and_then(|made| made.view().ok());
     let records: Vec<FindingRecord> = shown.iter().map(FindingRecord::with_whole_address).collect();
     let index = view.as_ref().map(WorkspaceIndex::new);

@@ -6,7 +6,6 @@ use std::sync::Arc;
 use plangate_base::digest::Digest;
 use plangate_base::ids::WorkspaceId;
 use plangate_base::pattern::Pattern;
-use plangate_base::record_format::RecordFormat;
 use plangate_findings::{Finding, FindingCode};
 use plangate_plan::document::PlanDocument;
 use plangate_plan::value::Value;
@@ -29,8 +28,8 @@ pub struct GuardContext {
     pub account: Option<String>,
     /// The account of the workspace's own roles.
     pub workspace_account: Option<String>,
-    /// The format in which a run stores its findings. `None` outside the control plane.
-    pub format: Option<RecordFormat>,
+    /// Whether the plan is that of a run, which the runner has made.
+    pub is_run: bool,
     /// The installation that the run belongs to. `None` outside the control plane.
     pub installation: Option<Installation>,
     /// Whether the plan is reviewed by a team that may have no installation.

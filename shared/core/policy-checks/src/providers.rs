@@ -2,7 +2,6 @@
 
 use std::collections::BTreeSet;
 
-use plangate_base::record_format::{FormatFeature, RecordFormat};
 use plangate_findings::{Detail, Finding, FindingCode, FindingRecord, VersionChange};
 use plangate_plan::address::block_of_address;
 use plangate_plan::document::PlanDocument;
@@ -94,21 +93,12 @@ pub fn targets_in_use(
 }
 
 /// Compares `targets` with those of the last applied run. `applied` is empty if there is nothing to compare with.
-pub fn findings(targets: &[ProviderTarget], applied: &[ProviderTarget], format: RecordFormat) -> Vec<Finding> {
+pub fn findings(targets: &[ProviderTarget], applied: &[ProviderTarget]) -> Vec<Finding> {
     let [places, former_places] =
         [targets, applied].map(|all| all.iter().map(ProviderTarget::place).collect::<BTreeSet<_>>());
     let finding = |reason, target: &ProviderTarget, detail: Option<Detail>| {
         let address = Some(format!("provider.{}", target.provider));
-        if format.allows(FormatFeature::ProviderTargets) {
-            return Finding { reason, address, deposed: None, detail };
-        }
-        // The run cannot record its targets, so the finding names this one.
-        Finding {
-            reason: FindingCode::ProviderNotAllowed,
-            address,
-            deposed: None,
-            detail: Some(Detail::Cause(target.to_string())),
-        }
+        Finding { reason, address, deposed: None, detail }
     };
     let mut findings = Vec::new();
     for target in targets {
@@ -143,17 +133,12 @@ pub fn versions(planned: &[ProviderVersion], applied: &[ProviderVersion]) -> Vec
 }
 
 /// A new version is new code with the rights of the apply. If no commit chose it, nobody has reviewed that.
-pub fn version_findings(versions: &[ProviderVersion], format: RecordFormat) -> impl Iterator<Item = Finding> {
-    let reason = if format.allows(FormatFeature::PlanSetup) {
-        FindingCode::ProviderVersionUnlocked
-    } else {
-        FindingCode::ProviderNotAllowed
-    };
+pub fn version_findings(versions: &[ProviderVersion]) -> impl Iterator<Item = Finding> {
     let unreviewed = versions.iter().filter(|one| !one.committed && one.applied.as_ref() != Some(&one.version));
-    unreviewed.filter_map(move |one| {
+    unreviewed.filter_map(|one| {
         let change = VersionChange { version: one.version.clone(), applied: one.applied.clone() };
         let address = format!("provider.{}", one.provider.rsplit('/').next()?);
-        Some(Finding::at(reason, address).with(Detail::UnpinnedVersion(change)))
+        Some(Finding::at(FindingCode::ProviderVersionUnlocked, address).with(Detail::UnpinnedVersion(change)))
     })
 }
 
@@ -262,9 +247,8 @@ mod tests {
             (&own, &both, Some(Changed)),
             (&both, &own, Some(Changed)),
         ] {
-            let reasons = |format| findings(now, applied, format).iter().map(|one| one.reason).collect::<Vec<_>>();
-            assert_eq!(reasons(RecordFormat::V3), Vec::from_iter(expected), "{applied:?} {now:?}");
-            assert_eq!(reasons(RecordFormat::V2), Vec::from_iter(expected.map(|_| FindingCode::ProviderNotAllowed)));
+            let reasons: Vec<_> = findings(now, applied).iter().map(|one| one.reason).collect();
+            assert_eq!(reasons, Vec::from_iter(expected), "{applied:?} {now:?}");
         }
     }
 }

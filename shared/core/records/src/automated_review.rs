@@ -111,25 +111,7 @@ coded_enum! {
     }
 }
 
-impl Cause {
-    /// The cause that a record before format 4 has instead.
-    #[must_use]
-    pub const fn in_format_3(self) -> Self {
-        match self {
-            Self::PromptCut => Self::CutOff,
-            other => other,
-        }
-    }
-
-    /// The cause that a record of format 1 has instead. Functions of release 0.1 know no others.
-    #[must_use]
-    pub const fn in_format_1(self) -> Self {
-        match self {
-            Self::Interrupted | Self::AddressForbidden => Self::Unavailable,
-            other => other,
-        }
-    }
-}
+impl Cause {}
 
 impl From<&VerdictError> for Cause {
     fn from(error: &VerdictError) -> Self {

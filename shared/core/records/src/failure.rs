@@ -1,7 +1,6 @@
 //! The reasons for which a run can fail, with stable codes.
 
 use plangate_base::coded_enum;
-use plangate_base::record_format::FormatFeature;
 use schemars::JsonSchema;
 
 /// How the detail of a failure says that somebody has stopped the task. This is a part of the protocol with runners of every release,
@@ -56,15 +55,6 @@ impl FailureCause {
     /// What a person should do next.
     pub const fn next_step(self) -> &'static str {
         self.value()
-    }
-
-    /// What a record format must allow to store it.
-    pub const fn feature(self) -> FormatFeature {
-        match self {
-            Self::RefreshFailed => FormatFeature::Refreshes,
-            Self::EngineExcluded => FormatFeature::ConfigurationNotes,
-            _ => FormatFeature::FailureCauses,
-        }
     }
 
     /// Whether proposing the same files again can help. After the time limit, it would destroy what was half created.

@@ -5,7 +5,6 @@
 pub mod policy_tests;
 
 use plangate_base::digest::Digest;
-use plangate_base::record_format::RecordFormat;
 use plangate_base::types::{PlanExit, RedactionRule};
 use plangate_base::untrusted;
 use plangate_base::untrusted::UntrustedError;
@@ -157,13 +156,12 @@ impl CaseFiles<'_> {
             let installation = case.installation.as_deref().map(|name| Installation::new(name, &[]));
             let mut provider_findings = match (&document, &case.applied_providers) {
                 (Ok(document), Some(applied)) => {
-                    providers::findings(&providers::targets(document, &withhold, None), applied, RecordFormat::NEWEST)
+                    providers::findings(&providers::targets(document, &withhold, None), applied)
                 }
                 _ => Vec::new(),
             };
             let setup = document.iter().filter_map(|document| document.setup());
-            provider_findings
-                .extend(setup.flat_map(|setup| providers::version_findings(&setup.providers, RecordFormat::NEWEST)));
+            provider_findings.extend(setup.flat_map(|setup| providers::version_findings(&setup.providers)));
             let context = GuardContext {
                 manages_gate: case.manages_gate,
                 installation,

@@ -1,6 +1,6 @@
 //! The API: its routes, requests, responses and error codes.
 //!
-//! Requests deny unknown fields; [`Shapes`] lets programs of other releases read the answers.
+//! Requests deny unknown fields; [`Shapes`] lets the CLI read the answers of a later release.
 
 mod audit;
 mod bundles;

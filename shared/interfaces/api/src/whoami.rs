@@ -31,7 +31,4 @@ pub struct WhoamiAnswer {
     /// The `iam` entry that a principal needs to match exactly this identity. Absent if no entry can match it.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub iam: Option<IamMatch>,
-    /// The record format of the installation, if its release has a newer one. See docs/operate/upgrade.md#record-formats.
-    #[serde(skip_serializing_if = "Option::is_none", default)]
-    pub old_record_format: Option<u32>,
 }

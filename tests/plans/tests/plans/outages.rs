@@ -7,7 +7,6 @@ mod network;
 mod settings;
 mod users;
 
-use plangate_base::record_format::RecordFormat;
 use plangate_findings::Severity;
 use plangate_overview::{Finding, Judged, explain};
 use plangate_plan::document::PlanDocument;

@@ -9,7 +9,6 @@ use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use flate2::Compression;
 use flate2::write::GzEncoder;
-use plangate_base::record_format::RecordFormat;
 use plangate_base::types::RedactionRule;
 use plangate_overview::{Overview, TextStyle};
 use plangate_plan::document::PlanDocument;

@@ -6,7 +6,6 @@
 
 use plangate_api::{AdoptAnswer, AdoptRequest, ErrorCode};
 use plangate_base::ids::WorkspaceId;
-use plangate_base::record_format::FormatFeature;
 use plangate_records::audit::EventKind;
 use plangate_records::migration::MigrationRecord;
 use plangate_records::run::lock::LockState;
@@ -42,7 +41,6 @@ pub async fn adopt(
 ) -> Result<AdoptAnswer, Error> {
     let StepContext { store, now, .. } = *context;
     caller.require(Action::Administer, Some(workspace))?;
-    context.format.require(FormatFeature::Adoption)?;
     if !plain(&request.lineage, 128) {
         return Err(Refusal::new(ErrorCode::InvalidRequest, "`lineage` must have 1 to 128 characters").into());
     }
@@ -75,7 +73,7 @@ pub async fn adopt(
         let (lineage, serial, digest) = (request.lineage.clone(), request.serial, request.digest);
         let mut ledger = ChainRow::of_workspace(store, workspace).await?;
         ledger.append(now, caller.actor(), EventKind::StateAdopted { lineage, serial, digest })?;
-        if request.by_hand && context.format.allows(FormatFeature::Migrations) {
+        if request.by_hand {
             ledger.append(now, caller.actor(), EventKind::MigrationRecorded { migration: row.migration.status })?;
         }
         if has_leave_freeze(&lock.lock) {

@@ -1,7 +1,6 @@
 //! Dismissing a stopped change, together with the pause that it causes in one workspace.
 
 use plangate_base::ids::{RunId, WorkspaceId};
-use plangate_base::record_format::FormatFeature;
 use plangate_records::audit::EventKind;
 
 use crate::access::{Caller, hide_missing_run};
@@ -27,7 +26,7 @@ pub async fn dismiss_in(
     name: &Dismissed,
     reason: &str,
 ) -> Result<bool, Error> {
-    let StepContext { store, format, now, .. } = *context;
+    let StepContext { store, now, .. } = *context;
     permit_approver(caller, workspace)?;
     Refusal::validate_reason("reason", reason)?;
 
@@ -40,14 +39,8 @@ pub async fn dismiss_in(
         let mut writes = Vec::new();
         if !pause.dismiss(|cause| name.names_cause(cause)).is_empty() {
             writes.push(pause.put()?);
-            if format.allows(FormatFeature::Pauses) {
-                let remaining = pause.causes().len() as u64;
-                ledger.append(
-                    now,
-                    caller.actor(),
-                    EventKind::PauseCauseEnded { note: reason.to_owned(), remaining },
-                )?;
-            }
+            let remaining = pause.causes().len() as u64;
+            ledger.append(now, caller.actor(), EventKind::PauseCauseEnded { note: reason.to_owned(), remaining })?;
         }
 
         let ended = stops.dismiss(|stop| name.names_stop(stop));

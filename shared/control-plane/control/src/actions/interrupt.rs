@@ -4,7 +4,6 @@
 
 use plangate_api::{CancelRequest, ErrorCode};
 use plangate_base::ids::RunId;
-use plangate_base::record_format::FormatFeature;
 use plangate_records::audit::EventKind;
 use plangate_records::protocol::keys::interruption_key;
 use plangate_records::run::lifecycle::Status;
@@ -37,7 +36,6 @@ pub async fn interrupt(context: &StepContext<'_>, caller: &Caller, run: &RunId, 
 /// Records the first request for a run that is `applying`.
 async fn record(context: &StepContext<'_>, actor: &Actor, run: &RunId, reason: &str) -> Result<Run, Error> {
     let StepContext { store, now, .. } = *context;
-    context.format.require(FormatFeature::Interruptions)?;
     commit(store, actor.name(), async || {
         let mut row = RunRow::load(store, run).await?;
         let status = row.run.status;

@@ -2,7 +2,6 @@
 
 use plangate_api::{ErrorCode, MigrationAnswer, MigrationRequest};
 use plangate_base::ids::WorkspaceId;
-use plangate_base::record_format::FormatFeature;
 use plangate_records::audit::EventKind;
 use plangate_records::migration::{LEAVE_FREEZE_REASON, MigrationRecord, MigrationStatus, MigrationStep};
 use plangate_records::run::Actor;
@@ -49,7 +48,7 @@ pub async fn record(
     workspace: &WorkspaceId,
     request: &MigrationRequest,
 ) -> Result<MigrationRecord, Error> {
-    let StepContext { store, now, format, .. } = *context;
+    let StepContext { store, now, .. } = *context;
     caller.require(Action::Administer, Some(workspace))?;
     let idempotent = IdempotentRequest::new(caller.person(), &request.request_id, &(workspace, request), now)?;
 
@@ -66,11 +65,10 @@ pub async fn record(
         let before = row.migration.status;
         let recorded = row.migration.record(request.step, known.tracker.seen_digest().is_some());
         recorded.map_err(|error| Refusal::new(ErrorCode::WrongMigrationStatus, error.to_string()))?;
-        row.fit(format);
         known.tracker.starts_empty |= starts_in_place;
 
         let mut events = Vec::new();
-        if (row.migration.status != before || starts_in_place) && format.allows(FormatFeature::Migrations) {
+        if row.migration.status != before || starts_in_place {
             events.push(EventKind::MigrationRecorded { migration: row.migration.status });
         }
         // The freeze also stops plans of the outdated state, and still holds after a downgrade.

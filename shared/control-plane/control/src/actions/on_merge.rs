@@ -6,7 +6,6 @@ mod reviews;
 use std::collections::BTreeSet;
 
 use plangate_base::ids::{Person, RunId};
-use plangate_base::record_format::FormatFeature;
 use plangate_findings::{Finding, FindingRecord};
 use plangate_policy_checks::add_required_approvals;
 use plangate_records::run::approvers::add_people;
@@ -75,7 +74,6 @@ pub async fn record_authors(
     earlier: &[IncludedMerge],
 ) -> Result<Run, Error> {
     let Some(on_merge) = &run.on_merge else { return Ok(run.clone()) };
-    let earlier = if context.format.allows(FormatFeature::ExpectedMerges) { earlier } else { &[] };
     let own = IncludedMerge::new(format!("#{}", on_merge.pull_request.number), authors.clone());
     let all = || earlier.iter().chain([&own]);
     let expected = (!earlier.is_empty()).then(|| ExpectedMerges {

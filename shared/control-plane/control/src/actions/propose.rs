@@ -4,7 +4,6 @@ use plangate_api::{ErrorCode, ProposeRequest};
 use plangate_base::digest::Digest;
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::purpose::PullRequestId;
-use plangate_base::record_format::FormatFeature;
 use plangate_base::time::Timestamp;
 use plangate_base::types::{Kind, PlanOptions, StoredObject};
 use plangate_records::advice::Adviser;
@@ -213,9 +212,7 @@ pub async fn earlier(
     caller: &Caller,
     request: &ProposeRequest,
 ) -> Result<Vec<EarlierRun>, Error> {
-    if !request.after.is_empty() {
-        context.format.require(FormatFeature::Layers)?;
-    }
+    if !request.after.is_empty() {}
     earlier_runs::named(context.store, caller, request).await
 }
 
@@ -286,12 +283,8 @@ pub(crate) async fn propose_as(
     run: &RunId,
 ) -> Result<Run, Error> {
     let StepContext { store, workflow, now, .. } = *context;
-    if request.options.is_partial() {
-        context.format.require(FormatFeature::PartialPlans)?;
-    }
-    if request.on_merge.is_some() {
-        context.format.require(FormatFeature::OnMerge)?;
-    }
+    if request.options.is_partial() {}
+    if request.on_merge.is_some() {}
     let idempotent = idempotent(request, proposer, now)?;
     let proposed = commit(store, run.as_str(), async || {
         let store: &dyn Store = &PrefetchedStore::of(store, &keys(&idempotent, &request.workspace)).await?;
@@ -311,32 +304,26 @@ pub(crate) async fn propose_as(
         provenance.rollback = request.rollback || first.as_ref().is_some_and(Run::is_rollback);
         if request.rollback && first.is_some() {
             // Without the mark, a rollback to an old run could be approved automatically.
-            context.format.require(FormatFeature::TeamRules)?;
         }
         // A rollback to a run that undid drift has another aim, and a mark of its own.
         let undoes_drift = request.undo_drift || !request.rollback && first.as_ref().is_some_and(Run::undoes_drift);
         if request.urgent.is_some() || undoes_drift {
-            context.format.require(FormatFeature::Operations)?;
             (provenance.urgent, provenance.undoes_drift) = (request.urgent.clone(), undoes_drift);
         }
         if request.cancel_waiting {
-            context.format.require(FormatFeature::WaysOut)?;
             provenance.cancels_waiting = true;
         }
         if request.make_current {
-            context.format.require(FormatFeature::Provenance)?;
             require_no_changes(request, first.as_ref())?;
             provenance.makes_current = true;
         }
         // In a pull request, the forge names the people behind a plan.
         if let Some(first) = first.filter(|_| !matches!(channel, Channel::PullRequest { .. })) {
             let is_reviewed = request.rollback && is_reviewed_merge(context, store, &first).await?;
-            if context.format.allows(FormatFeature::PullRequestCommands) {
-                inherit_proposers(&mut proposer, &first, request.rollback, is_reviewed);
-            }
+            inherit_proposers(&mut proposer, &first, request.rollback, is_reviewed);
             provenance.repeats = Some(RepeatedRun { reviewed: is_reviewed, ..RepeatedRun::of(&first) });
         }
-        let is_recorded = provenance != Provenance::default() && context.format.allows(FormatFeature::Provenance);
+        let is_recorded = provenance != Provenance::default();
         let proposal = Proposal {
             workspace: &request.workspace,
             kind: request.kind,
@@ -368,9 +355,7 @@ pub(crate) async fn propose_as(
 
 /// Whether `run` is a pipeline's plan without changes, of a pull request that was reviewed and merged.
 async fn is_reviewed_merge(context: &StepContext<'_>, store: &dyn Store, run: &Run) -> Result<bool, Error> {
-    let can_be = context.format.allows(FormatFeature::ReviewedRollbacks)
-        && run.has_matched_without_apply()
-        && !run.is_from_forge();
+    let can_be = run.has_matched_without_apply() && !run.is_from_forge();
     Ok(can_be && MergeStatus::find(store, run).await? == Some(MergeStatus::Reviewed))
 }
 
@@ -461,11 +446,9 @@ pub(crate) async fn record_with(
 ) -> Result<Attempt<Run>, Error> {
     let StepContext { store, now, .. } = *context;
     let mut new = proposal.to_run(bundle, run, now);
-    if context.format.allows(FormatFeature::RepeatedPlans) {
-        let earlier = unmerged::earlier_plan(store, &new).await?;
-        if let Some(on_merge) = &mut new.on_merge {
-            on_merge.earlier = earlier;
-        }
+    let earlier = unmerged::earlier_plan(store, &new).await?;
+    if let Some(on_merge) = &mut new.on_merge {
+        on_merge.earlier = earlier;
     }
     let mut ledger = ChainRow::of_workspace(store, proposal.workspace).await?;
 

@@ -4,7 +4,6 @@ use plangate_api::{ErrorCode, ProposeRequest, PullRequestCommit};
 use plangate_base::digest::Digest;
 use plangate_base::ids::{Person, RequestId, RunId, WorkspaceId};
 use plangate_base::purpose::Purpose;
-use plangate_base::record_format::FormatFeature;
 use plangate_base::time::Timestamp;
 use plangate_base::types::{Kind, PlanOptions};
 use plangate_records::audit::EventKind;
@@ -30,7 +29,7 @@ use crate::waiting::apply_hours::run_must_wait;
 use crate::waiting::queue::wake;
 use crate::workspaces::apply_history::ApplyHistory;
 
-/// Proposes a plan-only run from the bundle of an earlier one. It needs [`FormatFeature::PullRequestCommands`], as every command does.
+/// Proposes a plan-only run from the bundle of an earlier one.
 pub async fn plan_again(
     context: &StepContext<'_>,
     bucket: &str,
@@ -122,7 +121,6 @@ pub async fn apply(
     caller: &Caller,
     request: &ApplyRequest,
 ) -> Result<Run, Error> {
-    context.format.require(FormatFeature::PullRequestCommands)?;
     let mut changed_by = request.changed_by.clone();
     changed_by.sort();
     changed_by.dedup();

@@ -8,7 +8,6 @@
 use plangate_api::{ErrorCode, ProposeRequest};
 use plangate_base::digest::Digest;
 use plangate_base::ids::WorkspaceId;
-use plangate_base::record_format::FormatFeature;
 use plangate_base::types::{Kind, StoredObject};
 
 use crate::context::StepContext;
@@ -18,7 +17,6 @@ use crate::workspaces::state_tracker::is_applying;
 
 /// Requires that a proposal with the option `unlock` asks for nothing else, and that no apply is running.
 pub(super) async fn require_possible(context: &StepContext<'_>, request: &ProposeRequest) -> Result<(), Error> {
-    context.format.require(FormatFeature::StateUnlock)?;
     let has_configuration =
         request.bundle != Digest::of(b"") || request.make_current || request.rollback || request.undo_drift;
     let names_other_runs = request.derived_from.is_some() || !request.after.is_empty();

@@ -5,7 +5,6 @@ use std::collections::BTreeSet;
 use plangate_api::PullRequestReport;
 use plangate_base::ids::{Person, RunId, WorkspaceId};
 use plangate_base::purpose::PullRequestId;
-use plangate_base::record_format::FormatFeature;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::lock::LockState;
 use plangate_records::run::{Actor, Run};
@@ -78,7 +77,7 @@ async fn holder_with(store: &dyn Store, merge: &MergeToWithdraw<'_>) -> Result<O
 }
 
 async fn pause_and_stop(context: &StepContext<'_>, by: &Actor, merge: &MergeToWithdraw<'_>) -> Result<(), Error> {
-    let StepContext { store, format, now, .. } = *context;
+    let StepContext { store, now, .. } = *context;
     let MergeToWithdraw { id, workspace, people, .. } = *merge;
     let run = merge.pending_apply.map(|run| &run.id).or(merge.plan).cloned();
     let mut affected = AffectedWorkspaces::default();
@@ -93,8 +92,7 @@ async fn pause_and_stop(context: &StepContext<'_>, by: &Actor, merge: &MergeToWi
         writes.extend(ledger.writes()?);
 
         // A run that is canceled records its stop itself.
-        if let Some(plan) = merge.plan.filter(|_| merge.pending_apply.is_none() && format.allows(FormatFeature::Stops))
-        {
+        if let Some(plan) = merge.plan.filter(|_| merge.pending_apply.is_none()) {
             let stopped = StoppedMerge { plan: plan.clone(), people: people.clone(), gaps: Vec::new(), push: None };
             let mut stops = Stops::load(store, workspace).await?;
             if stops.add_canceled_merge(id, &stopped, by.name(), now) {

@@ -5,7 +5,6 @@
 
 use plangate_base::digest::Digest;
 use plangate_base::ids::{RunId, WorkspaceId};
-use plangate_base::record_format::FormatFeature;
 use plangate_base::types::Kind;
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
@@ -109,12 +108,10 @@ pub async fn request_adoption(store: &dyn Store, plan: &RunId) -> Result<(), Err
 
 /// Indexes what the last apply of a workspace has published: its objects, what it uses, and its resources.
 pub async fn index_publication(context: &StepContext<'_>, workspace: &WorkspaceId) -> Result<(), Error> {
-    let StepContext { store, objects, format, .. } = *context;
+    let StepContext { store, objects, .. } = *context;
     owned_objects::index(store, objects, Relation::Owns, workspace).await?;
-    if format.allows(FormatFeature::Inventory) {
-        owned_objects::index(store, objects, Relation::Uses, workspace).await?;
-        search_index::update(store, objects, workspace).await?;
-    }
+    owned_objects::index(store, objects, Relation::Uses, workspace).await?;
+    search_index::update(store, objects, workspace).await?;
     Ok(())
 }
 

@@ -42,7 +42,6 @@ use crate::waiting::apply_hours::run_must_wait;
 use crate::waiting::capacity::resume_after_task;
 use crate::waiting::earlier_runs::{self, Earlier};
 use crate::waiting::queue::{wake, wake_holder};
-use plangate_base::record_format::FormatFeature;
 
 /// How long a run may be without an execution before it counts as failed, in seconds. Step Functions lists a new execution with
 /// a delay.
@@ -310,7 +309,7 @@ async fn end_if_unapprovable(context: &StepContext<'_>, row: &RunRow) -> Result<
     let StepContext { store, workflow, now, .. } = *context;
     let may_have_lapsed =
         row.run.status == Status::AwaitingApproval && row.run.holds_lock() && !row.run.agreements.is_empty();
-    if !may_have_lapsed || !context.format.allows(FormatFeature::TeamRules) {
+    if !may_have_lapsed {
         return Ok(None);
     }
     let ended = commit(store, row.run.id.as_str(), async || {

@@ -53,7 +53,7 @@ pub async fn try_policy(
         history_findings: apply_history::recorded_findings(&record),
         account: Some(record.own_account().to_owned()),
         workspace_account: record.account().map(str::to_owned),
-        format: Some(context.format),
+        is_run: true,
         prices: crate::prices::load(context).await?,
         ..guard_context(pinned)
     };

@@ -1,6 +1,5 @@
 //! An apply that a pipeline proposes outside any pull request. Whoever can edit its job has chosen both the files and the name.
 
-use plangate_base::record_format::FormatFeature;
 use plangate_findings::{Detail, Finding, FindingCode};
 use plangate_records::run::Run;
 
@@ -20,12 +19,7 @@ pub(crate) async fn finding(context: &StepContext<'_>, run: &Run) -> Result<Opti
         None => return Ok(None),
     };
 
-    // Older releases do not know the code.
-    let reason = if context.format.allows(FormatFeature::BypassFindings) {
-        FindingCode::PullRequestBypassed
-    } else {
-        FindingCode::DriftPresent
-    };
+    let reason = FindingCode::PullRequestBypassed;
     let cause = format!("the bot {} proposed this run outside any pull request{claim}", run.proposer.person);
     Ok(Some(Finding::plan(reason).with(Detail::Cause(cause))))
 }

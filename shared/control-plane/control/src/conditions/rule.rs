@@ -3,7 +3,6 @@
 use std::fmt;
 
 use plangate_base::ids::RunId;
-use plangate_base::record_format::{FormatFeature, RecordFormat};
 use plangate_findings::{Detail, Finding, FindingCode};
 use serde::{Deserialize, Serialize};
 
@@ -117,10 +116,8 @@ impl Violation {
         }
     }
 
-    pub(crate) fn to_finding(&self, format: RecordFormat) -> Finding {
+    pub(crate) fn to_finding(&self) -> Finding {
         let reason = match self {
-            // Older releases do not know the codes below.
-            _ if !format.allows(FormatFeature::CleanMerges) => FindingCode::DriftPresent,
             Self::OutsideWrite(_) | Self::StateOfUnknownOrigin | Self::OutsideOutputs(_) => {
                 FindingCode::StateWrittenOutside
             }

@@ -79,7 +79,7 @@ impl ShownReasons {
         Compared { stops: self.stops, rejections: self.rejections } = compared;
 
         let violations = self.unshown(context, run).await?;
-        findings.extend(violations.iter().map(|violation| violation.to_finding(context.format)));
+        findings.extend(violations.iter().map(|violation| violation.to_finding()));
         self.violations.extend(violations);
         findings.extend(pauses::finding_of_new_cause(context, pause, run, &mut self.pause).await?);
         Ok(findings)

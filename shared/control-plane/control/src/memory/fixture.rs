@@ -9,7 +9,6 @@ use async_trait::async_trait;
 use plangate_api::{DocumentPut, ProposeRequest};
 use plangate_base::digest::Digest;
 use plangate_base::ids::{RunId, WorkspaceId};
-use plangate_base::record_format::RecordFormat;
 use plangate_base::time::Timestamp;
 use plangate_base::types::Kind;
 use plangate_records::run::{Proposer, Run};
@@ -79,14 +78,13 @@ pub struct Fixture<S = MemoryStore> {
     pub store: S,
     pub objects: MemoryObjects,
     pub workflow: MemoryWorkflow,
-    pub format: RecordFormat,
     seconds: AtomicU32,
 }
 
 impl<S: Default> Default for Fixture<S> {
     fn default() -> Self {
         let (store, objects, workflow, seconds) = Default::default();
-        Self { store, objects, workflow, format: RecordFormat::NEWEST, seconds }
+        Self { store, objects, workflow, seconds }
     }
 }
 
@@ -101,8 +99,8 @@ impl<S: Store> Fixture<S> {
     }
 
     pub fn context(&self) -> StepContext<'_> {
-        let Self { store, objects, workflow, format, .. } = self;
-        StepContext { store, objects, workflow, format: *format, now: self.now() }
+        let Self { store, objects, workflow, .. } = self;
+        StepContext { store, objects, workflow, now: self.now() }
     }
 
     pub async fn put(&self, kind: DocumentKind, id: &str, spec: Value) {

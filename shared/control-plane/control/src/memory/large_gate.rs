@@ -104,7 +104,7 @@ pub async fn fill(
         let at = run.proposed_at;
         let mut ledger = ChainRow::fresh(Chain::Workspace(workspace.clone()));
         ledger.append(at, &Actor::gate("api"), EventKind::RunOpened { run: run.id.clone(), partial: false })?;
-        note_run(&mut ledger, &run, plangate_base::record_format::RecordFormat::NEWEST);
+        note_run(&mut ledger, &run);
         writes.extend(ledger.writes()?);
         objects.replace(&run.bundle.key, b"bundle");
 

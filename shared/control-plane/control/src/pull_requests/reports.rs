@@ -8,7 +8,6 @@ use plangate_api::{
 use plangate_base::display::list_some;
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::purpose::Message;
-use plangate_base::record_format::FormatFeature;
 use plangate_records::pull_request::PullRequestId;
 use plangate_records::run::Run;
 use plangate_records::run::on_merge::OnMerge;
@@ -49,25 +48,16 @@ pub async fn put_report(context: &StepContext<'_>, caller: &Caller, report: &Pul
     let mut report = checked(report)?;
     require_workspaces(store, caller, &report).await?;
     require_runs(store, caller, &report).await?;
-    if report.workspaces.iter().any(|one| !one.after.is_empty()) {
-        context.format.require(FormatFeature::Layers)?;
-    }
+    if report.workspaces.iter().any(|one| !one.after.is_empty()) {}
     if report.workspaces.iter().any(|one| matches!(one.result, ReportedResult::Uploaded { .. })) {
-        context.format.require(FormatFeature::Uploads)?;
         // Without a run, nothing records who has made the bundle, so that person could approve it.
         if report.push.is_none() || !caller.is_bot() {
             return Err(invalid("only a bot can report a workspace as `uploaded`, and only for a push").into());
         }
     }
-    if !context.format.allows(FormatFeature::TeamRules) {
-        report.unknown_folders.clear();
-    }
-    if !context.format.allows(FormatFeature::PreviewCaveats) {
-        (report.base, report.caveats) = (None, Vec::new());
-    }
     report.target = match &report.pull_request {
-        Some(id) if context.format.allows(FormatFeature::Targets) => target_of(store, id, &report).await?,
-        _ => None,
+        Some(id) => target_of(store, id, &report).await?,
+        None => None,
     };
     let body = fitted(&mut report)?;
     dependency_order::update(store, &report, caller.is_bot()).await?;

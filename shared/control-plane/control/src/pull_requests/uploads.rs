@@ -7,7 +7,6 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use plangate_api::{PullRequestReport, ReportedResult};
 use plangate_base::ids::{RunId, WorkspaceId};
-use plangate_base::record_format::FormatFeature;
 
 use crate::access::Caller;
 use crate::context::StepContext;
@@ -28,7 +27,7 @@ pub struct Uploads {
 /// Answers a report that was stored. Without a known merge there is nothing to wait for, so the job of a direct push plans at once.
 pub async fn uploads(context: &StepContext<'_>, caller: &Caller, report: &PullRequestReport) -> Result<Uploads, Error> {
     let mut uploads = Uploads::default();
-    if report.push.is_none() || !caller.is_bot() || !context.format.allows(FormatFeature::Uploads) {
+    if report.push.is_none() || !caller.is_bot() {
         return Ok(uploads);
     }
     let candidates = proposed_on_merge(context.store, report).await?;
@@ -57,7 +56,7 @@ pub async fn planned_on_merge(
     caller: &Caller,
     report: &PullRequestReport,
 ) -> Result<Vec<WorkspaceId>, Error> {
-    let is_possible = caller.is_bot() && context.format.allows(FormatFeature::OnMerge);
+    let is_possible = caller.is_bot();
     let Some(id) = report.pull_request.as_ref().filter(|_| is_possible) else { return Ok(Vec::new()) };
     let waiting = report.workspaces.iter().filter(|one| one.result == ReportedResult::Waiting {});
     let ids = Vec::from_iter(waiting.map(|one| one.workspace.clone()));

@@ -4,7 +4,6 @@ use plangate_api::PullRequestCommit;
 use plangate_base::digest::Digest;
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::purpose::Purpose;
-use plangate_base::record_format::FormatFeature;
 use plangate_base::time::Timestamp;
 use plangate_base::types::{Kind, PlanOptions, StoredObject};
 use plangate_plan::source_lines::SourceLines;
@@ -180,14 +179,14 @@ pub(crate) fn open(
     new: &Run,
     actor: &Actor,
 ) -> Result<Vec<Write>, Error> {
-    let StepContext { format, now, .. } = *context;
+    let StepContext { now, .. } = *context;
     let proposed = EventKind::RunProposed {
         kind: new.kind,
         bundle: new.bundle.digest,
         proposer: new.proposer.clone(),
         origin: new.origin,
         purpose: new.purpose.clone(),
-        derived_from: new.derived_from.clone().filter(|_| format.allows(FormatFeature::AuditDetails)),
+        derived_from: new.derived_from.clone(),
         pull_request: new.pull_request().cloned().map(Box::new),
         urgent: new.urgent().cloned(),
         renews: new.renewal().map(|renewal| renewal.of.clone()),
@@ -199,7 +198,7 @@ pub(crate) fn open(
 
     ledger.append(now, actor, EventKind::RunOpened { run: new.id.clone(), partial: new.options.is_partial() })?;
     limits::count_proposal(ledger, &new.proposer, actor)?;
-    workspace_overview::note_run(ledger, new, format);
+    workspace_overview::note_run(ledger, new);
 
     let mut writes = vec![RunRow { run: new.clone(), version: 0, token: None, token_at: None }.put()?];
     writes.extend(chain.writes()?);

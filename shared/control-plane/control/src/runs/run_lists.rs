@@ -13,7 +13,6 @@ use std::collections::{BTreeSet, VecDeque};
 
 use futures_util::stream::{self, StreamExt as _, TryStreamExt as _};
 use plangate_base::ids::{Person, RunId, WorkspaceId};
-use plangate_base::record_format::{FormatFeature, RecordFormat};
 use plangate_base::time::Timestamp;
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
@@ -40,17 +39,14 @@ pub struct StatusLists {
 
 impl StatusLists {
     /// The lists by status, if a request has noted their beginning.
-    pub async fn noted(store: &dyn Store, format: RecordFormat) -> Result<Option<Self>, Error> {
-        if !format.allows(FormatFeature::StatusLists) {
-            return Ok(None);
-        }
+    pub async fn noted(store: &dyn Store) -> Result<Option<Self>, Error> {
         Ok(store.get(&status_lists_key()).await?.as_ref().map(rows::read).transpose()?)
     }
 
     /// The lists by status, if this installation has them. The first call notes their beginning.
-    pub async fn find(store: &dyn Store, format: RecordFormat, now: Timestamp) -> Result<Option<Self>, Error> {
-        let noted = Self::noted(store, format).await?;
-        if noted.is_some() || !format.allows(FormatFeature::StatusLists) {
+    pub async fn find(store: &dyn Store, now: Timestamp) -> Result<Option<Self>, Error> {
+        let noted = Self::noted(store).await?;
+        if noted.is_some() {
             return Ok(noted);
         }
         let key = status_lists_key();

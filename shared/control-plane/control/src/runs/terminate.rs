@@ -1,7 +1,6 @@
 //! The end of a run: one transaction with its terminal status, its last event, the entry in the workspace's ledger, and the
 //! lock granted to the next run.
 
-use plangate_base::record_format::FormatFeature;
 use plangate_base::time::Timestamp;
 use plangate_records::audit::{Chain, EventKind, PolicyChecksStatus};
 use plangate_records::failure::FailureReason;
@@ -131,9 +130,7 @@ pub(crate) async fn terminate(
     for event in events {
         chain.append(now, &actor, event)?;
     }
-    if context.format.allows(FormatFeature::Revocations)
-        && let Some((by, event)) = revoked_approvals::event(&row.run, &actor)
-    {
+    if let Some((by, event)) = revoked_approvals::event(&row.run, &actor) {
         chain.append(now, by, event)?;
     }
     let guardrails = match &row.run.guardrails {
@@ -176,11 +173,7 @@ pub(crate) async fn terminate(
     writes.extend(stops::record_end(step, &row.run, &actor, &shown.compared(), rolled_back_in).await?);
     writes.extend(pause_writes);
     writes.extend(check.map(|check| check.put()).transpose()?);
-    let has_readers = row.run.pinned.as_ref().is_some_and(|pinned| !pinned.spec.output_readers.is_empty());
-    if before == Status::Applying
-        && !row.run.unlocks()
-        && (has_readers || context.format.allows(FormatFeature::Objects))
-    {
+    if before == Status::Applying && !row.run.unlocks() {
         let lists = Some((UNCHECKED_READERS.to_owned(), id.to_string()));
         writes.push(Write::Put(Item { lists, ..Item::new(readers_key(&id), "{}".to_owned()) }));
     }

@@ -26,7 +26,7 @@ pub async fn put(
     let mut wanted = DocumentWrite::put(kind, id, request);
     if let (DocumentKind::Principal, Some(content)) = (kind, &mut wanted.content) {
         let stored = documents::get(context.store, kind, id).await?;
-        new_bots::fill_in(kind, &mut content.spec, stored.as_ref().map(|stored| &stored.spec), context.format);
+        new_bots::fill_in(kind, &mut content.spec, stored.as_ref().map(|stored| &stored.spec));
     }
     write_or_hold(context, rules, caller, &wanted, request.validate_only, &idempotent).await
 }

@@ -13,7 +13,6 @@ mod transfer;
 mod warnings;
 
 use plangate_api::{Document, ErrorCode};
-use plangate_base::record_format::FormatFeature;
 use plangate_records::run::Actor;
 use plangate_records::settings::DocumentKind;
 use plangate_records::settings::effect::Effect;
@@ -112,16 +111,12 @@ async fn attempt(
     }
     change.check_etag(wanted.etag.as_deref())?;
     let spec = change.after.as_ref().map(checked).transpose()?;
-    change.check_format(context.format)?;
 
     let needs_effects = validate_only || rules.second_person || right == WriteRight::WithSecondPerson;
     let mut effects = match needs_effects {
         true => loosening::effects(store, change.stored.as_ref(), change.after.as_ref(), now).await?,
         false => Vec::new(),
     };
-    if !context.format.allows(FormatFeature::EffectCodes) {
-        effects = effects.into_iter().map(Effect::without_code).collect();
-    }
     if let Writer::Accepted { effects: accepted, .. } = writer {
         require_accepted(accepted, &effects)?;
     }
@@ -144,7 +139,7 @@ async fn attempt(
     }
 
     let mut writes = match &spec {
-        Some(spec) => related::of_change(store, &change, spec, context.format).await?,
+        Some(spec) => related::of_change(store, &change, spec).await?,
         None => related::of_deletion(store, &change, writer.actor(), now).await?,
     };
     writes.extend(indexes(store, rules, &change, writer.actor()).await?);
@@ -243,7 +238,7 @@ async fn recorded(
     writer: Writer<'_>,
 ) -> Result<Vec<Write>, Error> {
     let mut chain = ChainRow::load(context.store, change.chain()).await?;
-    for event in change.events(&document.etag, writer, context.format) {
+    for event in change.events(&document.etag, writer) {
         chain.append(context.now, writer.actor(), event)?;
     }
     chain.writes()

@@ -13,7 +13,6 @@ mod view;
 use plangate_api::{ChangeStatus, ChangeView, ErrorCode};
 use plangate_base::digest::Digest;
 use plangate_base::ids::{ChangeId, Person};
-use plangate_base::record_format::FormatFeature;
 use plangate_records::audit::{Chain, ChangedDocument, EventKind};
 use plangate_records::settings::effect::Effect;
 
@@ -51,7 +50,6 @@ pub async fn hold(
     writes: Vec<(DocumentWrite, Vec<Effect>)>,
 ) -> Result<ChangeView, Error> {
     let StepContext { store, now, .. } = *context;
-    context.format.require(FormatFeature::HeldChanges)?;
     let on_behalf_of = person_behind(store, rules, caller, on_behalf_of).await?;
     let id = id_of(&writes)?;
     commit(store, id.as_str(), async || {
@@ -101,7 +99,7 @@ pub async fn hold(
             }
         }
         writes.extend(replacements);
-        let person = on_behalf_of.clone().filter(|_| context.format.allows(FormatFeature::AuditDetails));
+        let person = on_behalf_of.clone();
         chain.append(now, caller.actor(), held(&id, &documents, person))?;
         writes.extend(chain.writes()?);
         Ok(Attempt::Write(writes, view(&row.change, &documents, None)))

@@ -99,7 +99,7 @@ async fn admit_proposed(
     let document = config_key(DocumentKind::Workspace, workspace.as_str());
     store.prefetch(&[lock_key(&workspace), migration_key(&workspace), document]).await?;
     let migration = MigrationRow::load(store, &workspace).await?;
-    if let Some(failure) = migration.failure_of(store, &row.run, context.format).await? {
+    if let Some(failure) = migration.failure_of(store, &row.run).await? {
         let ended =
             Box::pin(terminate(store, row, Termination::failed(failure, Actor::gate("admit")), context)).await?;
         return Ok(ended.map(|_| Admission::Admitted));

@@ -13,7 +13,6 @@ use plangate_auto_approval::AutomaticApproval;
 use plangate_automated_reviewer::{Report, Submission};
 use plangate_base::digest::Digest;
 use plangate_base::ids::RunId;
-use plangate_base::record_format::FormatFeature;
 use plangate_base::time::Timestamp;
 use plangate_plan::provider_target::common_account;
 use plangate_policy_checks::Eligible;
@@ -84,14 +83,7 @@ pub async fn review(
     let reviewer = reviewers.of(&row.run.workspace, run, &pinned.spec.reviewer);
     let account = common_account(&row.run.providers, row.run.account());
     let submission = Submission { projection: &projection, policy: &pinned.spec.review_policy, account };
-    let mut report = ask_once(store, &*reviewer, &row.run, &eligible, submission, now).await?;
-    if !context.format.allows(FormatFeature::CutPrompts) {
-        report.answer = report.answer.map_err(Cause::in_format_3);
-    }
-    if !context.format.allows(FormatFeature::ReviewDetails) {
-        report.provider_message = None;
-        report.answer = report.answer.map_err(Cause::in_format_1);
-    }
+    let report = ask_once(store, &*reviewer, &row.run, &eligible, submission, now).await?;
     // A model takes seconds. The time of the record is the time after its answer.
     let now = after(now, started.elapsed());
     let (mut record, mut verdict) = record_of(reviewer.binding(), report, submission, now);
@@ -210,7 +202,7 @@ async fn ground(
     verdict: &Verdict,
     most_per_day: Option<NonZeroU32>,
 ) -> Result<Ground, Error> {
-    let StepContext { store, format, now, .. } = *context;
+    let StepContext { store, now, .. } = *context;
     if verdict.decision() != Judgement::Approve {
         return Ok(Ground::AskPerson(Cause::Escalated));
     }
@@ -232,8 +224,7 @@ async fn ground(
     }
     let pause = WorkspacePause::load(store, &run.workspace).await?;
     if pauses::why_not_auto_approved(store, &pause, run).await?.is_some() {
-        let cause = if format.allows(FormatFeature::Pauses) { Cause::Paused } else { Cause::AutomaticApprovalOff };
-        return Ok(Ground::AskPerson(cause));
+        return Ok(Ground::AskPerson(Cause::Paused));
     }
     let Some(mut writes) = approval_budget::spend(store, run, &workspace, most_per_day, now).await? else {
         return Ok(Ground::AskPerson(Cause::BudgetUsed));

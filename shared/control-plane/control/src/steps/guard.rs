@@ -8,7 +8,6 @@ mod repeated_plan;
 
 use plangate_auto_approval::rules::Engines;
 use plangate_base::ids::RunId;
-use plangate_base::record_format::FormatFeature;
 use plangate_base::time::Timestamp;
 use plangate_base::types::Kind;
 use plangate_policy_checks::Installation;
@@ -103,10 +102,10 @@ pub async fn guard(
 
     // A preview only shows what would refuse it. A migration's failure wins, because no other plan would help.
     let mut refused = None;
-    if !row.run.is_preview() && context.format.allows(FormatFeature::TeamRules) {
+    if !row.run.is_preview() {
         refused = refusal(&store, &row.run, &history, &evaluation.outcome, now).await?;
     }
-    let refused = migration.failure_of(&store, &row.run, context.format).await?.or(refused);
+    let refused = migration.failure_of(&store, &row.run).await?.or(refused);
 
     let shown = evaluation.summary.findings.as_ref();
     let check_result = Box::pin(apply_check::record(context, &row.run, &evaluation.outcome, shown)).await?;
@@ -167,11 +166,9 @@ async fn route(
     }
     let mut writes = row.put_with_events(store, now, &actor, events).await?;
     // In the same transaction, so that no approval is recorded without what its approver was shown.
-    if context.format.allows(FormatFeature::ShownFindings) {
-        let findings = evaluation.summary.findings.clone();
-        let findings = findings.unwrap_or_else(|| shown_findings::from_records(&outcome.findings));
-        writes.push(shown_findings::put(&row.run.id, &findings)?);
-    }
+    let findings = evaluation.summary.findings.clone();
+    let findings = findings.unwrap_or_else(|| shown_findings::from_records(&outcome.findings));
+    writes.push(shown_findings::put(&row.run.id, &findings)?);
     Ok(Attempt::Write(writes, Guarded::by(route, &row.run, now)))
 }
 

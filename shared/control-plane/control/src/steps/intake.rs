@@ -2,7 +2,6 @@
 
 use plangate_base::digest::Digest;
 use plangate_base::ids::RunId;
-use plangate_base::record_format::FormatFeature;
 use plangate_base::time::Timestamp;
 use plangate_base::types::Phase;
 use plangate_records::audit::EventKind;
@@ -52,16 +51,14 @@ pub async fn intake(context: &StepContext<'_>, run: &RunId, longest_expiry: u32)
         let (mut plan, token) = match plan_of(&row.run, &receipt, longest_expiry, now) {
             Ok(plan) => plan,
             Err(failure) => {
-                if context.format.allows(FormatFeature::FailedPlan) {
-                    row.run.failed_plan = evidence(&row.run, &receipt).map(Box::new);
-                }
+                row.run.failed_plan = evidence(&row.run, &receipt).map(Box::new);
                 let termination = Termination::failed(failure, actor.clone());
                 return Ok(terminate(&store, row, termination, context).await?.map(|_| true));
             }
         };
         outputs::mark_changed(&store, &row.run.workspace, &mut plan.reads).await?;
         row.run.plan = Some(plan.clone());
-        if let Some(token) = token.filter(|_| context.format.allows(FormatFeature::ApplyWarnings)) {
+        if let Some(token) = token {
             apply_warnings::add_token(&mut row.run, &token);
         }
         row.run.step(Status::Evaluating, now)?;

@@ -3,7 +3,6 @@
 
 use plangate_base::digest::Digest;
 use plangate_base::ids::RunId;
-use plangate_base::record_format::{FormatFeature, RecordFormat};
 use plangate_base::types::{FormerRedactedPlan, Kind, PlanExit, RedactedPlanRecord, StoredObject};
 use plangate_findings::PolicyChecksRecord;
 use plangate_overview::redaction_notes;
@@ -95,7 +94,7 @@ pub async fn project(context: &StepContext<'_>, run: &RunId) -> Result<Projected
     let rendered = match (state_tracker::missing_state(&store, &row.run).await?, earlier) {
         (Some(failure), _) => Rendered::Failed(failure, None),
         (None, Some(first)) if state(&first) != state(&row.run) => moved("the state has changed"),
-        _ => render(objects, context.format, &row.run, pinned, &policy).await?,
+        _ => render(objects, &row.run, pinned, &policy).await?,
     };
     let reviewed = row.run.pull_request().and_then(|source| source.reviewed.as_ref());
     let from_reviewed = compare(&store, objects, reviewed, &rendered).await?;
@@ -124,9 +123,7 @@ pub async fn project(context: &StepContext<'_>, run: &RunId) -> Result<Projected
                 row.run.projection = Some(RedactedPlanRecord::clone(record));
                 // Both came with release 0.4, and a run has one image for both phases.
                 let runner_polls = *rules >= RedactionVersion::V4;
-                row.run.interruptible = runner_polls
-                    && row.run.kind == Kind::Applicable
-                    && context.format.allows(FormatFeature::Interruptions);
+                row.run.interruptible = runner_polls && row.run.kind == Kind::Applicable;
                 if makes_current {
                     row.run.provenance.get_or_insert_default().makes_current = true;
                 }
@@ -143,17 +140,11 @@ pub async fn project(context: &StepContext<'_>, run: &RunId) -> Result<Projected
                 Ok(Attempt::Write(writes, Some(Projected::Changes)))
             }
             Rendered::NoChanges(setup) => {
-                row.run.repository_files =
-                    setup.repository_files.filter(|_| context.format.allows(FormatFeature::RepositoryFiles));
-                row.run.engine_warnings = Some(setup.warnings.clone())
-                    .filter(|all| all.count > 0 && context.format.allows(FormatFeature::PlanSetup));
-                if context.format.allows(FormatFeature::PlanSetup) {
-                    // A rollback can return to this configuration.
-                    row.run.provider_versions.clone_from(&setup.providers);
-                }
-                if context.format.allows(FormatFeature::ConfigurationNotes) {
-                    row.run.configuration_notes.requested_engine.clone_from(&setup.requested_engine);
-                }
+                row.run.repository_files = setup.repository_files;
+                row.run.engine_warnings = Some(setup.warnings.clone()).filter(|all| all.count > 0);
+                // A rollback can return to this configuration.
+                row.run.provider_versions.clone_from(&setup.providers);
+                row.run.configuration_notes.requested_engine.clone_from(&setup.requested_engine);
                 let termination = Termination::new(Status::NoChanges, actor.clone());
                 Ok(terminate(&store, row, termination, context).await?.map(|_| Some(Projected::NoChanges)))
             }
@@ -180,7 +171,7 @@ async fn has_to_be_applied(context: &StepContext<'_>, run: &Run) -> Result<bool,
     if could && ApplyHistory::load(context.store, &run.workspace).await?.is_latest_partial(context.store).await? {
         return Ok(true);
     }
-    match run.pinned.as_ref().filter(|_| could && context.format.allows(FormatFeature::Layers)) {
+    match run.pinned.as_ref().filter(|_| could) {
         Some(pinned) => outputs::are_awaited(context.store, context.objects, &run.workspace, &pinned.spec).await,
         None => Ok(false),
     }
@@ -271,18 +262,16 @@ async fn difference(
 /// Renders the plan document, and stores the projection.
 async fn render(
     objects: &dyn Objects,
-    format: RecordFormat,
     run: &Run,
     pinned: &PinnedWorkspace,
     policy: &Policy,
 ) -> Result<Rendered, Error> {
     let plan = run.plan.as_ref().ok_or(Error::NotReady { status: run.status })?;
     let withhold = redactions(pinned, policy)?;
-    let explains = format.allows(FormatFeature::RedactionNotes);
-    let lists_uses =
-        pinned.spec.beside.is_some() && run.options.is_default() && format.allows(FormatFeature::Inventory);
-    let names_remote_outputs = format.allows(FormatFeature::RemoteOutputs);
-    let format = if format.allows(FormatFeature::Projection2) { FORMAT } else { 1 };
+    let explains = true;
+    let lists_uses = pinned.spec.beside.is_some() && run.options.is_default();
+    let names_remote_outputs = true;
+    let format = FORMAT;
     let bytes = match read_document(objects, run, plan).await? {
         StoredDocument::Intact(bytes) => bytes,
         StoredDocument::Replaced(failure) => return Ok(Rendered::Failed(failure, None)),

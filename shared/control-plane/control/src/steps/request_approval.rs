@@ -1,7 +1,6 @@
 //! Step `request-approval`: the run waits until a person decides (`R45`).
 
 use plangate_base::ids::RunId;
-use plangate_base::record_format::FormatFeature;
 use plangate_records::audit::EventKind;
 use plangate_records::run::Actor;
 use plangate_records::run::lifecycle::Status;
@@ -30,7 +29,7 @@ pub async fn request_approval(context: &StepContext<'_>, run: &RunId, token: &st
                 };
                 let (projection, expires_at) = (projection.object.digest, plan.expires_at);
                 // Until the merge it is not known who is behind the run, and the comment warns of too few approvers.
-                let is_checked = context.format.allows(FormatFeature::TeamRules) && !row.run.awaits_merge();
+                let is_checked = !row.run.awaits_merge();
                 if is_checked && !can_be_approved(&store, &row.run, now).await? {
                     return Err(Error::NoApprover);
                 }

@@ -2,7 +2,6 @@
 
 use plangate_auto_approval::routine;
 use plangate_auto_approval::rules::AcceptanceEngine;
-use plangate_base::record_format::FormatFeature;
 use plangate_findings::{ChangeVerdicts, FindingRecord, PolicyChecksRecord, SeverityCounts};
 use plangate_overview::{Judged, Judgement};
 use plangate_plan::document::PlanDocument;
@@ -74,23 +73,17 @@ impl StoredSummary {
         let judgement = judgement.into_stored(plan.projection.digest(), records);
         let digest = judgements::put(context.objects, run, &judgement).await;
 
-        if !context.format.allows(FormatFeature::Summaries) {
-            return Ok(Self::default());
-        }
         let kept = plangate_policy_checks::kept_replacements(plan.document);
         Ok(Self {
             severities: (!plan.record.findings.is_empty()).then_some(judgement.verdict.severities),
             findings: Some(shown_findings::from_judgement(&judgement, digest)),
-            verdicts: context.format.allows(FormatFeature::Verdicts).then_some(verdicts),
+            verdicts: Some(verdicts),
             kept_replacements: (kept > 0).then_some(kept),
             upstream: match plan.is_small() {
                 true => upstream_comparisons::compare(context, run, &view, previous).await?,
                 false => Vec::new(),
             },
-            apply_warnings: context
-                .format
-                .allows(FormatFeature::ApplyWarnings)
-                .then(|| apply_warnings::of_plan(run, plan.document, Some(&view))),
+            apply_warnings: Some(apply_warnings::of_plan(run, plan.document, Some(&view))),
         })
     }
 }

@@ -7,7 +7,6 @@ use std::sync::Mutex;
 use plangate_api::{CancelRequest, DecisionRequest, ErrorCode, ProposeRequest};
 use plangate_base::digest::Digest;
 use plangate_base::ids::{RunId, WorkspaceId};
-use plangate_base::record_format::RecordFormat;
 use plangate_base::time::Timestamp;
 use plangate_base::types::Kind;
 use plangate_records::audit::{Chain, EventKind};

@@ -1,6 +1,5 @@
 //! Where providers act is recorded, shown, and compared with the last applied run.
 
-use plangate_base::record_format::RecordFormat;
 use plangate_base::types::{Kind, PlanExit};
 use plangate_overview::{Waiting, facts};
 use plangate_policy_checks::NoRuleEngine;

@@ -10,7 +10,6 @@ use plangate_automated_reviewer::{AlwaysEscalate, Reviewer};
 use plangate_base::digest::Digest;
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::purpose::Purpose;
-use plangate_base::record_format::RecordFormat;
 use plangate_base::time::Timestamp;
 use plangate_base::types::{Kind, LockFile, Phase, PlanExit, PlanOptions, StoredObject};
 use plangate_policy_checks::{Installation, NoRuleEngine};

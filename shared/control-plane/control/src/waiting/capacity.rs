@@ -2,7 +2,6 @@
 
 use plangate_base::digest::Digest;
 use plangate_base::ids::RunId;
-use plangate_base::record_format::FormatFeature;
 use plangate_base::time::Timestamp;
 use plangate_records::failure::FailureReason;
 use plangate_records::run::lifecycle::Status;
@@ -138,7 +137,7 @@ pub async fn pause(context: &StepContext<'_>, run: &RunId, refusal: Option<&Task
         let next = next_step(store, &row.run, ordered_at, refusal, now).await?;
         // The record gets a refusal, and loses it when the task starts.
         let changes_record = refusal.is_some() || next == NextStep::Start;
-        if !changes_record || !context.format.allows(FormatFeature::CapacityWait) {
+        if !changes_record {
             return Ok(Attempt::Done((status, next)));
         }
         row.run.waits_for_capacity = refusal.map(TaskRefusal::text);

@@ -3,7 +3,6 @@
 use plangate_base::digest::Digest;
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::purpose::{CommitId, PullRequestId};
-use plangate_base::record_format::{FormatFeature, RecordFormat};
 use plangate_findings::{Detail, Finding, FindingCode, FindingRecord};
 use plangate_records::run::Run;
 use plangate_records::run::state_tracker::StateTracker;
@@ -154,12 +153,7 @@ impl ApplyHistory {
     }
 
     /// What the history says against approving `run` without a person.
-    pub(crate) async fn findings(
-        &self,
-        store: &dyn Store,
-        run: &Run,
-        format: RecordFormat,
-    ) -> Result<Vec<Finding>, Error> {
+    pub(crate) async fn findings(&self, store: &dyn Store, run: &Run) -> Result<Vec<Finding>, Error> {
         if run.unlocks() {
             return Ok(Vec::new());
         }
@@ -177,11 +171,7 @@ impl ApplyHistory {
                     && !run.is_proposed_as_rollback()
                     && applied.pull_request_id().is_none();
                 let undoes = if is_open { Detail::MayUndo } else { Detail::Undoes };
-                findings.push(match format.allows(FormatFeature::TeamRules) {
-                    true => Finding::plan(FindingCode::Rollback).with(undoes(applied.short_name())),
-                    false => Finding::plan(FindingCode::DriftPresent)
-                        .with(Detail::Cause(format!("a rollback of {}", applied.short_name()))),
-                });
+                findings.push(Finding::plan(FindingCode::Rollback).with(undoes(applied.short_name())));
                 break;
             }
         }

@@ -6,7 +6,6 @@ use std::fmt;
 
 use plangate_base::ids::WorkspaceId;
 use plangate_base::purpose::{CommitId, PullRequestId};
-use plangate_base::record_format::{FormatFeature, RecordFormat};
 use plangate_base::time::Timestamp;
 use plangate_records::automated_review::reviewed_plan::{Doubt, ReviewedPlan};
 use plangate_records::run::Run;
@@ -46,14 +45,7 @@ pub enum Arrival {
     Pushed,
 }
 
-impl Arrival {
-    /// What a record of this format stores.
-    #[must_use]
-    pub fn in_format(self, format: RecordFormat) -> Self {
-        let is_new = matches!(self, Self::ReviewedForOtherTarget | Self::Canceled);
-        if is_new && !format.allows(FormatFeature::DiscountedReviews) { Self::RequirementMissed } else { self }
-    }
-}
+impl Arrival {}
 
 /// A merge or a direct push that is not known to leave the workspace untouched.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

@@ -3,7 +3,6 @@
 use std::collections::BTreeSet;
 
 use plangate_base::ids::WorkspaceId;
-use plangate_base::record_format::{FormatFeature, RecordFormat};
 
 use crate::error::Error;
 use crate::ports::store::{Item, MOST_KEYS, Store, Write};
@@ -11,16 +10,12 @@ use crate::table::keys::creation_key;
 use crate::table::rows;
 
 /// The write for the transaction that creates a workspace. Before the format is raised, its document cannot have the new settings.
-pub(crate) async fn record(
-    store: &dyn Store,
-    workspace: &WorkspaceId,
-    format: RecordFormat,
-) -> Result<Option<Write>, Error> {
+pub(crate) async fn record(store: &dyn Store, workspace: &WorkspaceId) -> Result<Option<Write>, Error> {
     let key = creation_key(workspace);
-    if !format.allows(FormatFeature::CleanMerges) || store.get(&key).await?.is_some() {
+    if store.get(&key).await?.is_some() {
         return Ok(None);
     }
-    Ok(Some(Write::Put(Item::new(key, rows::write("a release", &format.release())?))))
+    Ok(Some(Write::Put(Item::new(key, rows::write("a release", &plangate_api::Release::CURRENT.to_string())?))))
 }
 
 /// Returns those of `workspaces` that were created before release 0.5.

@@ -1,7 +1,6 @@
 //! What a workspace keeps from its last applied run.
 
 use plangate_base::ids::WorkspaceId;
-use plangate_base::record_format::{FormatFeature, RecordFormat};
 use plangate_plan::setup::CheckoutPaths;
 use plangate_records::run::Run;
 use plangate_records::settings::workspace::WorkspaceSpec;
@@ -18,9 +17,9 @@ pub async fn last_applied(store: &dyn Store, workspace: &WorkspaceId) -> Result<
 }
 
 /// The paths for the next bundle. Only an administrator changes them, because a new name can replace a resource.
-pub fn offered_paths(spec: &WorkspaceSpec, applied: Option<&Run>, format: RecordFormat) -> Option<CheckoutPaths> {
+pub fn offered_paths(spec: &WorkspaceSpec, applied: Option<&Run>) -> Option<CheckoutPaths> {
     match applied {
         Some(run) if spec.top_folder.is_none() => run.paths.clone(),
-        _ => format.allows(FormatFeature::PlanSetup).then(|| CheckoutPaths { top_folder: spec.top_folder.clone() }),
+        _ => Some(CheckoutPaths { top_folder: spec.top_folder.clone() }),
     }
 }

@@ -4,7 +4,6 @@
 //! from what those releases recorded, and stored with the next step of its migration.
 
 use plangate_base::ids::WorkspaceId;
-use plangate_base::record_format::{FormatFeature, RecordFormat};
 use plangate_findings::{Detail, Finding, FindingCode};
 use plangate_plan::setup::PlanSetup;
 use plangate_records::audit::{AuditEvent, Chain, EventKind};
@@ -89,18 +88,8 @@ impl MigrationRow {
         Ok(Write::Put(Item { version: self.version, ..item }))
     }
 
-    /// Leaves out what `format` cannot store.
-    pub(crate) fn fit(&mut self, format: RecordFormat) {
-        self.migration.awaits_export &= format.allows(FormatFeature::OldStates);
-    }
-
     /// Why `run` must not be applied, if so. Before its plan, only the stored status counts.
-    pub(crate) async fn failure_of(
-        &self,
-        store: &dyn Store,
-        run: &Run,
-        format: RecordFormat,
-    ) -> Result<Option<PhaseFailure>, Error> {
+    pub(crate) async fn failure_of(&self, store: &dyn Store, run: &Run) -> Result<Option<PhaseFailure>, Error> {
         if run.is_preview() || run.unlocks() {
             return Ok(None);
         }
@@ -113,11 +102,7 @@ impl MigrationRow {
             Some(planned) => self.migration.permit_apply(planned),
         };
 
-        let reason = match format.allows(FormatFeature::Migrations) {
-            true => FailureReason::StateNotAdopted,
-            false => FailureReason::ApplyNotStarted,
-        };
-        Ok(result.err().map(|error| failure(reason, error.to_string())))
+        Ok(result.err().map(|error| failure(FailureReason::StateNotAdopted, error.to_string())))
     }
 
     /// Whether nobody has said where the workspace's first state comes from. Starting empty stores a migration without a status.
@@ -134,7 +119,7 @@ impl MigrationRow {
     }
 
     /// The finding of a run that verifies a state of the other engine.
-    pub(crate) fn engine_finding(&self, spec: &WorkspaceSpec, format: RecordFormat) -> Option<Finding> {
+    pub(crate) fn engine_finding(&self, spec: &WorkspaceSpec) -> Option<Finding> {
         let own = spec.engine.name;
         let other = self.migration.other_engine.filter(|other| *other != own)?;
         let text = format!(
@@ -143,12 +128,8 @@ impl MigrationRow {
             own.product()
         );
 
-        let reason = if format.allows(FormatFeature::Migrations) {
-            FindingCode::EngineChanged
-        } else {
-            FindingCode::DriftPresent
-        };
-        self.migration.is(MigrationStatus::Adopted).then_some(Finding::plan(reason).with(Detail::Cause(text)))
+        let finding = Finding::plan(FindingCode::EngineChanged).with(Detail::Cause(text));
+        self.migration.is(MigrationStatus::Adopted).then_some(finding)
     }
 }
 

@@ -6,7 +6,6 @@ use std::collections::{BTreeMap, BTreeSet};
 use plangate_api::{FreezeScope, LastRun, LockStatus, OpenPauseCause, OpenStop, StopKind, WorkspaceStatus};
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::purpose::PullRequestId;
-use plangate_base::record_format::{FormatFeature, RecordFormat};
 use plangate_base::time::Timestamp;
 use plangate_records::audit::Chain;
 use plangate_records::migration::MigrationStatus;
@@ -48,8 +47,8 @@ pub(crate) fn last_applicable(ledger: &mut ChainRow) -> Option<RunId> {
 }
 
 /// Notes a new run in the ledger of its workspace. Drift checks do not count.
-pub(crate) fn note_run(ledger: &mut ChainRow, run: &Run, format: RecordFormat) {
-    if !run.is_preview() && !run.unlocks() && format.allows(FormatFeature::WaysOut) {
+pub(crate) fn note_run(ledger: &mut ChainRow, run: &Run) {
+    if !run.is_preview() && !run.unlocks() {
         ledger.attributes().insert(LAST_APPLICABLE.to_owned(), run.id.to_string());
     }
     if !run.looks_for_drift() {

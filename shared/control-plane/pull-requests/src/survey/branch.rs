@@ -63,9 +63,7 @@ impl Surveyor<'_> {
                 .included
                 .insert(0, BranchChange { commit: commit.clone(), pull_request: Some(self.id.number), arrival });
         }
-        for change in facts.included.iter_mut().chain(&mut facts.later) {
-            change.arrival = change.arrival.in_format(self.format);
-        }
+        for change in facts.included.iter_mut().chain(&mut facts.later) {}
         facts.oldest_review = Box::pin(self.oldest_review(situation, workspace, &included, &facts)).await?;
         Box::pin(self.record_upstream_changes(situation, workspace)).await?;
         Ok(facts.record(self.store, workspace, commit, situation.now).await?)

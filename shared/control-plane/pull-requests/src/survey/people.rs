@@ -3,7 +3,6 @@
 use std::collections::BTreeSet;
 
 use plangate_base::ids::{Person, WorkspaceId};
-use plangate_base::record_format::FormatFeature;
 use plangate_control::Error;
 use plangate_control::access::{AccountOwner, account_owner};
 use plangate_control::approvals::candidates::Candidates;
@@ -73,10 +72,6 @@ impl Surveyor<'_> {
         for merge in Box::pin(self.contents(situation, workspace)).await?.earlier {
             let mut people = BTreeSet::from_iter(merge.people.iter().cloned().map(Some));
             people.extend(merge.unknown_person.then_some(None));
-            // Older record formats need people who are behind none of the merges.
-            if !self.format.allows(FormatFeature::CleanMerges) {
-                people.extend(own.iter().cloned());
-            }
             if self.expected_approval(situation, workspace, &people).await?.is_some_and(|one| !one.is_possible()) {
                 return Ok(Some(merge));
             }

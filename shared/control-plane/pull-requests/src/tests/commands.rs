@@ -1,6 +1,5 @@
 //! Who may command what, and when.
 
-use plangate_base::record_format::RecordFormat;
 use plangate_base::types::Kind;
 use plangate_control::memory::fixture::edit_run;
 use plangate_findings::SeverityCounts;

@@ -4,7 +4,6 @@ use std::collections::BTreeMap;
 
 use plangate_api::{PullRequestReport, ReportedResult, ReportedWorkspace};
 use plangate_base::ids::RunId;
-use plangate_base::record_format::RecordFormat;
 use plangate_base::types::Kind;
 use plangate_control::access::{Caller, identify_forge};
 use plangate_control::pull_requests::records::PullRequestRecord;

@@ -3,7 +3,6 @@
 use plangate_api::{PullRequestReport, Push, ReportedResult, ReportedWorkspace};
 use plangate_base::ids::RunId;
 use plangate_base::purpose::CommitId;
-use plangate_base::record_format::RecordFormat;
 use plangate_base::types::Kind;
 use plangate_control::ports::store::{Store as _, Write};
 use plangate_control::pull_requests::reports::put_report;

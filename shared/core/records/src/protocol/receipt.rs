@@ -94,9 +94,6 @@ pub struct PhaseFailure {
 /// What to do about a runner's image that is too old.
 pub const NEW_IMAGE: &str = "an administrator has to run `plangate-install`; then propose again";
 
-/// What to do about a record format that is too old.
-pub const RAISE_FORMAT: &str = "an administrator has to run `plangate-install --raise-format`";
-
 /// Turns `resource "terraform_data" "a"` into `terraform_data.a`. The engine names a block where it has no address.
 fn block_as_address(text: &str) -> String {
     match Vec::from_iter(text.splitn(5, '"')).as_slice() {

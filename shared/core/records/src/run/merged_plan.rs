@@ -138,15 +138,15 @@ impl Run {
 }
 
 impl ReviewGap {
-    /// The gap of an evaluated run. Its record tells neither whether a redacted change is a gap nor whether the workspace is paused.
-    pub fn of(run: &Run, hides_changes: bool, is_paused: bool) -> Option<Self> {
+    /// The gap of an evaluated run. Its record tells neither whether its redacted plan can be read nor whether the workspace is paused.
+    pub fn of(run: &Run, is_unreadable: bool, is_paused: bool) -> Option<Self> {
         let may_be_critical = run.severities.map_or(run.findings_total() > 0, |severities| severities.critical > 0);
         let is_about_change = |reason: &str| FindingCode::of_code(reason).is_some_and(FindingCode::is_about_change);
         [
             (Self::Signed, run.approvers().is_some()),
             (Self::ManagesGate, run.pinned.as_ref().is_none_or(|pinned| pinned.spec.manages_gate)),
             (Self::Critical, may_be_critical),
-            (Self::Redacted, hides_changes),
+            (Self::Redacted, is_unreadable),
             (Self::Paused, is_paused),
             (Self::OtherFinding, !run.findings().iter().all(|finding| is_about_change(&finding.reason))),
             (Self::LateFinding, run.late_findings.is_some()),

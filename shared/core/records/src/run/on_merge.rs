@@ -181,7 +181,7 @@ coded_enum! {
         ManagesGate = "manages-gate" => "this workspace manages plangate",
         /// The plan has a critical finding.
         Critical = "critical" => "the plan has a critical finding",
-        /// A changed value is redacted. This is a cause only before record format 8.
+        /// The redacted plan cannot be read. In runs from before release 0.8: a changed value is redacted.
         Redacted = "redacted" => "a changed value is redacted",
         /// The workspace is paused.
         Paused = "paused" => "the workspace is paused after a failed, canceled or rolled-back change",

@@ -2,7 +2,6 @@
 
 #![allow(clippy::unwrap_used, reason = "a test fails in the shortest way")]
 
-use plangate_base::record_format::RecordFormat;
 use plangate_findings::{Detail, PolicyChecksRecord};
 use plangate_plan::document::PlanDocument;
 use plangate_policy::{Policy, never_applies};

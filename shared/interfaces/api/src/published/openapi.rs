@@ -54,7 +54,7 @@ pub(super) fn document(paths: &Paths, schemas: Option<&Value>) -> Value {
     // Generated clients send a header only if it is required or has a default.
     let release = json!({
         "name": RELEASE_HEADER, "in": "header", "required": true, "schema": { "type": "string", "enum": [release], "default": release },
-        "description": "The release that this file describes. A request without the header is not refused, but gets the responses of an older release.",
+        "description": "The release that this file describes. A request without the header counts as this release. One that names a release before 0.8 is refused.",
     });
     json!({
         "openapi": "3.1.0",

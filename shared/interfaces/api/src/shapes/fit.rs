@@ -23,15 +23,14 @@ impl std::fmt::Display for Unknown {
     }
 }
 
-/// Fits `value` to `schema`. With `keep_open`, an unknown field stays unless the schema forbids it.
-pub(super) fn fit(schema: Subschema<'_>, value: &mut Value, keep_open: bool) -> Vec<Unknown> {
-    let mut walk = Walk { keep_open, path: Vec::new(), unknown: Vec::new() };
+/// Fits `value` to `schema`.
+pub(super) fn fit(schema: Subschema<'_>, value: &mut Value) -> Vec<Unknown> {
+    let mut walk = Walk { path: Vec::new(), unknown: Vec::new() };
     walk.value(&[schema], value, false);
     walk.unknown
 }
 
 struct Walk {
-    keep_open: bool,
     path: Vec<String>,
     unknown: Vec<Unknown>,
 }
@@ -67,7 +66,7 @@ impl Walk {
     fn object(&mut self, parts: &[Subschema<'_>], fields: &mut Map<String, Value>) -> bool {
         let is_closed = parts.iter().any(|part| {
             let further = part.json.get("additionalProperties").or_else(|| part.json.get("unevaluatedProperties"));
-            further.map_or(!self.keep_open && part.get("properties").is_some(), |further| *further == false)
+            further.map_or(part.get("properties").is_some(), |further| *further == false)
         });
         let has_ended = substitutes::has_ended(fields);
         let reason = fields.get("reason").cloned();

@@ -1,6 +1,5 @@
-//! The published schemas of one release.
+//! The published schemas of this release.
 
-use include_dir::Dir;
 use plangate_base::schema::catalog::{API, Catalog};
 use plangate_base::schema::files::{SchemaFiles, Subschema};
 use serde_json::Value;
@@ -20,12 +19,6 @@ impl Schemas {
         let mut files = published_files(Catalog::default());
         files.extend(PROJECTIONS.into_iter().filter_map(parsed));
         Self(SchemaFiles(files))
-    }
-
-    /// The files are a part of this program, and tests parse them all.
-    pub(super) fn read(folder: &Dir<'_>, api: &str) -> Self {
-        let files = folder.files().filter_map(|file| Some((file.path().to_str()?, file.contents_utf8()?)));
-        Self(SchemaFiles(files.chain([(API, api)]).filter_map(parsed).collect()))
     }
 
     pub(super) fn document(&self, name: &str) -> Option<Subschema<'_>> {

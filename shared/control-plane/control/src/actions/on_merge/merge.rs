@@ -54,7 +54,7 @@ pub(crate) async fn propose_merge(
     plan: &MergedPlan,
     merge: &Merge<'_>,
 ) -> Result<MergeResult, Error> {
-    let StepContext { store, workflow, format, now, .. } = *context;
+    let StepContext { store, workflow, now, .. } = *context;
     let (mut run, token) = commit(store, plan.run.as_str(), async || {
         let mut row = RunRow::load(store, &plan.run).await?;
         let token = row.token.clone();
@@ -68,7 +68,7 @@ pub(crate) async fn propose_merge(
         limits::count_end(&mut ledger, &row.run.proposer);
         limits::count_proposal(&mut ledger, merge.proposer, merge.actor)?;
         take_over(&mut row.run, plan, merge, now)?;
-        workspace_overview::note_run(&mut ledger, &row.run, format);
+        workspace_overview::note_run(&mut ledger, &row.run);
 
         let (proposer, pull_request) = (merge.proposer.clone(), Box::new(source.clone()));
         let event = EventKind::MergeProposed { proposer, pull_request, uploaded_by };

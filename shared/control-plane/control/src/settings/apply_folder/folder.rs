@@ -136,7 +136,7 @@ impl<'a> Folder<'a> {
         let mut content = self.documents.get(name).map(|document| content_of(document));
         if let Some(content) = &mut content {
             let stored = before.as_ref().map(|before| &before.spec);
-            new_bots::fill_in(*kind, &mut content.spec, stored, self.context.format);
+            new_bots::fill_in(*kind, &mut content.spec, stored);
         }
         let is_same = match (&before, &content) {
             (Some(before), Some(content)) => {

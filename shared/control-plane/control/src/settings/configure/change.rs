@@ -1,7 +1,6 @@
 //! A document before and after a change: what the change needs, and what it writes and records.
 
-use plangate_api::{Document, ErrorCode, Release, Shapes};
-use plangate_base::record_format::{FormatFeature, FormatTooOld, RecordFormat};
+use plangate_api::{Document, ErrorCode};
 use plangate_records::audit::{Chain, EventKind};
 use plangate_records::settings::DocumentKind;
 use plangate_records::settings::grant::Action;
@@ -100,21 +99,6 @@ impl Change {
         Err(Refusal::new(ErrorCode::EtagMismatch, message).with(serde_json::json!({ "etag": current })))
     }
 
-    /// Requires that all functions can read the change.
-    pub(super) fn check_format(&self, format: RecordFormat) -> Result<(), FormatTooOld> {
-        if self.after.is_none() || self.before().into_iter().chain(&self.after).any(StoredDocument::is_managed) {
-            format.require(FormatFeature::ManagedDocuments)?;
-        }
-        if self.after.iter().any(|after| after.kind == DocumentKind::Principal && after.spec.get("iam").is_none()) {
-            format.require(FormatFeature::SlackOnly)?;
-        }
-        let (Some(after), Some(shapes)) = (&self.after, Shapes::back_to(Release::of_format(format)).last()) else {
-            return Ok(());
-        };
-        let unknown = shapes.fit_document(self.kind.as_str(), &mut after.spec.clone());
-        unknown.first().map_or(Ok(()), |unknown| Err(FormatTooOld { what: unknown.to_string(), format }))
-    }
-
     /// The write that stores or deletes the document, and its new version, or the last one if it is deleted.
     pub(super) fn write(&self) -> Result<(Write, Document), Error> {
         let missing = || Refusal::new(ErrorCode::NotFound, "the configuration document does not exist");
@@ -142,13 +126,12 @@ impl Change {
     }
 
     /// The events of the change. `etag` is that of the new version.
-    pub(super) fn events(&self, etag: &str, writer: Writer<'_>, format: RecordFormat) -> Vec<EventKind> {
+    pub(super) fn events(&self, etag: &str, writer: Writer<'_>) -> Vec<EventKind> {
         let on_behalf_of = match writer {
-            Writer::Caller(caller) if format.allows(FormatFeature::AuditDetails) => caller.on_behalf_of().cloned(),
-            _ => None,
+            Writer::Caller(caller) => caller.on_behalf_of().cloned(),
+            Writer::Accepted { .. } => None,
         };
-        let namespace =
-            |document: &StoredDocument| format.allows(FormatFeature::AuditDetails).then(|| document.namespace.clone());
+        let namespace = |document: &StoredDocument| Some(document.namespace.clone());
         let (kind, id, before, etag_before) = (self.kind, self.id.clone(), self.before(), self.etag_before());
         let Some(after) = &self.after else {
             let deleted = |(before, etag): (&StoredDocument, String)| EventKind::DocumentDeleted {

@@ -5,7 +5,6 @@
 
 use plangate_api::ErrorCode;
 use plangate_base::ids::WorkspaceId;
-use plangate_base::record_format::{FormatFeature, RecordFormat};
 use plangate_records::migration::is_unique_location;
 use plangate_records::run::state_tracker::StateTracker;
 use plangate_records::settings::workspace::WorkspaceSpec;
@@ -25,7 +24,6 @@ pub(super) async fn of_change(
     workspace: &WorkspaceId,
     (last, was_deleted): (Option<&WorkspaceSpec>, bool),
     new: &WorkspaceSpec,
-    format: RecordFormat,
 ) -> Result<Vec<Write>, Error> {
     let last_location = last.and_then(WorkspaceSpec::old_location);
     let last_beside = last.and_then(|last| last.beside.as_ref());
@@ -46,7 +44,6 @@ pub(super) async fn of_change(
             let source = new.old_state.clone().unwrap_or_else(|| beside.url());
             let mut row = MigrationRow::load(store, workspace).await?;
             row.migration.end_beside(source.clone());
-            row.fit(format);
             writes.push(row.put()?);
             claimed = vec![source];
         }
@@ -63,9 +60,7 @@ pub(super) async fn of_change(
         claimed.extend(source.filter(|source| !claimed.contains(source)));
     }
     for location in claimed.iter().filter(|location| is_unique_location(location)) {
-        if format.allows(FormatFeature::OldStates) {
-            writes.extend(claim(store, workspace, location).await?);
-        }
+        writes.extend(claim(store, workspace, location).await?);
     }
     Ok(writes)
 }

@@ -4,7 +4,6 @@ use std::collections::BTreeSet;
 
 use plangate_api::ErrorCode;
 use plangate_base::ids::{DocumentId, WorkspaceId};
-use plangate_base::record_format::RecordFormat;
 use plangate_base::time::Timestamp;
 use plangate_policy::Policy;
 use plangate_records::run::Actor;
@@ -25,12 +24,7 @@ use crate::table::keys::{config_key, grant_key, state_value};
 use crate::workspaces::creation;
 
 /// The writes for a document that becomes `spec`.
-pub(super) async fn of_change(
-    store: &dyn Store,
-    change: &Change,
-    spec: &Spec,
-    format: RecordFormat,
-) -> Result<Vec<Write>, Error> {
+pub(super) async fn of_change(store: &dyn Store, change: &Change, spec: &Spec) -> Result<Vec<Write>, Error> {
     let (id, before) = (change.id.as_str(), change.before().map(|document| &document.spec));
     match spec {
         Spec::Workspace(new) => {
@@ -42,13 +36,13 @@ pub(super) async fn of_change(
             let workspace = workspace_id(id)?;
             let last: Option<WorkspaceSpec> = parsed(change.stored.as_ref().map(|stored| &stored.spec));
             let last = (last.as_ref(), change.stored.is_some() && before.is_none());
-            writes.extend(Box::pin(old_states::of_change(store, &workspace, last, new, format)).await?);
+            writes.extend(Box::pin(old_states::of_change(store, &workspace, last, new)).await?);
             match old {
                 Some(old) if state_value(&old.state) != state_value(&new.state) || old.backend != new.backend => {
                     writes.extend(retirement::leave_state(store, &workspace, &old, new).await?);
                 }
                 None if change.stored.is_some() => writes.extend(retirement::bring_back(store, &workspace, new).await?),
-                None => writes.extend(creation::record(store, &workspace, format).await?),
+                None => writes.extend(creation::record(store, &workspace).await?),
                 Some(_) => {}
             }
             Ok(writes)

@@ -45,7 +45,6 @@ pub async fn transfer(
             return Err(Refusal::new(ErrorCode::InvalidRequest, message).into());
         }
         change.check_etag(Some(&request.etag))?;
-        change.check_format(context.format)?;
         let (write, document) = change.write()?;
         let mut writes = vec![write, revision.raise()?, limits::count_writes(store, caller.person(), 1, now).await?];
         writes.push(idempotent.write(&rows::write("a document", &document)?)?);

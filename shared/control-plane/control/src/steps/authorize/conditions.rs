@@ -1,7 +1,6 @@
 //! The conditions of an apply. [`check`] lists them, and [`still_hold`] asks again after an ordered apply has waited.
 
 use plangate_auto_approval::is_auto_approved;
-use plangate_base::record_format::FormatFeature;
 use plangate_base::time::Timestamp;
 use plangate_findings::Detail;
 use plangate_policy::Policy;
@@ -88,7 +87,7 @@ pub(super) async fn check(
         return fails(failure);
     }
     let migration = MigrationRow::load(store, &run.workspace).await?;
-    if let Some(failure) = migration.failure_of(store, run, context.format).await? {
+    if let Some(failure) = migration.failure_of(store, run).await? {
         return fails(failure);
     }
 
@@ -225,11 +224,11 @@ async fn lapsed(
     let now = context.now;
     if !agreements::are_enough(store, run, now).await? {
         let detail = "an approver has lost a permission, an identity or a group membership, and the remaining approvals are not enough";
-        return Ok(Some(failure(lapse_reason(context), detail)));
+        return Ok(Some(failure(FailureReason::ApprovalsLapsed, detail)));
     }
     if let Some(doubt) = Box::pin(reviewed_plans::lapse(store, run, now)).await? {
         let detail = format!("the review of the pull request no longer stands for an approval ({doubt})");
-        return Ok(Some(failure(lapse_reason(context), detail)));
+        return Ok(Some(failure(FailureReason::ApprovalsLapsed, detail)));
     }
     let problem = signed_approvals::problem(run, signed.unwrap_or_default(), now);
     Ok(problem.map(|problem| failure(FailureReason::ApprovalNotSigned, problem)))
@@ -249,17 +248,10 @@ async fn broken_condition(
     };
     let Some(why) = why else { return Ok(None) };
 
-    let failure = failure(lapse_reason(context), format!("the run requires a new manual approval, because {why}"));
+    let failure =
+        failure(FailureReason::ApprovalsLapsed, format!("the run requires a new manual approval, because {why}"));
     let rolled_back_in = unshown.iter().find_map(Violation::rolled_back_in).map(str::to_owned);
     Ok(Some(Termination { rolled_back_in, ..Termination::failed(failure, Actor::gate("authorize")) }))
-}
-
-fn lapse_reason(context: &StepContext<'_>) -> FailureReason {
-    if context.format.allows(FormatFeature::LapsedApprovals) {
-        FailureReason::ApprovalsLapsed
-    } else {
-        FailureReason::ApplyNotStarted
-    }
 }
 
 /// The end of an automatically approved run that has the finding of a newer stop.

@@ -3,7 +3,6 @@
 use plangate_auto_approval::rules::Engines;
 use plangate_base::display::truncate;
 use plangate_base::outputs::Readers;
-use plangate_base::record_format::FormatFeature;
 use plangate_base::time::Timestamp;
 use plangate_base::types::Kind;
 use plangate_findings::{Finding, FindingCode, PolicyChecksRecord, RequiredApproval};
@@ -54,8 +53,8 @@ pub(super) struct Evaluation {
     pub(super) users: Vec<Match>,
     pub(super) shown: ShownReasons,
     pub(super) summary: StoredSummary,
-    /// Whether a review cannot approve the plan, because a changed value may be redacted.
-    pub(super) hides_changes: bool,
+    /// Whether a review cannot approve the plan, because no comment can show it.
+    pub(super) is_unreadable: bool,
     pub(super) is_paused: bool,
 }
 
@@ -72,7 +71,7 @@ pub(super) async fn evaluate(
         return Err(Error::not_ready(run.status));
     };
     let applied = last_applied(store, &run.workspace).await?;
-    let offered = offered_paths(&pinned.spec, applied.as_ref(), context.format);
+    let offered = offered_paths(&pinned.spec, applied.as_ref());
     let not_evaluated = |policy: Option<&Policy>| not_evaluated(pinned, policy, offered.clone());
     let policy = match pinned_policy(store, &pinned.policy).await {
         Ok(policy) => policy,
@@ -105,10 +104,10 @@ pub(super) async fn evaluate(
         applied.as_ref().map(|run| (run.providers.clone(), run.provider_versions.clone())).unwrap_or_default();
     setup.providers = providers::versions(&setup.providers, &former_versions);
     let mut provider_findings =
-        if targets.is_empty() { Vec::new() } else { providers::findings(&targets, &former_targets, context.format) };
-    provider_findings.extend(providers::version_findings(&setup.providers, context.format));
-    let mut history_findings = history.findings(store, run, context.format).await?;
-    history_findings.extend(migration.engine_finding(&pinned.spec, context.format));
+        if targets.is_empty() { Vec::new() } else { providers::findings(&targets, &former_targets) };
+    provider_findings.extend(providers::version_findings(&setup.providers));
+    let mut history_findings = history.findings(store, run).await?;
+    history_findings.extend(migration.engine_finding(&pinned.spec));
     history_findings.extend(migration.first_apply_finding(run, &pinned.spec, &setup));
     let (mut shown, mut is_paused) = (ShownReasons::default(), false);
     if run.kind == Kind::Applicable {
@@ -130,23 +129,17 @@ pub(super) async fn evaluate(
         history_findings.push(Finding::plan(FindingCode::RefreshSkipped));
     }
     let (mut matches, mut users) = (Vec::new(), Vec::new());
-    if let (Ok(document), Some(projection), Ok(withhold)) = (&parsed, &projection, redactions(pinned, &policy))
-        && context.format.allows(FormatFeature::Objects)
-    {
+    if let (Ok(document), Some(projection), Ok(withhold)) = (&parsed, &projection, redactions(pinned, &policy)) {
         let claims = objects::claims(document, projection, &withhold, run.account());
         for (claim, workspace) in owned_objects::of_others(store, context.objects, &run.workspace, claims).await? {
             history_findings.push(claim.finding());
             matches.push(Match::new(projection.addresses().displayed(&claim.address), workspace));
         }
-        if context.format.allows(FormatFeature::Inventory) {
-            let taken = shared_objects::taken_away(document, projection, &policy, &withhold, run.account());
-            let used = owned_objects::other_users(store, context.objects, &run.workspace, taken).await?;
-            for ((address, deposed), others) in used {
-                history_findings.push(shared_objects::finding((&address, deposed.as_deref()), others.len()));
-                users.extend(
-                    others.into_iter().map(|other| Match::new(projection.addresses().displayed(&address), other)),
-                );
-            }
+        let taken = shared_objects::taken_away(document, projection, &policy, &withhold, run.account());
+        let used = owned_objects::other_users(store, context.objects, &run.workspace, taken).await?;
+        for ((address, deposed), others) in used {
+            history_findings.push(shared_objects::finding((&address, deposed.as_deref()), others.len()));
+            users.extend(others.into_iter().map(|other| Match::new(projection.addresses().displayed(&address), other)));
         }
     }
     let judged = GuardContext {
@@ -155,16 +148,14 @@ pub(super) async fn evaluate(
         history_findings,
         account: Some(common_account(&targets, run.account()).to_owned()),
         workspace_account: run.account().map(str::to_owned),
-        format: Some(context.format),
+        is_run: true,
         applied_exec_blocks: applied.as_ref().and_then(|run| run.configuration_notes.exec_blocks),
         prices: prices::load(context).await?,
         ..guard_context(pinned)
     };
     let outcome = PolicyChecks::evaluate_with(engine, parsed.as_ref(), projection.as_ref(), &policy, &judged);
     let mut record = outcome.record(pinned.policy, policy.own_rules.as_ref().map(CustomRules::digest));
-    if context.format.allows(FormatFeature::Prices) {
-        record.prices = judged.prices.as_ref().map(|prices| prices.digest);
-    }
+    record.prices = judged.prices.as_ref().map(|prices| prices.digest);
     let plan = parsed.as_ref().ok().zip(projection.as_ref());
     let plan = plan.map(|(document, projection)| JudgedPlan {
         document,
@@ -175,11 +166,8 @@ pub(super) async fn evaluate(
         context: &judged,
     });
     let summary = StoredSummary::new(context, engine, run, applied.as_ref(), plan);
-    // From that format on, every comment that shows a plan says whether it has redacted values.
-    let view =
-        if run.on_merge.is_some() { projection.as_ref().and_then(|projection| projection.view().ok()) } else { None };
-    let hides_changes =
-        view.is_none_or(|view| !context.format.allows(FormatFeature::RedactedReviews) && view.hides_changes());
+    let is_unreadable =
+        run.on_merge.is_some() && projection.as_ref().is_none_or(|projection| projection.view().is_err());
     Ok(Evaluation {
         summary: Box::pin(summary).await?,
         outcome: record,
@@ -192,7 +180,7 @@ pub(super) async fn evaluate(
         matches,
         users,
         shown,
-        hides_changes,
+        is_unreadable,
         is_paused,
     })
 }
@@ -228,7 +216,7 @@ fn not_evaluated(pinned: &PinnedWorkspace, policy: Option<&Policy>, paths: Optio
         users: Vec::new(),
         shown: ShownReasons::default(),
         summary: StoredSummary::default(),
-        hides_changes: true,
+        is_unreadable: true,
         is_paused: false,
     }
 }

@@ -75,7 +75,7 @@ pub(super) async fn decide(
         let (beside, unchanged) = Box::pin(add_findings(context, &mut row.run, evaluation)).await?;
         let outcome = row.run.guardrails.clone().ok_or(Error::NotReady { status: row.run.status })?;
         let refused = refusal(store, &row.run, &history, &outcome, now).await?;
-        let refused = migration.failure_of(store, &row.run, context.format).await?.or(refused);
+        let refused = migration.failure_of(store, &row.run).await?.or(refused);
         let is_to_be_reviewed = row.run.is_to_be_reviewed(row.run.kind, &outcome);
         let evaluated = EventKind::GuardrailsEvaluated { outcome, approvals: row.run.required_approvals.clone() };
         if let Some(failure) = refused {
@@ -142,7 +142,7 @@ async fn add_findings(
 ) -> Result<(Vec<Write>, [Write; 2]), Error> {
     let StepContext { store, now, .. } = *context;
     let Evaluation {
-        outcome: later, mut approvals, readers, matches, users, mut shown, summary, hides_changes, ..
+        outcome: later, mut approvals, readers, matches, users, mut shown, summary, is_unreadable, ..
     } = evaluation;
     let (Some(pinned), Some(mut outcome)) = (&run.pinned, run.guardrails.clone()) else {
         return Err(Error::NotReady { status: run.status });
@@ -174,7 +174,7 @@ async fn add_findings(
     }
     run.guardrails = Some(outcome);
     run.readers = readers;
-    let gap = ReviewGap::of(run, hides_changes, pause.latest().is_some());
+    let gap = ReviewGap::of(run, is_unreadable, pause.latest().is_some());
     if let Some(on_merge) = &mut run.on_merge {
         on_merge.review_gap = on_merge.review_gap.or(gap);
     }

@@ -1,7 +1,6 @@
 //! Puts an evaluation into the record of its run, as far as the record format allows.
 
 use plangate_base::ids::RunId;
-use plangate_base::record_format::FormatFeature;
 use plangate_base::time::Timestamp;
 use plangate_records::audit::EventKind;
 use plangate_records::run::Run;
@@ -31,7 +30,7 @@ pub(super) async fn put_into_run(
     put_details(context, run, evaluation);
 
     // Both read the findings and details from the record, so they come after them.
-    let gap = ReviewGap::of(run, evaluation.hides_changes, evaluation.is_paused);
+    let gap = ReviewGap::of(run, evaluation.is_unreadable, evaluation.is_paused);
     if let Some(on_merge) = &mut run.on_merge {
         on_merge.review_gap = gap;
     }
@@ -42,7 +41,7 @@ pub(super) async fn put_into_run(
     }
 
     let mut events = Vec::new();
-    if !targets.is_empty() && context.format.allows(FormatFeature::ProviderTargets) {
+    if !targets.is_empty() {
         run.providers = targets.clone();
         events.push(EventKind::ProvidersRecorded { providers: targets.clone() });
     }
@@ -52,20 +51,13 @@ pub(super) async fn put_into_run(
 
 fn put_details(context: &StepContext<'_>, run: &mut Run, evaluation: &Evaluation) {
     let Evaluation { outcome, setup, summary, .. } = evaluation;
-    let allows = |feature| context.format.allows(feature);
-    if allows(FormatFeature::PlanSetup) {
-        run.provider_versions = setup.providers.clone();
-        run.engine_warnings = Some(setup.warnings.clone()).filter(|warnings| warnings.count > 0);
-        run.paths = evaluation.paths.clone();
-    }
-    if allows(FormatFeature::ConfigurationNotes) {
-        *run.configuration_notes = evaluation.notes.clone();
-    }
-    if allows(FormatFeature::SourceLines) {
-        run.source_lines = setup.source_lines.select(outcome.findings.iter().filter_map(|one| one.address.as_deref()));
-    }
-    run.repository_files = if allows(FormatFeature::RepositoryFiles) { setup.repository_files } else { None };
-    run.readers = if allows(FormatFeature::Readers) { evaluation.readers.clone() } else { None };
+    run.provider_versions = setup.providers.clone();
+    run.engine_warnings = Some(setup.warnings.clone()).filter(|warnings| warnings.count > 0);
+    run.paths = evaluation.paths.clone();
+    *run.configuration_notes = evaluation.notes.clone();
+    run.source_lines = setup.source_lines.select(outcome.findings.iter().filter_map(|one| one.address.as_deref()));
+    run.repository_files = setup.repository_files;
+    run.readers = evaluation.readers.clone();
 
     run.severities = summary.severities;
     run.verdicts.clone_from(&summary.verdicts);

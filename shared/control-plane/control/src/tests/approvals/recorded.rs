@@ -3,7 +3,6 @@
 use plangate_api::CancelRequest;
 use plangate_base::digest::Digest;
 use plangate_base::ids::RunId;
-use plangate_base::record_format::RecordFormat;
 use plangate_base::types::Kind;
 use plangate_findings::{Finding, FindingCode, Severity};
 use plangate_records::audit::{Chain, EventKind, ShownFindings};

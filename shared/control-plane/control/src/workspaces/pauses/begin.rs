@@ -1,7 +1,6 @@
 //! Pauses a workspace, and the downstream workspaces that the change affects.
 
 use plangate_base::ids::WorkspaceId;
-use plangate_base::record_format::FormatFeature;
 use plangate_records::audit::{Chain, EventKind};
 use plangate_records::run::Actor;
 use plangate_records::settings::workspace::WorkspaceSpec;
@@ -103,7 +102,7 @@ fn add(
     cause: &PauseCause,
     by: &Actor,
 ) -> Result<(), Error> {
-    if pause.add(cause.clone()) && context.format.allows(FormatFeature::Pauses) {
+    if pause.add(cause.clone()) {
         ledger.append(
             context.now,
             by,

@@ -4,7 +4,6 @@ use std::collections::BTreeSet;
 
 use plangate_base::ids::WorkspaceId;
 use plangate_base::purpose::{CommitId, PullRequestId};
-use plangate_base::record_format::FormatFeature;
 use plangate_base::types::Kind;
 use plangate_records::audit::EventKind;
 use plangate_records::run::lifecycle::Status;
@@ -119,12 +118,10 @@ fn resume(
     let older_commits = older.iter().map(|commit| commit.short().to_owned()).collect();
     pause.resume(Resumption { commit: run.commit().cloned(), proposed_at: run.proposed_at, older_commits });
 
-    if context.format.allows(FormatFeature::Pauses) {
-        let note = match run.kind {
-            Kind::PlanOnly => format!("{}, the plan of the branch's newest commit, has no changes", run.id),
-            Kind::Applicable => format!("{} was approved manually, and applied", run.id),
-        };
-        ledger.append(context.now, by, EventKind::PauseCauseEnded { note, remaining: 0 })?;
-    }
+    let note = match run.kind {
+        Kind::PlanOnly => format!("{}, the plan of the branch's newest commit, has no changes", run.id),
+        Kind::Applicable => format!("{} was approved manually, and applied", run.id),
+    };
+    ledger.append(context.now, by, EventKind::PauseCauseEnded { note, remaining: 0 })?;
     pause.put()
 }

@@ -1,7 +1,6 @@
 //! What the pause of a workspace means for a run.
 
 use plangate_base::display::count;
-use plangate_base::record_format::{FormatFeature, RecordFormat};
 use plangate_findings::{Detail, Finding, FindingCode};
 use plangate_records::run::Run;
 
@@ -26,13 +25,13 @@ pub(crate) async fn finding_of_new_cause(
     };
     let before = std::mem::replace(shown, latest.number);
     if has_auto_approval(run) {
-        return Ok(Some(finding(paused(pause, latest), context.format)));
+        return Ok(Some(finding(paused(pause, latest))));
     }
 
     // A merge that was canceled before it had any plan has no stop to tell approvers of it.
     for cause in pause.causes().iter().filter(|cause| cause.number > before && cause.run.is_none()) {
         if is_withdrawn_by(context.store, run, cause).await? {
-            return Ok(Some(finding(contains(cause), context.format)));
+            return Ok(Some(finding(contains(cause))));
         }
     }
     Ok(None)
@@ -47,7 +46,7 @@ pub(crate) async fn finding_of_older_commit(
     if !has_auto_approval(run) || pause.latest().is_some() || run.unlocks() {
         return Ok(None);
     }
-    Ok(why_older(context.store, pause, run).await?.map(|why| finding(why, context.format)))
+    Ok(why_older(context.store, pause, run).await?.map(|why| finding(why)))
 }
 
 /// Why `run` must not be auto-approved now, as a clause.
@@ -125,9 +124,6 @@ fn contains(cause: &PauseCause) -> String {
     format!("this run contains a withdrawn change: {cause}")
 }
 
-fn finding(text: String, format: RecordFormat) -> Finding {
-    // Older releases do not know the code.
-    let reason =
-        if format.allows(FormatFeature::Pauses) { FindingCode::WorkspacePaused } else { FindingCode::DriftPresent };
-    Finding::plan(reason).with(Detail::Cause(text))
+fn finding(text: String) -> Finding {
+    Finding::plan(FindingCode::WorkspacePaused).with(Detail::Cause(text))
 }

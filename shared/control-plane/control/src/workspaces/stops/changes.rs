@@ -2,7 +2,6 @@
 
 use plangate_base::ids::WorkspaceId;
 use plangate_base::purpose::PullRequestId;
-use plangate_base::record_format::FormatFeature;
 use plangate_records::audit::EventKind;
 use plangate_records::run::{Actor, Run};
 
@@ -26,18 +25,12 @@ pub async fn note_merge(
     cause: Cause,
     merge: Option<&StoppedMerge>,
 ) -> Result<(), Error> {
-    let StepContext { store, format, now, .. } = *context;
-    if !format.allows(FormatFeature::Stops) {
+    let StepContext { store, now, .. } = *context;
+    let stop = merge.map(|merge| Stop::of_merge(id, cause, merge, now));
+    if let Some(stop) = &stop
+        && has_recovered(context, stop).await?
+    {
         return Ok(());
-    }
-    let mut stop = merge.map(|merge| Stop::of_merge(id, cause, merge, now));
-    if let Some(stop) = &mut stop {
-        if has_recovered(context, stop).await? {
-            return Ok(());
-        }
-        if !format.allows(FormatFeature::CleanMerges) {
-            stop.upstream.clear();
-        }
     }
     commit(store, workspace.as_str(), async || {
         let mut stops = Stops::load(store, workspace).await?;

@@ -1,6 +1,5 @@
 //! What the end of a run does to the stops: it can end or narrow those that it has shown, and can make one.
 
-use plangate_base::record_format::FormatFeature;
 use plangate_base::time::Timestamp;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{Actor, Run};
@@ -25,9 +24,9 @@ pub(crate) async fn record_end(
     compared: &Compared,
     rolled_back_in: Option<&str>,
 ) -> Result<Option<Write>, Error> {
-    let StepContext { store, format, now, .. } = *context;
+    let StepContext { store, now, .. } = *context;
     let is_rejected = run.status == Status::Rejected;
-    if (run.is_preview() && !is_rejected) || run.unlocks() || !format.allows(FormatFeature::Stops) {
+    if (run.is_preview() && !is_rejected) || run.unlocks() {
         return Ok(None);
     }
     let before = Stops::load(store, &run.workspace).await?;
@@ -61,12 +60,7 @@ pub(crate) async fn record_end(
         for stop in &ended {
             stops.withdrawn.add(overruled(stop, run, compared, now));
         }
-        for stop in stops
-            .stored
-            .open
-            .iter_mut()
-            .filter(|stop| stop.pull_request.is_none() && format.allows(FormatFeature::CleanMerges))
-        {
+        for stop in stops.stored.open.iter_mut().filter(|stop| stop.pull_request.is_none()) {
             if let Overlap::Part(Some(remaining)) = shown_overlap(run, compared, stop) {
                 stop.remaining = Some(remaining.clone());
             }

@@ -1,7 +1,6 @@
 //! Withdrawn changes that the target branch does not have. Another branch can still have one, with a review from before the withdrawal.
 
 use plangate_base::ids::{Person, RunId, WorkspaceId};
-use plangate_base::record_format::FormatFeature;
 use plangate_base::time::Timestamp;
 use plangate_findings::{Detail, Finding, FindingCode};
 use plangate_records::run::Run;
@@ -127,9 +126,6 @@ pub async fn remember_withdrawn(
     workspace: &WorkspaceId,
     change: &WithdrawnChange,
 ) -> Result<(), Error> {
-    if !context.format.allows(FormatFeature::Stops) {
-        return Ok(());
-    }
     commit(context.store, workspace.as_str(), async || {
         let mut stops = Stops::load(context.store, workspace).await?;
         // The end of a stop also says who stopped the change.

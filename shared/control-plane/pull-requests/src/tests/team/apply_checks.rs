@@ -1,7 +1,6 @@
 //! A plan that is older than ten minutes is applied only if a new one has the same changes.
 
 use plangate_api::ErrorCode;
-use plangate_base::record_format::RecordFormat;
 use plangate_base::types::Kind;
 use plangate_control::Error;
 use plangate_records::run::lifecycle::Status;

@@ -1,7 +1,6 @@
 //! Single stories of a team.
 
 use plangate_base::ids::RunId;
-use plangate_base::record_format::RecordFormat;
 use plangate_control::pull_requests::reports::applied_before;
 use plangate_control::table::rows::LockRow;
 use plangate_records::failure::FailureReason;

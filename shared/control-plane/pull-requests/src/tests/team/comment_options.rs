@@ -1,6 +1,5 @@
 //! `--replace`, `--destroy` and `--refresh-only` in comments. Only a comment and an approval apply such a plan.
 
-use plangate_base::record_format::RecordFormat;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::settings::DocumentKind;
 use serde_json::json;

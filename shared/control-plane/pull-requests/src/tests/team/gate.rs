@@ -5,7 +5,6 @@ use std::collections::{BTreeMap, BTreeSet};
 use plangate_api::{DecisionRequest, DocumentPut, ErrorCode, FreezeRequest, ProposeRequest, Push, Release};
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::purpose::CommitId;
-use plangate_base::record_format::RecordFormat;
 use plangate_base::time::Timestamp;
 use plangate_base::types::Kind;
 use plangate_control::access::{Caller, identify_forge};

@@ -3,7 +3,6 @@
 use plangate_api::{ErrorCode, ProposeRequest, ReportedResult};
 use plangate_base::ids::RunId;
 use plangate_base::purpose::{CommitId, Purpose};
-use plangate_base::record_format::RecordFormat;
 use plangate_base::types::Kind;
 use plangate_control::Error;
 use plangate_control::actions::propose::{permit_request, propose};

@@ -3,7 +3,6 @@
 use plangate_api::{DecisionRequest, ProposeRequest, PullRequestReport, Push, ReportedWorkspace};
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::purpose::{CommitId, Purpose};
-use plangate_base::record_format::RecordFormat;
 use plangate_base::types::Kind;
 use plangate_control::actions::decide::decide;
 use plangate_control::advice::statuses;

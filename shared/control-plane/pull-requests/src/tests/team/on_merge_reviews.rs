@@ -1,6 +1,5 @@
 //! An approver's review is one approval of the plan that the merge applies. Each test breaks one condition of that.
 
-use plangate_base::record_format::RecordFormat;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::on_merge::{Outdated, ReviewGap};
 use plangate_records::run::{Choice, Surface};

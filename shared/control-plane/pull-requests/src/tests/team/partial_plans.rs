@@ -1,7 +1,6 @@
 //! `--target` and `--exclude` in comments. A partial run never counts as the apply of a pull request.
 
 use plangate_api::{PullRequestReport, ReportedResult, ReportedWorkspace};
-use plangate_base::record_format::RecordFormat;
 use plangate_base::types::Kind;
 use plangate_control::pull_requests::reports::put_report;
 use plangate_records::run::lifecycle::Status;

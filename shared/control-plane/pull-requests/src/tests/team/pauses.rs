@@ -1,7 +1,6 @@
 //! What pauses a workspace, where else, and what resumes it.
 
 use plangate_base::purpose::Purpose;
-use plangate_base::record_format::RecordFormat;
 use plangate_base::types::Kind;
 use plangate_control::table::keys::NEWS;
 use plangate_control::workspaces::news::{News, NewsEvent};

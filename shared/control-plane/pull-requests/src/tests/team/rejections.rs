@@ -1,7 +1,6 @@
 //! A rejection holds for its change, in whichever commit that comes back.
 
 use plangate_auto_approval::is_auto_approved;
-use plangate_base::record_format::RecordFormat;
 use plangate_control::actions::dismiss::dismiss;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{Choice, Run};

@@ -1,6 +1,5 @@
 //! A commit can be planned more than once. Nobody approves the same plan twice, and no approval moves to another one.
 
-use plangate_base::record_format::RecordFormat;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::on_merge::PlanComparison;
 use serde_json::json;

@@ -8,7 +8,6 @@ mod team_of_two;
 use std::collections::{BTreeMap, BTreeSet};
 
 use plangate_api::{Problem, ProposeRequest};
-use plangate_base::record_format::RecordFormat;
 use plangate_base::time::Timestamp;
 use plangate_control::workspaces::stops::Cause;
 use plangate_records::advice::{NextStep, StepKind};

@@ -1,6 +1,5 @@
 //! A review counts for what was reviewed: not for another target, and not for what was withdrawn afterwards.
 
-use plangate_base::record_format::RecordFormat;
 use plangate_git_hosts::TargetChange;
 use plangate_records::run::Choice;
 use serde_json::json;

@@ -1,7 +1,6 @@
 //! Stories in which a team was stuck. Each takes the steps that plangate offers.
 
 use plangate_api::Problem;
-use plangate_base::record_format::RecordFormat;
 use plangate_control::documents::known_workspace;
 use plangate_control::renewals::renew;
 use plangate_control::table::keys::run_key;

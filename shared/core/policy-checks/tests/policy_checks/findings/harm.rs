@@ -1,7 +1,5 @@
 //! When a harmful change is a finding.
 
-use plangate_base::record_format::RecordFormat;
-
 use super::*;
 
 #[test]

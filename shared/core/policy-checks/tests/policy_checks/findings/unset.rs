@@ -2,8 +2,6 @@
 
 mod plans;
 
-use plangate_base::record_format::RecordFormat;
-
 use super::*;
 
 use plans::*;

@@ -2,7 +2,6 @@
 
 use plangate_api::StepCode::{Approve, LiftFreeze, Merge, MergeThenApprove, Review};
 use plangate_base::ids::Person;
-use plangate_base::record_format::RecordFormat;
 use plangate_records::run::Choice;
 use plangate_records::run::lifecycle::Status;
 

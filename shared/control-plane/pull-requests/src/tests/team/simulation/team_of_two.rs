@@ -2,7 +2,6 @@
 
 use std::collections::BTreeSet;
 
-use plangate_base::record_format::RecordFormat;
 use plangate_records::settings::workspace::LONGEST_PLAN_EXPIRY;
 use serde_json::json;
 
