@@ -65,8 +65,6 @@ pub(crate) struct World {
     fixture: Fixture,
     pub(crate) logs: Printed,
     refused_callers: RefusedCallers,
-    /// The parameter `RecordFormat`. 0 and 1 are the first format.
-    pub(crate) record_format: u32,
     pub(crate) decisions: plangate_api::DecisionSettings<'static>,
 }
 
@@ -178,8 +176,6 @@ impl World {
             console: "https://console.example",
             decisions: self.decisions,
             surface: Surface::Api,
-            oldest_client: plangate_api::Release::CURRENT,
-            format: RecordFormat::of_parameter(&self.record_format.to_string()),
             pages: Some(PageLinks { key: &Keys, api: "https://gate.example" }),
             now: step.now,
         }
@@ -308,7 +304,7 @@ async fn a_request_says_what_its_schema_says_and_nothing_else() {
 
 #[tokio::test]
 async fn destroying_everything_needs_a_permission_of_its_own() {
-    let world = World { record_format: 2, ..World::new().await };
+    let world = World::new().await;
     let bundle = Digest::of(b"bundle");
     world.objects.replace(&bundle_key(&workspace(), &bundle), b"bundle");
     let proposal = |number: u8, options: Value| {
@@ -332,8 +328,8 @@ async fn destroying_everything_needs_a_permission_of_its_own() {
 }
 
 #[tokio::test]
-async fn a_partial_plan_needs_its_own_permission_format_4_and_an_engine_with_the_option() {
-    let mut world = World { record_format: 4, ..World::new().await };
+async fn a_partial_plan_needs_its_own_permission_and_an_engine_with_the_option() {
+    let world = World::new().await;
     let bundle = Digest::of(b"bundle");
     world.objects.replace(&bundle_key(&workspace(), &bundle), b"bundle");
     let old_engines = [("terraform", "1.15.5"), ("opentofu", "1.8.9")];
@@ -362,9 +358,6 @@ async fn a_partial_plan_needs_its_own_permission_format_4_and_an_engine_with_the
         let (status, body) = proposes(&world, &workspace(), option, r#"a.b["postgres://app:Zs6Kd3Hf5Jg0@db"]"#).await;
         assert!(status == 400 && body.contains("looks like a credential") && !body.contains("Zs6K"), "{body}");
     }
-    world.record_format = 3;
-    assert_eq!(proposes(&world, &workspace(), "target", "a.b").await.0, 503);
-    world.record_format = 4;
     for option in ["target", "exclude"] {
         assert_eq!(proposes(&world, &workspace(), option, "a.b").await.0, 201);
     }
@@ -440,16 +433,14 @@ async fn the_person_behind_a_bot_is_looked_up_among_the_principals() {
         json!({ "request_id": format!("request-for-{}", name.replace(['.', '@'], "_")),
         "workspace": workspace(), "kind": "applicable", "bundle": bundle, "origin": "ci", "on_behalf_of": name })
     };
-    for (format, name, person, is_unknown) in [
-        (2, "cleo", "cleo", false),
-        (2, "cleo-m", "cleo", false),
-        (2, "cleo.m", "cleo", false),
-        (2, "cleo.m@example.com", "cleo", false),
-        (2, "dora", "dora", true),
-        (2, "pipeline", "pipeline", true),
-        (1, "emil", "emil", false),
+    for (name, person, is_unknown) in [
+        ("cleo", "cleo", false),
+        ("cleo-m", "cleo", false),
+        ("cleo.m", "cleo", false),
+        ("cleo.m@example.com", "cleo", false),
+        ("dora", "dora", true),
+        ("pipeline", "pipeline", true),
     ] {
-        world.record_format = format;
         let (status, body) = world.ask("pipeline", "POST", "/v1/runs", Some(proposal(name))).await;
         assert_eq!(status, 201, "{body}");
         let proposer = serde_json::from_str::<plangate_api::RunAnswer>(&body).unwrap().run.run.proposer;
@@ -692,7 +683,7 @@ async fn no_workspace_asks_for_a_longer_life_of_its_plans_than_the_gate_gives() 
 
 #[tokio::test]
 async fn a_group_is_a_document_and_a_policy_without_enough_approvers_gets_a_warning() {
-    let world = World { record_format: 2, ..World::new().await };
+    let world = World::new().await;
     let put = |number: u32, etag: &Value, spec: Value| json!({ "etag": etag, "request_id": format!("approvers-{number}"), "namespace": "default", "owner": "platform", "spec": spec });
     let group = put(1, &Value::Null, json!({ "members": ["cleo"] }));
     assert_eq!(world.reason("ana", "PUT", "/v1/groups/security", Some(group.clone())).await, "not-permitted");

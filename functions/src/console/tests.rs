@@ -84,7 +84,6 @@ impl Request {
 impl World {
     async fn new() -> Self {
         let mut api = crate::api::tests::World::new().await;
-        api.record_format = 4;
         for person in ["bob", "cleo"] {
             let (iam, oidc) = (
                 json!([{ "account": "111122223333", "role": person }]),

@@ -96,7 +96,7 @@ async fn a_list_shows_lock_freezes_and_last_run() {
 
 #[tokio::test]
 async fn a_pipeline_that_exceeds_its_limits_in_a_folder_is_recorded_once_for_each_request() {
-    let world = World { record_format: 2, ..World::new().await };
+    let world = World::new().await;
     let put = async |kind: &str, id: &str, spec: Value| {
         let body =
             json!({ "request_id": format!("{kind}-{id}"), "namespace": "default", "owner": "platform", "spec": spec });
@@ -153,14 +153,4 @@ async fn a_document_comes_with_the_values_that_it_leaves_out() {
         (&json!(3600), &json!("payments"))
     );
     assert_eq!(answer["document"]["spec"].get("plan_expiry_seconds"), None);
-}
-
-#[tokio::test]
-async fn only_an_old_record_format_is_named_and_not_to_strangers() {
-    let newest = plangate_api::Release::CURRENT.record_format();
-    let mut world = World::new().await;
-    for (format, role, expected) in [(newest, "ana", None), (6, "ana", Some(6)), (6, "stranger", None)] {
-        world.record_format = format;
-        assert_eq!(world.whoami(role).await.old_record_format, expected);
-    }
 }

@@ -34,7 +34,6 @@ struct Measured {
 /// Measures all operations in a gate with so many workspaces, and with so many recorded runs.
 async fn measure((size, recorded): (u32, u32)) -> Vec<(&'static str, Measured)> {
     let mut world = World::new().await;
-    world.record_format = 2;
     // The first list of a gate notes from when on the lists by status are complete.
     let first = StepContext { now: now().minus_seconds(1_000 * 86_400), ..world.context() };
     assert_eq!(world.ask_through(&first, "administrator", "GET", "/v1/runs", None).await.0, 200);
@@ -53,8 +52,7 @@ async fn requests(world: &World, gate: &LargeGate) -> Vec<(&'static str, Measure
     let meter = Meter::default();
     let (store, objects) = (Counted::new(&world.store, &meter), Counted::new(&world.objects, &meter));
     let workflow = Counted::new(&world.workflow, &meter);
-    let context =
-        StepContext { store: &store, objects: &objects, workflow: &workflow, format: RecordFormat::NEWEST, now: now() };
+    let context = StepContext { store: &store, objects: &objects, workflow: &workflow, now: now() };
     let ask = async |role: &str, path: &str| {
         let (status, body) = world.ask_through(&context, role, "GET", path, None).await;
         assert_eq!(status, 200, "{path}: {body}");
@@ -106,8 +104,7 @@ async fn steps(world: &World, gate: &LargeGate) -> Vec<(&'static str, Measured)>
     let meter = Meter::default();
     let (store, objects) = (Counted::new(&world.store, &meter), Counted::new(&world.objects, &meter));
     let workflow = Counted::new(&world.workflow, &meter);
-    let context =
-        StepContext { store: &store, objects: &objects, workflow: &workflow, format: RecordFormat::NEWEST, now: now() };
+    let context = StepContext { store: &store, objects: &objects, workflow: &workflow, now: now() };
     let mut measured = Vec::new();
     let mut add = |name| measured.push((name, Measured { result: 1, usage: meter.take() }));
     let bundle = Digest::of(b"bundle");
@@ -137,8 +134,7 @@ async fn schedules(world: &World, gate: &LargeGate) -> Vec<(&'static str, Measur
     let meter = Meter::default();
     let (store, objects) = (Counted::new(&world.store, &meter), Counted::new(&world.objects, &meter));
     let workflow = Counted::new(&world.workflow, &meter);
-    let context =
-        StepContext { store: &store, objects: &objects, workflow: &workflow, format: RecordFormat::NEWEST, now: now() };
+    let context = StepContext { store: &store, objects: &objects, workflow: &workflow, now: now() };
     let mut measured = Vec::new();
     let mut add = |name, result| measured.push((name, Measured { result, usage: meter.take() }));
 

@@ -138,7 +138,6 @@ async fn unlist(world: &World, run: &RunId) {
 #[tokio::test]
 async fn runs_of_a_release_without_lists_by_status_are_listed_too() {
     let mut world = World::new().await;
-    world.record_format = 2;
     let (first, second) = (world.run(1).await.id, world.run(2).await.id);
     unlist(&world, &first).await;
     unlist(&world, &second).await;
@@ -225,7 +224,6 @@ async fn the_purpose_is_recorded_once_all_functions_can_read_it() {
     for (format, expected) in
         [(1, Value::Null), (2, json!({ "message": "Open port 443", "repository": "github.com/acme/infra" }))]
     {
-        world.record_format = format;
         let (status, body) = world.ask("ana", "POST", "/v1/runs", proposal(2 + format as u8, purpose.clone())).await;
         let answer: Value = serde_json::from_str(&body).unwrap();
         assert_eq!((status, &answer["run"]["purpose"]), (201, &expected), "format {format}");

@@ -16,7 +16,7 @@ fn put(request: &str, spec: Value) -> Option<Value> {
 
 #[tokio::test]
 async fn a_policy_with_a_failing_test_case_is_refused() {
-    let world = World { record_format: 2, ..World::new().await };
+    let world = World::new().await;
     let policy = |findings: Value| {
         let changes = json!([{ "address": "aws_db_instance.main", "action": "delete" }]);
         let case = json!({ "name": "databases stay", "changes": changes, "findings": findings });

@@ -96,7 +96,7 @@ async fn a_large_report_is_taken() {
 
 /// A workspace whose merges apply their plans, and the bot `job`, which can only plan pull requests.
 async fn on_merge_world() -> (World, WorkspaceId) {
-    let (world, id) = (World { record_format: 7, ..World::new().await }, WorkspaceId::new([11; 10]));
+    let (world, id) = (World::new().await, WorkspaceId::new([11; 10]));
     let mut spec = workspace_spec(id.as_str(), "shop");
     spec["pull_requests"] = json!({ "repository": "github.com/acme/shop", "apply": "on-merge", "only": true });
     world.put(DocumentKind::Workspace, id.as_str(), spec).await;

@@ -105,13 +105,12 @@ async fn a_rejection_needs_a_reason_and_enter_decides_nothing() {
 
 #[tokio::test]
 async fn without_decisions_or_with_signatures_the_page_has_the_command_and_a_form_is_refused() {
-    for case in ["switched off", "old format", "signed"] {
+    for case in ["switched off", "signed"] {
         let mut world = World::new().await;
         let run = world.waiting(1, &workspace(), |_| ()).await;
         let forms = [("approve", world.form("bob", &run).await), ("reject", world.form("bob", &run).await)];
         match case {
             "switched off" => world.enabled.decisions = false,
-            "old format" => world.api.record_format = 3,
             _ => edit_run(&world.store, &run, |run| run.plan = Some(plan_to_sign(world.now().plus_seconds(600)))).await,
         }
         for (action, (session, token)) in forms {

@@ -8,7 +8,6 @@ const READERS: &str = "Engineers";
 impl Login {
     async fn with_readers() -> Self {
         let mut login = Self::new().await;
-        login.world.api.record_format = 6;
         login.world.provider = Some(Self::provider(login.server.address(), Some(READERS)));
         login
     }
@@ -86,8 +85,6 @@ async fn only_the_named_group_lets_a_stranger_in() {
     assert_eq!(login.begin("/").await.1.get("scope"), "openid profile email groups");
 
     let member = json!({ "sub": "id-fay", "groups": [READERS, ""] });
-    login.world.api.record_format = 5;
-    assert_eq!(login.sign_in_with(member.clone()).await.status_code, 403, "release 0.5 could not read the session");
     let unset = Login::new().await;
     assert_eq!(unset.sign_in_with(member).await.status_code, 403);
     assert_eq!(unset.begin("/").await.1.get("scope"), "openid profile email");

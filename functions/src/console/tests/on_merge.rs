@@ -26,7 +26,6 @@ impl World {
 
     async fn with_edited_pull_request(change: impl FnOnce(&mut Run)) -> (Self, RunId) {
         let mut world = Self::new().await;
-        world.api.record_format = 7;
         world.change(DocumentKind::Workspace, workspace().as_str(), |spec| spec["pull_requests"] = rules()).await;
         let on_merge = json!({ "pull_request": pull_request(), "commit": "a".repeat(40), "uploaded_by": "ana" });
         let edit = |run: &mut Run| {
@@ -154,55 +153,6 @@ async fn only_a_run_that_can_still_use_a_former_state_keeps_it_from_another_work
             (is_open_pull_request, !is_open_pull_request),
             "{body}"
         );
-    }
-}
-
-#[tokio::test]
-async fn the_setting_needs_record_format_7() {
-    let mut world = World::new().await;
-    let path = format!("/v1/workspaces/{}", workspace());
-    let mut document = world.read("administrator", &path).await["document"].take();
-    document["spec"]["pull_requests"] = rules();
-    for (format, is_stored) in [(6, false), (7, true)] {
-        world.api.record_format = format;
-        let put = json!({
-            "etag": document["etag"], "request_id": format!("format-{format}"), "namespace": "default", "owner": "platform",
-            "spec": document["spec"],
-        });
-        let step = StepContext { format: RecordFormat::of_parameter(&format.to_string()), ..world.context() };
-        let (status, body) = world.ask_through(&step, "administrator", "PUT", &path, Some(put)).await;
-        assert_eq!((status == 200, body.contains("--raise-format")), (is_stored, !is_stored), "{body}");
-    }
-}
-
-#[tokio::test]
-async fn older_clients_get_a_run_without_the_new_fields_and_the_settings_as_they_are() {
-    let (world, run) = World::with_open_pull_request().await;
-    let mut source = source();
-    source["outdated"] = json!("other-state");
-    edit_run(&world.store, &run, |run| {
-        fail(run, "plan-file-mismatch");
-        run.provenance = serde_json::from_value(json!({ "pull_request": source })).unwrap();
-        run.on_merge.as_mut().unwrap().earlier = serde_json::from_value(json!({ "run": run.id })).unwrap();
-    })
-    .await;
-    let mut answer = world.read("ana", &format!("/v1/runs/{run}")).await;
-    let mut settings = world.read("ana", &format!("/v1/workspaces/{}", workspace())).await;
-    assert!(answer["run"]["on_merge"].get("earlier").is_some());
-
-    for shapes in Shapes::back_to(Release::V0_1) {
-        shapes.fit_answer("GET", &["v1", "runs", run.as_str()], &mut answer);
-        if shapes.release() >= Release::V0_7 {
-            assert!(answer["run"]["on_merge"].as_object().is_some_and(|one| !one.contains_key("earlier")));
-            continue;
-        }
-        let text = answer.to_string();
-        assert!(["\"on_merge\"", "\"on-merge\"", "\"outdated\""].iter().all(|new| !text.contains(new)), "{text}");
-        assert_eq!(answer["run"]["failure"]["reason"], "apply-not-started");
-        assert_eq!(shapes.fit_answer("GET", &["v1", "runs", run.as_str()], &mut answer), []);
-
-        shapes.fit_answer("GET", &["v1", "workspaces", workspace().as_str()], &mut settings);
-        assert_eq!(settings["document"]["spec"]["pull_requests"]["apply"], "on-merge");
     }
 }
 

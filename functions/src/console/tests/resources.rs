@@ -16,9 +16,7 @@ impl World {
             Head { current: Publication { run: run.clone(), digest: Digest::of(b"") }, changing: None, state: None };
         self.objects.replace(&inventory_key(workspace, run), resources.to_string().as_bytes());
         self.objects.replace(&outputs_head_key(workspace), &serde_json::to_vec(&head).unwrap());
-        readers::index_publication(&StepContext { format: RecordFormat::NEWEST, ..self.context() }, workspace)
-            .await
-            .unwrap();
+        readers::index_publication(&self.context(), workspace).await.unwrap();
     }
 
     /// A run of `ana` with these changes, which `bob` has approved.

@@ -49,16 +49,11 @@ fn policy(mut fields: Value) -> Policy {
     Policy::parse_untrusted(fields.to_string().as_bytes()).unwrap()
 }
 
-fn judge_by(plan: &Value, fields: Value, format: Option<RecordFormat>) -> (Outcome, Vec<Finding>) {
+fn judge_by(plan: &Value, fields: Value) -> (Outcome, Vec<Finding>) {
     let (policy, text) = (policy(fields), plan.to_string());
     let document = PlanDocument::parse_untrusted(text.as_bytes()).unwrap();
     let projection = RedactedPlan::from_plan(&document, &policy.withhold().unwrap());
-    let outcome = PolicyChecks::evaluate(
-        Ok(&document),
-        Some(&projection),
-        &policy,
-        &GuardContext { format, ..GuardContext::default() },
-    );
+    let outcome = PolicyChecks::evaluate(Ok(&document), Some(&projection), &policy, &GuardContext::default());
 
     let view = projection.view().unwrap();
     let findings =
@@ -71,7 +66,7 @@ fn judge_by(plan: &Value, fields: Value, format: Option<RecordFormat>) -> (Outco
 fn check(reasons: &[&str], cases: Vec<(&str, Vec<Value>, Option<Severity>)>) -> String {
     let (mut wording, mut wrong) = (String::new(), Vec::new());
     for (name, rows, expected) in cases {
-        let (_, findings) = judge_by(&plan(&rows), json!({}), None);
+        let (_, findings) = judge_by(&plan(&rows), json!({}));
         let found = findings.iter().find(|one| one.reasons.iter().any(|reason| reasons.contains(&reason.as_str())));
         let passes = findings.iter().all(|one| one.severity.is_below(Severity::High));
         if found.map(|one| one.severity) != expected
@@ -89,18 +84,16 @@ fn check(reasons: &[&str], cases: Vec<(&str, Vec<Value>, Option<Severity>)>) -> 
 }
 
 #[test]
-fn an_outage_needs_a_person_and_matches_no_entry_for_an_older_code_in_any_record_format() {
+fn an_outage_needs_a_person_and_matches_no_entry_for_an_older_code() {
     let moved = plan(&[edit("aws_route53_record.a", &json!({ "records": ["a"] }), &json!({ "records": ["b"] }))]);
     let forbid = |reasons: &[&str]| json!({ "forbid": [{ "name": "n", "message": "No.", "reasons": reasons }] });
 
-    for format in [RecordFormat::V1, RecordFormat::V5, RecordFormat::V6] {
-        let (outcome, findings) = judge_by(&moved, forbid(&["service-stopped"]), Some(format));
-        assert_eq!(outcome.findings()[0].reason.is_outage(), format == RecordFormat::V6);
-        assert!(outcome.forbid().is_empty());
-        assert_eq!((findings[0].severity, findings[0].is_vague), (Severity::High, false));
-        assert!(judge_by(&moved, forbid(&["service-disrupted"]), Some(format)).0.forbid()[0].is_blocking());
-    }
-    assert!(judge_by(&moved, json!({ "deny_harm": false }), None).0.is_eligible());
+    let (outcome, findings) = judge_by(&moved, forbid(&["service-stopped"]));
+    assert!(outcome.findings()[0].reason.is_outage());
+    assert!(outcome.forbid().is_empty());
+    assert_eq!((findings[0].severity, findings[0].is_vague), (Severity::High, false));
+    assert!(judge_by(&moved, forbid(&["service-disrupted"])).0.forbid()[0].is_blocking());
+    assert!(judge_by(&moved, json!({ "deny_harm": false })).0.is_eligible());
 }
 
 #[test]
@@ -115,7 +108,7 @@ fn a_redacted_value_is_in_no_sentence() {
         &json!({ "policy": statement("b").to_string() }),
     );
 
-    let (outcome, findings) = judge_by(&plan(&[moved, key]), json!({}), None);
+    let (outcome, findings) = judge_by(&plan(&[moved, key]), json!({}));
     assert!(outcome.findings().len() >= 2);
     assert!(!format!("{outcome:?}{findings:?}").contains("walnut"));
 }
@@ -128,7 +121,7 @@ fn the_deletion_of_a_deposed_object_is_a_further_finding() {
     let mut old = delete("aws_security_group.jump", group("172.16.0.0/12"));
     old["deposed"] = "5e1f00d2".into();
     let about = |rows: &[Value], key: Option<&str>| {
-        let findings = judge_by(&plan(rows), json!({}), None).1.into_iter();
+        let findings = judge_by(&plan(rows), json!({})).1.into_iter();
         let own = findings.filter(|one| one.subjects.iter().any(|subject| subject.deposed.as_deref() == key));
         Vec::from_iter(own.map(|one| (one.severity, one.reasons)))
     };

@@ -48,10 +48,10 @@ fn reads(plan: &Value, present: &[&str], absent: &[&str]) {
     assert!(!absent.iter().any(|part| text.contains(part) || bytes.contains(part)), "{bytes}");
 }
 
-fn findings(plan: &Value, policy: &Policy, format: RecordFormat) -> Vec<String> {
+fn findings(plan: &Value, policy: &Policy) -> Vec<String> {
     parsed(plan, |document| {
         let projection = RedactedPlan::from_plan(document, &policy.withhold().unwrap());
-        let context = GuardContext { format: Some(format), ..GuardContext::default() };
+        let context = GuardContext { is_run: true, ..GuardContext::default() };
         PolicyChecks::evaluate(Ok(document), Some(&projection), policy, &context)
             .findings()
             .iter()
@@ -191,9 +191,8 @@ fn credentials_without_a_mark_are_hidden_and_new_ones_are_findings() {
     ]);
     reads(&created, &["orders-db", "/shop/token", "info"], &[&token, SECRET]);
     let finding = |name: &str| format!("credential-in-plain-text app.a environment[0].variables.{name}");
-    let found = |plan: &Value| findings(plan, &Policy::default(), RecordFormat::NEWEST);
+    let found = |plan: &Value| findings(plan, &Policy::default());
     assert_eq!(found(&created), [finding("CLONE"), finding("DB_PASSWORD")]);
-    assert!(findings(&created, &Policy::default(), RecordFormat::V3)[0].starts_with("protected-resource-changed"));
 
     let changed = row("app", environment("green-door"), environment(SECRET));
     reads(&plan(std::slice::from_ref(&changed)), &[], &[&token, SECRET, "green-door"]);
@@ -211,7 +210,7 @@ fn a_name_alone_withholds_no_output() {
     plan["output_changes"] = each(&|value| json!({"actions": ["create"], "after": value}));
     reads(&plan, &[], &[SECRET, "green-door"]);
     let expected = ["credential-in-plain-text output.api_token", "credential-in-plain-text output.url"];
-    assert_eq!(findings(&plan, &Policy::default(), RecordFormat::NEWEST), expected);
+    assert_eq!(findings(&plan, &Policy::default()), expected);
     let state = state(1, "app", &json!({}), &each(&|value| json!({"value": value, "type": "string"})));
     let (outputs, _) = redact_state(&State::parse(&state), &after_apply(&plan, &state).secrets).unwrap();
     assert_eq!(Vec::from_iter(outputs.values.keys()), ["api_token"]);
@@ -331,6 +330,6 @@ fn a_stored_policy_with_a_useless_pattern_gives_a_finding() {
     let stored =
         br#"{"schema":"plangate.policy.v1","protect":[{"on":["delete"],"types":["aws_db_instance aws_sqs_queue"]}]}"#;
     let deletion = plan(&[row("aws_sqs_queue", json!({"name": "orders"}), Value::Null)]);
-    let found = findings(&deletion, &Policy::parse_untrusted(stored).unwrap(), RecordFormat::NEWEST);
+    let found = findings(&deletion, &Policy::parse_untrusted(stored).unwrap());
     assert_eq!(found, ["policy-pattern-useless protect[0].types[0]"]);
 }

@@ -51,7 +51,7 @@ pub(crate) fn now() -> Timestamp {
 impl Busy {
     /// What a step gets that is called at `now`.
     pub(crate) fn context(&self, now: Timestamp) -> StepContext<'_> {
-        StepContext { store: self, objects: self, workflow: self, format: RecordFormat::NEWEST, now }
+        StepContext { store: self, objects: self, workflow: self, now }
     }
 
     /// A gate of so many workspaces, in which everybody may do everything everywhere.

@@ -39,8 +39,6 @@ async fn applying(world: &World) -> RunId {
 async fn a_refused_plan_shows_that_it_waits_and_ends_with_the_reason_before_its_order_expires() {
     let world = World::new().await;
     let run = world.looking(8).await;
-    assert!(pause(&world.context_at_format(2, at(90)), &run, Some(&full())).await.unwrap() > 0);
-    assert_eq!(world.run(&run).await.waits_for_capacity, None, "release 0.2 could not read it");
     assert!(asks(&world, &run, 100, Some(full())).await > Some(0));
     assert_eq!(world.run(&run).await.waits_for_capacity.as_deref(), Some("no room"));
     assert_eq!(asks(&world, &run, 130, None).await, Some(0));

@@ -113,13 +113,9 @@ async fn a_run_whose_apply_is_not_ordered_yet_is_canceled() {
 }
 
 #[tokio::test]
-async fn an_older_runner_or_record_format_is_refused_and_nothing_is_recorded() {
+async fn an_older_runner_is_refused_and_nothing_is_recorded() {
     let (world, run) = applying_with(3).await;
     assert_eq!(refusal(asks(&world, "bob", &run, WHY).await), ErrorCode::NotInterruptible);
-    assert!(!reaches_runner(&world, &run).await && requests(&world, &run).await.is_empty());
-
-    let (world, run) = applying().await;
-    assert!(interrupt(&world.context_at_format(3, at(8)), &world.caller("bob").await, &run, WHY).await.is_err());
     assert!(!reaches_runner(&world, &run).await && requests(&world, &run).await.is_empty());
 }
 

@@ -145,30 +145,28 @@ async fn a_long_log_is_archived_in_parts() {
 
 #[tokio::test]
 async fn a_failed_plan_leaves_its_receipt_identity_lock_file_and_log_in_record_and_event() {
-    for format in [1, 2] {
-        let world = World::new().await;
-        let run = world.propose(Kind::Applicable, 1).await;
-        world.admit(&run).await.unwrap();
-        world.prepare(&run).await.unwrap();
-        let mut receipt = world.receipt(&run, Phase::Plan);
-        receipt.failure = Some(failure(FailureReason::PlanErrored, "`plan` ended with exit code 1"));
-        receipt.lock_file = Some(LockFile::Present(Digest::of(b"a lock file")));
-        world.write_receipt(&receipt);
-        assert!(intake(&world.context_at_format(format, at(5)), &run, LONGEST_PLAN_EXPIRY).await.is_err());
+    let world = World::new().await;
+    let run = world.propose(Kind::Applicable, 1).await;
+    world.admit(&run).await.unwrap();
+    world.prepare(&run).await.unwrap();
+    let mut receipt = world.receipt(&run, Phase::Plan);
+    receipt.failure = Some(failure(FailureReason::PlanErrored, "`plan` ended with exit code 1"));
+    receipt.lock_file = Some(LockFile::Present(Digest::of(b"a lock file")));
+    world.write_receipt(&receipt);
+    assert!(intake(&world.context(at(5)), &run, LONGEST_PLAN_EXPIRY).await.is_err());
 
-        let run = world.run(&run).await;
-        assert_eq!(run.status, Status::Failed);
-        let Some(EventKind::RunEnded { failed_plan, .. }) = world.chain(Chain::Run(run.id.clone())).await.pop() else {
-            panic!("the last event is the end of the run");
-        };
-        assert_eq!(failed_plan, run.failed_plan);
-        let expected = FailedPlan {
-            receipt: Digest::of(&serde_json::to_vec(&receipt).unwrap()),
-            caller: receipt.caller,
-            estate_caller: receipt.estate_caller,
-            lock_file: receipt.lock_file,
-            log: receipt.log,
-        };
-        assert_eq!(run.failed_plan.as_deref(), (format == 2).then_some(&expected), "format {format}");
-    }
+    let run = world.run(&run).await;
+    assert_eq!(run.status, Status::Failed);
+    let Some(EventKind::RunEnded { failed_plan, .. }) = world.chain(Chain::Run(run.id.clone())).await.pop() else {
+        panic!("the last event is the end of the run");
+    };
+    assert_eq!(failed_plan, run.failed_plan);
+    let expected = FailedPlan {
+        receipt: Digest::of(&serde_json::to_vec(&receipt).unwrap()),
+        caller: receipt.caller,
+        estate_caller: receipt.estate_caller,
+        lock_file: receipt.lock_file,
+        log: receipt.log,
+    };
+    assert_eq!(run.failed_plan.as_deref(), Some(&expected));
 }

@@ -289,11 +289,3 @@ async fn a_state_that_was_copied_by_hand_after_a_trial_of_release_0_5_is_applied
     world.applied_run(1).await;
     assert_eq!(world.migration().await.adopted, Some(Digest::of(b"copy")));
 }
-
-#[tokio::test]
-async fn before_format_6_the_refusal_has_a_code_that_release_0_5_knows() {
-    let world = World::after_trial().await;
-    let run = world.propose(Kind::Applicable, 1).await;
-    crate::steps::admit::admit(&world.context_at_format(5, at(2)), &run, "token").await.unwrap();
-    assert_eq!(world.run(&run).await.failure.unwrap().reason, FailureReason::ApplyNotStarted);
-}

@@ -56,25 +56,6 @@ async fn another_account_is_a_finding_until_a_run_with_it_is_applied() {
     }
 }
 
-#[tokio::test]
-async fn in_format_2_a_finding_names_the_role_and_nothing_new_is_written() {
-    let world = World::new().await;
-    let id = world.looking(1).await;
-    world.runner_plans(&id, &document(Some(DEPLOY)), PlanExit::Changes);
-    world.intake(&id).await.unwrap();
-    world.project(&id).await.unwrap();
-    let context = StepContext { format: RecordFormat::V2, ..world.context(at(6)) };
-    guard(&context, &NoRuleEngine, &installation(), &id).await.unwrap();
-    let run = world.run(&id).await;
-    let path = "444455556666 as role/deploy in eu-west-1";
-    assert_eq!(
-        json!(run.findings()),
-        json!([{"reason": "provider-not-allowed", "address": "provider.aws", "path": path}])
-    );
-    assert_eq!(accounts(&run), ["111122223333, unless a provider assumes a role"]);
-    assert!(!world.chain(Chain::Run(id)).await.iter().any(|what| matches!(what, EventKind::ProvidersRecorded { .. })));
-}
-
 /// Applies a plan with this section of the runner, and gives the run as its approver saw it.
 async fn applied_with(world: &World, number: u8, setup: Option<Value>) -> Run {
     let mut document: Value = serde_json::from_str(CREATES).unwrap();
@@ -121,8 +102,7 @@ async fn a_workspace_keeps_its_paths_until_an_administrator_switches() {
     applied_with(&old, 1, None).await;
     let run = applied_with(&old, 2, Some(json!({}))).await;
     let mut spec = run.pinned.clone().unwrap().spec;
-    assert_eq!(offered_paths(&spec, Some(&run), RecordFormat::V3), None);
-    assert_eq!(offered_paths(&spec, None, RecordFormat::V2), None);
+    assert_eq!(offered_paths(&spec, Some(&run)), None);
     spec.top_folder = Some("shop".to_owned());
-    assert_eq!(json!(offered_paths(&spec, Some(&run), RecordFormat::V3)), json!({"top_folder": "shop"}));
+    assert_eq!(json!(offered_paths(&spec, Some(&run))), json!({"top_folder": "shop"}));
 }

@@ -190,18 +190,6 @@ async fn a_command_has_the_same_limits_as_a_request_of_the_api() {
     purged.bundle.digest = plangate_base::digest::Digest::of(b"another");
     assert_eq!(refusal(apply_plan(&world, &purged, &[], false).await).reason, ErrorCode::BundleMissing);
 
-    let early = ApplyRequest {
-        basis: Basis::to_apply(&plan).unwrap(),
-        changed_by: Vec::new(),
-        has_unknown_person: false,
-        request: request("early"),
-        after: Vec::new(),
-        merged_plan: None,
-        provenance: Default::default(),
-    };
-    let early = refusal(apply(&world.context_at_format(1, context.now), BUCKET, &ana, &early).await);
-    assert!(early.message.contains("`plangate-install --raise-format`"), "{}", early.message);
-
     let id = world.workspace.to_string();
     world.put(DocumentKind::Workspace, &id, World::spec(&id, "payments", "sealed")).await;
     let switched_off = refusal(apply_plan(&world, &plan, &[], false).await);
@@ -209,27 +197,25 @@ async fn a_command_has_the_same_limits_as_a_request_of_the_api() {
 }
 
 #[tokio::test]
-async fn the_first_event_names_the_plan_and_the_pull_request_from_format_3() {
+async fn the_first_event_names_the_plan_and_the_pull_request() {
     let source = json!({ "id": pull_request(7), "commit": COMMIT, "branch": "main",
         "merged": true, "includes": [] });
-    for (format, is_recorded) in [(2, false), (3, true)] {
-        let world = gate(|_| {}).await;
-        let plan = planned(&world, 1).await;
-        let ana = identify_forge(&world, HOST, account("ana"), at(1)).await.unwrap();
-        let request = ApplyRequest {
-            basis: Basis::to_apply(&plan).unwrap(),
-            changed_by: Vec::new(),
-            has_unknown_person: false,
-            request: request("apply"),
-            after: Vec::new(),
-            merged_plan: None,
-            provenance: serde_json::from_value(json!({ "pull_request": source })).unwrap(),
-        };
-        let run = apply(&world.context_at_format(format, at(20)), BUCKET, &ana, &request).await.unwrap();
-        let first = json!(world.chain(Chain::Run(run.id)).await[0]);
-        assert_eq!(first.get("derived_from"), is_recorded.then_some(&json!(plan.id)));
-        assert_eq!(first.get("pull_request"), is_recorded.then_some(&source));
-    }
+    let world = gate(|_| {}).await;
+    let plan = planned(&world, 1).await;
+    let ana = identify_forge(&world, HOST, account("ana"), at(1)).await.unwrap();
+    let request = ApplyRequest {
+        basis: Basis::to_apply(&plan).unwrap(),
+        changed_by: Vec::new(),
+        has_unknown_person: false,
+        request: request("apply"),
+        after: Vec::new(),
+        merged_plan: None,
+        provenance: serde_json::from_value(json!({ "pull_request": source })).unwrap(),
+    };
+    let run = apply(&world.context(at(20)), BUCKET, &ana, &request).await.unwrap();
+    let first = json!(world.chain(Chain::Run(run.id)).await[0]);
+    assert_eq!(first.get("derived_from"), Some(&json!(plan.id)));
+    assert_eq!(first.get("pull_request"), Some(&source));
 }
 
 #[tokio::test]

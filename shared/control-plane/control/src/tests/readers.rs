@@ -176,20 +176,6 @@ async fn a_corrupt_reader_or_publication_fails_no_run_and_hides_no_removal() {
 }
 
 #[tokio::test]
-async fn format_3_asks_a_person_with_a_finding_that_it_can_store() {
-    let world = published(1).await;
-    let run = world.propose(Kind::Applicable, 2).await;
-    world.admit(&run).await.unwrap();
-    world.prepare(&run).await.unwrap();
-    world.runner_plans(&run, &plan(vpc("delete", Value::Null)), PlanExit::Changes);
-    world.intake(&run).await.unwrap();
-    world.project(&run).await.unwrap();
-    guard(&world.context_at_format(3, at(6)), &NoRuleEngine, &installation(), &run).await.unwrap();
-    let run = world.run(&run).await;
-    assert_eq!((findings(&run), run.readers), (vec!["output-changed  vpc  output-removed".to_owned()], None));
-}
-
-#[tokio::test]
 async fn a_workspace_is_deleted_after_its_readers_and_then_serves_nothing() {
     let world = published(1).await;
     let offered = async || {

@@ -175,7 +175,6 @@ async fn a_renewal_passes_the_checks_of_a_proposal() {
     grant(&world, "cleo", json!(["read"])).await;
     let reader = renewed_at(&world, "cleo", &run, LATE + 1).await;
     assert!(matches!(reader, Err(Error::Refused(refusal)) if refusal.reason == ErrorCode::NotPermitted));
-    assert!(renew(&world.context_at_format(3, at(LATE)), &world.caller("bob").await, &run).await.is_err());
 
     grant(&world, "ana", json!(["read"])).await;
     assert!(refusal(&world, &run).await.contains("no longer has permission"));

@@ -264,12 +264,3 @@ async fn beyond_the_limit_the_oldest_stops_concern_every_resource() {
     assert_eq!(shop.open().await, 20);
     assert!(matches!(&shop.shown_by("r0").await[..], [text] if text.ends_with("and older stops")));
 }
-
-#[tokio::test]
-async fn no_stop_is_written_while_release_0_3_can_return() {
-    let mut shop = Shop::new().await;
-    let run = shop.waiting("app", json!({})).await;
-    let caller = shop.world.caller("bob").await;
-    cancel_if_open(&shop.world.context_at_format(3, at(7)), caller.actor(), &run, "not now").await.unwrap();
-    assert_eq!(shop.open().await, 0);
-}

@@ -39,14 +39,14 @@ fn request(world: &World, fields: Value) -> ProposeRequest {
     serde_json::from_value(request).unwrap()
 }
 
-async fn proposes_at_format(world: &World, format: u32, fields: Value) -> Result<RunId, Error> {
+async fn proposes_with(world: &World, fields: Value) -> Result<RunId, Error> {
     let proposer = Proposer { person: "ana".parse().unwrap(), arn: "arn".to_owned(), ..Proposer::drift() };
-    let (context, id) = (world.context_at_format(format, at(2)), RunId::new(at(2), [9; 10]));
+    let (context, id) = (world.context(at(2)), RunId::new(at(2), [9; 10]));
     Ok(propose(&context, BUCKET, &request(world, fields), &proposer, &[], &id).await?.id)
 }
 
 async fn proposes(world: &World) -> Result<RunId, Error> {
-    proposes_at_format(world, 4, json!({})).await
+    proposes_with(world, json!({})).await
 }
 
 async fn waiting(world: &World) -> RunId {
@@ -122,7 +122,7 @@ async fn it_is_refused_during_an_apply_and_waits_for_one_that_may_still_begin() 
 }
 
 #[tokio::test]
-async fn a_proposal_with_anything_else_or_before_format_4_is_refused() {
+async fn a_proposal_with_anything_else_is_refused() {
     let world = World::new().await;
     let other = world.applied_run(1).await;
     for fields in [
@@ -133,9 +133,8 @@ async fn a_proposal_with_anything_else_or_before_format_4_is_refused() {
         json!({ "rollback": true }),
         json!({ "undo_drift": true }),
     ] {
-        assert_eq!(refusal(proposes_at_format(&world, 4, fields.clone()).await), ErrorCode::InvalidRequest, "{fields}");
+        assert_eq!(refusal(proposes_with(&world, fields.clone()).await), ErrorCode::InvalidRequest, "{fields}");
     }
-    assert!(proposes_at_format(&world, 3, json!({})).await.is_err());
 }
 
 #[tokio::test]

@@ -145,7 +145,7 @@ async fn an_exception_says_why_people_decide() {
 }
 
 #[tokio::test]
-async fn an_urgent_run_needs_its_right_a_known_person_and_the_newest_format() {
+async fn an_urgent_run_needs_its_right_and_a_known_person() {
     let world = World::new().await;
     let request = |kind: &str| -> ProposeRequest {
         let request = json!({ "request_id": "request-1", "workspace": world.workspace, "kind": kind, "bundle": Digest::of(b""), "urgent": "now" });
@@ -167,10 +167,6 @@ async fn an_urgent_run_needs_its_right_a_known_person_and_the_newest_format() {
     assert_eq!(refusal("applicable", None, false).await, Some(ErrorCode::InvalidRequest));
     assert_eq!(refusal("applicable", Some("bbo"), true).await, Some(ErrorCode::InvalidRequest));
     assert_eq!(refusal("applicable", Some("bob"), false).await, None);
-
-    let (context, id) = (world.context_at_format(2, at(1)), RunId::new(at(1), [1; 10]));
-    let refused = propose(&context, BUCKET, &request("applicable"), &Proposer::drift(), &[], &id).await.unwrap_err();
-    assert!(refused.to_string().contains("an urgent run"), "{refused}");
 }
 
 async fn canceling(world: &World, number: u8) -> RunId {

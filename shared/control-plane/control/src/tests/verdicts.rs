@@ -34,21 +34,21 @@ impl AcceptanceEngine for Engine {
     }
 }
 
-async fn judged(world: &World, format: u32, engine: &Engine) -> Run {
+async fn judged(world: &World, engine: &Engine) -> Run {
     let run = world.propose(Kind::Applicable, 1).await;
     world.admit(&run).await.unwrap();
     world.prepare(&run).await.unwrap();
     world.runner_plans(&run, &CREATES.replace(r#""projection":2}"#, r#""projection":4}"#), PlanExit::Changes);
     world.intake(&run).await.unwrap();
     world.project(&run).await.unwrap();
-    guard(&world.context_at_format(format, at(6)), engine, &installation(), &run).await.unwrap();
+    guard(&world.context(at(6)), engine, &installation(), &run).await.unwrap();
     world.run(&run).await
 }
 
 #[tokio::test]
 async fn verdicts_are_stored_from_format_6_and_change_no_eligibility() {
-    for (format, fails, expected) in [(6, false, Some((1, 0))), (6, true, Some((0, 1))), (5, false, None)] {
-        let run = judged(&World::new().await, format, &Engine { fails, ..Engine::default() }).await;
+    for (fails, expected) in [(false, Some((1, 0))), (true, Some((0, 1)))] {
+        let run = judged(&World::new().await, &Engine { fails, ..Engine::default() }).await;
 
         assert_eq!(run.verdicts.map(|verdicts| (verdicts.routine, verdicts.unchecked_total)), expected);
         assert!(run.guardrails.unwrap().eligible);

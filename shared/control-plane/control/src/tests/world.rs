@@ -198,13 +198,9 @@ impl World {
         }
     }
 
-    pub(crate) fn context_at_format(&self, format: u32, now: Timestamp) -> StepContext<'_> {
-        StepContext { format: RecordFormat::of_parameter(&format.to_string()), ..self.context(now) }
-    }
-
     /// What a step gets that is called at `now`.
     pub(crate) fn context(&self, now: Timestamp) -> StepContext<'_> {
-        StepContext { store: self, objects: self, workflow: &self.workflow, format: RecordFormat::NEWEST, now }
+        StepContext { store: self, objects: self, workflow: &self.workflow, now }
     }
 
     /// A gate with one workspace, and `ana`, who proposes, `bob` and `cleo`, who approve, and `dora`, a stranger.

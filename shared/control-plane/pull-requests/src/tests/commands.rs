@@ -189,16 +189,6 @@ async fn author_and_merger_who_approve_in_a_comment_are_told_that_it_takes_anoth
 }
 
 #[tokio::test]
-async fn nothing_is_commanded_before_all_functions_can_record_it() {
-    let mut world = planned(json!({ "apply": "before-merge", "require": [] })).await;
-    world.fixture.format = RecordFormat::V1;
-    world.forge.says(ANA, "/plangate plan", world.now());
-    world.reconcile().await.unwrap();
-    assert!(world.answer().await.1.contains("--raise-format"));
-    assert_eq!(world.runs().len(), 2);
-}
-
-#[tokio::test]
 async fn a_comment_accepts_a_critical_finding_only_with_a_reason_unless_the_workspace_is_older() {
     // The setting, the critical findings and the end of the command. Then the recorded reason, if the run is approved.
     for (needs_reason, critical, end, expected) in [

@@ -75,15 +75,8 @@ fn respond(
     situation.survey.reviews = readiness
         .cloned()
         .map(|read| read.map(|readiness| ReviewState { readiness, merge_checks: None, commits: [].into() }));
-    CommandInterpreter {
-        situation: &situation,
-        host,
-        caller,
-        format: RecordFormat::NEWEST,
-        has_decisions: false,
-        places: &ApprovalPlaces::default(),
-    }
-    .respond(&message)
+    CommandInterpreter { situation: &situation, host, caller, has_decisions: false, places: &ApprovalPlaces::default() }
+        .respond(&message)
 }
 
 async fn ana() -> Caller {

@@ -126,9 +126,8 @@ async fn statuses_that_have_passed_wait_for_a_report_about_the_new_target() {
 
 #[tokio::test]
 async fn an_open_apply_ends_with_its_target_also_where_the_new_one_is_allowed() {
-    for (format, is_merged) in [(RecordFormat::V4, false), (RecordFormat::V4, true), (RecordFormat::V3, false)] {
+    for is_merged in [false, true] {
         let mut world = World::new(1, json!({ "apply": "before-merge", "require": [], "branch": "wip" })).await;
-        world.fixture.format = format;
         world.points_at("wip");
         world.plans_for(Some("wip")).await;
         world.applies_plan().await.unwrap();
@@ -143,17 +142,8 @@ async fn an_open_apply_ends_with_its_target_also_where_the_new_one_is_allowed() 
         }
         world.reconcile().await.unwrap();
         let [run] = world.applies().try_into().unwrap();
-        assert_eq!(run.status, Status::Canceled, "{format:?} {is_merged}");
+        assert_eq!(run.status, Status::Canceled, "{is_merged}");
     }
-}
-
-#[tokio::test]
-async fn format_3_stores_no_target() {
-    let mut world = World::new(1, before_merge()).await;
-    world.fixture.format = RecordFormat::V3;
-    let plan = world.plans_for(Some("main")).await;
-    assert_eq!(world.applies_plan().await, Ok(plan));
-    assert!(world.store.table.items().iter().all(|item| !item.body.contains("\"target")));
 }
 
 #[tokio::test]

@@ -236,7 +236,6 @@ impl World {
             workspaces: &workspaces,
             pages: None,
             console: ConsoleUrls::new("https://console.example"),
-            format: self.format,
             decisions: self.decisions,
             condensing: self.condensing,
             readings: &self.readings,

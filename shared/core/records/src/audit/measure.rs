@@ -85,7 +85,7 @@ metrics! {
     Reviews = "Reviews", Count, Some(By::Outcome), false;
     /// Approvals and rejections that decided a run, including auto-approvals.
     Decisions = "Decisions", Count, Some(By::Choice), false;
-    /// API requests that returned an error. See docs/reference/reasons.md#refusals.
+    /// API requests that returned an error. See docs/reference/reasons.md#api-errors.
     Refusals = "Refusals", Count, Some(By::Reason), true;
     /// Requests to the Slack, GitHub and GitLab endpoints that plangate refused.
     CallbacksRefused = "CallbacksRefused", Count, Some(By::Doubt), true;

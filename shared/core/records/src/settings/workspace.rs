@@ -369,7 +369,7 @@ pub struct WorkspaceSpec {
     #[serde(default = "default_true")]
     pub distinct_approver: bool,
     /// Allows a bot, such as a CI job, to propose a run only on behalf of a person whom plangate knows (who has a
-    /// principal). See docs/reference/custom-ci-jobs.md#the-person-behind-the-change.
+    /// principal). See docs/reference/custom-ci-jobs.md#propose-a-single-directory.
     #[serde(skip_serializing_if = "std::ops::Not::not", default)]
     #[schemars(!skip_serializing_if)]
     pub known_proposer: bool,

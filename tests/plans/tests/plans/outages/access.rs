@@ -304,7 +304,7 @@ fn a_plan_does_not_pass_by_being_too_large_to_compare() {
         (0..1700).map(|port| delete(&format!("aws_vpc_security_group_ingress_rule.r{port}"), rule(port))),
     );
 
-    let (outcome, findings) = judge_by(&plan(&rows), json!({ "protect": [] }), None);
+    let (outcome, findings) = judge_by(&plan(&rows), json!({ "protect": [] }));
     assert!(outcome.findings().iter().any(|one| one.reason.is_outage()));
     assert_eq!((findings[0].severity, findings[0].is_vague), (Severity::High, false));
 }

@@ -84,7 +84,7 @@ fn rows(before: &Estate, after: &Estate) -> Vec<Value> {
 
 /// The finding that a plan breaks the rule `TYPE ID`.
 fn breaking(rows: &[Value], rule: &str) -> Option<Finding> {
-    let (outcome, findings) = judge_by(&plan(rows), json!({}), None);
+    let (outcome, findings) = judge_by(&plan(rows), json!({}));
     let is_rule = |one: &&plangate_findings::Finding| matches!(&one.detail, Some(Detail::Breaks(broken)) if format!("{} {}", broken.kind, broken.id) == rule);
     let path = outcome.findings().iter().find(is_rule)?.detail.as_ref()?.to_path().into_owned();
     Some(

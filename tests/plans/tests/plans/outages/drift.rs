@@ -35,7 +35,7 @@ fn only_the_part_of_drift_that_stays_decides_its_severity() {
         (backups([7, 0, 7]), MEDIUM),
         (backups([7, 14, 14]), MEDIUM),
     ] {
-        let (outcome, findings) = judge_by(&plan, json!({}), None);
+        let (outcome, findings) = judge_by(&plan, json!({}));
         let found = findings.iter().find(|one| one.reasons.contains(&"drift-present".to_owned())).unwrap();
         assert_eq!(Some(found.severity), expected, "{plan} {outcome:?}");
         wording += &format!("{}\n", found.to_line());
@@ -51,11 +51,11 @@ fn forbid_and_approvals_see_only_drift() {
         "approvals": [{ "grades": ["public"], "people": 2 }],
     });
 
-    let (outcome, findings) = judge_by(&plan, entries, None);
+    let (outcome, findings) = judge_by(&plan, entries);
     assert_eq!(
         (findings[0].severity, findings[0].codes().as_str()),
         (Severity::Critical, "drift-present (policy: deny_drift)")
     );
     assert!(outcome.forbid().is_empty() && outcome.approvals().is_empty());
-    assert!(judge_by(&plan, json!({ "deny_drift": false }), None).0.is_eligible());
+    assert!(judge_by(&plan, json!({ "deny_drift": false })).0.is_eligible());
 }

@@ -16,7 +16,7 @@ fn a_disabled_object_has_one_finding_that_names_its_users() {
     let bystander = keep("aws_sqs_queue.a", json!({ "tags": { "key": KEY } }));
     let disabled = key(&json!({ "is_enabled": false }));
 
-    let (_, findings) = judge_by(&plan(&[disabled.clone(), user.clone()]), json!({}), None);
+    let (_, findings) = judge_by(&plan(&[disabled.clone(), user.clone()]), json!({}));
     assert_eq!(findings.len(), 1);
     let wording = check(
         &["service-disrupted"],

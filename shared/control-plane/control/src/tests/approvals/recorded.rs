@@ -75,18 +75,14 @@ async fn a_late_finding_is_recorded_unless_it_was_not_seen() {
 
 #[tokio::test]
 async fn a_cancel_revokes_the_approval_and_the_log_keeps_both() {
-    for (is_approved, format, revocations) in
-        [(true, RecordFormat::V7, 1), (false, RecordFormat::V7, 0), (true, RecordFormat::V6, 0)]
-    {
+    for (is_approved, revocations) in [(true, 1), (false, 0)] {
         let (world, run) = waiting(&["ssh".to_owned()]).await;
         if is_approved {
             decided(&world, &run, Choice::Approve).await;
         }
         let request = CancelRequest { reason: Some("wrong port".to_owned()) };
         for _ in 0..2 {
-            cancel(&StepContext { format, ..world.context(at(8)) }, &world.caller("bob").await, &run, &request)
-                .await
-                .unwrap();
+            cancel(&world.context(at(8)), &world.caller("bob").await, &run, &request).await.unwrap();
         }
         assert!(world.authorize(&run, at(9)).await.is_err());
 

@@ -15,7 +15,7 @@ fn committed() -> Value {
 
 impl World {
     /// Plans and applies a creation. Returns the severities that its approver saw.
-    async fn creates(&self, number: u8, request: Value, lacks_backend: bool, format: u32) -> Vec<Severity> {
+    async fn creates(&self, number: u8, request: Value, lacks_backend: bool) -> Vec<Severity> {
         let mut document: Value = serde_json::from_str(CREATES).unwrap();
         document["plangate_setup"] = json!({ "lacks_backend": lacks_backend });
         let run = proposes(self, "ana", number, "bundle", request).await.unwrap();
@@ -24,7 +24,7 @@ impl World {
         self.runner_plans(&run, &document.to_string(), PlanExit::Changes);
         self.intake(&run).await.unwrap();
         self.project(&run).await.unwrap();
-        guard(&self.context_at_format(format, at(6)), &NoRuleEngine, &installation(), &run).await.unwrap();
+        guard(&self.context(at(6)), &NoRuleEngine, &installation(), &run).await.unwrap();
         self.ask(&run).await.unwrap();
 
         self.decide("bob", &run, Choice::Approve, at(7)).await.unwrap();
@@ -37,18 +37,16 @@ impl World {
 }
 
 #[tokio::test]
-async fn only_the_first_apply_has_the_high_finding_in_either_record_format() {
-    for format in [7, 8] {
-        let world = World::new().await;
-        assert_eq!(world.creates(1, committed(), true, format).await, [Severity::High], "{format}");
-        assert_eq!(world.creates(2, committed(), true, format).await, []);
-    }
+async fn only_the_first_apply_has_the_high_finding() {
+    let world = World::new().await;
+    assert_eq!(world.creates(1, committed(), true).await, [Severity::High]);
+    assert_eq!(world.creates(2, committed(), true).await, []);
 }
 
 #[tokio::test]
 async fn a_root_module_with_a_backend_or_without_a_commit_has_none() {
-    assert_eq!(World::new().await.creates(1, committed(), false, 8).await, []);
-    assert_eq!(World::new().await.creates(1, json!({}), true, 8).await, []);
+    assert_eq!(World::new().await.creates(1, committed(), false).await, []);
+    assert_eq!(World::new().await.creates(1, json!({}), true).await, []);
 }
 
 #[tokio::test]
@@ -58,6 +56,6 @@ async fn only_an_administrator_says_that_it_is_new() {
         world.records(role, "1", MigrationStep::StartEmpty {}).await;
         let answer = migrate::read(&world, &world.caller("ana").await, &world.workspace).await.unwrap();
         assert_eq!(answer.undecided, role == "bob");
-        assert_eq!(world.creates(1, committed(), true, 8).await, expected);
+        assert_eq!(world.creates(1, committed(), true).await, expected);
     }
 }

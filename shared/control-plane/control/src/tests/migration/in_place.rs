@@ -17,7 +17,6 @@ use crate::tests::readers::publish;
 use crate::tests::reviews::review::automatic;
 use crate::workspaces::outputs::offers;
 
-const FORMAT: u32 = 8;
 const OWN: u8 = 5;
 const REFUSED: Option<ErrorCode> = Some(ErrorCode::WrongMigrationStatus);
 
@@ -131,7 +130,7 @@ async fn starting_empty_ends_with_a_state_that_the_team_creates_and_with_another
 
     let world = World::without_kept_state().await;
     assert_eq!(world.records("administrator", "1", MigrationStep::StartEmpty {}).await, None);
-    assert_eq!(world.sets_at(FORMAT, OWN, kept("typo.tfstate")).await, None);
+    assert_eq!(world.sets(OWN, kept("typo.tfstate")).await, None);
     assert_eq!(world.failure_without_state(1).await, Some(FailureReason::StateMissing));
 }
 
@@ -140,17 +139,12 @@ async fn a_location_has_one_workspace() {
     let world = World::in_place().await;
     let location = json!({ "bucket": "acme-states", "key": "payments.tfstate", "region": "eu-central-1" });
     for fields in [kept("payments.tfstate"), json!({ "beside": location }), json!({ "old_state": OLD_STATE })] {
-        assert!(world.sets_at(FORMAT, 6, fields.clone()).await.is_some(), "{fields}");
+        assert!(world.sets(6, fields.clone()).await.is_some(), "{fields}");
     }
-    assert_eq!(world.sets_at(FORMAT, 6, kept("other.tfstate")).await, None);
+    assert_eq!(world.sets(6, kept("other.tfstate")).await, None);
 
     assert_eq!(world.deletes(false).await, None);
-    assert_eq!(world.sets_at(FORMAT, 7, kept("payments.tfstate")).await, None);
-}
-
-#[tokio::test]
-async fn a_backend_waits_for_the_record_format_that_has_it() {
-    assert!(World::new().await.sets_at(7, OWN, kept("payments.tfstate")).await.is_some());
+    assert_eq!(world.sets(7, kept("payments.tfstate")).await, None);
 }
 
 #[tokio::test]
@@ -161,22 +155,22 @@ async fn a_plan_is_not_applied_after_the_locks_have_changed_and_they_do_not_chan
     let world = World::in_place().await;
     let run = world.propose(Kind::Applicable, 1).await;
     world.to_approval(&run).await;
-    assert_eq!(world.sets_at(FORMAT, OWN, other.clone()).await, None);
+    assert_eq!(world.sets(OWN, other.clone()).await, None);
     world.decide("bob", &run, Choice::Approve, at(7)).await.unwrap();
     world.authorize(&run, at(7)).await.unwrap_err();
     assert_eq!(world.run(&run).await.failure.unwrap().reason, FailureReason::ApplyNotStarted);
 
     let world = World::in_place().await;
     world.asks(1).await;
-    assert_eq!(world.sets_at(FORMAT, OWN, other).await, Some(ErrorCode::InUse));
+    assert_eq!(world.sets(OWN, other).await, Some(ErrorCode::InUse));
 }
 
 #[tokio::test]
 async fn a_sealed_state_is_not_left_behind_and_a_kept_one_is_sealed_by_an_adoption() {
     let sealed = World::new().await;
     sealed.applied_run(1).await;
-    assert_eq!(sealed.sets_at(FORMAT, OWN, kept("payments.tfstate")).await, REFUSED);
-    assert_eq!(World::after_trial().await.sets_at(FORMAT, OWN, kept("payments.tfstate")).await, None);
+    assert_eq!(sealed.sets(OWN, kept("payments.tfstate")).await, REFUSED);
+    assert_eq!(World::after_trial().await.sets(OWN, kept("payments.tfstate")).await, None);
 
     let world = World::in_place().await;
     world.applies_after_asking(1).await;
@@ -185,14 +179,14 @@ async fn a_sealed_state_is_not_left_behind_and_a_kept_one_is_sealed_by_an_adopti
         assert_eq!(world.records("administrator", id, step).await, REFUSED);
     }
 
-    assert_eq!(world.sets_at(FORMAT, OWN, json!({})).await, None);
+    assert_eq!(world.sets(OWN, json!({})).await, None);
     assert_eq!(world.migration().await.source.as_deref(), Some(OLD_STATE));
     assert!(world.is_refused_at_admission(2).await);
     world.copies("copy").await;
     world.verifies(3).await;
-    assert_eq!(world.sets_at(FORMAT, OWN, kept("payments.tfstate")).await, REFUSED);
+    assert_eq!(world.sets(OWN, kept("payments.tfstate")).await, REFUSED);
     world.exports().await;
-    assert_eq!(world.sets_at(FORMAT, OWN, kept("payments.tfstate")).await, None);
+    assert_eq!(world.sets(OWN, kept("payments.tfstate")).await, None);
     world.applied_run(5).await;
 }
 
@@ -210,7 +204,7 @@ async fn an_unsaved_state_is_the_only_copy_until_the_backend_has_a_newer_one() {
     world.conclude(&run, None).await.unwrap();
     assert!(matches!(world.lock().await, LockState::Quarantined { .. }));
     assert!(world.holds_only_copy().await);
-    assert_eq!(world.sets_at(FORMAT, OWN, kept("other.tfstate")).await, REFUSED);
+    assert_eq!(world.sets(OWN, kept("other.tfstate")).await, REFUSED);
 
     let look = world.try_propose_at(Kind::PlanOnly, 2, at(11)).await.unwrap().id;
     world.admit(&look).await.unwrap();
@@ -233,9 +227,9 @@ async fn after_a_write_from_outside_only_a_reader_with_its_own_backend_gets_outp
     let world = World::in_place().await;
     let reads = json!([{ "workspace": world.workspace }]);
     let source = json!({ "backend": backend("payments.tfstate"), "output_readers": [keeping, sealed] });
-    assert_eq!(world.sets_at(FORMAT, OWN, source).await, None);
-    assert_eq!(world.sets_at(FORMAT, 6, json!({ "backend": backend("app.tfstate"), "reads": reads })).await, None);
-    assert_eq!(world.sets_at(FORMAT, 7, json!({ "reads": reads })).await, None);
+    assert_eq!(world.sets(OWN, source).await, None);
+    assert_eq!(world.sets(6, json!({ "backend": backend("app.tfstate"), "reads": reads })).await, None);
+    assert_eq!(world.sets(7, json!({ "reads": reads })).await, None);
     let offered = async |reader: &WorkspaceId| {
         let spec = find_workspace(&world, reader).await.unwrap().unwrap();
         let offer = offers(&world, &world, reader, &spec).await.unwrap().remove(0);

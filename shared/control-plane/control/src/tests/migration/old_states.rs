@@ -34,7 +34,7 @@ impl World {
     }
 
     /// Writes workspace `number` with these fields. The world's own is 5.
-    pub(super) async fn sets_at(&self, format: u32, number: u8, fields: Value) -> Option<ErrorCode> {
+    pub(super) async fn sets(&self, number: u8, fields: Value) -> Option<ErrorCode> {
         let id = WorkspaceId::new([number; 10]).to_string();
         let mut spec = match number {
             5 => Self::spec(&id, "payments", "sealed"),
@@ -47,12 +47,8 @@ impl World {
             format!("sets-{:.16}", Digest::of(format!("{spec}{etag:?}").as_bytes()).hex()).parse().unwrap();
         let (namespace, owner) = ("default".to_owned(), "platform".to_owned());
         let put = DocumentPut { etag, request_id, validate_only: false, namespace, owner, spec };
-        let (context, caller) = (self.context_at_format(format, at(20)), self.caller("administrator").await);
+        let (context, caller) = (self.context(at(20)), self.caller("administrator").await);
         reason(configure::put(&context, &caller, DocumentKind::Workspace, &id, &put).await)
-    }
-
-    async fn sets(&self, number: u8, fields: Value) -> Option<ErrorCode> {
-        self.sets_at(7, number, fields).await
     }
 
     pub(super) async fn deletes(&self, validate_only: bool) -> Option<ErrorCode> {
@@ -183,22 +179,6 @@ async fn a_migration_of_release_0_5_is_protected_too() {
     let world = World::retired().await;
     world.forgets_migration().await;
     assert!(world.holds_only_copy().await);
-}
-
-#[tokio::test]
-async fn nothing_new_is_stored_before_format_7() {
-    let world = World::new().await;
-    assert!(world.sets_at(6, 6, old_state(OLD_STATE)).await.is_some());
-    assert_eq!(world.sets_at(6, 6, beside("payments.tfstate")).await, None);
-    assert!(world.store.get(&unique_key("old_state", OLD_STATE)).await.unwrap().is_none());
-
-    let world = World::retired().await;
-    world.applied_run(3).await;
-    let request =
-        MigrationRequest { request_id: "migration-1".parse().unwrap(), step: MigrationStep::Leave { exported: None } };
-    let (context, caller) = (world.context_at_format(6, at(1)), world.caller("administrator").await);
-    assert!(!migrate::record(&context, &caller, &world.workspace, &request).await.unwrap().awaits_export);
-    assert!(world.holds_only_copy().await, "it has changes that are not exported");
 }
 
 #[tokio::test]

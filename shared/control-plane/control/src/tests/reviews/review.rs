@@ -220,15 +220,16 @@ async fn whatever_else_a_reviewer_says_or_fails_to_say_a_person_is_asked_and_tol
 }
 
 #[tokio::test]
-async fn what_a_provider_said_is_recorded_if_all_functions_can_read_it() {
-    for (format, recorded) in [(1, None), (2, Some("No such model.\\u{1b}[2J"))] {
-        let world = World::with(automatic).await;
-        let run = reviewing(&world).await;
-        let refused = StubReviewer::nothing(Cause::RequestRefused);
-        ask_reviewer::review(&world.context_at_format(format, at(6)), &refused, &run, None).await.unwrap();
-        let review = world.run(&run).await.review.unwrap();
-        assert_eq!((review.cause, review.provider_message.as_deref()), (Some(Cause::RequestRefused), recorded));
-    }
+async fn what_a_provider_said_is_recorded() {
+    let world = World::with(automatic).await;
+    let run = reviewing(&world).await;
+    let refused = StubReviewer::nothing(Cause::RequestRefused);
+    ask_reviewer::review(&world.context(at(6)), &refused, &run, None).await.unwrap();
+    let review = world.run(&run).await.review.unwrap();
+    assert_eq!(
+        (review.cause, review.provider_message.as_deref()),
+        (Some(Cause::RequestRefused), Some("No such model.\\u{1b}[2J"))
+    );
 }
 
 /// What a reviewer answers, what the guardrails found, and what the workspace allows, each with each: one way leads to an

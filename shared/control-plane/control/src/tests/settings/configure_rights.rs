@@ -333,23 +333,6 @@ async fn an_administrator_of_one_workspace_cannot_give_it_to_other_people() {
 }
 
 #[tokio::test]
-async fn an_installation_writes_new_fields_only_if_the_previous_release_can_read_them() {
-    let world = World::new().await;
-    let caller = world.caller("administrator").await;
-    let old = json!({ "person": "ana", "workspaces": ["*"], "actions": ["read"] });
-    let mut new = old.clone();
-    new["until"] = "2027-01-31".into();
-    for (spec, expected) in [(old, None), (new, Some(ErrorCode::Unavailable))] {
-        let wanted = DocumentWrite { source: Source::default(), ..document(DocumentKind::Grant, "new", spec) };
-        let outcome =
-            write(&world.context_at_format(1, at(5)), &RULES, Writer::Caller(&caller), &wanted, true, None).await;
-        let reason =
-            outcome.err().map(|error| if let Error::Refused(refusal) = error { refusal.reason } else { panic!() });
-        assert_eq!(reason, expected);
-    }
-}
-
-#[tokio::test]
 async fn grants_that_give_too_much_or_nothing_have_a_warning() {
     let world = with_pipeline().await;
     let warned = async |kind, id: &str, spec: Value| {

@@ -138,7 +138,7 @@ async fn a_document_in_use_stays_and_the_refusal_names_its_users() {
 }
 
 #[tokio::test]
-async fn a_deletion_needs_its_right_the_etag_and_functions_that_can_read_it() {
+async fn a_deletion_needs_its_right_and_the_etag() {
     let world = World::new().await;
     let (administrator, ana) = (world.caller("administrator").await, world.caller("ana").await);
     let etag = get(&world, DocumentKind::Grant, "cleo").await.unwrap().unwrap().etag;
@@ -152,8 +152,6 @@ async fn a_deletion_needs_its_right_the_etag_and_functions_that_can_read_it() {
         assert_eq!(refusal(ask(&ana, &context, id, &request).await).reason, ErrorCode::NotPermitted);
     }
     assert_eq!(refusal(ask(&administrator, &context, "nobody", &request).await).reason, ErrorCode::NotFound);
-    let old = world.context_at_format(1, context.now);
-    assert_eq!(refusal(ask(&administrator, &old, "cleo", &request).await).reason, ErrorCode::Unavailable);
     let stale = DocumentDelete { etag: "1-0".to_owned(), ..request.clone() };
     assert_eq!(refusal(ask(&administrator, &context, "cleo", &stale).await).reason, ErrorCode::EtagMismatch);
     let tried = DocumentDelete { validate_only: true, ..request.clone() };

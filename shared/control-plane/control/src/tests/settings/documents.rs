@@ -70,19 +70,15 @@ async fn a_change_names_what_it_read_and_is_audited_with_before_and_after() {
 }
 
 #[tokio::test]
-async fn a_move_to_another_namespace_is_recorded_from_format_3() {
-    for (format, expected) in [(2, [None, None]), (3, [Some("default"), Some("payments")])] {
-        let world = World::new().await;
-        let read = get(&world, DocumentKind::Workspace, world.workspace.as_str()).await.unwrap().unwrap();
-        let moved = DocumentPut { namespace: "payments".into(), ..request(Some(read.etag), "request-a", read.spec) };
-        let (context, caller) = (world.context_at_format(format, at(5)), world.caller("administrator").await);
-        put(&context, &caller, DocumentKind::Workspace, &read.id, &moved).await.unwrap();
-        let last = world.chain(Chain::Workspace(world.workspace.clone())).await.pop();
-        let Some(EventKind::DocumentChanged { namespace_before, namespace_after, .. }) = last else {
-            panic!("{last:?}")
-        };
-        assert_eq!([namespace_before.as_deref(), namespace_after.as_deref()], expected);
-    }
+async fn a_move_to_another_namespace_is_recorded() {
+    let world = World::new().await;
+    let read = get(&world, DocumentKind::Workspace, world.workspace.as_str()).await.unwrap().unwrap();
+    let moved = DocumentPut { namespace: "payments".into(), ..request(Some(read.etag), "request-a", read.spec) };
+    let (context, caller) = (world.context(at(5)), world.caller("administrator").await);
+    put(&context, &caller, DocumentKind::Workspace, &read.id, &moved).await.unwrap();
+    let last = world.chain(Chain::Workspace(world.workspace.clone())).await.pop();
+    let Some(EventKind::DocumentChanged { namespace_before, namespace_after, .. }) = last else { panic!("{last:?}") };
+    assert_eq!([namespace_before.as_deref(), namespace_after.as_deref()], [Some("default"), Some("payments")]);
 }
 
 #[tokio::test]

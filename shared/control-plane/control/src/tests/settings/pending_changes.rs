@@ -277,12 +277,9 @@ async fn a_pipeline_names_the_person_for_whom_it_asks_and_never_changes_anything
     decide_at(&world, alone_at, "ana", &change, &accept(&change)).await.unwrap();
     assert_eq!(carry_out(&world.context(alone_at), &RULES, &change.id).await.unwrap().status, ChangeStatus::Written);
     assert_eq!(events(&world).await, ["held 1 1", "accepted alone"]);
-    hold(&world.context_at_format(2, at(40)), &RULES, &robot, Some(&ana), weaker_policy(&world, 55).await)
-        .await
-        .unwrap();
     let behind = |event| if let EventKind::ChangeHeld { on_behalf_of, .. } = event { Some(on_behalf_of) } else { None };
     let people: Vec<_> = world.chain(Chain::Gate).await.into_iter().filter_map(behind).collect();
-    assert_eq!(people, [Some(ana.clone()), None], "format 2 has no such field");
+    assert_eq!(people, [Some(ana.clone())]);
 
     // Without the setting, the change of a pipeline still waits for a person, who can be anybody who administers.
     let rules = ConfigurationRules { second_person: false };
@@ -540,21 +537,23 @@ async fn nobody_gets_more_than_the_second_person_has_accepted() {
 }
 
 #[tokio::test]
-async fn an_accepted_effect_is_recognized_by_its_code_or_in_older_formats_by_its_text() {
+async fn an_accepted_effect_is_recognized_by_its_code_or_if_stored_without_one_by_its_text() {
     type Edit = fn(&mut Effect);
     let reword: Edit = |effect| effect.text = "as another release words it".into();
-    let cases: [(u32, Edit, ChangeStatus); 5] = [
-        (5, |_| (), ChangeStatus::Written),
-        (5, reword, ChangeStatus::Lapsed),
-        (6, reword, ChangeStatus::Written),
-        (6, |effect| effect.parameters.truncate(2), ChangeStatus::Lapsed),
-        (6, |effect| effect.code = Some("another".into()), ChangeStatus::Lapsed),
+    let cases: [(Edit, ChangeStatus); 5] = [
+        (|effect| *effect = effect.clone().without_code(), ChangeStatus::Written),
+        (
+            |effect| *effect = Effect { text: "in other words".into(), ..effect.clone().without_code() },
+            ChangeStatus::Lapsed,
+        ),
+        (reword, ChangeStatus::Written),
+        (|effect| effect.parameters.truncate(2), ChangeStatus::Lapsed),
+        (|effect| effect.code = Some("another".into()), ChangeStatus::Lapsed),
     ];
-
-    for (format, edit, expected) in cases {
+    for (edit, expected) in cases {
         let world = gate(&["ana", "bob"]).await;
         make_live(&world, &world.workspace).await;
-        let (ana, context) = (world.caller("ana").await, world.context_at_format(format, at(10)));
+        let (ana, context) = (world.caller("ana").await, world.context(at(10)));
         let (write, _) = weaker_policy(&world, 50).await.remove(0);
         let request = plangate_api::DocumentPut {
             request_id: "weaker-policy".parse().unwrap(),
@@ -566,13 +565,13 @@ async fn an_accepted_effect_is_recognized_by_its_code_or_in_older_formats_by_its
         };
         let asked = change_document::put(&context, &RULES, &ana, DocumentKind::Policy, "default", &request).await;
         let mut effects = asked.unwrap().effects;
-        assert_eq!(Vec::from_iter(effects.iter().map(|effect| effect.code.is_some())), [format == 6]);
+        assert_eq!(Vec::from_iter(effects.iter().map(|effect| effect.code.is_some())), [true]);
 
         effects.iter_mut().for_each(edit);
         let change = hold(&context, &RULES, &ana, None, vec![(write, effects)]).await.unwrap();
         decide_at(&world, at(11), "bob", &change, &accept(&change)).await.unwrap();
         let done = carry_out(&world.context(at(11)), &RULES, &change.id).await.unwrap();
-        assert_eq!(done.status, expected, "format {format}: {:?}", change.effects);
+        assert_eq!(done.status, expected, "{:?}", change.effects);
     }
 }
 
@@ -709,14 +708,4 @@ async fn two_processes_that_carry_out_a_change_at_the_same_time_agree() {
     let done = carry_out(&context, &RULES, &change.id).await.unwrap();
     assert_eq!((done.status, done.reason), (ChangeStatus::Written, None));
     assert_eq!(max_changes(&world).await, 50);
-}
-
-#[tokio::test]
-async fn changes_wait_only_when_all_functions_can_read_them() {
-    let world = gate(&["ana", "bob"]).await;
-    let ana = world.caller("ana").await;
-    let refused = hold(&world.context_at_format(1, at(10)), &RULES, &ana, None, weaker_policy(&world, 50).await).await;
-    assert_eq!(reason(refused), ErrorCode::Unavailable);
-    let unknown = "chg-0123456789abcdef".parse().unwrap();
-    assert!(find(&world.context(at(10)), &unknown).await.unwrap().is_none());
 }

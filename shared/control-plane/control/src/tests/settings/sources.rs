@@ -67,8 +67,6 @@ async fn a_transfer_changes_only_the_source() {
             other => panic!("{other}"),
         })
     };
-    let old = world.context_at_format(1, context.now);
-    assert_eq!(ask(&old, &administrator, &request).await.unwrap_err(), ErrorCode::Unavailable);
     assert_eq!(ask(&context, &bob, &request).await.unwrap_err(), ErrorCode::NotPermitted);
     let nameless = Source { name: String::new(), ..source.clone() };
     let invalid = TransferRequest { source: nameless, ..request.clone() };

@@ -36,12 +36,11 @@ fn resource(kind: &str, actions: &[&str], before: Value, after: Value) -> Value 
 }
 
 #[tokio::test]
-async fn a_fix_by_hand_or_another_planned_value_stops_an_old_plan_in_every_format() {
+async fn a_fix_by_hand_or_another_planned_value_stops_an_old_plan() {
     let changes =
         [update("old, with a Deny", "new", false), update("old", "newer", false), update("old", "newer", true)];
-    for (change, format) in changes.iter().flat_map(|one| [(one, RecordFormat::V7), (one, RecordFormat::NEWEST)]) {
+    for change in &changes {
         let mut team = on_merge_team(false, false).await;
-        team.world.fixture.format = format;
         let is_secret = change["after_sensitive"]["input"] == true;
         team.service_change = Some(update("old", "new", is_secret));
         let number = team.approved_pull_request().await;

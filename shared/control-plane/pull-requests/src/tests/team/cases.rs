@@ -39,21 +39,13 @@ pub(super) fn shows(team: &Team, number: u64, part: &str) {
 
 #[tokio::test]
 async fn an_older_merge_is_applied_with_the_newer_one_whose_approver_wrote_neither() {
-    for (method, format) in
-        [(Method::Merge, RecordFormat::V2), (Method::Squash, RecordFormat::V3), (Method::Rebase, RecordFormat::V3)]
-    {
+    for method in [Method::Merge, Method::Squash, Method::Rebase] {
         let mut team = two(json!({})).await;
-        team.world.fixture.format = format;
         team.merges(&[1], ANA, method).await;
         team.merges(&[2], BOB, method).await;
         team.says(2, BOB, "apply").await;
         let run = team.waiting().await.unwrap();
-        match format {
-            RecordFormat::V3 => {
-                has(&told(&run), "another plan than in #2 into main: it also changes terraform_data.r1")
-            }
-            _ => assert_eq!(run.provenance, None),
-        }
+        has(&told(&run), "another plan than in #2 into main: it also changes terraform_data.r1");
         assert!(!team.approves(ANA).await && team.approves(CLEO).await);
         assert_eq!(team.host.get().status(1), "Applied: included in the apply of #2");
         team.says(1, ANA, "apply").await;

@@ -88,17 +88,14 @@ async fn a_plain_apply_follows_no_plan_with_options() {
 }
 
 #[tokio::test]
-async fn destroying_needs_the_permission_the_name_and_the_format() {
+async fn destroying_needs_the_permission_and_the_name() {
     let mut team = Team::new(json!({})).await;
     lets_ana_destroy(&mut team).await;
     team.lands(ANA, BOB).await;
     team.says(1, CLEO, "apply test --destroy").await;
     team.says(1, ANA, "apply --destroy").await;
-    let format = std::mem::replace(&mut team.world.fixture.format, RecordFormat::V7);
-    team.says(1, ANA, "apply test --destroy").await;
     assert!(team.world.applies().is_empty());
 
-    team.world.fixture.format = format;
     team.says(1, ANA, "apply test --destroy").await;
     assert!(team.waiting().await.unwrap().options.destroy);
 }

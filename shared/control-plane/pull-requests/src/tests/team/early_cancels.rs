@@ -11,14 +11,9 @@ use crate::tests::world::{ANA, BOB, CLEO, DAN, EVE, id, workspace};
 
 #[tokio::test]
 async fn the_merge_of_a_canceled_commit_is_applied_only_on_request_and_by_a_person() {
-    for (method, by, format) in [
-        (Method::Merge, ANA, RecordFormat::NEWEST),
-        (Method::Squash, BOB, RecordFormat::V6),
-        (Method::Rebase, BOB, RecordFormat::NEWEST),
-        (Method::FastForward, BOB, RecordFormat::NEWEST),
-    ] {
+    for (method, by) in [(Method::Merge, ANA), (Method::Squash, BOB), (Method::Rebase, BOB), (Method::FastForward, BOB)]
+    {
         let mut team = releasing_team(false).await;
-        team.world.fixture.format = format;
         let number = team.reviewed_pull_request(ANA).await;
         assert!(team.cancels(number, by).await.done);
         // Neither a newer review nor the end of the canceler's access lifts it.

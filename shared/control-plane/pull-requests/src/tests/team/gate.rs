@@ -194,12 +194,6 @@ impl Team {
         self.has_job_roles = true;
     }
 
-    /// An upgrade keeps the record format, so one seed in five has one of the two previous ones. Five is independent of the other choices of a seed.
-    pub(super) fn chooses_format(&mut self, seed: u64) {
-        let number = Release::CURRENT.record_format() - u32::from(seed % 5 == 1) - u32::from(seed % 10 == 1);
-        self.world.fixture.format = RecordFormat::of_parameter(&number.to_string());
-    }
-
     /// Sets fields in the document of a workspace.
     pub(super) async fn configures(&mut self, number: u8, fields: Value) {
         let id = workspace(number).to_string();

@@ -166,15 +166,13 @@ async fn a_preview_cannot_hide_an_unreviewed_merge_from_the_next_one() {
 
 #[tokio::test]
 async fn an_apply_that_a_pipeline_proposes_outside_any_pull_request_needs_a_person() {
-    for (role, claimed, has_pull_requests, format, expected) in [
-        ("pipeline", Some("ana"), true, RecordFormat::NEWEST, vec!["pull-request-bypassed"]),
-        ("pipeline", None, true, RecordFormat::NEWEST, vec!["pull-request-bypassed"]),
-        ("pipeline", Some("ana"), true, RecordFormat::V6, vec!["drift-present"]),
-        ("pipeline", Some("ana"), false, RecordFormat::NEWEST, vec![]),
-        ("ana", None, true, RecordFormat::NEWEST, vec![]),
+    for (role, claimed, has_pull_requests, expected) in [
+        ("pipeline", Some("ana"), true, vec!["pull-request-bypassed"]),
+        ("pipeline", None, true, vec!["pull-request-bypassed"]),
+        ("pipeline", Some("ana"), false, vec![]),
+        ("ana", None, true, vec![]),
     ] {
         let mut team = releasing_team(false).await;
-        team.world.fixture.format = format;
         if !has_pull_requests {
             team.configures(1, json!({ "pull_requests": null })).await;
         }

@@ -412,12 +412,9 @@ async fn five_hundred_quiet_pull_requests_take_few_requests_and_a_lost_webhook_i
 }
 
 #[tokio::test]
-async fn a_pull_request_rests_only_while_changes_are_listed_and_no_check_runs() {
-    for (format, is_checked, rests) in
-        [(RecordFormat::V6, false, true), (RecordFormat::V5, false, false), (RecordFormat::V6, true, false)]
-    {
+async fn a_pull_request_rests_only_while_no_check_runs() {
+    for (is_checked, rests) in [(false, true), (true, false)] {
         let mut team = Team::new(json!({ "require": ["checks-passed"] })).await;
-        team.world.fixture.format = format;
         let number = team.opens(ANA).await;
         if is_checked {
             team.checks(number, plangate_git_hosts::Checks::Pending(vec!["tests".to_owned()])).await;
@@ -426,7 +423,7 @@ async fn a_pull_request_rests_only_while_changes_are_listed_and_no_check_runs() 
             team.rests(15).await;
         }
         let next = find(&team.world.store, &PullRequestId { number, ..id() }).await.unwrap().next.unwrap();
-        assert_eq!(team.world.now().seconds_until(next) > 3600, rests, "{format:?} {is_checked}");
+        assert_eq!(team.world.now().seconds_until(next) > 3600, rests, "{is_checked}");
     }
 }
 

@@ -139,14 +139,10 @@ async fn the_counts_and_groups_of_the_policy_hold() {
 
 #[tokio::test]
 async fn what_a_review_never_covers_can_be_approved_before_the_merge() {
-    for gap in [ReviewGap::Redacted, ReviewGap::ManagesGate, ReviewGap::Critical, ReviewGap::Paused] {
+    for gap in [ReviewGap::ManagesGate, ReviewGap::Critical, ReviewGap::Paused] {
         for is_approved in [false, true] {
             let mut team = on_merge_team(true, false).await;
             match gap {
-                ReviewGap::Redacted => {
-                    team.world.fixture.format = RecordFormat::V7;
-                    team.service_change = Some(update("old secret", "new secret", true));
-                }
                 ReviewGap::ManagesGate => team.configures(1, json!({ "manages_gate": true })).await,
                 ReviewGap::Critical => team.opens_ssh(),
                 _ => team.fails_an_apply().await,
@@ -167,11 +163,10 @@ async fn what_a_review_never_covers_can_be_approved_before_the_merge() {
 }
 
 #[tokio::test]
-async fn in_format_7_a_review_covers_neither_a_redacted_instance_key_nor_a_signature() {
-    for gap in [None, Some(ReviewGap::Redacted), Some(ReviewGap::Signed)] {
+async fn a_review_covers_no_signature() {
+    for gap in [None, Some(ReviewGap::Signed)] {
         let mut team = on_merge_team(true, false).await;
-        team.world.fixture.format = RecordFormat::V7;
-        team.changes_an_instance(gap == Some(ReviewGap::Redacted));
+        team.changes_an_instance(false);
         if gap == Some(ReviewGap::Signed) {
             team.requires_signatures();
         }
@@ -183,19 +178,15 @@ async fn in_format_7_a_review_covers_neither_a_redacted_instance_key_nor_a_signa
 
 #[tokio::test]
 async fn a_review_covers_redacted_values_if_the_comment_said_that_there_are_some() {
-    for case in ["none", "value", "key", "planned in format 7"] {
+    for case in ["none", "value", "key"] {
         let mut team = on_merge_team(true, false).await;
         team.changes_an_instance(case == "key");
         if case != "key" {
             team.service_change = Some(update("old secret", "new secret", case != "none"));
         }
-        if case == "planned in format 7" {
-            team.world.fixture.format = RecordFormat::V7;
-        }
         let number = team.reviewed_pull_request(ANA).await;
-        team.world.fixture.format = RecordFormat::NEWEST;
         assert_eq!(team.host.get().pull(number).shown.contains("values are redacted"), case != "none", "{case}");
-        assert_eq!(team.is_applied_by_merge(number).await, case != "planned in format 7", "{case}");
+        assert!(team.is_applied_by_merge(number).await, "{case}");
     }
 }
 

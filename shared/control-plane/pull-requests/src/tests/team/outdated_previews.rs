@@ -70,19 +70,16 @@ async fn a_command_that_plans_older_files_says_so_also_for_an_older_job() {
 }
 
 #[tokio::test]
-async fn the_caveats_of_a_job_are_shown_without_an_affected_workspace_and_stored_only_in_format_7() {
-    for format in [RecordFormat::V6, RecordFormat::V7] {
-        let mut team = Team::new(json!({})).await;
-        team.world.fixture.format = format;
-        let number = team.opens(ANA).await;
-        let caveat = Caveat::about(CaveatCause::NoWorkspace, ["search"]).unwrap();
-        assert!(!team.amends_report(number, |report| report.caveats = vec![caveat.clone(); MAX_CAVEATS + 1]).await);
+async fn the_caveats_of_a_job_are_shown_without_an_affected_workspace() {
+    let mut team = Team::new(json!({})).await;
+    let number = team.opens(ANA).await;
+    let caveat = Caveat::about(CaveatCause::NoWorkspace, ["search"]).unwrap();
+    assert!(!team.amends_report(number, |report| report.caveats = vec![caveat.clone(); MAX_CAVEATS + 1]).await);
 
-        let unaffected = |report: &mut PullRequestReport| {
-            report.workspaces[0].result = ReportedResult::Unaffected {};
-            report.caveats = vec![caveat];
-        };
-        assert!(team.amends_report(number, unaffected).await && team.host.get().passes(number));
-        assert_eq!(team.warning(number).is_some_and(|line| line.contains("`search`")), format == RecordFormat::V7);
-    }
+    let unaffected = |report: &mut PullRequestReport| {
+        report.workspaces[0].result = ReportedResult::Unaffected {};
+        report.caveats = vec![caveat];
+    };
+    assert!(team.amends_report(number, unaffected).await && team.host.get().passes(number));
+    assert!(team.warning(number).is_some_and(|line| line.contains("`search`")));
 }

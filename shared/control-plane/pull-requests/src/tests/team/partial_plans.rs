@@ -69,16 +69,13 @@ async fn a_plain_apply_does_not_follow_a_partial_plan() {
 }
 
 #[tokio::test]
-async fn a_partial_apply_needs_the_right_the_format_and_the_review() {
+async fn a_partial_apply_needs_the_right_and_the_review() {
     let mut team = team(json!({ "apply": "before-merge" })).await;
     team.opens(ANA).await;
     team.says(1, ANA, &format!("apply {TARGET}")).await;
     team.reviews(1, BOB).await;
     team.says(1, CLEO, &format!("apply {TARGET}")).await;
     shows(&team, 1, "requires the `target` permission");
-    team.world.fixture.format = RecordFormat::V3;
-    team.says(1, ANA, &format!("apply {TARGET}")).await;
-    shows(&team, 1, "A partial plan is not available while this installation keeps its records readable");
     assert!(team.world.applies().is_empty());
 }
 

@@ -326,20 +326,6 @@ async fn slack_and_status_name_only_workspaces_with_auto_approval() {
 }
 
 #[tokio::test]
-async fn an_installation_that_keeps_format_5_pauses_too_and_stores_no_new_code() {
-    let mut team = two_environments().await;
-    team.world.fixture.format = RecordFormat::V5;
-    team.fixes_urgently(STAGING).await;
-    team.lands(ANA, BOB).await;
-    assert!(team.approves(DAN).await);
-    assert_eq!(reasons(&team.waiting().await.unwrap()), ["drift-present"]);
-    assert!(team.approves(DAN).await);
-
-    assert_eq!(team.pauses().await, [false, false]);
-    assert!(team.world.store.table.all_events().iter().all(|event| !event.bytes.contains("pause-cause")));
-}
-
-#[tokio::test]
 async fn a_change_without_a_report_pauses_what_comes_after_and_no_reader_of_outputs() {
     let mut team = two_environments().await;
     team.world.assign(3, json!({})).await;

@@ -27,11 +27,8 @@ impl Team {
 
 #[tokio::test]
 async fn neither_a_review_nor_auto_approval_overrules_a_rejection_in_a_later_commit() {
-    for (way, format) in
-        [("update", RecordFormat::V7), ("update", RecordFormat::NEWEST), ("new pull request", RecordFormat::NEWEST)]
-    {
+    for way in ["update", "new pull request"] {
         let mut team = on_merge_team(true, false).await;
-        team.world.fixture.format = format;
         team.configures(1, auto_approval(true)).await;
         let mut number = team.rejected_pull_request().await;
         team.pushes_readme(CLEO).await;

@@ -50,7 +50,6 @@ async fn any_other_plan_needs_its_own_approval() {
         ("finding", Some(AddsSomething)),
         ("settings", Some(AddsNothing)),
         ("expiry", Some(AddsNothing)),
-        ("format", None),
     ] {
         let mut team = on_merge_team(false, false).await;
         team.service_change = Some(update("old", "new", cause == "secret"));
@@ -60,8 +59,7 @@ async fn any_other_plan_needs_its_own_approval() {
             "value" | "secret" => team.service_change = Some(update("old", "other", cause == "secret")),
             "finding" => team.drifted_at = Some(team.world.now()),
             "settings" => team.configures(1, json!({ "parallelism": 3 })).await,
-            "expiry" => team.waits(7 * DAY + 1).await,
-            _ => team.world.fixture.format = RecordFormat::V7,
+            _ => team.waits(7 * DAY + 1).await,
         }
         team.reruns_job(number).await;
 

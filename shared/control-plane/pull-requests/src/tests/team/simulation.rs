@@ -115,13 +115,7 @@ async fn play(seed: u64, mode: Mode, kind: DayKind, withheld: Option<Withheld>) 
         Mode::OnMerge => json!({ "apply": "on-merge", "decide": first, "reviewer_may_merge": second, "only": only }),
     };
     let mut team = Team::new(rules.clone()).await;
-    if mode == Mode::NewPlan {
-        team.chooses_format(seed);
-    }
-    // Before format 7, all CI jobs share one role.
-    if team.world.fixture.format >= RecordFormat::V7 {
-        team.adds_job_roles().await;
-    }
+    team.adds_job_roles().await;
     let reviewer = json!({ "automatic_approval": is_automatic, "reviewer": { "binding": "rules" } });
     // The simulated job does not see that a revert or an inherited resource affects staging.
     if has_staging && kind != DayKind::WithStacks {

@@ -90,11 +90,8 @@ async fn a_withdrawn_change_returns_only_with_a_person_or_unless_rejected_with_a
         Withdrawal::OnlyReverted,
         Withdrawal::AppliedAndReverted,
     ] {
-        for (format, reviews_again) in
-            [(RecordFormat::NEWEST, true), (RecordFormat::NEWEST, false), (RecordFormat::V6, false)]
-        {
+        for reviews_again in [true, false] {
             let mut team = releasing_team(false).await;
-            team.world.fixture.format = format;
             let unrelated = team.reviewed_pull_request(ANA).await;
             let bottom = team.reviewed_pull_request(ANA).await;
             let top = team.stacks_on(bottom, false).await;
@@ -142,11 +139,8 @@ async fn a_canceled_pull_request_does_not_come_with_the_branch_on_top_of_it() {
 
 #[tokio::test]
 async fn a_review_for_another_target_does_not_count_even_if_no_webhook_told_of_it() {
-    for (format, reviews_again) in
-        [(RecordFormat::NEWEST, true), (RecordFormat::NEWEST, false), (RecordFormat::V6, false)]
-    {
+    for reviews_again in [true, false] {
         let mut team = releasing_team(false).await;
-        team.world.fixture.format = format;
         let bottom = team.opens(ANA).await;
         let top = team.stacks_on(bottom, false).await;
         team.loses_webhooks = true;
@@ -160,7 +154,7 @@ async fn a_review_for_another_target_does_not_count_even_if_no_webhook_told_of_i
 
         assert_eq!(team.findings_of_merge(top).await, Vec::from_iter((!reviews_again).then_some("commit-unreviewed")));
         let has_new_code = team.world.store.table.items().iter().any(|item| item.body.contains("for-other-target"));
-        assert_eq!(has_new_code, !reviews_again && format == RecordFormat::NEWEST);
+        assert_eq!(has_new_code, !reviews_again);
     }
 }
 

@@ -30,7 +30,7 @@ fn a_run_needs_its_runner_to_exclude_dynamic_blocks() {
     {
         let mut plan = bucket(json!({}));
         plan["plangate_setup"] = json!({ "dynamic_blocks": blocks });
-        let context = GuardContext { format: Some(RecordFormat::NEWEST), ..GuardContext::default() };
+        let context = GuardContext { is_run: true, ..GuardContext::default() };
         assert_eq!(judge_by(&plan, json!({}), context).findings.len(), findings);
     }
 }

@@ -174,7 +174,7 @@ fn a_separate_rule_conflicts_only_with_inline_rules_of_its_direction() {
         );
         let mut plan = plan(&adding(&rule, &[]));
         plan["configuration"] = json!({ "root_module": { "resources": [{ "address": "aws_security_group.outer", "expressions": expressions }] } });
-        let findings = judge_by(&plan, json!({}), None).1;
+        let findings = judge_by(&plan, json!({})).1;
         findings.iter().any(|one| one.reasons == ["rules-conflict"] && one.severity == Severity::High)
     };
     let inline = || json!({ "egress": { "references": ["var.rules"] } });
@@ -196,25 +196,23 @@ fn a_constraint_follows_a_change_of_the_resource_that_it_reads() {
 }
 
 #[test]
-fn the_new_codes_need_a_person_and_match_no_entry_for_an_older_one_in_any_record_format() {
+fn the_new_codes_need_a_person_and_match_no_entry_for_an_older_one() {
     let rule = |schedule| json!({ "name": "nightly", "schedule_expression": schedule });
     let refused = plan(&[update("aws_cloudwatch_event_rule.a", rule("rate(1 day)"), rule("cron(0 3 * * * *)"))]);
     let entries = |reasons: &[&str]| json!({ "forbid": [{ "name": "n", "message": "No.", "reasons": reasons }], "approvals": [{ "reasons": reasons, "people": 2 }] });
 
-    for format in [RecordFormat::V1, RecordFormat::V7, RecordFormat::V8] {
-        let older = entries(&["apply-may-fail", "service-stopped"]);
-        let (outcome, findings) = judge_by(&refused, older, Some(format));
-        assert_eq!(outcome.findings()[0].reason.is_breakage(), format == RecordFormat::V8);
-        assert!(outcome.forbid().is_empty() && outcome.approvals().is_empty());
-        assert_eq!((findings[0].severity, findings[0].is_vague), (Severity::High, false));
-        assert!(judge_by(&refused, entries(&["setting-invalid"]), Some(format)).0.forbid()[0].is_blocking());
-    }
+    let older = entries(&["apply-may-fail", "service-stopped"]);
+    let (outcome, findings) = judge_by(&refused, older);
+    assert!(outcome.findings()[0].reason.is_breakage());
+    assert!(outcome.forbid().is_empty() && outcome.approvals().is_empty());
+    assert_eq!((findings[0].severity, findings[0].is_vague), (Severity::High, false));
+    assert!(judge_by(&refused, entries(&["setting-invalid"])).0.forbid()[0].is_blocking());
 }
 
 #[test]
 fn a_withheld_value_decides_nothing() {
     let task = yaml("{family: web, requires_compatibilities: [FARGATE], cpu: '4096', memory: '8000'}");
     let plan = plan(&[create("aws_ecs_task_definition.web", task)]);
-    let is_found = |fields| judge_by(&plan, fields, None).0.findings().iter().any(|one| one.reason.is_breakage());
+    let is_found = |fields| judge_by(&plan, fields).0.findings().iter().any(|one| one.reason.is_breakage());
     assert!(is_found(json!({})) && !is_found(json!({ "withhold": [{ "types": ["aws_ecs_*"], "paths": ["cpu"] }] })));
 }

@@ -86,18 +86,6 @@ async fn a_finding_that_arises_after_the_approval_of_a_fix_asks_again() {
 }
 
 #[tokio::test]
-async fn in_format_7_the_second_approval_is_announced_for_after_the_merge() {
-    let (mut team, _) = after_failure().await;
-    team.world.fixture.format = RecordFormat::V7;
-    let fix = team.opens(ANA).await;
-    team.reviews(fix, BOB).await;
-    team.decides_before_merge(fix, BOB, Choice::Approve).await;
-    assert_eq!(team.open_steps(fix).await, [MergeThenApprove]);
-    team.squashes(fix).await;
-    assert!(!team.has_applied_main() && team.approves(ANA).await && team.has_applied_main());
-}
-
-#[tokio::test]
 async fn a_freeze_is_announced_before_the_merge_and_is_the_step_after_it() {
     let mut team = on_merge_team(true, false).await;
     let number = team.opens(ANA).await;

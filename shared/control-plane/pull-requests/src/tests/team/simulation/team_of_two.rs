@@ -128,10 +128,7 @@ async fn a_second_person_sees_each_change_of_a_team_of_two_and_nobody_is_stuck()
     let (mut by_review, mut for_bot) = (0, 0);
     for seed in 0..if std::env::var_os("PLANGATE_DEEP").is_some() { 200 } else { 12 } {
         let mut team = Team::new(json!({ "propose_on_merge": true, "reviewer_may_merge": true })).await;
-        team.chooses_format(seed);
-        if team.world.fixture.format >= RecordFormat::V7 {
-            team.configures(1, json!({ "pull_requests": spec(1, &merge_rules(true))["pull_requests"] })).await;
-        }
+        team.configures(1, json!({ "pull_requests": spec(1, &merge_rules(true))["pull_requests"] })).await;
         team.adds_account("renovate", RENOVATE, true).await;
         team.configures(1, accepts_reviewed_plans()).await;
         team.is_routine = |(_, name)| name.is_multiple_of(4);
