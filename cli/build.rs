@@ -7,7 +7,8 @@ use std::path::Path;
 use std::{env, fs, io};
 
 /// What belongs to the manual, from the top of the repository.
-const PLACES: [&str; 6] = ["CONTRIBUTING.md", "README.md", "SECURITY.md", "docs", "releases", "cli/review/README.md"];
+const PLACES: [&str; 6] =
+    ["CHANGELOG.md", "CONTRIBUTING.md", "README.md", "SECURITY.md", "docs", "cli/review/README.md"];
 
 fn main() -> Result<(), Box<dyn Error>> {
     let root = Path::new(&env::var("CARGO_MANIFEST_DIR")?).join("..");
@@ -38,7 +39,7 @@ fn collect(root: &Path, place: &str, pages: &mut Vec<(String, String)>) -> io::R
         for entry in fs::read_dir(path)? {
             collect(root, &format!("{place}/{}", entry?.file_name().to_string_lossy()), pages)?;
         }
-    } else if place.ends_with(".md") || place == "docs/redirects.txt" {
+    } else if place.ends_with(".md") {
         pages.push((place.to_owned(), fs::read_to_string(path)?));
     }
     Ok(())

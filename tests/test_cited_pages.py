@@ -1,4 +1,4 @@
-"""`plangate docs` prints each page and section that a message names, of this release and of earlier ones."""
+"""`plangate docs` prints each page and section that a message names."""
 
 import json
 import subprocess
@@ -6,7 +6,7 @@ import subprocess
 import pytest
 
 from local.generate.__main__ import PROGRAM
-from tests.test_manual import MOVED, ROOT, anchor_of
+from tests.test_manual import ROOT, anchor_of
 
 
 def printed(cited):
@@ -23,8 +23,8 @@ def is_section(place):
 
 @pytest.mark.slow
 def test_each_citation_gives_its_page_or_section():
-    command = ["git", "grep", "-hoIP", r"(?<![\w/.-])docs/[a-z/-]+\.md(#[\w-]+)?", "--", ":!releases"]
+    command = ["git", "grep", "-hoIP", r"(?<![\w/.-])docs/[a-z/-]+\.md(#[\w-]+)?", "--", ":!tests/upgrade/fixtures"]
     cited = set(subprocess.check_output(command, cwd=ROOT, text=True).split())
     answers = {each: printed(each) for each in cited}
-    sections = {each for each in cited if is_section(MOVED.get(each, each))}
+    sections = {each for each in cited if is_section(each)}
     assert [each for each, (text, said) in answers.items() if not text.startswith("##" if each in sections else "# ") or "no section" in said] == []

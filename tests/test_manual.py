@@ -1,19 +1,15 @@
-"""Every page of the manual can be reached, and links from pages, code and released programs lead to files and headings that exist."""
+"""Every page of the manual can be reached, and links from pages and code lead to files and headings that exist."""
 
 import pathlib
 import re
 import subprocess
 
 from local.generate.examples import PLACE
-from local.website import contents
 
 ROOT = pathlib.Path(__file__).resolve().parents[1]
 
 # Those of Rust itself.
 CARGO = {"build", "check", "install", "test"}
-# What the help texts, messages and alarms of published releases name.
-CITED = (ROOT / "tests/cited_by_releases.txt").read_text().split()
-MOVED = contents.moved(ROOT)
 INDEX = ROOT / "docs/README.md"
 
 
@@ -56,24 +52,19 @@ def test_every_link_leads_somewhere():
     assert [f"{page.relative_to(ROOT)}: {link}" for page in pages() for link in links(page.read_text()) if not exists(page, link)] == []
 
 
-def test_a_former_anchor_stands_before_a_heading():
+def test_a_named_anchor_stands_before_a_heading():
     """`plangate docs` prints the section of the next heading."""
     assert [(page, name) for page in pages() for name in re.findall(r'^<a name="([^"]+)"></a>\n+[^#<\n]', page.read_text(), re.M)] == []
 
 
 def test_code_and_templates_name_current_pages():
-    command = ["git", "grep", "-oIP", r"(?<![\w/.-])docs/[a-z/-]+\.md(#[\w-]+)?", "--", ":!releases", ":!tests/cited_by_releases.txt", ":!docs/redirects.txt"]
+    command = ["git", "grep", "-oIP", r"(?<![\w/.-])docs/[a-z/-]+\.md(#[\w-]+)?", "--", ":!tests/upgrade/fixtures"]
     named = [line.split(":") for line in subprocess.run(command, cwd=ROOT, capture_output=True, text=True, check=True).stdout.splitlines()]
     assert [f"{file}: {link}" for file, link in named if not exists(ROOT / "README.md", link)] == []
 
 
-def test_each_redirect_leads_from_a_place_that_is_gone_to_one_that_exists():
-    assert [former for former, present in MOVED.items() if exists(ROOT / "README.md", former) or not exists(ROOT / "README.md", present)] == []
+def test_only_the_index_is_at_the_top_of_the_manual():
     assert set(INDEX.parent.glob("*.md")) == {INDEX}, "a new page belongs in guides, operate or develop"
-
-
-def test_the_pages_and_sections_that_released_binaries_name_exist_or_are_redirected():
-    assert [name for name in CITED if not exists(ROOT / "README.md", MOVED.get(name, name))] == []
 
 
 def test_every_page_is_in_the_index_or_in_the_guide_for_contributors():
@@ -82,7 +73,8 @@ def test_every_page_is_in_the_index_or_in_the_guide_for_contributors():
 
 
 def test_of_the_pages_for_users_only_the_upgrade_page_mentions_earlier_releases():
-    names = "|".join(re.escape(file.parent.name) for file in (ROOT / "releases").glob("*/openapi.json"))
+    _, *published = re.findall(r"^## (\d+\.\d+)", (ROOT / "CHANGELOG.md").read_text(), re.M)
+    names = "|".join(map(re.escape, [*published, "0.1"]))
     # The same number with a unit is a figure.
     unit = r"\s+(?:%|cents?|dollars?|s|seconds?|vCPUs?)(?!\w)"
     earlier = re.compile(rf"(?<![\w.])(?:{names})(?:\.\d+)?\b(?!{unit})|(?:older|earlier|former|previous)\s+releases?\b")

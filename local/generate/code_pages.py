@@ -68,7 +68,7 @@ def reasons(code: Json) -> str:
         "Reason codes", "the lists of codes in shared/core/records, shared/core/policy-checks and shared/interfaces/api",
         "plangate reports API errors, failed runs, findings, automated reviews and what a change still needs with the codes on this page. "
         "The codes are stable, so scripts can match on them, but a later release can add new ones.",
-        '<a name="refusals"></a>', "## API errors",
+        "## API errors",
         prose("When an API request fails, `error.reason` in the response has one of these codes. See docs/guides/api.md#send-requests."),
         table(["reason", "HTTP status", "meaning", "what to do next"], coded("refusals")),
         "## Failures", "When a run fails, `failure.reason` in the run's record has one of these codes. `plangate show RUN` prints it with the details.",
@@ -77,7 +77,7 @@ def reasons(code: Json) -> str:
         prose("Any finding prevents a plan from being auto-approved. The last column shows the policy field that controls the finding. "
               "Where it says none, no policy setting turns the finding off. See docs/guides/findings.md."),
         table(["reason", "meaning", "policy field"], findings),
-        '<a name="causes-of-reviews"></a>', "## Automated review results",
+        "## Automated review results",
         prose("When a plan without findings still requires manual approval after its automated review, `review.cause` in the run's record says why. "
               "See docs/guides/reviewer.md."),
         table(["cause", "meaning"], coded("causes")),

@@ -16,8 +16,8 @@ def fields(schemas: dict[str, Schema]) -> str:
     blocks = ["This page lists every field of workspace settings, policies, other configuration documents and `plangate.yaml`. An unknown field is an error.",
               "In a field's path, `[]` stands for each item of a list, and `*` for each key of a map. A nested field that is marked as required is required "
               "only if its parent is present. A name in parentheses, such as (`bedrock`), is the `binding` that the field belongs to.",
-              "A default holds for a document that omits the field. The installer [writes other values](upgraded-installations.md#workspaces) into a new "
-              "workspace, such as `pull_requests.apply: on-merge`."]
+              "A default holds for a document that omits the field. The installer [writes other values](../guides/pull-requests.md#choose-what-a-merge-does) "
+              "into a new workspace, such as `pull_requests.apply: on-merge`."]
     for kind in KINDS:
         file = f"{kind}.v1.json"
         blocks += [f"## {kind.title()}", prose(schemas[file]["description"]) + f" The JSON Schema [{file}](../schemas/{file}) has the exact validation rules."]

@@ -1,6 +1,5 @@
 """Builds the site into target/site, and fails if one of its links is broken."""
 
-import json
 import os
 import pathlib
 import shutil
@@ -24,8 +23,7 @@ def build(root: pathlib.Path, out: pathlib.Path) -> list[str]:
         (book / "src/SUMMARY.md").write_text(contents.summary(root, pages))
         shutil.copytree(tools.MERMAID, book / "src/mermaid", ignore=shutil.ignore_patterns(".pins"))
         shutil.copytree(HERE / "additions", book / "additions")
-        redirects = "".join(f"{json.dumps(old)} = {json.dumps(new)}\n" for old, new in contents.redirects(root).items())
-        (book / "book.toml").write_text(f"{(HERE / 'book.toml').read_text()}\n[output.html.redirect]\n{redirects}")
+        shutil.copyfile(HERE / "book.toml", book / "book.toml")
         program = os.environ.get("PLANGATE_MDBOOK") or tools.MDBOOK
         subprocess.run([program, "build", book, "--dest-dir", out], env=os.environ | {"MDBOOK_LOG": "warn"}, check=True)
     return link_check.broken(out)

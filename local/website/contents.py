@@ -1,4 +1,4 @@
-"""The table of contents, which follows docs/README.md, and the paths that only forward."""
+"""The table of contents, which follows docs/README.md."""
 
 import pathlib
 import posixpath
@@ -7,7 +7,6 @@ import re
 from . import markdown
 
 HOME, INDEX = "README.md", "docs/README.md"
-REDIRECTS = "docs/redirects.txt"
 OTHERS = "More from the repository"
 
 
@@ -41,15 +40,3 @@ def summary(root: pathlib.Path, pages: list[str]) -> str:
         if entries:
             lines += ["", f"# {name}", "", *entries]
     return "\n".join(lines) + "\n"
-
-
-def moved(root: pathlib.Path) -> dict[str, str]:
-    """The present path and anchor of each page and section that has moved."""
-    rows = [line.split() for line in (root / REDIRECTS).read_text().splitlines() if not line.startswith("#")]
-    return {former: present for former, present in rows}
-
-
-def redirects(root: pathlib.Path) -> dict[str, str]:
-    """The same for mdBook. The targets are relative, so that the site works at any address."""
-    return {f"/{former}".replace(".md", ".html"): posixpath.relpath(present, posixpath.dirname(former)).replace(".md", ".html")
-            for former, present in moved(root).items()}

@@ -103,14 +103,6 @@ class Chromium:
         while not any(one.get("method") == "Page.lifecycleEvent" and loaded.items() <= one["params"].items() for one in self.events):
             self.events.append(self._message())
 
-    def open_forwarding(self, address: str) -> None:
-        """Opens an address that leads to another page or section by itself, and waits until the browser is there."""
-        # Another section of the page that is open would not be loaded, so it would not forward.
-        self.open("about:blank")
-        before = self._loader()
-        self.events.clear()
-        self._wait_for_a_page_other_than(before, self.call("Page.navigate", url=address)["loaderId"], or_a_section=True)
-
     def click(self, selector: str) -> None:
         """Clicks an element that leads to another page, and waits until that is loaded."""
         before = self._loader()
@@ -126,12 +118,10 @@ class Chromium:
         """The id of the page that is open."""
         return self.call("Page.getFrameTree")["frameTree"]["frame"]["loaderId"]
 
-    def _wait_for_a_page_other_than(self, *loaders: str, or_a_section: bool = False) -> None:
+    def _wait_for_a_page_other_than(self, before: str) -> None:
         """Only listens, because a page that is being replaced cannot be asked."""
         def is_loaded(event: dict[str, Any]) -> bool:
-            if event.get("method") == "Page.navigatedWithinDocument":
-                return or_a_section
-            return event.get("method") == "Page.lifecycleEvent" and event["params"]["name"] == "load" and event["params"]["loaderId"] not in loaders
+            return event.get("method") == "Page.lifecycleEvent" and event["params"]["name"] == "load" and event["params"]["loaderId"] != before
         while not any(map(is_loaded, self.events)):
             self.events.append(self._message())
 

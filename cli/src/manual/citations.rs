@@ -10,8 +10,7 @@ pub(crate) fn last(text: &str) -> Option<&str> {
         let (before, rest) = text.split_at_checked(start)?;
         let cited = rest.split(|letter| !is_part(letter)).next()?.trim_end_matches('.');
         let path = cited.split('#').next()?;
-        let is_page = || pages::named(path).is_some() || pages::moved(path, "").is_some();
-        (!before.ends_with('/') && path.ends_with(".md") && is_page()).then_some(cited)
+        (!before.ends_with('/') && path.ends_with(".md") && pages::named(path).is_some()).then_some(cited)
     })
 }
 
@@ -35,7 +34,7 @@ mod tests {
             ("docs/guides/scanners.md;rm $(b)", Some("docs/guides/scanners.md")),
             ("https://example.com/docs/api.md", None),
             ("cannot read docs/api", None),
-            (concat!("an older API cites docs/", "slack.md"), Some(concat!("docs/", "slack.md"))),
+            (concat!("a stored error cites docs/", "gone.md"), None),
         ] {
             assert_eq!(last(text), cited, "{text}");
         }

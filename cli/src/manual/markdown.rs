@@ -25,7 +25,7 @@ fn heading(line: &str) -> Option<(usize, String)> {
     Some((level, title.chars().filter(|letter| letter.is_alphanumeric() || matches!(letter, '-' | '_')).collect()))
 }
 
-/// The name in a line like `<a name="harm"></a>`, which keeps a former anchor of the next heading valid.
+/// The name in a line like `<a name="merge"></a>`, which lets messages cite the next heading by a code.
 fn alias(line: &str) -> Option<&str> {
     line.trim_end().strip_prefix("<a name=\"")?.strip_suffix("\"></a>")
 }
@@ -110,7 +110,7 @@ mod tests {
     }
 
     #[test]
-    fn a_renamed_section_is_found_by_its_former_anchor() {
+    fn a_section_is_found_by_its_alias() {
         let page = "# Page\n\n<a name=\"grades\"></a>\n\n## Severity\ntext\n\n<a name=\"harm\"></a>\n\n## Data loss\n";
         assert_eq!(section(page, "grades"), section(page, "severity"));
         assert_eq!(without_aliases(section(page, "grades").unwrap()), "## Severity\ntext\n\n");

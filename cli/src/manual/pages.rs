@@ -8,9 +8,6 @@ use crate::manual::markdown;
 static CARRIED: &[(&str, &str)] = include!(concat!(env!("OUT_DIR"), "/pages.rs"));
 /// Where a name without a folder is looked for, in this order.
 const FOLDERS: [&str; 5] = ["start", "guides", "operate", "reference", "develop"];
-
-/// Each line has a former `PATH` or `PATH#ANCHOR`, and the present one.
-const REDIRECTS: &str = "docs/redirects.txt";
 /// The list of all pages.
 pub(crate) const INDEX: &str = "docs/README.md";
 
@@ -28,14 +25,6 @@ pub(crate) fn named(name: &str) -> Option<Page> {
     paths(name).into_iter().find_map(|path| {
         Some(Page { text: markdown::with_full_links(&markdown::without_comments(&read(&path)?), &path), path })
     })
-}
-
-/// The present `PATH#ANCHOR` of a section or a page that has moved. `name` is as for [`named`].
-pub(crate) fn moved(name: &str, anchor: &str) -> Option<String> {
-    let table = read(REDIRECTS)?;
-    let target = |former: &str| table.lines().find_map(|line| line.strip_prefix(former)?.strip_prefix(' '));
-    let path = paths(name).into_iter().find(|path| target(path).is_some() || read(path).is_some())?;
-    target(&format!("{path}#{anchor}")).or(target(&path)).map(str::to_owned)
 }
 
 /// The page with this title, in the index or as its heading. Some words of a title are enough, if no other page has them.
@@ -88,7 +77,7 @@ mod tests {
     #[test]
     fn the_program_carries_the_pages_and_no_other_file() {
         assert!(carried("docs/guides/approving.md").unwrap().starts_with("# "));
-        for path in ["README.md", INDEX, REDIRECTS, "docs/operate/install.md", "docs/reference/commands.md"] {
+        for path in ["README.md", "CHANGELOG.md", INDEX, "docs/operate/install.md", "docs/reference/commands.md"] {
             assert!(carried(path).is_some(), "{path}");
         }
         assert_eq!(carried("docs/openapi.json"), None);

@@ -15,9 +15,7 @@ pub(crate) fn docs(console: &Console, words: &[String]) -> Result<Exit, CliError
     let place = if words.is_empty() { INDEX.to_owned() } else { words.join(" ") };
     // A path that is copied from a message often has the punctuation around it.
     let place = place.trim_start_matches(['(', '`']).trim_end_matches([')', '`', '.', ',', ';', ':']);
-    let (name, anchor) = split(place);
-    let moved = pages::moved(name, anchor).inspect(|target| console.note(&format!("note: this has moved to {target}")));
-    let (name, anchor) = split(moved.as_deref().unwrap_or(place));
+    let (name, anchor) = place.split_once('#').unwrap_or((place, ""));
     let page = pages::named(name).or_else(|| pages::titled(name)).ok_or_else(|| {
         CliError::Usage(format!("the manual has no page `{}`; `plangate docs` lists the pages", inert(name)))
     })?;
@@ -38,9 +36,4 @@ pub(crate) fn docs(console: &Console, words: &[String]) -> Result<Exit, CliError
         console.page(&text)?;
     }
     Ok(Exit::Success)
-}
-
-/// The page and the anchor of `PATH#ANCHOR`.
-fn split(place: &str) -> (&str, &str) {
-    place.split_once('#').unwrap_or((place, ""))
 }

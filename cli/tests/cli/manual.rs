@@ -25,6 +25,7 @@ fn a_page_is_found_by_its_title_in_the_index_or_its_heading() {
         ("Auto-approval", "docs/guides/reviewer.md"),
         ("aws access", "docs/guides/permissions.md"),
         ("Keep secrets out of plans and logs", "docs/guides/masking.md"),
+        ("changelog", "CHANGELOG.md"),
         ("spacelift", "docs/guides/comparison.md"),
         ("second", "docs/guides/second-administrator.md"),
     ] {
@@ -32,19 +33,6 @@ fn a_page_is_found_by_its_title_in_the_index_or_its_heading() {
     }
     assert_eq!(page("and"), serde_json::Value::Null, "several titles have this word");
     assert_eq!(run(None, &["docs", "Read", "a", "review", "--json"], &[]).json()["page"], "docs/guides/findings.md");
-}
-
-#[test]
-fn a_former_path_gives_the_present_section() {
-    for (former, present) in [
-        ("approving#in-slack", "slack#cards-and-buttons"),
-        ("guides/repositories.html#unknown", "workspaces"),
-        ("deploy", "install"),
-        ("deploy.md#settings", "settings#settings"),
-    ] {
-        let [former, present] = [former, present].map(|place| run(None, &["docs", place], &[]));
-        assert_eq!((former.code, &former.out, former.err.is_empty()), (0, &present.out, false), "{former:?}");
-    }
 }
 
 #[test]

@@ -13,7 +13,7 @@ from tests.page import chromium
 INDEX = "# All\n\n## Start\n\n[a](guides/A.md)\n\n## Guides\n\n- **Daily:** [again](guides/A.md),\n  [records](records/README.md)\n"
 FILES = {
     "README.md": "# Home\n", "docs/README.md": INDEX, "docs/guides/A.md": "# Page A\n\n## Part\n", "docs/records/README.md": "# Records\n\n[one](ONE.md)\n",
-    "docs/records/ONE.md": "# One\n", "src/main.rs": "Vec<u8>\n", "src/local.tfstate": "secret\n", ".gitignore": "*.tfstate\n", contents.REDIRECTS: ""}
+    "docs/records/ONE.md": "# One\n", "src/main.rs": "Vec<u8>\n", "src/local.tfstate": "secret\n", ".gitignore": "*.tfstate\n"}
 
 
 def built(tmp_path, readme):
@@ -93,12 +93,3 @@ def test_each_diagram_is_drawn(browser):
     for page in pages:
         browser.open(page)
         awaited(browser, "!document.querySelector('code.language-mermaid') && document.querySelector('.diagram svg') !== null")
-
-
-def test_each_former_path_is_forwarded(browser):
-    moved = contents.moved(OUT.parents[1])
-    assert len(moved) >= 56
-    for row in moved.items():
-        former, present = (f"{OUT.as_uri()}/{path.replace('.md', '.html')}" for path in row)
-        browser.open_forwarding(former)
-        assert browser.evaluate("location.href") == present
