@@ -134,7 +134,7 @@ details! {
     RepeatsStopped(String) = "" for StoppedChange,
     /// The plan has the outputs of this workspace, whose state was written outside plangate.
     OutsideOutputs(String) = "the outputs of " for StateWrittenOutside,
-    /// What has happened, in words for people. No decision depends on it. Old record formats use the last two codes in place of others.
+    /// What has happened, in words for people. No decision depends on it. Runs of old record formats have the last two codes in place of others.
     Cause(String) = "" for StateWrittenOutside | UpstreamChanged | MergeOutdated | CommitUnreviewed | MergedByBot
         | PullRequestBypassed | WorkspacePaused | EngineChanged | DriftPresent | ProviderNotAllowed,
 }

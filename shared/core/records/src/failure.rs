@@ -3,7 +3,7 @@
 use plangate_base::coded_enum;
 use schemars::JsonSchema;
 
-/// How the detail of a failure says that somebody has stopped the task. This is a part of the protocol with runners of every release,
+/// How the detail of a failure says that somebody has stopped the task. This is a part of the protocol with the runner,
 /// not wording: a stop depends on it.
 pub const TASK_STOPPED: &str = "the task was stopped";
 

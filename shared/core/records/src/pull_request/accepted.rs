@@ -38,14 +38,14 @@ pub enum Source {
         /// The number of the comment.
         id: u64,
     },
-    /// By the merge. The setting for that needs record format 3.
+    /// By the merge.
     Merge {},
     /// With a button of a status.
     Button {
         /// The id of the message about it.
         delivery: String,
     },
-    /// With the console's Retry button. This needs record format 5.
+    /// With the console's Retry button.
     Console {
         /// The stored request, which has the identity of the author.
         request: String,
@@ -78,17 +78,17 @@ pub enum Action {
         /// The run whose bundle is applied.
         bundle_of: RunId,
     },
-    /// Proposes an applicable run for a merge that has no plan-only run. This needs record format 4.
+    /// Proposes an applicable run for a merge that has no plan-only run.
     ApplyUpload {
         /// The digest of the bundle that the pipeline has uploaded.
         bundle: Digest,
     },
-    /// Renews an expired run. Renewals need record format 4.
+    /// Renews an expired run.
     Renew {
         /// The run.
         run: RunId,
     },
-    /// Ends the reservation for this pull request. Reservations need record format 3.
+    /// Ends the reservation for this pull request.
     Unlock {},
     /// Cancels a run.
     Cancel {

@@ -17,8 +17,7 @@ use crate::settings::workspace::StateLocation;
 const BY: &str = " by ";
 
 impl OrphanedLock {
-    /// Adds the owner to the operation: `OperationTypeApply by ana@laptop`. It has no field of its own, because the functions of
-    /// release 0.1 refuse a receipt with an unknown field.
+    /// Adds the owner to the operation: `OperationTypeApply by ana@laptop`. Stored runs have it in this form.
     #[must_use]
     pub fn owned_by(mut self, owner: &str) -> Self {
         if !owner.is_empty() {
