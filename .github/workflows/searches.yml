@@ -44,7 +44,7 @@ jobs:
       - uses: actions/checkout@11d5960a326750d5838078e36cf38b85af677262    # v4.4.0
         with:
           persist-credentials: false
-          fetch-depth: 0 # the old releases are built from the history
+          fetch-depth: 0 # the previous release is built from the history
       - uses: hashicorp/setup-terraform@b9cd54a3c349d3f38e8881555d616ced269862dd    # v3.1.2
         with:
           terraform_version: 1.11.4
