@@ -217,15 +217,13 @@ corpus-record: real-tools ## record the plans of `make corpus` again, on the AWS
 	@$(PYTHON) -m tests.corpus.reverts.record tests/corpus/reverts/tuning.yaml tests/corpus/reverts/held_out.yaml
 	@$(REAL) $(PYTHON) -m tests.corpus.merges.record
 
-PUBLISHED := $(patsubst releases/%/openapi.json,%,$(wildcard releases/*/openapi.json))
-
-.PHONY: published-release
-published-release:
-	@test "$(RELEASE)" = "$(firstword $(filter $(PUBLISHED),$(RELEASE)))" || { echo "error: RELEASE must be one of: $(PUBLISHED)" >&2; exit 2; }
-
 .PHONY: test-upgrade
-test-upgrade: published-release setup build provider ## build each published release from the history, upgrade it to this one, and use its binaries; RELEASE=0.5 selects one
-	@UPGRADE_FROM="$(RELEASE)" $(PYTHON) -m pytest -o pythonpath="tests/e2e deploy/tests" tests/upgrade
+test-upgrade: setup build ## build the previous release from the history, and upgrade a live installation of it to this one
+	@$(PYTHON) -m pytest -o pythonpath="tests/e2e deploy/tests" tests/upgrade
+
+.PHONY: record-installation
+record-installation: setup build ## record the fixture of this release, which every later release has to open (docs/develop/releasing.md)
+	@PYTHONPATH=tests/e2e $(PYTHON) -m tests.upgrade.record
 
 .PHONY: test-release
 test-release: setup build provider real-tools dist ## build a release, test its binaries, install it on the emulator, and run its images under runc; needs root

@@ -53,5 +53,5 @@ def test_an_example_without_an_end_a_recording_or_a_page_is_named(tmp_path):
 
 def test_git_marks_the_generated_and_frozen_files_and_no_page_that_people_edit():
     marked = subprocess.check_output(["git", "ls-files", ":(attr:linguist-generated)"], cwd=ROOT, text=True).split()
-    frozen = {path.relative_to(ROOT).as_posix() for path in ROOT.glob("releases/**/*.json")}
-    assert {name for name in marked if name.startswith(("docs/", "infra/", "releases/"))} == generated().keys() | frozen
+    frozen = {path.relative_to(ROOT).as_posix() for path in ROOT.glob("tests/upgrade/fixtures/**/*") if path.is_file()}
+    assert {name for name in marked if name.startswith(("docs/", "infra/", "tests/upgrade/"))} == generated().keys() | frozen

@@ -115,8 +115,3 @@ def test_make_help_starts_with_ten_targets_and_lists_none_twice():
     everyday, others = (re.findall(r"^  make (\S+)", section, re.MULTILINE) for section in make("help").stdout.split("\n\n"))
     assert len(everyday) == 10 and everyday[0] == "demo"
     assert "test-upgrade" in others and not set(everyday) & set(others)
-
-
-def test_the_upgrade_test_refuses_an_unknown_release_before_it_builds():
-    result = make("test-upgrade", "RELEASE=0.0")
-    assert result.returncode == 2 and "RELEASE must be one of: 0.1 0.2" in result.stderr

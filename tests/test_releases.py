@@ -1,4 +1,4 @@
-"""The documents of earlier releases open in this one. `tests/e2e/api/test_old_clients.py` tests the other direction."""
+"""The example documents of earlier releases open in this one, and released names stay."""
 
 import json
 import pathlib
@@ -7,12 +7,13 @@ import pytest
 
 from test_schemas import WITHOUT_READER, problems, read, text
 
-RELEASES = pathlib.Path(__file__).resolve().parents[1] / "releases"
+ROOT = pathlib.Path(__file__).resolve().parents[1]
+FIXTURES = ROOT / "tests/upgrade/fixtures"
 
 
-@pytest.fixture(params=sorted(path.parent.name for path in RELEASES.glob("*/openapi.json")))
+@pytest.fixture(params=sorted(path.parent.name for path in FIXTURES.glob("*/examples")))
 def examples(request):
-    found = [(path.name, document) for path in sorted((RELEASES / request.param / "examples").iterdir()) for document in json.loads(path.read_text())]
+    found = [(path.name, document) for path in sorted((FIXTURES / request.param / "examples").iterdir()) for document in json.loads(path.read_text())]
     assert found
     return found
 
@@ -27,9 +28,9 @@ def test_todays_readers_open_old_documents(examples):
 
 
 def test_released_operation_ids_and_metrics_keep_their_names():
-    routes = json.loads((RELEASES.parent / "docs/openapi.json").read_text())["paths"].items()
+    routes = json.loads((ROOT / "docs/openapi.json").read_text())["paths"].items()
     ids = {f"{method} {route} {each['operationId']}" for route, item in routes for method, each in item.items() if method != "parameters"}
-    assert set((RELEASES.parent / "tests/released_operation_ids.txt").read_text().splitlines()) <= ids
+    assert set((ROOT / "tests/released_operation_ids.txt").read_text().splitlines()) <= ids
 
-    metrics = {metric["name"] for metric in json.loads((RELEASES.parent / "docs/metrics.json").read_text())["metrics"]}
-    assert set((RELEASES.parent / "tests/released_metrics.txt").read_text().split()) <= metrics
+    metrics = {metric["name"] for metric in json.loads((ROOT / "docs/metrics.json").read_text())["metrics"]}
+    assert set((ROOT / "tests/released_metrics.txt").read_text().split()) <= metrics
