@@ -341,7 +341,7 @@ bench-growth: setup build ## count the requests and bytes of each operation in i
 	@$(PYTHON) -m tests.bench.exports
 	@$(PYTHON) -m tests.bench.file_calls
 
-# ---- Into an account: docs/operate/install.md. SETTINGS is a file like deploy/example.json; `make deploy YES=1` does not ask. ----
+# ---- Into an account: docs/operate/install.md. SETTINGS is a file like deploy/example.json; `make install YES=1` does not ask. ----
 SETTINGS ?= deploy.json
 # One argument, also with spaces. Not every shell expands a tilde behind `SETTINGS=`.
 settings = "$(patsubst ~/%,$(HOME)/%,$(SETTINGS))"
@@ -349,11 +349,11 @@ settings = "$(patsubst ~/%,$(HOME)/%,$(SETTINGS))"
 on = $(filter-out 0 n% N% f% F% off Off OFF,$($1))
 
 # With a published release, these need neither Rust nor an engine.
-install uninstall secret dist image deploy-check deploy onboard try-out prove github-app destroy: ONLY_NEEDS := python
+install uninstall secret dist image try-out prove github-app destroy: ONLY_NEEDS := python
 
 .PHONY: install
 install: setup ## install plangate in an AWS account, or upgrade it; asks for the settings if the file SETTINGS does not exist. RELEASE is the URL of a prebuilt release
-	@$(PYTHON) -m deploy.install $(settings) $(if $(RELEASE),--release "$(RELEASE)") $(if $(call on,YES),--yes) $(if $(call on,RAISE_FORMAT),--raise-format) \
+	@$(PYTHON) -m deploy.install $(settings) $(if $(RELEASE),--release "$(RELEASE)") $(if $(call on,YES),--yes) \
 		$(if $(call on,UNCHECKED),--unchecked) $(if $(call on,VERBOSE),--verbose) $(if $(PAUSE),--pause $(PAUSE))
 
 .PHONY: secret
@@ -386,18 +386,6 @@ package-check: setup ## build the release again in another directory, and check 
 .PHONY: image
 image: setup ## build the runner image for SETTINGS; PUSH=1 pushes it to the account's ECR repository
 	@$(PYTHON) -m deploy.image $(settings) $(if $(call on,PUSH),--push)
-
-.PHONY: deploy-check
-deploy-check: setup ## check the account and SETTINGS for what would make `make deploy` fail; changes nothing
-	@$(PYTHON) -m deploy.preflight $(settings)
-
-.PHONY: deploy
-deploy: setup ## install or upgrade the control plane of SETTINGS with the release from `make package`; shows the changes and asks for confirmation
-	@$(PYTHON) -m deploy.install.control_plane_only $(settings) $(if $(call on,YES),--yes) $(if $(call on,UNCHECKED),--unchecked) $(if $(KEEP_FORMAT),--keep-format)
-
-.PHONY: onboard
-onboard: setup ## create the workspace NAME of SETTINGS, or update its stack; continues after an interruption
-	@$(PYTHON) -m deploy.install.workspace_only $(settings) "$(NAME)" $(if $(call on,YES),--yes)
 
 .PHONY: try-out
 try-out: setup ## test the installation with a sample run, which checks network, roles, keys, logs, registry and Slack; CHANNEL selects a Slack channel

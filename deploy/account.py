@@ -40,7 +40,9 @@ class Account:
             # With hundreds of runs in flight, Step Functions limits the rate at which their definitions can be read. So does
             # CloudFormation with several stacks at a time.
             patient = botocore.config.Config(retries={"mode": "adaptive", "max_attempts": 10})
-            self.clients[service] = self.session.client(service, **({"config": patient} if service in ("stepfunctions", "cloudformation") else {}))
+            # One call of the migration takes minutes.
+            configs = {"stepfunctions": patient, "cloudformation": patient, "lambda": botocore.config.Config(read_timeout=900, tcp_keepalive=True)}
+            self.clients[service] = self.session.client(service, **({"config": configs[service]} if service in configs else {}))
         return self.clients[service]
 
     @functools.cached_property

@@ -1,19 +1,20 @@
 """The change set that brings the control plane to a release.
 
-Runs in flight go on: the revisions of the runner that they name stay allowed, and an update that would take something else from under them is refused
-(docs/operate/upgrade.md).
+Within one format, runs in flight go on: the revisions of the runner that they name stay allowed, and an update that would take a function from under them
+is refused.
 """
 
 import contextlib
 import dataclasses
-import runpy
 
-from . import changes, new_installation, record_format, release_bucket, template
+from . import changes, new_installation, release_bucket, stored_format
 from .account import Account, say
 from .in_flight import InFlight
-from .onboard import NAME, stacks
 from .release import Release
 from .settings import Settings
+
+# The settings file of an older release can have them until its upgrade has ended.
+RETIRED_PARAMETERS = (stored_format.NAME, "OldestClient", "SharedRolePaths", "OlderWorkspaceStacks")
 
 
 @dataclasses.dataclass
@@ -23,7 +24,6 @@ class Deployment:
     account: Account
     settings: Settings
     release: Release
-    keep_format: bool = False
     # For a first deployment, whose parameters leave Slack out until there is a key for its secrets.
     has_slack: bool = False
 
@@ -41,9 +41,9 @@ class Deployment:
         return sum(self.account.upload(bucket, f"{prefix}/{name}", self.release.folder / name) for name in (*names, "manifest.json"))
 
     def in_flight(self, found):
-        """The runs in flight of the gate as it stands; None if it was never complete. Then it has no outputs, no runs and no earlier runner."""
+        """The runs in flight of the gate as it stands; None if it was never complete, or if an upgrade ends them."""
         told = changes.outputs(found) if found else {}
-        if not told:
+        if not told or stored_format.is_older(changes.parameters(found)):
             return None
         return InFlight.find(self.account.client("stepfunctions"), [told["MachinePlanOnlyArn"], told["MachineApplicableArn"]])
 
@@ -51,61 +51,46 @@ class Deployment:
         """The parameters of the stack: those of the settings, and the deployment's own; `earlier` are the revisions of the runner to allow still."""
         stands = changes.parameters(found) if found else {}
         nowhere = f"{self.account.number}.dkr.ecr.{self.account.region}.amazonaws.com/{self.settings.repository}:none"
-        given = {"RunnerImage": stands.get("RunnerImage") or nowhere, **self.settings.parameters}
-        # An earlier release, to which a gate goes back, does not have all parameters.
-        declared = template.declared(self.release.folder / "gate.yaml")
-        if "RunnerEngines" in declared:
-            given["RunnerEngines"] = ",".join(f"{engine['name']} {engine['version']}" for engine in self.settings.image.get("engines", []))
-        given = {**record_format.parameters(stands, self.release, self.keep_format), **given}
+        given = {"RunnerImage": stands.get("RunnerImage") or nowhere}
+        given |= {name: value for name, value in self.settings.parameters.items() if name not in RETIRED_PARAMETERS}
+        given["RunnerEngines"] = ",".join(f"{engine['name']} {engine['version']}" for engine in self.settings.image.get("engines", []))
         has_slack = bool(self.has_slack or self.settings.slack or given.get("SlackBotTokenParameter"))
         for name, value in new_installation.switches(has_slack, given).items():
-            if name in declared:
-                given.setdefault(name, stands.get(name, new_installation.BEFORE_UPGRADE[name]) if stands else value)
+            given.setdefault(name, stands.get(name, new_installation.BEFORE_UPGRADE[name]) if stands else value)
         if stands.get("SlackBotTokenParameter"):
             # Until release 0.3, its default limited a route that anybody can call.
             given.setdefault("SlackConcurrency", stands["SlackConcurrency"])
         return {**given, "GateName": self.settings.stack, "CodeBucket": self.bucket, "CodePrefix": self.release.prefix,
+                stored_format.NAME: str(stored_format.CURRENT),
                 "Architecture": self.release.manifest["architecture"], "EarlierTaskDefinitions": ",".join(sorted(earlier))}
 
-    def change_set(self, found, flying, retire=False):
-        """Makes the change set of this release. Allowed besides the runner's new revision are those that runs name, unless all are to be retired."""
+    def change_set(self, found, flying):
+        """Makes the change set of this release. Allowed besides the runner's new revision are those that the runs of `flying` name."""
         cloudformation, url = self.account.client("cloudformation"), self.account.url(self.bucket, f"{self.release.prefix}/gate.yaml")
         def make(earlier):
             return changes.make(cloudformation, self.settings.stack, url, self.parameters(found, earlier), self.settings.gate_tags, self.account.pause)
-        if retire or flying is None:
+        if flying is None:
             return make(set())
-        now, named = changes.outputs(found)["TaskDefinition"], flying.task_definitions()
-        made = make(named - {now})
+        now = changes.outputs(found)["TaskDefinition"]
+        # A revision that was retired stays so, even if an execution still names it.
+        named = flying.task_definitions() & set(changes.parameters(found).get("EarlierTaskDefinitions", "").split(","))
+        made = make(named)
         if made.before["RunnerImage"].endswith(":none") or not any(change["LogicalResourceId"] == "TaskDefinition" for change in made.lost()):
             return made
         # The present one is replaced. Runs that begin until the last moment name it.
         changes.discard(cloudformation, made)
         return make(named | {now})
 
-    def left_behind(self, change_set):
-        """The workspaces that still have roles in the shared paths, if this update forbids these."""
-        forbids = change_set.parameters.get("SharedRolePaths") == "DISABLED" != change_set.before.get("SharedRolePaths")
-        if change_set.creates or not forbids:
-            return []
-        return [f"runs of the workspace `{tags.get(NAME)}` would fail, because its IAM roles are still in the shared IAM paths. Move the roles first "
-                "(docs/operate/upgrade.md#roles-of-older-workspaces)"
-                for tags, stack in stacks(self.account.client("cloudformation"), self.settings.stack) if not changes.parameters(stack).get("GateName")]
-
-    def objections(self, change_set, flying, retire):
+    def objections(self, change_set, flying):
         """What an update would take from runs in flight, and what it would take from everybody: reasons not to carry it out."""
         lost = [f"{change['LogicalResourceId']} ({change['ResourceType']}) would be replaced: the replacement would start without the existing data"
                 for change in change_set.lost() if change.get("PolicyAction") in ("ReplaceAndRetain", "Retain") and change["ResourceType"] in KEEPERS]
-        lost += self.left_behind(change_set)
-        if not flying:
-            return lost
-        definition = (self.release.folder / "run.asl.json").read_text()
-        stranded = [f"the runner task definition {revision} would no longer be allowed" for revision in sorted(flying.task_definitions())] if retire else []
-        return [*lost, *flying.lacks(definition), *flying.loses(change_set), *stranded]
+        return [*lost, *flying.loses(change_set)] if flying else lost
 
 
 # What holds what the gate remembers. Another one in its place would be empty.
 KEEPERS = ("AWS::DynamoDB::Table", "AWS::S3::Bucket")
-# The routes with settings of their own, which a parameter or release 0.1 takes away.
+# The routes with settings of their own, which a parameter or an older release takes away.
 ROUTES = {"SlackRoute": "POST /slack/interactions", "PageRoute": "GET /page/{run}", "GitHubRoute": "POST /github/events", "GitLabRoute": "POST /gitlab/events",
           "TestReviewerRoute": "POST /v1/workspaces/{workspace}/test-reviewer"}
 
@@ -123,7 +108,3 @@ def carry_out(account: Account, change_set: changes.ChangeSet) -> dict[str, str]
         with contextlib.suppress(gateway.exceptions.NotFoundException):
             gateway.delete_route_settings(ApiId=outputs["ApiId"], StageName="$default", RouteKey=route)
     return outputs
-
-
-if __name__ == "__main__":
-    runpy.run_module("deploy.install.control_plane_only", run_name="__main__")  # the name under which releases have documented it

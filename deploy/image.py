@@ -165,21 +165,20 @@ def main():
     parser = argparse.ArgumentParser(prog="python -m deploy.image", description=__doc__.splitlines()[0])
     parser.add_argument("settings", type=pathlib.Path)
     parser.add_argument("--release", type=pathlib.Path, default=OUT, help="the release directory")
-    parser.add_argument("--tool", choices=("buildah", "docker"), help=argparse.SUPPRESS)  # without effect since release 0.3
     parser.add_argument("--push", action="store_true", help="push the image to the account's ECR repository")
     arguments = parser.parse_args()
     settings, release = load(arguments.settings), Release.load(arguments.release)
     account = Account.of(settings.region)
     found = changes.describe(account.client("cloudformation"), settings.stack)
     if found is None or not found.get("Outputs"):
-        raise DeployError(f"there is no {'complete ' if found else ''}stack `{settings.stack}`: run `make deploy` first, because the runner image contains the "
-                          "stack's resource names and public keys")
+        raise DeployError(f"there is no {'complete ' if found else ''}stack `{settings.stack}`: run `plangate-install` first, because the runner image contains "
+                          "the stack's resource names and public keys")
     engines = provide(settings.image.get("engines", []), release.manifest["architecture"])
     save(settings, arguments.settings)
     image = write(account, settings, release, changes.outputs(found), engines)
     say(f"wrote {image.folder}")
     if arguments.push:
-        say(f'pushed the image. Add this to `parameters` in the settings file, and run `make deploy`:\n  "RunnerImage": "{ecr.push(account, settings, image)}"')
+        say(f"pushed the image {ecr.push(account, settings, image)}")
 
 
 if __name__ == "__main__":

@@ -37,11 +37,6 @@ def default_parameters() -> dict[str, str]:
     return switches(has_slack=True, given={}) | answered(trial=True, place=SLACK) | REVIEW_PARAMETERS
 
 
-def default_policy(record_format: int) -> dict[str, Any]:
-    """The spec of the policy `default`. Older formats of records cannot store all settings."""
-    spec: dict[str, Any] = {"schema": "plangate.policy.v1"}
-    if record_format >= 4:
-        spec["allow_revisions"] = True
-    if record_format >= 5:
-        spec |= {"allow_release_replacements": True, "count_tag_updates_once": True}
-    return spec
+def default_policy() -> dict[str, Any]:
+    """The spec of the policy `default`."""
+    return {"schema": "plangate.policy.v1", "allow_revisions": True, "allow_release_replacements": True, "count_tag_updates_once": True}

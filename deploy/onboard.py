@@ -8,10 +8,11 @@ import copy
 import json
 import os
 import re
-import runpy
 import subprocess
 import time
 from typing import Any
+
+import botocore.credentials
 
 from . import (
     DeployError,
@@ -23,9 +24,7 @@ from . import (
     errors,
     new_installation,
     receipt_keys,
-    record_format,
     stack_parameters,
-    template,
     workspace_fields,
 )
 from .account import Account, say
@@ -101,6 +100,8 @@ class Administrator:
         self.program, self.api, self.environment, self.arn = str(program), api, dict(os.environ), account.caller["Arn"]
         # The ids of its changes that wait for a second person.
         self.waiting = []
+        # Those of the role, unless the caller has it already.
+        self.credentials = None
         # assumed-role/NAME/SESSION is a session of role/[PATH/]NAME
         if account.caller["Arn"].split(":")[5].split("/")[:2] != ["assumed-role", role.rsplit("/", 1)[-1]]:
             sts = account.client("sts")
@@ -113,6 +114,7 @@ class Administrator:
                                   "role's trust policy, allow your role or user sts:AssumeRole and sts:SetSourceIdentity "
                                   "(docs/reference/installer.md#administrator-role)") from None
             self.arn = assumed["AssumedRoleUser"]["Arn"]
+            self.credentials = botocore.credentials.Credentials(*(assumed["Credentials"][name] for name in ("AccessKeyId", "SecretAccessKey", "SessionToken")))
             _use_session(self.environment, assumed)
         self.environment.update(PLANGATE_API=api, AWS_REGION=account.region)
         self.own = {**os.environ, "PLANGATE_API": api, "AWS_REGION": account.region}
@@ -172,32 +174,27 @@ class Administrator:
         return [json.loads(line) for line in done.stdout.splitlines()] if done.returncode == 0 else []
 
 
-def create_default_policy(administrator, workspace, gate):
+def create_default_policy(administrator, workspace):
     """Creates the policy `default` with the default rules if the workspace names it and the gate has none. Other policies are written by people."""
     if workspace["spec"]["policy"] != "default" or administrator.ask("policy", "get", "default", missing=True) is not None:
         return
-    spec = new_installation.default_policy(record_format.of_stack(gate))
+    spec = new_installation.default_policy()
     policy = {"id": "default", "namespace": workspace["namespace"], "owner": workspace["owner"], "spec": spec}
     administrator.ask("policy", "put", "-", "--etag", "none", stdin=json.dumps(policy))
     say("created the policy `default` with the default rules (docs/guides/policies.md)")
 
 
-def gate_name(cloudformation, settings, release, stack, told):
-    """The parameter that puts the workspace's roles into the gate's path. A workspace of an earlier release keeps its roles, until its settings name the gate."""
-    if "GateName" not in template.declared(release.folder / "workspace.yaml"):
-        return {}
-    if (named := told.get("parameters", {}).get("GateName")) is not None:
-        if named != settings.stack:
-            raise DeployError(f"the workspace's parameter GateName is `{named}`, but this installation is `{settings.stack}`, and cannot use the IAM roles of "
-                              "another installation")
-        return {}
-    found = changes.describe(cloudformation, stack)
-    return {"GateName": changes.parameters(found).get("GateName", "") if found else settings.stack}
+def gate_name(settings, told):
+    """The parameter that puts the workspace's roles into the gate's path."""
+    if (named := told.get("parameters", {}).get("GateName")) and named != settings.stack:
+        raise DeployError(f"the workspace's parameter GateName is `{named}`, but this installation is `{settings.stack}`, and cannot use the IAM roles of "
+                          "another installation")
+    return settings.stack
 
 
-def update_roles(administrator, document, spec):
+def update_roles(administrator, document, outputs):
     """Writes the workspace's new roles into its document if the stack has replaced them, because the previous ones no longer exist."""
-    known = document["spec"]
+    known, spec = document["spec"], {"plan_role": outputs["PlanRoleArn"], "apply_role": outputs["ApplyRoleArn"]}
     replaced = {field: spec[field] for field, phase in (("plan_role", "plan"), ("apply_role", "apply"))
                 if known[field] != spec[field] and known[field].endswith(f"{document['id']}-{phase}")}
     if not replaced:
@@ -232,10 +229,11 @@ def stack_change(account: Account, settings: Settings, release: Release, gate: d
     """The change set of a workspace's stack. `gate` has the parameters and outputs of the control plane, `spec` is that of the workspace's document."""
     cloudformation, bucket, stack = account.client("cloudformation"), account.code_bucket(settings.stack), f"{settings.stack}-{identity}"
     account.upload(bucket, f"{release.prefix}/workspace.yaml", release.folder / "workspace.yaml")
-    wanted = {**gate_name(cloudformation, settings, release, stack, told), **receipt_keys.parameter(account, release, identity, told),
+    wanted = {**receipt_keys.parameter(account, identity, told),
               **stack_parameters.boundary(name, gate, changes.describe(cloudformation, stack), told),
-              **stack_parameters.derived(account, release, gate, planes, spec, told, live_states),
-              "WorkspaceId": identity, "ExchangeBucket": gate["ExchangeBucket"], "DocumentKeyArn": gate["DocumentKeyArn"]}
+              **stack_parameters.derived(account, gate, planes, spec, told, live_states),
+              "GateName": gate_name(settings, told), "WorkspaceId": identity,
+              "ExchangeBucket": gate["ExchangeBucket"], "DocumentKeyArn": gate["DocumentKeyArn"]}
     return changes.make(cloudformation, stack, account.url(bucket, f"{release.prefix}/workspace.yaml"), wanted,
                         {**settings.gate_tags, NAME: name, ID: identity}, account.pause)
 
@@ -246,13 +244,13 @@ def register(account: Account, settings: Settings, administrator: Administrator,
     receipt_keys.store(account, identity, outputs)
     written = document(identity, name, told, outputs, account.region)
     parameters = changes.parameters(complete(account, settings))
-    create_default_policy(administrator, written, parameters)
+    create_default_policy(administrator, written)
     if "approvers" in told:
         approvers.write_first_list(account, administrator, identity, told["approvers"])
     there = administrator.ask("workspace", "get", identity, missing=True)
     if there is None:
         longest_expiry = int(parameters.get("LongestPlanExpirySeconds", workspace_fields.ON_MERGE_EXPIRY_SECONDS))
-        written["spec"] = workspace_fields.for_new_workspace(written["spec"], "approvers" in told, record_format.of_stack(parameters), longest_expiry)
+        written["spec"] = workspace_fields.for_new_workspace(written["spec"], "approvers" in told, longest_expiry)
         # Until Slack is connected, the settings have the channel's name and not its id.
         if re.fullmatch("[CG][A-Z0-9]+", settings.slack.get("channel", "")):
             written["spec"].setdefault("slack", {"channel": settings.slack["channel"]})
@@ -265,15 +263,10 @@ def register(account: Account, settings: Settings, administrator: Administrator,
                 raise
             say(f"\nthe workspace `{name}` was deleted. To restore it, a second administrator must accept the change: plangate config accept {failed.change}")
     else:
-        update_roles(administrator, there["document"], written["spec"])
+        update_roles(administrator, there["document"], outputs)
         spec = there["document"]["spec"]
-        other = sorted(field for field, value in workspace_fields.keeping_merge_rule(written["spec"], spec).items()
-                       if (spec.get(field) or None) != (value or None))
+        other = sorted(field for field, value in written["spec"].items() if workspace_fields.differs(field, value, spec.get(field)))
         if other or not quiet:
             say(f"\nthe workspace `{name}` is already registered" + ("; these fields differ from the settings file, and were not changed: "
                                                                      f"{', '.join(other)}" if other else ""))
     return written
-
-
-if __name__ == "__main__":
-    runpy.run_module("deploy.install.workspace_only", run_name="__main__")  # the name under which releases have documented it

@@ -21,7 +21,7 @@ FRESH_SECONDS = 30 * 24 * 3600
 def regions_of(account: Account, settings: Settings) -> set[str]:
     """The installation's own region, and the default regions of its workspaces."""
     named = (fields.get("default_region") for fields in (settings.workspace_defaults, *settings.workspaces.values()))
-    return {account.region, *filter(None, named)}
+    return {account.region, *filter(None, named)} - {"none"}
 
 
 def download(program: pathlib.Path | str, regions: Iterable[str]) -> tuple[bytes, dict[str, list[str]]]:

@@ -5,9 +5,8 @@ import datetime
 import json
 from typing import Any
 
-from . import DeployError, template
+from . import DeployError
 from .account import Account, say
-from .release import Release
 
 PHASES = ("plan", "apply")
 
@@ -22,11 +21,9 @@ def _stored(account: Account, identity: str) -> list[dict[str, Any]]:
     return list(json.loads(found[0]["Value"])["keys"]) if found else []
 
 
-def parameter(account: Account, release: Release, identity: str, settings: dict[str, Any]) -> dict[str, str]:
+def parameter(account: Account, identity: str, settings: dict[str, Any]) -> dict[str, str]:
     """The parameter of the workspace's stack that creates the keys. By default, workspaces with signed approvals have them. They are kept as long as
     the runner knows them."""
-    if "SignReceipts" not in template.declared(release.folder / "workspace.yaml"):
-        return {}
     is_known, told = bool(_stored(account, identity)), settings.get("parameters", {}).get("SignReceipts")
     if is_known and told == "DISABLED":
         raise DeployError("SignReceipts cannot be disabled yet, because the runner already signs its reports (receipts) for this workspace. First export the "

@@ -1,14 +1,13 @@
-"""The parameters of a workspace's stack that follow from the control plane, the release and the workspace's document."""
+"""The parameters of a workspace's stack that follow from the control plane and the workspace's document."""
 
 import dataclasses
 import re
 from collections.abc import Sequence
 from typing import Any
 
-from . import DeployError, beside, changes, control_planes, kept_states, template, workspace_fields
+from . import DeployError, beside, changes, control_planes, kept_states, workspace_fields
 from .account import Account, say
 from .control_planes import ControlPlane
-from .release import Release
 
 # The reviewers that run in a function of the workspace.
 OWN_FUNCTION = ("anthropic", "openai-compatible")
@@ -58,33 +57,24 @@ def for_counting(spec: dict[str, Any], told: dict[str, Any]) -> dict[str, str]:
             "ReviewerCodePrefix": "some" if spec.get("reviewer", {}).get("binding") in OWN_FUNCTION else "", **told.get("parameters", {})}
 
 
-def derived(account: Account, release: Release, gate: dict[str, str], planes: list[ControlPlane], spec: dict[str, Any],
+def derived(account: Account, gate: dict[str, str], planes: list[ControlPlane], spec: dict[str, Any],
             told: dict[str, Any], live_states: Sequence[dict[str, str]] = ()) -> dict[str, str]:
     """The parameters in `told`, the settings of a workspace, with those that nobody should have to copy. `spec` is empty for a new workspace."""
-    given, declared = told.get("parameters", {}), template.declared(release.folder / "workspace.yaml")
-    found = dict(given)
-    # Releases 0.1 and 0.2, to which an installation can go back, lack these.
-    if "StateKey" in declared:
-        found |= state_key(spec, told)
+    given = told.get("parameters", {})
+    found = given | state_key(spec, told)
     # Once there is a document, the roles follow it, so a change of the settings reaches them only after a second person has accepted it.
     spec = spec or workspace_fields.given(told)
     kept = kept_states.parameters(spec)
-    if kept_states.STATE in declared:
-        found |= kept
-    if "BesideStateArns" in declared:
-        found |= beside.parameters(account.partition, list(live_states), kept_states.taken_characters(kept))
+    found |= kept | beside.parameters(account.partition, list(live_states), kept_states.taken_characters(kept))
     if estate := spec.get("estate"):
         found = {"EstatePlanRoleArn": estate["plan_role"], "EstateApplyRoleArn": estate["apply_role"]} | found
-    if "GateSecretArns" in declared:
-        found.setdefault("ManagesGate", "ENABLED" if spec.get("manages_gate") else "DISABLED")
-        own = dataclasses.replace(planes[0], parameters=gate)  # with the parameters that an update is about to set
-        denials = control_planes.denials(account, [own, *planes[1:]], found["ManagesGate"] == "ENABLED")
-        found |= {name: value for name, value in denials.items() if name in declared}
-    if "MappedPlanRoleArns" in declared:
-        for name, value in credentials(spec).items():
-            if len(found.setdefault(name, value)) > LONGEST:
-                raise DeployError(f"the parameter {name} would be longer than {LONGEST} characters: set it yourself in the workspace's `parameters`, using `*` "
-                                  "wildcards to shorten the list")
+    found.setdefault("ManagesGate", "ENABLED" if spec.get("manages_gate") else "DISABLED")
+    own = dataclasses.replace(planes[0], parameters=gate)  # with the parameters that an update is about to set
+    found |= control_planes.denials(account, [own, *planes[1:]], found["ManagesGate"] == "ENABLED")
+    for name, value in credentials(spec).items():
+        if len(found.setdefault(name, value)) > LONGEST:
+            raise DeployError(f"the parameter {name} would be longer than {LONGEST} characters: set it yourself in the workspace's `parameters`, using `*` "
+                              "wildcards to shorten the list")
     if given.get("ReviewerCodePrefix") or spec.get("reviewer", {}).get("binding") in OWN_FUNCTION:
         found.update(ReviewerCodeBucket=gate["CodeBucket"], ReviewerCodePrefix=gate["CodePrefix"], ReviewerArchitecture=gate["Architecture"])
     return found

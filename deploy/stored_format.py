@@ -1,24 +1,30 @@
 """The format of the stored data: which one a release reads, and the migration to it. Until that has ended, the control plane answers nobody."""
 
 import json
+import pathlib
 from collections.abc import Callable
 from typing import Any
 
 from . import DeployError, template
-from .release import Release
 
 NAME = "RecordFormat"
+# That of the releases which this installer installs.
+CURRENT = 9
 
 
 def of_stack(stack: dict[str, str]) -> int:
-    """The format that the deployed functions write, by the stack's parameters and outputs. It was a parameter from release 0.2 to 0.8."""
+    """The format that the deployed functions write. Release 0.1 does not state it."""
     return int(stack.get(NAME, 1))
 
 
-def of_release(release: Release) -> int | None:
-    """None for a release before 0.9."""
-    output = template.read((release.folder / "gate.yaml").read_text()).get("Outputs", {}).get(NAME)
-    return int(output["Value"]) if output else None
+def is_older(stack: dict[str, str]) -> bool:
+    """Whether there is a control plane, and bringing it to this release is an upgrade."""
+    return bool(stack) and of_stack(stack) < CURRENT
+
+
+def of_template(path: pathlib.Path) -> int:
+    """The newest format that the release with this template of the control plane reads."""
+    return max(map(int, template.read(path.read_text())["Parameters"].get(NAME, {}).get("AllowedValues", [1])))
 
 
 def migrate(functions: Any, outputs: dict[str, str], report: Callable[[int, int], object] = lambda documents, runs: None) -> None:

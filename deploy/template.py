@@ -33,7 +33,7 @@ def read(text: str) -> dict[str, Any]:
 
 
 def declared(path: pathlib.Path) -> set[str]:
-    """The parameters of a template. They tell its features, because an installation can go back to an earlier release."""
+    """The parameters of a template."""
     return set((_parsed(path.read_text()) or {}).get("Parameters", {}))
 
 

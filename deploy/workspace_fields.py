@@ -22,14 +22,10 @@ ID_PLACEHOLDER = "${workspace_id}"
 PULL_REQUEST_EXPIRY_SECONDS = 24 * 3600
 # With `on-merge`, a plan waits for its review without the lock. No installation allows more.
 ON_MERGE_EXPIRY_SECONDS = 7 * 24 * 3600
-# Database restores and cluster upgrades take hours, and stopping one costs more than waiting.
-APPLY_MINUTES = 6 * 60
-# The fields of `pull_requests` that are on in a new workspace, each with the first record format that has it.
-MERGE_RULES = {"propose_on_merge": 3, "reviewer_may_merge": 6, "reviewer_may_merge_bots": 7, "critical_needs_reason": 8}
-# The value of `pull_requests.apply` that new workspaces get, and the first record format that has it.
-ON_MERGE, ON_MERGE_FORMAT = "on-merge", 7
-# The first record format that has `old_state`.
-OLD_STATE_FORMAT = 7
+# The fields of `pull_requests` that are on in a new workspace. They let more be approved, so the control plane never assumes them.
+MERGE_RULES = ("propose_on_merge", "reviewer_may_merge", "reviewer_may_merge_bots")
+# The value of `pull_requests.apply` that new workspaces get.
+ON_MERGE = "on-merge"
 
 
 def with_defaults(defaults: dict[str, Any], own: dict[str, Any]) -> dict[str, Any]:
@@ -43,33 +39,34 @@ def with_id(told: dict[str, Any], identity: str) -> dict[str, Any]:
     return dict(json.loads(json.dumps(told).replace(ID_PLACEHOLDER, identity)))
 
 
-def in_format(told: dict[str, Any], record_format: int) -> dict[str, Any]:
-    """Leaves out `old_state` until it can be stored. `plangate repo init` writes it unasked, so it must not keep a workspace from being created."""
-    return {field: value for field, value in told.items() if field != "old_state" or record_format >= OLD_STATE_FORMAT}
-
-
 def given(told: dict[str, Any]) -> dict[str, Any]:
     """The fields that have a value."""
     return {field: told[field] for field in FIELDS if told.get(field) is not None}
 
 
+def differs(field: str, given_value: Any, stored: Any) -> bool:
+    """Whether a document contradicts the settings. The installer and the control plane add to `pull_requests`."""
+    if field == "pull_requests" and given_value and stored:
+        return any((stored.get(rule) or None) != (value or None) for rule, value in given_value.items())
+    return bool((stored or None) != (given_value or None))
+
+
 def allows_on_merge(spec: dict[str, Any]) -> bool:
     """Whether the settings have pull requests, and ask for nothing that `apply: on-merge` replaces."""
-    rules, has_reviewed_plans = spec.get("pull_requests") or {}, (spec.get("reviewer") or {}).get("reviewed_plans")
+    rules = spec.get("pull_requests") or {}
     if "apply" in rules:
         return bool(rules["apply"] == ON_MERGE)
-    return bool(rules and rules.get("propose_on_merge", True) and not has_reviewed_plans)
+    return bool(rules and rules.get("propose_on_merge", True))
 
 
-def for_new_workspace(spec: dict[str, Any], is_signed: bool, record_format: int, longest_expiry: int) -> dict[str, Any]:
+def for_new_workspace(spec: dict[str, Any], is_signed: bool, longest_expiry: int) -> dict[str, Any]:
     """Adds what a new workspace gets unless the settings say otherwise."""
-    spec = {"apply_minutes": APPLY_MINUTES} | spec
     if not spec.get("pull_requests"):
         return spec
 
-    rules: dict[str, Any] = {rule: True for rule, since in MERGE_RULES.items() if record_format >= since}
+    rules: dict[str, Any] = dict.fromkeys(MERGE_RULES, True)
     seconds = PULL_REQUEST_EXPIRY_SECONDS
-    if record_format >= ON_MERGE_FORMAT and allows_on_merge(spec):
+    if allows_on_merge(spec):
         del rules["propose_on_merge"]
         rules["apply"], seconds = ON_MERGE, ON_MERGE_EXPIRY_SECONDS
     expiry = {} if is_signed else {"plan_expiry_seconds": min(seconds, longest_expiry)}

@@ -47,6 +47,12 @@ Parameters:
     Description: >-
       OpenTofu and Terraform versions in the runner image, for example "opentofu 1.11.4,terraform 1.11.4". Unless this list is empty, the API warns about a
       workspace whose `engine` is not in it. `plangate-install` sets this.
+  # A parameter, because that is where the deployment tools of older releases look before they refuse a downgrade.
+  RecordFormat:
+    Type: String
+    Default: "9"
+    AllowedValues: ["9"]
+    Description: Version of the stored data that this release reads. It is not a setting, and has only this value.
   EarlierTaskDefinitions:
     Type: CommaDelimitedList
     Default: ""
@@ -2972,7 +2978,7 @@ Resources:
           PLANGATE_MACHINE_PLAN_ONLY: !Sub arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:stateMachine:${GateName}-plan-only
 
   # configure: carries out the changes of the configuration that a second person has accepted, and ends those that were rejected or have
-  # lapsed. Its input has no effect.
+  # lapsed. At an upgrade, it migrates the stored data.
   ConfigureRole:
     Type: AWS::IAM::Role
     Properties:
@@ -2994,6 +3000,14 @@ Resources:
             Condition:
               ForAnyValue:StringEquals: {dynamodb:EnclosingOperation: [TransactWriteItems]}
               ForAllValues:StringLike: {dynamodb:LeadingKeys: ["RUN#*", "CHAIN#run/*", "CHAIN#ws/*", "WS#*", "CHAIN#gate", "DOC#*", "GRANTED#*", "IDENTITY#*", "UNIQUE#*", "WORKSPACES", "CHANGES", "CHANGE#*", "ADMINISTRATORS"]}
+              "Null": {dynamodb:LeadingKeys: "false"}
+          - Sid: Migrate
+            Effect: Allow
+            Action: dynamodb:PutItem
+            Resource: !GetAtt MainTable.Arn
+            Condition:
+              ForAnyValue:StringEquals: {dynamodb:EnclosingOperation: [TransactWriteItems]}
+              ForAllValues:StringLike: {dynamodb:LeadingKeys: ["FORMAT", "PULL#*"]}
               "Null": {dynamodb:LeadingKeys: "false"}
           - Sid: CheckRunsLocksAndDocuments
             Effect: Allow
@@ -3028,9 +3042,9 @@ Resources:
             Effect: Allow
             Action: dynamodb:Query
             Resource: [!Sub "${MainTable.Arn}/index/lists", !Sub "${MainTable.Arn}/index/open"]
-          - Sid: StopCanceledRuns
+          - Sid: StopRunsThatAreCanceledOrUpgraded
             Effect: Allow
-            Action: states:StopExecution
+            Action: [states:StopExecution, states:DescribeExecution]
             Resource:
             - !Sub arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:execution:${GateName}-plan-only:*
             - !Sub arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:execution:${GateName}-applicable:*
@@ -5301,8 +5315,7 @@ Resources:
 Outputs:
   ApiUrl: {Value: !GetAtt Api.ApiEndpoint}
   ApiId: {Value: !Ref Api}
-  # The format of the stored data that this release reads. Installers compare it, and those of 0.6 to 0.8 find it by this name and refuse to downgrade.
-  RecordFormat: {Value: "9"}
+  RecordFormat: {Value: !Ref RecordFormat}
   ConsoleUrl: {Condition: HasConsole, Value: !GetAtt ConsoleApi.ApiEndpoint}
   DashboardName: {Condition: HasDashboard, Value: !Ref Dashboard}
   Table: {Value: !Ref MainTable}

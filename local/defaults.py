@@ -2,14 +2,13 @@
 
 from typing import Any
 
-from deploy import new_installation, onboard, record_format, workspace_access, workspace_fields
+from deploy import new_installation, onboard, workspace_access, workspace_fields
 
 from .slack import CHANNEL
 from .stack import ACCOUNT, REGION
 
-RECORD_FORMAT = max(record_format.READERS)
 PARAMETERS = new_installation.default_parameters()
-POLICY = new_installation.default_policy(RECORD_FORMAT)
+POLICY = new_installation.default_policy()
 # The parameters of a workspace's stack.
 ROLES = workspace_access.role_parameters("aws", ACCOUNT, workspace_access.aws_policy("aws", workspace_access.SUGGESTED_POLICY), [])
 
@@ -19,7 +18,7 @@ def workspace(identity: str, name: str, outputs: dict[str, str], entry: dict[str
     if "pull_requests" in entry:
         entry = entry | {"pull_requests": new_installation.REVIEW_RULES | entry["pull_requests"]}
     spec = onboard.document(identity, name, {"policy": "default", "slack": {"channel": CHANNEL}, **entry}, outputs, REGION)["spec"]
-    return workspace_fields.for_new_workspace(spec, False, RECORD_FORMAT, workspace_fields.ON_MERGE_EXPIRY_SECONDS)
+    return workspace_fields.for_new_workspace(spec, False, workspace_fields.ON_MERGE_EXPIRY_SECONDS)
 
 
 def announcement(*additions: str) -> list[str]:

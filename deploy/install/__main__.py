@@ -21,8 +21,7 @@ from .steps import Options, install
 def main(parser: argparse.ArgumentParser) -> None:
     """Asks for the settings if there are none, and installs."""
     parser.add_argument("--release", help="the URL or directory of a release, or a checkout to build (default: `release` in the settings file)")
-    parser.add_argument("--yes", action="store_true", help="do not ask for confirmation; keeps the record format, so that you can still downgrade")
-    parser.add_argument("--raise-format", action="store_true", help="upgrade the format of stored records without asking; afterwards you cannot downgrade")
+    parser.add_argument("--yes", action="store_true", help="do not ask for confirmation, also not before an upgrade")
     parser.add_argument("--unchecked", action="store_true", help="skip the preflight checks, and install despite problems in the settings file")
     parser.add_argument("--retire-runners", action="store_true", help="disallow earlier runner images; runs in progress that use them fail")
     parser.add_argument("--json", action="store_true", help="print who can approve and what is left to do as JSON, and everything else on standard error")
@@ -65,8 +64,7 @@ def _install(arguments: argparse.Namespace) -> dict[str, Any]:
         _add_workspaces(arguments)
     settings = load(arguments.settings)
     report.about["region"] = settings.region
-    options = Options(arguments.settings, arguments.release, arguments.yes, arguments.raise_format, arguments.unchecked, arguments.retire_runners,
-                      sample=not arguments.without_sample)
+    options = Options(arguments.settings, arguments.release, arguments.yes, arguments.unchecked, arguments.retire_runners, sample=not arguments.without_sample)
     return install(Account.of(settings.region, arguments.pause), settings, options)
 
 

@@ -16,8 +16,6 @@ from .checkout import Checkout
 
 JOURNAL_PREFIX = "bot/"
 WRITES_ON_REQUEST = "writes_on_request"
-# The first record format that can store it.
-WRITES_ON_REQUEST_FORMAT = 8
 # Dependabot and Renovate.
 DEPENDENCY_BOT_NAME = "(dependabot|renovate)(|bot|-bot|-github|-gitlab)"
 DEPENDENCY_BOT_ACCOUNTS = (("github.com", 49699333), ("github.com", 29139614))
@@ -57,21 +55,11 @@ def is_unanswered(spec: dict[str, Any]) -> bool:
     return any((account["host"].lower(), account["user"]) not in DEPENDENCY_BOT_ACCOUNTS for account in spec.get("forge", []))
 
 
-def _entry(settings: Settings, name: str, record_format: int) -> dict[str, Any] | None:
-    """What the record format can store of a bot's entry. The journal has only that, so the rest is written once the format is raised."""
-    if name not in settings.bots:
-        return None
-    return {field: value for field, value in settings.bots[name].items() if field != WRITES_ON_REQUEST or record_format >= WRITES_ON_REQUEST_FORMAT}
-
-
-def _fields(settings: Settings, journal: Journal, name: str, record_format: int, is_new: bool) -> dict[str, Any]:
+def _fields(settings: Settings, journal: Journal, name: str, is_new: bool) -> dict[str, Any]:
     """The fields to set in a bot's principal."""
     entry = settings.bots[name]
     forge = [{"host": forges.of_kind(settings, kind).host, "user": account["id"]} for kind, account in entry.items() if kind in forges.KINDS]
     fields = {"person": name, "bot": True, "forge": forge}
-    if record_format < WRITES_ON_REQUEST_FORMAT:
-        return fields
-
     answer = entry.get(WRITES_ON_REQUEST)
     if answer is None:
         return fields | {WRITES_ON_REQUEST: True} if is_new and is_unanswered(fields) else fields
@@ -80,37 +68,37 @@ def _fields(settings: Settings, journal: Journal, name: str, record_format: int,
     return fields if is_written else fields | {WRITES_ON_REQUEST: answer}
 
 
-def changed(settings: Settings, journal: Journal, record_format: int) -> list[str]:
+def changed(settings: Settings, journal: Journal) -> list[str]:
     """Which were removed from the settings, changed or added. In this order, because an account belongs to one principal."""
     known = sorted((key.removeprefix(JOURNAL_PREFIX) for key in journal.entries if key.startswith(JOURNAL_PREFIX)), key=lambda name: name in settings.bots)
-    return [name for name in dict.fromkeys([*known, *settings.bots]) if _entry(settings, name, record_format) != journal.entries.get(JOURNAL_PREFIX + name)]
+    return [name for name in dict.fromkeys([*known, *settings.bots]) if settings.bots.get(name) != journal.entries.get(JOURNAL_PREFIX + name)]
 
 
-def show(settings: Settings, journal: Journal, record_format: int) -> list[str]:
+def show(settings: Settings, journal: Journal) -> list[str]:
     """What `write` will do."""
     lines = []
-    for name in changed(settings, journal, record_format):
+    for name in changed(settings, journal):
         if name not in settings.bots:
             lines.append(f"- the bot {name}")
             continue
         is_new = JOURNAL_PREFIX + name not in journal.entries
         parts = [f"{kind} {account.get('login', 'account')} (ID {account['id']})" for kind, account in settings.bots[name].items() if kind in forges.KINDS]
-        if (answer := _fields(settings, journal, name, record_format, is_new).get(WRITES_ON_REQUEST)) is not None:
+        if (answer := _fields(settings, journal, name, is_new).get(WRITES_ON_REQUEST)) is not None:
             parts.append(f"its pull requests {'need' if answer else 'do not need'} two approvers (`{WRITES_ON_REQUEST}`)")
         lines.append(f"{'+' if is_new else '~'} the bot {name}, without permissions: {'; '.join(parts)}")
     return lines
 
 
-def write(settings: Settings, administrator: Administrator, journal: Journal, record_format: int, names: list[str]) -> None:
+def write(settings: Settings, administrator: Administrator, journal: Journal, names: list[str]) -> None:
     """Writes or deletes the principals of these changed bots."""
     for name in names:
-        bot, found = _entry(settings, name, record_format), administrator.ask("principal", "get", name, missing=True)
+        bot, found = settings.bots.get(name), administrator.ask("principal", "get", name, missing=True)
         is_person = bool(found) and not found["document"]["spec"].get("bot")
         if bot and is_person:
             raise DeployError(f"plangate already knows a person as `{name}`: choose another name under `bots` in the settings file")
 
         if bot:
-            is_done = documents.put(administrator, "principal", name, _fields(settings, journal, name, record_format, is_new=not found))
+            is_done = documents.put(administrator, "principal", name, _fields(settings, journal, name, is_new=not found))
         else:
             is_done = is_person or documents.delete(administrator, "principal", name)
         # A second administrator can accept it without another run of the installer, so a later removal from the settings must find it.

@@ -68,8 +68,8 @@ def about_grants(administrator: Administrator, settings: Settings, journal: Jour
             proposes = "propose" in grant["spec"]["actions"] and any(covers(grant["spec"], each.document | {"id": each.identity}) for each in connected)
             if job and ci_roles.is_own_grant(job, grant["id"]):
                 if proposes:
-                    step = "complete the changes above" if branches else "run `plangate-install --raise-format`"
-                    yield f"the job of any pull request in {job.repository} can still get unmerged files applied. To end that, {step} ({STEPS})"
+                    yield (f"the job of any pull request in {job.repository} can still get unmerged files applied. To end that, complete the changes above "
+                           f"({STEPS})")
             elif proposes:
                 yield (f"the grant `{grant['id']}` lets the bot `{bot}` propose applies. If the job of a pull request can assume its IAM role, authors can "
                        f"get unmerged files applied. Give your branch a role with `report-push`, then replace `propose` with `plan-pull-request` ({STEPS})")

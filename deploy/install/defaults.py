@@ -4,10 +4,10 @@ from .. import new_installation, workspace_fields
 from ..settings import Settings
 
 
-def show(settings: Settings, record_format: int) -> list[str]:
+def show(settings: Settings) -> list[str]:
     """The lines for the preview, each with the setting that changes it."""
     parameters = new_installation.switches(bool(settings.slack), settings.parameters) | settings.parameters
-    workspaces = [workspace_fields.for_new_workspace(settings.workspace(name), False, record_format, 0) for name in settings.workspaces]
+    workspaces = [workspace_fields.for_new_workspace(settings.workspace(name), False, 0) for name in settings.workspaces]
     pull_requests = [each["pull_requests"] for each in workspaces if each.get("pull_requests")]
     has_links = bool(settings.slack) and parameters[new_installation.REVIEW_LINKS] == "ENABLED"
 

@@ -12,8 +12,7 @@ def put(administrator: Administrator, kind: str, identity: str, fields: dict[str
     different = {name: value for name, value in fields.items() if document["spec"].get(name, []) != value}
     if not different:
         return True
-    # The API of an earlier release does not know `forge`, and that of release 0.2 requires `iam`.
-    document["spec"] |= {name: value for name, value in fields.items() if name in different or name == "iam"}
+    document["spec"] |= fields
     return bool(administrator.change(f"the {kind} `{identity}`", kind, "put", "-", *([] if found else ["--etag", "none"]), document=document))
 
 

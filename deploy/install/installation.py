@@ -1,4 +1,4 @@
-"""The steps that bring a control plane and its workspaces to the settings. `plangate-install` takes all of them, `make deploy` and `make onboard` one each.
+"""The steps that bring a control plane and its workspaces to the settings.
 
 Each step looks at what exists, so a command continues after an interruption.
 """
@@ -6,7 +6,7 @@ Each step looks at what exists, so a command continues after an interruption.
 import collections
 import dataclasses
 import pathlib
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from typing import Any
 
 from .. import (
@@ -21,8 +21,8 @@ from .. import (
     image,
     onboard,
     optional_parts,
-    record_format,
     stack_parameters,
+    stored_format,
     workspace_access,
     workspace_fields,
 )
@@ -32,7 +32,8 @@ from ..journal import Journal
 from ..release import Release
 from ..settings import Settings, save
 from ..template import Template
-from . import administrator, bots, defaults, github, gitlab, memory, people, renames, repositories, sign_in, slack, workspaces
+from . import administrator, bots, defaults, github, gitlab, memory, people, renames, repositories, retired_settings, sign_in, slack, workspaces
+from .direct_api import DirectApi
 from .progress import step
 from .to_do import ToDo
 from .workspaces import Workspace
@@ -74,14 +75,10 @@ class Installation:
     named_runs: list[str] = dataclasses.field(default_factory=list)
     # The settings from before Slack was left out of them.
     postponed_slack: Settings | None = None
-    # The options of `make deploy`. Its `retire_runners` spares runs in flight, unless it has `anyway`.
-    spares_runs: bool = False
-    anyway: bool = False
-    # The options of `make onboard`: its one workspace, whose existing document stays as it is, and another CLI or API.
+    # For the sample run: its one workspace, whose existing document stays as it is, and another CLI or API.
     only: str | None = None
     program: pathlib.Path | str | None = None
     api: str | None = None
-    # For the workspace of the installer's sample run.
     is_quiet: bool = False
 
     @property
@@ -106,6 +103,12 @@ class Installation:
         caller.waiting = self.held_changes
         return caller
 
+    def documents(self, kind: str) -> list[dict[str, Any]]:
+        """All documents of a kind, also before an upgrade."""
+        if stored_format.is_older(stack := self.stack()):
+            return DirectApi.of(self.account, stack).documents(kind)
+        return list(self.administrator().ask(kind, "list")["documents"])
+
     def runner_image(self, push: bool) -> dict[str, str]:
         """The parameter with the image for the present keys. Settings without engines name an image of their own."""
         if not self.engines:
@@ -113,17 +116,17 @@ class Installation:
         written = image.write(self.account, self.settings, self.release, self.stack(), self.engines)
         return {"RunnerImage": (ecr.push if push else ecr.name)(self.account, self.settings, written)}
 
-    def change_set(self, parameters: dict[str, str], keep_format: bool = True) -> changes.ChangeSet:
+    def change_set(self, parameters: dict[str, str]) -> changes.ChangeSet:
         """The change of the control plane, unless it takes something away."""
         settings = dataclasses.replace(self.settings, parameters=self.settings.parameters | sign_in.held_back(self.settings) | parameters)
-        deployment = gate.Deployment(self.account, settings, self.release, keep_format, has_slack=bool(self.settings.parameters.get(slack.TOKEN)))
+        deployment = gate.Deployment(self.account, settings, self.release, has_slack=bool(self.settings.parameters.get(slack.TOKEN)))
         found = changes.describe(self.cloudformation, settings.stack)
         deployment.upload()
         # After a key was compromised, runs in flight must not keep their image.
-        flying = None if self.retire_runners and not self.spares_runs else deployment.in_flight(found)
-        change_set = deployment.change_set(found, flying, self.retire_runners)
-        self.refuse(change_set, deployment.objections(change_set, flying, self.retire_runners))
-        if flying and flying.runs and not self.anyway and flying.runs != self.named_runs:
+        flying = None if self.retire_runners else deployment.in_flight(found)
+        change_set = deployment.change_set(found, flying)
+        self.refuse(change_set, deployment.objections(change_set, flying))
+        if flying and flying.runs and flying.runs != self.named_runs:
             self.named_runs = flying.runs
             say(f"{len(flying.runs)} runs are in progress and will continue: {', '.join(flying.runs[:5])}{' and more' if len(flying.runs) > 5 else ''}")
         return change_set
@@ -133,9 +136,7 @@ class Installation:
         objections = objections or [
             f"{each['LogicalResourceId']} would be replaced" for each in change_set.lost() if each["ResourceType"] in (*gate.KEEPERS, "AWS::KMS::Key")
             and (each.get("Replacement") == "True" or (each["Action"] == "Remove" and each["LogicalResourceId"] in ("GateKey", "DocumentKey")))]
-        if objections and self.anyway:
-            say("\n  ".join(["warning: this update breaks runs or leaves data behind:", *objections]))
-        elif objections:
+        if objections:
             changes.discard(self.cloudformation, change_set)
             raise DeployError("\n  ".join([f"the stack `{change_set.stack}` was not changed. Revert the setting that causes the following, or wait for the "
                                            "listed runs to finish:", *objections]))
@@ -158,13 +159,17 @@ class Installation:
 
     def find_workspaces(self, asks: bool) -> list[Workspace]:
         """Reads the workspaces, and recognizes the renamed ones. Returns those that the installer skips."""
-        found, skipped = workspaces.find(self.account, self.settings, self.release, self.administrator())
+        found, skipped = workspaces.find(self.account, self.settings, self.release, self.documents("workspace"))
         self.workspaces = renames.apply(self.settings, self.journal, found, asks, self.only)
         workspaces.fill_in_ids(self.workspaces)
-        stored_format = record_format.of_stack(self.stack())
-        for each in self.workspaces:
-            each.told = workspace_fields.in_format(each.told, stored_format)
         return skipped
+
+    def control_plane_changes(self) -> tuple[list[str], dict[str, str]]:
+        """What an update would do, and the parameters that it would set."""
+        change_set = self.change_set(self.runner_image(push=False))
+        # It is made again later, for the runs that are in flight then.
+        changes.discard(self.cloudformation, change_set)
+        return [f"control plane {self.settings.stack}:", *changes.show(change_set)] if change_set.pending else [], change_set.parameters
 
     def preview(self, asks: bool) -> list[str]:
         """What the installation would do. The change sets of workspaces are kept for it."""
@@ -172,15 +177,12 @@ class Installation:
         if administrator.is_missing(account, settings):
             lines.append(f"+ the role {administrator.name(settings)}, which {administrator.deployer(account)} can assume")
         if stack:
-            record_format.require_readable(stack, self.release)
-            change_set = self.change_set(self.runner_image(push=False))
-            # It is made again later, for the runs that are in flight then.
-            changes.discard(self.cloudformation, change_set)
-            lines += [f"control plane {settings.stack}:", *changes.show(change_set)] if change_set.pending else []
+            shown, parameters = self.control_plane_changes()
+            lines += shown
             administrator.permit(account, settings, stack["ApiId"])
             workspaces.report_skipped(self.find_workspaces(asks))
             self.planes = control_planes.find(account, settings.stack)
-            workspaces.each_of([each for each in self.workspaces if each.has_stack], lambda each: self.prepare(each, stack | change_set.parameters))
+            workspaces.each_of([each for each in self.workspaces if each.has_stack], lambda each: self.prepare(each, stack | parameters))
         else:
             template = self.template("gate.yaml", settings.parameters)
             days = str(template.values["ArchiveDays"])
@@ -192,12 +194,12 @@ class Installation:
         lines += workspaces.show(settings, self.journal, self.workspaces)
         lines += slack.show(account, settings, stack.get("GateKeyArn", ""))
         lines += [*github.show(account, settings), *gitlab.show(settings, self.journal), *sign_in.show(settings)]
-        stored_format = record_format.of_stack(stack) if stack else record_format.newest(self.release)
-        lines += repositories.show(account, settings, self.journal, self.workspaces, stored_format)
+        lines += repositories.show(account, settings, self.journal, self.workspaces)
         lines += [people.show(settings, self.journal, name) for name in people.changed(settings, self.journal)]
-        lines += bots.show(settings, self.journal, stored_format)
+        lines += bots.show(settings, self.journal)
+        lines += retired_settings.show(settings)
         lines += ["+ a sample run in the workspace try-out"] if not stack or SAMPLE in self.journal.entries else []
-        return lines + ([] if stack else defaults.show(settings, stored_format)) + self.cost(is_new=not stack)
+        return lines + ([] if stack else defaults.show(settings)) + self.cost(is_new=not stack)
 
     def template(self, name: str, parameters: dict[str, str]) -> Template:
         """A template of the release, as it would be deployed in this account."""
@@ -239,8 +241,8 @@ class Installation:
             f"raise the limit to 3008 MB, then remove {memory.PARAMETER} from {self.path}")
         return self.create()
 
-    def control_plane(self) -> None:
-        """The image contains keys of the stack, so a new stack, and one with new keys, is deployed twice."""
+    def control_plane(self, before_update: Callable[[], None] = lambda: None) -> None:
+        """Creates the stack if there is none, connects the services, and updates it."""
         account, settings = self.account, self.settings
         if administrator.is_missing(account, settings):
             administrator.create(account, settings)
@@ -249,6 +251,7 @@ class Installation:
             self.journal.write({SAMPLE: True})
             outputs = self.create()
             administrator.permit(account, settings, outputs["ApiId"])
+            stored_format.migrate(account.client("lambda"), outputs)
         if slack.show(account, settings, key := self.stack()["GateKeyArn"]):
             calls.begin("slack")
             step("connecting Slack")
@@ -256,16 +259,22 @@ class Installation:
                 self.postpone_slack()
             self.save()
         self.connect_services()
+        self.update(before_update)
+        github.import_key(account, settings, self.stack())
+        # The installer builds the image, so one that the settings still name would only mislead.
+        if self.engines and self.settings.parameters.pop("RunnerImage", None):
+            self.save()
+
+    def update(self, before: Callable[[], None] = lambda: None) -> None:
+        """The image contains keys of the stack, so a stack with new keys is deployed twice. `before` runs once the image is pushed."""
         calls.begin("image-and-update")
         keys = None
         while keys != (keys := self.stack()["OrderKeys"]):
-            if (change_set := self.change_set(self.runner_image(push=True))).pending:
+            pushed = self.runner_image(push=True)
+            before()
+            if (change_set := self.change_set(pushed)).pending:
                 step("updating the control plane")
-            gate.carry_out(account, change_set)
-        github.import_key(account, settings, self.stack())
-        # With the image of `make image` in the settings, `make deploy` would go back to it.
-        if self.engines and self.settings.parameters.pop("RunnerImage", None):
-            self.save()
+            gate.carry_out(self.account, change_set)
 
     def connect_services(self) -> None:
         """They need the URLs and the key of the stack, and add parameters for its next update."""
@@ -323,17 +332,10 @@ class Installation:
         workspaces.fill_in_ids(self.workspaces)
         # A correction frees its location for a new workspace.
         for workspace in sorted(done, key=lambda each: not each.document):
-            try:
-                if self.only:
-                    workspaces.register_once(self.account, self.settings, caller, workspace, self.is_quiet)
-                else:
-                    workspaces.register(self.account, self.settings, caller, self.journal, workspace)
-            except onboard.CommandFailed as refusal:
-                # The format is raised at the end of the installation, which has to get there.
-                if self.only or "records_of" not in (refusal.answer.get("error", {}).get("details") or {}):
-                    raise
-                say(f"`{workspace.name}` cannot be saved until the record format is upgraded: {refusal}")
-                self.waiting.append(f"the workspace {workspace.name}")
+            if self.only:
+                workspaces.register_once(self.account, self.settings, caller, workspace, self.is_quiet)
+            else:
+                workspaces.register(self.account, self.settings, caller, self.journal, workspace)
         if caller.waiting:
             say("\nA second administrator must accept these changes. Afterwards, run the installer again to update the workspaces' IAM roles:\n"
                 f"  plangate config accept {' '.join(caller.waiting)}")

@@ -23,8 +23,6 @@ from .to_do import ToDo
 from .workspaces import Workspace
 
 JOURNAL_PREFIX, TOOLS_ENTRY, ROLES_ENTRY = "repository/", "ci-release", "ci-branch-roles"
-# Older record formats cannot store the permissions `plan-pull-request` and `report-push`.
-BRANCH_ROLES_FORMAT = 7
 OWN_RUNNERS = "Its jobs then need runners with IAM roles of their own (docs/reference/custom-ci-jobs.md#use-a-server-that-aws-cannot-reach)"
 
 
@@ -48,11 +46,11 @@ def removed(settings: Settings, journal: Journal) -> list[str]:
     return [name for name in connected if name not in settings.repositories]
 
 
-def show(account: Account, settings: Settings, journal: Journal, workspaces: list[Workspace], record_format: int) -> list[str]:
+def show(account: Account, settings: Settings, journal: Journal, workspaces: list[Workspace]) -> list[str]:
     """What `Connector.connect_all` will do."""
     lines = [f"- the CI roles and the grants of {name}" for name in removed(settings, journal) if name.lower() not in map(str.lower, settings.repositories)]
     for name in settings.repositories:
-        before, wanted = connection(journal, name), _wanted(settings, journal, name, workspaces, record_format)
+        before, wanted = connection(journal, name), _wanted(settings, journal, name, workspaces)
         if wanted == before:
             continue
         forge = forges.of_repository(settings, name)
@@ -68,13 +66,12 @@ def show(account: Account, settings: Settings, journal: Journal, workspaces: lis
                              f"{OWN_RUNNERS}")
         trusted = f" ({wanted['subject']})" if "subject" in wanted else ""
         lines.append(f"  {sign} the IAM role {Job(name).role(settings)}, which only this repository's CI jobs can assume{trusted}")
-        allowed = "plan pull requests" if "branch_roles" in wanted else "propose"
-        lines.append(f"  {sign} its grant to read and {allowed} in: {', '.join(each.name for each in own) or '-'}")
+        lines.append(f"  {sign} its grant to read and plan pull requests in: {', '.join(each.name for each in own) or '-'}")
         lost = [each.name for each in workspaces if each.identity in before.get("workspaces", []) and each.identity not in wanted["workspaces"]]
         lines += [f"  - its grant in: {', '.join(lost)}, whose `pull_requests.repository` is another one now"] if lost else []
 
         present = before.get("branch_roles", {})
-        for branch in wanted.get("branch_roles", {}):
+        for branch in wanted["branch_roles"]:
             names = ", ".join(each.name for each in own if _branch_of(each, wanted) == branch) or "-"
             lines.append(f"  {'~' if branch in present else '+'} an IAM role for the jobs of {f'the branch {branch}' if branch else 'the default branch'}, "
                          f"with a grant to read, and to upload merges to: {names}")
@@ -93,7 +90,6 @@ class Connector:
     journal: Journal
     release: Release
     api: str
-    record_format: int
     workspaces: list[Workspace]
     # What GitHub tells the App of a repository, if it can be asked.
     read_as_app: Callable[[str], dict[str, Any] | None] = lambda _: None
@@ -122,7 +118,7 @@ class Connector:
         if not {"subject", "branch"} <= (before | settings.repositories[name]).keys():
             described = github.of_answers(forge, name, **told) if told else _describe(account, settings, forge, name)
             settings.repositories[name] = described | settings.repositories[name]
-        wanted, is_same_repository = _wanted(settings, journal, name, self.workspaces, self.record_format), True
+        wanted, is_same_repository = _wanted(settings, journal, name, self.workspaces), True
         if told and told["repository"]["full_name"].lower() == forge.path_of(name).lower():
             now, is_same_repository = subjects.settle(name, wanted, subjects.of_repository(**told), self.agrees)
             wanted = {field: value for field, value in wanted.items() if field != subjects.WITH_IDS} | now
@@ -154,7 +150,7 @@ class Connector:
             return forge.is_private()
 
         # First, so that a removal from the settings finds whatever an interruption leaves.
-        all_roles = before.get("branch_roles", {}) | wanted.get("branch_roles", {})
+        all_roles = before.get("branch_roles", {}) | wanted["branch_roles"]
         journal.write({JOURNAL_PREFIX + name: {field: value for field, value in wanted.items() if field != "workspaces"} | {"branch_roles": all_roles}})
         done = [ci_roles.remove(account, settings, self.administrator, Job(name, branch)) for branch in all_roles if branch not in wanted["branches"]]
         if not (self._write_roles(forge, name, wanted) and all(done)):
@@ -173,23 +169,16 @@ class Connector:
         # An administrator may have added to what the job can read, as Terragrunt's dependencies need.
         granted = [grant["spec"]["actions"] for grant in ci_roles.stored_grants(administrator, pull_requests)]
         reading = ["read", *(action for action in ("read-logs", "read-outputs") if granted and all(action in each for each in granted))]
-        has_principal = provide(pull_requests)
-        if "branch_roles" not in wanted:
-            return ci_roles.write_grants(administrator, pull_requests, ([*reading, "propose"], wanted["workspaces"])) and has_principal
-
-        done = []
+        # First, and whoever has yet to accept the other roles: until release 0.6, this one had `propose`.
+        done = [provide(pull_requests), ci_roles.write_grants(administrator, pull_requests, ([*reading, "plan-pull-request"], wanted["workspaces"]))]
         for branch, own in wanted["branch_roles"].items():
             # A job has to read a workspace of `plangate.yaml` to see that it belongs to another branch.
             others = [each for each in wanted["workspaces"] if each not in own]
             done.append(provide(Job(name, branch)))
             done.append(ci_roles.write_grants(administrator, Job(name, branch), ([*reading, "report-push"], own), (["read"], others)))
 
-        # Merges go on throughout an upgrade: the jobs change to roles that work, and only then does the old one lose `propose`.
-        if not all(done) and any("propose" in each for each in granted):
-            return False
         self.upload_tools({pull_requests.arn(account, settings): {branch: Job(name, branch).arn(account, settings) for branch in wanted["branch_roles"]}})
-        done.append(ci_roles.write_grants(administrator, pull_requests, ([*reading, "plan-pull-request"], wanted["workspaces"])))
-        return has_principal and all(done)
+        return all(done)
 
     def disconnect(self, name: str) -> bool:
         """Returns whether the roles and the grants of a repository are gone."""
@@ -225,7 +214,7 @@ def _branch_of(workspace: Workspace, repository: dict[str, Any]) -> str:
     return str(workspace.told["pull_requests"].get("branch") or repository.get("branch", ""))
 
 
-def _wanted(settings: Settings, journal: Journal, name: str, workspaces: list[Workspace], record_format: int) -> dict[str, Any]:
+def _wanted(settings: Settings, journal: Journal, name: str, workspaces: list[Workspace]) -> dict[str, Any]:
     """What was looked up once stays, so that a role never follows a name to another repository."""
     known = {field: value for field, value in (connection(journal, name) | settings.repositories[name]).items() if field in ("subject", "branch")}
     # It belongs to the stored subject, and not to one that somebody has written since.
@@ -235,8 +224,7 @@ def _wanted(settings: Settings, journal: Journal, name: str, workspaces: list[Wo
     own = workspaces_of(name, workspaces)
     branches = sorted({_branch_of(each, known) for each in own} or {known.get("branch", "")})
     wanted = known | {"branches": branches, "workspaces": sorted(each.identity for each in own)}
-    if record_format >= BRANCH_ROLES_FORMAT:
-        wanted["branch_roles"] = {branch: sorted(each.identity for each in own if _branch_of(each, known) == branch) for branch in branches}
+    wanted["branch_roles"] = {branch: sorted(each.identity for each in own if _branch_of(each, known) == branch) for branch in branches}
     return wanted
 
 

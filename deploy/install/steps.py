@@ -6,7 +6,7 @@ import sys
 import time
 from typing import Any
 
-from .. import DeployError, calls, changes, citations, control_planes, dist, gate, image, migrated_states, onboard, prices, record_format, workspace_fields
+from .. import DeployError, calls, changes, citations, control_planes, dist, image, migrated_states, onboard, prices, stored_format, wheel
 from ..account import Account, agreed, say
 from ..container import engines
 from ..journal import Journal
@@ -33,11 +33,14 @@ from . import (
     renames,
     report,
     repositories,
+    retired_settings,
     sign_in,
     signer_roles,
     slack,
     summary,
     unanswered_bots,
+    upgrade,
+    upgrade_checks,
     workflows,
     workspaces,
 )
@@ -53,7 +56,6 @@ class Options:
     path: pathlib.Path
     release: str | None
     yes: bool
-    raise_format: bool
     unchecked: bool
     retire_runners: bool = False
     sample: bool = True
@@ -69,7 +71,7 @@ def _report(found: dict[str, bool], path: pathlib.Path, unchecked: bool) -> None
 
 def _name_mistakes(one: Installation, unchecked: bool) -> None:
     """Prints what will not work as the settings say."""
-    policies = [each["id"] for each in one.administrator().ask("policy", "list")["documents"]] if one.stack() else []
+    policies = [each["id"] for each in one.documents("policy")] if one.stack() else []
     _report(dict(mistakes.find(one.account, one.settings, one.journal, one.workspaces, policies)), one.path, unchecked)
 
 
@@ -110,28 +112,11 @@ def _connect_repositories(one: Installation, options: Options) -> None:
     def agrees(question: str) -> bool:
         return not options.yes and sys.stdin.isatty() and agreed(question, "yes")
 
-    connector = repositories.Connector(one.account, one.settings, one.administrator(), one.journal, one.release, stack["ApiId"], record_format.of_stack(stack),
-                                       one.workspaces, read_as_app, agrees)
+    connector = repositories.Connector(one.account, one.settings, one.administrator(), one.journal, one.release, stack["ApiId"], one.workspaces,
+                                       read_as_app, agrees)
     one.waiting = [each for each in one.waiting if each not in names] + connector.connect_all()
     one.to_do += [each for each in connector.to_do if each not in one.to_do]
     one.save()
-
-
-def _record_format(one: Installation, options: Options) -> None:
-    """Raises the format if the person agrees."""
-    old, new = record_format.of_stack(one.stack()), record_format.newest(one.release)
-    if old >= new:
-        return
-    step("record format")
-    say(record_format.offer(old, new))
-    if lines := repositories.show(one.account, one.settings, one.journal, one.workspaces, new):
-        say("\n".join(["It also makes these changes:", *lines]))
-    if options.raise_format or (not options.yes and sys.stdin.isatty() and agreed("Upgrade the record format?", "yes")):
-        gate.carry_out(one.account, one.change_set({}, keep_format=False))
-        if lines:
-            _connect_repositories(one, options)
-    else:
-        say("The record format is unchanged, so you can still downgrade. To upgrade the format later: plangate-install --raise-format")
 
 
 def wait_for_stacks(account: Account, name: str) -> None:
@@ -147,8 +132,8 @@ def wait_for_stacks(account: Account, name: str) -> None:
         time.sleep(account.pause)
 
 
-def _begin(account: Account, settings: Settings, options: Options) -> Installation:
-    """Checks the account, and gets release and engines."""
+def _begin(account: Account, settings: Settings, options: Options) -> Installation | None:
+    """Checks the account, and gets release and engines. None if it has gone back to the previous release instead."""
     calls.begin("account")
     step(f"checking the account {account.number}, {account.region}, as {administrator.deployer(account)}")
     if not settings.image.get("engines") and "RunnerImage" not in settings.parameters:
@@ -185,7 +170,16 @@ def _begin(account: Account, settings: Settings, options: Options) -> Installati
             image.require_contents(found, processor, settings.image.get("programs", []), settings.image_has_libraries)
         return found
 
+    def goes_back(template: pathlib.Path, version: str) -> bool:
+        if stored_format.of_template(template) >= stored_format.CURRENT:
+            return False
+        upgrade.go_back(account, settings, journal, version, options.yes)
+        save(dataclasses.replace(settings, release=source or ""), options.path)
+        return True
+
     if root := dist.checkout(source):
+        if goes_back(root / "infra/gate.yaml", wheel.version(root)):
+            return None
         programs = check(root / "infra/gate.yaml", root / "statemachine/run.asl.json", processor)
         calls.begin("release")
         step("building the release")
@@ -195,6 +189,8 @@ def _begin(account: Account, settings: Settings, options: Options) -> Installati
         step(f"fetching the release {source}")
         release, source = dist.take(source, processor)
         dist.require_known(release.manifest["version"])
+        if goes_back(release.folder / "gate.yaml", release.manifest["version"]):
+            return None
         programs = check(release.folder / "gate.yaml", release.folder / "run.asl.json", release.manifest["architecture"])
     if programs:
         image.require_runner(release.folder / "plangate-runner", release.manifest["architecture"], settings.image.get("programs", []),
@@ -208,40 +204,21 @@ def _begin(account: Account, settings: Settings, options: Options) -> Installati
 
 def install(account: Account, settings: Settings, options: Options) -> dict[str, Any]:
     """The whole of `plangate-install`. Returns the result for `--json`."""
-    one = _begin(account, settings, options)
-    calls.begin("preview")
-    step(f"changes to be made by plangate {one.release.told}")
+    if not (one := _begin(account, settings, options)):
+        return {}
+    upgrade.resume(one, options.yes)
+    upgrade_checks.require(one)
+    is_new = not one.stack()
     try:
-        accounts = logins.resolve(one.settings, one.journal)
-        lines = one.preview(asks=not options.yes and sys.stdin.isatty()) + accounts
-        say("\n".join(lines) or "nothing")
-        _name_mistakes(one, options.unchecked)
-        is_new = not one.stack()
-        if not options.unchecked:
-            checks.require_room(account, one.new_templates(is_new))
-        confirm(options.yes or not lines)
-        save(one.settings, options.path)
-        calls.begin("control-plane")
-        if is_new and not options.unchecked:
-            uploads.require(account, settings.stack)
-        logins.remember(one.settings, one.journal)
-        if lines:
-            one.control_plane()
-        calls.begin("workspaces")
-        step(f"workspaces: {some_of([each.name for each in one.workspaces]) or 'none'}")
-        one.all_workspaces()
+        has_changes = _confirm(one, options, is_new)
+        with upgrade.unfrozen_after_refusal(one):
+            _deploy(one, options, is_new, has_changes)
+            _connect(one, options)
+            upgrade.finish(one)
     except DeployError:
         one.discard_change_sets()
         raise
-    renames.remember(one.settings, one.journal)
-    stack = one.stack()
-    environment.write(account.region, stack)
-    calls.begin("prices")
-    _store_prices(one, stack)
-    calls.begin("people")
-    _write_people(one, stack)
-    github_trial.try_github(one)
-    _connect_repositories(one, options)
+
     calls.begin("sample-run")
     _restore_sample_control(one)
     # It stays due until the first installation has got here, however often that was interrupted.
@@ -251,12 +228,61 @@ def install(account: Account, settings: Settings, options: Options) -> dict[str,
         _sample_run(one, options)
     else:
         calls.steps[-1].shortfall = (NOT_TRIED, "Only a first installation plays it.")
-    calls.begin("record-format")
-    _record_format(one, options)
     calls.begin("summary")
     _answer_for_bots(one, options)
     _settle_states(one, options)
     return _conclude(one, is_new)
+
+
+def _confirm(one: Installation, options: Options, is_new: bool) -> bool:
+    """Shows the changes, and ends the command unless the person agrees. Returns whether there are any."""
+    calls.begin("preview")
+    step(f"changes to be made by plangate {one.release.told}")
+    accounts = logins.resolve(one.settings, one.journal)
+    lines = one.preview(asks=not options.yes and sys.stdin.isatty()) + accounts + upgrade.show(one)
+    say("\n".join(lines) or "nothing")
+    _name_mistakes(one, options.unchecked)
+    if not options.unchecked:
+        checks.require_room(one.account, one.new_templates(is_new))
+    confirm(options.yes or not lines)
+    save(one.settings, options.path)
+    return bool(lines)
+
+
+def _deploy(one: Installation, options: Options, is_new: bool, has_changes: bool) -> None:
+    """The stacks of the control plane and the workspaces. Until the migration only the first has changed, so the previous release can come back."""
+    calls.begin("control-plane")
+    is_upgrade = stored_format.is_older(one.stack())
+    if is_new and not options.unchecked:
+        uploads.require(one.account, one.settings.stack)
+    logins.remember(one.settings, one.journal)
+    if has_changes:
+        one.control_plane(before_update=lambda: upgrade.freeze(one))
+    if is_upgrade:
+        upgrade.migrate(one)
+
+    calls.begin("workspaces")
+    if retired_settings.remove(one.settings, one.journal) or is_upgrade:
+        one.save()
+        # The preview has read settings and documents that have changed since.
+        one.discard_change_sets()
+        one.find_workspaces(asks=False)
+    upgrade.follow_migration(one)
+    step(f"workspaces: {some_of([each.name for each in one.workspaces]) or 'none'}")
+    one.all_workspaces()
+    renames.remember(one.settings, one.journal)
+
+
+def _connect(one: Installation, options: Options) -> None:
+    """Prices, people and repositories."""
+    stack = one.stack()
+    environment.write(one.account.region, stack)
+    calls.begin("prices")
+    _store_prices(one, stack)
+    calls.begin("people")
+    _write_people(one, stack)
+    github_trial.try_github(one)
+    _connect_repositories(one, options)
 
 
 def _store_prices(one: Installation, stack: dict[str, str]) -> None:
@@ -269,35 +295,33 @@ def _store_prices(one: Installation, stack: dict[str, str]) -> None:
 
 def _write_people(one: Installation, stack: dict[str, str]) -> None:
     """Before the first apply, new people and bots need no second administrator."""
-    stored_format = record_format.of_stack(stack)
-
     def changed() -> list[str]:
-        return [*people.changed(one.settings, one.journal), *bots.changed(one.settings, one.journal, stored_format)]
+        return [*people.changed(one.settings, one.journal), *bots.changed(one.settings, one.journal)]
 
     if names := changed():
-        changed_bots = bots.changed(one.settings, one.journal, stored_format)
+        changed_bots = bots.changed(one.settings, one.journal)
         step(f"people and bots: {some_of(names)}" if changed_bots else f"people: {some_of(names)}")
         people.write(one.account, one.settings, one.administrator(), one.journal, stack["ApiId"])
-        bots.write(one.settings, one.administrator(), one.journal, stored_format, changed_bots)
+        bots.write(one.settings, one.administrator(), one.journal, changed_bots)
         one.waiting += changed()
 
 
 def _answer_for_bots(one: Installation, options: Options) -> None:
-    """Asks which bots write on request, and stores the answers. It follows the record format, because older formats cannot store them."""
-    stored_format, caller = record_format.of_stack(one.stack()), one.administrator()
-    unanswered = unanswered_bots.find(caller, one.settings, stored_format)
+    """Asks which bots write on request, and stores the answers."""
+    caller = one.administrator()
+    unanswered = unanswered_bots.find(caller, one.settings)
     if unanswered and not options.yes and sys.stdin.isatty():
-        unanswered = unanswered_bots.ask(caller, one.settings, unanswered, stored_format)
+        unanswered = unanswered_bots.ask(caller, one.settings, unanswered)
         one.save()
-    one.to_do += unanswered_bots.left_to_do(one.settings, one.path, unanswered, stored_format)
+    one.to_do += unanswered_bots.left_to_do(one.settings, one.path, unanswered)
 
     def due() -> list[str]:
         # Writing a bot that already waits would ask the second administrator twice.
-        return [name for name in bots.changed(one.settings, one.journal, stored_format) if name not in one.waiting]
+        return [name for name in bots.changed(one.settings, one.journal) if name not in one.waiting]
 
     if names := due():
         step(f"bots: {some_of(names)}")
-        bots.write(one.settings, caller, one.journal, stored_format, names)
+        bots.write(one.settings, caller, one.journal, names)
         one.waiting += due()
 
 
@@ -317,7 +341,7 @@ def _settle_states(one: Installation, options: Options) -> None:
     if names and not options.yes and sys.stdin.isatty() and (answer := new_roots.ask(names)):
         for name in names:
             one.settings.workspaces[name].update(answer)
-            if workspace_fields.in_format(answer, record_format.of_stack(one.stack())).get("old_state"):
+            if answer.get("old_state"):
                 caller.set_fields(undecided[name], answer)
         one.save()
         names = []

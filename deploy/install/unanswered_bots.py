@@ -1,6 +1,5 @@
 """Asks whether a stored bot writes what a person asks for. Only an administrator knows that, so the installer never assumes an answer."""
 
-import json
 import os
 import pathlib
 import shlex
@@ -11,25 +10,22 @@ from ..account import say
 from ..onboard import Administrator
 from ..settings import Settings
 from . import bots, documents, to_do
-from .bots import WRITES_ON_REQUEST, WRITES_ON_REQUEST_FORMAT
+from .bots import WRITES_ON_REQUEST
 from .to_do import ToDo
 
 GUIDE = "docs/guides/bots.md"
 
 
-def find(administrator: Administrator, settings: Settings, record_format: int) -> list[dict[str, Any]]:
-    """The principals without an answer. An answer in the settings counts once it can be stored, even if a second administrator has yet to accept it."""
+def find(administrator: Administrator, settings: Settings) -> list[dict[str, Any]]:
+    """The principals without an answer. An answer in the settings counts, even if a second administrator has yet to accept it."""
     def is_in_settings(principal: dict[str, Any]) -> bool:
-        return record_format >= WRITES_ON_REQUEST_FORMAT and WRITES_ON_REQUEST in settings.bots.get(principal["id"], {})
+        return WRITES_ON_REQUEST in settings.bots.get(principal["id"], {})
 
     return [each for each in administrator.ask("principal", "list")["documents"] if bots.is_unanswered(each["spec"]) and not is_in_settings(each)]
 
 
-def ask(administrator: Administrator, settings: Settings, principals: list[dict[str, Any]], record_format: int) -> list[dict[str, Any]]:
+def ask(administrator: Administrator, settings: Settings, principals: list[dict[str, Any]]) -> list[dict[str, Any]]:
     """Puts each answer into the settings, or into the principal of a bot that they do not list. Returns the principals that stay unanswered."""
-    if record_format < WRITES_ON_REQUEST_FORMAT:
-        return principals
-
     left = []
     for principal in principals:
         # Only `plangate config apply` can change a document that has a source.
@@ -55,18 +51,10 @@ def _read_answer(principal: dict[str, Any]) -> bool | None:
             return answers[answer]
 
 
-def left_to_do(settings: Settings, path: pathlib.Path, principals: list[dict[str, Any]], record_format: int) -> Iterator[ToDo]:
+def left_to_do(settings: Settings, path: pathlib.Path, principals: list[dict[str, Any]]) -> Iterator[ToDo]:
     """The question about each bot, with the way to answer it."""
-    raise_format = [to_do.with_settings("plangate-install", path, "--raise-format")] if record_format < WRITES_ON_REQUEST_FORMAT else []
-    first = "Upgrade the record format first. Then add" if raise_format else "Add"
     for principal in principals:
         name, entry = principal["id"], settings.bots.get(principal["id"])
-        if entry and WRITES_ON_REQUEST in entry:
-            text = (f"The pull requests of the bot `{name}` need two approvers until `\"{WRITES_ON_REQUEST}\": {json.dumps(entry[WRITES_ON_REQUEST])}` "
-                    "is stored. Upgrade the record format to store it")
-            yield ToDo("answer-for-bot", text, tuple(raise_format))
-            continue
-
         if principal.get("source"):
             way, commands = f"`{WRITES_ON_REQUEST}: true` or `false` to its principal in your configuration directory", []
         elif entry:
@@ -74,5 +62,4 @@ def left_to_do(settings: Settings, path: pathlib.Path, principals: list[dict[str
             commands = [to_do.with_settings("plangate-install", path)]
         else:
             way, commands = f"`{WRITES_ON_REQUEST}: true` or `false` to its principal", [f"plangate principal edit {shlex.quote(name)}"]
-        yield ToDo("answer-for-bot", f"{_question(principal)} Until you answer, its pull requests need two approvers. {first} {way}",
-                   (*raise_format, *commands))
+        yield ToDo("answer-for-bot", f"{_question(principal)} Until you answer, its pull requests need two approvers. Add {way}", tuple(commands))

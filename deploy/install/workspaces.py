@@ -47,9 +47,9 @@ class Workspace:
         return {self.identity, self.name if "engine" in self.told else ""} - {""}
 
 
-def find(account: Account, settings: Settings, release: Release, administrator: onboard.Administrator) -> tuple[list[Workspace], list[Workspace]]:
-    """The workspaces of a complete control plane: those that the installer manages, and those that it skips."""
-    documents = {each["id"]: each for each in administrator.ask("workspace", "list")["documents"]}
+def find(account: Account, settings: Settings, release: Release, stored: list[dict[str, Any]]) -> tuple[list[Workspace], list[Workspace]]:
+    """The workspaces of a complete control plane: those that the installer manages, and those that it skips. `stored` are all documents."""
+    documents = {each["id"]: each for each in stored}
     declared = template.declared(release.folder / "workspace.yaml") - {"GateName", "ManagesGate"}
     found, skipped = [], []
     for tags, stack in onboard.stacks(account.client("cloudformation"), settings.stack):
@@ -233,12 +233,12 @@ def register(account: Account, settings: Settings, administrator: onboard.Admini
     receipt_keys.store(account, workspace.identity, workspace.outputs)
     if fields := new_fields(settings, journal, workspace):
         administrator.set_fields(workspace.identity, fields)
+    if workspace.document and any(workspace.spec[f"{phase}_role"] != workspace.outputs[f"{phase.capitalize()}RoleArn"] for phase in ("plan", "apply")):
+        onboard.update_roles(administrator, administrator.ask("workspace", "get", workspace.identity)["document"], workspace.outputs)
 
 
 def register_once(account: Account, settings: Settings, administrator: onboard.Administrator, workspace: Workspace, quiet: bool) -> None:
-    """Writes the first document of a workspace, also of a deleted one. A document that exists follows only a rename."""
-    if workspace.is_being_renamed:
-        administrator.set_fields(workspace.identity, {"name": workspace.name})
+    """Writes the first document of a workspace, also of a deleted one. A document that exists follows only new roles."""
     onboard.register(account, settings, administrator, workspace.name, workspace.identity, workspace.told, workspace.outputs, quiet)
 
 

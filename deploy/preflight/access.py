@@ -40,6 +40,7 @@ OUTSIDE = (
     ("", "s3:::{gate}-code-{account}-{region}", "CreateBucket ListBucket PutBucketPolicy PutBucketVersioning PutBucketPublicAccessBlock"),
     ("", "s3:::{gate}-code-{account}-{region}/releases/*", "GetObject PutObject"),
     ("", "iam::{account}:role/{gate}-administrator", "CreateRole TagRole GetRole PutRolePolicy ListRolePolicies"),
+    ("", "lambda:{region}:{account}:function:{gate}-configure", "InvokeFunction"),
     ("", "ssm:{region}:{account}:parameter/plangate/ws-0000000000000000/sample", "PutParameter DeleteParameter"),
 )
 # What deploy/container/ecr.py calls.

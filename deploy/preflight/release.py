@@ -35,7 +35,7 @@ def state_machine(target: Target) -> Iterator[Finding]:
 
 
 def engines(settings: Settings) -> Iterator[Finding]:
-    """The engine files are those of the settings. `make deploy` does not need them, but `make image` does."""
+    """The engine files are those of the settings."""
     given = settings.image.get("engines", [])
     if not given:
         yield note("`image.engines` is empty.", "Add an OpenTofu or Terraform version (docs/operate/settings.md#settings)")

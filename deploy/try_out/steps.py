@@ -12,13 +12,13 @@ from typing import Any
 from .. import DeployError, calls, changes, errors
 from ..account import Account, say
 from ..causes import Cause
-from ..install.workspace_only import take_in
 from ..onboard import ELSEWHERE, Administrator, CommandFailed, complete
 from ..preflight.findings import ERRORS
 from ..release import Release
 from ..settings import Settings
 from . import controls, diagnosis, logs, sample
 from .diagnosis import Fault
+from .workspace import take_in
 
 NAME = "try-out"
 ACTIONS = ["read", "read-logs", "propose", "destroy", "approve"]

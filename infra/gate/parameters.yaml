@@ -26,6 +26,12 @@ RunnerEngines:
   Description: >-
     OpenTofu and Terraform versions in the runner image, for example "opentofu 1.11.4,terraform 1.11.4". Unless this list is empty, the API warns about a
     workspace whose `engine` is not in it. `plangate-install` sets this.
+# A parameter, because that is where the deployment tools of older releases look before they refuse a downgrade.
+RecordFormat:
+  Type: String
+  Default: "9"
+  AllowedValues: ["9"]
+  Description: Version of the stored data that this release reads. It is not a setting, and has only this value.
 EarlierTaskDefinitions:
   Type: CommaDelimitedList
   Default: ""

@@ -13,7 +13,7 @@ Schema = dict[str, Any]
 TYPES = {str: "string", dict: "object", list: "array", int: "integer", bool: "boolean"}
 STRING: Schema = {"type": "string"}
 # Set by the installer, from the release and from the runs in flight.
-OWN_PARAMETERS = ["GateName", "CodeBucket", "CodePrefix", "Architecture", "EarlierTaskDefinitions", "RunnerEngines", "RecordFormat"]
+OWN_PARAMETERS = ["GateName", "CodeBucket", "CodePrefix", "Architecture", "EarlierTaskDefinitions", "RunnerEngines"]
 
 
 def text(pattern: str, message: str) -> Schema:
