@@ -1,5 +1,6 @@
 """The bots of the settings, which open pull requests. Each gets a principal with its GitHub or GitLab account, and no permission."""
 
+import copy
 import pathlib
 import re
 from typing import Any
@@ -92,7 +93,8 @@ def show(settings: Settings, journal: Journal) -> list[str]:
 def write(settings: Settings, administrator: Administrator, journal: Journal, names: list[str]) -> None:
     """Writes or deletes the principals of these changed bots."""
     for name in names:
-        bot, found = settings.bots.get(name), administrator.ask("principal", "get", name, missing=True)
+        # A copy, or the journal would already have an answer that is added to the settings later.
+        bot, found = copy.copy(settings.bots.get(name)), administrator.ask("principal", "get", name, missing=True)
         is_person = bool(found) and not found["document"]["spec"].get("bot")
         if bot and is_person:
             raise DeployError(f"plangate already knows a person as `{name}`: choose another name under `bots` in the settings file")

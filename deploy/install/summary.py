@@ -175,9 +175,6 @@ class Summary:
             yield ToDo("start-empty", f"There is no state at the location of {names(empty)}. If that is the wrong location, correct it "
                        f"(docs/guides/repo-init.md#correct-a-location). If they were never applied, {who} them start empty{place}",
                        ("plangate repo adopt --empty",))
-        if unprotected := [each for each in self.workspaces if self._awaits_unrecorded_state(each)]:
-            yield ToDo("migrate-states", f"Migrate the states of {names(unprotected)} before you approve a run (docs/guides/migrating.md). Until the "
-                       "record format is upgraded and the installer has run again, plangate does not refuse a run that creates everything again")
         if waiting := at("awaiting-state", "adopted"):
             commands = ["plangate repo adopt --verify"]
             if not all(map(_has_adopter, waiting)):
@@ -187,12 +184,6 @@ class Summary:
         elif verified := at("verified"):
             yield ToDo("retire-states", f"Retire the old states of {names(verified)}, so that your previous tool cannot apply{place}",
                        ("plangate repo retire",))
-
-    def _awaits_unrecorded_state(self, workspace: Workspace) -> bool:
-        """Whether the workspace was just created without its `old_state`, because of the record format."""
-        is_new = any(each.identity == workspace.identity and not each.has_stack for each in self.one.workspaces)
-        wanted = self.one.settings.workspaces.get(workspace.name, {}).get("old_state")
-        return is_new and bool(wanted) and not workspace.spec.get("old_state") and not self.migrations.get(workspace.name)
 
     def _first_use(self) -> Iterator[ToDo]:
         """How the installation gets to its first apply."""

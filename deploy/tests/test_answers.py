@@ -21,10 +21,10 @@ ENGINE, NEWER = ({"name": "opentofu", "version": version} for version in ("1.11.
 SETTINGS = {"region": "eu-central-1", "stack": "gate", "parameters": {}, "image": {"engines": [ENGINE]}}
 
 
-@pytest.mark.parametrize(("value", "count"), [("1", 3), ("yes", 3), ("0", 0), ("no", 0), ("False", 0)])
+@pytest.mark.parametrize(("value", "count"), [("1", 2), ("yes", 2), ("0", 0), ("no", 0), ("False", 0)])
 def test_an_option_of_make_can_be_switched_off(value, count):
-    recipe = subprocess.check_output(["make", "-n", "-o", "setup", "install", *(f"{name}={value}" for name in ("YES", "RAISE_FORMAT", "UNCHECKED"))], cwd=ROOT)
-    assert sum(each in recipe for each in (b"--yes", b"--raise-format", b"--unchecked")) == count
+    recipe = subprocess.check_output(["make", "-n", "-o", "setup", "install", *(f"{name}={value}" for name in ("YES", "UNCHECKED"))], cwd=ROOT)
+    assert sum(each in recipe for each in (b"--yes", b"--unchecked")) == count
 
 
 @pytest.mark.parametrize("encoding", ["utf-8", "utf-8-sig", "utf-16"])

@@ -21,11 +21,11 @@ def github(tmp_path, monkeypatch):
         yield fake
 
 
-def install(github, plangate, journal, record_format=8, **told):
+def install(github, plangate, journal, **told):
     settings = settings_for(github, **told)
     logins.resolve(settings, journal)
-    preview = bots.show(settings, journal, record_format)
-    bots.write(settings, plangate, journal, record_format, bots.changed(settings, journal, record_format))
+    preview = bots.show(settings, journal)
+    bots.write(settings, plangate, journal, bots.changed(settings, journal))
     return [line[0] for line in preview]
 
 
@@ -70,17 +70,16 @@ def answer_of(plangate, name="coder"):
     return plangate.documents["principal", name]["spec"].get("writes_on_request")
 
 
-@pytest.mark.parametrize(("name", "told", "record_format", "stored"), [
-    ("coder", entry(), 8, True), ("coder", entry(writes_on_request=False), 8, False), ("renovate-agent", entry(), 8, True),
-    ("renovate-bot", entry(), 8, None), ("updates", entry(49699333), 8, None), ("renovate", entry(writes_on_request=True), 8, True),
-    ("coder", entry(), 7, None), ("coder", entry(writes_on_request=True), 7, None)])
-def test_a_new_bot_writes_on_request_unless_it_updates_dependencies(github, tmp_path, name, told, record_format, stored):
+@pytest.mark.parametrize(("name", "told", "stored"), [
+    ("coder", entry(), True), ("coder", entry(writes_on_request=False), False), ("renovate-agent", entry(), True),
+    ("renovate-bot", entry(), None), ("updates", entry(49699333), None), ("renovate", entry(writes_on_request=True), True)])
+def test_a_new_bot_writes_on_request_unless_it_updates_dependencies(github, tmp_path, name, told, stored):
     plangate, journal = test_ci_roles.Installation(tmp_path), Journal(entries={})
-    line, = bots.show(settings_for(github, bots={name: told}), journal, record_format)
+    line, = bots.show(settings_for(github, bots={name: told}), journal)
     assert ("requests need two approvers" in line) == bool(stored)
-    install(github, plangate, journal, record_format, bots={name: told})
+    install(github, plangate, journal, bots={name: told})
     assert answer_of(plangate, name) is stored
-    assert install(github, plangate, journal, record_format, bots={name: told}) == []
+    assert install(github, plangate, journal, bots={name: told}) == []
 
 
 def test_only_a_changed_setting_changes_a_stored_answer(github, tmp_path):
@@ -102,15 +101,16 @@ def test_the_installer_recognizes_the_same_dependency_bots_as_the_api():
 
 @pytest.fixture
 def upgraded(github, tmp_path, monkeypatch):
-    """An installation with bots from record format 7, and the installer's step that asks about them."""
+    """An installation with bots from before `writes_on_request`, and the installer's step that asks about them."""
     plangate, journal = test_ci_roles.Installation(tmp_path), Journal(entries={})
     settings = settings_for(github, bots={"coder": entry(), "renovate": entry(8)})
-    bots.write(settings, plangate, journal, 7, list(settings.bots))
+    bots.write(settings, plangate, journal, list(settings.bots))
+    del plangate.documents["principal", "coder"]["spec"]["writes_on_request"]
     plangate.documents["principal", "ci"] = {"id": "ci", "spec": {"person": "ci", "bot": True, "iam": [{"role": "ci"}]}}
 
-    def finish(record_format, *answers, yes=False):
+    def finish(*answers, yes=False):
         one = SimpleNamespace(settings=settings, journal=journal, path=pathlib.Path("deploy.json"), to_do=[], waiting=[], save=mock.Mock(),
-                              stack=lambda: {"RecordFormat": str(record_format)}, administrator=lambda: plangate)
+                              administrator=lambda: plangate)
         typed = mock.Mock(side_effect=answers)
         monkeypatch.setattr("sys.stdin", SimpleNamespace(isatty=lambda: True))
         monkeypatch.setattr("builtins.input", typed)
@@ -123,35 +123,32 @@ def upgraded(github, tmp_path, monkeypatch):
 
 @pytest.mark.parametrize(("typed", "answer"), [(["yes"], True), (["perhaps", "No"], False)])
 def test_an_answer_is_asked_once_and_saved(upgraded, typed, answer):
-    one = upgraded.finish(8, *typed)
+    one = upgraded.finish(*typed)
     assert one.save.called and upgraded.settings.bots["coder"]["writes_on_request"] is answer
     assert answer_of(upgraded.plangate) is answer
-    assert one.to_do == one.waiting == upgraded.finish(8).to_do == []
+    assert one.to_do == one.waiting == upgraded.finish().to_do == []
 
 
-@pytest.mark.parametrize(("record_format", "typed", "yes"), [(8, [], True), (8, [""], False), (7, [], False), (7, [], True)])
-def test_the_installer_never_answers_for_the_administrator(upgraded, record_format, typed, yes):
-    left, = upgraded.finish(record_format, *typed, yes=yes).to_do
+@pytest.mark.parametrize(("typed", "yes"), [([], True), ([""], False)])
+def test_the_installer_never_answers_for_the_administrator(upgraded, typed, yes):
+    left, = upgraded.finish(*typed, yes=yes).to_do
     assert "bot `coder`" in left.text and '"writes_on_request": true' in left.text
-    assert ("plangate-install --raise-format" in left.commands) == (record_format == 7)
     assert answer_of(upgraded.plangate) is None and "writes_on_request" not in upgraded.settings.bots["coder"]
 
 
-def test_an_answer_in_the_settings_is_stored_when_the_format_is_raised(upgraded):
+def test_an_answer_in_the_settings_is_stored(upgraded):
     upgraded.settings.bots["coder"]["writes_on_request"] = False
-    left, = upgraded.finish(7).to_do
-    assert left.commands == ("plangate-install --raise-format",) and answer_of(upgraded.plangate) is None
-    assert upgraded.finish(8, yes=True).to_do == [] and answer_of(upgraded.plangate) is False
+    assert upgraded.finish(yes=True).to_do == [] and answer_of(upgraded.plangate) is False
 
 
 def test_an_answer_that_waits_for_a_second_administrator_is_not_asked_again(upgraded):
     upgraded.plangate.held = {"coder"}
-    assert upgraded.finish(8, "no").waiting == upgraded.finish(8).waiting == ["coder"]
+    assert upgraded.finish("no").waiting == upgraded.finish().waiting == ["coder"]
 
 
 def test_a_bot_that_the_settings_do_not_list_stays_out_of_them(upgraded):
     for name, more in {"portal": {}, "managed": {"source": {"name": "gate"}}}.items():
         upgraded.plangate.documents["principal", name] = {"id": name, "spec": {"person": name, "bot": True, "forge": [{"host": "h", "user": 1}]}, **more}
-    assert [each.commands for each in upgraded.finish(8, yes=True).to_do] == [("plangate-install",), ("plangate principal edit portal",), ()]
-    left, = upgraded.finish(8, "yes", "no").to_do
+    assert [each.commands for each in upgraded.finish(yes=True).to_do] == [("plangate-install",), ("plangate principal edit portal",), ()]
+    left, = upgraded.finish("yes", "no").to_do
     assert "`managed`" in left.text and answer_of(upgraded.plangate, "portal") is False and "portal" not in upgraded.settings.bots

@@ -11,7 +11,7 @@ from unittest import mock
 import botocore.config
 import pytest
 
-from deploy import DeployError, calls, causes, errors, optional_parts, tls
+from deploy import DeployError, calls, causes, errors, gate, optional_parts, tls
 from deploy.install import report, steps, subjects
 from deploy.prove.checks.functions import TABLE_DENIED
 from deploy.settings import Settings
@@ -110,7 +110,7 @@ def test_a_refused_optional_part_is_left_out_and_any_other_one_stops_the_creatio
                 raise DeployError("\n  ".join(["`gate` is CREATE_FAILED", *failed]))
             return given
 
-        with mock.patch.object(steps.gate, "carry_out", carry_out):
+        with mock.patch.object(gate, "carry_out", carry_out):
             return one.create()
 
     assert create([]) == {}

@@ -40,7 +40,6 @@ class Installation:
     def upload(self, Body, **_):
         with tarfile.open(fileobj=io.BytesIO(Body)) as archive:
             self.downloaded = json.load(archive.extractfile("plangate/branch-roles.json")).get(PULL_REQUESTS.arn(self.account, self.settings), {})
-        self.changed()
 
     def ask(self, kind, verb, identity=None, missing=False):
         if verb == "list":
@@ -54,17 +53,13 @@ class Installation:
             return False
         else:
             self.documents[kind, document["id"]] = document
-        self.changed()
         return True
 
-    def changed(self):
-        pass
-
-    def connect(self, record_format):
+    def connect(self):
         iam = {"find": lambda *_: None, "permit": lambda *_: None, "remove": lambda _, __, name: self.trust.pop(name),
                "provide": lambda _, __, name, trust: self.trust.update({name: json.loads(trust)["Statement"][0]["Condition"]})}
         with mock.patch.multiple(ci_roles.roles, **iam), mock.patch.object(repositories.release_bucket, "encryption", lambda *_: {}):
-            return repositories.Connector(self.account, self.settings, self, self.journal, self.release, "api", record_format, self.workspaces).connect_all()
+            return repositories.Connector(self.account, self.settings, self, self.journal, self.release, "api", self.workspaces).connect_all()
 
     def may(self, job):
         return {place: each["spec"]["actions"] for each in ci_roles.stored_grants(self, job) for place in each["spec"]["workspaces"]}
@@ -79,7 +74,7 @@ def one(tmp_path):
 
 
 def test_each_branch_has_a_role_for_its_own_workspaces_until_it_has_none(one):
-    assert one.connect(7) == one.warnings() == []
+    assert one.connect() == one.warnings() == []
     assert one.may(PULL_REQUESTS) == dict.fromkeys(["production", "staging"], ["read", "plan-pull-request"])
     assert one.may(MAIN) == {"production": ["read", "report-push"], "staging": ["read"]}
     assert one.may(STAGING) == {"production": ["read"], "staging": ["read", "report-push"]}
@@ -88,23 +83,25 @@ def test_each_branch_has_a_role_for_its_own_workspaces_until_it_has_none(one):
         "StringEquals": {f"{issuer}:aud": "sts.amazonaws.com", f"{issuer}:sub": "repo:acme/shop:ref:refs/heads/env/staging"}}
 
     one.workspaces.pop()
-    assert one.connect(7) == []
+    assert one.connect() == []
     assert (one.may(STAGING), list(one.downloaded), len(one.trust)) == ({}, ["main"], 2)
     one.settings.repositories.clear()
-    assert one.connect(7) == [] and one.documents == one.trust == {}
+    assert one.connect() == [] and one.documents == one.trust == {}
 
 
-def test_merges_work_after_every_write_of_an_upgrade_also_while_a_second_administrator_is_asked(one):
-    def merges_work():
-        assert {"propose", "report-push"} & set(one.may(MAIN if "main" in one.downloaded else PULL_REQUESTS)["production"])
+def test_the_shared_role_of_an_older_release_loses_propose_also_while_a_second_administrator_is_asked(one):
+    shared = {"person": PULL_REQUESTS.bot, "workspaces": ["production", "staging"], "actions": ["read", "propose", "read-outputs"]}
+    one.documents["principal", PULL_REQUESTS.bot] = {"id": PULL_REQUESTS.bot, "spec": {"person": PULL_REQUESTS.bot, "bot": True, "iam": [{"role": "ci"}]}}
+    one.documents["grant", f"{PULL_REQUESTS.bot}-1"] = {"id": f"{PULL_REQUESTS.bot}-1", "spec": shared}
+    one.journal.write({f"repository/{NAME}": one.settings.repositories[NAME] | {"branches": ["env/staging", "main"], "workspaces": shared["workspaces"]}})
+    assert len(one.warnings()) == 1
 
-    assert one.connect(6) == [] and len(one.warnings()) == 1
-    one.documents["grant", f"{PULL_REQUESTS.bot}-1"]["spec"]["actions"].append("read-outputs")
-    one.changed, one.held = merges_work, {MAIN.bot}
-    assert one.connect(7) == [NAME] and len(one.warnings()) == 1
+    one.held = {MAIN.bot}
+    assert one.connect() == [NAME] and one.warnings() == []
+    assert one.may(PULL_REQUESTS)["production"] == ["read", "read-outputs", "plan-pull-request"]
 
     one.held.clear()
-    assert one.connect(7) == one.warnings() == []
+    assert one.connect() == one.warnings() == []
     assert [one.may(job)["production"][1:] for job in (PULL_REQUESTS, MAIN)] == [["read-outputs", "plan-pull-request"], ["read-outputs", "report-push"]]
 
 

@@ -9,7 +9,6 @@ from deploy import DeployError, control_planes, stack_parameters
 from deploy.account import Account
 from deploy.install import installation
 from deploy.install.workspaces import Workspace
-from deploy.release import ROOT
 from test_preflight import NUMBER, REGION, SETTINGS, Aws
 
 
@@ -34,7 +33,7 @@ def test_a_stack_names_each_api_and_secret_except_the_apis_that_its_workspace_ma
     planes = control_planes.find(account, "plangate")
     pending = planes[0].parameters | {"GitLabTokenParameter": "/gitlab"}
     spec = {"manages_gate": manages, "state": {"key": "state/terraform.tfstate"}}
-    found = stack_parameters.derived(account, SimpleNamespace(folder=ROOT / "infra"), pending, planes, spec, {})
+    found = stack_parameters.derived(account, pending, planes, spec, {})
     assert [arn.split("*")[1] for arn in found["GateResourceArns"].split(",") if ":apigateway:" in arn] == apis
     secrets = found["GateSecretArns"].replace(f"arn:aws:ssm:{REGION}:{NUMBER}:parameter", "")
     assert secrets == "/,/chat,/chat/,/chat/token,/gitlab"

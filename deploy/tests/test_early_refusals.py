@@ -29,11 +29,12 @@ def begin(tmp_path, monkeypatch):
     def run(image=None, **more):
         engine = {**ENGINE, "file": linked.static(tmp_path)}
         settings = parse({"region": "eu-central-1", "stack": "gate", "parameters": {}, "image": {"engines": [engine], **(image or {})}, **more})
-        return steps._begin(mock.MagicMock(), settings, steps.Options(tmp_path / "deploy.json", str(checkout), True, False, False))
+        return steps._begin(mock.MagicMock(), settings, steps.Options(tmp_path / "deploy.json", str(checkout), True, False))
 
     checkout = tmp_path / "checkout"
     (checkout / "infra").mkdir(parents=True)
-    (checkout / "infra/gate.yaml").touch()
+    shutil.copy(package.ROOT / "infra/gate.yaml", checkout / "infra")
+    shutil.copy(package.ROOT / "Cargo.toml", checkout)
     monkeypatch.setattr(steps, "administrator", mock.Mock(**{"arn.return_value": "role"}))
     monkeypatch.setattr(steps, "Journal", lambda *_: mock.Mock(entries={}))
     monkeypatch.setattr(steps.changes, "describe", lambda *_: None)

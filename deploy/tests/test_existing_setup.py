@@ -70,11 +70,11 @@ def test_a_private_server_is_named_before_anything_is_created_and_gets_no_roles(
     with Stubber(iam) as stub:
         for _ in ("refusal", "audience"):
             stub.add_client_error("get_open_id_connect_provider", "NoSuchEntity")
-        lines = repositories.show(account, settings, journal, [], 7)
+        lines = repositories.show(account, settings, journal, [])
         assert any(repositories.OWN_RUNNERS in line for line in lines) == is_private
 
         stub.add_client_error("get_open_id_connect_provider", "NoSuchEntity")
         stub.add_client_error("create_open_id_connect_provider", "OpenIdIdpCommunicationError")
-        is_complete = repositories.Connector(account, settings, None, journal, None, "api", 7, []).connect(NAME)
+        is_complete = repositories.Connector(account, settings, None, journal, None, "api", []).connect(NAME)
         assert is_complete == is_private, "a public server is tried again"
         stub.assert_no_pending_responses()

@@ -9,7 +9,8 @@ import pytest
 from deploy import DeployError
 from deploy.account import Account
 from deploy.destroy import destroy
-from deploy.install.control_plane_only import deploy as deploy_gate
+from deploy.install.installation import Installation
+from deploy.journal import Journal
 from deploy.preflight import checks
 from deploy.release import ROOT, Release
 from deploy.settings import Settings
@@ -27,6 +28,7 @@ class Attempts:
     def __init__(self, stack: Stack, made: Release, name: str) -> None:
         self.stack, self.release, self.account = stack, made, Account(stack.session(), 0.05)
         self.settings = Settings(REGION, name, {"AdministratorRoleArn": f"arn:aws:iam::{ACCOUNT}:role/administrator"}, {}, {}, {})
+        self.installation = Installation(self.account, self.settings, made, [], Journal(self.account, name), pathlib.Path())
 
     def deploy(self, fails_at: int = 0) -> dict[str, str]:
         """Deploys. The new resource with this number fails."""
@@ -34,7 +36,7 @@ class Attempts:
         if fails_at:
             countdown.write_text(str(fails_at))
         try:
-            return deploy_gate(self.account, self.settings, self.release, yes=True)
+            return self.installation.create()
         finally:
             countdown.unlink(missing_ok=True)
 
@@ -62,7 +64,7 @@ def made(tmp_path_factory: pytest.TempPathFactory) -> Iterator[tuple[Stack, Rele
         yield stack, release(folder / "release", built(folder / "binaries"), "first")
 
 
-def test_make_deploy_continues_after_a_failure_at_every_tenth_resource(made: tuple[Stack, Release], capsys: pytest.CaptureFixture[str]) -> None:
+def test_the_installer_continues_after_a_failure_at_every_tenth_resource(made: tuple[Stack, Release]) -> None:
     attempts, failures, outputs = Attempts(*made, "stubborn"), 0, None
     while outputs is None:
         try:
@@ -75,9 +77,7 @@ def test_make_deploy_continues_after_a_failure_at_every_tenth_resource(made: tup
     resources = list(attempts.stack.client("cloudformation").get_paginator("list_stack_resources").paginate(StackName="stubborn"))
     assert failures == sum(len(page["StackResourceSummaries"]) for page in resources) // EVERY
     assert outputs["ApiUrl"] and attempts.taken() == []
-    capsys.readouterr()
-    attempts.deploy()
-    assert "nothing had to change" in capsys.readouterr().out
+    assert not attempts.installation.change_set({}).pending
 
 
 @pytest.mark.parametrize("place", [pytest.param(place, marks=[] if place == 6 * EVERY else [pytest.mark.deep]) for place in range(EVERY, 14 * EVERY, EVERY)])

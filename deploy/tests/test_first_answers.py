@@ -125,7 +125,7 @@ def test_the_cli_needs_neither_slack_nor_the_console(answered):
 
 def test_the_preview_names_the_defaults_that_the_installation_gets(answered, tmp_path):
     def named(settings):
-        return {line.rpartition("`")[0].rpartition("`")[2] for line in defaults.show(settings, 7)[1:]}
+        return {line.rpartition("`")[0].rpartition("`")[2] for line in defaults.show(settings)[1:]}
 
     settings = answered([], here=checkout_with(tmp_path, None))
     assert {"pull_requests.apply", "SlackReviewLinks"} <= named(settings) and "slack" not in named(settings)

@@ -1,4 +1,4 @@
-"""The first list of approvers, which `make onboard` stores."""
+"""The first list of approvers, which the installer stores."""
 
 import pathlib
 from types import SimpleNamespace

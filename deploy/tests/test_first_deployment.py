@@ -4,6 +4,7 @@ import json
 import pathlib
 from types import SimpleNamespace
 from typing import Any
+from unittest import mock
 
 import pytest
 
@@ -11,13 +12,14 @@ import deploy.onboard
 from deploy import DeployError, changes
 from deploy.account import Account
 from deploy.destroy import destroy
-from deploy.install.control_plane_only import deploy as deploy_gate
-from deploy.install.workspace_only import onboard
+from deploy.install.installation import Installation
 from deploy.release import Release
 from deploy.settings import Settings
+from deploy.try_out.workspace import take_in
 
 STACK = "plangate"
-PARAMETERS = [{"ParameterKey": name, "ParameterValue": value} for name, value in (("GateName", STACK), ("AdministratorRoleArn", "the administrator"))]
+PARAMETERS = [{"ParameterKey": name, "ParameterValue": value} for name, value in (("GateName", STACK), ("RecordFormat", "9"),
+                                                                                    ("AdministratorRoleArn", "the administrator"))]
 OUTPUTS = {name: f"the {name}" for name in ("ApiUrl", "Table", "AuditTable", "ExchangeBucket", "ArchiveBucket", "TaskDefinition")}
 TEMPLATE = """
 Resources:
@@ -113,7 +115,8 @@ def account(cloudformation: CloudFormation) -> Account:
             {"ApplyServerSideEncryptionByDefault": {"SSEAlgorithm": "AES256"}}]}})
     sts = SimpleNamespace(get_caller_identity=lambda: {"Account": "111122223333", "Arn": "arn:aws:iam::111122223333:user/deployer"})
     iam = SimpleNamespace(get_paginator=lambda _: SimpleNamespace(paginate=lambda **_: [{"Roles": ["the role of ECS"]}]))
-    return Account(SimpleNamespace(region_name="eu-central-1"), 0, {"cloudformation": cloudformation, "s3": s3, "sts": sts, "iam": iam},
+    ssm = SimpleNamespace(get_parameters=lambda **_: {"Parameters": []})
+    return Account(SimpleNamespace(region_name="eu-central-1"), 0, {"cloudformation": cloudformation, "s3": s3, "sts": sts, "iam": iam, "ssm": ssm},
                    secured={"plangate-code-111122223333-eu-central-1"})
 
 
@@ -127,24 +130,27 @@ def release(tmp_path: pathlib.Path) -> Release:
 SETTINGS = Settings("eu-central-1", STACK, {}, {}, {}, {"shop": {}})
 
 
-def test_make_deploy_continues_after_a_failed_creation(release: Release) -> None:
+def create(cloudformation: CloudFormation, release: Release) -> dict[str, str]:
+    return Installation(account(cloudformation), SETTINGS, release, [], mock.Mock(), pathlib.Path()).create()
+
+
+def test_the_installer_continues_after_a_failed_creation(release: Release) -> None:
     cloudformation = CloudFormation()
     with pytest.raises(DeployError, match="`plangate` is CREATE_FAILED\n  AuditTable: the quota is exceeded\n.*run the command again"):
-        deploy_gate(account(cloudformation), SETTINGS, release, yes=True)
+        create(cloudformation, release)
     with pytest.raises(DeployError, match="`plangate` is UPDATE_FAILED") as error:
-        deploy_gate(account(cloudformation), SETTINGS, release, yes=True)
+        create(cloudformation, release)
     assert "earlier attempt" not in str(error.value)
     cloudformation.quota = "raised"
-    assert deploy_gate(account(cloudformation), SETTINGS, release, yes=True) == OUTPUTS
+    assert create(cloudformation, release) == OUTPUTS
     assert cloudformation.operations == [("CREATE", True), ("UPDATE", True), ("UPDATE", True)]
 
 
-def test_make_deploy_retries_if_neither_the_template_nor_a_parameter_has_changed(release: Release, capsys: pytest.CaptureFixture[str]) -> None:
+def test_the_installer_retries_if_neither_the_template_nor_a_parameter_has_changed(release: Release) -> None:
     cloudformation = CloudFormation("CREATE_FAILED")
     cloudformation.quota, cloudformation.changes = "raised", []
-    assert deploy_gate(account(cloudformation), SETTINGS, release, yes=True) == OUTPUTS
+    assert create(cloudformation, release) == OUTPUTS
     assert cloudformation.operations == [("discarded", False), ("RETRY", True)]
-    assert "retries the resources that failed" in capsys.readouterr().out
 
 
 def test_a_complete_stack_is_rolled_back_after_a_failed_update() -> None:
@@ -161,14 +167,14 @@ def test_nothing_is_replaced_in_an_incomplete_stack(release: Release) -> None:
         "Action": "Modify", "LogicalResourceId": "TaskDefinition", "ResourceType": "AWS::ECS::TaskDefinition", "Replacement": "True",
         "PolicyAction": "ReplaceAndRetain", "Details": [{"Target": {"Attribute": "Properties", "Name": "Memory"}}]}]
     with pytest.raises(DeployError, match=r"cannot replace resources before the stack is complete: TaskDefinition \(Memory\)"):
-        deploy_gate(account(cloudformation), SETTINGS, release, yes=True)
+        create(cloudformation, release)
     assert cloudformation.operations == [("discarded", False)]
 
 
 def test_a_creation_that_was_rolled_back_lists_the_kept_resources(release: Release) -> None:
     cloudformation = CloudFormation("ROLLBACK_COMPLETE")
     with pytest.raises(DeployError) as error:
-        deploy_gate(account(cloudformation), SETTINGS, release, yes=True)
+        create(cloudformation, release)
     message = str(error.value)
     assert "aws cloudformation delete-stack --stack-name plangate\n" in message
     assert "aws dynamodb delete-table --table-name plangate-main" in message
@@ -184,13 +190,13 @@ def test_make_destroy_removes_an_incomplete_stack(status: str, capsys: pytest.Ca
     assert "aws dynamodb delete-table --table-name plangate-main" in capsys.readouterr().out
 
 
-def test_make_onboard_needs_a_complete_stack(release: Release) -> None:
+def test_a_workspace_needs_a_complete_stack(release: Release) -> None:
     with pytest.raises(DeployError, match="there is no complete stack `plangate`: run `plangate-install` first"):
-        onboard(account(CloudFormation("CREATE_FAILED")), SETTINGS, release, "shop", "plangate")
+        take_in(account(CloudFormation("CREATE_FAILED")), SETTINGS, release, "shop", "plangate")
 
 
 @pytest.mark.parametrize(("named", "existing", "created"), [("default", [], ["default"]), ("default", ["default"], []), ("strict", [], [])])
-def test_make_onboard_creates_the_default_policy_if_it_is_missing(
+def test_the_installer_creates_the_default_policy_if_it_is_missing(
         release: Release, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str], named: str, existing: list[str], created: list[str]) -> None:
     written: dict[str, list[dict[str, Any]]] = {"policy": [], "workspace": []}
 
@@ -205,20 +211,21 @@ def test_make_onboard_creates_the_default_policy_if_it_is_missing(
         written[kind].append(json.loads(stdin))
         return {}
 
+    monkeypatch.setattr(deploy.stack_parameters, "derived", lambda *_: {})
     monkeypatch.setattr(deploy.onboard, "Administrator", lambda *_: SimpleNamespace(ask=ask, waiting=[]))
     (release.folder / "workspace.yaml").touch()
     names = ("DocumentKeyArn", "SecretPrefix", "StateBucket", "StateKey", "PlanRoleArn", "ApplyRoleArn", "SealedKeyArn")
     cloudformation = CloudFormation("CREATE_COMPLETE", OUTPUTS | {name: f"the {name}" for name in names})
     cloudformation.changes = []
     settings = Settings("eu-central-1", STACK, {}, {}, {}, {"shop": {"engine": {"name": "opentofu", "version": "1.11.6"}, "policy": named}})
-    onboard(account(cloudformation), settings, release, "shop", "plangate")
+    take_in(account(cloudformation), settings, release, "shop", "plangate", yes=True)
     assert [each["id"] for each in written["policy"]] == created
-    assert [each["spec"] for each in written["policy"]] == [{"schema": "plangate.policy.v1"}] * len(created), "this stack has the first format of records"
+    assert all(each["spec"]["allow_revisions"] for each in written["policy"])
     assert [each["spec"]["policy"] for each in written["workspace"]] == [named]
     assert ("created the policy `default`" in capsys.readouterr().out) == bool(created)
 
 
-def test_make_onboard_stores_the_approvers_before_plangate_knows_the_workspace(release: Release, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_the_installer_stores_the_approvers_before_plangate_knows_the_workspace(release: Release, monkeypatch: pytest.MonkeyPatch) -> None:
     """Otherwise a run could be applied without a signature."""
     stored = []
 
@@ -229,6 +236,7 @@ def test_make_onboard_stores_the_approvers_before_plangate_knows_the_workspace(r
             stored.append("workspace")
         return {"id": "ws-0123456789abcdef"} if arguments[1] == "new-id" else {"documents": []} if arguments[1] == "list" else None
 
+    monkeypatch.setattr(deploy.stack_parameters, "derived", lambda *_: {})
     monkeypatch.setattr(deploy.onboard, "Administrator", lambda *_: SimpleNamespace(ask=ask, waiting=[]))
     (release.folder / "workspace.yaml").touch()
     names = ("DocumentKeyArn", "SecretPrefix", "StateBucket", "StateKey", "PlanRoleArn", "ApplyRoleArn", "SealedKeyArn")
@@ -237,7 +245,7 @@ def test_make_onboard_stores_the_approvers_before_plangate_knows_the_workspace(r
     there = account(cloudformation)
     there.clients["ssm"] = SimpleNamespace(get_parameters=lambda **_: {"Parameters": []}, put_parameter=lambda Name, **_: stored.append(Name))
     workspace = {"engine": {"name": "opentofu", "version": "1.11.6"}, "policy": "strict", "approvers": {"people": {"ana": ["a key"], "ben": ["a key"]}}}
-    onboard(there, Settings("eu-central-1", STACK, {}, {}, {}, {"shop": workspace}), release, "shop", "plangate")
+    take_in(there, Settings("eu-central-1", STACK, {}, {}, {}, {"shop": workspace}), release, "shop", "plangate", yes=True)
     assert stored == ["/plangate/ws-0123456789abcdef/approvers/1", "workspace"]
 
 
@@ -252,18 +260,6 @@ def test_the_status_of_the_update_before_is_not_taken_for_this_one() -> None:
     cloudformation.execute_change_set, cloudformation.describe_change_set = lambda **_: None, describe_change_set
     with pytest.raises(DeployError, match="UPDATE_ROLLBACK_COMPLETE"):
         changes.execute(cloudformation, changes.ChangeSet(STACK, "id", False, [ADDED], {}, {}), 0)
-
-
-def test_the_default_policy_of_a_new_installation_allows_revisions() -> None:
-    written: list[dict[str, Any]] = []
-
-    def ask(*_: str, stdin: str | None = None, missing: bool = False) -> None:
-        if not missing and stdin:
-            written.append(json.loads(stdin)["spec"])
-
-    workspace = {"namespace": "default", "owner": "alice", "spec": {"policy": "default"}}
-    deploy.onboard.create_default_policy(SimpleNamespace(ask=ask), workspace, {"RecordFormat": "4"})
-    assert written == [{"schema": "plangate.policy.v1", "allow_revisions": True}]
 
 
 def answering(**pages: Any) -> CloudFormation:

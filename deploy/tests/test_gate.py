@@ -28,7 +28,7 @@ def test_the_settings_of_each_route_that_is_switched_off_are_deleted():
 def test_make_install_replaces_no_table_bucket_or_key(kind):
     change = {"LogicalResourceId": "Data", "ResourceType": kind, "Action": "Modify", "Replacement": "True"}
     with pytest.raises(DeployError, match="Data would be replaced"):
-        Installation.refuse(mock.Mock(anyway=False), changes.ChangeSet("plangate", "id", False, [change], {}, {}), [])
+        Installation.refuse(mock.Mock(), changes.ChangeSet("plangate", "id", False, [change], {}, {}), [])
 
 
 @pytest.mark.parametrize(("token", "expected"), [("/slack/token", "10"), ("", None)])

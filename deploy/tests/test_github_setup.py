@@ -164,7 +164,7 @@ def test_a_grant_has_only_the_workspaces_that_the_settings_give_to_the_repositor
 
     edited = Workspace("edited", {}, "ws-edited", {"spec": {"pull_requests": {"repository": NAME}}})
     listed = [*(workspace(number, "github.com/Acme/Shop") for number in range(201)), workspace(300, f"{NAME}-2"), edited]
-    wanted = repositories._wanted(settings_for(fake), Journal(entries={}), NAME, listed, 7)["workspaces"]
+    wanted = repositories._wanted(settings_for(fake), Journal(entries={}), NAME, listed)["workspaces"]
     administrator = mock.Mock(ask=lambda _, verb, *__, **___: {"documents": []} if verb == "list" else None)
     assert ci_roles.write_grants(administrator, ci_roles.Job(NAME), (["read"], wanted))
     assert [len(each.kwargs["document"]["spec"]["workspaces"]) for each in administrator.change.call_args_list] == [200, 1]
@@ -237,7 +237,7 @@ def test_two_people_cannot_share_an_account(fake):
 def test_a_repository_that_only_changes_its_letter_case_keeps_its_role_in_the_journal(fake):
     settings, connected = settings_for(fake), {"subject": "repo:acme/shop", "branch": "main", "branches": ["main"], "workspaces": []}
     journal = Journal(entries={f"repository/{NAME.title()}": connected})
-    assert repositories.Connector(None, settings, None, journal, None, "", 7, []).disconnect(NAME.title())
+    assert repositories.Connector(None, settings, None, journal, None, "", []).disconnect(NAME.title())
     assert repositories.removed(settings, journal) == [] and repositories.connection(journal, NAME) == connected
 
 

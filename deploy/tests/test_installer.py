@@ -138,13 +138,14 @@ def test_each_step_takes_the_settings_as_an_option(step, monkeypatch, tmp_path):
         command.main()
 
 
-@pytest.mark.parametrize(("retire", "allowed", "mentions"), [(False, "runner:1", 1), (True, "", 0)])
-def test_earlier_runners_stay_allowed_unless_they_are_retired(retire, allowed, mentions, monkeypatch, capsys):
-    flying = mock.Mock(InFlight, runs=["run-1"], **{"task_definitions.return_value": {"runner:1"}, "lacks.return_value": [], "loses.return_value": []})
+@pytest.mark.parametrize(("retire", "before", "allowed", "mentions"), [(False, "runner:1", "runner:1", 1), (True, "runner:1", "", 0), (False, "", "", 1)])
+def test_earlier_runners_stay_allowed_unless_they_are_retired(retire, before, allowed, mentions, monkeypatch, capsys):
+    flying = mock.Mock(InFlight, runs=["run-1"], **{"task_definitions.return_value": {"runner:1"}, "loses.return_value": []})
     monkeypatch.setattr(gate.Deployment, "upload", lambda _: 0)
     monkeypatch.setattr(gate.Deployment, "in_flight", lambda *_: flying)
     monkeypatch.setattr(gate.Deployment, "parameters", lambda _, found, earlier: {"EarlierTaskDefinitions": ",".join(earlier)})
-    monkeypatch.setattr(changes, "describe", lambda *_: {"Outputs": [{"OutputKey": "TaskDefinition", "OutputValue": "runner:2"}]})
+    monkeypatch.setattr(changes, "describe", lambda *_: {"Outputs": [{"OutputKey": "TaskDefinition", "OutputValue": "runner:2"}],
+                                                         "Parameters": [{"ParameterKey": "EarlierTaskDefinitions", "ParameterValue": before}]})
     monkeypatch.setattr(changes, "make", lambda _, stack, url, parameters, *__: mock.MagicMock(parameters=parameters))
     one = steps.Installation(mock.Mock(), Settings("eu-central-1", "gate", {}, {}, {}, {}), mock.MagicMock(), [], None, None, retire_runners=retire)
     for _ in ("preview", "update"):

@@ -11,15 +11,17 @@ import sys
 
 import pytest
 
+import linked
+from clone import Clone
 from deploy import package
 from deploy.release import ROOT, Release
 from gate import World
 from local import deploy
 from local.stack import ACCOUNT, REGION, Stack
-from releases import built, edited, pack, programs, release
+from releases import edited, pack, programs, release
 from runs import ACTIONS, Workspace
 
-pytestmark = pytest.mark.xdist_group("life")
+pytestmark = [pytest.mark.xdist_group("life"), pytest.mark.skipif(not shutil.which("gpg"), reason="needs gpg")]
 STACK = "lifelong"
 ADMINISTRATOR = f"arn:aws:iam::{ACCOUNT}:role/administrator"
 
@@ -29,9 +31,14 @@ class Life:
 
     def __init__(self, stack, folder):
         self.stack, self.folder, self.world = stack, folder, None
-        self.engine = deploy.quick_engine(stack)
-        self.binaries = built(folder / "binaries")
-        self.environment = {"PATH": os.defpath, "HOME": str(folder), "PYTHONPATH": str(ROOT), **stack.environment()}
+        self.clone = Clone(stack, folder, "")
+        self.engine, self.binaries = self.clone.engine, self.clone.programs
+        # While the file `dying` exists, the CLI reads no document.
+        self.dying, script = folder / "dying", folder / "cli"
+        script.write_text(f'#!/bin/sh\ncase "$*" in *get*) [ -e {self.dying} ] && exit 1;; esac\nexec {self.binaries / "real-plangate"} "$@"\n')
+        script.chmod(0o755)
+        linked.launcher(self.binaries / "plangate", script)
+        self.environment = {"PATH": os.defpath, "HOME": str(folder), **stack.environment()}
         self.settings = {
             "region": REGION, "stack": STACK, "tags": {"team": "platform"},
             "parameters": {"AdministratorRoleArn": ADMINISTRATOR, "RunnerImage": deploy.IMAGE},
@@ -45,7 +52,7 @@ class Life:
         path = self.folder / "deploy.json"
         path.write_text(json.dumps(self.settings))
         done = subprocess.run(
-            [sys.executable, "-m", f"deploy.{command}", str(path), "--pause", "0.1", *map(str, arguments)], env=self.environment, cwd=self.folder,
+            [sys.executable, "-m", f"deploy.{command}", str(path), "--pause", "0.1", *map(str, arguments)], env=self.environment, cwd=self.clone.folder,
             stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=300)
         if self.world:
             self.world.heard(f"deploy.{command}", done.stdout + done.stderr)
@@ -53,11 +60,7 @@ class Life:
         return done.stdout + done.stderr
 
     def deploys(self, one, *arguments, expect=0):
-        return self.types("gate", "--release", one.folder, *arguments, expect=expect)
-
-    def onboards(self, one, program=None, expect=0):
-        program = program or self.binaries / "plangate"
-        return self.types("onboard", "shop", "--release", one.folder, "--program", program, "--api", self.gate.api, "--yes", expect=expect)
+        return self.types("install", "--release", one.folder, "--without-sample", *arguments, expect=expect)
 
     def outputs(self):
         found = self.stack.client("cloudformation").describe_stacks(StackName=STACK)["Stacks"][0]
@@ -91,7 +94,7 @@ class Life:
 
 
 class Onboarded(Workspace):
-    """A workspace that `make onboard` has taken in."""
+    """A workspace that the installer has created."""
 
     def __init__(self, world, identity, outputs, folder):
         self.world, self.id, self.name, self.outputs, self.folder, self.made_by = world, identity, "shop", outputs, folder, "this test"
@@ -111,15 +114,12 @@ def life(tmp_path_factory):
 
 @pytest.fixture(scope="module")
 def first(life):
-    """The release before: the programs as they were built, with the state machine of the previous release. So a run that begins with that state machine is
-    finished by today's functions."""
-    made = release(life.folder / "first", life.binaries, "first")
-    return edited(made, "run.asl.json", lambda _: (ROOT / "deploy/tests/previous.asl.json").read_text())
+    return release(life.folder / "first", life.binaries, "first")
 
 
 @pytest.fixture(scope="module")
 def second(life):
-    """A release after it: other programs, and a state machine that begins with a state that the first one does not have."""
+    """A release of the same format: other programs, and a state machine that begins with a state that the first one does not have."""
     other = life.folder / "programs"
     other.mkdir()
     for name in programs():
@@ -130,7 +130,7 @@ def second(life):
         path.unlink()
         path.write_bytes(content + b"second")
         path.chmod(0o755)
-    made = Release.make(life.folder / "second", other, package.ARCHITECTURES[package.HOST], {"version": "9.9.9", "revision": "second", "target": "debug", "toolchain": "rustc"}, pack)
+    made = Release.make(life.folder / "second", other, package.ARCHITECTURES[package.HOST], {"version": package.version(), "revision": "second", "target": "debug", "toolchain": "rustc"}, pack)
     return edited(made, "run.asl.json", begins_with_another_state)
 
 
@@ -140,30 +140,24 @@ def begins_with_another_state(text):
     return json.dumps({**told, "StartAt": "Begin"})
 
 
-def copied(one, name):
-    shutil.copytree(one.folder, one.folder.parent / name, copy_function=os.link)
-    return Release.load(one.folder.parent / name)
-
-
 def test_a_gate_lives_through_a_release_with_a_run_in_flight_and_what_it_knew_outlives_it(life, first, second):
     stack, cloudformation = life.stack, life.stack.client("cloudformation")
     deploy.make_person(stack, "administrator")
+    workspaces, life.settings["workspaces"] = life.settings["workspaces"], {}
 
     # Nothing is made that nobody agreed to.
-    said = life.deploys(first, expect=1)
-    assert "+ added AWS::DynamoDB::Table: AuditTable, MainTable" in said and "needs an interactive terminal" in said
-    assert not [each for each in cloudformation.describe_stacks()["Stacks"] if each["StackName"] == STACK and each["StackStatus"] not in ("DELETE_COMPLETE", "REVIEW_IN_PROGRESS")]
+    assert "needs an interactive terminal" in life.deploys(first, expect=1)
+    assert not cloudformation.describe_stacks()["Stacks"]
 
     def uploaded():
         return stack.client("s3").list_object_versions(Bucket=f"{STACK}-code-{ACCOUNT}-{REGION}", Prefix=first.prefix)["Versions"]
 
-    before = uploaded()
     said = life.deploys(first, "--yes")
-    assert uploaded() == before, "uploaded once"
-    assert f"ApiUrl: {life.outputs()['ApiUrl']}" in said and "make onboard" in said
+    before = uploaded()
     assert "created the service-linked role for ECS" in said and stack.client("iam").list_roles(PathPrefix="/aws-service-role/ecs.amazonaws.com/")["Roles"]
     assert all(life.code(name) == first.manifest["files"][f"{name}.zip"]["sha256"] for name in ("api", "authorize", "guard"))
-    assert "nothing had to change" in life.deploys(first)
+    assert "\nnothing\n" in life.deploys(first)
+    assert uploaded() == before, "uploaded once"
     # Who can write to the bucket does not slip something into a release that is there.
     s3, bucket, key = stack.client("s3"), f"{STACK}-code-{ACCOUNT}-{REGION}", f"{first.prefix}/run.asl.json"
     laid_over = s3.put_object(Bucket=bucket, Key=key, Body=b"another")["VersionId"]
@@ -172,16 +166,14 @@ def test_a_gate_lives_through_a_release_with_a_run_in_flight_and_what_it_knew_ou
     life.opens()
     world = life.world
 
-    # Onboarding that dies between the stack and the gate's own document goes on with the same workspace, and then has nothing to do.
-    dying = life.folder / "dying"
-    dying.write_text(f'#!/bin/sh\ncase "$*" in *get*) exit 1;; esac\nexec {life.binaries / "plangate"} "$@"\n')
-    dying.chmod(0o755)
-    assert "the runner signs its reports (receipts) of this workspace's plans and applies\n" in life.onboards(first, program=dying, expect=1)
+    # An installer that dies between the stack and the gate's own document goes on with the same workspace.
+    life.settings["workspaces"] = workspaces
+    life.dying.touch()
+    assert "the runner signs its reports (receipts) of this workspace's plans and applies\n" in life.deploys(first, "--yes", expect=1)
+    life.dying.unlink()
     begun, = [each for each in cloudformation.describe_stacks()["Stacks"] if each["StackName"].startswith(f"{STACK}-ws-")]
-    said = life.onboards(first)
+    life.deploys(first, "--yes")
     identity = begun["StackName"].removeprefix(f"{STACK}-")
-    assert f"the workspace `shop` is {identity}, and already has a stack" in said and "the workspace `shop` is registered\n" in said
-    assert "the workspace `shop` is already registered\n" in life.onboards(first)
     assert [each["id"] for each in json.loads(world.admin.cli("workspace", "list").out)["documents"]] == [identity]
     shop = Onboarded(world, identity, {each["OutputKey"]: each["OutputValue"] for each in begun["Outputs"]}, life.folder / "shop")
 
@@ -189,16 +181,7 @@ def test_a_gate_lives_through_a_release_with_a_run_in_flight_and_what_it_knew_ou
     behind = shop.propose().wait("queued")
     revision = life.outputs()["TaskDefinition"]
 
-    # A release that no longer gives what those runs ask is not deployed.
-    def forgets(text):
-        told = json.loads(text)
-        told["States"]["Authorize"]["Catch"][0]["ErrorEquals"].remove("Frozen")
-        return json.dumps(told)
-    said = life.deploys(edited(copied(second, "third"), "run.asl.json", forgets), "--yes", expect=1)
-    assert f"`authorize` no longer reports the error `Frozen`, which runs in progress rely on: {', '.join(sorted([run.id, behind.id]))}" in said and f"`{STACK}` was not changed" in said
-    assert life.parameter("CodePrefix") == first.prefix
-
-    # The next release: other programs, another state machine, another image. Both runs go on, by the definition and the image that they began with.
+    # The next release of this format: other programs, another state machine, another image. Both runs go on, by the definition and the image that they began with.
     shutil.copytree(stack.images / deploy.IMAGE.split(":")[0], stack.images / "plangate-runner-next", copy_function=os.link)
     life.settings["parameters"]["RunnerImage"] = "plangate-runner-next:local"
     said = life.deploys(second, "--yes")

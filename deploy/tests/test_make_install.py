@@ -56,7 +56,7 @@ def test_an_empty_folder_leads_to_a_change_approved_in_slack(clone):
         settings = json.loads((clone.folder / "deploy.json").read_text())
         settings["parameters"] |= {"SlackApiUrl": slack.api, "AlarmEmail": "platform@example.com"}
         settings["workspaces"]["shop"] |= {"automatic_approval": True, "slack": {"channel": "#changes"},
-                                           "reviewer": {"binding": "rules", "sets": ["everyday", "releases"], "reviewed_plans": True}}
+                                           "reviewer": {"binding": "rules", "sets": ["everyday", "releases"]}}
         (clone.folder / "deploy.json").write_text(json.dumps(settings))
         screen = clone.types(first, [AGREES, ("Signing Secret", "1234567.7654321"), ("Signing Secret", slack.secret), ("OAuth Token", slack.token)])
         gate = clone.stacks()["plangatetrial"]
@@ -84,7 +84,7 @@ def test_an_empty_folder_leads_to_a_change_approved_in_slack(clone):
         assert not any(each in screen + (clone.folder / "deploy.json").read_text() for each in (slack.secret, slack.token, "open-sesame-42"))
     assert "second administrator" not in clone.types(f"{program} secret shop GITHUB_TOKEN --phase apply", [("Value of", "writes-42")])
     spec = clone.plangate("workspace get shop")["document"]["spec"]
-    assert spec["automatic_approval"] and spec["reviewer"] == {"binding": "rules", "sets": ["everyday", "releases"], "reviewed_plans": True}
+    assert spec["automatic_approval"] and spec["reviewer"] == {"binding": "rules", "sets": ["everyday", "releases"]}
     assert clone.plangate("policy get default")["document"]["spec"]["allow_revisions"]
     entry, = spec["environment"]
     assert json.loads((clone.folder / "deploy.json").read_text())["workspaces"]["shop"]["environment"] == [entry]
@@ -98,12 +98,11 @@ def test_an_empty_folder_leads_to_a_change_approved_in_slack(clone):
     assert {each["person"]: each["places"] for each in result["approvers"]} == {"alice": ["slack", "cli"], "bob": ["slack", "cli"], "dana": ["cli"]}
     assert result["two_can_approve"] and result["complete"] and result["to_do"] == []
 
-    # The step `make onboard` gives the same workspace.
+    # A workspace that is added later gets the same channel.
     settings = json.loads((clone.folder / "deploy.json").read_text())
     settings["workspaces"]["network"] = {field: settings["workspaces"]["shop"][field] for field in ("engine", "policy")}
     (clone.folder / "deploy.json").write_text(json.dumps(settings))
-    onboard = f"{program.with_name('python')} -m deploy.onboard deploy.json network --pause 0.2"
-    clone.types(onboard, [("to allow nobody", "alice"), ("no permission set", dana), AGREES])
+    clone.types(install, [AGREES])
     assert clone.plangate("workspace get network")["document"]["spec"]["slack"]["channel"] == CHANNEL
     assert re.search(r"changes to be made by .+\nnothing\n", clone.types(install))
 
@@ -173,8 +172,7 @@ def test_an_iam_user_who_installs_acts_as_a_person_by_the_created_role(clone):
 
 
 def older(release):
-    """As release 0.2: it knows no record format 3, and its workspaces are not isolated."""
-    release = edited(release, "gate.yaml", lambda text: text.replace('AllowedValues: ["1", "2", "3", "4", "5", "6", "7", "8"]', 'AllowedValues: ["1", "2"]'))
+    """A release of the same format, whose workspaces are not isolated."""
     return edited(release, "workspace.yaml", lambda text: re.sub(r"\n  IsolationPolicy:\n(    .*\n)+", "\n", text))
 
 
@@ -224,18 +222,18 @@ def test_one_command_upgrades_all_workspaces(clone, count, interrupted):
     upgrade = f"make install RELEASE={clone.publish('second')}"
     if interrupted:
         first_screen = clone.types(upgrade, [AGREES, (f" of {count + 3}: ", None)], expect=-signal.SIGINT)
-        assert any(isolated()) and not all(isolated()) and clone.stacks()["plangate"]["RecordFormat"] == "2"
+        assert any(isolated()) and not all(isolated())
         clone.approves(run)
-        screen = clone.types(upgrade, [AGREES, ("Upgrade the record format?", "yes")])
+        screen = clone.types(upgrade, [AGREES])
     else:
-        first_screen = screen = clone.types(upgrade, [AGREES, ("Upgrade the record format?", "yes")])
+        first_screen = screen = clone.types(upgrade, [AGREES])
         clone.approves(run)
     assert first_screen.count("IsolationPolicy") == 1 and ", ".join(names) in first_screen
     assert "the principal `carol`: a second administrator must accept this change" in screen and "they are saved: self-made\n" in screen
     assert "the grant `carol-everywhere`: a second administrator" in screen and "Not complete yet: carol." in screen
     after = clone.stacks()
     gate, made = after["plangate"], after[f"plangate-{own}"]
-    assert all(isolated()) and gate["RecordFormat"] == "8" and gate["CodePrefix"] != before["plangate"]["CodePrefix"]
+    assert all(isolated()) and gate["CodePrefix"] != before["plangate"]["CodePrefix"]
     for name, values in before.items():
         assert all(after[name][key] == value for key, value in values.items() if key.endswith(("Table", "Bucket", "KeyArn", "Days")))
     specs = {each["spec"]["name"]: each["spec"] for each in clone.plangate("workspace list")["documents"]}
@@ -253,10 +251,7 @@ def test_one_command_upgrades_all_workspaces(clone, count, interrupted):
     path.write_text(json.dumps(settings))
     clone.types("make install YES=1")
     assert "carol-everywhere" not in [each["id"] for each in clone.plangate("grant list")["documents"]]
-    # The steps remain commands, and give the same result.
     assert gate["RunnerImage"] in clone.types("make image PUSH=1")
-    screen = clone.types("make deploy YES=1")
-    assert set(re.findall(r"  parameter (\w+):", screen)) <= {"EarlierTaskDefinitions"}, "it only retires the runner of the upgrade"
-    assert "use an AWS identity with deployment permissions" in clone.types("make onboard NAME=team-02", by="bob", expect=2)
+    assert "use an AWS identity with deployment permissions" in clone.types("make install YES=1", by="bob", expect=2)
     assert "stored" in clone.types("make secret NAME=team-02 VARIABLE=password", [("Value of", "open-sesame-42")])
     assert "is not a trial" in clone.types("make uninstall", expect=2)

@@ -5,7 +5,7 @@ from unittest import mock
 
 import pytest
 
-from deploy import DeployError
+from deploy import DeployError, gate
 from deploy.install import memory, steps
 from deploy.settings import load
 from deploy.template import Template
@@ -34,7 +34,7 @@ def create(path, allowed, refusal=REFUSAL):
             raise DeployError(refusal.format(allowed))
         return {"ApiId": "created"}
 
-    with mock.patch.object(steps.gate, "carry_out", carry_out):
+    with mock.patch.object(gate, "carry_out", carry_out):
         return one.create()
 
 

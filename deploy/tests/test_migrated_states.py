@@ -9,7 +9,7 @@ from unittest import mock
 import botocore.exceptions
 import pytest
 
-from deploy import DeployError, destroy, leaving, migrated_states, onboard, workspace_fields
+from deploy import DeployError, destroy, leaving, migrated_states, onboard
 from deploy.install import new_roots, removal
 from deploy.journal import Journal
 from deploy.settings import parse
@@ -151,8 +151,3 @@ def test_one_question_covers_the_root_modules_without_a_backend(monkeypatch, typ
     names = new_roots.find(roots, {"mail": {}, "net": {}, "queue": {}, "answered": {"starts_empty": True}}, {})
     monkeypatch.setattr("builtins.input", mock.Mock(side_effect=typed))
     assert (names, new_roots.ask(names)) == (["mail", "queue"], settings)
-
-
-def test_an_older_record_format_gets_the_workspace_without_its_old_state():
-    told = {"policy": "default", "old_state": "s3://b/k"}
-    assert [workspace_fields.in_format(told, number) for number in (6, 7)] == [{"policy": "default"}, told]

@@ -1,4 +1,4 @@
-"""What `make onboard` and `make secret` take from `aws_roles` and `environment`."""
+"""What the installer takes from `aws_roles` and `environment`."""
 
 import argparse
 import io

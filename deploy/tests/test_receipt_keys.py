@@ -1,8 +1,7 @@
-"""The keys that sign receipts, which `make onboard` creates and stores."""
+"""The keys that sign receipts, which the installer creates and stores."""
 
 import base64
 import json
-import pathlib
 from types import SimpleNamespace
 from typing import Any
 
@@ -10,7 +9,6 @@ import pytest
 
 from deploy import DeployError, receipt_keys
 from deploy.account import Account
-from deploy.release import Release
 
 WORKSPACE = "ws-0123456789abcdef"
 NAME = f"/plangate/{WORKSPACE}/approvers/receipt-keys"
@@ -60,13 +58,8 @@ def test_onboarding_stores_each_key_once_and_keeps_those_that_were_replaced(serv
     assert [(key["phase"], key["arn"]) for key in services.keys] == [("plan", "key/plan"), ("apply", "key/apply"), ("plan", "key/new")]
 
 
-def test_workspaces_with_signed_approvals_sign_their_receipts_and_do_not_stop_unnoticed(services: Services, account: Account, tmp_path: pathlib.Path) -> None:
-    release = Release(tmp_path, {})
-    template = tmp_path / "workspace.yaml"
-    template.write_text("Parameters:\n  WorkspaceId:\n")
-    ask = lambda **settings: receipt_keys.parameter(account, release, WORKSPACE, settings)  # noqa: E731
-    assert ask(approvers={}) == {}, "the template of an earlier release"
-    template.write_text("Parameters:\n  SignReceipts:\n")
+def test_workspaces_with_signed_approvals_sign_their_receipts_and_do_not_stop_unnoticed(services: Services, account: Account) -> None:
+    ask = lambda **settings: receipt_keys.parameter(account, WORKSPACE, settings)  # noqa: E731
     assert (ask(), ask(approvers={})) == ({"SignReceipts": "DISABLED"}, {"SignReceipts": "ENABLED"})
     receipt_keys.store(account, WORKSPACE, OUTPUTS)
     assert ask() == {"SignReceipts": "ENABLED"}

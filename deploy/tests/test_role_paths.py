@@ -1,43 +1,36 @@
-"""What an upgrade keeps: the shared paths of the roles of older workspaces until they are moved, and the absence of a console."""
+"""The parameters that an upgrade keeps, and the roles of older workspaces that it replaces."""
 
+import copy
+import json
 import pathlib
 from types import SimpleNamespace
 from typing import Any
+from unittest import mock
 
 import pytest
 
-from deploy import DeployError, changes, onboard
+from deploy import DeployError, onboard
 from deploy.account import Account
 from deploy.gate import Deployment
+from deploy.install import workspaces
 from deploy.release import Release
 from deploy.settings import Settings
 
 INFRA = pathlib.Path(__file__).resolve().parents[2] / "infra"
 ROLES = "arn:aws:iam::111122223333:role/plangate"
 SHARED, OWN = f"{ROLES}/{{0}}/ws-0123456789abcdef-{{0}}", f"{ROLES}/{{0}}/gate/gate-ws-0123456789abcdef-{{0}}"
+NEW_ROLES = {f"{phase.capitalize()}RoleArn": OWN.format(phase) for phase in ("plan", "apply")}
 
 
 def stack(**parameters: str) -> dict[str, Any]:
-    return {"StackStatus": "UPDATE_COMPLETE", "Parameters": [{"ParameterKey": name, "ParameterValue": value} for name, value in parameters.items()],
-            "Tags": [{"Key": key, "Value": value} for key, value in ((onboard.GATE, "gate"), (onboard.NAME, "shop"), (onboard.ID, "ws-0123456789abcdef"))]}
+    return {"StackStatus": "UPDATE_COMPLETE", "Parameters": [{"ParameterKey": name, "ParameterValue": value} for name, value in parameters.items()]}
 
 
-def deployment(settings: dict[str, str], *workspaces: dict[str, Any]) -> Deployment:
-    pages = SimpleNamespace(paginate=lambda **_: [{"Stacks": list(workspaces)}])
-    clients = {"sts": SimpleNamespace(get_caller_identity=lambda: {"Account": "111122223333", "Arn": "arn:aws:iam::111122223333:user/deployer"}),
-               "cloudformation": SimpleNamespace(get_paginator=lambda _: pages)}
+def deployment(settings: dict[str, str]) -> Deployment:
+    clients = {"sts": SimpleNamespace(get_caller_identity=lambda: {"Account": "111122223333", "Arn": "arn:aws:iam::111122223333:user/deployer"})}
     release = Release(INFRA, {"version": "1.0.0", "architecture": "arm64", "files": {}})
     account = Account(SimpleNamespace(region_name="eu-central-1"), 0, clients, secured={"gate-code-111122223333-eu-central-1"})
     return Deployment(account, Settings("eu-central-1", "gate", settings, {}, {}, {}), release)
-
-
-@pytest.mark.parametrize(("before", "settings", "expected"), [
-    (None, {}, "DISABLED"), (stack(GateName="gate"), {}, "ENABLED"), (stack(SharedRolePaths="ENABLED"), {}, "ENABLED"),
-    (stack(SharedRolePaths="DISABLED"), {}, "DISABLED"), (stack(SharedRolePaths="ENABLED"), {"SharedRolePaths": "DISABLED"}, "DISABLED")])
-def test_only_a_control_plane_with_older_workspaces_uses_the_shared_paths(
-        monkeypatch: pytest.MonkeyPatch, before: dict[str, Any] | None, settings: dict[str, str], expected: str) -> None:
-    monkeypatch.setattr(Release, "prefix", "releases/1")
-    assert deployment(settings).parameters(before, set())["SharedRolePaths"] == expected
 
 
 @pytest.mark.parametrize(("before", "settings", "expected"), [
@@ -68,24 +61,22 @@ def test_only_a_new_installation_with_slack_gets_review_links_without_asking(mon
     assert deployment(settings).parameters(before, set())["SlackReviewLinks"] == expected
 
 
-@pytest.mark.parametrize(("workspace", "before", "refused"), [
-    (stack(GateName=""), "ENABLED", True), (stack(), "ENABLED", True), (stack(GateName="gate"), "ENABLED", False), (stack(), "DISABLED", False)])
-def test_the_shared_paths_stay_until_the_last_workspace_has_moved(workspace: dict[str, Any], before: str, refused: bool) -> None:
-    change_set = changes.ChangeSet("gate", "id", False, [], {"SharedRolePaths": "DISABLED"}, {"SharedRolePaths": before})
-    objections = deployment({}, workspace).objections(change_set, None, False)
-    assert [("`shop`" in each, "docs/operate/upgrade.md" in each) for each in objections] == ([(True, True)] if refused else [])
-
-
-@pytest.mark.parametrize(("found", "expected"), [(None, "gate"), (stack(), ""), (stack(GateName=""), ""), (stack(GateName="gate"), "gate")])
-def test_a_workspace_keeps_its_paths_and_a_new_one_gets_those_of_its_control_plane(
-        monkeypatch: pytest.MonkeyPatch, found: dict[str, Any] | None, expected: str) -> None:
-    monkeypatch.setattr(changes, "describe", lambda *_: found)
-    release = Release(INFRA, {"version": "1.0.0", "architecture": "arm64", "files": {}})
-    settings, name = Settings("eu-central-1", "gate", {}, {}, {}, {}), "gate-ws-0123456789abcdef"
-    assert onboard.gate_name(None, settings, release, name, {}) == {"GateName": expected}
-    assert onboard.gate_name(None, settings, release, name, {"parameters": {"GateName": "gate"}}) == {}, "the settings have it"
+def test_every_workspace_gets_the_paths_of_its_own_control_plane() -> None:
+    settings = Settings("eu-central-1", "gate", {}, {}, {}, {})
+    assert [onboard.gate_name(settings, {"parameters": given}) for given in ({}, {"GateName": ""}, {"GateName": "gate"})] == ["gate"] * 3
     with pytest.raises(DeployError, match="`staging`"):
-        onboard.gate_name(None, settings, release, name, {"parameters": {"GateName": "staging"}})
+        onboard.gate_name(settings, {"parameters": {"GateName": "staging"}})
+
+
+@pytest.mark.parametrize("told", [{"parameters": {}}, {"engine": {}, "policy": "strict"}])
+def test_a_workspace_gets_its_new_roles_whether_the_settings_list_it_or_not(told, monkeypatch) -> None:
+    monkeypatch.setattr(onboard, "complete", lambda *_: {})
+    document = {"id": "ws-0123456789abcdef", "spec": {**told, "secrets": [], **{f"{phase}_role": SHARED.format(phase) for phase in ("plan", "apply")}}}
+    administrator = mock.Mock(**{"ask.return_value": {"document": copy.deepcopy(document)}})
+    outputs = NEW_ROLES | dict.fromkeys(("StateBucket", "StateKey", "SealedKeyArn"), "some")
+    workspace = workspaces.Workspace("shop", told, document["id"], document, outputs=outputs)
+    workspaces.register(mock.Mock(), Settings("eu-central-1", "gate", {}, {}, {}, {}), administrator, mock.Mock(entries={}), workspace)
+    assert json.loads(administrator.ask.call_args.kwargs["stdin"])["spec"]["apply_role"] == OWN.format("apply")
 
 
 @pytest.mark.parametrize(("known", "written"), [(SHARED, True), (OWN, False), (f"{ROLES}/{{0}}/ws-0123456789abcdef-mine", False)])
@@ -93,7 +84,7 @@ def test_the_document_gets_the_roles_that_replace_those_of_the_stack(known: str,
     asked: list[str] = []
     administrator = SimpleNamespace(ask=lambda *_, stdin: asked.append(stdin))
     document = {"id": "ws-0123456789abcdef", "etag": "1", "spec": {f"{phase}_role": known.format(phase) for phase in ("plan", "apply")}}
-    onboard.update_roles(administrator, document, {f"{phase}_role": OWN.format(phase) for phase in ("plan", "apply")})
+    onboard.update_roles(administrator, document, NEW_ROLES)
     assert len(asked) == written and all(OWN.format("apply") in each for each in asked)
 
 
@@ -114,7 +105,7 @@ def test_onboarding_ends_normally_if_somebody_else_has_to_write_the_new_roles(
     program.chmod(0o755)
     account = SimpleNamespace(caller={"Arn": "arn:aws:sts::111122223333:assumed-role/administrator/ana"}, region="eu-central-1")
     administrator = onboard.Administrator(account, "arn:aws:iam::111122223333:role/administrator", "https://plangate.invalid", program)
-    spec, new = ({f"{phase}_role": roles.format(phase) for phase in ("plan", "apply")} for roles in (SHARED, OWN))
+    spec, new = {f"{phase}_role": SHARED.format(phase) for phase in ("plan", "apply")}, NEW_ROLES
     document = {"id": "ws-0123456789abcdef", "etag": "1", "spec": spec, **({"profile": {"profile": profile, "set": {}}} if profile else {})}
     if expected is None:
         with pytest.raises(DeployError, match="failed"):

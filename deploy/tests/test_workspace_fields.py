@@ -5,7 +5,7 @@ import types
 
 import pytest
 
-from deploy import DeployError, beside, onboard, settings, stack_parameters, template, workspace_fields
+from deploy import DeployError, beside, onboard, settings, stack_parameters, workspace_fields
 from deploy.install import workspaces
 from deploy.release import ROOT
 
@@ -83,56 +83,43 @@ def test_only_the_settings_change_the_mode_of_a_workspace(stored, installed, now
     assert workspace_fields.keeping_merge_rule(fields(now), fields(stored), fields(installed)) == fields(written)
 
 
-@pytest.mark.parametrize(("own", "is_signed", "record_format", "longest", "may_merge", "expiry"), [
-    ({}, False, 6, 604_800, None, None),
-    ({"pull_requests": {"repository": "a"}}, False, 6, 604_800, True, 86_400),
-    ({"pull_requests": {"repository": "a"}}, True, 6, 604_800, True, None),
-    ({"pull_requests": {"repository": "a"}}, False, 5, 7200, None, 7200),
-    ({"pull_requests": {"reviewer_may_merge": False}, "plan_expiry_seconds": 600}, False, 6, 604_800, False, 600),
-    ({}, False, 7, 604_800, None, None),
-    ({"pull_requests": {"repository": "a"}}, False, 7, 604_800, True, 604_800),
-    ({"pull_requests": {"repository": "a"}}, False, 7, 172_800, True, 172_800),
-    ({"pull_requests": {"repository": "a"}}, True, 7, 604_800, True, None),
-    ({"pull_requests": {"apply": "after-merge"}}, False, 7, 604_800, True, 86_400),
+@pytest.mark.parametrize(("own", "is_signed", "longest", "may_merge", "expiry"), [
+    ({}, False, 604_800, None, None),
+    ({"pull_requests": {"reviewer_may_merge": False}, "plan_expiry_seconds": 600}, False, 604_800, False, 600),
+    ({"pull_requests": {"repository": "a"}}, False, 604_800, True, 604_800),
+    ({"pull_requests": {"repository": "a"}}, False, 172_800, True, 172_800),
+    ({"pull_requests": {"repository": "a"}}, True, 604_800, True, None),
+    ({"pull_requests": {"apply": "after-merge"}}, False, 604_800, True, 86_400),
 ])
-def test_a_new_workspace_with_pull_requests_lets_the_reviewer_merge_and_its_plans_last(own, is_signed, record_format, longest, may_merge, expiry):
-    spec = workspace_fields.for_new_workspace(own, is_signed, record_format, longest)
+def test_a_new_workspace_with_pull_requests_lets_the_reviewer_merge_and_its_plans_last(own, is_signed, longest, may_merge, expiry):
+    spec = workspace_fields.for_new_workspace(own, is_signed, longest)
     assert (spec.get("pull_requests", {}).get("reviewer_may_merge"), spec.get("plan_expiry_seconds")) == (may_merge, expiry)
 
 
-@pytest.mark.parametrize(("own", "more", "record_format", "rules"), [
-    ({}, {}, 8, NEW_RULES | {"critical_needs_reason": True}),
-    ({}, {}, 7, NEW_RULES),
-    ({}, {"beside": {"key": "a"}}, 7, NEW_RULES),
-    ({"propose_on_merge": True}, {}, 7, NEW_RULES),
-    ({}, {}, 6, {"propose_on_merge": True, "reviewer_may_merge": True}),
-    ({"propose_on_merge": False}, {}, 7, MAY_MERGE),
-    ({"apply": "before-merge"}, {}, 7, AFTER_MERGE_RULES),
-    ({}, {"reviewer": {"binding": "rules", "reviewed_plans": True}}, 7, AFTER_MERGE_RULES),
+@pytest.mark.parametrize(("own", "more", "rules"), [
+    ({}, {}, NEW_RULES),
+    ({}, {"beside": {"key": "a"}}, NEW_RULES),
+    ({"propose_on_merge": True}, {}, NEW_RULES),
+    ({"propose_on_merge": False}, {}, MAY_MERGE),
+    ({"apply": "before-merge"}, {}, AFTER_MERGE_RULES),
 ])
-def test_a_new_workspace_applies_on_merge_unless_its_settings_or_the_record_format_prevent_it(own, more, record_format, rules):
-    spec = workspace_fields.for_new_workspace(more | {"pull_requests": {"repository": "a", **own}}, False, record_format, 3600)
-    assert spec["pull_requests"] == {"repository": "a", **rules, **own}
+def test_a_new_workspace_applies_on_merge_unless_its_settings_prevent_it(own, more, rules):
+    spec = workspace_fields.for_new_workspace(more | {"pull_requests": {"repository": "a", **own}}, False, 3600)
+    assert spec == more | {"plan_expiry_seconds": 3600, "pull_requests": {"repository": "a", **rules, **own}}
 
 
-def test_a_new_workspace_may_apply_for_hours_unless_it_has_its_own_limit():
-    limits = [workspace_fields.for_new_workspace(own, False, 6, 3600)["apply_minutes"] for own in ({}, {"apply_minutes": 20})]
-    assert limits == [360, 20]
+@pytest.mark.parametrize(("given", "differs"), [
+    ({"repository": "a"}, False), ({"decide": False}, False), ({"critical_needs_reason": False}, True), (None, True)])
+def test_what_the_control_plane_has_filled_in_is_no_difference(given, differs):
+    assert workspace_fields.differs("pull_requests", given, {"repository": "a", "critical_needs_reason": True}) == differs
 
 
-def parameters(spec, told, states=(), folder=ROOT / "infra"):
+def parameters(spec, told, states=()):
     account = types.SimpleNamespace(partition="aws", number="111122223333", region="eu-central-1")
     with pytest.MonkeyPatch.context() as patch:
         patch.setattr(stack_parameters.control_planes, "denials", lambda *_: {})
         patch.setattr(stack_parameters.dataclasses, "replace", lambda plane, **_: plane)
-        return stack_parameters.derived(account, types.SimpleNamespace(folder=folder), {}, [None], spec, told, states)
-
-
-def test_the_features_of_a_template_do_not_depend_on_its_indentation(tmp_path):
-    (tmp_path / "workspace.yaml").write_text(json.dumps(template.read((ROOT / "infra/workspace.yaml").read_text()), indent=5))
-    assert parameters({}, {"engine_workspace": "a"}, folder=tmp_path) == parameters({}, {"engine_workspace": "a"})
-    (tmp_path / "workspace.yaml").write_text("Parameters: {}\nOutputs:\n  StateKey: {}\n  GateSecretArns: {}\n")
-    assert parameters({}, {"engine_workspace": "a"}, folder=tmp_path) == {}
+        return stack_parameters.derived(account, {}, [None], spec, told, states)
 
 
 def test_roles_follow_the_settings_only_until_there_is_a_document():

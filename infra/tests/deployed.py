@@ -90,9 +90,9 @@ class Gate:
         wide = stack.client("iam").create_policy(PolicyName="wide", PolicyDocument=json.dumps({"Version": "2012-10-17", "Statement": [
             {"Effect": "Allow", "Action": ["s3:*", "kms:*"], "Resource": "*"}]}))
         self.wide = wide["Policy"]["Arn"]
-        # Ours has its roles in the gate's own path, theirs in the shared one. Ours has its estate, and could have its state, in the second account.
+        # Ours has its estate, and could have its state, in the second account.
         elsewhere = f"arn:aws:iam::{SECOND_ACCOUNT}:role/plangate/estate"
-        self.ours = self._workspace(OURS, GateName="plangate", BreakGlassPrincipalArns=f"arn:aws:iam::{ACCOUNT}:root", ReviewerCodeBucket="code", ReviewerCodePrefix="release", ReviewerArchitecture="x86_64",
+        self.ours = self._workspace(OURS, BreakGlassPrincipalArns=f"arn:aws:iam::{ACCOUNT}:root", ReviewerCodeBucket="code", ReviewerCodePrefix="release", ReviewerArchitecture="x86_64",
                                     EstatePlanRoleArn=f"{elsewhere}/plan/{OURS}-plan", EstateApplyRoleArn=f"{elsewhere}/apply/{OURS}-apply",
                                     EstateStateBucket=f"plangate-{OURS}-{SECOND_ACCOUNT}")
         self.theirs = self._workspace(THEIRS, PlanPolicyArns=self.wide, ApplyPolicyArns=self.wide,
@@ -107,7 +107,7 @@ class Gate:
 
     def _workspace(self, workspace, **parameters):
         return self.stack.deploy(ROOT / "infra/workspace.yaml", workspace, {
-            "WorkspaceId": workspace, "ExchangeBucket": self.bucket, "DocumentKeyArn": self.outputs["DocumentKeyArn"], "SignReceipts": "ENABLED", **parameters})
+            "WorkspaceId": workspace, "GateName": "plangate", "ExchangeBucket": self.bucket, "DocumentKeyArn": self.outputs["DocumentKeyArn"], "SignReceipts": "ENABLED", **parameters})
 
     def client(self, role, service):
         """As this role. Its trust, which names a service, is opened to the test's user too; its policies are not touched."""

@@ -18,7 +18,7 @@ def estates_roles_trust_their_hub(found):
     """Each role is assumed by the workspace's role of its own phase, for this workspace and naming a run, and by nobody else."""
     runs = {"sts:SourceIdentity": "run-" + "?" * 26}
     for phase in ("plan", "apply"):
-        hub = [f"arn:${{AWS::Partition}}:iam::${{GateAccountId}}:role/plangate/{phase}/{name}-{phase}" for name in ("${GateName}/${GateName}-${WorkspaceId}", "${WorkspaceId}")]
+        hub = [f"arn:${{AWS::Partition}}:iam::${{GateAccountId}}:role/plangate/{phase}/${{GateName}}/${{GateName}}-${{WorkspaceId}}-{phase}"]
         role = of_type(found, "AWS::IAM::Role")[f"{phase.capitalize()}Role"]
         if role["Path"] != f"/plangate/estate/{phase}/":
             yield f"the {phase} role is at {role['Path']}"
@@ -108,7 +108,7 @@ def test_a_workspaces_role_enters_the_estate_as_the_role_of_its_phase_naming_wor
         assert not enters(gate, f"plangate-{OURS}-{phase}", phase, ExternalId=external), external
     for source in (None, "administrator", "run-", RUN[:-1], f"{RUN}x"):
         assert not enters(gate, f"plangate-{OURS}-{phase}", phase, SourceIdentity=source), source
-    assert not enters(gate, f"{THEIRS}-{phase}", phase), "another workspace's role, whose policies are far too wide"
+    assert not enters(gate, f"plangate-{THEIRS}-{phase}", phase), "another workspace's role, whose policies are far too wide"
     assert not enters(gate, f"{OURS}-review", phase)
 
 
@@ -127,7 +127,7 @@ def test_who_has_broken_the_glass_enters_the_estate_and_nobody_else_does(gate):
         return not refused(gate.client(role, "sts").assume_role, RoleArn=arn, RoleSessionName="night", ExternalId=external)
 
     assert enters_by_hand(f"{OURS}-break-glass") and not enters_by_hand(f"{OURS}-break-glass", THEIRS)
-    for role in (f"plangate-{OURS}-plan", f"plangate-{OURS}-apply", f"{THEIRS}-apply", "plangate-api"):
+    for role in (f"plangate-{OURS}-plan", f"plangate-{OURS}-apply", f"plangate-{THEIRS}-apply", "plangate-api"):
         assert not enters_by_hand(role), role
     another = gate.stack.session_for_role(gate.person("another-break-glass", "/plangate/break-glass/"), "test")
     assert refused(another.client("sts").assume_role, RoleArn=arn, RoleSessionName="night", ExternalId=OURS)
@@ -171,7 +171,7 @@ def test_a_state_that_the_estates_account_keeps_is_for_the_workspaces_roles_alon
     apply.put_object(**lock, Body=b"{}", IfNoneMatch="*", **key)
     apply.delete_object(**lock)
     # Nobody of the estate's account reads it, the estate's own roles included; nor does another workspace.
-    assert refused(gate.client(f"{THEIRS}-apply", "s3").get_object, **state)
+    assert refused(gate.client(f"plangate-{THEIRS}-apply", "s3").get_object, **state)
     given = apply_session(gate)
     assert refused(given.client("s3").get_object, **state)
 

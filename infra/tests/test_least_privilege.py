@@ -18,9 +18,8 @@ ACCOUNT = "111122223333"
 NOT_THE_GATES = {
     f"arn:aws:bedrock:eu-central-1:{ACCOUNT}:project/default": "Converse needs it beside the permission on a model, and it opens no model by itself",
     f"arn:aws:lambda:eu-central-1:{ACCOUNT}:function:plangate-review-ws-*": "review functions of workspaces, whose names onboarding alone can give",
-    **{f"arn:aws:iam::{ACCOUNT}:role/plangate/{phase}/{whose}": "passed to ECS tasks; onboarding alone makes roles there (R20)"
-       for phase in ("plan", "apply") for whose in ("${GateName}/*", "ws-*")},
-    f"arn:aws:events:eu-central-1:{ACCOUNT}:rule/StepFunctionsGetEventsForECSTaskRule": "the rule that Step Functions itself keeps for runTask.sync, in executions of the previous release",
+    **{f"arn:aws:iam::{ACCOUNT}:role/plangate/{phase}/${{GateName}}/*": "passed to ECS tasks; onboarding alone makes roles there (R20)"
+       for phase in ("plan", "apply")},
     f"arn:aws:ecr:eu-central-1:{ACCOUNT}:repository/${{RunnerRepository}}": "the one repository of the runner's image, by a parameter",
     "arn:aws:ecr:eu-central-1:*:repository/aws-guardduty-agent-fargate": "the agent that GuardDuty adds to each task, if the account monitors them",
     f"arn:aws:ssm:eu-central-1:{ACCOUNT}:parameter${{SlackSigningSecretParameter}}": "Slack's secret, by a parameter",
@@ -58,7 +57,7 @@ WILDCARDS = {
     r"arn:aws:ecr:\S+:\*:repository/aws-guardduty-agent-fargate": "AWS has another account for it in each region",
     r"arn:aws:glue:\S+:table/\$\{GateName\}_audit/\*": "the tables of the one database of the audit",
     r"\$\{MainTable\.Arn\}/stream/\*": "the table's stream: AWS names it by the time of its making",
-    r"arn:aws:iam::\d+:role/plangate/(plan|apply)/(\$\{GateName\}/|ws-)\*": "roles of workspaces (R20)",
+    r"arn:aws:iam::\d+:role/plangate/(plan|apply)/\$\{GateName\}/\*": "roles of workspaces (R20)",
     r"arn:aws:lambda:\S+:function:plangate-review-ws-\*": "review functions of workspaces",
     r"arn:aws:ssm:\S+:parameter/plangate/(reviewer/)?\$\{WorkspaceId\}(-apply)?/\*": "parameters of one workspace",
     r"arn:aws:iam::\*:role/plangate/estate/break-glass/\$\{WorkspaceId\}-break-glass": "one role in each account that the workspace maps",

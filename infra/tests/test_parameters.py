@@ -12,8 +12,8 @@ BOUNDARY = {"Fn::If": ["HasBoundary", {"Ref": "PermissionsBoundaryArn"}, {"Ref":
 # What an account must say, because nobody else can know it.
 REQUIRED = {
     "gate.yaml": {"CodeBucket", "CodePrefix", "RunnerImage", "AdministratorRoleArn"},
-    "workspace.yaml": {"WorkspaceId", "ExchangeBucket", "DocumentKeyArn"},
-    "estate.yaml": {"WorkspaceId", "GateAccountId"},
+    "workspace.yaml": {"WorkspaceId", "GateName", "ExchangeBucket", "DocumentKeyArn"},
+    "estate.yaml": {"WorkspaceId", "GateAccountId", "GateName"},
     "witness-copy.yaml": {"GateAccountId"},
     "agent.yaml": {"ApiId", "PrincipalArns"},
 }
@@ -72,7 +72,7 @@ def references_are_there(found):
 def choices(found):
     """Parameters that bring each condition about both ways, beginning with the defaults."""
     gate = [
-        {}, {"AthenaQueries": "DISABLED", "CloudWatchDashboard": "DISABLED", "OlderWorkspaceStacks": "DISABLED"},
+        {}, {"AthenaQueries": "DISABLED", "CloudWatchDashboard": "DISABLED"},
         {"VpcId": "vpc-1", "Subnets": "subnet-1"}, {"AuditorPrincipalArns": "arn:aws:iam::111122223333:role/auditor"},
         {"AlarmTopicArn": "arn:aws:sns:eu-central-1:111122223333:told"}, {"AlarmEmail": "platform@example.com"},
         {"Architecture": "x86_64"}, {"FunctionMemoryLimit": 512}, {"EarlierTaskDefinitions": "arn:aws:ecs:eu-central-1:111122223333:task-definition/plangate-runner:1"},
@@ -82,8 +82,8 @@ def choices(found):
         {"SlackSigningSecretParameter": "/s", "SlackBotTokenParameter": "/t", "SlackConcurrency": 10}, {"SecurityGroups": "sg-1"},
         {"ReviewModelArns": "arn:aws:bedrock:eu-central-1::foundation-model/m"}, {"ApiConcurrency": 20}, {"SweepConcurrency": 2},
         {"PermissionsBoundaryArn": "arn:aws:iam::111122223333:policy/boundary"}, {"ExistingGateKeyArn": KEY}, {"ExistingDocumentKeyArn": KEY},
-        {"ExistingGateKeyArn": KEY, "AlarmEmail": "platform@example.com"}, {"PageLinks": "DISABLED"}, {"SharedRolePaths": "DISABLED"}, {"TransactionKeys": "TABLE"}, {"IndexKeys": "UNCHECKED"},
-        {"RecordFormat": "2"}, {"WitnessCopyBucket": "there"},
+        {"ExistingGateKeyArn": KEY, "AlarmEmail": "platform@example.com"}, {"PageLinks": "DISABLED"}, {"TransactionKeys": "TABLE"}, {"IndexKeys": "UNCHECKED"},
+        {"WitnessCopyBucket": "there"},
         {"PageLinks": "DISABLED", "SlackSigningSecretParameter": "/s", "SlackBotTokenParameter": "/t"},
         GITHUB, GITLAB, {**GITHUB, **GITLAB}, {**GITLAB, "PageLinks": "DISABLED", "ExistingGateKeyArn": KEY}, {**GITHUB, "PullRequestDecisions": "ENABLED"},
         {"Console": "ENABLED"}, {"Console": "ENABLED", "ConsoleDecisions": "ENABLED", "ConsoleActions": "ENABLED", "ConsoleClientSecretParameter": "/c", "TransactionKeys": "TABLE"},
@@ -93,7 +93,7 @@ def choices(found):
         *({**GITHUB, "GitHubAppKey": keys} for keys in ("first-second", "second-first", "second")),
     ]
     workspace = [
-        {}, {"GateName": "plangate"}, {"PlanPolicyArns": "arn:aws:iam::aws:policy/ReadOnlyAccess"}, {"ApplyPolicyArns": "arn:aws:iam::aws:policy/PowerUserAccess"},
+        {}, {"PlanPolicyArns": "arn:aws:iam::aws:policy/ReadOnlyAccess"}, {"ApplyPolicyArns": "arn:aws:iam::aws:policy/PowerUserAccess"},
         {"PermissionsBoundaryArn": "arn:aws:iam::111122223333:policy/boundary"}, {"BreakGlassPrincipalArns": "arn:aws:iam::111122223333:role/people"},
         {"BreakGlassPermissionSet": "Emergency"}, {"StateReaderArns": "arn:aws:iam::111122223333:role/plangate/plan/ws-1111111111111111-plan"}, {"AdoptPrincipalArns": "arn:aws:iam::111122223333:role/people"}, {"ReviewerCodeBucket": "code", "ReviewerCodePrefix": "releases/1"},
         {"ReviewerCodeBucket": "code", "ReviewerCodePrefix": "releases/1", "ReviewerSubnetIds": "subnet-1", "ReviewerSecurityGroupIds": "sg-1"},
@@ -109,7 +109,7 @@ def choices(found):
          "BackendTableArn": "arn:aws:dynamodb:eu-central-1:111122223333:table/locks", "BackendAcl": "private"},
     ]
     estate = [
-        {}, {"GateName": "plangate"}, {"PlanPolicyArns": "arn:aws:iam::aws:policy/ReadOnlyAccess"}, {"ApplyPolicyArns": "arn:aws:iam::aws:policy/PowerUserAccess"},
+        {}, {"PlanPolicyArns": "arn:aws:iam::aws:policy/ReadOnlyAccess"}, {"ApplyPolicyArns": "arn:aws:iam::aws:policy/PowerUserAccess"},
         {"PermissionsBoundaryArn": "arn:aws:iam::444455556666:policy/boundary"}, {"SealedKeyArn": KEY},
         {"PlanSecretArns": "arn:aws:secretsmanager:*:444455556666:secret:shop/*"},
     ]
@@ -223,11 +223,10 @@ def test_concurrency_is_reserved_where_it_is_asked_for():
     assert reserved not in resolved(GATE, slack)["Resources"]["SlackFunction"]["Properties"], "a new account has nothing to reserve from"
 
 
-@pytest.mark.parametrize(("chosen", "whose"), [({}, ["${GateName}/*", "ws-*"]), ({"SharedRolePaths": "DISABLED"}, ["${GateName}/*"])])
-def test_a_gate_passes_roles_of_its_own_path_and_shared_ones_only_if_that_is_enabled(chosen, whose):
-    allowed = {each["Sid"]: arns(each["Resource"]) for _, each in statements(resolved(GATE, chosen)) if each["Sid"] in ("PassPlanRoles", "PassApplyRoles")}
+def test_a_gate_passes_only_the_roles_of_its_own_path():
+    allowed = {each["Sid"]: arns(each["Resource"]) for _, each in statements(resolved(GATE, {})) if each["Sid"] in ("PassPlanRoles", "PassApplyRoles")}
     roles = "arn:aws:iam::111122223333:role/plangate"
-    assert allowed == {"PassPlanRoles": [f"{roles}/plan/{each}" for each in whose], "PassApplyRoles": [f"{roles}/apply/{each}" for each in whose]}
+    assert allowed == {"PassPlanRoles": [f"{roles}/plan/${{GateName}}/*"], "PassApplyRoles": [f"{roles}/apply/${{GateName}}/*"]}
 
 
 def test_tags_of_the_stack_reach_its_tasks():

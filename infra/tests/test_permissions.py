@@ -119,7 +119,7 @@ def test_a_plan_role_cannot_open_its_own_document_again(gate):
 
 @pytest.mark.parametrize("key", WRITERS)
 def test_each_record_of_the_exchange_has_its_writers_whatever_a_policy_allows(gate, estate, key):
-    roles = [*(f"plangate-{name}" for name in CONTROL), *(f"{workspace}-{phase}" for workspace in (f"plangate-{OURS}", THEIRS) for phase in ("plan", "apply"))]
+    roles = [*(f"plangate-{name}" for name in CONTROL), *(f"{workspace}-{phase}" for workspace in (f"plangate-{OURS}", f"plangate-{THEIRS}") for phase in ("plan", "apply"))]
     wrote = {role for role in roles if not refused(put, gate.client(role, "s3"), gate, key.replace("%", f"by-{role}"))}
     assert wrote == WRITERS[key]
     assert refused(put, estate.client("s3"), gate, key.replace("%", "by-estate"))
@@ -480,7 +480,7 @@ def test_plan_keeps_provider_packages_which_apply_only_reads(gate):
         assert refused(role.delete_object, **package)
     assert refused(apply.put_object, **package, Body=b"forged")
     for phase in ("plan", "apply"):
-        theirs = gate.client(f"{THEIRS}-{phase}", "s3")
+        theirs = gate.client(f"plangate-{THEIRS}-{phase}", "s3")
         assert refused(theirs.get_object, **package) and refused(theirs.put_object, **package, Body=b"forged")
 
 
@@ -491,7 +491,7 @@ def test_only_apply_records_schemas_and_only_its_workspace_reads_them(gate):
     assert refused(plan.put_object, **schema, Body=b"forged")
     assert [role.get_object(**schema)["Body"].read() for role in (plan, apply)] == [b"schema"] * 2
     for phase in ("plan", "apply"):
-        theirs = gate.client(f"{THEIRS}-{phase}", "s3")
+        theirs = gate.client(f"plangate-{THEIRS}-{phase}", "s3")
         assert refused(theirs.get_object, **schema) and refused(theirs.put_object, **schema, Body=b"forged")
 
 
@@ -513,21 +513,21 @@ def test_apply_locks_and_writes_the_state(gate):
 
 @pytest.mark.parametrize("phase", ["plan", "apply"])
 def test_a_workspace_does_not_reach_another(gate, phase):
-    s3 = gate.client(f"{THEIRS}-{phase}", "s3")
+    s3 = gate.client(f"plangate-{THEIRS}-{phase}", "s3")
     assert refused(s3.get_object, Bucket=gate.ours["StateBucket"], Key="state/terraform.tfstate")
     assert refused(s3.put_object, Bucket=gate.ours["StateBucket"], Key="state/terraform.tfstate", Body=b"forged")
-    kms = gate.client(f"{THEIRS}-{phase}", "kms")
+    kms = gate.client(f"plangate-{THEIRS}-{phase}", "kms")
     assert refused(kms.generate_data_key, KeyId=gate.ours["SealedKeyArn"], KeySpec="AES_256")
     assert refused(kms.sign, KeyId=gate.outputs["OrderKeyArn"], Message=b"order", SigningAlgorithm="ECDSA_SHA_256")
     assert refused(s3.put_object, Bucket=gate.bucket, Key=f"receipts/{OURS}/{RUN}/{phase}.json", Body=b"{}", IfNoneMatch="*")
     assert refused(s3.put_object, Bucket=gate.bucket, Key=f"claims/{OURS}/{RUN}-{phase}", Body=b"", IfNoneMatch="*")
     assert refused(s3.get_object, Bucket=gate.bucket, Key=f"orders/{OURS}/{RUN}/plan.json")
-    assert refused(gate.client(f"{THEIRS}-{phase}", "ssm").get_parameters, Names=[f"/plangate/{OURS}/password"], WithDecryption=True)
+    assert refused(gate.client(f"plangate-{THEIRS}-{phase}", "ssm").get_parameters, Names=[f"/plangate/{OURS}/password"], WithDecryption=True)
 
 
 @pytest.mark.parametrize("phase", ["plan", "apply"])
 def test_an_estates_policy_opens_nothing_of_another_workspace_in_the_exchange(gate, phase):
-    s3 = gate.client(f"{THEIRS}-{phase}", "s3")
+    s3 = gate.client(f"plangate-{THEIRS}-{phase}", "s3")
     gate.client("plangate-api", "s3").put_object(Bucket=gate.bucket, Key=f"bundles/{THEIRS}/own.tar.zst", Body=b"own")
     assert s3.get_object(Bucket=gate.bucket, Key=f"bundles/{THEIRS}/own.tar.zst")["Body"].read() == b"own"
     for key in (f"bundles/{OURS}/{RUN}.tar.zst", f"orders/{OURS}/{RUN}/plan.json", f"projections/{OURS}/{RUN}.json", DOCUMENT):
@@ -553,13 +553,15 @@ def test_a_role_that_bears_no_workspace_reaches_nothing_in_the_exchange(gate, pa
 
 @pytest.mark.parametrize(("machine", "role", "allowed"), [
     ("plan-only", f"plangate/plan/plangate/plangate-{OURS}-plan", True),
-    ("plan-only", f"plangate/plan/{THEIRS}-plan", True),
+    ("plan-only", f"plangate/plan/plangate/plangate-{THEIRS}-plan", True),
+    ("plan-only", f"plangate/plan/{THEIRS}-plan", False),
     ("plan-only", f"plangate/plan/staging/staging-{OURS}-plan", False),
     ("plan-only", f"plangate/apply/plangate/plangate-{OURS}-apply", False),
     ("plan-only", "administrator", False),
     ("applicable", f"plangate/plan/plangate/plangate-{OURS}-plan", True),
     ("applicable", f"plangate/apply/plangate/plangate-{OURS}-apply", True),
-    ("applicable", f"plangate/apply/{THEIRS}-apply", True),
+    ("applicable", f"plangate/apply/plangate/plangate-{THEIRS}-apply", True),
+    ("applicable", f"plangate/apply/{THEIRS}-apply", False),
     ("applicable", f"plangate/apply/staging/staging-{OURS}-apply", False),
     ("applicable", "administrator", False),
     ("applicable", "plangate/control/plangate-authorize", False),
@@ -621,11 +623,11 @@ def test_the_glass_is_not_broken_without_a_second_factor(gate):
     arn = f"arn:aws:iam::{ACCOUNT}:role/plangate/break-glass/{THEIRS}-break-glass"
     assert refused(gate.stack.session_for_role, arn, "night")
     iam = gate.stack.client("iam")
-    attached = [[each["PolicyArn"] for each in iam.list_attached_role_policies(RoleName=f"{THEIRS}-{role}")["AttachedPolicies"]] for role in ("apply", "break-glass")]
+    attached = [[each["PolicyArn"] for each in iam.list_attached_role_policies(RoleName=role)["AttachedPolicies"]] for role in (f"plangate-{THEIRS}-apply", f"{THEIRS}-break-glass")]
     assert sorted(attached[0]) == sorted(attached[1])
 
 
-@pytest.mark.parametrize("role", [f"plangate-{OURS}-plan", f"plangate-{OURS}-apply", f"{OURS}-break-glass", f"{THEIRS}-plan", f"{THEIRS}-apply"])
+@pytest.mark.parametrize("role", [f"plangate-{OURS}-plan", f"plangate-{OURS}-apply", f"{OURS}-break-glass", f"plangate-{THEIRS}-plan", f"plangate-{THEIRS}-apply"])
 def test_no_role_of_a_workspace_changes_who_can_sign_whatever_a_policy_allows(gate: Any, role: str) -> None:
     iam, ssm = gate.stack.client("iam"), gate.client(role, "ssm")
     wide = {"Version": "2012-10-17", "Statement": [{"Effect": "Allow", "Action": "ssm:*", "Resource": "*"}]}
@@ -671,7 +673,7 @@ def test_who_breaks_the_glass_finds_the_own_orders_and_the_own_bundle_in_the_exc
         gate.client("plangate-authorize", "s3").put_object(Bucket=gate.bucket, Key=key, Body=b"order", IfNoneMatch="*")
     # Their estate's policy permits all of S3, so what is refused is refused by the bucket.
     wide = gate.person("wide-break-glass", "/plangate/break-glass/", Tags=[{"Key": "plangate-workspace", "Value": THEIRS}])
-    for s3 in (gate.stack.session_for_role(wide, "test").client("s3"), gate.client(f"{THEIRS}-apply", "s3"), gate.client(f"{THEIRS}-plan", "s3")):
+    for s3 in (gate.stack.session_for_role(wide, "test").client("s3"), gate.client(f"plangate-{THEIRS}-apply", "s3"), gate.client(f"plangate-{THEIRS}-plan", "s3")):
         assert theirs in listed(s3, THEIRS)
         for prefix in ({}, {"Prefix": "orders/"}, {"Prefix": f"orders/{THEIRS}"}, {"Prefix": f"orders/{OURS}/"}, {"Prefix": f"bundles/{THEIRS}/"}):
             assert refused(s3.list_objects_v2, Bucket=gate.bucket, **prefix)

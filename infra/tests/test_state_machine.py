@@ -34,7 +34,7 @@ def test_every_failure_but_the_conclusions_own_leads_to_the_conclusion_or_to_a_p
 
 
 def test_an_engine_is_never_started_again_by_the_machine():
-    engines = {name for name, state in TASKS.items() if state["Resource"] == "arn:${Partition}:states:::ecs:runTask.${TaskPattern}"}
+    engines = {name for name, state in TASKS.items() if state["Resource"] == "arn:${Partition}:states:::ecs:runTask.waitForTaskToken"}
     assert engines == {"Plan", "Apply"}
     assert not any("Retry" in TASKS[name] for name in (*engines, "StartAhead"))
 

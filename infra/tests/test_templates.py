@@ -30,7 +30,7 @@ OF_A_WORKSPACE = [
 
 def passes_only_to_tasks(found):
     """iam:PassRole reaches workspace roles and the agent's role, for ECS tasks, and is the machines' alone."""
-    known = {f"{ROLES}/{phase}/{whose}" for phase in ("plan", "apply") for whose in ("${GateName}/*", "ws-*")} | {"${ExecutionRole.Arn}"}
+    known = {f"{ROLES}/{phase}/${{GateName}}/*" for phase in ("plan", "apply")} | {"${ExecutionRole.Arn}"}
     for owner, statement in statements(found):
         if "iam:PassRole" in listed(statement["Action"]):
             if not owner.startswith("Machine"):

@@ -19,7 +19,7 @@ from local.stack import ACCOUNT, REGION, ROOT
 WORKSPACE = "ws-0123456789abcdef"
 ENGINE = deploy.Engine("opentofu", "1.12.6", "/bin/tofu", "")
 # Names, URLs and secrets, which differ between any two installations.
-OWN = re.compile(r"GateName|Code\w+|Runner\w+|Architecture|AdministratorRoleArn|OldestClient|\w+Parameter|\w+Url|GitHubAppId|GitHubHost"
+OWN = re.compile(r"GateName|Code\w+|Runner\w+|Architecture|AdministratorRoleArn|\w+Parameter|\w+Url|GitHubAppId|GitHubHost"
                  r"|WorkspaceId|ExchangeBucket|DocumentKeyArn|name|engine|secrets")
 
 

@@ -1,4 +1,4 @@
-"""The settings of routes, as `make deploy` removes them."""
+"""The settings of routes, as the installer removes them."""
 
 import pytest
 

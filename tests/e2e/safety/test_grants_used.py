@@ -22,8 +22,6 @@ NOT_SEEN = {
     ("*", "ReadTheStream", "dynamodb:*"): "by Lambda's poller of the stream; the emulator reads streams as itself",
     ("notify", "FollowTheTable", "dynamodb:*"): "the same",
     ("*", "TellOfFailures", "sqs:SendMessage"): "by the same poller, of a batch that is given up after half a day",
-    ("machine-*", "FollowTheRunner", "ecs:*"): "by executions of the previous release, which wait for the end of their task (runTask.sync)",
-    ("machine-*", "HearOfItsEnd", "events:*"): "by executions of the previous release, as above (local/tests/test_roles.py)",
     ("*", "ReadRecord", "dynamodb:*GetItem"): "one item or several at once: the same right, and each step uses what suits it",
     ("*", "ReadTheLine", "dynamodb:Query"): "whoever ends a run gives the lock to the head of the line; here not each has to",
     ("*", "EndRuns", "dynamodb:[CD]*"): "the same: who is given the lock leaves the line, and a lock that stays is held against its version",
