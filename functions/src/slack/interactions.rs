@@ -116,7 +116,6 @@ impl Interactions<'_> {
                 };
                 self.act_on_batch(&caller, &pressed.sender.user, &pressed.action, &about.shown, action).await?
             }
-            (Some(caller), Button::Approve) if !pressed.others.is_empty() => self.approve_all(&caller, pressed).await?,
             (Some(caller), Button::Approve) => {
                 self.decide(&caller, &pressed.action, about, Vote::Approve(None)).await?
             }
@@ -149,17 +148,6 @@ impl Interactions<'_> {
             }
             Err(error) => Err(error),
         }
-    }
-
-    /// Approves each run of a button that release 0.4 has posted. Returns the reply about those that were refused.
-    async fn approve_all(&self, caller: &Caller, pressed: &Pressed) -> Result<Option<String>, Error> {
-        let mut replies = Vec::new();
-        for about in std::iter::once(&pressed.about).chain(&pressed.others) {
-            let action = Digest::of(format!("{} {about}", pressed.action).as_bytes());
-            let reply = Box::pin(self.decide(caller, &action, about, Vote::Approve(None))).await?;
-            replies.extend(reply.map(|text| format!("{}: {text}", about.target)));
-        }
-        Ok((!replies.is_empty()).then(|| replies.join("\n")))
     }
 
     async fn submitted(&self, submitted: &Submitted) -> Result<HttpAnswer, Error> {

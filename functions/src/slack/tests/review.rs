@@ -41,7 +41,6 @@ impl SlackFunction<'_> {
             trigger,
             button: Button::Review,
             about,
-            others: Vec::new(),
             confirmation: None,
             action: digest(),
         };

@@ -30,9 +30,6 @@ pub(crate) const CONFIRMATION_SEPARATOR: char = '|';
 /// The block, and the action in it, in which the reason stands.
 pub const REASON: &str = "reason";
 
-/// The most runs in a button that release 0.4 has posted.
-const MOST_TOGETHER: usize = 5;
-
 /// What an interaction is about, and what was shown. Written into buttons and modals, and on its way back compared with the record and
 /// never believed.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -127,8 +124,6 @@ pub struct Pressed {
     pub button: Button,
     /// What it is about.
     pub about: About,
-    /// The further runs that the same press approves.
-    pub others: Vec<About>,
     /// What the person has to confirm in a modal before the approval counts.
     pub confirmation: Option<String>,
     /// Names this very press, however often Slack tells of it.
@@ -300,10 +295,7 @@ fn pressed(payload: BlockActions) -> Result<Pressed, InteractionError> {
         Some((value, text)) if button == Button::Approve => (value, Some(text.to_owned())),
         _ => (action.value.as_str(), None),
     };
-    let all: Vec<About> = value.split(',').map(About::parse).collect::<Option<_>>().unwrap_or_default();
-    let most = if button == Button::Approve { MOST_TOGETHER } else { 1 };
-    let (about, others) = all.split_first().filter(|_| all.len() <= most).ok_or(InteractionError::NotOurs("value"))?;
-    let (about, others) = (about.clone(), others.to_vec());
+    let about = About::parse(value).ok_or(InteractionError::NotOurs("value"))?;
     let bounded = |text: &str| (1..=255).contains(&text.len()) && text.bytes().all(|b| b.is_ascii_graphic());
     if !bounded(&payload.trigger_id) || !bounded(&action.action_ts) {
         return Err(InteractionError::Malformed("`trigger_id` or `action_ts` is invalid".to_owned()));
@@ -318,7 +310,6 @@ fn pressed(payload: BlockActions) -> Result<Pressed, InteractionError> {
         trigger: payload.trigger_id,
         button,
         about,
-        others,
         confirmation,
         action: named,
     })
@@ -465,6 +456,7 @@ mod tests {
             (press(), "/actions/0/value", json!(format!("v1 ws-1 {}", digest()))),
             (press(), "/actions/0/value", json!(format!("v1 {RUN} {} more", digest()))),
             (press(), "/actions/0/value", json!(format!("v2 {RUN} {}", digest()))),
+            (press(), "/actions/0/value", json!(format!("v1 {RUN} {0},v1 {RUN} {0}", digest()))),
             (press(), "/trigger_id", value("")),
             (submission(), "/view/callback_id", value("other")),
             (submission(), "/view/private_metadata", value("")),
