@@ -25,7 +25,6 @@ import shutil
 import subprocess
 import sys
 import tempfile
-import time
 import urllib.parse
 from collections.abc import Iterator
 from typing import Any
@@ -36,8 +35,6 @@ FLAGS = {"PLANGATE_FAIL_ON": "--fail-on", "PLANGATE_POLICY": "--policy", "PLANGA
 NO_REVIEW = "### plangate review: failed\n\nNothing was reviewed. The job's log has the error.\n"
 NO_PLAN = "### plangate review: planning failed\n\nNothing was reviewed. The job's log has the error.\n"
 INCOMPLETE = 1
-# The flag of each format, and the file that the binary writes it to.
-FORMATS = {"json": (["--json"], "review.json"), "sarif": (["--sarif"], "review.sarif"), "text": ([], "review.txt")}
 # Nobody expects a comment after these events.
 EVENTS_WITHOUT_REQUEST = ("", "push", "schedule", "merge_group")
 VERDICTS = ("routine", "needs-review", "forbidden")
@@ -53,8 +50,6 @@ NOT_SAID = re.compile(r"""
 MAX_ACCEPTANCES, MAX_REASON_CHARS = 500, 200
 # `plangate review --markdown` leaves room for three of these, in UTF-16.
 MAX_LABEL_CHARS = 90
-# Longer than another leg needs between finding a comment and changing it.
-TAKEOVER_SECONDS = 3
 
 
 def setting(name: str) -> str:
@@ -83,30 +78,20 @@ class Review:
     """One review in all formats. Reading a plan file starts its providers, which costs far more than the review."""
 
     def __init__(self, command: list[str], plans: list[str]) -> None:
-        self.command, self.plans = command, plans
-        with tempfile.TemporaryDirectory(prefix="plangate-") as folder:
-            done = self._run(["--markdown"], folder)
-            self.files = {path.name: path.read_text(encoding="utf-8") for path in pathlib.Path(folder).iterdir()}
-        self.code, self.markdown, self.errors = done.returncode, done.stdout, done.stderr
-
-    def _run(self, flags: list[str], folder: str = "") -> subprocess.CompletedProcess[str]:
         # The engine starts the providers that the pull request has chosen.
         environment = {name: value for name, value in os.environ.items() if name not in propose.OWN_TOKENS}
-        # An older binary ignores these variables, and would refuse flags.
-        environment |= {"PLANGATE_REVIEW_NAME": marker(), "PLANGATE_REVIEW_FILES": folder}
-        command = [*self.command, *flags, "--", *self.plans]
-        return subprocess.run(command, env=environment, stdin=subprocess.DEVNULL, capture_output=True, encoding="utf-8", check=False)
-
-    def as_format(self, name: str) -> str:
-        """A binary before 0.7 writes no files, and has to review again."""
-        flags, file = FORMATS[name]
-        return self.files.get(file, "") if self.files else self._run(flags).stdout
+        with tempfile.TemporaryDirectory(prefix="plangate-") as folder:
+            environment |= {"PLANGATE_REVIEW_NAME": marker(), "PLANGATE_REVIEW_FILES": folder}
+            done = subprocess.run([*command, "--markdown", "--", *plans], env=environment, stdin=subprocess.DEVNULL, capture_output=True,
+                                  encoding="utf-8", check=False)
+            self.files = {path.name: path.read_text(encoding="utf-8") for path in pathlib.Path(folder).iterdir()}
+        self.code, self.markdown, self.errors = done.returncode, done.stdout, done.stderr
 
     @functools.cached_property
     def report(self) -> dict[str, Any]:
         """The output of `--json`, or nothing if the review did not start."""
         try:
-            return dict(json.loads(self.as_format("json")))
+            return dict(json.loads(self.files.get("review.json", "")))
         except (ValueError, TypeError):
             return {}
 
@@ -137,16 +122,11 @@ def leg() -> str:
     return ", ".join(f"{key}={value}" for key, value in values)
 
 
-def marker_of(*others: str) -> str:
-    """It must not start like the comment of a run, which would replace it."""
-    names = ("GITHUB_WORKFLOW", "GITHUB_JOB", "CI_JOB_NAME", "PLANGATE_FOLDER", "PLANGATE_PLANS")
-    key = hashlib.sha256(repr([*map(os.environ.get, names), *others]).encode()).hexdigest()
-    return f"<!-- review by plangate: {key[:16]} -->"
-
-
 def marker() -> str:
-    """Each leg of each job has its own comment for each set of plans."""
-    return marker_of(setting("PLANGATE_NAME"), leg())
+    """Each leg of each job has its own comment for each set of plans. It must not start like the comment of a run, which would replace it."""
+    names = ("GITHUB_WORKFLOW", "GITHUB_JOB", "CI_JOB_NAME", "PLANGATE_FOLDER", "PLANGATE_PLANS")
+    key = hashlib.sha256(repr([*map(os.environ.get, names), setting("PLANGATE_NAME"), leg()]).encode()).hexdigest()
+    return f"<!-- review by plangate: {key[:16]} -->"
 
 
 def code_span(text: str) -> str:
@@ -239,17 +219,6 @@ def description_of(job: Any) -> str:
         return ""
 
 
-def put_up(job: Any, text: str, anew: bool) -> None:
-    """Replaces the comment of this leg. Without one, it takes over the comment that all legs shared up to release 0.5."""
-    if job.comment(text, marker(), anew=False):
-        return
-    # Two legs can take it at once. The one whose text is gone then writes its own.
-    if job.comment(text, marker_of(), anew=False) and (leg() or setting("PLANGATE_NAME")):
-        time.sleep(TAKEOVER_SECONDS)
-    if anew:
-        job.comment(text, marker())
-
-
 def publish(job: Any, markdown: str, anew: bool = True) -> None:
     """Writes the job summary and the comment. Without `anew`, it only replaces a comment. The review counts without a comment too."""
     if summary := os.environ.get("GITHUB_STEP_SUMMARY"):
@@ -257,7 +226,7 @@ def publish(job: Any, markdown: str, anew: bool = True) -> None:
             file.write(markdown)
     if job.token and propose.comments(job):
         try:
-            put_up(job, f"{marker()}\n{markdown}", anew)
+            job.comment(f"{marker()}\n{markdown}", marker(), anew)
         except (propose.Failure, *propose.ODD) as error:
             job.warn(f"the comment was not posted: {error}. The token needs the permission to write comments")
 
@@ -276,7 +245,6 @@ def report_failed_plan(job: Any, command: list[str], title: str) -> int:
     plans = expand_paths(setting("PLANGATE_PLANS")) if setting("PLANGATE_PLAN_OUTCOME") == "failure" else ["-"]
     review = Review(command, plans) if setting("PLANGATE_LOG") else None
     report = review.report if review else {}
-    # An older binary does not know the outcome, and would review a plan file that an earlier run has left.
     is_explained = report.get("failed_units") or any(diagnostic["severity"] == "error" for diagnostic in report.get("diagnostics", []))
     markdown = review.markdown if review and is_explained else NO_PLAN
     with without_workflow_commands():
@@ -305,14 +273,14 @@ def run() -> int:
     review = Review(command, expand_paths(propose.need("PLANGATE_PLANS")))
     with without_workflow_commands():
         if not os.environ.get("GITHUB_STEP_SUMMARY") or "left out to fit a comment" in review.markdown:
-            print(review.as_format("text"), end="")
+            print(review.files.get("review.txt", ""), end="")
         print(review.errors, end="")
 
     publish(job, title + (review.markdown or NO_REVIEW), anew=not review.is_empty())
     # The output must not say `routine` beside a comment that says the review has failed.
     write_outputs(review.report | ({"verdict": None} if review.code == INCOMPLETE else {}))
     if sarif and review.markdown:
-        pathlib.Path(sarif).write_text(review.as_format("sarif"), encoding="utf-8")
+        pathlib.Path(sarif).write_text(review.files.get("review.sarif", ""), encoding="utf-8")
     return review.code
 
 

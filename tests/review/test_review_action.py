@@ -1,6 +1,5 @@
 """The action with `plans`, against a fake GitHub."""
 
-import hashlib
 import json
 import os
 import re
@@ -58,9 +57,7 @@ def test_without_plans_the_api_is_still_required(new_runner):
     assert runner.action({}).code == 1 and "PLANGATE_API is not set" in runner.log
 
 
-def test_one_leg_takes_over_the_comment_of_release_0_5_and_each_keeps_its_own(new_runner, forge):
-    key = hashlib.sha256(repr(["ci", "review", None, "my app", "plan.json"]).encode()).hexdigest()[:16]
-    forge.write(forge.comments, BOT, f"<!-- review by plangate: {key} -->\nthe old review")
+def test_each_leg_keeps_its_own_comment(new_runner, forge):
     legs = [({}, {"env": "prod"}), ({}, {"env": "dev"}), ({"name": "called"}, {}), ({}, {})]
 
     for inputs, matrix in legs * 2:

@@ -17,9 +17,6 @@ use crate::names;
 
 const ID_DIGITS: usize = 12;
 
-/// Leads from the ids of release 0.6, which depend on how the path of the plan was typed, to the present ones.
-pub(crate) type FormerIds = BTreeMap<String, String>;
-
 /// A value of `--accept`.
 #[derive(Debug, Clone)]
 pub(crate) struct AcceptedId {
@@ -67,11 +64,10 @@ fn read_address<'p>(change: &mut Reader<'p>) -> ReadResult<Cow<'p, str>> {
 
 /// An id changes with anything that the review shows of the finding's resources, and with nothing else: it has no wording, and no secret.
 /// A finding without a resource depends on the whole plan. `review_name` tells apart the reviews of a pipeline whose plans have equal names.
-pub(crate) fn identify(summary: &mut PlanSummary<'_>, plan: &JudgedPlan, review_name: &str) -> FormerIds {
+pub(crate) fn identify(summary: &mut PlanSummary<'_>, plan: &JudgedPlan, review_name: &str) {
     let JudgedPlan { projection, checks, completion, fingerprints, .. } = plan;
-    let mut former = FormerIds::new();
     if summary.findings().next().is_none() && summary.unreviewable.is_empty() {
-        return former;
+        return;
     }
     let path = names::in_repository(&plan.path, plan.number);
 
@@ -111,14 +107,10 @@ pub(crate) fn identify(summary: &mut PlanSummary<'_>, plan: &JudgedPlan, review_
         let rule = finding.custom_rule.iter().filter(|rule| subjects.is_empty() && *rule != UNNAMED_RULE);
         let reasons = BTreeSet::from_iter(finding.reasons.iter().chain(rule));
         let messages = Vec::from_iter(subjects.iter().filter_map(|(address, _)| Some(&checks.get(*address)?.messages)));
-        let id_for =
-            |name: &str| to_id(&json!([review_name, name, finding.severity, reasons, subjects, digests, messages]));
-        let by_name = id_for(plan.trim_start_matches("./"));
-        let id = path.as_deref().map_or_else(|| by_name.clone(), id_for);
-        former.insert(by_name, id.clone());
+        let name = path.as_deref().unwrap_or(plan.trim_start_matches("./"));
+        let id = to_id(&json!([review_name, name, finding.severity, reasons, subjects, digests, messages]));
         finding.ids = vec![FindingId { id, plan: plan.clone() }];
     }
-    former
 }
 
 fn to_id(identity: &serde_json::Value) -> String {
@@ -126,14 +118,8 @@ fn to_id(identity: &serde_json::Value) -> String {
 }
 
 /// Marks what is accepted. Returns a note for each id without an effect.
-pub(crate) fn accept(
-    summaries: &mut [PlanSummary<'_>],
-    plans: &[JudgedPlan],
-    accepted: &[AcceptedId],
-    former: &FormerIds,
-) -> Vec<String> {
-    let mut reasons =
-        BTreeMap::from_iter(accepted.iter().map(|one| (former.get(&one.id).unwrap_or(&one.id), &one.reason)));
+pub(crate) fn accept(summaries: &mut [PlanSummary<'_>], plans: &[JudgedPlan], accepted: &[AcceptedId]) -> Vec<String> {
+    let mut reasons = BTreeMap::from_iter(accepted.iter().map(|one| (&one.id, &one.reason)));
     let mut notes = Vec::new();
 
     for (summary, plan) in summaries.iter_mut().zip(plans) {

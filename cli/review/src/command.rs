@@ -82,17 +82,16 @@ fn review(arguments: &ReviewArguments, wants_json: bool) -> Result<ReviewExit, F
     // The process ends after the review, sooner than a large plan could be freed.
     let views = ManuallyDrop::new(views.collect::<Result<Vec<_>, _>>()?);
     let mut summaries = Vec::new();
-    let mut former_ids = acceptance::FormerIds::new();
     let review_name = std::env::var("PLANGATE_REVIEW_NAME").unwrap_or_default();
     for ((plan, view), name) in plans.iter().zip(views.iter()).zip(&names) {
         let mut summary = summarize(&judge, plan, view, name);
-        former_ids.extend(acceptance::identify(&mut summary, plan, &review_name));
+        acceptance::identify(&mut summary, plan, &review_name);
         errors.extend(why_incomplete(plan, &summary).map(|why| FileError::invalid(&plan.path, why)));
         summaries.push(summary);
     }
     let forbidden = Vec::from_iter(plans.iter().flat_map(|plan| &plan.forbid).filter(|entry| entry.is_blocking()));
     if errors.is_empty() && forbidden.is_empty() {
-        acceptance::accept(&mut summaries, &plans, &arguments.accepted, &former_ids)
+        acceptance::accept(&mut summaries, &plans, &arguments.accepted)
             .iter()
             .for_each(|text| note(&format!("note: {text}")));
     } else if !arguments.accepted.is_empty() {

@@ -8,7 +8,7 @@ pub(crate) const JSON: &str = "review.json";
 pub(crate) const SARIF: &str = "review.sarif";
 pub(crate) const TEXT: &str = "review.txt";
 
-/// Writes the file `name` if a pipeline asks for all formats. It does so by a variable, because an older binary would refuse a flag.
+/// Writes the file `name` if a pipeline asks for all formats.
 pub(crate) fn write(name: &str, text: impl FnOnce() -> String) -> Result<(), FileError> {
     let Some(directory) = std::env::var_os("PLANGATE_REVIEW_FILES").filter(|value| !value.is_empty()) else {
         return Ok(());

@@ -50,7 +50,7 @@ fn an_id_follows_the_name_of_the_plan_and_the_redacted_change_of_its_resource() 
 }
 
 #[test]
-fn in_a_repository_an_id_is_the_same_from_every_directory_and_that_of_release_0_6_still_works() {
+fn in_a_repository_an_id_is_the_same_from_every_directory() {
     let project = Project::new();
     for name in ["dev", "prod"] {
         project.write(&format!("envs/{name}/plan.json"), plan([database("orders")]).to_string());
@@ -59,20 +59,18 @@ fn in_a_repository_an_id_is_the_same_from_every_directory_and_that_of_release_0_
         id(&serde_json::from_str(&project.review_in(directory, &format!("--json {path}")).out).unwrap(), 0, 0)
     };
     let ways = [("", "envs/dev/plan.json"), ("envs/dev", "plan.json"), ("envs/prod", "../dev/plan.json"), ("", "envs")];
-    // Outside a repository, ids are those of release 0.6.
-    let former = ways.map(|(directory, path)| id_in(directory, path));
-    assert_eq!(former[1], "36404cec039d");
+    let by_typed_path = id_in("envs/dev", "plan.json");
+    assert_eq!(by_typed_path, "36404cec039d");
 
     project.write(".git", "gitdir: elsewhere");
     let present = id_in("", "envs/dev/plan.json");
-    for ((directory, path), former) in ways.into_iter().zip(former) {
+    for (directory, path) in ways {
         assert_eq!(id_in(directory, path), present, "{directory} {path}");
-        for id in [&former, &present] {
-            let printed = project.review_in(directory, &format!("--json {path} --accept {id}:read"));
-            let review: Value = serde_json::from_str(&printed.out).unwrap();
-            assert_eq!(review["plans"][0]["findings"][0]["accepted"], json!({ "reason": "read" }), "{printed:?}");
-        }
+        let printed = project.review_in(directory, &format!("--json {path} --accept {present}:read"));
+        let review: Value = serde_json::from_str(&printed.out).unwrap();
+        assert_eq!(review["plans"][0]["findings"][0]["accepted"], json!({ "reason": "read" }), "{printed:?}");
     }
+    assert_eq!(project.review_in("envs/dev", &format!("plan.json --fail-on high --accept {by_typed_path}")).code, 3);
     assert_eq!(project.review_in("envs/prod", &format!("plan.json --fail-on high --accept {present}")).code, 3);
 }
 
