@@ -288,14 +288,8 @@ def followed(gate, mode, proposal):
     """Proposes, and follows the run until it ends or waits; gives (exit code, answer)."""
     if mode == "plan-only":
         return gate("--json", "propose", "--plan-only", "--watch", *proposal)
-    code, answer = gate("--json", "propose", *proposal)
-    while code == 0 and run_of(answer)[1] == "proposed":
-        time.sleep(1)
-        code, answer = gate("--json", "show", "--no-projection", run_of(answer)[0])
     # The run ahead may wait for a person for days. The job does not.
-    if code != 0 or run_of(answer)[1] == "queued":
-        return code, answer
-    return gate("--json", "watch", run_of(answer)[0])
+    return gate("--json", "propose", "--until-queued", *proposal)
 
 
 def comments(job):

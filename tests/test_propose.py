@@ -89,17 +89,16 @@ def job(tmp_path):
 
 
 def test_a_job_does_not_wait_behind_another_run(job):
-    code, said = job.run((0, "proposed"), (0, "proposed"), (0, "queued"), PLANGATE_MODE="applicable")
+    code, said = job.run((8, "queued"), PLANGATE_MODE="applicable")
     assert (code, job.outputs) == (0, {"run": RUN, "status": "queued"}), said
-    assert job.commands == ["propose", "show", "show", "show"]
+    assert job.commands == ["propose", "show"] and "--until-queued" in job.calls[0][0]
 
 
 def test_an_applicable_run_is_followed_until_it_waits_for_approval(job):
-    code, said = job.run((0, "proposed"), (0, "planning"), (8, "awaiting_approval"), PLANGATE_MODE="applicable")
+    code, said = job.run((8, "awaiting_approval"), PLANGATE_MODE="applicable")
     assert (code, job.outputs["status"]) == (0, "awaiting_approval"), said
-    assert job.commands == ["propose", "show", "watch", "show"]
     # The token that was fetched first may have expired since.
-    assert len(job.forge.audiences) == 4
+    assert len(job.forge.audiences) == 2
     code, said = job.run((3, "proposed"), PLANGATE_MODE="applicable")
     assert (code, job.outputs, job.commands) == (3, {}, ["propose"]), said
 

@@ -11,20 +11,20 @@ pub(crate) mod s3_object;
 mod sdk_connector;
 pub(crate) mod settings;
 pub(crate) mod signer;
+pub(crate) mod upgrade_wait;
 pub(crate) mod verbose;
 
 use std::collections::BTreeSet;
-use std::sync::{Mutex, OnceLock, PoisonError};
-use std::time::{Duration, SystemTime};
+use std::sync::{Mutex, PoisonError};
+use std::time::{Duration, Instant, SystemTime};
 
 use http::{Method, Uri};
-use plangate_api::{ApiError, ApiErrorBody, ErrorCode, RELEASE_HEADER, Release, RunAnswer, RunView, Shapes};
+use plangate_api::{ApiError, ErrorCode, RELEASE_HEADER, Release, RunAnswer, RunView, Shapes};
 use plangate_base::digest::Digest;
 use plangate_base::ids::RunId;
 use plangate_base::outside_call::OutsideCall;
 use plangate_http::SendErrorKind;
 use plangate_http::address::loopback_addresses;
-use plangate_records::protocol::receipt::PhaseFailure;
 use plangate_terminal::style::Tone;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
@@ -32,11 +32,12 @@ use serde::de::DeserializeOwned;
 use self::address::BaseAddress;
 use self::http_client::{HttpClient, Response, SendError};
 use self::signer::Signer;
+use self::upgrade_wait::{MAX_WAIT_MINUTES, UpgradeWait};
 use crate::error::{CHECK_NETWORK, CliError};
 use crate::format::inert;
 use crate::output::console::Console;
 
-/// How often a request is sent at most.
+/// How often a request is sent at most, except during an upgrade.
 pub(crate) const ATTEMPTS: u32 = 6;
 
 /// When a request may be sent again.
@@ -56,8 +57,7 @@ pub(crate) struct Api<'a> {
     console: &'a Console,
     /// The places in answers of a newer control plane that this program could not read.
     unread: Mutex<BTreeSet<String>>,
-    /// The release of the control plane, from the first response that states it.
-    release: OnceLock<Release>,
+    upgrade: UpgradeWait,
 }
 
 impl<'a> Api<'a> {
@@ -73,13 +73,8 @@ impl<'a> Api<'a> {
             signer,
             console,
             unread: Mutex::default(),
-            release: OnceLock::new(),
+            upgrade: UpgradeWait::default(),
         })
-    }
-
-    /// The release of the control plane. `None` before the first response, and for releases before 0.3.
-    pub(crate) fn release(&self) -> Option<Release> {
-        self.release.get().copied()
     }
 
     /// The region in the API's host name, if AWS assigned the name.
@@ -113,8 +108,6 @@ impl<'a> Api<'a> {
     /// Reads a run.
     pub(crate) fn run(&self, run: &RunId) -> Result<RunView, CliError> {
         let mut view = self.get::<RunAnswer>(&["v1", "runs", run.as_str()], &[])?.run;
-        // Control planes before release 0.3 do not do this themselves.
-        view.run.failure = view.run.failure.map(PhaseFailure::explained);
         view.is_for_signer = view.run.approvers().is_some() && !view.run.status.is_terminal();
         Ok(view)
     }
@@ -262,16 +255,17 @@ impl<'a> Api<'a> {
             Ok(outcome) => outcome,
             Err(error) => {
                 failure = Some(error);
-                Ok(Response { status: 0, release: None, body: Vec::new(), call: None })
+                Ok(Response { status: 0, body: Vec::new(), call: None })
             }
         })?;
         if let Some(error) = failure {
             return Err(error);
         }
-        if let Some(release) = response.release {
-            self.release.get_or_init(|| release);
+        if !(200..300).contains(&response.status) {
+            return Err(refusal(&response));
         }
-        if (200..300).contains(&response.status) { Ok(response.body) } else { Err(refusal(&response)) }
+        self.upgrade.end();
+        Ok(response.body)
     }
 
     /// Whether the API is on this machine.
@@ -289,6 +283,13 @@ impl<'a> Api<'a> {
         let mut attempt = 1;
         loop {
             let outcome = send();
+            // The API refuses before it does anything, so every request can be repeated.
+            if outcome.as_ref().is_ok_and(reports_upgrade) {
+                self.wait_for_upgrade()?;
+                attempt = 1;
+                continue;
+            }
+
             let Temporary { temporary, harmless, detail } = match &outcome {
                 Ok(response) => Temporary::of(response),
                 Err(error) => Temporary {
@@ -311,6 +312,22 @@ impl<'a> Api<'a> {
             std::thread::sleep(pause(attempt));
         }
     }
+
+    fn wait_for_upgrade(&self) -> Result<(), CliError> {
+        let announce = || {
+            let message = format!("plangate is being upgraded; waiting up to {MAX_WAIT_MINUTES} minutes for it");
+            self.console.note(&message);
+        };
+        let pause = self.upgrade.next_pause(Instant::now(), announce).ok_or(CliError::StillUpgrading)?;
+        std::thread::sleep(pause);
+        Ok(())
+    }
+}
+
+fn reports_upgrade(response: &Response) -> bool {
+    serde_json::from_slice(&response.body).is_ok_and(|ApiError { error }| {
+        error.reason == ErrorCode::Unavailable && error.details.get("upgrading") == Some(&true.into())
+    })
 }
 
 /// Whether the same request can succeed later.
@@ -324,9 +341,7 @@ struct Temporary {
 impl Temporary {
     fn of(response: &Response) -> Self {
         if let Ok(error) = serde_json::from_slice::<ApiError>(&response.body) {
-            // A request that needs a newer record format has to wait for a deployment.
-            let unavailable =
-                error.error.reason == ErrorCode::Unavailable && error.error.details.get("records_of").is_none();
+            let unavailable = error.error.reason == ErrorCode::Unavailable;
             return Self { temporary: unavailable, harmless: unavailable, detail: "plangate is busy".to_owned() };
         }
         match response.status {
@@ -345,15 +360,7 @@ pub(crate) fn pause(attempt: u32) -> Duration {
 /// The error for a response that is not a success.
 fn refusal(response: &Response) -> CliError {
     let status = response.status;
-    if let Ok(ApiError { mut error }) = serde_json::from_slice(&response.body) {
-        if response.release < Some(Release::CURRENT) && is_about_something_unknown(&error) {
-            let release = response.release.map_or_else(|| "0.2 or 0.1".to_owned(), |release| release.to_string());
-            error.message = format!(
-                "{}. If the spelling is correct, your plangate installation (release {release}) is too old for this request and needs an \
-                 upgrade (docs/operate/upgrade.md)",
-                error.message
-            );
-        }
+    if let Ok(ApiError { error }) = serde_json::from_slice(&response.body) {
         return CliError::Refused(Box::new(error));
     }
     let body: serde_json::Value = serde_json::from_slice(&response.body).unwrap_or_default();
@@ -372,13 +379,6 @@ fn refusal(response: &Response) -> CliError {
     };
     let next = response.call.as_ref().and_then(OutsideCall::advice).unwrap_or(next);
     CliError::RequestRefused { status, message, next }
-}
-
-/// Whether the control plane does not know a route, a parameter, a field or a value of the request.
-fn is_about_something_unknown(error: &ApiErrorBody) -> bool {
-    let words = ["unknown field", "unknown variant", "unknown query parameter", "has a parameter besides"];
-    error.reason == ErrorCode::NoSuchRoute
-        || error.reason.status() == 400 && words.iter().any(|words| error.message.contains(words))
 }
 
 fn presigned(address: &str) -> Result<Uri, CliError> {

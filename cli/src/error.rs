@@ -13,6 +13,7 @@ use plangate_files::document_file::DocumentFile;
 use plangate_http::SendError;
 use plangate_records::audit::ChainError;
 
+use crate::api::upgrade_wait::MAX_WAIT_MINUTES;
 use crate::exit::Exit;
 use crate::format::inert;
 
@@ -37,6 +38,12 @@ pub(crate) enum CliError {
         /// The message, with control characters escaped.
         message: String,
     },
+    /// The API has reported an upgrade for too long. This is no refusal, because commands go on after some of those.
+    #[error(
+        "plangate is still being upgraded after {MAX_WAIT_MINUTES} minutes; ask its administrators to finish the upgrade \
+         (docs/operate/upgrade.md#if-the-upgrade-is-interrupted), and then run this again"
+    )]
+    StillUpgrading,
     /// AWS refused the request before it reached plangate: a missing permission or an invalid signature.
     #[error("the request was refused with HTTP status {status}{}; {next}", in_parentheses(.message))]
     RequestRefused {
@@ -205,7 +212,7 @@ fn refusal(body: &ApiErrorBody) -> String {
     let approvers = body.details.get("approvers").and_then(|names| names.as_array()).into_iter().flatten();
     let approvers: Vec<String> = approvers.filter_map(|name| name.as_str()).map(inert).collect();
     let names = if approvers.is_empty() { String::new() } else { format!(": {}", approvers.join(", ")) };
-    // An older control plane may omit the next step.
+    // The API's messages have the next step, and this program's own do not.
     if message.contains(next) {
         format!("{message}{names} ({})", body.reason)
     } else {
@@ -323,6 +330,7 @@ impl CliError {
             Self::Usage(_) => "usage",
             Self::Refused(body) => body.reason.code(),
             Self::UnknownRefusal { reason, .. } => reason,
+            Self::StillUpgrading => ErrorCode::Unavailable.code(),
             Self::RequestRefused { .. } => "request-refused",
             Self::UnexpectedResponse { .. } => "answer-not-understood",
             Self::NoResponse { .. } | Self::Store { .. } | Self::Directory(_) => "no-answer",

@@ -8,7 +8,7 @@ mod order;
 
 use std::path::Path;
 
-use plangate_api::{ChangesAnswer, ErrorCode, Incident, RunsAnswer, WhoamiAnswer, group_incidents};
+use plangate_api::{ChangesAnswer, Incident, RunsAnswer, WhoamiAnswer, group_incidents};
 use plangate_page::{StatusEntry, StatusPage, StatusSection};
 use plangate_records::run::lifecycle::Status;
 use plangate_records::settings::grant::Action;
@@ -58,8 +58,6 @@ struct Overview {
     open: Vec<Entry>,
     /// Whether `open` has all runs in progress.
     complete: bool,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    old_record_format: Option<u32>,
 }
 
 /// Shows what waits for the caller, what runs, and what is wrong.
@@ -87,17 +85,14 @@ pub(crate) fn status(api: &Api<'_>, console: &Console, html: Option<&Path>) -> R
         }
     }
     if me.grants.iter().any(|grant| grant.actions.contains(&Action::Administer)) {
-        match api.get::<ChangesAnswer>(&["v1", "configuration", "changes"], &[]) {
-            Ok(answer) => waiting.extend(answer.changes.iter().filter_map(|change| reader.change(change))),
-            Err(error) if error.is(ErrorCode::NoSuchRoute) => {}
-            Err(error) => return Err(error),
-        }
+        let answer: ChangesAnswer = api.get(&["v1", "configuration", "changes"], &[])?;
+        waiting.extend(answer.changes.iter().filter_map(|change| reader.change(change)));
     }
     waiting.extend(bots::questions(api, &me));
     let problems = reader.problems(&workspaces, &listed);
     let (incidents, notes): (Vec<_>, Vec<_>) =
         group_incidents(&problems).into_iter().partition(Incident::needs_attention);
-    let untried = || ci_jobs::untried(api, &me, &workspaces);
+    let untried = || ci_jobs::untried(&workspaces);
     let overview = Overview {
         workspaces: workspaces.len(),
         waiting,
@@ -105,7 +100,6 @@ pub(crate) fn status(api: &Api<'_>, console: &Console, html: Option<&Path>) -> R
         incidents: incidents.iter().map(|one| reader.incident(one)).collect(),
         notes: notes.iter().map(|one| reader.incident(one)).chain(untried()).collect(),
         untried: untried(),
-        old_record_format: me.old_record_format,
         open,
         complete: moving.cursor.is_none(),
     };
@@ -124,8 +118,7 @@ pub(crate) fn status(api: &Api<'_>, console: &Console, html: Option<&Path>) -> R
             ];
             let (summary, name) =
                 (overview.summary(), me.person.as_ref().map_or(me.identity.as_str(), |person| person.as_str()));
-            let page =
-                StatusPage { summary: &summary, notice: overview.notice(), reader: name, at: reader.now, sections };
+            let page = StatusPage { summary: &summary, reader: name, at: reader.now, sections };
             write_html(console, file, &page.html(), &format!("the status: {summary}"))?;
         }
         None if console.json => console.out_json(&overview)?,
@@ -151,15 +144,6 @@ fn section<'a>(id: &'static str, heading: &'static str, entries: &'a [Entry]) ->
 }
 
 impl Overview {
-    fn notice(&self) -> Option<String> {
-        self.old_record_format.map(|format| {
-            format!(
-                "This installation still uses record format {format}, so some newer features are off. Once a downgrade \
-                 is no longer needed, whoever installs plangate can run `plangate-install --raise-format`."
-            )
-        })
-    }
-
     fn summary(&self) -> String {
         format!(
             "{}: {} for you to decide, {}, {}{} in progress",
@@ -191,9 +175,6 @@ impl Overview {
                 }
                 entry.next.iter().for_each(|next| sheet.unbroken_row("", &format!("  {}", inert(next))));
             }
-        }
-        if let Some(notice) = self.notice() {
-            sheet.heading(&notice);
         }
         sheet.heading(&self.summary());
         sheet.into_text()

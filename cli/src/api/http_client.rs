@@ -4,7 +4,7 @@ use std::io::Read;
 use std::time::{Duration, Instant};
 
 use http::{Method, Request, Uri};
-use plangate_api::{ApiError, RELEASE_HEADER, Release};
+use plangate_api::ApiError;
 use plangate_base::outside_call::OutsideCall;
 pub(crate) use plangate_http::SendError;
 use plangate_http::{SendBody, WorkstationClient};
@@ -26,8 +26,6 @@ const MINIMUM_RATE: u64 = 10_000;
 pub(crate) struct Response {
     /// The HTTP status.
     pub(crate) status: u16,
-    /// The release of the control plane, if it states one.
-    pub(crate) release: Option<Release>,
     /// The body.
     pub(crate) body: Vec<u8>,
     /// What can be told of the request, if it was sent.
@@ -137,11 +135,8 @@ impl HttpClient {
         let began = Instant::now();
         let sent = self.0.send(request, body, within);
         let mut call = plangate_http::to_call(&operation(method, uri), sent.as_ref(), began.elapsed());
-        let received = sent.and_then(|response| {
-            let (status, release) = (response.status(), response.header(RELEASE_HEADER).and_then(Release::parse));
-            Ok((status, release, response.read(limit)?))
-        });
-        if let Ok((400.., _, body)) = &received {
+        let received = sent.and_then(|response| Ok((response.status(), response.read(limit)?)));
+        if let Ok((400.., body)) = &received {
             call = match serde_json::from_slice::<ApiError>(body) {
                 Ok(refusal) => OutsideCall { code: refusal.error.reason.code().to_owned(), ..call },
                 Err(_) if is_presigned(uri) => plangate_aws::with_s3_error(call, body),
@@ -149,8 +144,8 @@ impl HttpClient {
             };
         }
         verbose::report(&call);
-        let (status, release, body) = received.map_err(printable)?;
-        Ok(Response { status, release, body, call: Some(call) })
+        let (status, body) = received.map_err(printable)?;
+        Ok(Response { status, body, call: Some(call) })
     }
 }
 

@@ -36,11 +36,7 @@ pub(crate) fn all(api: &Api<'_>, kind: DocumentKind) -> Result<Vec<Document>, Cl
 
 /// All workspaces that the caller may read, with their locks, freezes and last runs.
 pub(crate) fn workspaces_with_status(api: &Api<'_>) -> Result<Vec<Document>, CliError> {
-    match list(api, DocumentKind::Workspace, &[("status", "true")]) {
-        // A control plane of release 0.1 refuses the parameter.
-        Err(error) if error.is(ErrorCode::InvalidRequest) => all(api, DocumentKind::Workspace),
-        documents => documents,
-    }
+    list(api, DocumentKind::Workspace, &[("status", "true")])
 }
 
 fn list(api: &Api<'_>, kind: DocumentKind, parameters: &[(&str, &str)]) -> Result<Vec<Document>, CliError> {
@@ -77,12 +73,9 @@ fn list_once(
     }
 }
 
-/// The workspaces that a parameter selects. A control plane of release 0.1 refuses the parameter, and lists all.
+/// The workspaces that a parameter selects.
 fn selected(api: &Api<'_>, parameter: (&str, &str)) -> Result<Vec<Document>, CliError> {
-    match api.get::<DocumentsAnswer>(&["v1", DocumentKind::Workspace.plural()], &[parameter]) {
-        Err(error) if error.is(ErrorCode::InvalidRequest) => all(api, DocumentKind::Workspace),
-        answer => answer.map(|answer| answer.documents),
-    }
+    Ok(api.get::<DocumentsAnswer>(&["v1", DocumentKind::Workspace.plural()], &[parameter])?.documents)
 }
 
 /// The workspaces with these ids, as far as the caller may read them.
@@ -138,7 +131,7 @@ pub(crate) struct ProposedWorkspace {
     pub(crate) id: WorkspaceId,
     /// The engine. It is unknown if the caller may propose but not read.
     pub(crate) engine: Option<EngineName>,
-    /// The platform of the runner, such as `linux_arm64`. It is unknown in the same case, and if the gate is older.
+    /// The platform of the runner, such as `linux_arm64`. It is unknown in the same case.
     pub(crate) platform: Option<String>,
     /// The mirror from which the runner gets providers.
     pub(crate) network_mirror: Option<String>,

@@ -157,7 +157,6 @@ fn confirm_projection(
     let approved = args.yes || console.ask(&format!("{question} {tally}."))?;
     if approved {
         args.reason = reason(console, args, critical)?;
-        require_no_new_finding(api, &view, args)?;
     }
     Ok(approved.then_some((digest, view)))
 }
@@ -172,17 +171,6 @@ fn reason(console: &Console, args: &Approve, critical: u64) -> Result<Option<Str
         count(critical, "critical finding")
     ))?;
     Ok(Some(Vec::from_iter(typed.split_whitespace()).join(" ")).filter(|reason| !reason.is_empty()))
-}
-
-/// A finding can arise while the question is open. An installation before 0.6 does not check that itself.
-fn require_no_new_finding(api: &Api<'_>, shown: &RunView, args: &Approve) -> Result<(), CliError> {
-    if args.yes || api.run(&shown.run.id)?.run.findings_total() == shown.run.findings_total() {
-        return Ok(());
-    }
-    Err(CliError::refused(
-        ErrorCode::ProjectionMismatch,
-        "the run got a new finding while you were reviewing it, so it was not approved".to_owned(),
-    ))
 }
 
 /// What was shown of a run.
@@ -298,7 +286,6 @@ fn approve_several(api: &Api<'_>, console: &Console, args: &Approve) -> Result<E
     for (run, projection, view) in shown {
         let projection = projection.digest();
         let answer = signed_approval::sign(console, &run, &view, projection, args.key.as_deref()).and_then(|signed| {
-            require_no_new_finding(api, &view, args)?;
             let projection = view.run.digest_to_approve(projection);
             send_approval(
                 api,

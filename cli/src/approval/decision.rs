@@ -18,7 +18,7 @@ use crate::output::console::Console;
 pub(crate) enum Approved {
     /// The run is applied next.
     Decided(Box<DecisionAnswer>),
-    /// The merge of its pull request applies it. The API reports that as an error, so that older clients keep waiting.
+    /// The merge of its pull request applies it. The API reports that as an error.
     ForMerge { run: NamedRun, awaits_merge: bool },
 }
 

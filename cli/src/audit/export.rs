@@ -25,7 +25,7 @@ use crate::error::CliError;
 use crate::exit::Exit;
 use crate::format::{count, inert};
 use crate::output::console::Console;
-use crate::runs::old_masking;
+use crate::runs::stored_secrets;
 
 /// How often the events after the last one are read, while the head of the chain is ahead of them.
 const HEAD_ATTEMPTS: usize = 5;
@@ -49,29 +49,33 @@ pub(crate) fn export(console: &Console, args: &AuditExport) -> Result<Exit, CliE
 /// As [`export_to`], for a folder that people get.
 pub(super) fn export_to_keep(folder: &ExportFolder, stores: &Stores, console: &Console) -> Result<Summary, CliError> {
     let summary = export_to(folder, stores, console)?;
-    if let Some(warning) = warn_of_old_masking(folder)? {
+    if let Some(warning) = warn_of_stored_secrets(folder)? {
         console.note(&warning);
     }
     Ok(summary)
 }
 
 /// Lists the runs of release 0.2 in the export itself, so that the warning reaches whoever gets the folder.
-fn warn_of_old_masking(folder: &ExportFolder) -> Result<Option<String>, CliError> {
+fn warn_of_stored_secrets(folder: &ExportFolder) -> Result<Option<String>, CliError> {
     let mut warnings = Vec::new();
     for chain in folder.chains()? {
         let Chain::Run(run) = &chain else { continue };
         // What cannot be read is a matter for `audit verify`.
         let lines = folder.table(&chain)?.map_while(Result::ok);
         let mut events = lines.filter_map(|line| serde_json::from_str::<AuditEvent>(&line.event).ok());
-        if events.any(|event| matches!(&event.what, EventKind::GuardrailsEvaluated { outcome, .. } if old_masking::is_affected(outcome))) {
-            warnings.push(serde_json::json!({"run": run, "warning": old_masking::WARNING}));
+        if events.any(|event| matches!(&event.what, EventKind::GuardrailsEvaluated { outcome, .. } if stored_secrets::is_affected(outcome))) {
+            warnings.push(serde_json::json!({"run": run, "warning": stored_secrets::WARNING}));
         }
     }
     if warnings.is_empty() {
         return Ok(None);
     }
     folder.append("warnings.jsonl", &warnings)?;
-    Ok(Some(format!("warning: warnings.jsonl lists {} {}", count(warnings.len() as u64, "run"), old_masking::WARNING)))
+    Ok(Some(format!(
+        "warning: warnings.jsonl lists {} {}",
+        count(warnings.len() as u64, "run"),
+        stored_secrets::WARNING
+    )))
 }
 
 /// Exports the stores to `folder`.
@@ -95,10 +99,8 @@ pub(super) fn export_to(folder: &ExportFolder, stores: &Stores, console: &Consol
         let approvals = signed_approvals::export(folder, &config, stores).await;
         let receipts = signed_receipts::export(folder, &config, stores, console).await;
         folder.describe(&summary)?;
-        // SSM and S3 have different codes.
-        let refusals = ["AccessDeniedException", "AccessDenied"];
-        let approvals = objects::report_missing(approvals, "signed approvals", &refusals[..1], console);
-        approvals.and(objects::report_missing(receipts, "signed receipts", &refusals, console))?;
+        let approvals = objects::report_missing(approvals, "signed approvals", console);
+        approvals.and(objects::report_missing(receipts, "signed receipts", console))?;
         Ok(summary)
     })
 }
@@ -500,7 +502,7 @@ mod tests {
             event["what"]["outcome"]["rule_set"]["version"] = version.into();
             let line = TableEvent { seq: 1, digest: String::new(), event: event.to_string() };
             folder.append(&ExportFolder::file_of("table", &chain), &[line]).unwrap();
-            assert_eq!(warn_of_old_masking(&folder).unwrap().is_some(), warns, "{version}");
+            assert_eq!(warn_of_stored_secrets(&folder).unwrap().is_some(), warns, "{version}");
             assert_eq!(place.path().join("export/warnings.jsonl").exists(), warns);
         }
     }

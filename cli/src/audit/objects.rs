@@ -18,27 +18,13 @@ pub(super) fn exchange_bucket(gate: &str, archive: &str) -> Result<String, CliEr
     })
 }
 
-/// Reports that a `part` is missing in an export. This is an error, unless the policy of the auditor is older than the part: then, a service
-/// refuses with one of the codes `refusals`.
+/// Says that a `part` is missing in an export, if a store has failed.
 ///
 /// # Errors
-/// Those of `exported`, unless access was denied.
-pub(super) fn report_missing(
-    exported: Result<(), CliError>,
-    part: &str,
-    refusals: &[&str],
-    console: &Console,
-) -> Result<(), CliError> {
-    match &exported {
-        Err(CliError::Store { place, code: Some(code), .. }) if refusals.contains(&code.as_str()) => {
-            let reason = "In an installation of release 0.1, the auditor role is not allowed to read it";
-            console.note(&format!("{part} are not exported: access to `{place}` was denied. {reason}"));
-            Ok(())
-        }
-        Err(CliError::Store { .. }) => {
-            console.note(&format!("{part} are not exported. The export has everything else"));
-            exported
-        }
-        _ => exported,
+/// Those of `exported`.
+pub(super) fn report_missing(exported: Result<(), CliError>, part: &str, console: &Console) -> Result<(), CliError> {
+    if let Err(CliError::Store { .. }) = &exported {
+        console.note(&format!("{part} are not exported. The export has everything else"));
     }
+    exported
 }

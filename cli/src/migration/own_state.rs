@@ -160,10 +160,7 @@ pub(super) fn migration(api: &Api<'_>, id: &WorkspaceId) -> Result<MigrationReco
 
 /// Returns the migration, and whether plangate may hold the only current copy of its state.
 pub(super) fn holder(api: &Api<'_>, id: &WorkspaceId) -> Result<MigrationAnswer, CliError> {
-    let mut answer: MigrationAnswer = api.get(&["v1", "workspaces", id.as_str(), "migration"], &[])?;
-    // Release 0.6 does not tell.
-    answer.only_copy.get_or_insert_with(|| answer.migration.holds_only_copy(false));
-    Ok(answer)
+    api.get(&["v1", "workspaces", id.as_str(), "migration"], &[])
 }
 
 pub(super) fn record(api: &Api<'_>, id: &WorkspaceId, step: MigrationStep) -> Result<MigrationAnswer, CliError> {

@@ -98,7 +98,7 @@ pub(crate) fn show_holder(api: &Api<'_>, console: &Console, workspace: &str) -> 
     if console.json {
         console.out_json(&holder)?;
     } else {
-        let answer = if holder.only_copy == Some(true) { "may hold" } else { "does not hold" };
+        let answer = if holder.only_copy == Some(false) { "does not hold" } else { "may hold" };
         console.out(&format!("{}: plangate {answer} the only current copy of a state\n", inert(workspace)))?;
     }
     Ok(Exit::Success)

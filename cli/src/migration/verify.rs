@@ -33,6 +33,7 @@ use crate::proposals::proposal;
 use crate::proposals::proposal::Proposal;
 use crate::proposals::purpose::Background;
 use crate::repository::{assigned_values, included};
+use crate::runs::follow::after_upgrades;
 use crate::runs::run_list::RunFilter;
 use crate::runs::{run_list, who_approves};
 
@@ -252,13 +253,12 @@ impl<'a> Verifier<'a> {
         let shared_id = Digest::of(format!("verify {id} after {}", last.unwrap_or_default()).as_bytes()).hex().parse();
         let own_id = request.request_id.clone();
         request.request_id = shared_id.unwrap_or(request.request_id);
-        let console = self.console.about(&inert(workspace.name()));
 
-        match proposal::send(self.api, &console, request.clone()) {
+        match proposal::send(self.api, &request) {
             // The other command has sent another request.
             Err(error) if error.is(ErrorCode::RequestIdReused) => match self.open_run(workspace)? {
                 Some(view) => Ok(view),
-                None => Ok(proposal::send(self.api, &console, ProposeRequest { request_id: own_id, ..request })?.run),
+                None => Ok(proposal::send(self.api, &ProposeRequest { request_id: own_id, ..request })?.run),
             },
             answer => Ok(answer?.run),
         }
@@ -284,6 +284,8 @@ impl<'a> Verifier<'a> {
 
     /// Reads a run again. One without changes is repeated for approval, because only an apply publishes outputs.
     fn advance(&self, workspace: &Workspace, view: &RunView) -> Result<RunView, Obstacle> {
+        let console = self.console.about(&inert(workspace.name()));
+        let read = || Ok(after_upgrades(self.api, &console, self.api.run(&view.run.id)?)?);
         match view.run.status {
             RunStatus::NoChanges => {
                 self.require_adopted_state(workspace, &view.run)?;
@@ -291,8 +293,8 @@ impl<'a> Verifier<'a> {
                 self.join_or_propose(workspace, request)
             }
             // Somebody else's run has come first.
-            RunStatus::Queued => self.open_run(workspace)?.map_or_else(|| Ok(self.api.run(&view.run.id)?), Ok),
-            _ => Ok(self.api.run(&view.run.id)?),
+            RunStatus::Queued => self.open_run(workspace)?.map_or_else(read, Ok),
+            _ => read(),
         }
     }
 

@@ -2,7 +2,6 @@
 
 use std::collections::BTreeSet;
 
-use plangate_base::record_format::RecordFormat;
 use plangate_files::policy_file::read_policy;
 use plangate_findings::{
     Finding, FindingCode, FindingRecord, Grade, PolicyChecksRecord, RequiredApproval, Severity, SeverityCounts,
@@ -16,7 +15,7 @@ use plangate_policy_checks::predictions::{EvaluatedPlan, PredictedPlan};
 use plangate_policy_checks::unset_values::ConfigurationGaps;
 use plangate_policy_checks::{Described, GuardContext, HiddenValues, PolicyChecks, describe, providers};
 use plangate_records::run::approvers::{in_words, missing};
-use plangate_redacted_plan::{FORMAT, Proof, RedactedPlan, RedactedPlanView};
+use plangate_redacted_plan::{Proof, RedactedPlan, RedactedPlanView};
 use plangate_rego::{ExplainingEngine, Explanation};
 use plangate_terminal::sheet::Sheet;
 use plangate_terminal::style::Tone;
@@ -44,13 +43,12 @@ pub(crate) fn guard(console: &Console, args: &Guard) -> Result<Exit, CliError> {
     if let Err(error) = &analyzed {
         console.note(&format!("{} {}", console.err_paint.tone(Tone::Bad, "error:"), file.explain(error)));
     }
-    let projection =
-        analyzed.as_ref().ok().map(|(document, search)| RedactedPlan::new(search, FORMAT, document, &redactions));
+    let projection = analyzed.as_ref().ok().map(|(document, search)| RedactedPlan::new(search, document, &redactions));
     let engine = ExplainingEngine::default();
     let (document, projection) = (analyzed.as_ref().map(|(document, _)| document), projection.as_ref());
     // Only the control plane knows the last applied run. An unknown role is a finding whatever that was.
     let targets = document.map(|document| providers::targets(document, &redactions, None)).unwrap_or_default();
-    let mut provider_findings = providers::findings(&targets, &targets, RecordFormat::NEWEST);
+    let mut provider_findings = providers::findings(&targets, &targets);
     if let Some(why) = document.ok().and_then(|document| file.why_unread(document)) {
         console.note(&format!("note: {why}"));
         provider_findings.push(Finding::plan(FindingCode::GuardrailError).attribute("configuration"));

@@ -10,7 +10,7 @@ use plangate_files::policy_file::{read_policy, read_rules};
 use plangate_records::automated_review::Cause;
 use plangate_records::automated_review::verdict::{Judgement, Verdict};
 use plangate_records::rule_sets::{NamedSet, ReviewRules, as_one_module};
-use plangate_redacted_plan::{FORMAT, Proof, RedactedPlan, own_account};
+use plangate_redacted_plan::{Proof, RedactedPlan, own_account};
 use plangate_rego::{Explanation, Sandbox};
 use plangate_secrets::RedactionPolicy;
 use plangate_terminal::style::Tone;
@@ -37,9 +37,6 @@ pub(crate) fn test(api: &Api<'_>, console: &Console, workspace: &str, largest: b
     let answer: ReviewerTest =
         api.send_with_query(&Method::POST, &path, query, &json!({}), RetryPolicy::OnlyIfNotReceived)?;
     console.clear_status();
-    if largest && !answer.largest {
-        console.note("this plangate installation is older than 0.4, so it ignored `--largest` and sent a small plan");
-    }
     let ReviewerTest { works, review, next_step, .. } = &answer;
     if console.json {
         console.out_json(&answer)?;
@@ -82,7 +79,7 @@ pub(crate) fn try_rules(console: &Console, args: &Try) -> Result<Exit, CliError>
     };
     let file = read_plan(console, &args.file, args.configuration.as_deref())?;
     let (document, search) = file.analyze(&redactions).map_err(|error| file.explain(&error))?;
-    let projected = RedactedPlan::new(&search, FORMAT, &document, &redactions);
+    let projected = RedactedPlan::new(&search, &document, &redactions);
     let view = projection::view(projected.bytes())?;
     let account = args.account.clone().or_else(|| own_account::from_plan(&document, &view)).unwrap_or_default();
     let circumstances = Circumstances { policy: &args.review_policy, account: &account };

@@ -1,7 +1,7 @@
 //! Creates a run: bundles a folder, uploads the bundle and proposes it.
 
 use http::Method;
-use plangate_api::{BundleAnswer, BundleRequest, ErrorCode, ProposeRequest, RunAnswer};
+use plangate_api::{BundleAnswer, BundleRequest, ProposeRequest, RunAnswer};
 use plangate_base::ids::{Person, RunId, WorkspaceId};
 use plangate_base::purpose::Message;
 use plangate_base::types::{Kind, PlanOptions};
@@ -101,25 +101,9 @@ impl Proposal {
     }
 }
 
-/// Creates the run. An older control plane refuses the purpose, or a part of it. It gets the request without one, because a purpose
-/// must never prevent a proposal.
-pub(crate) fn send(api: &Api<'_>, console: &Console, mut request: ProposeRequest) -> Result<RunAnswer, CliError> {
-    let post = |request: &ProposeRequest| -> Result<RunAnswer, CliError> {
-        api.send(&Method::POST, &["v1", "runs"], request, RetryPolicy::Idempotent)
-    };
-    let has_purpose = request.purpose.is_some();
-    let answer = match post(&request) {
-        Err(CliError::Refused(body)) if has_purpose && body.reason == ErrorCode::InvalidRequest => {
-            request.purpose = None;
-            post(&request)?
-        }
-        answer => answer?,
-    };
-    if has_purpose && answer.run.run.purpose.is_none() {
-        let note = "the message and the commit are not recorded, because this plangate installation is too old to store them (docs/operate/upgrade.md)";
-        console.note(&console.err_paint.tone(Tone::Dim, note));
-    }
-    Ok(answer)
+/// Creates the run.
+pub(crate) fn send(api: &Api<'_>, request: &ProposeRequest) -> Result<RunAnswer, CliError> {
+    api.send(&Method::POST, &["v1", "runs"], request, RetryPolicy::Idempotent)
 }
 
 /// Asks where a bundle goes, and which paths the workspace has. It changes nothing.

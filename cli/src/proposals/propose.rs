@@ -62,7 +62,7 @@ pub(super) fn submit(
     request: ProposeRequest,
     followed: Option<(Until, f64)>,
 ) -> Result<(RunView, Exit), CliError> {
-    report(api, console, proposal::send(api, console, request)?, followed)
+    report(api, console, proposal::send(api, &request)?, followed)
 }
 
 /// Prints the id of a new run, and follows it if that is wanted.

@@ -172,7 +172,7 @@ impl Search<'_> {
         if let Some(purpose) = &mut request.purpose {
             purpose.uncommitted = purpose.commit.is_some();
         }
-        let answer = proposal::send(self.api, self.console, request)?;
+        let answer = proposal::send(self.api, &request)?;
         follow(self.api, self.console, answer.run, Until::End, self.args.interval)
     }
 

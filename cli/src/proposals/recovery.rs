@@ -38,7 +38,7 @@ pub(crate) fn rollback(api: &Api<'_>, console: &Console, args: &Rollback) -> Res
     let target = rollback_target::choose(api, console, args)?;
     let request = request(api, &target, recovery, &format!("Roll back to {}", target.run.id))?;
 
-    let answer = proposal::send(api, console, ProposeRequest { rollback: true, ..request })?;
+    let answer = proposal::send(api, &ProposeRequest { rollback: true, ..request })?;
     if answer.run.run.returns_to_unreviewed() {
         console.note(&format!("note: {UNREVIEWED}. In a team of two, that person has to start it"));
     }
@@ -95,7 +95,7 @@ pub(crate) fn accept_drift(api: &Api<'_>, console: &Console, args: &AcceptDrift)
         derived_from: None,
     };
     let background = Background::of(&check.source.planned());
-    let check = proposal::send(api, console, check.upload(api, console, &background)?)?;
+    let check = proposal::send(api, &check.upload(api, console, &background)?)?;
     let view = follow(api, console, check.run, Until::End, recovery.follow.interval)?;
     match view.run.status {
         Status::NoChanges => {

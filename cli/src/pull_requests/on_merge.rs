@@ -31,14 +31,14 @@ pub(super) fn commit(
 pub(super) fn send(
     api: &Api<'_>,
     console: &Console,
-    request: ProposeRequest,
+    request: &ProposeRequest,
     commit: PullRequestCommit,
 ) -> Result<RunAnswer, CliError> {
     let request_id = random_ids::request_id()?;
     let for_merge = ProposeRequest { request_id, kind: Kind::Applicable, on_merge: Some(commit), ..request.clone() };
-    match proposal::send(api, console, for_merge) {
+    match proposal::send(api, &for_merge) {
         Err(refusal @ CliError::Refused(_)) => {
-            let answer = proposal::send(api, console, request)?;
+            let answer = proposal::send(api, request)?;
             console.note(&format!("note: the merge cannot apply this plan, and will make its own: {refusal}"));
             Ok(answer)
         }

@@ -373,8 +373,8 @@ fn send(
 ) -> Result<RunView, CliError> {
     let name = inert(workspace.name());
     let answer = request.and_then(|request| match commit {
-        Some(commit) => on_merge::send(api, &console.about(&name), request, commit),
-        None => proposal::send(api, &console.about(&name), request),
+        Some(commit) => on_merge::send(api, &console.about(&name), &request, commit),
+        None => proposal::send(api, &request),
     });
     answer.map(|answer| answer.run).inspect_err(|error| console.note(&format!("{name}: {error}")))
 }

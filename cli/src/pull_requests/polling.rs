@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use plangate_api::{MOST_RUN_IDS, RunView, RunsAnswer};
+use plangate_api::{ErrorCode, MOST_RUN_IDS, RunView, RunsAnswer};
 use plangate_base::ids::RunId;
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
@@ -35,8 +35,9 @@ pub(super) fn refresh(api: &Api<'_>, known: &[&RunView]) -> Result<BTreeMap<RunI
 fn list(api: &Api<'_>, views: &[&RunView]) -> Result<Vec<RunView>, CliError> {
     let ids = Vec::from_iter(views.iter().map(|view| view.run.id.as_str())).join(",");
     match api.get::<RunsAnswer>(&["v1", "runs"], &[("id", &ids)]) {
-        // Control planes before 0.6 do not know the parameter, and the role of an older job may not list runs.
-        Err(CliError::Refused(_) | CliError::RequestRefused { .. }) => Ok(Vec::new()),
+        // A role of the team's own may lack the permission to list runs.
+        Err(CliError::RequestRefused { status: 403, .. }) => Ok(Vec::new()),
+        Err(error) if error.is(ErrorCode::NotPermitted) => Ok(Vec::new()),
         answer => Ok(answer?.runs),
     }
 }

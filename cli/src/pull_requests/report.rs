@@ -4,8 +4,8 @@ use std::collections::BTreeSet;
 
 use http::Method;
 use plangate_api::{
-    Caveat, ErrorCode, MOST_LISTED, MOST_WORKSPACES, PullRequestAnswer, PullRequestReport, ReportedResult,
-    ReportedWorkspace, RunView,
+    Caveat, MOST_LISTED, MOST_WORKSPACES, PullRequestAnswer, PullRequestReport, ReportedResult, ReportedWorkspace,
+    RunView,
 };
 use plangate_base::purpose::Label;
 
@@ -70,37 +70,13 @@ pub(super) fn send(
         base: change.tip.parse().ok().filter(|_| !change.is_merged && !change.is_behind()),
         caveats: caveats.to_vec(),
     };
-    let put = |report: &PullRequestReport| {
-        api.send::<PullRequestAnswer>(&Method::PUT, &["v1", "pull-requests"], report, RetryPolicy::Idempotent)
-    };
-    // Release 0.6 does not know how a preview can differ from the merge.
-    let unqualified = PullRequestReport { base: None, caveats: Vec::new(), ..report.clone() };
-    // Release 0.3 knows no targets.
-    let untargeted = PullRequestReport { target: None, ..unqualified.clone() };
-    // Release 0.2 knows neither pushes nor unknown folders. It gets the pull request that the message of the commit names.
-    let oldest = PullRequestReport {
-        pull_request: change.pull_request.clone(),
-        push: None,
-        unknown_folders: Vec::new(),
-        ..untargeted.clone()
-    };
-    let mut answer = put(&report);
-    for (refused, older) in [(&report, &unqualified), (&unqualified, &untargeted), (&untargeted, &oldest)] {
-        let is_refused = answer.as_ref().is_err_and(|error| error.is(ErrorCode::InvalidRequest));
-        if is_refused && older != refused && older.repository().is_some() {
-            answer = put(older);
-        }
-    }
-    match answer {
+    match api.send::<PullRequestAnswer>(&Method::PUT, &["v1", "pull-requests"], &report, RetryPolicy::Idempotent) {
         Ok(answer) => {
             if let Some(url) = &answer.console {
                 console.note(&format!("console: {}", inert(url)));
             }
             Ok(Some(answer))
         }
-        // Release 0.1 has no pull requests.
-        Err(CliError::RequestRefused { status: 404, .. }) => Ok(None),
-        Err(error) if error.is(ErrorCode::NoSuchRoute) => Ok(None),
         // Its plans would succeed, so the job would pass while nothing follows from it.
         Err(error) if error.refusal().is_some_and(|refusal| refusal.details.get("wrong_role").is_some()) => Err(error),
         Err(error @ (CliError::Refused(_) | CliError::RequestRefused { .. })) => {

@@ -28,7 +28,7 @@ use crate::exit::Exit;
 use crate::format::{count, inert, table};
 use crate::output::console::Console;
 use crate::repository::shown;
-use crate::runs::follow::Until;
+use crate::runs::follow::{Until, after_upgrades};
 use crate::runs::projection::VerifiedRedactedPlan;
 use crate::runs::{engine_error, facts, projection, waiting};
 
@@ -170,15 +170,28 @@ fn follow(
 ) -> Result<(), CliError> {
     let is_open = |view: &&RunView| !status_of(&view.run).is_terminal();
     let mut explained: BTreeSet<RunId> = BTreeSet::new();
+    let continuing = |error: CliError| {
+        error.while_following(
+            "the runs continue; `plangate runs` lists them, and `plangate watch RUN` follows one".to_owned(),
+        )
+    };
+    let current = |name: &str, view| after_upgrades(api, &console.about(name), view).map_err(continuing);
+    // A proposal that was repeated after an upgrade can return a run from before it.
+    for planned in planned.iter_mut() {
+        if let Ok(view) = &mut planned.run {
+            *view = current(&inert(planned.workspace.name()), view.clone())?;
+        }
+    }
+
     while any_moves(planned) {
         std::thread::sleep(Duration::from_secs_f64(interval));
         let open = Vec::from_iter(planned.iter().filter_map(|planned| planned.run.as_ref().ok()).filter(is_open));
-        let continuing = "the runs continue; `plangate runs` lists them, and `plangate watch RUN` follows one";
-        let mut read = polling::refresh(api, &open).map_err(|error| error.while_following(continuing.to_owned()))?;
+        let mut read = polling::refresh(api, &open).map_err(continuing)?;
         let now = clock::now()?;
         for planned in planned.iter_mut() {
             let Some(view) = planned.run.as_ref().ok().and_then(|view| read.remove(&view.run.id)) else { continue };
             let name = inert(planned.workspace.name());
+            let view = current(&name, view)?;
             let causes = waiting::causes(&view, now);
             if view.run.lacks_outputs() && !planned.earlier.is_empty() {
                 console.note(&format!("{name}: waits for outputs"));

@@ -17,7 +17,7 @@ const PATIENCE: Duration = Duration::from_secs(60);
 /// The longest pause between two questions, in seconds.
 const PAUSE: f64 = 0.5;
 
-/// Whether the job can do without plan-only runs of a merge. Scripts pass the variable, which older programs ignore.
+/// Whether the job can do without plan-only runs of a merge.
 pub(super) fn is_wanted(args: &RepoPlan) -> bool {
     args.plan_once || std::env::var("PLANGATE_PLAN_ONCE").is_ok_and(|value| value == "true")
 }

@@ -8,6 +8,7 @@ use plangate_base::time::Timestamp;
 use plangate_records::advice::either;
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
+use plangate_records::run::on_merge::Outdated;
 use plangate_records::settings::DocumentKind;
 use plangate_terminal::style::{Paint, Tone};
 
@@ -57,7 +58,7 @@ impl Until {
 }
 
 /// Reads a run every `interval` seconds until it has come as far as `until`. Prints each new status, and what the run waits for.
-/// If the plan of a merge turns out to be outdated, this goes on with the run that plans it again.
+/// If plangate ends it as outdated, this goes on with the run that plans it again.
 ///
 /// # Errors
 /// The API refuses or does not respond after several attempts.
@@ -106,6 +107,18 @@ pub(crate) fn follow(
         pause(console, run, &log, began, Duration::from_secs_f64(interval));
         view = api.run(&run.id).map_err(|error| error.while_following(how_to_continue(run)))?;
     }
+}
+
+/// Returns `view`, or the run that plans its change again if an upgrade has ended it.
+///
+/// # Errors
+/// The API refuses or does not respond.
+pub(crate) fn after_upgrades(api: &Api<'_>, console: &Console, mut view: RunView) -> Result<RunView, CliError> {
+    while let Some(fresh) = view.run.fresh_run().filter(|_| view.run.outdated() == Some(Outdated::Upgraded)) {
+        console.note(&format!("{fresh} plans the change again, because {}", Outdated::Upgraded.clause()));
+        view = api.run(fresh)?;
+    }
+    Ok(view)
 }
 
 /// What Ctrl-C and errors report: they end this program and not the run.
@@ -170,7 +183,6 @@ fn pause(console: &Console, run: &Run, log: &LogTail, began: Instant, interval: 
 fn status_detail(view: &RunView, now: Timestamp) -> String {
     let run = &view.run;
     let text = match run.status {
-        // An older control plane does not report the queue.
         Status::Queued if view.queue.is_none() => "behind other runs".to_owned(),
         Status::Planning if run.is_preview() => "needs no lock".to_owned(),
         Status::Planning => "holds the workspace's lock".to_owned(),

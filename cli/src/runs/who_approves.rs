@@ -6,7 +6,7 @@ use plangate_base::ids::RunId;
 
 use crate::api::Api;
 
-/// `None` if the installation does not say, as one before release 0.7. The run is useful without that.
+/// `None` if the request fails. The run is useful without that.
 pub(crate) fn find(api: &Api<'_>, run: &RunId) -> Option<ApproversAnswer> {
     api.get(&["v1", "runs", run.as_str(), "approvers"], &[]).ok()
 }

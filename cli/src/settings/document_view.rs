@@ -88,11 +88,8 @@ pub(crate) fn documents(
     now: Timestamp,
     paint: Paint,
 ) -> String {
-    // Control planes of release 0.1 do not return the status.
-    let with_status = documents.iter().any(|document| document.status.is_some());
     let columns: &[&str] = match kind {
-        DocumentKind::Workspace if with_status => &["ID", "OWNER", "NAME", "ENGINE", "LOCK", "LAST RUN", "STATUS"],
-        DocumentKind::Workspace => &["ID", "OWNER", "NAME", "ENGINE"],
+        DocumentKind::Workspace => &["ID", "OWNER", "NAME", "ENGINE", "LOCK", "LAST RUN", "STATUS"],
         DocumentKind::Policy | DocumentKind::Profile => &["ID", "OWNER"],
         DocumentKind::Grant => &["ID", "OWNER", "PERSON", "ACTIONS", "WORKSPACES"],
         DocumentKind::Principal => &["ID", "OWNER", "PERSON"],

@@ -2,23 +2,17 @@
 
 use std::collections::BTreeMap;
 
-use plangate_api::{Document, Release, WhoamiAnswer};
+use plangate_api::Document;
 
 use super::entries::Entry;
-use crate::api::Api;
 
 /// One entry for each such repository.
-pub(super) fn untried(api: &Api<'_>, me: &WhoamiAnswer, workspaces: &[Document]) -> Vec<Entry> {
-    if api.release() <= Some(Release::V0_7) {
-        return Vec::new();
-    }
+pub(super) fn untried(workspaces: &[Document]) -> Vec<Entry> {
     let mut is_tried = BTreeMap::<String, bool>::new();
     for workspace in workspaces {
         let repository = workspace.spec.pointer("/pull_requests/repository").and_then(|name| name.as_str());
         let (Some(repository), Some(status)) = (repository, &workspace.status) else { continue };
-        // Earlier releases have not noted their jobs.
-        let may_be_older = me.old_record_format.is_some() && status.last_run.is_some();
-        *is_tried.entry(repository.to_ascii_lowercase()).or_default() |= status.has_ci_job || may_be_older;
+        *is_tried.entry(repository.to_ascii_lowercase()).or_default() |= status.has_ci_job;
     }
     let untried = is_tried.into_iter().filter(|(_, is_tried)| !is_tried);
     let entry = |(repository, _)| Entry {

@@ -260,26 +260,6 @@ fn a_pipeline_tells_the_pull_request_of_its_own_repository_only() {
     assert_eq!((&other["commit"], &other["branch"]), (&json!(merge), &Value::Null), "another repository's job");
 }
 
-#[test]
-fn an_older_gate_gets_the_proposal_without_its_purpose() {
-    let gate = Gate::answering(|request, _| match (request.method.as_str(), request.target.as_str()) {
-        ("GET", _) => refuse(ErrorCode::NotPermitted, "ana may not read here"),
-        (_, "/v1/bundles") => ok(&BundleAnswer { paths: None, present: true, url: None, headers: Vec::new() }),
-        _ if request.json().get("purpose").is_some() => refuse(
-            ErrorCode::InvalidRequest,
-            "the body does not follow its schema: unknown field `purpose` at line 1 column 200",
-        ),
-        _ => ok(&answer(Status::Proposed)),
-    });
-    let folder = folder();
-    let said =
-        gate.run(&["propose", folder.path().to_str().unwrap(), "-w", workspace_id().as_str(), "-m", "Open port 443"]);
-    assert_eq!((said.code, said.out), (0, format!("{}\n", run_id())), "{}", said.err);
-    assert!(said.err.contains("the message and the commit are not recorded"), "{}", said.err);
-    let [first, second] = gate.seen_at("POST", "/v1/runs").try_into().unwrap_or_else(|_| panic!("not two requests"));
-    assert_eq!(first.json()["request_id"], second.json()["request_id"]);
-}
-
 /// Proposes `run` again at a gate that has it, and has its bundle if `stored`.
 fn propose_again(run: Run, stored: bool, arguments: &[&str]) -> (Gate, Said) {
     let id = run.id.to_string();

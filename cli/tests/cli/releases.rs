@@ -1,6 +1,6 @@
-//! Control planes of later and earlier releases.
+//! Control planes of later releases.
 
-use plangate_api::ErrorCode;
+use plangate_api::{ErrorCode, Release};
 use plangate_base::digest::Digest;
 use plangate_records::run::lifecycle::Status;
 use serde_json::{Value, json};
@@ -33,7 +33,8 @@ fn unknown_fields_and_codes_are_read_and_the_request_states_the_release() {
     let said = gate.run(&["show", run_id().as_str(), "--record"]);
     assert!(said.out.contains("quota-used: no more tasks"), "{said:?}");
     assert_eq!(said.err.matches("update the CLI").count(), 1, "{said:?}");
-    assert!(gate.seen().iter().all(|request| request.header("plangate-release") == Some("0.8")));
+    let release = Release::CURRENT.to_string();
+    assert!(gate.seen().iter().all(|request| request.header("plangate-release") == Some(release.as_str())));
 }
 
 #[test]
@@ -54,13 +55,6 @@ fn a_chain_with_unknown_events_and_fields_verifies() {
     });
     let said = gate.run(&["audit", run_id().as_str()]);
     assert!(said.code == 0 && said.out.contains("\"seconds\":9") && said.out.contains("2 events verified"), "{said:?}");
-}
-
-#[test]
-fn a_request_that_waits_for_a_deployment_is_not_repeated() {
-    let body = json!({ "error": { "reason": "unavailable", "message": "deploy", "details": { "records_of": "0.1" } } });
-    let gate = Gate::answering(move |_, _| Reply::new(503, body.to_string()));
-    assert_eq!((gate.run(&["runs"]).code, gate.seen().len()), (1, 1));
 }
 
 #[test]
@@ -102,16 +96,4 @@ fn a_run_with_an_unknown_option_is_not_approved() {
     let said = gate.run(&["approve", run_id().as_str(), "--yes"]);
     assert!(said.code == 1 && said.err.contains("`run.options.invoke` is unknown"), "{said:?}");
     assert!(gate.seen().iter().all(|request| request.method == "GET"));
-}
-
-#[test]
-fn a_control_plane_that_is_too_old_is_named() {
-    for (reason, message, is_too_old) in [
-        (ErrorCode::NoSuchRoute, "there is no such route", true),
-        (ErrorCode::InvalidRequest, "the query has a parameter besides workspace, cursor, limit", true),
-        (ErrorCode::InvalidRequest, "`cursor` is invalid", false),
-    ] {
-        let said = Gate::answering(move |_, _| refuse(reason, message)).run(&["runs", "--waiting"]);
-        assert_eq!(said.err.contains("(release 0.2 or 0.1) is too old"), is_too_old, "{said:?}");
-    }
 }

@@ -5,6 +5,7 @@ mod environment;
 mod on_merge;
 mod previews;
 mod targets;
+mod upgrades;
 
 use std::path::Path;
 
@@ -53,7 +54,7 @@ fn document(number: u8, name: &str) -> Value {
         "spec": {"name": name, "pull_requests": rules}})
 }
 
-/// A gate that plans everything. `published` is its answer to reports; release 0.1 does not have them.
+/// A gate that plans everything. `published` is its answer to reports. Without one, it refuses them.
 fn planning(published: Option<bool>) -> Gate {
     Gate::answering(move |request, _| answer(request, published))
 }
@@ -77,7 +78,7 @@ fn answer(request: &Request, published: Option<bool>) -> Reply {
         }
         ("PUT", ["pull-requests"]) => match published {
             Some(published) => ok(&json!({ "published": published })),
-            None => refuse(ErrorCode::NoSuchRoute, "there is no such route"),
+            None => refuse(ErrorCode::NotPermitted, "the pipeline may not report"),
         },
         ("POST", ["bundles"]) => ok(&BundleAnswer { paths: None, present: true, url: None, headers: Vec::new() }),
         ("POST", ["runs"]) => {
@@ -334,14 +335,6 @@ fn after_a_merge_the_new_assignment_counts_and_the_report_names_the_push() {
     assert_eq!((said.code, proposed(&gate)), (0, vec!["production".to_owned()]), "{said:?}");
     let report = gate.seen_at("PUT", "/v1/pull-requests").remove(0).json();
     assert_eq!((&report["commit"], &report["push"]["branch"]), (&json!(merge), &json!("main")));
-
-    // Release 0.2 needs the pull request.
-    let gate = Gate::answering(|request, _| match request.method == "PUT" && request.json().get("push").is_some() {
-        true => refuse(ErrorCode::InvalidRequest, "unknown field"),
-        false => answer(request, Some(true)),
-    });
-    plan(&gate, &repository, &[], &Job::of_push(&merge, &before, message).variables());
-    assert_eq!(gate.seen_at("PUT", "/v1/pull-requests")[1].json()["pull_request"]["number"], 42);
 }
 
 #[test]

@@ -430,23 +430,15 @@ ID                   OWNER     NAME      ENGINE           LOCK                 L
 }
 
 #[test]
-fn a_name_costs_one_request_and_in_an_older_gate_the_list_of_all() {
-    for is_older in [false, true] {
-        let gate = Gate::answering(move |request, _| match request.path() {
-            "/v1/workspaces" if is_older && request.target.contains("name=") => {
-                refuse(ErrorCode::InvalidRequest, "unknown query parameter")
-            }
-            "/v1/workspaces" => ok(&DocumentsAnswer { documents: vec![workspace()], cursor: None, revision: None }),
-            _ => ok(&RunsAnswer { runs: Vec::new(), cursor: None }),
-        });
-        let said = gate.run(&["runs", "--workspace", "payments"]);
-        assert_eq!(said.code, 0, "{said:?}");
-        let asked: Vec<String> = gate.seen().into_iter().map(|request| request.target).collect();
-        let (all, runs) = ("/v1/workspaces", format!("/v1/runs?limit=20&workspace={}", workspace_id()));
-        let by_name = format!("{all}?name=payments");
-        let expected = if is_older { vec![by_name, all.to_owned(), runs] } else { vec![by_name, runs] };
-        assert_eq!(asked, expected);
-    }
+fn a_name_costs_one_request() {
+    let gate = Gate::answering(|request, _| match request.path() {
+        "/v1/workspaces" => ok(&DocumentsAnswer { documents: vec![workspace()], cursor: None, revision: None }),
+        _ => ok(&RunsAnswer { runs: Vec::new(), cursor: None }),
+    });
+    let said = gate.run(&["runs", "--workspace", "payments"]);
+    assert_eq!(said.code, 0, "{said:?}");
+    let asked: Vec<String> = gate.seen().into_iter().map(|request| request.target).collect();
+    assert_eq!(asked, ["/v1/workspaces?name=payments", &format!("/v1/runs?limit=20&workspace={}", workspace_id())]);
 }
 
 #[test]

@@ -85,7 +85,7 @@ fn each_problem_among_a_thousand_workspaces_has_a_next_step_after_four_requests(
             "quarantined",
             "workspace get a".to_owned(),
         ),
-        ("b", json!({ "lock": "held", "run": numbered(2) }), "locked", "workspace get b".to_owned()),
+        ("b", json!({ "lock": "held", "run": numbered(2), "holder_has_ended": true }), "locked", "workspace get b".to_owned()),
         ("c; rm", json!({ "frozen": ["workspace"] }), "frozen", "workspace get 'c; rm'".to_owned()),
         ("d", json!({ "failed_apply": numbered(3), "last_run": last(3) }), "apply-failed", "rollback d".to_owned()),
         ("e", json!({ "last_run": last(4) }), "failed", format!("show {}", numbered(4))),
@@ -261,27 +261,10 @@ fn a_workspace_is_listed_as_applied_only_if_nothing_else_matters() {
     }
 }
 
-#[test]
-fn an_old_record_format_is_named_and_is_no_problem() {
-    for format in [Some(5), None] {
-        let answer = json!({ "identity": "arn", "old_record_format": format });
-        let gate = Gate::answering(move |request, _| match request.path() {
-            "/v1/whoami" => ok(&answer),
-            "/v1/workspaces" => ok(&json!({ "documents": [] })),
-            _ => ok(&json!({ "runs": [] })),
-        });
-        for arguments in [&["status"][..], &["status", "--html", "-"]] {
-            assert_eq!(gate.run(arguments).out.contains("record format 5"), format.is_some());
-        }
-        let status = gate.run(&["--json", "status"]).json();
-        assert_eq!((&status["old_record_format"], &status["problems"]), (&json!(format), &json!([])));
-    }
-}
-
-/// A gate of this `release`, in which only the bot `coder` is unanswered.
-fn with_bots(release: &'static str, action: &str, old_format: Option<u32>) -> Gate {
+/// A gate in which only the bot `coder` is unanswered.
+fn with_bots(action: &str) -> Gate {
     let grant = json!({ "person": "bob", "workspaces": ["*"], "actions": [action] });
-    let me = json!({ "identity": "arn", "person": "bob", "grants": [grant], "old_record_format": old_format });
+    let me = json!({ "identity": "arn", "person": "bob", "grants": [grant] });
     let forge = json!([{ "host": "github.com", "user": 7 }]);
     let principals = [
         json!({ "person": "coder", "bot": true, "forge": forge }),
@@ -292,32 +275,25 @@ fn with_bots(release: &'static str, action: &str, old_format: Option<u32>) -> Ga
         json!({ "person": "bob", "forge": forge }),
     ]
     .map(|spec| json!({ "kind": "principal", "id": spec["person"], "namespace": "n", "owner": "o", "etag": "1", "spec": spec }));
-    Gate::answering(move |request, _| {
-        let reply = match request.path() {
-            "/v1/whoami" => ok(&me),
-            "/v1/principals" => ok(&json!({ "documents": principals })),
-            _ => ok(&json!({ "documents": [], "runs": [], "changes": [] })),
-        };
-        reply.with("plangate-release", release)
+    Gate::answering(move |request, _| match request.path() {
+        "/v1/whoami" => ok(&me),
+        "/v1/principals" => ok(&json!({ "documents": principals })),
+        _ => ok(&json!({ "documents": [], "runs": [], "changes": [] })),
     })
 }
 
 #[test]
 fn an_administrator_is_asked_about_each_unanswered_bot() {
-    let edit = "plangate principal edit coder";
-    for (format, next) in [(None, json!([edit])), (Some(7), json!(["plangate-install --raise-format", edit]))] {
-        let gate = with_bots("0.8", "administer", format);
-        let waiting = gate.run(&["--json", "status"]).json()["waiting"].take();
-        assert_eq!((&waiting[0]["state"], &waiting[0]["next"]), (&json!("bot-unanswered"), &next));
-        assert_eq!(waiting.as_array().unwrap().len(), 1);
-        let said = gate.run(&["status"]);
-        assert!(said.code == 0 && said.out.contains("`writes_on_request`"), "{said:?}");
-    }
+    let gate = with_bots("administer");
+    let waiting = gate.run(&["--json", "status"]).json()["waiting"].take();
+    let next = json!(["plangate principal edit coder"]);
+    assert_eq!((&waiting[0]["state"], &waiting[0]["next"]), (&json!("bot-unanswered"), &next));
+    assert_eq!(waiting.as_array().unwrap().len(), 1);
+    let said = gate.run(&["status"]);
+    assert!(said.code == 0 && said.out.contains("`writes_on_request`"), "{said:?}");
 }
 
 #[test]
 fn nobody_is_asked_about_a_bot_who_cannot_answer() {
-    for (release, action) in [("0.8", "approve"), ("0.7", "administer")] {
-        assert_eq!(with_bots(release, action, None).run(&["--json", "status"]).json()["waiting"], json!([]));
-    }
+    assert_eq!(with_bots("approve").run(&["--json", "status"]).json()["waiting"], json!([]));
 }

@@ -95,8 +95,7 @@ if [ -n "$profiles" ]; then
       printf 'The profile %s gets the role %s.\n' "$profile" "$assumed" >&2
       given=$(aws sts assume-role --role-arn "$assumed" --role-session-name "$session" --external-id "$workspace" --duration-seconds 3600 \
         --query 'Credentials.[AccessKeyId,SecretAccessKey,SessionToken]' --output text) || stop "$role cannot assume $assumed.
-A role of your own has to trust it (docs/guides/credentials.md). If release 0.1 created the stacks of this workspace, update both: the
-workspace's stack (plangate-install), and infra/estate.yaml in the target account. Until then, use your own access to that account.
+A role of your own has to trust it (docs/guides/credentials.md). Until it does, use your own access to that account.
 See docs/operate/accounts.md"
       IFS=$'\t' read -r -a keys <<< "$given"
     fi

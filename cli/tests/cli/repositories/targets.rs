@@ -11,7 +11,7 @@ fn targets(gate: &Gate) -> Vec<Value> {
 }
 
 #[test]
-fn a_job_names_its_target_unless_the_gate_is_too_old_for_that() {
+fn a_job_names_its_target_and_never_reports_without_it() {
     let repository = shop();
     let job = pull_request(&repository, widen);
     let gate = planning(Some(true));
@@ -19,12 +19,12 @@ fn a_job_names_its_target_unless_the_gate_is_too_old_for_that() {
     assert_eq!(targets(&gate), ["main", "main"]);
 
     let gate = Gate::answering(|request, _| match request.method == "PUT" && request.json().get("target").is_some() {
-        true => refuse(ErrorCode::InvalidRequest, "unknown field `target`"),
+        true => refuse(ErrorCode::InvalidRequest, "`target` is invalid"),
         false => answer(request, Some(true)),
     });
     let said = plan(&gate, &repository, &["--json"], &job.variables());
-    assert_eq!(serde_json::from_str::<Value>(&said.out).unwrap()["published"], true, "{said:?}");
-    assert_eq!(json!(targets(&gate)), json!(["main", "main", null, "main", "main", null]));
+    assert_eq!(serde_json::from_str::<Value>(&said.out).unwrap()["published"], false, "{said:?}");
+    assert_eq!(targets(&gate), ["main", "main"]);
 }
 
 #[test]

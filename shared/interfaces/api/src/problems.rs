@@ -182,9 +182,7 @@ impl WorkspaceStatus {
             let text = "quarantined, because the result of an apply is unknown";
             found.push(Problem::new(ProblemKind::Quarantined, self.run.as_ref(), text, vec![adviser.inspect()]));
         }
-        // An older control plane does not report whether the holder has ended.
-        let has_ended = |run: &&RunId| self.holder_has_ended.unwrap_or_else(|| open.iter().all(|one| one.id != **run));
-        if let Some(run) = self.run.as_ref().filter(|_| !is_quarantined).filter(has_ended) {
+        if let Some(run) = self.run.as_ref().filter(|_| !is_quarantined && self.holder_has_ended == Some(true)) {
             found.push(Problem::new(
                 ProblemKind::Locked,
                 Some(run),

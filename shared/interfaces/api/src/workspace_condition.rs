@@ -27,8 +27,6 @@ impl WorkspaceCondition {
         };
         let mut problems = status.problems(&workspace.adviser(), &[]);
         problems.retain(|one| workspace.is_held_back_by(one.kind));
-        // An older control plane does not report whether the holder has ended.
-        problems.retain(|one| one.kind != ProblemKind::Locked || status.holder_has_ended.is_some());
         let freeze = status.frozen.contains(&FreezeScope::Gate).then_some((ProblemKind::AllFrozen, None));
 
         match problems.into_iter().map(|one| (one.kind, one.run)).chain(freeze).min() {

@@ -5,7 +5,7 @@ use plangate_base::display::inert;
 use plangate_base::time::Timestamp;
 use plangate_overview::TopFinding;
 
-use crate::inline::{FindingLine, Prose, Time};
+use crate::inline::{FindingLine, Time};
 use crate::search::SearchForm;
 
 /// What the page shows.
@@ -14,8 +14,6 @@ use crate::search::SearchForm;
 pub struct StatusPage<'a> {
     /// The most important numbers, in one line.
     pub summary: &'a str,
-    /// What to know about the installation as a whole.
-    pub notice: Option<String>,
     /// The reader. The page has what this person may read.
     pub reader: &'a str,
     /// The time at which the page is written.
