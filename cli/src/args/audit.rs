@@ -123,15 +123,16 @@ pub(crate) struct AuditEvidence {
     /// Directory to create, or an existing audit export to add the evidence to
     #[arg(value_name = "DIRECTORY")]
     pub(crate) folder: PathBuf,
-    /// Full IDs of the runs to write evidence for
-    #[arg(value_parser = whole_id, required_unless_present = "sample")]
+    /// Full IDs of the runs to write evidence for. Without IDs or `--sample`, the directory's evidence gets new pages
+    #[arg(value_parser = whole_id)]
     #[arg(conflicts_with_all = ["sample", "seed", "from", "to", "workspace"])]
     pub(crate) runs: Vec<RunId>,
     /// Pick a random sample of this many runs from those that started to apply
     #[arg(long, value_name = "NUMBER", requires = "seed", value_parser = clap::value_parser!(u32).range(1..))]
     pub(crate) sample: Option<u32>,
     /// Seed for `--sample`; any string. The same seed picks the same runs
-    #[arg(long, value_name = "TEXT", value_parser = clap::builder::NonEmptyStringValueParser::new())]
+    #[arg(long, value_name = "TEXT", requires = "sample")]
+    #[arg(value_parser = clap::builder::NonEmptyStringValueParser::new())]
     pub(crate) seed: Option<String>,
     #[command(flatten)]
     pub(crate) decisions: Decisions,

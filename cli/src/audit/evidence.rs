@@ -10,7 +10,8 @@ use crate::exit::Exit;
 use crate::format::inert;
 use crate::output::console::Console;
 
-/// Exports the stores unless the folder is an export already, adds the evidence, and verifies all of it.
+/// Exports the stores unless the folder is an export already, adds the evidence, and verifies all of it. Without a selection, it
+/// replaces the pages of the evidence in the folder.
 ///
 /// # Errors
 /// A store does not respond or refuses, a file cannot be written, or a run is unknown. A mismatch is an exit code and not an error.
@@ -18,8 +19,10 @@ pub(crate) fn evidence(console: &Console, args: &AuditEvidence) -> Result<Exit, 
     decisions::check_period(&args.decisions)?;
     let Decisions { from, to, workspace } = args.decisions.clone();
     let selection = match args.sample.zip(args.seed.clone()) {
-        Some((size, seed)) => Selection::Sample(Sample { size, seed, from, to, workspace }),
-        None => Selection::Runs(args.runs.iter().cloned().collect()),
+        Some((size, seed)) => Some(Selection::Sample(Sample { size, seed, from, to, workspace })),
+        None if !args.runs.is_empty() => Some(Selection::Runs(args.runs.iter().cloned().collect())),
+        None if args.folder.exists() && from.or(to).is_none() && workspace.is_none() => None,
+        None => return Err(evidence_files::no_selection()),
     };
     let folder = if args.folder.exists() {
         if !args.folder.join("export.json").exists() {
@@ -36,7 +39,11 @@ pub(crate) fn evidence(console: &Console, args: &AuditEvidence) -> Result<Exit, 
         export_to_keep(&folder, &args.stores, console)?;
         folder
     };
-    if evidence_files::write(&folder, selection)? == 0 {
+    let runs = match selection {
+        Some(selection) => evidence_files::write(&folder, selection)?,
+        None => evidence_files::rewrite(&folder)?,
+    };
+    if runs == 0 {
         console.note("warning: the sample is empty, because no apply matches; check --from, --to and --workspace");
     }
     console.note(&format!("open {}", inert(&folder.path(evidence_files::INDEX).to_string_lossy())));

@@ -1,7 +1,7 @@
 //! The evidence in the folder of an export.
 //!
 //! Its pages follow from the events, the projections, the judgements and the selection in `evidence.json` alone. So the check draws the sample and makes the
-//! pages again, and compares their bytes.
+//! pages again, and compares their bytes. Another release draws them differently, so of its evidence only the data is checked.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -24,7 +24,7 @@ use super::ledgers::Ledgers;
 use super::{decisions, projections};
 use crate::args::audit::Decisions;
 use crate::error::CliError;
-use crate::format::{count, moment_utc};
+use crate::format::{count, inert, moment_utc};
 
 /// The page that lists the runs.
 pub(super) const INDEX: &str = "index.html";
@@ -150,6 +150,32 @@ pub(super) fn write(folder: &ExportFolder, selection: Selection) -> Result<usize
                 .into(),
         ));
     }
+    write_files(folder, selection)
+}
+
+/// Writes the pages of a folder's evidence again, and returns the number of its runs.
+///
+/// # Errors
+/// The folder has no evidence, or that does not verify.
+pub(super) fn rewrite(folder: &ExportFolder) -> Result<usize, CliError> {
+    // The new manifest would vouch for a changed file.
+    if let Some(finding) = check(folder)?.and_then(|checked| checked.findings.into_iter().next()) {
+        let detail = "the evidence does not verify, so its pages are not replaced; see `plangate audit verify`";
+        return Err(CliError::File { path: inert(&finding.chain), detail: detail.to_owned() });
+    }
+    write_files(folder, read_manifest(folder)?.ok_or_else(no_selection)?.selection)
+}
+
+/// The error for arguments that select no runs.
+pub(super) fn no_selection() -> CliError {
+    CliError::Usage("pass the IDs of the runs, or --sample and --seed".into())
+}
+
+fn read_manifest(folder: &ExportFolder) -> Result<Option<Manifest>, CliError> {
+    Ok(folder.read(MANIFEST)?.and_then(|bytes| serde_json::from_slice(&bytes).ok()))
+}
+
+fn write_files(folder: &ExportFolder, selection: Selection) -> Result<usize, CliError> {
     let mut chains = Chains::open(folder)?;
     let ledgers = Ledgers::read(&mut chains)?;
     let decisions = selection.decisions(&mut chains, &ledgers)?;
@@ -244,6 +270,9 @@ fn read_judgement(
 #[derive(Default)]
 pub(super) struct EvidenceCheck {
     pub(super) runs: u64,
+    /// The release that the folder names, if that is not this one. Then the pages are unchecked. Anybody can edit that name.
+    pub(super) other_release: Option<String>,
+    pub(super) are_pages_checked: bool,
     pub(super) findings: Vec<Finding>,
 }
 
@@ -263,7 +292,7 @@ pub(super) fn check(folder: &ExportFolder) -> Result<Option<EvidenceCheck>, CliE
         return Ok(None);
     }
     let mut checked = EvidenceCheck::default();
-    match folder.read(MANIFEST)?.and_then(|bytes| serde_json::from_slice::<Manifest>(&bytes).ok()) {
+    match read_manifest(folder)? {
         None => checked.find(MANIFEST, "it is missing or unreadable".to_owned()),
         Some(manifest) => match compare(folder, &manifest, &mut checked) {
             // The selection names what the events lack.
@@ -280,15 +309,15 @@ fn compare(folder: &ExportFolder, manifest: &Manifest, checked: &mut EvidenceChe
     let decisions = manifest.selection.decisions(&mut chains, &ledgers)?;
     let contents = manifest.selection.resolve(&mut chains, &ledgers, &decisions)?;
     checked.runs = contents.runs.len() as u64;
-    let mut differs = "the evidence page does not match the audit events".to_owned();
-    if manifest.written_by != plangate_version::told() {
-        differs += &format!("; verify the page with plangate {}, the version that wrote it", manifest.written_by);
-    }
+    checked.are_pages_checked = manifest.written_by == plangate_version::told();
+    checked.other_release = (!checked.are_pages_checked).then(|| manifest.written_by.clone());
     make_pages(&mut chains, &ledgers, &contents, |file, page| {
         match (page, folder.read(file)?) {
             (Err(why), _) => checked.find(file, why),
             (Ok(_), None) => checked.find(file, "the page is missing".to_owned()),
-            (Ok(page), Some(found)) if page.as_bytes() != found => checked.find(file, differs.clone()),
+            (Ok(page), Some(found)) if checked.are_pages_checked && page.as_bytes() != found => {
+                checked.find(file, "the evidence page does not match the audit events".to_owned());
+            }
             _ => {}
         }
         Ok(())

@@ -11,7 +11,7 @@ use plangate_terminal::style::{Paint, Tone};
 use schemars::JsonSchema;
 use serde::Serialize;
 
-use super::evidence_files;
+use super::evidence_files::{self, EvidenceCheck};
 use super::export::export_to;
 use super::export_folder::ExportFolder;
 use super::signed_approvals::{self, SignedRun};
@@ -41,13 +41,25 @@ struct Output<'a> {
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(with = "Option<schema::Count>")]
     evidence: Option<u64>,
+    /// Whether the evidence pages were compared with the data. If it is `false`, they can say anything, even without `findings`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pages_checked: Option<bool>,
+    /// The release that wrote the evidence, according to the directory, if it is not this one. Its pages are not checked.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    written_by: Option<&'a str>,
 }
 
 /// What an export contains besides the events. `None` if it was made without it.
 struct Signed {
     approvals: Option<Vec<SignedRun>>,
     receipts: Option<u64>,
-    evidence: Option<u64>,
+    evidence: Option<EvidenceCheck>,
+}
+
+impl Signed {
+    fn other_release(&self) -> Option<&str> {
+        self.evidence.as_ref()?.other_release.as_deref()
+    }
 }
 
 /// Verifies an export, or the stores themselves if the arguments name no folder.
@@ -81,10 +93,20 @@ fn print(console: &Console, report: &Report, signed: &Signed) -> Result<Exit, Cl
             report,
             approvals: approvals.as_deref(),
             receipts: *receipts,
-            evidence: *evidence,
+            evidence: evidence.as_ref().map(|checked| checked.runs),
+            pages_checked: evidence.as_ref().map(|checked| checked.are_pages_checked),
+            written_by: signed.other_release(),
         })?;
     } else {
         console.out(&text(report, signed, console.paint))?;
+    }
+    if let Some(release) = signed.other_release() {
+        console.note(&format!(
+            "warning: the pages are unchecked, and could have been edited: `evidence.json` says that another release \
+             wrote them (`{}`). To replace them with pages that are made from the data, run `plangate audit evidence \
+             DIRECTORY` on a copy of the directory",
+            inert(release)
+        ));
     }
     Ok(if report.findings.is_empty() { Exit::Success } else { Exit::Error })
 }
@@ -127,9 +149,9 @@ fn compare(folder: &ExportFolder, lag: u32, previous: Option<&Path>) -> Result<(
         report.findings.extend(checked.findings);
         checked.signed
     });
-    let evidence = evidence_files::check(folder)?.map(|checked| {
-        report.findings.extend(checked.findings);
-        checked.runs
+    let evidence = evidence_files::check(folder)?.map(|mut checked| {
+        report.findings.append(&mut checked.findings);
+        checked
     });
     Ok((report, Signed { approvals, receipts, evidence }))
 }
@@ -150,10 +172,12 @@ fn text(report: &Report, signed: &Signed, paint: Paint) -> String {
         0 => String::new(),
         pending => format!("; {} still on the way to the archive", count(pending, "event")),
     };
-    let verdict = if report.findings.is_empty() {
-        paint.tone(Tone::Good, "verified")
-    } else {
+    let verdict = if !report.findings.is_empty() {
         paint.tone(Tone::Bad, "mismatch found")
+    } else if signed.other_release().is_some() {
+        paint.tone(Tone::Wait, "data verified, pages unchecked")
+    } else {
+        paint.tone(Tone::Good, "verified")
     };
     let approvals = signed.approvals.as_deref();
     let approvals = approvals.map_or("signed approvals: not in this export\n".to_owned(), signed_runs);
@@ -164,7 +188,10 @@ fn text(report: &Report, signed: &Signed, paint: Paint) -> String {
             format!("{}, each signed by the IAM role that ran the plan or apply\n", count(number, "receipt"))
         }
     };
-    let evidence = signed.evidence.map_or(String::new(), |runs| format!("evidence of {}, ", count(runs, "run")));
+    let evidence = signed
+        .evidence
+        .as_ref()
+        .map_or(String::new(), |checked| format!("evidence of {}, ", count(checked.runs, "run")));
     format!("{findings}{approvals}{receipts}{evidence}{chains}, {witnessed}{copies}: {verdict}{pending}\n")
 }
 

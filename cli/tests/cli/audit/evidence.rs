@@ -117,12 +117,83 @@ fn each_changed_missing_or_added_file_is_found() {
     }
 }
 
+fn edit(export: &Export, file: &str, old: &str, new: &str) {
+    let text = fs::read_to_string(export.file(file)).unwrap();
+    assert!(text.contains(old), "{file}: {old}");
+    fs::write(export.file(file), text.replace(old, new)).unwrap();
+}
+
+fn name_another_release(export: &Export) {
+    edit(export, "evidence.json", plangate_version::told(), "0.7.0 (development)");
+}
+
+#[test]
+fn a_changed_page_fails_or_is_called_unchecked_until_it_is_replaced() {
+    let export = export();
+    assert_eq!(export.audit("evidence", &["--sample", "3", "--seed", "Q4"]).code, 0);
+    assert_eq!(export.audit("verify", &["--json"]).json()["pages_checked"], true);
+    let file = page(drawn(&export).pop_first().unwrap());
+    let read = || [file.as_str(), "index.html", "evidence.json"].map(|one| fs::read(export.file(one)).unwrap());
+    let original = read();
+
+    edit(&export, &file, "ben", "eve");
+    assert_eq!(export.audit("verify", &[]).code, 1);
+
+    name_another_release(&export);
+    let said = export.audit("verify", &[]);
+    assert!(said.code == 0 && said.out.ends_with(": data verified, pages unchecked\n"), "{said:?}");
+    assert!(said.err.contains("plangate audit evidence DIRECTORY"), "{said:?}");
+    let report = export.audit("verify", &["--json"]).json();
+    assert_eq!((&report["findings"], &report["evidence"]), (&json!([]), &json!(3)));
+    assert_eq!((&report["pages_checked"], &report["written_by"]), (&json!(false), &json!("0.7.0 (development)")));
+
+    let said = export.audit("evidence", &["--json"]);
+    assert_eq!((said.code, &said.json()["pages_checked"]), (0, &json!(true)), "{said:?}");
+    assert_eq!(read(), original);
+}
+
+#[test]
+fn changed_data_of_another_release_fails_and_gets_no_new_pages() {
+    let export = export();
+    fs::create_dir(export.file("versions")).unwrap();
+    fs::write(export.file("versions/events.jsonl"), "{\"key\":\"k\",\"version\":\"v1\"}\n").unwrap();
+    assert_eq!(export.audit("evidence", &[run_id(1).as_str()]).code, 0);
+    name_another_release(&export);
+    let fails = |file: &str| {
+        assert_eq!([export.audit("evidence", &[]).code, export.audit("verify", &[]).code], [1, 1], "{file}");
+    };
+
+    let projection = format!("projections/{WORKSPACE}/{}.json", run_id(1));
+    for (file, old, new) in [(projection.as_str(), "web1", "wob1"), ("versions/events.jsonl", "v1", "v2")] {
+        let digest = || Digest::of(&fs::read(export.file(file)).unwrap()).to_string();
+        let before = digest();
+        edit(&export, file, old, new);
+        fails(file);
+        if file == projection {
+            // The events have its digest too.
+            edit(&export, "evidence.json", &before, &digest());
+            fails(file);
+            edit(&export, "evidence.json", &digest(), &before);
+        }
+        edit(&export, file, new, old);
+        assert_eq!(export.audit("verify", &[]).code, 0, "{file}");
+    }
+
+    fs::write(export.file(&page(2)), "a nicer run").unwrap();
+    fails("an added page");
+    fs::remove_file(export.file(&page(2))).unwrap();
+    fs::remove_file(export.file(&page(1))).unwrap();
+    fails("a missing page");
+}
+
 #[test]
 fn a_wrong_selection_or_a_changed_projection_gives_no_evidence() {
     let (export, one, unknown) = (export(), run_id(1), run_id(77));
     for wrong in [
         [].as_slice(),
         &["--sample", "3"],
+        &["--seed", "x"],
+        &["--from", "2026-11-01"],
         &["--sample", "0", "--seed", "x"],
         &[one.as_str(), "--from", "2026-11-01"],
         &["latest"],
