@@ -47,7 +47,7 @@ ALSO_SAFETY = [
     "tests/e2e/approvals/test_slack.py::test_the_proposer_does_not_approve_in_slack_either_and_is_told_who_may",
     "tests/e2e/approvals/test_slack.py::test_what_slack_has_not_signed_lately_over_these_bytes_is_not_even_read",
     "tests/e2e/pull-requests/test_pull_requests.py::test_a_request_that_github_has_not_signed_is_refused",
-    "tests/e2e/runs/test_partial_plans.py::test_only_a_client_that_shows_the_addresses_approves_or_repeats_a_signed_partial_run",
+    "tests/e2e/runs/test_partial_plans.py::test_a_signed_partial_run_is_applied_and_repeated_with_its_addresses",
     "tests/e2e/runs/test_story.py::test_a_rejected_run_is_never_applied",
     "tests/e2e/runs/test_story.py::test_each_grant_is_its_own",
     "tests/e2e/runs/test_story.py::test_the_proposer_cannot_approve_and_other_sessions_of_the_same_person_neither",

@@ -38,7 +38,8 @@ class Answer:
 class Person:
     """Somebody with an IAM role of their own, which may call the API and nothing else."""
 
-    release = {"plangate-release": "0.8"}
+    # Without the header `plangate-release`, a client counts as current.
+    release: dict[str, str] = {}
 
     def __init__(self, world, name, session_name=None):
         self.world, self.name = world, name

@@ -1,9 +1,11 @@
 //! The API over stores in memory: what IAM identity may see what, and how large things are answered.
 
+mod client_releases;
 mod documents;
 mod growth;
 mod lists;
 mod policies;
+mod projections;
 mod pull_requests;
 mod signed_approvals;
 
@@ -86,6 +88,22 @@ impl std::ops::Deref for World {
     }
 }
 
+/// What API Gateway passes on for a request of this IAM role.
+fn event(role: &str, method: &str, path: &str, body: Option<Value>) -> Value {
+    let arn = format!("arn:aws:sts::111122223333:assumed-role/{role}/session");
+    let (raw_path, query) = path.split_once('?').unwrap_or((path, ""));
+    let query: serde_json::Map<String, Value> =
+        query.split('&').filter_map(|p| p.split_once('=')).map(|(k, v)| (k.to_owned(), v.into())).collect();
+    json!({
+        "version": "2.0", "rawPath": raw_path, "queryStringParameters": query,
+        "requestContext": {
+            "requestId": "r", "http": { "method": method, "path": raw_path },
+            "authorizer": { "iam": { "userArn": arn, "userId": "AROAEXAMPLEEXAMPLE:session", "accountId": "111122223333" } },
+        },
+        "body": body.map(|body| body.to_string()), "isBase64Encoded": false,
+    })
+}
+
 impl World {
     /// `ana` may read and propose in one workspace; `eve` is known and may do nothing.
     pub(crate) async fn new() -> Self {
@@ -122,7 +140,8 @@ impl World {
         let digest = Digest::of(bytes);
         let object =
             StoredObject { bucket: "exchange".into(), key, version_id: None, digest, bytes: bytes.len() as u64 };
-        let projection = Some(RedactedPlanRecord { object, counts: Counts::default(), format_1: None });
+        let projection =
+            Some(RedactedPlanRecord { object, counts: Counts::default(), format: Some(2), format_1: None });
         let stored = self.store.get(&run_key(&run.id)).await.unwrap().unwrap();
         let body = serde_json::to_string(&Run { projection, ..run.clone() }).unwrap();
         self.store.transact(vec![Write::Put(Item { body, ..stored })]).await.unwrap();
@@ -141,18 +160,7 @@ impl World {
         path: &str,
         body: Option<Value>,
     ) -> (u16, String) {
-        let arn = format!("arn:aws:sts::111122223333:assumed-role/{role}/session");
-        let (raw_path, query) = path.split_once('?').unwrap_or((path, ""));
-        let query: serde_json::Map<String, Value> =
-            query.split('&').filter_map(|p| p.split_once('=')).map(|(k, v)| (k.to_owned(), v.into())).collect();
-        let event = json!({
-            "version": "2.0", "rawPath": raw_path, "queryStringParameters": query,
-            "requestContext": {
-                "requestId": "r", "http": { "method": method, "path": raw_path },
-                "authorizer": { "iam": { "userArn": arn, "userId": "AROAEXAMPLEEXAMPLE:session", "accountId": "111122223333" } },
-            },
-            "body": body.map(|body| body.to_string()), "isBase64Encoded": false,
-        });
+        let event = event(role, method, path, body);
         let answer = routes::answer(&self.request_context(step), &serde_json::from_value(event).unwrap()).await;
         (answer.status_code, answer.body)
     }
@@ -417,7 +425,7 @@ async fn a_bot_names_the_person_it_speaks_for() {
 
 #[tokio::test]
 async fn the_person_behind_a_bot_is_looked_up_among_the_principals() {
-    let mut world = World::new().await;
+    let world = World::new().await;
     let role = "AWSReservedSSO_Deployers_0123456789abcdef";
     let session = |name: &str| json!([{ "account": "111122223333", "role": role, "session": name }]);
     world

@@ -12,8 +12,8 @@ import pytest
 import test_job_roles as roles
 import test_pull_requests as shared
 from attackers import stolen
-from auditor import Auditor
-from gate import Run, wait_until
+from auditor import Auditor, sealed
+from gate import Person, Run, wait_until
 from mischief import artifact, digest_of, nothing_applied, order_key, receipt_key, task_held, untouched
 from patience import moment
 from pull_requests import PIPELINE, TeamRepository
@@ -119,6 +119,16 @@ def needs_a_fresh_run(shop: TeamRepository, change: Any, run: Run, cause: str) -
     fresh.ended_well("applied")
 
 
+def answers_with_the_stored_events(run: Run) -> None:
+    """Requires that a client gets the bytes and digests of the audit table, whether or not it names its release."""
+    assert {"reviews-recorded", "merge-proposed", "approvals-counted"} <= set(run.happened())
+    stored = [text for chain, _, text in sorted(Auditor(run.world).events()) if chain == f"run/{run.id}"]
+    client = Person(run.world, APPROVER)
+    for client.release in ({"plangate-release": "0.8"}, {}):
+        answered = client.ask("GET", f"/v1/runs/{run.id}/audit")["events"][:len(stored)]
+        assert [(sealed(one["event"])[0].encode(), one["digest"]) for one in answered] == [(text, digest_of(text)) for text in stored]
+
+
 def test_an_approval_before_the_merge_applies_the_plan_file_that_it_has_seen(shop: TeamRepository) -> None:
     change, run = opens(shop, "approved", resource("app", "approved"), is_reviewed=True)
     approves(run)
@@ -134,6 +144,7 @@ def test_a_review_is_the_only_decision(world: Any, shop: TeamRepository, tmp_pat
     merges_the_reviewed_plan(shop, change, run, REVIEWER)
     assert b"reviewed" in run.workspace.state()[0]
     Auditor(world).verify()
+    answers_with_the_stored_events(run)
 
 
 def test_a_signature_from_before_the_merge_is_enough(world: Any, tmp_path: pathlib.Path) -> None:

@@ -6,7 +6,6 @@ from typing import Any
 
 from gate import wait_until
 from mischief import order_key
-from people import Person
 from runs import ACTIONS
 from signers import Signers
 from test_interrupted_outputs import typed
@@ -147,21 +146,13 @@ def test_the_secret_of_a_resource_that_is_left_out_stays_hidden(workspace: Calla
     assert shop.run(again["run"]["id"]).ended_well("planned").record["options"] == run.record["options"]
 
 
-def test_only_a_client_that_shows_the_addresses_approves_or_repeats_a_signed_partial_run(world: Any, workspace: Callable[..., Any], tmp_path: Any) -> None:
+def test_a_signed_partial_run_is_applied_and_repeated_with_its_addresses(world: Any, workspace: Callable[..., Any], tmp_path: Any) -> None:
     shop = workspace(grants=GRANTS, spec={"secrets": []})
     # OpenTofu sometimes evaluates the output after a partial apply, and then fails because the zones do not exist yet.
     shop.configure(NETWORK.partition("output ")[0])
     signers = Signers(shop, tmp_path, ["alice", "bob"])
     run = shop.propose("--target", "terraform_data.vpc").wait("awaiting_approval")
-    assert not run.record["projection"]["format_1"]["whole"]
-    again = {"request_id": "once-more", "workspace": shop.id, "kind": "applicable", "bundle": run.record["bundle"]["digest"], "derived_from": run.id}
-    for header in ({"plangate-release": "0.3"}, {}):
-        old = Person(world, "bob")
-        old.release = header
-        for path, body in ((f"/v1/runs/{run.id}/decision", {"decision": "approve", "projection": run.digest}), ("/v1/runs", again)):
-            status, answer = old.call("POST", path, body)
-            assert status == 400 and "which this client cannot show" in answer["error"]["message"], answer
-
+    assert world.person("bob").call("GET", f"/v1/runs/{run.id}/projection?format=1")[0] == 400
     world.person("bob").cli("approve", run.id, "--yes", "--key", signers.key("bob"))
     full_plan_after(run.ended_well("applied"))
     assert sizes(shop) == {"vpc": 1}
