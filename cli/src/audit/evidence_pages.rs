@@ -18,7 +18,7 @@ use super::rights::Question;
 use super::{description, judgements, key, past_tense};
 use crate::args::moment::Period;
 use crate::format::{actor, moment_utc};
-use crate::runs::old_masking;
+use crate::runs::stored_secrets;
 
 /// The folder of the pages of runs.
 pub(super) const PAGES: &str = "runs";
@@ -152,8 +152,9 @@ impl RunEvidence<'_> {
         let (mut notices, mut sections) = (Vec::new(), Vec::new());
         for event in &self.events {
             let EventKind::GuardrailsEvaluated { outcome, .. } = &event.what else { continue };
-            notices
-                .extend(old_masking::is_affected(outcome).then(|| format!("This run was {}.", old_masking::WARNING)));
+            notices.extend(
+                stored_secrets::is_affected(outcome).then(|| format!("This run was {}.", stored_secrets::WARNING)),
+            );
             let numbered = (1..)
                 .zip(&outcome.findings)
                 .map(|(number, one)| (format!("{number}"), plangate_overview::finding(one)));

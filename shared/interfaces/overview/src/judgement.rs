@@ -6,11 +6,10 @@
 //!                             PlanSummary
 //! ```
 //!
-//! The sentences come from the redacted plan alone. No release before 0.7 opens a judgement, and later ones skip unknown fields, so new
-//! data for display needs no record format.
+//! The sentences come from the redacted plan alone. A stored judgement lacks the fields that later releases have added.
 
-mod older_predictions;
 mod stored;
+mod stored_predictions;
 
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 

@@ -1,4 +1,6 @@
 //! Where 0.2 put a folder: at its path if it saw something outside that the folder needs, and otherwise at the top.
+//!
+//! Users' states can have that path from `path.cwd`, and another one can replace resources.
 
 use plangate_hcl::Expression;
 
