@@ -25,8 +25,8 @@ class NotAsTold(Exception):
 
 
 def digest(run: dict[str, Any]) -> str:
-    """The digest of what people see of a run, which its record in the API has beside the projection in format 1."""
-    return run.get("whole_projection", run["projection"]["object"])["digest"]
+    """The digest of what people see of a run."""
+    return run["projection"]["object"]["digest"]
 
 
 class PullRequestChapters:

@@ -6,9 +6,10 @@ use plangate_base::time::Timestamp;
 use plangate_base::types::Phase;
 use plangate_records::failure::FailureReason;
 use plangate_records::protocol::keys::{order_key, signatures_key};
-use plangate_records::protocol::order::{ORDER_LIMIT, SignatureAlgorithm, Signatures, WorkOrder};
+use plangate_records::protocol::order::{ORDER_LIMIT, RELEASE, SignatureAlgorithm, Signatures, WorkOrder};
 use plangate_records::protocol::public_key::p256_point;
 use ring::signature::{ECDSA_P256_SHA256_ASN1, UnparsedPublicKey};
+use serde::Deserialize;
 
 use crate::cloud::{Cloud, Place};
 use crate::config::{Config, KeyState, OrderKey};
@@ -45,9 +46,32 @@ pub(crate) fn find(cloud: &dyn Cloud, config: &Config, invocation: &Invocation) 
     {
         return Ok(FoundOrder { digest, order: Err(error) });
     }
+    if let Err(error) = check_release(&bytes) {
+        return Ok(FoundOrder { digest, order: Err(error) });
+    }
     let order = WorkOrder::parse_untrusted(&bytes).map_err(RunnerError::unusable)?;
     cloud.use_sealed(&order.sealed);
     Ok(FoundOrder { digest, order: Ok(order) })
+}
+
+/// Refuses the order of another release, whose redaction rules can differ. It comes before the strict parser, because such an
+/// order can have other fields. That parser reports whatever is not an order at all.
+fn check_release(bytes: &[u8]) -> Result<()> {
+    #[derive(Deserialize)]
+    struct Issued {
+        release: Option<String>,
+    }
+
+    match serde_json::from_slice(bytes) {
+        Ok(Issued { release }) if release.as_deref() != Some(RELEASE) => {
+            let detail = format!(
+                "the runner is of release {RELEASE}, and its work order of another one: an administrator has to run \
+                 `plangate-install`"
+            );
+            Err(RunnerError::failed(FailureReason::OrderInvalid, detail))
+        }
+        _ => Ok(()),
+    }
 }
 
 /// Checks that the control plane has signed the bytes of an apply order.

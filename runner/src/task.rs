@@ -10,7 +10,6 @@ use std::time::{Duration, Instant};
 use plangate_base::digest::Digest;
 use plangate_base::time::Timestamp;
 use plangate_base::types::{Kind, Phase, StoredObject};
-use plangate_records::failure::FailureReason;
 use plangate_records::protocol::keys::{log_part_key, receipt_key};
 use plangate_records::protocol::log_parts::next_part_line;
 use plangate_records::protocol::order::{Roles, WorkOrder};

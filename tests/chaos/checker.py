@@ -401,7 +401,7 @@ def drift_is_looked_for_by_plans_alone_and_told_once(facts):
         for what in (event["what"] for event in events if event["what"]["type"] in ("drift-found", "drift-gone")):
             run = facts.runs.get(what["run"])
             projected = ((run and run.first("plan-projected")) or {"what": {}})["what"]
-            shown = projected.get("format_1", projected.get("projection"))
+            shown = projected.get("projection")
             found = what.get("projection")
             if found is not None and found != shown:
                 yield what["run"], f"it tells of the drift {found}, and has projected {shown}"

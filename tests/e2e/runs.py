@@ -174,11 +174,6 @@ class Run:
         """The digest of its projection."""
         return self.record["projection"]["object"]["digest"]
 
-    @property
-    def digest_in_format_1(self) -> str:
-        """The digest of its projection in format 1, which identifies drift."""
-        return self.record["projection"]["format_1"]["object"]["digest"]
-
     def edit(self, change):
         """Mischief: changes its record behind the gate's back. The gate may write at the same moment: then again."""
         conflict = self.world.stack.client("dynamodb").exceptions.ConditionalCheckFailedException

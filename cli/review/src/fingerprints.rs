@@ -49,7 +49,7 @@ pub(crate) fn of_unknown_values(
 
     let places = Vec::from_iter(places);
     let (modules, files) = (directory.definitions(), directory.to_configuration(redactions.secret_variables.clone()));
-    let secrets = plan.projection.secrets(plan.document, redactions);
+    let secrets = plan.projection.secrets();
     let declared = &DeclaredSecrets::from_plan(&files, redactions, plan.document, &secrets);
     let sources = Sources { plan: plan.document, modules: &modules, files: &files, secrets: &secrets, declared };
     let mut by_address = BTreeMap::<&str, Vec<Option<Digest>>>::new();

@@ -21,7 +21,7 @@ use plangate_policy_checks::unset_values::ConfigurationGaps;
 use plangate_policy_checks::users::PlanUsage;
 use plangate_policy_checks::{GuardContext, HiddenValues, PolicyChecks, providers};
 use plangate_records::rule_sets::NamedSet;
-use plangate_redacted_plan::{FORMAT, RedactedPlan, RedactedPlanView, own_account};
+use plangate_redacted_plan::{RedactedPlan, RedactedPlanView, own_account};
 use plangate_rego::{ExplainingEngine, Explanation, Sandbox};
 use plangate_secrets::{CheckMessages, PlanOutline, RedactionNote, RedactionPolicy};
 
@@ -134,7 +134,7 @@ impl Judge {
             redaction::like_a_run(&mut plan, &self.redactions, directory.as_ref(), is_outdated, &outline, true);
         drop(outline);
 
-        let projection = RedactedPlan::new(&redaction.secrets.search, FORMAT, &plan, &self.redactions);
+        let projection = RedactedPlan::new(&redaction.secrets.search, &plan, &self.redactions);
         let unredacted_account = plan.account();
         let account = unredacted_account.clone().or_else(|| plan.allowed_account());
         let account = account.filter(|id| !redaction.secrets.search.is_in(id));
@@ -255,7 +255,7 @@ impl Judge {
         let mut plan = PlanDocument::parse_untrusted(&json.bytes).map_err(|error| json.explain(&error))?;
         let outline = PlanOutline::from_plan(&plan);
         let redaction = redaction::like_a_run(&mut plan, &self.redactions, directory, is_outdated, &outline, false);
-        let projection = RedactedPlan::new(&redaction.secrets.search, FORMAT, &plan, &self.redactions);
+        let projection = RedactedPlan::new(&redaction.secrets.search, &plan, &self.redactions);
 
         let policy = Policy { own_rules: None, max_monthly_increase: None, ..self.policy.clone() };
         let outcome = PolicyChecks::evaluate(Ok(&plan), Some(&projection), &policy, context);

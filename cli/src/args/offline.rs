@@ -22,8 +22,8 @@ pub(crate) struct Project {
     /// the plan JSON]
     #[arg(long, value_name = "DIRECTORY")]
     pub(crate) configuration: Option<PathBuf>,
-    /// Format version of the redacted plan that `--json` prints. Only format 2 includes everything that an apply does
-    #[arg(long, value_name = "NUMBER", default_value_t = 1, value_parser = clap::value_parser!(u32).range(1..=2))]
+    /// Format version of the redacted plan that `--json` prints. Format 1 is refused for a plan of which it would omit a change
+    #[arg(long, value_name = "NUMBER", default_value_t = 2, value_parser = clap::value_parser!(u32).range(1..=2))]
     pub(crate) format: u32,
     /// Print the redacted plan in the format of `terraform show -json`, for scanners and cost tools (docs/guides/scanners.md)
     #[arg(long, conflicts_with_all = ["json", "html", "format", "only", "full"])]

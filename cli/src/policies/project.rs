@@ -36,10 +36,14 @@ pub(crate) fn project(console: &Console, args: &Project) -> Result<Exit, CliErro
         (None, None) => RedactionPolicy::default(),
     };
     let (document, search) = file.analyze(&redactions).map_err(|error| file.explain(&error))?;
-    let format = if console.json && !args.plan_json { args.format } else { FORMAT };
-    let projected = RedactedPlan::new(&search, format, &document, &redactions);
+    let projected = RedactedPlan::new(&search, &document, &redactions);
     if args.plan_json {
         change::print_plan_json(console, &projection::view(projected.bytes())?)?;
+        return Ok(Exit::Success);
+    }
+    if console.json && args.format != FORMAT {
+        let view = projection::view(projected.bytes())?.to_format_1();
+        console.out_exact(&view.map_err(|error| CliError::Usage(error.to_string()))?)?;
         return Ok(Exit::Success);
     }
     if console.json {

@@ -22,9 +22,7 @@ pub(crate) struct VerifiedRedactedPlan {
 /// # Errors
 /// The API refuses, or the digest of the bytes differs from that in the response or in the run's record.
 pub(crate) fn fetch(api: &Api<'_>, run: &RunView) -> Result<VerifiedRedactedPlan, CliError> {
-    let format = run.whole_projection.as_ref().map(|whole| whole.format.to_string());
-    let query: Vec<(&str, &str)> = format.iter().map(|format| ("format", format.as_str())).collect();
-    let body = api.get_raw(&["v1", "runs", run.run.id.as_str(), "projection"], &query)?;
+    let body = api.get_raw(&["v1", "runs", run.run.id.as_str(), "projection"], &[])?;
     let answer: RedactedPlanAnswer = api.decode_exact(&body)?;
     let bytes = match (answer.projection, answer.url) {
         (Some(exact), _) => exact.get().as_bytes().to_vec(),
@@ -82,29 +80,15 @@ impl VerifiedRedactedPlan {
     /// # Errors
     /// The bytes are not JSON.
     pub(crate) fn to_answer(&self) -> Result<RedactedPlanAnswer, CliError> {
-        answer(&self.bytes)
+        let exact =
+            serde_json::from_slice(&self.bytes).map_err(|_| CliError::Projection("it is not JSON".to_owned()))?;
+        Ok(RedactedPlanAnswer {
+            digest: self.digest,
+            bytes: self.bytes.len() as u64,
+            projection: Some(exact),
+            url: None,
+        })
     }
-
-    /// The same projection in format 1, for programs that read the output of `--json`.
-    ///
-    /// # Errors
-    /// The bytes are not a projection.
-    pub(crate) fn to_answer_in_format_1(&self) -> Result<RedactedPlanAnswer, CliError> {
-        answer(&in_format_1(&self.bytes)?)
-    }
-}
-
-/// The bytes of the same projection in format 1.
-///
-/// # Errors
-/// The bytes are not a projection.
-pub(crate) fn in_format_1(bytes: &[u8]) -> Result<Vec<u8>, CliError> {
-    view(bytes).map(|view| view.to_format_1())
-}
-
-fn answer(bytes: &[u8]) -> Result<RedactedPlanAnswer, CliError> {
-    let exact = serde_json::from_slice(bytes).map_err(|_| CliError::Projection("it is not JSON".to_owned()))?;
-    Ok(RedactedPlanAnswer { digest: Digest::of(bytes), bytes: bytes.len() as u64, projection: Some(exact), url: None })
 }
 
 /// Reads a projection.

@@ -295,10 +295,8 @@ fn add_plan(sheet: &mut Sheet, view: &RunView, plan: &PlanRecord, now: Timestamp
     add_list(sheet, "warnings", run.engine_warnings.iter().map(|all| inert(&all.to_string())));
     add_object(sheet, "artifact", &plan.artifact);
     add_object(sheet, "document", &plan.document);
-    match (&view.whole_projection, &run.projection) {
-        (Some(whole), _) => sheet.row("projection", &format!("{} ({})", whole.digest, bytes(whole.bytes))),
-        (None, Some(projection)) => add_object(sheet, "projection", &projection.object),
-        (None, None) => {}
+    if let Some(projection) = &run.projection {
+        add_object(sheet, "projection", &projection.object);
     }
     sheet.row("lock file", &lock_file(&plan.lock_file));
     add_state(sheet, "state", &plan.state);

@@ -84,10 +84,28 @@ fn a_projection_hides_the_secret_also_where_the_provider_repeats_it() {
         people.out.contains("\n\n1 change is redacted:") && people.out.contains("1 to change, 0 to destroy"),
         "{people:?}"
     );
-    assert!(machine.out.contains("\"format\":1"), "programs of the first release read this format: {machine:?}");
-    // What people see has the digest of the newest format.
-    let newest = said(&["project", file.to_str().unwrap(), "--json", "--format", "2"]);
-    assert_eq!(people.err, format!("projection {}\n", Digest::of(newest.out.as_bytes())));
+    assert_eq!(people.err, format!("projection {}\n", Digest::of(machine.out.as_bytes())));
+}
+
+#[test]
+fn an_import_is_shown_by_default_and_format_1_refuses_to_omit_it() {
+    let folder = tempfile::tempdir().unwrap();
+    let project = |change: &str, format: &[&str]| {
+        let row = format!(r#"{{"address": "aws_s3_bucket.logs", "type": "aws_s3_bucket", "change": {change}}}"#);
+        write(folder.path(), "plan.json", &format!(r#"{{"format_version": "1.2", "resource_changes": [{row}]}}"#));
+        said(&[&["project", folder.path().join("plan.json").to_str().unwrap(), "--json"], format].concat())
+    };
+    let import =
+        r#"{"actions": ["no-op"], "before": {"id": "logs"}, "after": {"id": "logs"}, "importing": {"id": "logs"}}"#;
+
+    let whole = project(import, &[]);
+    assert!(whole.out.contains(r#""import":{"known":"logs"}"#), "{whole:?}");
+    assert_eq!(project(import, &["--format", "2"]).out, whole.out);
+
+    let refused = project(import, &["--format", "1"]);
+    assert!(refused.code == 2 && !refused.out.contains("resources"), "{refused:?}");
+    let creation = project(r#"{"actions": ["create"], "after": {"id": "logs"}}"#, &["--format", "1"]);
+    assert!(creation.code == 0 && creation.out.contains(r#""format":1"#), "{creation:?}");
 }
 
 #[test]

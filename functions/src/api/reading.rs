@@ -2,7 +2,8 @@
 
 use std::slice;
 
-use plangate_api::{AuditAnswer, ErrorCode, EventView, LogAnswer, RedactedPlanAnswer, Release, RunAnswer, RunView};
+use plangate_api::{AuditAnswer, ErrorCode, EventView, LogAnswer, RedactedPlanAnswer, RunAnswer, RunView};
+use plangate_base::digest::Digest;
 use plangate_base::types::Phase;
 use plangate_control::Error;
 use plangate_control::Refusal;
@@ -26,6 +27,7 @@ use plangate_records::protocol::log_parts::{MAX_PARTS, names_next_part};
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::settings::grant::Action;
+use plangate_redacted_plan::{FORMAT, RedactedPlanView};
 use plangate_secrets::log::redact_generated_ids;
 use serde_json::value::RawValue;
 
@@ -111,7 +113,7 @@ pub(crate) async fn run_view(context: &RequestContext<'_>, caller: &Caller, run:
 }
 
 /// `GET /v1/runs/{id}/projection`: the exact bytes, which are the same for every reader (`R28`). Without the parameter
-/// `format` they have format 1, which every client can read.
+/// `format` they are the stored ones.
 pub(crate) async fn projection(
     context: &RequestContext<'_>,
     event: &HttpRequest,
@@ -119,9 +121,10 @@ pub(crate) async fn projection(
     run: &str,
 ) -> Result<HttpAnswer, Error> {
     let query = event.query()?;
-    let newest = match query.get("format").map(String::as_str) {
-        None | Some("1") => false,
-        Some("2") => true,
+    let format = match query.get("format").map(String::as_str) {
+        None => None,
+        Some("1") => Some(1),
+        Some("2") => Some(FORMAT),
         Some(_) => return Err(Refusal::new(ErrorCode::InvalidRequest, "`format` must be 1 or 2").into()),
     };
     let run = readable(context, caller, run, Action::Read).await?;
@@ -132,19 +135,32 @@ pub(crate) async fn projection(
         )
         .into());
     };
-    if newest && record.format_1.is_none() {
+    let refused = |message: String| Error::from(Refusal::new(ErrorCode::InvalidRequest, message));
+    if format == Some(FORMAT) && record.has_only_format_1() {
         let message =
             "the run's redacted plan exists only in format 1, because the plan was made before format 2 was available";
-        return Err(Refusal::new(ErrorCode::InvalidRequest, message).into());
+        return Err(refused(message.to_owned()));
     }
-    let stored = if newest { &record.object } else { record.in_format_1() };
-    let (digest, bytes) = (stored.digest, stored.bytes);
-    if bytes > INLINE_LIMIT {
+    let is_view = format == Some(1) && !record.has_only_format_1();
+
+    let stored = &record.object;
+    if stored.bytes > INLINE_LIMIT {
+        // A view is not stored, so no URL can lead to it.
+        if is_view {
+            return Err(refused("the redacted plan is too large for format 1; use format 2".to_owned()));
+        }
         let url = Some(context.presigner.get(&stored.key).await?.url);
-        return Ok(HttpAnswer::of(200, &RedactedPlanAnswer { digest, bytes, projection: None, url })?);
+        let answer = RedactedPlanAnswer { digest: stored.digest, bytes: stored.bytes, projection: None, url };
+        return Ok(HttpAnswer::of(200, &answer)?);
     }
-    let text = String::from_utf8(projections::read(context.objects, stored, INLINE_LIMIT).await?);
-    let text = text.map_err(|_| projections::invalid("it is not valid UTF-8"))?;
+
+    let mut exact = projections::read(context.objects, stored, INLINE_LIMIT).await?;
+    if is_view {
+        let view = RedactedPlanView::parse(&exact).map_err(projections::invalid)?;
+        exact = view.to_format_1().map_err(|error| refused(error.to_string()))?;
+    }
+    let (digest, bytes) = (Digest::of(&exact), exact.len() as u64);
+    let text = String::from_utf8(exact).map_err(|_| projections::invalid("it is not valid UTF-8"))?;
     let projection = RawValue::from_string(text).map_err(|_| projections::invalid("it is not valid JSON"))?;
     Ok(HttpAnswer::of(200, &RedactedPlanAnswer { digest, bytes, projection: Some(projection), url: None })?)
 }
@@ -213,7 +229,6 @@ impl Place {
         Some(Self { part: part.parse().ok().filter(|part| (2..=MAX_PARTS).contains(part))?, line: line.parse().ok()? })
     }
 
-    /// The cursor. Clients of release 0.1 know that of the first part.
     fn cursor(self) -> String {
         if self.part == 1 { format!("line:{}", self.line) } else { format!("part:{}:{}", self.part, self.line) }
     }

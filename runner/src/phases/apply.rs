@@ -118,7 +118,7 @@ fn ready(context: &mut PhaseContext<'_>, given_order: &WorkOrder) -> Result<Read
     let former = hidden_places::of_plan_file(&artifact, context)?;
     let new = new_attributes::of_plan_file(&artifact, context)?;
     let document = sections::add(document, context, &prepared, &copies, &former, &new)?;
-    let withhold = check_projection(&document, &approved, is_signed)?;
+    let withhold = check_projection(&document, &approved)?;
     if let Some(given) = given {
         given.check(&prepared, &document)?;
     }
@@ -228,18 +228,15 @@ fn fetch_artifact(context: &PhaseContext<'_>, approved: &ApprovedPlan) -> Result
 }
 
 /// What the artifact shows now must be what was decided on, to the byte. Returns what the policy withholds.
-pub(super) fn check_projection(document: &[u8], approved: &ApprovedPlan, is_signed: bool) -> Result<RedactionPolicy> {
+pub(super) fn check_projection(document: &[u8], approved: &ApprovedPlan) -> Result<RedactionPolicy> {
     let mismatch = |detail: String| RunnerError::failed(FailureReason::ProjectionMismatch, detail);
     let document = PlanDocument::parse_untrusted(document).map_err(|error| mismatch(error.to_string()))?;
     let withhold = RedactionPolicy::from_rules(&approved.withhold).map_err(|error| mismatch(error.to_string()))?;
     let withhold = withhold.with_public(&approved.public_values);
-    // Functions of 0.1 and 0.2 project by their own rules. Format 1 does not show everything, so nobody signs it.
-    if RedactedPlan::with_digest(approved.projection, &document, &withhold)
-        .is_some_and(|(_, format)| format > 1 || !is_signed)
-    {
+    let digest = RedactedPlan::from_plan(&document, &withhold).digest();
+    if digest == approved.projection {
         return Ok(withhold);
     }
-    let digest = RedactedPlan::from_plan(&document, &withhold).digest();
     Err(mismatch(format!(
         "the plan file does not match the approved plan: its redacted plan has the digest {digest}, but {} was approved",
         approved.projection

@@ -5,13 +5,13 @@ use plangate_bundle::{Dialect, FlowGraph};
 use plangate_plan::document::{
     FLOWS_SECTION, FORMER_SECTION, NEW_ATTRIBUTES_SECTION, NewAttributes, ORIGIN_SECTION, PERMISSIONS_SECTION,
     PREDICTIONS_SECTION, PROGRAMS_SECTION, PROOFS_SECTION, PROVIDERS_SECTION, PlanDocument, PlanOrigin,
-    REFERENCES_SECTION, is_aws_provider,
+    is_aws_provider,
 };
 use plangate_plan::setup::{PlanSetup, SETUP_SECTION};
 use plangate_policy_checks::predictions::is_judged;
 use plangate_predictions::{Sources, omit_constants, predict};
 use plangate_records::failure::FailureReason;
-use plangate_secrets::{DeclaredSecrets, RedactionPolicy, RedactionVersion, SecretInputs, find_secrets};
+use plangate_secrets::{DeclaredSecrets, RedactionPolicy, SecretInputs, find_secrets};
 use serde::Serialize;
 
 use crate::error::{Result, RunnerError};
@@ -89,12 +89,7 @@ pub(crate) fn add(
     };
 
     // Plan JSON has other fields, so a comma may follow each section.
-    let mut origin = PlanOrigin {
-        projection: RedactionVersion::NEWEST as u32,
-        options: order.options.clone(),
-        variables,
-        copies: copies.texts(),
-    };
+    let mut origin = PlanOrigin { options: order.options.clone(), variables, copies: copies.texts() };
     let first_origin = section(ORIGIN_SECTION, &origin)?;
     let json = [b"{", first_origin.as_slice(), &sections, fields].concat();
     drop(document);
@@ -111,11 +106,10 @@ pub(crate) fn add(
     let secrets = find_secrets(&RedactionPolicy::default(), inputs).search;
 
     origin.copies.extend(plan.secret_texts().iter().cloned());
-    let mut of_plan = section(REFERENCES_SECTION, &configuration.references_by_rules_4(&plan))?;
     let declared = DeclaredSecrets::from_plan(&prepared.modules, &RedactionPolicy::default(), &plan, &secrets);
     let mut proofs = configuration.proofs(&plan, &prepared.modules.secret_variables);
     omit_constants(&mut proofs, &plan, &declared);
-    of_plan.extend(section(PROOFS_SECTION, &proofs)?);
+    let mut of_plan = section(PROOFS_SECTION, &proofs)?;
     if order.phase == Phase::Plan {
         plan.set_proofs(proofs);
         let (modules, files) = (configuration.definitions(), &prepared.modules);

@@ -12,7 +12,6 @@ use plangate_records::protocol::keys::{artifact_key, document_key};
 use plangate_records::protocol::order::WorkOrder;
 use plangate_records::protocol::receipt::Planned;
 use plangate_records::state::StateIdentity;
-use plangate_secrets::RedactionVersion;
 use plangate_signed_approvals::Approvers;
 
 use crate::cloud::{Place, Protection, store};
@@ -101,7 +100,7 @@ fn check_and_claim(context: &mut PhaseContext<'_>, id: &str) -> Result<Claimed> 
         ));
     };
     let signers = approvers::check_signed(context, approved)?;
-    check_projection(&document(order), approved, signers.is_some())?;
+    check_projection(&document(order), approved)?;
     let locks = find_locks(context, id)?;
     if Digest::of(&copy_of(&locks)) != approved.artifact.digest {
         return Err(changed(format!("the state lock {id} has been rewritten since it was shown for approval")));
@@ -143,7 +142,6 @@ fn changed(detail: String) -> RunnerError {
 /// The plan document, which has only the options and the backend of the order.
 fn document(order: &WorkOrder) -> Vec<u8> {
     let origin = PlanOrigin {
-        projection: RedactionVersion::NEWEST as u32,
         options: order.options.clone(),
         variables: order.shown_backend().into_iter().collect(),
         copies: Vec::new(),

@@ -7,10 +7,10 @@ use plangate_records::failure::FailureReason;
 use plangate_records::protocol::receipt::{Applied, ApplyResult, Claim, ClaimHolder, Receipt};
 use plangate_redacted_plan::RedactedPlan;
 use plangate_runner::error::RunnerError;
-use plangate_secrets::{RedactionPolicy, RedactionVersion};
+use plangate_secrets::RedactionPolicy;
 use serde_json::json;
 
-use crate::stage::{DOCUMENT, EXCHANGE, RUN, SEALED, SEALED_KEY, STATE, STATE_KEY, Stage, WS, plan_file};
+use crate::stage::{DOCUMENT, EXCHANGE, RUN, SEALED, SEALED_KEY, STATE, STATE_KEY, Stage, WS, plan_file, projection};
 
 fn claim(stage: &Stage) -> Option<Claim> {
     let stored = stage.memory.get(EXCHANGE, &format!("claims/{WS}/{RUN}"))?;
@@ -51,7 +51,11 @@ fn the_approved_plan_is_claimed_applied_and_told() {
 #[test]
 fn an_ephemeral_variable_is_given_to_the_apply_again() {
     let mut stage = Stage::applying();
-    stage.bundle(&[("main.tf", "variable \"password\" {\n  ephemeral = true\n}\n")]);
+    let mut planning = Stage::planning();
+    for one in [&mut planning, &mut stage] {
+        one.bundle(&[("main.tf", "variable \"password\" {\n  ephemeral = true\n}\n")]);
+    }
+    stage.order["approved"]["projection"] = json!(projection(&planning.planned_document()));
     assert_eq!(stage.run().failure, None);
     assert!(stage.calls().lines().any(|call| call.starts_with("apply") && call.contains("-var-file=")));
 }
@@ -71,6 +75,9 @@ fn a_plan_file_is_only_applied_with_the_addresses_that_it_was_made_with() {
         stage.order["approved"]["artifact"] = json!(artifact);
         stage.order["approved"]["artifact"]["version_id"] = json!(version);
         stage.order["options"] = ordered.clone();
+        let mut shown = Stage::planning();
+        shown.order["options"] = ordered.clone();
+        stage.order["approved"]["projection"] = json!(projection(&shown.planned_document()));
         let reason = stage.run().failure.map(|failure| failure.reason);
         assert_eq!(reason, (planned != ordered).then_some(FailureReason::ProjectionMismatch), "{planned} {ordered}");
         assert_eq!(applied(&stage), planned == ordered);
@@ -419,19 +426,50 @@ fn an_error_repeats_no_value_that_the_apply_has_made() {
 }
 
 #[test]
-fn the_digest_of_each_release_is_confirmed_and_the_log_hides_what_is_withheld() {
+fn the_log_hides_what_is_withheld() {
     let document = DOCUMENT.replace(r#""input":"x""#, r#""input":"production","input_unset":null"#);
     let withhold = [RedactionRule { types: vec!["*".into()], paths: vec!["input*".into()] }];
-    for rules in [RedactionVersion::V1, RedactionVersion::V2, RedactionVersion::V3] {
-        let mut stage = Stage::applying();
-        stage.order["secrets"] = json!([]);
-        let parsed = PlanDocument::parse_untrusted(document.as_bytes()).unwrap();
-        let projection = RedactedPlan::with_rules(rules, 2, &parsed, &RedactionPolicy::from_rules(&withhold).unwrap());
-        stage.order["approved"]["projection"] = json!(projection.digest());
-        stage.order["approved"]["withhold"] = json!(withhold);
-        stage.engine("document.json", &document);
-        stage.engine("apply", r#"echo '{"@message":"it is production","type":"x"}'"#);
-        assert_eq!(stage.run().failure, None, "{rules:?}");
-        assert!(stage.printed().contains("it is (secret)"), "{}", stage.printed());
+    let (mut planning, mut stage) = (Stage::planning(), Stage::applying());
+    for one in [&mut planning, &mut stage] {
+        one.order["secrets"] = json!([]);
+        one.engine("document.json", &document);
+    }
+    let planned = planning.planned_document();
+    let planned = PlanDocument::parse_untrusted(&planned).unwrap();
+    let projection = RedactedPlan::from_plan(&planned, &RedactionPolicy::from_rules(&withhold).unwrap());
+    stage.order["approved"]["projection"] = json!(projection.digest());
+    stage.order["approved"]["withhold"] = json!(withhold);
+    stage.engine("apply", r#"echo '{"@message":"it is production","type":"x"}'"#);
+
+    assert_eq!(stage.run().failure, None);
+    assert!(stage.printed().contains("it is (secret)"), "{}", stage.printed());
+}
+
+#[test]
+fn the_digest_of_format_1_applies_nothing() {
+    let planned = Stage::planning().planned_document();
+    let whole = RedactedPlan::from_plan(&PlanDocument::parse_untrusted(&planned).unwrap(), &RedactionPolicy::default());
+    let mut stage = Stage::applying();
+    stage.order["approved"]["projection"] = json!(Digest::of(&whole.view().unwrap().to_format_1().unwrap()));
+
+    assert_eq!(stage.run().failure.unwrap().reason, FailureReason::ProjectionMismatch);
+    assert!(!applied(&stage));
+}
+
+#[test]
+fn only_an_order_of_the_runners_own_release_is_executed() {
+    for new_stage in [Stage::planning, Stage::applying] {
+        assert_eq!(new_stage().run().failure, None);
+
+        // Orders before release 0.9 name none, and a later one can have fields that this runner does not know.
+        for fields in [json!({}), json!({"release": "0.8"}), json!({"release": "99.0", "unheard_of": true})] {
+            let mut stage = new_stage();
+            let order = stage.order.as_object_mut().unwrap();
+            order.remove("release");
+            order.extend(fields.as_object().unwrap().clone());
+
+            assert_eq!(stage.run().failure.unwrap().reason, FailureReason::OrderInvalid, "{fields}");
+            assert!(stage.calls().is_empty() && claim(&stage).is_none(), "{fields}");
+        }
     }
 }

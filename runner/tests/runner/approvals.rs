@@ -46,16 +46,6 @@ fn parameter(version: u32) -> String {
     format!("/plangate/{WS}/approvers/{version}")
 }
 
-/// A run that is about to be applied, with its projection in format 2.
-pub(crate) fn applying() -> Stage {
-    let planning = Stage::planning();
-    planning.run();
-    let document = planning.memory.get(EXCHANGE, &format!("documents/{WS}/{RUN}.json")).unwrap();
-    let mut stage = Stage::applying();
-    stage.order["approved"]["projection"] = json!(projection(&document.bytes));
-    stage
-}
-
 fn at(time: &str) -> Timestamp {
     time.parse().unwrap()
 }
@@ -99,7 +89,7 @@ pub(crate) fn refused(stage: &Stage) -> (FailureReason, String) {
 #[test]
 fn a_plan_that_enough_people_have_signed_is_applied() {
     let [ana, ben] = keys();
-    let stage = applying();
+    let stage = Stage::applying();
     require(&stage, 1, 2);
     sign(&stage, &statement(&stage), &[&ben, &ana]);
     let receipt = stage.run();
@@ -142,26 +132,13 @@ fn a_signed_order_alone_applies_nothing() {
         }),
     ];
     for (story, expected, change) in cases {
-        let mut stage = applying();
+        let mut stage = Stage::applying();
         require(&stage, 1, 2);
         change(&mut stage);
         let (reason, detail) = refused(&stage);
         assert_eq!(reason, FailureReason::ApprovalNotSigned, "{story}: {detail}");
         assert!(detail.contains(expected), "{story}: {detail}");
     }
-}
-
-/// A projection in format 1 leaves out moves, imports and more.
-#[test]
-fn a_signature_of_a_projection_that_does_not_show_everything_applies_nothing() {
-    let stage = Stage::applying();
-    assert_eq!(stage.run().failure, None, "without approvers it is enough");
-    let stage = Stage::applying();
-    require(&stage, 1, 1);
-    sign(&stage, &statement(&stage), &keys().each_ref());
-    let receipt = stage.run();
-    assert_eq!(receipt.failure.unwrap().reason, FailureReason::ProjectionMismatch);
-    assert!(receipt.applied.is_none());
 }
 
 #[test]
@@ -183,37 +160,28 @@ fn a_list_that_is_broken_or_cannot_be_read_never_means_that_no_signature_is_need
         ("AccessDenied", |s| s.memory.break_after("parameters", &parameter(1), 0)),
     ];
     for (expected, change) in cases {
-        for mut stage in [Stage::planning(), applying()] {
+        for stage in [Stage::planning(), Stage::applying()] {
             require(&stage, 2, 1);
             change(&stage);
             let (reason, detail) = refused(&stage);
             assert_eq!(reason, FailureReason::ApproversInvalid, "{detail}");
             assert!(detail.contains(expected), "{detail}");
-            // Functions of release 0.1 know neither the reason nor a list of approvers.
-            if stage.order["phase"] == "apply" {
-                stage.record_format = "1";
-                stage.memory.delete(EXCHANGE, &format!("receipts/{WS}/{RUN}/apply.json"));
-                stage.memory.delete(EXCHANGE, &format!("logs/{WS}/{RUN}/apply.log"));
-                assert_eq!(refused(&stage).0, FailureReason::ApplyNotStarted);
-            }
         }
     }
 }
 
 #[test]
 fn the_receipt_of_a_plan_names_the_people_who_can_sign() {
-    let planned = |versions: u32, format: &'static str| -> Planned {
-        let mut stage = Stage::planning();
-        stage.record_format = format;
+    let planned = |versions: u32| -> Planned {
+        let stage = Stage::planning();
         require(&stage, versions, 2);
         stage.run().planned.unwrap()
     };
     // More than one request can name.
-    let approvers = planned(11, "2").approvers.unwrap();
+    let approvers = planned(11).approvers.unwrap();
     assert_eq!((approvers.version, approvers.required), (11, 2));
     assert_eq!(approvers.approvers[1].key, keys()[1].public());
-    assert_eq!(planned(0, "2").approvers, None);
-    assert_eq!(planned(1, "1").approvers, None, "functions of release 0.1 cannot read it");
+    assert_eq!(planned(0).approvers, None);
 }
 
 /// A configuration with a program that the projection leaves out.
@@ -257,7 +225,6 @@ fn applied_after(
     on_merge: bool,
 ) -> (Receipt, Digest) {
     let mut program = Program::without_state();
-    program.record_format = Some("7");
     bundle(&mut program.stage, MODULE, VALUES);
     program.stage.order["on_merge"] = json!(on_merge);
     let order = program.stage.order.clone();
@@ -335,7 +302,7 @@ fn the_plan_of_a_pull_request_is_compared_with_or_without_signatures() {
 
 #[test]
 fn a_signed_plan_file_is_applied_only_with_the_settings_that_it_was_made_with() {
-    let mut stage = applying();
+    let mut stage = Stage::applying();
     require(&stage, 1, 1);
     sign(&stage, &statement(&stage), &[&keys()[0]]);
     stage.order["environment"] = json!([{"name": "VAULT_ADDR", "value": "https://elsewhere.example"}]);

@@ -64,8 +64,7 @@ output "readable" { value = terraform_data.readable.output }
 const VARIABLE: &str = "variable \"password\" { type = string }\n";
 
 fn program() -> Program {
-    let mut program = Program::without_state();
-    program.record_format = Some("4");
+    let program = Program::without_state();
     set_secret(&program, SECRETS[0]);
     program
 }

@@ -153,23 +153,16 @@ fn a_failure_that_is_not_in_the_configuration_has_its_cause() {
     };
     let stops = format!("trap 'exit 1' TERM; {BEGIN}; {}", wait_for("never"));
     let hangs = format!("trap '' TERM; {BEGIN}; {}", wait_for("never"));
-    for (script, seconds, format, reason, cause) in [
-        (stops, 4, "6", FailureReason::ApplyErrored, Some(FailureCause::TimeLimit)),
-        (hangs, 4, "6", FailureReason::ApplyOutcomeUnknown, Some(FailureCause::TimeLimit)),
-        (error("Plugin did not respond"), 60, "6", FailureReason::ApplyErrored, Some(FailureCause::OutOfMemory)),
-        (error("Plugin did not respond"), 60, "5", FailureReason::ApplyErrored, None),
-        (
-            error("api error ExpiredToken: old"),
-            60,
-            "6",
-            FailureReason::ApplyErrored,
-            Some(FailureCause::CredentialsExpired),
-        ),
-        (error("the name is taken"), 60, "6", FailureReason::ApplyErrored, None),
+    for (script, seconds, reason, cause) in [
+        (stops, 4, FailureReason::ApplyErrored, Some(FailureCause::TimeLimit)),
+        (hangs, 4, FailureReason::ApplyOutcomeUnknown, Some(FailureCause::TimeLimit)),
+        (error("Plugin did not respond"), 60, FailureReason::ApplyErrored, Some(FailureCause::OutOfMemory)),
+        (error("api error ExpiredToken: old"), 60, FailureReason::ApplyErrored, Some(FailureCause::CredentialsExpired)),
+        (error("the name is taken"), 60, FailureReason::ApplyErrored, None),
     ] {
         let mut stage = Stage::applying();
         stage.settings["limits"]["grace_seconds"] = json!(1);
-        (stage.order["phase_seconds"], stage.record_format) = (json!(seconds), format);
+        stage.order["phase_seconds"] = json!(seconds);
         stage.engine("apply", &script);
 
         let failure = stage.run().failure.unwrap();

@@ -17,7 +17,6 @@ const LOCK_ITEM: (&str, &str) = (TABLE, "acme-states/shop.tfstate");
 /// A backend with both locks and a key.
 fn planning() -> Stage {
     let mut stage = Stage::planning();
-    stage.record_format = "8";
     stage.memory.put(BUCKET, KEY, STATE.as_bytes(), Some(KMS_KEY));
     stage.order["state"] = json!({ "bucket": BUCKET, "key": KEY, "region": "eu-central-1" });
     stage.order["backend"] = json!({

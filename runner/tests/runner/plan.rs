@@ -45,7 +45,7 @@ fn a_plan_leaves_artifact_document_log_and_a_receipt_that_names_them() {
     assert_eq!(planned.artifact.version_id, Some(artifact.id));
     let document = stage.memory.get(EXCHANGE, &format!("documents/{WS}/{RUN}.json")).unwrap();
     let shown = String::from_utf8(document.bytes).unwrap();
-    assert!(shown.starts_with(r#"{"plangate_plan":{"projection":"#) && shown.ends_with(&DOCUMENT[1..]), "{shown}");
+    assert!(shown.starts_with(r#"{"plangate_plan":{"#) && shown.ends_with(&DOCUMENT[1..]), "{shown}");
     assert_eq!(document.key_arn.as_deref(), Some(DOCUMENT_KEY));
     let log = stage.memory.get(EXCHANGE, &format!("logs/{WS}/{RUN}/plan.log")).unwrap();
     assert_eq!(receipt.log.unwrap().digest, Digest::of(&log.bytes));
@@ -203,7 +203,7 @@ fn without_an_order_there_is_no_receipt() {
     let stage = Stage::planning();
     let phase = stage.phase();
     assert!(matches!(stage.run_as(phase), Err(RunnerError::Unusable { .. })));
-    stage.memory.put(EXCHANGE, &format!("orders/{WS}/{RUN}/plan.json"), b"{}", None);
+    stage.memory.put(EXCHANGE, &format!("orders/{WS}/{RUN}/plan.json"), b"no JSON", None);
     assert!(matches!(stage.run_as(phase), Err(RunnerError::Unusable { .. })));
     assert!(stage.memory.keys().iter().all(|(_, key)| !key.starts_with("receipts/")));
 }

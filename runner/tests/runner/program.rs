@@ -56,8 +56,6 @@ pub(crate) struct Program {
     pub(crate) from_container: bool,
     /// The umask that the task inherits.
     pub(crate) umask: u32,
-    /// The record format that the control plane names. The first one named none.
-    pub(crate) record_format: Option<&'static str>,
     memory: Arc<Memory>,
     run: String,
     printed: String,
@@ -94,7 +92,6 @@ impl Program {
             stage,
             from_container: false,
             umask: 0o077,
-            record_format: None,
             memory,
             printed: String::new(),
         }
@@ -154,7 +151,6 @@ impl Program {
             .arg(folder.join("plangate-runner"))
             .env_clear()
             .envs(credentials)
-            .envs(self.record_format.map(|format| ("PLANGATE_RECORD_FORMAT", format)))
             .env("PLANGATE_WORKSPACE", WS)
             .env("PLANGATE_RUN", &self.run)
             .env("PLANGATE_PHASE", phase.as_str())

@@ -35,14 +35,13 @@ fn key(phase: Phase) -> String {
 #[test]
 fn the_key_of_the_phase_signs_the_bytes_of_the_receipt() {
     type Change = fn(&mut Stage);
-    let cases: [(&str, Change); 4] = [
+    let cases: [(&str, Change); 3] = [
         // A second request for the keys fails.
         ("in order", |stage| stage.memory.break_after("parameters", &parameter(), 1)),
         ("fails before it reads the parameters", |stage| {
             stage.order["roles"] = json!({"plan": "arn:aws:iam::1:role/a", "apply": "arn:aws:iam::1:role/b"});
         }),
         ("cannot read the parameters at first", |stage| stage.memory.recover_after("parameters", &parameter(), 1)),
-        ("is of an earlier control plane", |stage| stage.record_format = "1"),
     ];
     for (story, change) in cases {
         for mut stage in [Stage::planning(), Stage::applying()].map(with_keys) {

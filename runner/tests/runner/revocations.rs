@@ -5,12 +5,11 @@ use plangate_records::protocol::receipt::Receipt;
 use plangate_signed_approvals::{REVOCATION_NAMESPACE, revocation_statement};
 use serde_json::json;
 
-use crate::approvals::{applying, keys, refused, require, sign, statement};
+use crate::approvals::{keys, refused, require, sign, statement};
 use crate::stage::{EXCHANGE, RUN, Stage, WS};
 
 fn signed() -> Stage {
-    let mut stage = applying();
-    stage.record_format = "7";
+    let stage = Stage::applying();
     require(&stage, 1, 1);
     sign(&stage, &statement(&stage), &[&keys()[0]]);
     stage

@@ -15,6 +15,7 @@ use plangate_base::types::Phase;
 use plangate_bundle::{Bundle, Limits};
 use plangate_plan::document::PlanDocument;
 use plangate_records::failure::FailureReason;
+use plangate_records::protocol::order::RELEASE;
 use plangate_records::protocol::receipt::Receipt;
 use plangate_redacted_plan::RedactedPlan;
 use plangate_runner::config::Config;
@@ -22,7 +23,7 @@ use plangate_runner::environment::Invocation;
 use plangate_runner::error::Result;
 use plangate_runner::stop::Stop;
 use plangate_runner::task::{Task, run};
-use plangate_secrets::{RedactionPolicy, RedactionVersion};
+use plangate_secrets::RedactionPolicy;
 use ring::rand::SystemRandom;
 use ring::signature::{ECDSA_P256_SHA256_ASN1_SIGNING, EcdsaKeyPair, KeyPair};
 use serde_json::{Value, json};
@@ -53,7 +54,6 @@ pub(crate) struct Stage {
     pub(crate) order: Value,
     pub(crate) stop: Stop,
     pub(crate) now: &'static str,
-    pub(crate) record_format: &'static str,
     signer: EcdsaKeyPair,
     printed: Printed,
 }
@@ -102,12 +102,6 @@ pub(crate) fn projection(document: &[u8]) -> Digest {
     RedactedPlan::from_plan(&document, &RedactionPolicy::from_rules(&[]).unwrap()).digest()
 }
 
-/// As [`projection`], by the rules of release 0.1. They leave out the section that the runner adds to the document.
-fn first_projection(document: &[u8]) -> Digest {
-    let document = PlanDocument::parse_untrusted(document).unwrap();
-    RedactedPlan::with_rules(RedactionVersion::V1, 1, &document, &RedactionPolicy::default()).digest()
-}
-
 impl Stage {
     /// A run about to be planned with the script engine, everything in order.
     pub(crate) fn planning() -> Self {
@@ -121,7 +115,6 @@ impl Stage {
             memory: Arc::new(Memory::default()),
             stop: Stop::default(),
             now: NOW,
-            record_format: "3",
             signer,
             printed: Printed::default(),
             folder,
@@ -134,7 +127,8 @@ impl Stage {
             format!("arn:aws:sts::123456789012:assumed-role/{WS}-plan/0123456789abcdef");
         stage.memory.parameters.lock().unwrap().insert(format!("/plangate/{WS}/password"), SECRET.to_owned());
         stage.order = json!({
-            "schema": "plangate.work-order.v1", "audience": "plangate-runner", "run": RUN, "workspace": WS,
+            "schema": "plangate.work-order.v1", "audience": "plangate-runner", "release": RELEASE,
+            "run": RUN, "workspace": WS,
             "kind": "applicable", "phase": "plan", "attempt": 1, "fence": 7,
             "issued_at": "2026-11-30T04:59:00Z", "expires_at": "2026-11-30T06:00:00Z",
             "roles": {"plan": format!("arn:aws:iam::123456789012:role/plangate/plan/{WS}-plan"),
@@ -161,11 +155,16 @@ impl Stage {
         stage.order["approved"] = json!({
             "artifact": {"bucket": SEALED, "key": key, "version_id": version,
                          "digest": Digest::of(&artifact), "bytes": artifact.len()},
-            "projection": first_projection(DOCUMENT.as_bytes()), "withhold": [], "lock_file": "none",
+            "projection": projection(&Self::planning().planned_document()), "withhold": [], "lock_file": "none",
             "state": {"state": "present", "lineage": "l-1", "serial": 3, "version_id": state.id,
                       "digest": Digest::of(&state.bytes)}
         });
         stage
+    }
+
+    /// Plans, and gives the plan JSON with the sections of the runner.
+    pub(crate) fn planned_document(&self) -> Vec<u8> {
+        self.memory.get(EXCHANGE, &self.run().planned.unwrap().document.key).unwrap().bytes
     }
 
     /// Replaces the order's bundle by one of these files.
@@ -286,7 +285,6 @@ impl Stage {
             ("PLANGATE_PHASE", phase),
             ("PLANGATE_WAIT_SECONDS", seconds),
             ("PLANGATE_TASK_DEFINITION", "runner:7"),
-            ("PLANGATE_RECORD_FORMAT", self.record_format),
             ("AWS_ACCESS_KEY_ID", "ASIAEXAMPLE"),
             ("AWS_SECRET_ACCESS_KEY", "session"),
             ("AWS_SESSION_TOKEN", "token"),

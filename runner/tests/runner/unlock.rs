@@ -135,8 +135,7 @@ fn where_approvals_are_signed_the_runner_needs_enough_signatures() {
         stage
     };
     assert_eq!(refusal(&signed_by(&[&ana])), FailureReason::ApprovalNotSigned);
-    let mut revoked = signed_by(&[&ana, &ben]);
-    revoked.record_format = "7";
+    let revoked = signed_by(&[&ana, &ben]);
     revoked.memory.put_before_claim(&crate::revocations::key(), b"{}");
     assert_eq!(
         (revoked.run().failure.unwrap().reason, lock(&revoked).is_some()),

@@ -110,7 +110,7 @@ def test_who_subscribes_is_told_of_each_change_in_the_documented_form_and_of_not
         assert (detail["workspace"], detail["kind"], detail["origin"]) == (shop.id, "applicable", "person")
         assert set(detail) <= set(EXAMPLE), "documented, each field"
         assert ("projection" in detail) == ("counts" in detail) == (detail["after"] not in ("proposed", "planning", "evaluating"))
-    assert told[-1]["detail"]["projection"] == record["projection"]["format_1"]["object"]["digest"]
+    assert told[-1]["detail"]["projection"] == record["projection"]["object"]["digest"]
     assert told[-1]["detail"]["counts"] == record["projection"]["counts"]
     # Nothing that a plan says, and nobody's name.
     said = json.dumps(told)

@@ -127,7 +127,7 @@ def test_drift_is_looked_for_by_the_schedule_and_told_once_until_it_is_another_o
     found = looks(shop)
     assert (found.status, found.record["drift"]) == ("planned", {"word": "found"})
     event, = told(shop, "drift-found")
-    assert (event["run"], event["projection"]) == (found.id, found.digest_in_format_1)
+    assert (event["run"], event["projection"]) == (found.id, found.digest)
     drift = shown(shop)["drift"]
     assert (drift["hours"], drift["run"], drift["status"], drift["finding"]["run"]) == (24, found.id, "planned", found.id)
     assert drift["due"] > drift["looked_at"]
@@ -136,10 +136,10 @@ def test_drift_is_looked_for_by_the_schedule_and_told_once_until_it_is_another_o
 
     by_hand(shop, lambda state: state.update(resources=[]))
     other = looks(shop)
-    assert (other.record["drift"], other.digest != found.digest) == ({"word": "found", "previous": found.digest_in_format_1}, True)
+    assert (other.record["drift"], other.digest != found.digest) == ({"word": "found", "previous": found.digest}, True)
     shop.applied().settled()
     gone = looks(shop)
-    assert (gone.status, gone.record["drift"]) == ("no_changes", {"word": "gone", "previous": other.digest_in_format_1})
+    assert (gone.status, gone.record["drift"]) == ("no_changes", {"word": "gone", "previous": other.digest})
     assert [(each["type"], each["run"]) for each in told(shop, "drift-found", "drift-gone")] == [
         ("drift-found", found.id), ("drift-found", other.id), ("drift-gone", gone.id)]
     assert "finding" not in shown(shop)["drift"]

@@ -25,7 +25,7 @@ def test_what_another_person_approves_is_applied_and_the_record_shows_all_of_it(
     assert record["decision"]["by"]["person"] == "bob" and ":assumed-role/bob/" in record["decision"]["by"]["arn"]
     # What: the plan that was shown is the plan that was applied.
     assert record["decision"]["projection"] == shown["projection"]["object"]["digest"]
-    assert record["plan"] == shown["plan"] and record["bundle"] == shown["bundle"] and record["projection"] == shown["projection"]
+    assert record["plan"] == shown["plan"] and record["bundle"] == shown["bundle"] and record["projection"] == shown["projection"] | {"format": 2}
     assert all(record["plan"][each]["version_id"] for each in ("artifact", "document"))
     # By which engine, as whom.
     assert record["plan"]["engine"] == {"name": world.gate.engine.name, "version": world.gate.engine.version}

@@ -17,8 +17,8 @@ use crate::error::CliError;
 use crate::exit::Exit;
 use crate::output::console::Console;
 use crate::runs::find_run::{Candidates, find};
-use crate::runs::old_masking;
 use crate::runs::projection::VerifiedRedactedPlan;
+use crate::runs::stored_secrets;
 use crate::runs::{change, engine_error, facts, projection, run_events, run_view, state_lock};
 
 /// The output of `show --json`.
@@ -26,7 +26,7 @@ use crate::runs::{change, engine_error, facts, projection, run_events, run_view,
 struct ShowOutput {
     run: RunView,
     projection: Option<RedactedPlanAnswer>,
-    /// The projection in its newest format, if `projection` has another one.
+    /// The same as `projection`, unless an old release has stored the plan in format 1 alone.
     #[serde(skip_serializing_if = "Option::is_none")]
     whole_projection: Option<RedactedPlanAnswer>,
     annotations: Vec<AnnotationView>,
@@ -38,8 +38,8 @@ struct ShowOutput {
 /// The API refuses, or the projection has another digest than expected.
 pub(crate) fn show(api: &Api<'_>, console: &Console, args: &Show) -> Result<Exit, CliError> {
     let run = api.run(&find(api, console, args.run.as_ref(), Candidates::Newest)?)?;
-    if run.run.guardrails.as_ref().is_some_and(old_masking::is_affected) {
-        console.note(&format!("warning: this run was {}", old_masking::WARNING));
+    if run.run.guardrails.as_ref().is_some_and(stored_secrets::is_affected) {
+        console.note(&format!("warning: this run was {}", stored_secrets::WARNING));
     }
     if let Some(file) = &args.change.html {
         write_page(api, console, &run, file)?;
@@ -66,9 +66,9 @@ pub(crate) fn show(api: &Api<'_>, console: &Console, args: &Show) -> Result<Exit
         }
     };
     if console.json {
-        let newest = run.whole_projection.is_some();
-        let whole = projection.as_ref().filter(|_| newest).map(VerifiedRedactedPlan::to_answer).transpose()?;
-        let projection = projection.as_ref().map(VerifiedRedactedPlan::to_answer_in_format_1).transpose()?;
+        let is_whole = run.whole_projection.is_some();
+        let whole = projection.as_ref().filter(|_| is_whole).map(VerifiedRedactedPlan::to_answer).transpose()?;
+        let projection = projection.as_ref().map(VerifiedRedactedPlan::to_answer).transpose()?;
         console.out_json(&ShowOutput { run, projection, whole_projection: whole, annotations })?;
         return Ok(Exit::Success);
     }

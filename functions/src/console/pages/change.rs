@@ -7,10 +7,8 @@ use plangate_control::Error;
 use plangate_control::runs::projections;
 use plangate_overview::{Fact, RunSummary, Weight};
 use plangate_records::run::wording::State;
-use plangate_records::settings::grant::Action;
 use plangate_redacted_plan::RedactedPlanView;
 
-use crate::api::reading::readable;
 use crate::browser::PROJECTION_LIMIT;
 use crate::console::visit::Visit;
 
@@ -24,13 +22,9 @@ pub(super) struct RedactedPlan {
 impl RedactedPlan {
     /// `None` if the run has none, or if it is too large for a page.
     pub(super) async fn read(visit: &Visit<'_>, view: &RunView) -> Result<Option<Self>, Error> {
-        if view.projection_bytes().is_none_or(|bytes| bytes > PROJECTION_LIMIT) {
-            return Ok(None);
-        }
-        // A view has only the place of format 1.
-        let run = readable(visit.api, visit.caller, view.run.id.as_str(), Action::Read).await?;
-        let Some(stored) = run.projection.map(|projection| projection.object) else { return Ok(None) };
-        let bytes = projections::read(visit.api.objects, &stored, PROJECTION_LIMIT).await?;
+        let stored = view.run.projection.as_ref().map(|projection| &projection.object);
+        let Some(stored) = stored.filter(|stored| stored.bytes <= PROJECTION_LIMIT) else { return Ok(None) };
+        let bytes = projections::read(visit.api.objects, stored, PROJECTION_LIMIT).await?;
         Ok(Some(Self { bytes, digest: stored.digest }))
     }
 

@@ -347,25 +347,28 @@ pub struct RedactedPlanRecord {
     pub object: StoredObject,
     /// The number of changes in the plan.
     pub counts: Counts,
-    /// The same redacted plan in format 1. Absent if `object` has that format.
+    /// The format of `object`. Only in stored records, since release 0.9. The API has it in `whole_projection`.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub format: Option<u32>,
+    /// The copy in format 1 that releases before 0.9 stored beside format 2. Only in their stored records.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub format_1: Option<FormerRedactedPlan>,
 }
 
-/// A projection in format 1, for programs that know only this format.
+/// The copy of a redacted plan in format 1 that releases before 0.9 stored. Their approvals can name its digest.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct FormerRedactedPlan {
     /// The S3 object with the exact bytes.
     pub object: StoredObject,
-    /// Whether format 1 shows everything that the apply does. If not, an approval cannot use its digest.
+    /// Whether format 1 shows everything that the apply does.
     pub whole: bool,
 }
 
 impl RedactedPlanRecord {
-    /// The projection in format 1.
-    pub fn in_format_1(&self) -> &StoredObject {
-        self.format_1.as_ref().map_or(&self.object, |former| &former.object)
+    /// Whether an old release has stored the plan in format 1 alone.
+    pub const fn has_only_format_1(&self) -> bool {
+        self.format.is_none() && self.format_1.is_none()
     }
 }
 

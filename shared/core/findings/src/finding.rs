@@ -51,7 +51,7 @@ impl Finding {
         self.with(Detail::Attribute(name.to_owned()))
     }
 
-    /// Undoes [`Self::use_code_of`] for the findings that are described and selected alike in every record format.
+    /// Restores the real reason of a finding that an old release has stored under a stand-in code, where it can be described.
     #[must_use]
     pub fn without_stand_in(self) -> Self {
         match self.detail {

@@ -53,7 +53,7 @@ pub use predictions::{
     Predictions, REGION_HOLE, Secrecy,
 };
 pub use providers::{CREDENTIAL_ARGUMENTS, OWN_CREDENTIALS, PROVIDERS_SECTION, ROLE_BLOCKS, is_aws_provider};
-pub use references::{PROOFS_SECTION, Proofs, REFERENCES_SECTION, Reference, Referred, SoleReferences};
+pub use references::{PROOFS_SECTION, Proofs, Reference, Referred, SoleReferences};
 pub use rows::{OutputRow, PlannedChanges, Row, RowChange};
 pub use sources::{Sources, StoredObject};
 
@@ -139,7 +139,6 @@ pub struct PlanDocument<'a> {
     /// Absent unless a runner of release 0.4 or later made the plan.
     former_secrets: Option<FormerSecrets>,
     /// Absent unless the files of the configuration were read.
-    sole_references: Option<SoleReferences>,
     proofs: Option<Proofs>,
     predictions: Predictions,
     /// Absent unless a runner of release 0.4 or later made the plan.
@@ -170,7 +169,6 @@ impl<'a> PlanDocument<'a> {
         let mut additions = Additions::default();
         let mut origin = None;
         let mut former_secrets = None;
-        let mut sole_references = None;
         let mut proofs = None;
         let mut predictions = Predictions::default();
         let mut new_attributes = None;
@@ -206,10 +204,6 @@ impl<'a> PlanDocument<'a> {
                 }
                 FORMER_SECTION => {
                     former_secrets = Some(r.typed("a list of former secrets in an unknown format")?);
-                    Ok(())
-                }
-                REFERENCES_SECTION => {
-                    sole_references = Some(r.typed("a list of references in an unknown format")?);
                     Ok(())
                 }
                 PROOFS_SECTION => {
@@ -254,7 +248,6 @@ impl<'a> PlanDocument<'a> {
             additions,
             origin,
             former_secrets,
-            sole_references,
             proofs,
             predictions,
             new_attributes,
@@ -297,17 +290,12 @@ impl<'a> PlanDocument<'a> {
 
     /// The unknown values that are one reference alone, if the files of the configuration were read.
     pub fn sole_references(&self) -> Option<&SoleReferences> {
-        self.proofs.as_ref().map(|proofs| &proofs.references).or(self.references_by_rules_4())
+        self.proofs.as_ref().map(|proofs| &proofs.references)
     }
 
     /// Whether the expression of an unknown value is proven to be null.
     pub fn is_proven_null(&self, address: &str, path: &str) -> bool {
         self.proofs.as_ref().and_then(|proofs| proofs.nulls.get(address)).is_some_and(|paths| paths.contains(path))
-    }
-
-    /// The references that are proven without following a condition.
-    pub const fn references_by_rules_4(&self) -> Option<&SoleReferences> {
-        self.sole_references.as_ref()
     }
 
     /// Adds what the files of the configuration prove.

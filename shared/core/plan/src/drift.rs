@@ -2,8 +2,6 @@
 //!
 //! Engines list every difference between the state and a new reading. Most are none: a provider writes an unset value in
 //! another way, or repeats in one resource what another one manages.
-//!
-//! Projections depend on the result from rules 3 on, so a change after their release needs a new version of those.
 
 pub(crate) mod notation;
 pub(crate) mod siblings;
@@ -41,24 +39,9 @@ pub struct Drifted<'m, 'd> {
     pub explained: BTreeSet<String>,
 }
 
-/// The drift of a plan, in the order of its document.
-pub fn of<'m, 'd>(document: &'m PlanDocument<'d>) -> Vec<Drifted<'m, 'd>> {
-    with_missing_files(document).into_iter().filter(|one| !is_missing_file(one.row)).collect()
-}
-
 /// Whether two values differ at most in their notation, such as null and an empty list.
 pub fn is_same_value(one: &Value<'_>, other: &Value<'_>) -> bool {
     normalized(one) == normalized(other)
-}
-
-/// The drift by rules 4, in which a missing local file counts.
-pub fn with_missing_files<'m, 'd>(document: &'m PlanDocument<'d>) -> Vec<Drifted<'m, 'd>> {
-    find(document, Some(&Upgrades::of(document)))
-}
-
-/// The drift by rules 3, in which the new attributes of a provider count.
-pub fn with_new_attributes<'m, 'd>(document: &'m PlanDocument<'d>) -> Vec<Drifted<'m, 'd>> {
-    find(document, None)
 }
 
 /// Whether two texts are the same IAM policy, in any of the notations that AWS and its provider use.
@@ -67,7 +50,9 @@ pub fn is_same_policy(one: &str, other: &str) -> bool {
     one.starts_with("policy ") && one == other
 }
 
-fn find<'m, 'd>(document: &'m PlanDocument<'d>, upgrades: Option<&Upgrades<'_, '_>>) -> Vec<Drifted<'m, 'd>> {
+/// The drift of a plan, in the order of its document.
+pub fn of<'m, 'd>(document: &'m PlanDocument<'d>) -> Vec<Drifted<'m, 'd>> {
+    let upgrades = Upgrades::of(document);
     let siblings = LazyCell::new(|| Siblings::of(&document.planned().rows));
     let drifted = |row: &'m Row<'d>| {
         let change = row.change();
@@ -81,13 +66,14 @@ fn find<'m, 'd>(document: &'m PlanDocument<'d>, upgrades: Option<&Upgrades<'_, '
                 || is_reading(&row.kind, name)
                 || *name == "tags" && only_default_tags_differ(before, after)
                 || siblings.explain(&row.kind, name, before, after)
-                || upgrades.is_some_and(|upgrades| upgrades.explain(row, name, before, after))
+                || upgrades.explain(row, name, before, after)
         };
         let (explained, real): (Vec<&str>, Vec<&str>) = before.differing(after).into_iter().partition(is_explained);
         (!real.is_empty() || after.is_empty() || !change.after_unknown.is_clear())
             .then(|| Drifted { row, explained: explained.into_iter().map(str::to_owned).collect() })
     };
-    document.additions().drift.iter().filter(|row| !row.actions.is_no_op()).filter_map(drifted).collect()
+    let rows = document.additions().drift.iter();
+    rows.filter(|row| !row.actions.is_no_op() && !is_missing_file(row)).filter_map(drifted).collect()
 }
 
 pub(crate) fn is_reading(kind: &str, attribute: &str) -> bool {

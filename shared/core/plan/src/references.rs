@@ -26,8 +26,8 @@ pub use settled::{NAMING_ATTRIBUTES, SettledValues, is_renamed};
 struct Instances<'m, 'd>(BTreeMap<&'m str, &'m Row<'d>>);
 
 impl<'m, 'd> Instances<'m, 'd> {
-    fn of(document: &'m PlanDocument<'d>, reads_deposed: bool) -> Self {
-        let rows = document.planned().rows.iter().filter(|row| reads_deposed || !row.is_deposed());
+    fn of(document: &'m PlanDocument<'d>) -> Self {
+        let rows = document.planned().rows.iter().filter(|row| !row.is_deposed());
         let remaining = rows.filter(|row| !matches!(row.actions, Actions::Delete | Actions::Forget));
         Self(remaining.map(|row| (row.address.as_ref(), row)).collect())
     }
@@ -36,7 +36,7 @@ impl<'m, 'd> Instances<'m, 'd> {
 /// The unknown values of a plan that are one reference alone, or null. `term_of` gives an argument as the configuration has it, for the address
 /// of an instance and the name of the argument.
 pub fn prove(document: &PlanDocument<'_>, mut term_of: impl FnMut(&str, &str) -> Term) -> Proofs {
-    let instances = Instances::of(document, false);
+    let instances = Instances::of(document);
     let mut proofs = Proofs::default();
     for (address, row) in &instances.0 {
         let Placement { found, nulls, .. } = Placement::of_row(row, &instances.0, |name| term_of(address, name));
@@ -53,19 +53,13 @@ pub fn prove(document: &PlanDocument<'_>, mut term_of: impl FnMut(&str, &str) ->
 /// Finds references in the plan document alone. They prove nothing.
 pub struct Unproven<'m, 'd> {
     document: &'m PlanDocument<'d>,
-    reads_deposed: bool,
     instances: OnceLock<Instances<'m, 'd>>,
     arguments: OnceLock<BTreeMap<String, &'d str>>,
 }
 
 impl<'m, 'd> Unproven<'m, 'd> {
     pub const fn of(document: &'m PlanDocument<'d>) -> Self {
-        Self { document, reads_deposed: false, instances: OnceLock::new(), arguments: OnceLock::new() }
-    }
-
-    /// Up to rules 6, a deposed object that is gone already can stand for the one in use.
-    pub fn by_rules_6(document: &'m PlanDocument<'d>) -> Self {
-        Self { reads_deposed: true, ..Self::of(document) }
+        Self { document, instances: OnceLock::new(), arguments: OnceLock::new() }
     }
 
     /// Whether the configuration leaves the unknown value at `path` to the provider.
@@ -99,7 +93,7 @@ impl<'m, 'd> Unproven<'m, 'd> {
         let Some(expressions) = source.and_then(|source| Value::of_document(source)) else { return BTreeMap::new() };
         let module = AddressParts::of(&row.address).and_then(|parts| parts.module);
         let prefix = module.map(|module| format!("{module}.")).unwrap_or_default();
-        let instances = self.instances.get_or_init(|| Instances::of(self.document, self.reads_deposed));
+        let instances = self.instances.get_or_init(|| Instances::of(self.document));
         Placement::of_row(row, &instances.0, |name| listed_term(expressions.get(name), &prefix)).found
     }
 }

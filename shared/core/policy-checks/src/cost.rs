@@ -79,7 +79,7 @@ fn estimate_with_gaps(
     redactions: &RedactionPolicy,
     prices: &Prices,
 ) -> (CostEstimate, Vec<String>) {
-    let excerpts = Excerpts::new(document, redactions, projection.secrets(document, redactions));
+    let excerpts = Excerpts::new(document, redactions, projection.secrets());
     let workspace = Workspace::new(document, projection, &excerpts, redactions).with_defaults();
     let estimator = Estimator { workspace: &workspace, places: Places::of(document, excerpts.secrets(), None), prices };
 

@@ -47,7 +47,7 @@ impl HiddenValues {
             values.guessed_credentials = &guessed - &certain;
         }
         if has(FindingCode::DriftPresent) {
-            let excerpts = Excerpts::new(plan, policy, projection.secrets(plan, policy));
+            let excerpts = Excerpts::new(plan, policy, projection.secrets());
             for (address, severity) in harmful_drift(plan, &excerpts, account) {
                 let known = values.drift.entry(displayed(address)).or_insert(severity);
                 *known = severity.at_least(*known);

@@ -244,7 +244,7 @@ impl PolicyChecks {
                     );
                 }
                 if let Some(projection) = projection {
-                    let excerpts = Excerpts::new(document, &redactions, projection.secrets(document, &redactions));
+                    let excerpts = Excerpts::new(document, &redactions, projection.secrets());
                     if policy.deny_harm {
                         access::losses::check(document, projection, &excerpts, &mut findings);
                         metric_writers::check(document, projection, &excerpts, &mut findings);

@@ -38,7 +38,7 @@ pub fn check(
     account: Option<&str>,
     findings: &mut Vec<Finding>,
 ) {
-    let excerpts = Excerpts::new(document, redactions, projection.secrets(document, redactions));
+    let excerpts = Excerpts::new(document, redactions, projection.secrets());
     let rows = &document.planned().rows;
     let namer = Namer::new(document, &excerpts, account);
     let certain = same_object::findings(rows, &namer, projection);
@@ -84,7 +84,7 @@ pub fn claims(
     account: Option<&str>,
 ) -> Vec<Claim> {
     let is_claim = |row: &&Row<'_>| row.actions.creates() || row.actions.destroys() || row.is_imported();
-    let excerpts = Excerpts::new(document, redactions, projection.secrets(document, redactions));
+    let excerpts = Excerpts::new(document, redactions, projection.secrets());
     let namer = Namer::new(document, &excerpts, account);
     let mut claims = Vec::new();
     for row in document.planned().rows.iter().filter(is_claim) {
@@ -102,7 +102,7 @@ pub fn managed_after_apply(
     redactions: &RedactionPolicy,
     account: Option<&str>,
 ) -> Vec<Claim> {
-    let excerpts = Excerpts::new(document, redactions, projection.secrets(document, redactions));
+    let excerpts = Excerpts::new(document, redactions, projection.secrets());
     let namer = Namer::new(document, &excerpts, account);
 
     let objects = document.planned().rows.iter().filter_map(|row| {

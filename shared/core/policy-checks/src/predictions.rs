@@ -21,7 +21,7 @@ use plangate_plan::address::type_of_address;
 use plangate_plan::document::{PlanDocument, Prediction, PredictionLimit, Secrecy};
 use plangate_plan::path::is_name;
 use plangate_policy::Policy;
-use plangate_redacted_plan::{FORMAT, RedactedPlan, RedactedPlanView, Shown};
+use plangate_redacted_plan::{RedactedPlan, RedactedPlanView, Shown};
 use plangate_secrets::{PlainCredential, RedactionPolicy, SecretSearch, plain_credentials};
 
 use self::selection::OpenValues;
@@ -197,7 +197,7 @@ impl PredictedPlan {
         if predictions.is_empty() {
             return Default::default();
         }
-        let secrets = plan.projection.secrets(plan.document, redactions);
+        let secrets = plan.projection.secrets();
         let are_withheld = has_unknown_withheld(plan.document, redactions);
         let (mut concealed, mut public, mut secret) = (Vec::new(), BTreeSet::new(), BTreeSet::new());
         for prediction in predictions.iter().copied() {
@@ -224,8 +224,8 @@ impl PredictedPlan {
         redactions.public_values.extend(BTreeSet::from_iter(arns.filter(|arn| !secrets.is_in(arn))));
         let redactions = &redactions;
         // A predicted value can have a credential that no other has.
-        let search = SecretSearch::from_plan(&document, redactions).with_newest(secrets);
-        let projection = RedactedPlan::new(&search, FORMAT, &document, redactions);
+        let search = SecretSearch::from_plan(&document, redactions).with_other(secrets);
+        let projection = RedactedPlan::new(&search, &document, redactions);
 
         let places = BTreeSet::from_iter(concealed.iter().map(|one| place(plan.projection, one)));
         let excerpt = projection.excerpt(|address, name| places.contains(&(address.to_owned(), name.to_owned())));
@@ -276,7 +276,7 @@ impl PredictedPlan {
         document.remove_marks();
 
         // This one has every secret. Only codes, names of attributes and severities may come out of it.
-        let unredacted = RedactedPlan::new(&SecretSearch::default(), FORMAT, &document, &RedactionPolicy::default());
+        let unredacted = RedactedPlan::new(&SecretSearch::default(), &document, &RedactionPolicy::default());
         let displayed = |address: &str| plan.projection.addresses().displayed(address).to_owned();
         let addresses = BTreeSet::from_iter(places.iter().map(|(address, _)| address));
         let findings = evaluate(plan, &document, &unredacted, Policy { withhold: Vec::new(), ..plan.policy.clone() });

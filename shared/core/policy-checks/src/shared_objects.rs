@@ -42,7 +42,7 @@ pub fn taken_away(
         return Vec::new();
     }
 
-    let excerpts = Excerpts::new(document, redactions, projection.secrets(document, redactions));
+    let excerpts = Excerpts::new(document, redactions, projection.secrets());
     let account = acting_account(document, &excerpts, account);
     let claims = rows.into_iter().flat_map(|row| {
         let objects = identifiers::of_object(&row.kind, &excerpts.row(row, |_| true).attributes, &account);

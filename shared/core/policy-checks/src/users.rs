@@ -68,7 +68,7 @@ impl PlanUsage {
     pub fn new(document: &PlanDocument<'_>, projection: &RedactedPlan, policy: &Policy, account: Option<&str>) -> Self {
         let mut usage = Self { account: account.map(str::to_owned), ..Self::default() };
         let Some(redactions) = policy.withhold().ok().filter(|_| policy.deny_harm) else { return usage };
-        let excerpts = Excerpts::new(document, &redactions, projection.secrets(document, &redactions));
+        let excerpts = Excerpts::new(document, &redactions, projection.secrets());
         let disabled = harm::check(document, &ResolvedPolicies::default(), policy, &mut Vec::new());
 
         for row in &document.planned().rows {

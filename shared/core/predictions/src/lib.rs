@@ -25,4 +25,4 @@ mod steadiness;
 pub use fingerprint::fingerprints;
 pub use modules::{Definitions, Modules};
 pub use predictions::{Sources, predict};
-pub use proofs::{omit_constants, prove, prove_by_rules_4};
+pub use proofs::{omit_constants, prove};

@@ -3,7 +3,6 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use plangate_hcl::eval::has_optional_default;
 use plangate_hcl::{Attribute, Body, Expression};
 use plangate_plan::address::steps_of_address;
 
@@ -112,12 +111,6 @@ impl Definition {
     /// Whether its instances have keys.
     pub(crate) fn is_repeated(&self) -> bool {
         self.values("count").chain(self.values("for_each")).next().is_some()
-    }
-
-    /// Whether a variable can take a default in place of null, as a whole or in a part.
-    pub(crate) fn can_replace_null(&self) -> bool {
-        let refuses_null = self.values("nullable").any(|flag| *flag != Expression::Bool(true));
-        self.values("type").any(has_optional_default) || refuses_null && self.values("default").next().is_some()
     }
 
     /// Whether `ignore_changes` of a resource may cover the argument `name`.

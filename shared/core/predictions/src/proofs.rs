@@ -9,7 +9,7 @@
 mod constants;
 mod prover;
 
-use plangate_plan::document::{PlanDocument, Proofs, SoleReferences};
+use plangate_plan::document::{PlanDocument, Proofs};
 use plangate_plan::references::{self, SettledValues, Term};
 
 use crate::modules::Modules;
@@ -19,15 +19,6 @@ pub use constants::omit_constants;
 
 /// Proves what it can about the unknown values of `document`. Workspace secrets set the root variables `secret_variables`.
 pub fn prove(modules: &Modules, document: &PlanDocument<'_>, secret_variables: &[String]) -> Proofs {
-    prove_with(modules, document, Some(secret_variables))
-}
-
-/// Proves only what release 0.4 did, so that the apply of one of its plans arrives at the approved projection.
-pub fn prove_by_rules_4(modules: &Modules, document: &PlanDocument<'_>) -> SoleReferences {
-    prove_with(modules, document, None).references
-}
-
-fn prove_with(modules: &Modules, document: &PlanDocument<'_>, secret_variables: Option<&[String]>) -> Proofs {
     let settled = SettledValues::of(document);
     let is_settled = |block: &str, attribute: Option<&str>| settled.is_settled(block, attribute);
     let prover = Prover::new(modules, document, &is_settled, secret_variables);

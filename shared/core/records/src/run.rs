@@ -60,7 +60,8 @@ use crate::run::on_merge::OnMerge;
 pub use crate::run::provenance::EarlierRun;
 use crate::run::provenance::Provenance;
 use crate::run::state_tracker::{ExternalChange, ObservedState, StateComparison};
-use crate::settings::workspace::{Engine, WorkspaceSpec};
+use crate::settings::history::RecordedSpec;
+use crate::settings::workspace::Engine;
 use crate::state::StateIdentity;
 
 /// What proposed a run: a person, a CI pipeline, the drift schedule, or the search for a variant.
@@ -196,7 +197,7 @@ pub struct PinnedWorkspace {
     /// The etag of the workspace settings.
     pub etag: String,
     /// The workspace settings.
-    pub spec: WorkspaceSpec,
+    pub spec: RecordedSpec,
     /// The digest of the policy, which is also the key under which the policy is stored.
     pub policy: Digest,
 }
@@ -458,7 +459,7 @@ pub struct Run {
     /// Why changed values are redacted, for the first ten of them.
     #[serde(skip_serializing_if = "Vec::is_empty", default)]
     pub redactions: Vec<RedactionNote>,
-    /// Whether this run's apply can be interrupted. Runners before release 0.4 do not support that.
+    /// Whether this run's apply can be interrupted.
     #[serde(skip_serializing_if = "std::ops::Not::not", default)]
     pub interruptible: bool,
     /// The apply.

@@ -10,14 +10,10 @@ use plangate_plan::drift::{self, Drifted};
 use plangate_plan::value::Value;
 use plangate_secrets::change::DiffNode;
 use plangate_secrets::free_text::TextOmitter;
-use plangate_secrets::{
-    DisplayedAddresses, RedactionPolicy, RedactionVersion, SecretSearch, manifest_secret_paths, redact_variables,
-};
+use plangate_secrets::{DisplayedAddresses, RedactionPolicy, SecretSearch, manifest_secret_paths, redact_variables};
 
 use crate::attributes::ChangeProjector;
-use crate::changes::{
-    ActionInvocation, Attribute, DeferredChange, Details, PlanWide, ResourceChange, Shown, VariableValue,
-};
+use crate::changes::{ActionInvocation, DeferredChange, Details, PlanWide, ResourceChange, Shown, VariableValue};
 use crate::drift::omit_free_text;
 
 /// The attributes that identify an object. An object that is only moved or imported is shown with these.
@@ -39,24 +35,13 @@ pub(super) struct ParsedAdditions<'m, 'd> {
 
 impl<'m, 'd> ParsedAdditions<'m, 'd> {
     /// Parses the values of those additions that a projection shows.
-    pub(super) fn from_plan(plan: &'m PlanDocument<'d>, rules: RedactionVersion) -> Self {
+    pub(super) fn from_plan(plan: &'m PlanDocument<'d>) -> Self {
         let Additions { drift, invocations, .. } = plan.additions();
         let all = plan.options().is_some_and(|options| options.refresh_only);
-        let rows = &plan.planned().rows;
-
-        // Without drift, or if all of it is shown, no address is looked up.
-        let changed = rows.iter().filter(|row| !drift.is_empty() && !all && !row.actions.is_no_op());
-        let mut changed_addresses: Vec<&str> = changed.map(|row| row.address.as_ref()).collect();
-        changed_addresses.sort_unstable();
-        let is_shown = |row: &&Row<'_>| all || changed_addresses.binary_search(&row.address.as_ref()).is_ok();
-        let shown = if rules >= RedactionVersion::V5 && !all {
-            drift::of(plan)
-        } else if rules == RedactionVersion::V4 && !all {
-            drift::with_missing_files(plan)
-        } else if rules == RedactionVersion::V3 && !all {
-            drift::with_new_attributes(plan)
+        let shown = if all {
+            drift.iter().map(|row| Drifted { row, explained: BTreeSet::new() }).collect()
         } else {
-            drift.iter().filter(is_shown).map(|row| Drifted { row, explained: BTreeSet::new() }).collect()
+            drift::of(plan)
         };
 
         Self {
@@ -74,9 +59,7 @@ impl<'s> Assembler<'s> {
         change: &'s RowChange<'s, 'd>,
     ) -> ResourceChange<'s, &'s Value<'d>> {
         let mut withheld = self.policy.paths_for(&row.kind);
-        if self.search.covers(RedactionVersion::V7) {
-            withheld.extend(manifest_secret_paths(change));
-        }
+        withheld.extend(manifest_secret_paths(change));
         let projector = ChangeProjector::new(self.search, &withheld);
 
         let mut attributes = projector.attributes(change);
@@ -165,18 +148,13 @@ impl<'s> Assembler<'s> {
         parsed: &'s ParsedAdditions<'s, 'd>,
     ) -> Vec<ResourceChange<'s, &'s Value<'d>>> {
         // The engine prints all drift only if the plan exists to accept it.
-        let omits =
-            self.search.covers(RedactionVersion::V7) && !plan.options().is_some_and(|options| options.refresh_only);
+        let omits = !plan.options().is_some_and(|options| options.refresh_only);
         let changed = plan.planned().rows.iter().filter(|row| !parsed.drift.is_empty() && !row.actions.is_no_op());
         let planned = BTreeMap::from_iter(changed.map(|row| (row.object(), row)));
 
         let drift = parsed.drift.iter().map(|(Drifted { row, explained }, change)| {
             let mut drifted = self.resource(row, change);
-            let has_drifted = |one: &Attribute<_>| match self.search.rules() >= RedactionVersion::V7 {
-                true => !one.keeps_value(),
-                false => one.before != one.after || one.after == Some(Shown::Sensitive),
-            };
-            drifted.attributes.retain(|one| has_drifted(one) && !explained.contains(one.name()));
+            drifted.attributes.retain(|one| !one.keeps_value() && !explained.contains(one.name()));
             if !omits {
                 return drifted;
             }

@@ -6,9 +6,9 @@ use plangate_plan::json::key_order;
 use plangate_plan::mask::Mask;
 use plangate_plan::path::{self, PathStep};
 use plangate_plan::value::Value;
+use plangate_secrets::SecretSearch;
 use plangate_secrets::change::outline::Outline;
 use plangate_secrets::change::{ChangeRedactor, DiffNode, is_leaf};
-use plangate_secrets::{RedactionVersion, SecretSearch};
 
 use crate::changes::{Attribute, OutputChange, Shown};
 
@@ -65,10 +65,8 @@ impl<'l> ChangeProjector<'l> {
         }
 
         out.sort_unstable_by(|one, other| key_order(&one.path, &other.path));
-        if self.redactor.search.rules() >= RedactionVersion::V3 {
-            for attribute in out.iter_mut().filter(|one| one.before.or(one.after) == Some(Shown::Sensitive)) {
-                attribute.outline = self.outline(root, attribute).filter(Outline::says_something).map(Box::new);
-            }
+        for attribute in out.iter_mut().filter(|one| one.before.or(one.after) == Some(Shown::Sensitive)) {
+            attribute.outline = self.outline(root, attribute).filter(Outline::says_something).map(Box::new);
         }
         out
     }
@@ -99,8 +97,8 @@ impl<'l> ChangeProjector<'l> {
 
         // The form of a side that has no children of its own: a scalar, an empty container, or an unknown value.
         let before = node.before.filter(|value| children.is_empty() || is_leaf(value));
-        // If all parts of an empty container are unknown, the container is not shown as empty. Rules 1 showed it.
-        let fills = self.redactor.search.rules() >= RedactionVersion::V2 && !visited.unknown.is_clear();
+        // If all parts of an empty container are unknown, the container is not shown as empty.
+        let fills = !visited.unknown.is_clear();
         let after = visited.after.filter(|value| children.is_empty() || (is_leaf(value) && !fills));
         let before_form = before.map(|_| Shown::Known(()));
         let after_form = if unknown { Some(Shown::Unknown) } else { after.map(|_| Shown::Known(())) };
@@ -187,16 +185,11 @@ impl CommonForms {
 }
 
 /// Projects an output as a whole. Both values are sensitive if any part of one is. A value is unknown if any part of it is.
-/// By rules 1, the value before the apply has no influence.
 pub(super) fn project_output<'m, 'd>(
     output: &'m OutputRow<'d>,
     search: &SecretSearch,
 ) -> OutputChange<'m, &'m Value<'d>> {
-    let (is_masked, before) = match search.rules() {
-        RedactionVersion::V1 => (!output.after_sensitive.is_clear(), None),
-        _ => (output.is_masked(), output.before.as_ref()),
-    };
-
+    let is_masked = output.is_masked();
     let shown = |value: &'m Value<'d>| match is_masked || search.is_in_value(value) {
         true => Shown::Sensitive,
         false => Shown::Known(value),
@@ -210,7 +203,7 @@ pub(super) fn project_output<'m, 'd>(
     OutputChange {
         name: output.name.as_ref().into(),
         actions: output.actions.clone(),
-        before: before.map(shown),
+        before: output.before.as_ref().map(shown),
         after,
     }
 }

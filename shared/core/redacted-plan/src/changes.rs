@@ -159,8 +159,7 @@ pub struct OutputChange<'a, V> {
 pub struct PlanWide<'a, V> {
     /// Changes that the apply leaves to a later one.
     pub deferred: Vec<DeferredChange<'a>>,
-    /// Changes made outside the configuration: every difference if the apply only writes them to the state. Rules 2
-    /// have only those that a planned change answers.
+    /// Changes made outside the configuration: every difference if the apply only writes them to the state.
     pub drift: Vec<ResourceChange<'a, V>>,
     /// Whether planning failed, so that the plan is only a part.
     pub errored: bool,

@@ -49,17 +49,13 @@ mod users;
 mod view;
 mod write;
 
-use std::collections::BTreeMap;
-
 use plangate_base::digest::Digest;
 use plangate_base::parallel;
 use plangate_base::types::Counts;
 use plangate_plan::comparison;
 use plangate_plan::document::{PlanDocument, Row};
 use plangate_plan::value::Value;
-use plangate_secrets::{
-    DisplayedAddresses, RedactionPolicy, RedactionVersion, SecretSearch, is_shown_anyway, redact_variables,
-};
+use plangate_secrets::{DisplayedAddresses, RedactionPolicy, SecretSearch};
 
 use crate::assemble::{Assembler, ParsedAdditions};
 use crate::attributes::project_output;
@@ -79,7 +75,7 @@ pub use publication::redact_state;
 pub use redacted_changes::RedactedChanges;
 pub use rule_input::{rule_input, shape as rule_shape};
 pub use users::{Mentions, NameSearch, Names};
-pub use view::{RedactedPlanView, ViewError};
+pub use view::{OmittedChange, RedactedPlanView, ViewError};
 
 /// A projection as canonical bytes. It is always complete: no function truncates one (`R27`).
 #[derive(Clone)]
@@ -88,8 +84,7 @@ pub struct RedactedPlan {
     counts: Counts,
     addresses: DisplayedAddresses,
     redacted_changes: Vec<RedactedChanges>,
-    /// The search that redacted the plan, if it follows the newest rules.
-    secrets: Option<SecretSearch>,
+    secrets: SecretSearch,
 }
 
 impl PartialEq for RedactedPlan {
@@ -101,76 +96,20 @@ impl PartialEq for RedactedPlan {
 impl Eq for RedactedPlan {}
 
 impl RedactedPlan {
-    /// Redacts a plan by the newest rules, in the newest format. The result is the same on every machine.
+    /// Redacts a plan. The result is the same on every machine.
     pub fn from_plan(plan: &PlanDocument<'_>, policy: &RedactionPolicy) -> Self {
-        Self::with_rules(RedactionVersion::NEWEST, FORMAT, plan, policy)
+        Self::new(&SecretSearch::from_plan(plan, policy), plan, policy)
     }
 
-    /// Redacts a plan by `rules`, in `format`. Rules 1 have only format 1.
-    pub fn with_rules(rules: RedactionVersion, format: u32, plan: &PlanDocument<'_>, policy: &RedactionPolicy) -> Self {
-        let search = SecretSearch::with_rules(rules, plan, policy);
-        Self::new(&search, format, plan, policy)
-    }
-
-    /// The projection, in `format` at most, whose digest the runner of the plan can confirm before the apply. `None` if that
-    /// would show something that the newest rules redact, or if the runner could not read a work order with public values.
-    pub fn for_runner(format: u32, plan: &PlanDocument<'_>, policy: &RedactionPolicy) -> Option<Self> {
-        let rules = Self::rules_of_runner(format, plan);
-        let search = SecretSearch::with_rules(rules, plan, policy);
-        let projection = Self::new(&search, format, plan, policy);
-        if rules == RedactionVersion::NEWEST {
-            return Some(projection);
-        }
-
-        if rules == RedactionVersion::V2 {
-            let newest = Self::from_plan(plan, policy);
-            let newest = String::from_utf8_lossy(newest.bytes());
-            let mut shown = redact_variables(plan, &search).into_iter().filter_map(|(_, value)| value);
-            if !shown.all(|value| is_shown_anyway(value, &newest)) {
-                return None;
-            }
-        }
-
-        let search = search.with_newest(SecretSearch::from_plan(plan, policy));
-        let is_strict = projection == Self::new(&search, format, plan, policy);
-        (is_strict && (rules >= RedactionVersion::V3 || policy.public_values.is_empty())).then_some(projection)
-    }
-
-    /// The newest rules by which the runner of the plan can compute a projection in `format`.
-    pub fn rules_of_runner(format: u32, plan: &PlanDocument<'_>) -> RedactionVersion {
-        match (plan.origin().map_or(1, |origin| origin.projection), format) {
-            (7.., _) => RedactionVersion::V7,
-            (6, _) => RedactionVersion::V6,
-            (5, _) => RedactionVersion::V5,
-            (4, _) => RedactionVersion::V4,
-            (3, _) => RedactionVersion::V3,
-            (2, 2..) => RedactionVersion::V2,
-            _ => RedactionVersion::V1,
-        }
-    }
-
-    /// The projection with `digest` and its format, whichever release has made it.
-    pub fn with_digest(digest: Digest, plan: &PlanDocument<'_>, policy: &RedactionPolicy) -> Option<(Self, u32)> {
-        [RedactionVersion::V7, RedactionVersion::V6, RedactionVersion::V5, RedactionVersion::V4, RedactionVersion::V3]
-            .into_iter()
-            .flat_map(|rules| [(rules, 2), (rules, 1)])
-            .chain([(RedactionVersion::V2, 2), (RedactionVersion::V1, 1)])
-            .map(|(rules, format)| (Self::with_rules(rules, format, plan, policy), format))
-            .find(|(projection, _)| projection.digest() == digest)
-    }
-
-    /// Projects a plan in `format`. `search` must be the one that `plangate-secrets` has built for this plan and policy.
-    pub fn new(search: &SecretSearch, format: u32, plan: &PlanDocument<'_>, policy: &RedactionPolicy) -> Self {
+    /// Redacts a plan with `search`, which must be the one that `plangate-secrets` has built for this plan and policy.
+    pub fn new(search: &SecretSearch, plan: &PlanDocument<'_>, policy: &RedactionPolicy) -> Self {
         let planned = plan.planned();
         let additions = plan.additions();
-        let since_v2 = search.rules() >= RedactionVersion::V2;
-        let is_whole = since_v2 && format > 1;
 
         // Redacted instance keys are numbered in this order. The addresses of the resources come first, so that addresses
         // which only findings contain change no byte of the projection.
         let rows = planned.rows.iter().map(|row| row.address.as_ref());
-        let previous =
-            planned.rows.iter().filter(|_| since_v2).filter_map(|row| row.details.as_ref()?.previous.as_deref());
+        let previous = planned.rows.iter().filter_map(|row| row.details.as_ref()?.previous.as_deref());
         let checks = plan.facts().failed_checks.iter().map(AsRef::as_ref);
         let parts = plan.options().into_iter().flat_map(|options| options.parts());
         let all = rows.chain(previous).chain(additions.addresses()).chain(parts).chain(checks);
@@ -178,22 +117,17 @@ impl RedactedPlan {
 
         let counts = count(planned.rows.iter().map(|row| &row.actions));
         let assembler = Assembler { search, policy, addresses: &addresses };
-        let parsed = ParsedAdditions::from_plan(plan, search.rules());
-        let plan_wide = if is_whole { assembler.plan_wide(plan, &parsed) } else { PlanWide::default() };
+        let parsed = ParsedAdditions::from_plan(plan);
+        let plan_wide = assembler.plan_wide(plan, &parsed);
         let mut bytes = Vec::new();
-        write::open(&mut bytes, if is_whole { FORMAT } else { 1 }, counts, &plan_wide);
+        write::open(&mut bytes, FORMAT, counts, &plan_wide);
         let outputs = Vec::from_iter(planned.outputs.iter().map(|output| project_output(output, search)));
         let mut redacted_changes = RedactedChanges::from_rest(&plan_wide, &outputs);
-        write::outputs(
-            &mut bytes,
-            outputs.into_iter().map(|one| OutputChange { before: one.before.filter(|_| is_whole), ..one }),
-        );
+        write::outputs(&mut bytes, outputs.into_iter());
 
-        let is_left_out = |row: &Row<'_>| if is_whole { row.is_unchanged() } else { row.actions.is_no_op() };
-        let changed = planned.rows.iter().enumerate().filter(|(_, row)| !is_left_out(row));
-        let has_relations = is_whole && search.rules() >= RedactionVersion::V4;
+        let changed = planned.rows.iter().enumerate().filter(|(_, row)| !row.is_unchanged());
         let origins = Origins::new(plan, search, &addresses);
-        let users = if has_relations { users::find(plan, assembler) } else { BTreeMap::new() };
+        let users = users::find(plan, assembler);
 
         let rows = Vec::from_iter(changed);
         let (first, second) = rows.split_at(rows.len() / 2);
@@ -202,12 +136,10 @@ impl RedactedPlan {
             for (position, row) in rows {
                 let change = row.change();
                 let mut resource = assembler.resource(row, &change);
-                if has_relations {
-                    origins.add(row, &mut resource.attributes);
-                    resource.details.users = users.get(position).cloned();
-                }
+                origins.add(row, &mut resource.attributes);
+                resource.details.users = users.get(position).cloned();
                 redacted.extend(RedactedChanges::from_resource(&resource));
-                write::resource(&mut out, &if is_whole { resource } else { resource.into_format_1() });
+                write::resource(&mut out, &resource);
                 out.push(b',');
             }
             (out, redacted)
@@ -225,13 +157,12 @@ impl RedactedPlan {
         redacted_changes.extend(in_first.into_iter().chain(in_second));
 
         write::close(&mut bytes, &plan_wide);
-        let secrets = if search.rules() == RedactionVersion::NEWEST { Some(search.clone()) } else { None };
-        Self { bytes, counts, addresses, redacted_changes, secrets }
+        Self { bytes, counts, addresses, redacted_changes, secrets: search.clone() }
     }
 
-    /// The search for the secrets of its `plan`, by the newest rules. Building it again would cost about as much as the projection.
-    pub fn secrets(&self, plan: &PlanDocument<'_>, policy: &RedactionPolicy) -> SecretSearch {
-        self.secrets.clone().unwrap_or_else(|| SecretSearch::from_plan(plan, policy))
+    /// The search that has redacted the plan. Building it again would cost about as much as the projection.
+    pub fn secrets(&self) -> SecretSearch {
+        self.secrets.clone()
     }
 
     /// The canonical bytes, the same for every consumer (`R28`).

@@ -1,4 +1,4 @@
-//! Origins: the resources of the same plan from which the unknown values of a projection come. They exist since rules 4.
+//! Origins: the resources of the same plan from which the unknown values of a projection come.
 //!
 //! `PATH (reference)` is proven to be exactly that reference. `PATH (made from)` only mentions it, and `PATH (refers
 //! to)` takes its place if the configuration files were not read. The entries have the shape of attributes, so that
@@ -10,7 +10,7 @@ use std::cell::LazyCell;
 use plangate_plan::document::{PlanDocument, Reference, Referred, Row};
 use plangate_plan::references::Unproven;
 use plangate_plan::value::Value;
-use plangate_secrets::{DisplayedAddresses, RedactionVersion, SecretSearch, find_credentials};
+use plangate_secrets::{DisplayedAddresses, SecretSearch, find_credentials};
 
 use crate::changes::{Attribute, Origin, Proof, Shown};
 
@@ -28,15 +28,12 @@ pub(super) struct Origins<'m, 'd> {
 
 impl<'m, 'd> Origins<'m, 'd> {
     pub(super) fn new(plan: &'m PlanDocument<'d>, search: &'m SecretSearch, addresses: &'m DisplayedAddresses) -> Self {
-        let unproven =
-            if search.rules() >= RedactionVersion::V7 { Unproven::of(plan) } else { Unproven::by_rules_6(plan) };
-        Self { plan, unproven, search, addresses }
+        Self { plan, unproven: Unproven::of(plan), search, addresses }
     }
 
     /// Adds origins to the attributes of `row`. A redacted attribute gets none.
     pub(super) fn add<V>(&self, row: &Row<'_>, attributes: &mut [Attribute<V>]) {
-        let follows_conditions = self.search.rules() >= RedactionVersion::V5;
-        let sole = if follows_conditions { self.plan.sole_references() } else { self.plan.references_by_rules_4() };
+        let sole = self.plan.sole_references();
         let proven = sole.and_then(|sole| sole.0.get(row.address.as_ref()));
         let unproven = LazyCell::new(|| self.unproven.of_row(row));
         let block = LazyCell::new(|| self.unproven.block_of(row));
@@ -52,7 +49,7 @@ impl<'m, 'd> Origins<'m, 'd> {
             // In a new object, only a value that the provider computes has no origin.
             if attribute.origin.is_none()
                 && is_new
-                && !(follows_conditions && self.plan.is_proven_null(&row.address, &attribute.path))
+                && !self.plan.is_proven_null(&row.address, &attribute.path)
                 && !block.as_ref().is_some_and(|block| block.leaves_unset(&attribute.path))
             {
                 attribute.origin =

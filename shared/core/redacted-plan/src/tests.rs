@@ -28,7 +28,7 @@ fn project_withholding(document: &str, withhold: &RedactionPolicy) -> String {
     let document = PlanDocument::parse_untrusted(document.as_bytes()).unwrap();
     let bytes = RedactedPlan::from_plan(&document, withhold).into_bytes();
     let view = RedactedPlanView::parse(&bytes).expect("what is written can be read back");
-    let former = view.to_format_1();
+    let former = view.to_format_1().expect("format 1 omits no change");
     RedactedPlanView::parse(&former).expect("so can format 1");
     String::from_utf8(former).unwrap()
 }

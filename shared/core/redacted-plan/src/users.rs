@@ -1,4 +1,4 @@
-//! Users: the resources with the id or the ARN of a destroyed object in their visible values. They exist since rules 4.
+//! Users: the resources with the id or the ARN of a destroyed object in their visible values.
 //!
 //! `depends_on` in the state is no substitute, because it also lists resources that only need to be applied in order.
 

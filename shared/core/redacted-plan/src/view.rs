@@ -34,10 +34,15 @@ impl From<Box<ReadError>> for ViewError {
     }
 }
 
+/// A plan cannot be shown in format 1.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
+#[error("format 1 would omit a part of this plan, such as an import, a move or a provider action; use format 2")]
+pub struct OmittedChange;
+
 /// The content of a projection. It borrows from the bytes that it was read from.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct RedactedPlanView<'a> {
-    /// The format: 1 or 2.
+    /// The format: 2, or 1 in a view and in what old releases have stored.
     pub format: u32,
     /// The number of changed resources, by kind of change.
     pub counts: Counts,
@@ -175,7 +180,7 @@ impl<'a> RedactedPlanView<'a> {
         resource: fn(&mut Vec<u8>, &ResourceChange<'a, Value<'a>>),
     ) -> Vec<u8> {
         if self.format == 1 {
-            return self.to_format_1();
+            return self.write_format_1();
         }
         let mut out = Vec::new();
         write::open(&mut out, self.format, self.counts, plan);
@@ -194,8 +199,15 @@ impl<'a> RedactedPlanView<'a> {
         self.to_bytes(&plan, write::resource_for_rules)
     }
 
-    /// Serializes the projection in format 1, for clients that know only that format.
-    pub fn to_format_1(&self) -> Vec<u8> {
+    /// Serializes the projection in the specification's format 1. That is only a view: it is never stored or approved.
+    ///
+    /// # Errors
+    /// The apply does something that format 1 leaves out.
+    pub fn to_format_1(&self) -> Result<Vec<u8>, OmittedChange> {
+        if self.exceeds_format_1() { Err(OmittedChange) } else { Ok(self.write_format_1()) }
+    }
+
+    fn write_format_1(&self) -> Vec<u8> {
         let nothing = PlanWide::<Value<'_>>::default();
         let mut out = Vec::new();
         write::open(&mut out, 1, self.counts, &nothing);
@@ -222,17 +234,13 @@ impl<'a> RedactedPlanView<'a> {
     }
 
     /// Whether the apply does something that format 1 leaves out.
-    pub fn exceeds_format_1(&self) -> bool {
+    fn exceeds_format_1(&self) -> bool {
         let is_relocated = |resource: &ResourceChange<'_, Value<'_>>| {
             resource.details.import.is_some() || resource.details.previous_address.is_some()
         };
 
         let writes_drift = (self.plan.options.refresh_only && !self.plan.drift.is_empty()) || self.vanished_count() > 0;
-        // The outlines of a deleted object add nothing to its deletion.
-        let kept = self.resources.iter().filter(|resource| resource.actions != Actions::Delete);
-        let mut outlines = kept.flat_map(|resource| &resource.attributes).filter_map(|one| one.outline.as_deref());
-        outlines.any(Outline::is_partly_readable)
-            || self.resources.iter().any(is_relocated)
+        self.resources.iter().any(is_relocated)
             || !self.plan.invocations.is_empty()
             || writes_drift
             || self.plan.options.is_partial()

@@ -95,7 +95,7 @@ mod tests {
     use crate::set::{NOWHERE, SecretCause, SecretSet};
 
     fn displayed(masked: &[&'static str], addresses: &[&str]) -> Vec<String> {
-        let mut set = SecretSet::new(crate::RedactionVersion::NEWEST, &[]);
+        let mut set = SecretSet::new(&[]);
         masked.iter().for_each(|text| set.add(NOWHERE, *text, SecretCause::Marked));
         let displayed = DisplayedAddresses::new(addresses.iter().copied(), &set.compile().1);
         addresses.iter().map(|address| displayed.displayed(address).to_owned()).collect()

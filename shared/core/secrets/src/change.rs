@@ -9,7 +9,6 @@ use plangate_plan::path::{self, PathStep};
 use plangate_plan::value::Value;
 
 use crate::policy::is_withheld;
-use crate::rules::RedactionVersion;
 use crate::search::SecretSearch;
 pub use node::{DiffNode, is_leaf};
 use outline::Outline;
@@ -69,21 +68,21 @@ impl ChangeRedactor<'_> {
 
     fn outline_texts(&self, node: DiffNode<'_, '_>, path: &str) -> Option<Outline> {
         let [before, after] = [node.before, node.after].map(|side| {
-            let text = side?.text().filter(|_| self.search.rules() >= RedactionVersion::V4)?;
+            let text = side?.text()?;
             Some(Value::String(self.search.decode_user_data(path, text)?.into()))
         });
         // A single line with a secret is redacted as a whole.
         let is_one_line = |text: &str| !text.contains('\n') && !text.trim_start().starts_with(['{', '[']);
         let newer = after.as_ref().or(node.after).or(before.as_ref()).or(node.before)?;
-        if newer.text().is_some_and(|text| is_one_line(text) && self.search.is_in_by_own_rules(text)) {
+        if newer.text().is_some_and(|text| is_one_line(text) && self.search.has_own_secret(text)) {
             return None;
         }
         let outline = Outline::from_texts(before.as_ref().or(node.before), after.as_ref().or(node.after), self.search)?;
 
         // If only the encoding differs, equal sides would read as no change.
         let hides_change = (before.is_some() || after.is_some()) && outline.before == outline.after;
-        let shows_secret = self.search.newest.as_ref().is_some_and(|newest| {
-            outline.before.iter().chain(&outline.after).flat_map(Value::texts).any(|text| newest.is_in(text))
+        let shows_secret = self.search.other.as_ref().is_some_and(|other| {
+            outline.before.iter().chain(&outline.after).flat_map(Value::texts).any(|text| other.is_in(text))
         });
         (!hides_change && !shows_secret).then_some(outline)
     }
@@ -98,7 +97,9 @@ impl ChangeRedactor<'_> {
         path: &str,
     ) -> Option<ShiftedList<'m, 'd, impl Fn(&Value<'_>) -> bool>> {
         // A withheld path can name a position.
-        (self.search.rules() >= RedactionVersion::V3 && self.withheld.is_empty()).then_some(())?;
+        if !self.withheld.is_empty() {
+            return None;
+        }
         ShiftedList::new(node, move |value| self.is_copy(value, path))
     }
 }

@@ -8,7 +8,6 @@ use plangate_plan::value::Value;
 
 use crate::find::FoundSecrets;
 use crate::policy::RedactionPolicy;
-use crate::rules::RedactionVersion;
 use crate::search::SecretSearch;
 use crate::sources::credentials::{CredentialScanner, find_credentials};
 use crate::sources::remote_state::is_remote_state;
@@ -112,7 +111,7 @@ fn marked_later(module: &ModuleFiles) -> BTreeSet<String> {
 
 /// People put tokens into variables without `sensitive`.
 fn suspect_variables(plan: &PlanDocument<'_>, search: &SecretSearch) -> Vec<String> {
-    let scanner = CredentialScanner::new(RedactionVersion::NEWEST);
+    let scanner = CredentialScanner::default();
     let is_suspect = |name: &str, value: &Value<'_>| {
         let mut has_credential = false;
         scanner.scan_value(name, value, None, &mut |_, _, _| has_credential = true);

@@ -109,7 +109,7 @@ impl RedactionReason {
 pub struct Explainer<'e> {
     pub plan: &'e PlanDocument<'e>,
     pub policy: &'e RedactionPolicy,
-    /// The search for the secrets of the plan, by the newest rules.
+    /// The search for the secrets of the plan.
     pub search: &'e SecretSearch,
     /// The addresses as the projection displays them.
     pub addresses: &'e DisplayedAddresses,
@@ -146,7 +146,7 @@ impl Explainer<'_> {
 
         // For most marked values, only the resource is known so far.
         let mut attribute = None;
-        let mut visitor = MarkVisitor::new(self.search.rules(), self.policy, |owner, path, value, _| {
+        let mut visitor = MarkVisitor::new(self.policy, |owner, path, value, _| {
             if owner.address == location && !path.is_empty() && value.scalars().any(|text| text.contains(&secret.text))
             {
                 attribute.get_or_insert_with(|| format!("{location}.{path}"));

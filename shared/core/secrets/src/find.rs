@@ -14,7 +14,6 @@ use crate::log::MessageFilter;
 use crate::outdated::find_outdated;
 use crate::policy::RedactionPolicy;
 use crate::recorded::HiddenPlaces;
-use crate::rules::RedactionVersion;
 use crate::search::{SecretSearch, SensitiveText};
 use crate::set::SecretCause;
 use crate::set::documents::DocumentValues;
@@ -146,7 +145,6 @@ impl SecretSearch {
 impl SecretInputs<'_, '_, '_> {
     fn to_sources<'s>(&'s self, policy: &'s RedactionPolicy) -> SecretSources<'s> {
         SecretSources {
-            rules: RedactionVersion::NEWEST,
             policy,
             plan: self.plan.as_deref(),
             state: self.state.as_deref(),

@@ -1,6 +1,4 @@
 //! Tells free text from public forms, for the values that the engine never prints. Nobody has had a reason to mark those.
-//!
-//! Rules 7 depend on every detail.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::IpAddr;

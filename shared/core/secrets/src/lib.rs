@@ -8,7 +8,7 @@
 //!                configuration
 //! ```
 //!
-//! [`find_secrets`] runs this loop. `legacy` has the frozen [`RedactionVersion`]s of earlier releases.
+//! [`find_secrets`] runs this loop.
 //!
 //! # Why is this value redacted?
 //!
@@ -47,13 +47,11 @@ mod error_texts;
 mod explanation;
 mod find;
 pub mod free_text;
-mod legacy;
 pub mod log;
 mod outdated;
 mod plain_credentials;
 mod policy;
 mod recorded;
-mod rules;
 mod search;
 mod set;
 mod sources;
@@ -69,7 +67,6 @@ pub use find::{FoundSecrets, SecretInputs, find_secrets};
 pub use plain_credentials::{PlainCredential, plain_credentials};
 pub use policy::{RedactionPolicy, is_withheld};
 pub use recorded::HiddenPlaces;
-pub use rules::RedactionVersion;
 pub use search::patterns::{BLOCK_BYTES as MIN_PATTERN_BYTES, PatternList, PatternSet};
 pub use search::user_data::decode_user_data;
 pub use search::{SecretSearch, SensitiveText};
@@ -79,4 +76,4 @@ pub use sources::declared::manifest_secret_paths;
 pub use sources::random::{has_generated_id, is_generated};
 pub use sources::remote_state::{RemoteOutputRule, find_doubtful_outputs, is_remote_state};
 pub use taint::{ComputedPlaces, Configuration, ModuleFiles, PlanOutline, TemplateReader};
-pub use variables::{is_shown_anyway, redact_variables};
+pub use variables::redact_variables;

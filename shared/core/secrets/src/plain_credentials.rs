@@ -29,7 +29,7 @@ pub fn plain_credentials(plan: &PlanDocument<'_>, policy: &RedactionPolicy) -> V
     let sources = SecretSources::from_plan(plan, policy);
     let marked = LazyCell::new(|| sources.collect_marked().compile().1);
     let all = LazyCell::new(|| sources.collect());
-    let scanner = CredentialScanner::new(sources.rules);
+    let scanner = CredentialScanner::default();
 
     let mut found = Vec::new();
     let mut compare = |address: &str, name: &str, [before, after]: [Option<&Value<'_>>; 2], mask: &Mask<'_>| {

@@ -17,7 +17,6 @@ use std::sync::Arc;
 use plangate_plan::value::Value;
 
 use crate::cause::SecretCause;
-use crate::rules::RedactionVersion;
 use encodings::{
     MIN_BASE64_CHARS, SPECIAL, base64_patterns, classify, decode_base64_runs, hex_patterns, is_simple, spellings,
     strip_whitespace, truncate, unescape, unwrap_lines, url_password,
@@ -32,10 +31,8 @@ pub(crate) const MIN_LONG_BYTES: usize = 6;
 pub(crate) const MAX_COMPARED_BYTES: usize = 4096;
 /// Only this much of a secret is searched for in base64 and hex.
 pub(crate) const MAX_ENCODED_BYTES: usize = 768;
-/// The depth of base64 inside base64 that rules 2 and 3 decode. [`layers`] goes deeper.
+/// The depth of base64 inside base64 that the plain search decodes. [`layers`] goes deeper.
 const MAX_BASE64_DEPTH: usize = 2;
-/// Rules 1 and 2 do not search shorter numbers.
-const MIN_LEGACY_DIGITS: usize = 8;
 /// These stay readable where a plan has them as numbers.
 const DATABASE_PORTS: [&str; 5] = ["1433", "1521", "3306", "5432", "6379"];
 
@@ -64,7 +61,7 @@ pub(crate) struct SearchIndex {
     pub(crate) short: PatternSet,
     /// These count only as whole words.
     pub(crate) words: PatternSet,
-    /// These count only as the password of a URL or of HTTP basic authentication. By rules 1, they count as a whole value.
+    /// These count only as the password of a URL or of HTTP basic authentication.
     pub(crate) common: BTreeSet<String>,
     /// The untruncated secrets without whitespace, sorted. They tell where a copy ends.
     pub(crate) full_texts: Vec<String>,
@@ -137,10 +134,9 @@ pub(crate) fn add_plain_patterns(text: &str, patterns: &mut PatternList) {
 /// The search for copies of a set of secrets. A clone shares the patterns.
 #[derive(Clone)]
 pub struct SecretSearch {
-    rules: RedactionVersion,
     pub(crate) index: Arc<SearchIndex>,
-    /// A search by the newest rules, whose matches count too.
-    pub(crate) newest: Option<Box<Self>>,
+    /// The search for other secrets, whose matches count too.
+    pub(crate) other: Option<Box<Self>>,
     /// Only explanations need these.
     pub(crate) origins: Arc<[SecretOrigin]>,
     memo: Memo,
@@ -153,48 +149,46 @@ impl Default for SecretSearch {
 }
 
 impl SecretSearch {
-    pub(crate) fn new(rules: RedactionVersion, index: SearchIndex) -> Self {
-        Self { rules, index: Arc::new(index), newest: None, origins: Arc::default(), memo: Memo::default() }
+    pub(crate) fn new(index: SearchIndex) -> Self {
+        Self { index: Arc::new(index), other: None, origins: Arc::default(), memo: Memo::default() }
     }
 
     /// Builds the search for exactly these texts.
     pub fn from_texts(texts: &[SensitiveText]) -> Self {
-        Self::new(RedactionVersion::NEWEST, SearchIndex::new(texts))
+        Self::new(SearchIndex::new(texts))
     }
 
     /// Builds the search for other texts, with the exceptions of this one.
     pub(crate) fn for_texts(&self, texts: &[SensitiveText]) -> Self {
         let SearchIndex { common, runtimes, .. } = &*self.index;
-        Self::new(
-            self.rules,
-            SearchIndex { common: common.clone(), runtimes: runtimes.clone(), ..SearchIndex::new(texts) },
-        )
+        Self::new(SearchIndex { common: common.clone(), runtimes: runtimes.clone(), ..SearchIndex::new(texts) })
     }
 
-    /// Also finds what `newest` finds. If that changes a projection by older rules, those show a secret.
+    /// Also finds what `other` finds.
     #[must_use]
-    pub fn with_newest(self, newest: Self) -> Self {
-        Self { newest: Some(Box::new(newest)), ..self }
-    }
-
-    /// Returns the version of the rules.
-    pub const fn rules(&self) -> RedactionVersion {
-        self.rules
-    }
-
-    /// Whether it redacts all that `rules` do: as its own rules, or because of [`Self::with_newest`].
-    pub fn covers(&self, rules: RedactionVersion) -> bool {
-        self.rules >= rules || self.newest.is_some()
+    pub fn with_other(self, other: Self) -> Self {
+        Self { other: Some(Box::new(other)), ..self }
     }
 
     /// Whether there is nothing to find.
     pub fn is_empty(&self) -> bool {
-        self.index.is_empty() && self.newest.as_ref().is_none_or(|newest| newest.is_empty())
+        self.index.is_empty() && self.other.as_ref().is_none_or(|other| other.is_empty())
     }
 
     /// Whether a secret is in `text`.
     pub fn is_in(&self, text: &str) -> bool {
-        self.is_in_by_own_rules(text) || self.newest.as_ref().is_some_and(|newest| newest.is_in(text))
+        self.has_own_secret(text) || self.other.as_ref().is_some_and(|other| other.is_in(text))
+    }
+
+    /// Like [`Self::is_in`], without the secrets of [`Self::with_other`].
+    pub(crate) fn has_own_secret(&self, text: &str) -> bool {
+        if text.len() < BLOCK_BYTES || self.index.is_empty() {
+            return false;
+        }
+        if text.len() < MIN_BASE64_CHARS && classify(text) & SPECIAL == 0 {
+            return self.index.is_in(text);
+        }
+        self.memo.search(text, || self.is_in_text(text, 0) || self.is_in_layers(text) || self.is_in_quoted_yaml(text))
     }
 
     /// Whether a secret is in `value`, at any depth.
@@ -225,39 +219,16 @@ impl SecretSearch {
     }
 
     fn is_in_number(&self, digits: &str) -> bool {
-        let is_found = match self.rules {
-            RedactionVersion::V1 | RedactionVersion::V2 => {
-                digits.len() >= MIN_LEGACY_DIGITS && self.index.is_in(digits)
-            }
-            // Among numbers as short as a port, only withheld ones are in this set.
-            _ if DATABASE_PORTS.contains(&digits) => self.index.short.is_in(digits),
-            _ => self.is_in_by_own_rules(digits),
-        };
-        is_found || self.newest.as_ref().is_some_and(|newest| newest.is_in_number(digits))
-    }
-
-    pub(crate) fn is_in_by_own_rules(&self, text: &str) -> bool {
-        let index = &self.index;
-        match self.rules {
-            _ if text.len() < BLOCK_BYTES || index.is_empty() => false,
-            RedactionVersion::V1 => {
-                index.common.contains(text) || index.common.contains(text.trim()) || index.is_in(text)
-            }
-            _ if text.len() < MIN_BASE64_CHARS && classify(text) & SPECIAL == 0 => index.is_in(text),
-            _ => self
-                .memo
-                .search(text, || self.is_in_text(text, 0) || self.is_in_layers(text) || self.is_in_quoted_yaml(text)),
-        }
+        // Among numbers as short as a port, only withheld ones are in this set.
+        let is_found =
+            if DATABASE_PORTS.contains(&digits) { self.index.short.is_in(digits) } else { self.has_own_secret(digits) };
+        is_found || self.other.as_ref().is_some_and(|other| other.is_in_number(digits))
     }
 
     /// Whether an encoding in `text` has a secret, or is too large to tell.
     fn is_in_layers(&self, text: &str) -> bool {
-        if self.rules < RedactionVersion::V4 {
-            return false;
-        }
-
         let mut is_found = false;
-        let result = layers::decode_all(text, self.rules, &mut |layer| {
+        let result = layers::decode_all(text, &mut |layer| {
             is_found = is_found || matches!(layer, Layer::Text(decoded) if self.is_in_text(decoded, 0));
         });
         is_found || result.is_err()
@@ -286,8 +257,8 @@ impl SecretSearch {
         let joined = strip_whitespace(plain);
         self.index.long.is_in(&joined)
             || self.is_in_base64(&joined, depth)
-            || (self.rules >= RedactionVersion::V3
-                && (self.is_in_base64(plain, depth) || self.is_in_base64(&unwrap_lines(plain), depth)))
+            || self.is_in_base64(plain, depth)
+            || self.is_in_base64(&unwrap_lines(plain), depth)
     }
 
     fn is_in_base64(&self, text: &str, depth: usize) -> bool {

@@ -12,7 +12,6 @@ use foldhash::fast::RandomState;
 use plangate_plan::value::Value;
 
 pub use crate::cause::SecretCause;
-use crate::rules::RedactionVersion;
 use crate::search::encodings::is_simple;
 use crate::search::{SearchIndex, SecretOrigin, SecretSearch, SensitiveText, layers};
 use documents::DocumentValues;
@@ -24,9 +23,8 @@ use vocabulary::{is_iam_grammar, is_iam_word, is_key_with_name};
 pub(crate) type Location<'l> = (&'l str, &'l str);
 pub(crate) const NOWHERE: Location<'static> = ("", "");
 
-/// The secrets of a plan or a state, by rules 4 and later.
+/// The secrets of a plan or a state.
 pub(crate) struct SecretSet<'d> {
-    pub(crate) rules: RedactionVersion,
     /// Each secret has its first location.
     secrets: HashMap<(Cow<'d, str>, SecretCause), String, RandomState>,
     public_values: &'d [String],
@@ -34,7 +32,7 @@ pub(crate) struct SecretSet<'d> {
     pub(crate) resource_names: BTreeSet<String>,
     /// The ids of the accounts that are displayed as the run's targets.
     pub(crate) accounts: Vec<&'d str>,
-    /// The withheld values and workspace secrets. The exceptions of rules 5 cover no part of them.
+    /// The withheld values and workspace secrets. The exceptions for IAM's grammar, accounts and runtimes cover no part of them.
     pub(crate) protected: BTreeSet<String>,
     /// The images and hosts in marked JSON, and the outputs that other states publish. An apply may have recorded them as secrets.
     pub(crate) readable: BTreeSet<String>,
@@ -45,9 +43,8 @@ pub(crate) struct SecretSet<'d> {
 }
 
 impl<'d> SecretSet<'d> {
-    pub(crate) fn new(rules: RedactionVersion, public_values: &'d [String]) -> Self {
+    pub(crate) fn new(public_values: &'d [String]) -> Self {
         Self {
-            rules,
             secrets: HashMap::default(),
             public_values,
             resource_names: BTreeSet::new(),
@@ -78,8 +75,7 @@ impl<'d> SecretSet<'d> {
         }
 
         let is_marked = matches!(cause, SecretCause::Marked | SecretCause::Contained | SecretCause::RemoteOutput);
-        if is_marked && self.rules >= RedactionVersion::V6 && (text.contains("\"image\"") || text.contains("\"host\""))
-        {
+        if is_marked && (text.contains("\"image\"") || text.contains("\"host\"")) {
             self.readable.extend(DocumentValues::from_text(text.trim()).names);
         }
 
@@ -156,9 +152,9 @@ impl<'d> SecretSet<'d> {
         !(is_ordinary || is_public || is_evident || is_exempt(text))
     }
 
-    /// Whether the exceptions of rules 5 can apply to `text`.
+    /// Whether the exceptions for IAM's grammar, accounts and runtimes can apply to `text`.
     pub(crate) fn may_relax(&self, text: &str) -> bool {
-        self.rules >= RedactionVersion::V5 && !self.protected.iter().any(|secret| secret.contains(text))
+        !self.protected.iter().any(|secret| secret.contains(text))
     }
 
     fn is_readable(&self, text: &str) -> bool {
@@ -168,13 +164,11 @@ impl<'d> SecretSet<'d> {
     /// Returns the parts of a secret that are searched for alone.
     fn parts(&self, text: &str, origin: SecretCause) -> Vec<String> {
         let mut parts = split_parts(text);
-        if self.rules >= RedactionVersion::V6 {
-            let DocumentValues { secrets, mut names, .. } = DocumentValues::from_text(text);
-            parts.extend(names.iter().cloned());
-            names.retain(|name| origin != SecretCause::Withheld && self.is_readable(name));
-            parts.retain(|part| !names.contains(part));
-            parts.extend(secrets);
-        }
+        let DocumentValues { secrets, mut names, .. } = DocumentValues::from_text(text);
+        parts.extend(names.iter().cloned());
+        names.retain(|name| origin != SecretCause::Withheld && self.is_readable(name));
+        parts.retain(|part| !names.contains(part));
+        parts.extend(secrets);
         parts
     }
 
@@ -247,7 +241,7 @@ impl<'d> SecretSet<'d> {
             });
         }
 
-        let search = SecretSearch::new(self.rules, SearchIndex { common, runtimes, ..SearchIndex::new(&texts) });
+        let search = SecretSearch::new(SearchIndex { common, runtimes, ..SearchIndex::new(&texts) });
         (texts, search)
     }
 }

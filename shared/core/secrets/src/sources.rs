@@ -21,7 +21,6 @@ use plangate_plan::state::State;
 use plangate_plan::value::Value;
 
 use crate::policy::RedactionPolicy;
-use crate::rules::RedactionVersion;
 use crate::search::{SecretSearch, SensitiveText};
 use crate::set::{NOWHERE, SecretCause, SecretSet};
 use credentials::{CredentialScanner, Sign};
@@ -32,7 +31,6 @@ use remote_state::RemoteOutputRule;
 /// The inputs of one pass. [`crate::SecretInputs`] describes the fields.
 #[derive(Clone, Copy)]
 pub(crate) struct SecretSources<'s> {
-    pub(crate) rules: RedactionVersion,
     pub(crate) policy: &'s RedactionPolicy,
     pub(crate) plan: Option<&'s PlanDocument<'s>>,
     pub(crate) state: Option<&'s State<'s>>,
@@ -70,7 +68,6 @@ impl<'s> CollectedSecrets<'s> {
 impl<'s> SecretSources<'s> {
     pub(crate) const fn from_plan(plan: &'s PlanDocument<'s>, policy: &'s RedactionPolicy) -> Self {
         Self {
-            rules: RedactionVersion::NEWEST,
             policy,
             plan: Some(plan),
             state: None,
@@ -119,13 +116,8 @@ impl<'s> SecretSources<'s> {
         let mut set = self.collect_marked();
         set.accounts = targets.iter().map(|target| account_of(target).unwrap_or(target)).collect();
         self.add_known(&mut set);
-        let since_v6 = self.rules >= RedactionVersion::V6;
-        if since_v6 {
-            remote_state::add(&objects, self.plan, self.remote_outputs, &mut set);
-        }
-        if self.rules >= RedactionVersion::V7 {
-            declared::add(&objects, &mut set);
-        }
+        remote_state::add(&objects, self.plan, self.remote_outputs, &mut set);
+        declared::add(&objects, &mut set);
         self.add_credentials(&objects, &mut set);
         if set.needs_resource_names() {
             set.resource_names = names.clone();
@@ -135,9 +127,7 @@ impl<'s> SecretSources<'s> {
         let index_arguments = || drop(self.plan.map(|plan| plan.sources().arguments()));
         let ((texts, search), ()) = parallel::join(objects.len(), || set.compile(), index_arguments);
         let mut found = CollectedSecrets { set, texts, search };
-        if since_v6 {
-            found.extend(|found| templates::add(&objects, &found.search, &mut found.set));
-        }
+        found.extend(|found| templates::add(&objects, &found.search, &mut found.set));
         found.extend(|found| self.add_replaced(&found.search, &mut found.set));
         if !found.search.is_empty() {
             if objects.iter().any(random::is_random) {
@@ -146,17 +136,15 @@ impl<'s> SecretSources<'s> {
             found.extend(|found| provider_results::add(&objects, self.plan, &found.search, &mut found.set));
         }
         // Last, so that no earlier step takes the public values in an old manifest for secrets.
-        if since_v6 {
-            found.extend(|found| helm::add(&objects, self.plan, &found.search, &mut found.set));
-        }
+        found.extend(|found| helm::add(&objects, self.plan, &found.search, &mut found.set));
         found.search.origins = found.set.origins().into();
         found
     }
 
     /// Collects only the marked and the withheld values.
     pub(crate) fn collect_marked(&self) -> SecretSet<'s> {
-        let mut set = SecretSet::new(self.rules, &self.policy.public_values);
-        let mut visitor = MarkVisitor::new(self.rules, self.policy, |owner, path, value, cause| {
+        let mut set = SecretSet::new(&self.policy.public_values);
+        let mut visitor = MarkVisitor::new(self.policy, |owner, path, value, cause| {
             set.add_value((owner.address, path), value, cause);
         });
         self.plan.into_iter().for_each(|plan| visitor.visit_plan(plan));
@@ -181,7 +169,7 @@ impl<'s> SecretSources<'s> {
     }
 
     fn add_credentials(&self, objects: &[ScannedObject<'_>], set: &mut SecretSet<'s>) {
-        let scanner = CredentialScanner::new(self.rules);
+        let scanner = CredentialScanner::default();
         let scan = |found: &mut Vec<_>, address: &str, name: &str, value: &Value<'_>| {
             let is_new = |text: &str, sign: Sign| {
                 !((sign.cause() == SecretCause::Credential && set.is_marked(text))

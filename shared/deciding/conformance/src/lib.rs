@@ -190,10 +190,12 @@ impl CaseFiles<'_> {
         };
         let view =
             RedactedPlanView::parse(bytes).map_err(|_| Broken::Unfit("has a projection that cannot be read back"))?;
-        let given = projection.map(RedactedPlan::bytes).map(|newest| match RedactedPlanView::parse(newest) {
-            Ok(newest) if view.format == 1 => newest.to_format_1(),
-            _ => newest.to_owned(),
+        let given = projection.map(|projection| match projection.view() {
+            Ok(whole) if view.format == 1 => whole.to_format_1(),
+            _ => Ok(projection.bytes().to_owned()),
         });
+        let given =
+            given.transpose().map_err(|_| Broken::Unfit("has a projection in format 1, which omits a change"))?;
         let text = |bytes: &[u8]| String::from_utf8_lossy(bytes).into_owned();
         same("the projection", Some(text(bytes)), given.as_deref().map(text))?;
         same("the projection's digest", expected.projection, given.as_deref().map(Digest::of))?;

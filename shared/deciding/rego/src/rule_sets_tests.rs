@@ -97,7 +97,7 @@ fn plan(changes: &[Change]) -> Value {
     let rows: Vec<Value> = changes.iter().map(|one| entry(one, "change", &one.change)).collect();
     let blocks: Vec<Value> = changes.iter().map(|one| entry(one, "expressions", &one.expressions)).collect();
     let proofs: Value = changes.iter().map(|one| (format!("{}.x", one.kind), one.proofs.clone())).collect();
-    json!({ "format_version": "1.2", "plangate_references": proofs, "resource_changes": rows, "configuration": { "root_module": { "resources": blocks } } })
+    json!({ "format_version": "1.2", "plangate_proofs": { "references": proofs, "nulls": {} }, "resource_changes": rows, "configuration": { "root_module": { "resources": blocks } } })
 }
 
 fn approves(rules: &ReviewRules, plan: &Value, account: &str) -> bool {
@@ -471,7 +471,7 @@ fn a_service_only_follows_the_task_definition_that_it_runs() {
     assert!(!passes(ALL, &[release(), service(REVISION).referring("task_definition", &["local.definition"])]));
     // Only the files prove that no function is around the reference.
     let mut of_run = plan(&[release(), service(REVISION)]);
-    of_run.as_object_mut().unwrap().remove("plangate_references");
+    of_run.as_object_mut().unwrap().remove("plangate_proofs");
     assert!(!approves(&ReviewRules::new(ALL, &BTreeMap::new()), &of_run, ""));
     of_run["plangate_setup"] = json!({ "dynamic_blocks": [] });
     assert!(!approves(&ReviewRules::new(ALL, &BTreeMap::new()), &of_run, ""));

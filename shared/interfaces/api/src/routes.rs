@@ -55,7 +55,7 @@ plangate_base::coded_enum! {
         /// Returns the exact bytes of the run's redacted plan (projection), and their digest. Above 3 MB, it returns a
         /// presigned URL instead. See docs/guides/api.md#approve-a-run.
         GetProjection = "GET /v1/runs/{run}/projection" => |_| iam("runs", "the `read` permission")
-            .query("format", |_, _| json_schema!({ "enum": ["1", "2"], "default": "1" }), "The format of the redacted plan. Use 2 if the run has a `whole_projection`.")
+            .query("format", |_, _| json_schema!({ "enum": ["1", "2"], "default": "2" }), "The format of the redacted plan. Format 1 is only a view, whose digest approves nothing. It is refused for a plan of which it would omit a change, and above 3 MB. A run without `whole_projection` has only format 1, which is then the default.")
             .answers(200, of::<runs::RedactedPlanAnswer>)
             .refuses(&[NoSuchRoute, NotThereYet]),
         /// Returns the log of the run's `plan` or `apply` phase, while the phase runs or afterward.
@@ -90,7 +90,7 @@ plangate_base::coded_enum! {
         InterruptRun = "POST /v1/runs/{run}/interrupt" => |_| iam("runs", "the `approve` or `administer` permission")
             .takes(of::<runs::InterruptRequest>)
             .answers(200, of::<runs::RunAnswer>)
-            .refuses(&[NoSuchRoute, RunEnded, NotInterruptible]),
+            .refuses(&[NoSuchRoute, RunEnded]),
         /// Plans an expired run again, keeping its original proposers. A repeated request returns the same new run. See
         /// docs/guides/renew.md.
         RenewRun = "POST /v1/runs/{run}/renew" => |_| iam("runs", "the `propose` or `approve` permission")

@@ -51,7 +51,7 @@ pub struct ProposeRequest {
     /// The options of the plan.
     #[serde(skip_serializing_if = "PlanOptions::is_default", default)]
     pub options: PlanOptions,
-    /// Why the run is proposed. The response omits it if the installation's record format cannot store it.
+    /// Why the run is proposed.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub purpose: Option<Purpose>,
     /// Makes the bundle of `derived_from`, a run that finished without changes, the workspace's current configuration.
@@ -142,7 +142,7 @@ pub struct RunView {
     /// Who still has to approve, if the run waits for approval by several people or by a group.
     #[serde(skip_serializing_if = "Vec::is_empty", default)]
     pub missing_approvals: Vec<MissingApproval>,
-    /// The redacted plan in its newest format, if that is not the format of `projection`.
+    /// The format, digest and size of `projection`. Absent if a release before 0.9 has stored the plan in format 1 alone.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub whole_projection: Option<WholeRedactedPlan>,
     /// When and why the run's bundle was purged, if it was. Omitted in lists.
@@ -191,18 +191,17 @@ pub struct OtherWorkspace {
 }
 
 impl From<Run> for RunView {
-    /// The record for clients. Its `projection` has format 1, which every client can read.
+    /// The record for clients. It has one redacted plan, also if an old release has stored two.
     fn from(mut run: Run) -> Self {
         let next_step = run.failure.as_ref().map(|failure| match run.fresh_run() {
             Some(_) => "nothing was applied, and a new run plans the merge again".to_owned(),
             None => failure.next_step().to_owned(),
         });
         let mut whole_projection = None;
-        if let Some(projection) = &mut run.projection
-            && let Some(former) = projection.format_1.take()
-        {
-            let whole = std::mem::replace(&mut projection.object, former.object);
-            whole_projection = Some(WholeRedactedPlan { format: FORMAT, digest: whole.digest, bytes: whole.bytes });
+        if let Some(projection) = run.projection.as_mut().filter(|projection| !projection.has_only_format_1()) {
+            let (digest, bytes) = (projection.object.digest, projection.object.bytes);
+            whole_projection = Some(WholeRedactedPlan { format: FORMAT, digest, bytes });
+            (projection.format, projection.format_1) = (None, None);
         }
         let missing_approvals = run.missing_approvals().unwrap_or_default();
         run.options = run.options.for_readers();
@@ -250,8 +249,7 @@ impl RunView {
 
     /// The digest that a decision should name, if there is a projection.
     pub fn projection_digest(&self) -> Option<Digest> {
-        let whole = self.whole_projection.as_ref().map(|whole| whole.digest);
-        whole.or_else(|| self.run.projection.as_ref().map(|projection| projection.object.digest))
+        self.run.projection.as_ref().map(|projection| projection.object.digest)
     }
 
     /// The digest that approves the run as this view shows it.
@@ -261,18 +259,17 @@ impl RunView {
 
     /// The size of the projection that the guardrails have judged.
     pub fn projection_bytes(&self) -> Option<u64> {
-        let whole = self.whole_projection.as_ref().map(|whole| whole.bytes);
-        whole.or_else(|| self.run.projection.as_ref().map(|projection| projection.object.bytes))
+        self.run.projection.as_ref().map(|projection| projection.object.bytes)
     }
 }
 
-/// A projection in a newer format than 1.
+/// A redacted plan in format 2.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct WholeRedactedPlan {
     /// The format.
     #[schemars(extend("const" = 2))]
     pub format: u32,
-    /// The digest of the exact bytes. An approval or rejection should use this digest.
+    /// The digest of the exact bytes. It is the same as `projection.object.digest`.
     pub digest: Digest,
     /// The size in bytes.
     pub bytes: u64,

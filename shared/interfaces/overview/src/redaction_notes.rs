@@ -19,8 +19,7 @@ pub fn redaction_notes(
     policy: &RedactionPolicy,
     limit: usize,
 ) -> Vec<RedactionNote> {
-    let explainer =
-        Explainer { plan, policy, search: &projection.secrets(plan, policy), addresses: projection.addresses() };
+    let explainer = Explainer { plan, policy, search: &projection.secrets(), addresses: projection.addresses() };
     let notes = unreadable::rank(projection.redacted_changes()).take(limit).filter_map(|change| {
         let reason = explainer.explain(change.address.as_deref(), &change.path)?;
         Some(RedactionNote { place: change.place().chars().take(MAX_PLACE_CHARS).collect(), reason })

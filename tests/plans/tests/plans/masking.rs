@@ -106,27 +106,23 @@ fn a_hidden_value_changes_or_is_left_out_and_nothing_is_derived_from_it() {
 }
 
 #[test]
-fn a_partly_hidden_value_stays_hidden_for_rules_and_exceeds_format_1() {
+fn a_partly_hidden_value_stays_hidden_for_rules_and_in_format_1() {
     let bytes = bytes(&plan(SECRET, format!("n: 2\n{SECRET}"), format!("n: 3\n{SECRET}")), &RedactionPolicy::default());
     let view = RedactedPlanView::parse(bytes.as_bytes()).unwrap();
-    assert!(bytes.contains("n: 3") && view.exceeds_format_1());
-    for other in [rules::input(bytes.as_bytes(), rules::Circumstances::default()).unwrap(), view.to_format_1()] {
+    assert!(bytes.contains("n: 3"));
+    for other in [rules::input(bytes.as_bytes(), rules::Circumstances::default()).unwrap(), view.to_format_1().unwrap()]
+    {
         assert!(!String::from_utf8(other).unwrap().contains("known"));
     }
     assert!(RedactedPlanView::parse(bytes.replace("text (outline)", "zone (outline)").as_bytes()).is_err());
 }
 
 #[test]
-fn a_variable_has_a_value_only_if_it_is_explicit_and_reaches_no_provider() {
+fn a_variable_has_a_value_only_if_it_is_explicit_and_no_runner_of_0_2_has_stored_it() {
     let given = |runner, source| with_variable(plan("", "a", "b"), runner, source, SECRET);
-    reads(&given(2, "repository"), &["v = (not shown) (repository)"], &[SECRET]);
+    reads(&given(3, "repository"), &["v = (not shown) (repository)"], &[SECRET]);
     assert!(shows(&given(3, "proposal"), SECRET));
-    for (reference, is_shown) in [("var.other", true), ("var.v", false), ("local.token", false)] {
-        let mut plan = given(2, "workspace");
-        plan["configuration"] =
-            json!({"provider_config": {"p": {"expressions": {"auth": [{"token": {"references": [reference]}}]}}}});
-        assert_eq!(shows(&plan, SECRET), is_shown, "{reference}");
-    }
+    assert!(!shows(&given(2, "proposal"), SECRET), "it may have reached a provider");
 }
 
 #[test]

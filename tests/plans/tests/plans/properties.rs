@@ -8,7 +8,7 @@ use plangate_plan::document::PlanDocument;
 use plangate_policy::{CustomRules, Policy};
 use plangate_policy_checks::{GuardContext, PolicyChecks, RuleEngine, RuleResult};
 use plangate_redacted_plan::{RedactedPlan, RedactedPlanView};
-use plangate_secrets::{RedactionPolicy, RedactionVersion};
+use plangate_secrets::RedactionPolicy;
 use proptest::prelude::*;
 use proptest::test_runner::RngSeed;
 use serde_json::{Map, Value, json};
@@ -223,13 +223,6 @@ proptest! {
         let text = document.to_string().replace("\"after\":{", "\"after\":{ ").replace("\"after\":[", "\"after\":[ ");
         let other = PlanDocument::parse_untrusted(text.as_bytes()).unwrap();
         prop_assert_eq!(project(&document), RedactedPlan::from_plan(&other, &RedactionPolicy::default()).into_bytes());
-    }
-
-    #[test]
-    fn format_1_is_the_same_directly_and_from_format_2(document in documents()) {
-        let text = document.to_string();
-        let direct = RedactedPlan::with_rules(RedactionVersion::NEWEST, 1, &PlanDocument::parse_untrusted(text.as_bytes()).unwrap(), &RedactionPolicy::default());
-        prop_assert_eq!(direct.into_bytes(), RedactedPlanView::parse(&project(&document)).unwrap().to_format_1());
     }
 
     #[test]

@@ -17,8 +17,8 @@ use plangate_policy::Policy;
 use plangate_policy_checks::{GuardContext, PolicyChecks};
 use plangate_redacted_plan::{RedactedPlan, RedactedPlanView, redact_state};
 use plangate_secrets::{
-    Explainer, HiddenPlaces, RedactionPolicy, RedactionReason, RedactionVersion, SecretCause, SecretInputs,
-    SecretSearch, SensitiveText, find_secrets,
+    Explainer, HiddenPlaces, RedactionPolicy, RedactionReason, SecretCause, SecretInputs, SecretSearch, SensitiveText,
+    find_secrets,
 };
 use serde_json::{Value, json};
 
@@ -296,7 +296,7 @@ fn people_are_told_which_changes_they_cannot_read_and_the_author_why() {
         let explainer = Explainer {
             plan: document,
             policy: &redactions,
-            search: &projection.secrets(document, &redactions),
+            search: &projection.secrets(),
             addresses: projection.addresses(),
         };
         let copy = RedactionReason { cause: SecretCause::Marked, source: Some("db.a.password".to_owned()) };
@@ -306,23 +306,6 @@ fn people_are_told_which_changes_they_cannot_read_and_the_author_why() {
             Some(RedactionReason { cause: SecretCause::Marked, source: None })
         );
     });
-}
-
-#[test]
-fn a_runner_of_release_0_3_confirms_only_what_shows_no_more_than_rules_4() {
-    let nothing = RedactionPolicy::default();
-    for (text, is_confirmed) in [
-        (format!("a\n{SECRET}\n"), true),
-        (gzip(SECRET), false),
-        (format!("a\n{SECRET}\nDB_PASSWORD=green-door\n"), false),
-    ] {
-        let mut plan = plan(&[source(SECRET), row("app", Value::Null, json!({"text": text}))]);
-        plan["plangate_plan"]["projection"] = json!(3);
-        parsed(&plan, |document| {
-            let expected = is_confirmed.then(|| RedactedPlan::with_rules(RedactionVersion::V3, 2, document, &nothing));
-            assert_eq!(RedactedPlan::for_runner(2, document, &nothing), expected, "{text}");
-        });
-    }
 }
 
 #[test]

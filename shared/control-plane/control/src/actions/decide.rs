@@ -214,7 +214,7 @@ async fn never_applied(
 
 /// The redacted plan that `decision` names, and how many late findings of the run it does not cover.
 fn named_plan(run: &Run, decision: &DecisionRecord) -> (Digest, u64) {
-    let named = whole_projection(run, decision);
+    let named = decision.projection;
     match run.projection.as_ref().zip(run.findings_unseen_with(named)) {
         Some((projection, unseen)) => (projection.object.digest, unseen),
         None => (named, 0),
@@ -239,20 +239,6 @@ fn unseen_refusal(run: &Run, caller: &Caller, decision: &DecisionRecord, unseen:
     let version = if run.approvers().is_some() { " with CLI 0.6 or newer" } else { "" };
     message += &format!(" ({}). To approve it anyway, run `{command}`{version}", list_some(texts, MAX_NAMED_FINDINGS));
     Some(Refusal::new(ErrorCode::ProjectionMismatch, message).with(serde_json::json!({ "command": command })))
-}
-
-/// The digest of the run's projection if `decision` names the same projection in format 1. An approval can only do that if
-/// format 1 contains everything that the apply does.
-fn whole_projection(run: &Run, decision: &DecisionRecord) -> Digest {
-    let former = run.projection.as_ref().and_then(|projection| Some((projection, projection.format_1.as_ref()?)));
-    match former {
-        Some((projection, former))
-            if former.object.digest == decision.projection && (former.whole || decision.choice == Choice::Reject) =>
-        {
-            projection.object.digest
-        }
-        _ => decision.projection,
-    }
 }
 
 /// What an automatic approval is based on.
@@ -368,16 +354,8 @@ fn not_decidable(run: &Run, from: Status, projection: Digest, now: Timestamp) ->
     if run.plan_expired(now) {
         return Some(Refusal::new(ErrorCode::PlanExpired, "the plan has expired"));
     }
-    let recorded = run.projection.as_ref();
-    if recorded.map(|recorded| recorded.object.digest) != Some(projection) {
-        let message = match recorded.filter(|recorded| recorded.in_format_1().digest == projection) {
-            Some(_) => format!(
-                "format 1 of the redacted plan leaves out something that the apply does, such as an import or a \
-                 move; read the whole plan with `GET /v1/runs/{}/projection?format=2` or with CLI 0.2 or newer",
-                run.id
-            ),
-            None => format!("the digest `{projection}` does not match the run's redacted plan"),
-        };
+    if run.projection.as_ref().map(|recorded| recorded.object.digest) != Some(projection) {
+        let message = format!("the digest `{projection}` does not match the run's redacted plan");
         return Some(Refusal::new(ErrorCode::ProjectionMismatch, message));
     }
     None

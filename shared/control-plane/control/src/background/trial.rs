@@ -10,8 +10,7 @@ use plangate_findings::{PolicyChecksRecord, RuleWarnings};
 use plangate_plan::document::PlanDocument;
 use plangate_policy::{CustomRules, Policy, policy_for_trial};
 use plangate_policy_checks::{GuardContext, Installation, PolicyChecks, RuleEngine, providers};
-use plangate_redacted_plan::{FORMAT, RedactedPlan};
-use plangate_secrets::RedactionVersion;
+use plangate_redacted_plan::RedactedPlan;
 
 use crate::context::StepContext;
 use crate::documents::pinned_policy;
@@ -34,7 +33,7 @@ pub async fn try_policy(
     let StepContext { store, objects, .. } = *context;
     let record = RunRow::load(store, run).await?.run;
     let not_judged = |why| Ok(TrialAnswer::not_judged(run.clone(), why));
-    let (Some(plan), Some(pinned), Some(projected)) = (&record.plan, &record.pinned, &record.projection) else {
+    let (Some(plan), Some(pinned), Some(_)) = (&record.plan, &record.pinned, &record.projection) else {
         return not_judged(NotJudged::NoPlan);
     };
     // `read_document` would report a missing document as an error.
@@ -57,11 +56,8 @@ pub async fn try_policy(
         prices: crate::prices::load(context).await?,
         ..guard_context(pinned)
     };
-    let format = if projected.format_1.is_some() { FORMAT } else { 1 };
     let judge = |policy: &Policy| -> Result<PolicyChecksRecord, NotJudged> {
-        let projection = redactions(pinned, policy)
-            .ok()
-            .map(|hidden| RedactedPlan::with_rules(RedactionVersion::NEWEST, format, &document, &hidden));
+        let projection = redactions(pinned, policy).ok().map(|hidden| RedactedPlan::from_plan(&document, &hidden));
         if projection.as_ref().is_some_and(|projection| projection.hides_instance_keys()) {
             return Err(NotJudged::HiddenAddress);
         }

@@ -1,12 +1,10 @@
 //! The work orders for the runner, which `prepare` and `authorize` write.
 
-use plangate_api::{Release, Shapes};
 use plangate_base::digest::Digest;
 use plangate_base::outputs::{Offer, Offered, Outputs};
 use plangate_base::time::Timestamp;
 use plangate_base::types::Phase;
-use plangate_records::protocol::order::{OrderAudience, OrderSchema, Roles, Sealed, Source, WorkOrder};
-use plangate_records::protocol::receipt::NEW_IMAGE;
+use plangate_records::protocol::order::{OrderAudience, OrderSchema, RELEASE, Roles, Sealed, Source, WorkOrder};
 use plangate_records::run::{PinnedWorkspace, Run};
 use plangate_records::settings::workspace::WorkspaceSpec;
 use serde::Serialize;
@@ -100,6 +98,7 @@ fn without_outputs(
     WorkOrder {
         schema: OrderSchema::V1,
         audience: OrderAudience::Runner,
+        release: Some(RELEASE.to_owned()),
         run: run.id.clone(),
         workspace: run.workspace.clone(),
         kind: run.kind,
@@ -132,19 +131,6 @@ fn without_outputs(
         sealed: Sealed { bucket: spec.sealed_bucket.clone(), key_arn: spec.sealed_key.clone() },
         approved: None,
     }
-}
-
-/// What the plan order of a run has that an older runner refuses, as advice. Such a runner ends without a receipt.
-pub(crate) fn needs_newer_runner(run: &Run) -> Option<String> {
-    let order = without_outputs(run, run.pinned.as_ref()?, Phase::Plan, run.updated_at, run.updated_at);
-    let mut order = serde_json::to_value(order).ok()?;
-    Shapes::back_to(Release::V0_1).find_map(|shapes| {
-        let unknown = shapes.fit_document("work-order", &mut order).into_iter().next()?;
-        let release = shapes.release();
-        Some(format!(
-            "a runner image of release {release} is too old for the {unknown} of this run: if this installation still uses such an image, {NEW_IMAGE}"
-        ))
-    })
 }
 
 /// The bytes of an order, whose digest is recorded.

@@ -10,14 +10,13 @@ use plangate_records::protocol::receipt::{
     Applied, ApplyResult, Claim, ClaimHolder, ClaimSchema, PhaseFailure, RECEIPT_LIMIT, Receipt,
 };
 use plangate_records::run::lifecycle::Status;
-use plangate_records::run::{Actor, CancelRecord, Run, failure};
+use plangate_records::run::{Actor, Run, failure};
 
 use crate::approvals::candidates::shortage;
 use crate::context::StepContext;
 use crate::error::Error;
 use crate::ports::objects::{Objects, PutOutcome, claim_key, receipt_key, result_key};
 use crate::ports::tasks::{TaskState, Tasks};
-use crate::runs::orders::needs_newer_runner;
 use crate::runs::receipts::{is_log_of, verify_receipt};
 use crate::runs::task_ahead;
 use crate::runs::terminate::{TerminatedRun, Termination, terminate};
@@ -62,7 +61,7 @@ pub async fn conclude(
                 Termination::failed(failure, actor.clone())
             }
             status => match &row.run.cancel {
-                Some(cancel) => canceled(cancel),
+                Some(cancel) => Termination::canceled(cancel),
                 None if caught == Some(Error::NoApprover.name()) => {
                     Termination::failed(shortage(&row.run), actor.clone())
                 }
@@ -92,10 +91,6 @@ fn failed_execution(status: Status, caught: Option<&str>) -> PhaseFailure {
     }
 }
 
-fn canceled(cancel: &CancelRecord) -> Termination {
-    Termination { note: cancel.reason.clone(), ..Termination::new(Status::Canceled, cancel.by.clone()) }
-}
-
 /// Why ECS refused or stopped the task of a phase, if it did.
 async fn reason_of_ecs(tasks: &dyn Tasks, run: &Run, phase: Phase) -> Option<String> {
     let Some(refusal) = &run.waits_for_capacity else {
@@ -108,17 +103,14 @@ async fn reason_of_ecs(tasks: &dyn Tasks, run: &Run, phase: Phase) -> Option<Str
 /// How a run ends whose plan was never recorded. Its task has stopped.
 async fn failed_plan(tasks: &dyn Tasks, run: &Run, caught: Option<&str>, actor: &Actor) -> Termination {
     if let Some(cancel) = &run.cancel {
-        return canceled(cancel);
+        return Termination::canceled(cancel);
     }
     if caught.is_some_and(|name| name != "States.Timeout")
         && let Some(detail) = reason_of_ecs(tasks, run, Phase::Plan).await
     {
         return Termination::failed(failure(FailureReason::PlanTaskFailed, detail), actor.clone());
     }
-    let task_failed = |detail: &str| {
-        let advice = needs_newer_runner(run).map_or_else(String::new, |advice| format!("; {advice}"));
-        failure(FailureReason::PlanTaskFailed, format!("{detail}{advice}"))
-    };
+    let task_failed = |detail: &str| failure(FailureReason::PlanTaskFailed, detail);
     let failure = match caught {
         Some("NoReceipt") => task_failed("the plan task exited without reporting a result"),
         Some("States.Timeout") => failure(FailureReason::PlanTimedOut, "the plan task exceeded its time limit"),

@@ -88,7 +88,7 @@ fn plan_of(
     let receipt = Receipt::parse_untrusted(&object.bytes)
         .map_err(|error| failure(FailureReason::ReceiptInvalid, error.to_string()))?;
     let (receipt, planned) = verify_plan(run, receipt)?;
-    let spec = run.pinned.as_ref().map(|pinned| &pinned.spec);
+    let spec = run.pinned.as_ref().map(|pinned| &*pinned.spec);
     let mut expiry = spec.map_or(0, |spec| spec.plan_expiry_seconds.min(longest_expiry));
     if run.holds_lock() && spec.is_some_and(WorkspaceSpec::applies_on_merge) {
         expiry = expiry.min(MAX_LOCKED_SECONDS);
@@ -149,7 +149,7 @@ fn verify_plan(run: &Run, receipt: Receipt) -> Result<(Receipt, Planned), PhaseF
     let invalid = |problem: &str| failure(FailureReason::ReceiptInvalid, problem);
     verify_receipt(run, Phase::Plan, run.plan_order, &receipt).map_err(invalid)?;
     if let Some(failure) = receipt.failure {
-        return Err(failure.explained());
+        return Err(failure);
     }
     let planned =
         receipt.planned.clone().ok_or_else(|| invalid("the runner's receipt reports neither a plan nor a failure"))?;

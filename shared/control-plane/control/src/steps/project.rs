@@ -3,7 +3,7 @@
 
 use plangate_base::digest::Digest;
 use plangate_base::ids::RunId;
-use plangate_base::types::{FormerRedactedPlan, Kind, PlanExit, RedactedPlanRecord, StoredObject};
+use plangate_base::types::{Kind, PlanExit, RedactedPlanRecord, StoredObject};
 use plangate_findings::PolicyChecksRecord;
 use plangate_overview::redaction_notes;
 use plangate_plan::document::{DocumentError, PlanDocument, PlanOutcome};
@@ -17,15 +17,13 @@ use plangate_records::protocol::keys::planned_uses_key;
 use plangate_records::protocol::receipt::PhaseFailure;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{Actor, PinnedWorkspace, PlanRecord, Run, failure};
-use plangate_records::settings::reviewer::ReviewerBinding;
-use plangate_records::settings::workspace::WorkspaceSpec;
 use plangate_redacted_plan::{FORMAT, PlanDifference, RedactedPlan, RedactedPlanView};
-use plangate_secrets::{RedactionNote, RedactionPolicy, RedactionVersion, SecretCause};
+use plangate_secrets::{RedactionNote, RedactionPolicy};
 
 use crate::context::StepContext;
 use crate::documents::pinned_policy;
 use crate::error::Error;
-use crate::ports::objects::{ObjectError, Objects, former_projection_key, projection_key, put_same, read_to_compare};
+use crate::ports::objects::{ObjectError, Objects, projection_key, put_same, read_to_compare};
 use crate::ports::store::Store;
 use crate::runs::terminate::{Termination, terminate};
 use crate::table::prefetch::PrefetchedStore;
@@ -42,10 +40,6 @@ pub const DOCUMENT_LIMIT: u64 = 256 * 1024 * 1024;
 /// The record of a run is written many times, so it explains only this many redacted changes.
 const MAX_REDACTION_NOTES: usize = 10;
 
-const RUNNER_TOO_OLD: &str = "the runner image is too old: it cannot confirm this change with the redaction rules and the rule sets of \
-     release 0.7; propose again, and if this recurs, ask an administrator to deploy the image of 0.7 (parameter \
-     RunnerImage)";
-
 /// The result of this step.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Projected {
@@ -58,8 +52,8 @@ pub enum Projected {
 /// What the plan document has become.
 enum Rendered {
     NoChanges(Box<PlanSetup>),
-    /// The projection, the newest rules that the runner of the plan knows, and the reasons for its redactions.
-    Projection(Box<RedactedPlanRecord>, RedactionVersion, Vec<RedactionNote>),
+    /// The projection and the reasons for its redactions.
+    Projection(Box<RedactedPlanRecord>, Vec<RedactionNote>),
     /// There is no projection. If the document was readable, the guardrails record why.
     Failed(PhaseFailure, Option<Box<PolicyChecksRecord>>),
 }
@@ -117,13 +111,11 @@ pub async fn project(context: &StepContext<'_>, run: &RunId) -> Result<Projected
             (status, _) => return Err(Error::not_ready(status)),
         }
         match &rendered {
-            Rendered::Projection(record, rules, notes) => {
+            Rendered::Projection(record, notes) => {
                 row.run.redactions.clone_from(notes);
                 let StoredObject { digest, bytes, .. } = record.object;
                 row.run.projection = Some(RedactedPlanRecord::clone(record));
-                // Both came with release 0.4, and a run has one image for both phases.
-                let runner_polls = *rules >= RedactionVersion::V4;
-                row.run.interruptible = runner_polls && row.run.kind == Kind::Applicable;
+                row.run.interruptible = row.run.kind == Kind::Applicable;
                 if makes_current {
                     row.run.provenance.get_or_insert_default().makes_current = true;
                 }
@@ -134,8 +126,8 @@ pub async fn project(context: &StepContext<'_>, run: &RunId) -> Result<Projected
                     renewal.difference.clone_from(&from_expired);
                 }
                 row.run.updated_at = now;
-                let format_1 = record.format_1.as_ref().map(|former| former.object.digest);
-                let event = EventKind::PlanProjected { projection: digest, bytes, counts: record.counts, format_1 };
+                let event =
+                    EventKind::PlanProjected { projection: digest, bytes, counts: record.counts, format_1: None };
                 let writes = row.put_with_event(&store, now, &actor, event).await?;
                 Ok(Attempt::Write(writes, Some(Projected::Changes)))
             }
@@ -268,10 +260,7 @@ async fn render(
 ) -> Result<Rendered, Error> {
     let plan = run.plan.as_ref().ok_or(Error::NotReady { status: run.status })?;
     let withhold = redactions(pinned, policy)?;
-    let explains = true;
     let lists_uses = pinned.spec.beside.is_some() && run.options.is_default();
-    let names_remote_outputs = true;
-    let format = FORMAT;
     let bytes = match read_document(objects, run, plan).await? {
         StoredDocument::Intact(bytes) => bytes,
         StoredDocument::Replaced(failure) => return Ok(Rendered::Failed(failure, None)),
@@ -282,9 +271,7 @@ async fn render(
             rows::write("the uses of a plan", &shared_objects::planned_uses(document, &withhold, run.account()))?;
         objects.put_new(&planned_uses_key(&run.workspace, &run.id), uses.into_bytes()).await?;
     }
-    let rules =
-        parsed.as_ref().map_or(RedactionVersion::V1, |document| RedactedPlan::rules_of_runner(format, document));
-    let projection = match parsed
+    let (projection, document) = match parsed
         .as_ref()
         .map_err(Clone::clone)
         .and_then(|document| Ok((document.outcome(plan.exit_code)?, document)))
@@ -293,17 +280,7 @@ async fn render(
         Ok((PlanOutcome::NoChanges, document)) if !run.makes_current() => {
             return Ok(Rendered::NoChanges(Box::new(document.setup().cloned().unwrap_or_default())));
         }
-        // No runner confirms the digest of a run that is never applied.
-        Ok((_, document)) if run.kind == Kind::PlanOnly => {
-            RedactedPlan::with_rules(RedactionVersion::NEWEST, format, document, &withhold)
-        }
-        Ok(_) if needs_newer_runner(&pinned.spec, rules) => {
-            return Ok(Rendered::Failed(failure(FailureReason::PlanTaskFailed, RUNNER_TOO_OLD), None));
-        }
-        Ok((_, document)) => match RedactedPlan::for_runner(format, document, &withhold) {
-            Some(projection) => projection,
-            None => return Ok(Rendered::Failed(failure(FailureReason::PlanTaskFailed, RUNNER_TOO_OLD), None)),
-        },
+        Ok((_, document)) => (RedactedPlan::from_plan(document, &withhold), document),
         Err(error) => {
             let outcome: Outcome = PolicyChecks::evaluate(Err(&error), None, policy, &guard_context(pinned));
             let guardrails = outcome.record(pinned.policy, None);
@@ -311,31 +288,14 @@ async fn render(
             return Ok(Rendered::Failed(failure, Some(Box::new(guardrails))));
         }
     };
-    let view = RedactedPlanView::parse(projection.bytes())
+    // Nobody could review a plan that cannot be read back.
+    RedactedPlanView::parse(projection.bytes())
         .map_err(|error| Error::RecordInvalid { what: "a redacted plan", error: error.to_string() })?;
-    let mut notes = match &parsed {
-        Ok(document) if explains => redaction_notes(&projection, document, &withhold, MAX_REDACTION_NOTES),
-        _ => Vec::new(),
-    };
-    for note in notes.iter_mut().filter(|note| note.reason.cause == SecretCause::RemoteOutput && !names_remote_outputs)
-    {
-        note.reason.cause = SecretCause::Computed;
-    }
-    let format_1 = match view.format {
-        1 => None,
-        _ => {
-            let key = former_projection_key(&run.workspace, &run.id);
-            let object = store_projection(objects, run, key, &view.to_format_1()).await?;
-            Some(FormerRedactedPlan { object, whole: !view.exceeds_format_1() })
-        }
-    };
-    let key = projection_key(&run.workspace, &run.id);
-    let object = store_projection(objects, run, key, projection.bytes()).await?;
-    Ok(Rendered::Projection(
-        Box::new(RedactedPlanRecord { object, counts: projection.counts(), format_1 }),
-        rules,
-        notes,
-    ))
+    let notes = redaction_notes(&projection, document, &withhold, MAX_REDACTION_NOTES);
+
+    let object = store_projection(objects, run, projection.bytes()).await?;
+    let record = RedactedPlanRecord { object, counts: projection.counts(), format: Some(FORMAT), format_1: None };
+    Ok(Rendered::Projection(Box::new(record), notes))
 }
 
 /// What the policy and the workspace add to the marks of a plan.
@@ -347,12 +307,8 @@ pub(crate) fn redactions(pinned: &PinnedWorkspace, policy: &Policy) -> Result<Re
 }
 
 /// Stores a projection, unless an earlier attempt has stored the same one.
-async fn store_projection(
-    objects: &dyn Objects,
-    run: &Run,
-    key: String,
-    projection: &[u8],
-) -> Result<StoredObject, Error> {
+async fn store_projection(objects: &dyn Objects, run: &Run, projection: &[u8]) -> Result<StoredObject, Error> {
+    let key = projection_key(&run.workspace, &run.id);
     if !put_same(objects, &key, projection).await? {
         let error = "the bucket has a different redacted plan under its key".to_owned();
         return Err(Error::RecordInvalid { what: "a redacted plan", error });
@@ -422,10 +378,4 @@ const fn reason_of(error: &DocumentError) -> FailureReason {
         DocumentError::Errored => FailureReason::PlanErrored,
         DocumentError::Inconsistent => FailureReason::PlanInconsistent,
     }
-}
-
-/// Before rules 4, a projection does not show which unknown values the configuration sets. `everyday` would take them all for unset.
-fn needs_newer_runner(spec: &WorkspaceSpec, rules: RedactionVersion) -> bool {
-    let has_sets = matches!(&spec.reviewer, ReviewerBinding::Rules { sets, .. } if !sets.is_empty());
-    has_sets && rules < RedactionVersion::V4
 }

@@ -12,6 +12,7 @@ use plangate_records::run::{Choice, Run};
 use plangate_records::settings::DocumentKind;
 use serde_json::json;
 
+use super::reviews::review::put;
 use super::world::{CREATES, Faults, World, at};
 use crate::actions::interrupt::interrupt;
 use crate::background::sweep::sweep_one;
@@ -22,18 +23,14 @@ use crate::workspaces::stops::Stops;
 
 const WHY: &str = "it deletes the wrong queue";
 
-/// A run that is being applied by a runner with these rules of the projection.
-async fn applying_with(rules: u32) -> (World, RunId) {
+/// A run that is being applied.
+async fn applying() -> (World, RunId) {
     let world = World::new().await;
     let run = world.propose(Kind::Applicable, 1).await;
-    world.plans_to_approval(&run, &CREATES.replace(r#""projection":2"#, &format!(r#""projection":{rules}"#))).await;
+    world.plans_to_approval(&run, CREATES).await;
     world.decide("bob", &run, Choice::Approve, at(7)).await.unwrap();
     world.authorize(&run, at(7)).await.unwrap();
     (world, run)
-}
-
-async fn applying() -> (World, RunId) {
-    applying_with(4).await
 }
 
 async fn asks(world: &World, who: &str, run: &RunId, reason: &str) -> Result<Run, Error> {
@@ -110,13 +107,6 @@ async fn a_run_whose_apply_is_not_ordered_yet_is_canceled() {
     world.decide("bob", &run, Choice::Approve, at(7)).await.unwrap();
     assert_eq!(asks(&world, "bob", &run, WHY).await.unwrap().status, Status::Canceled);
     assert!(world.authorize(&run, at(8)).await.is_err());
-}
-
-#[tokio::test]
-async fn an_older_runner_is_refused_and_nothing_is_recorded() {
-    let (world, run) = applying_with(3).await;
-    assert_eq!(refusal(asks(&world, "bob", &run, WHY).await), ErrorCode::NotInterruptible);
-    assert!(!reaches_runner(&world, &run).await && requests(&world, &run).await.is_empty());
 }
 
 #[tokio::test]

@@ -90,7 +90,7 @@ async fn the_rules_for_the_approval_of_an_apply_hold() {
 }
 
 #[tokio::test]
-async fn the_projection_has_the_id_and_the_warning_and_its_format_1_cannot_be_approved() {
+async fn the_projection_has_the_id_and_the_warning_and_no_format_1() {
     let world = World::new().await;
     let run = waiting(&world).await;
     let stored = Objects::get(&world, &projection_key(&world.workspace, &run), None, 1024).await.unwrap().unwrap();
@@ -99,11 +99,7 @@ async fn the_projection_has_the_id_and_the_warning_and_its_format_1_cannot_be_ap
     assert!(overview.notes[0].contains("plangate cannot tell whether the process that holds it is still running"));
     assert_eq!(overview.summary, "Plan: 1 state lock to remove.");
     assert_eq!(overview.tally(Tense::Done), "1 state lock removed");
-    let former = world.run(&run).await.projection.unwrap().in_format_1().digest;
-    assert_eq!(
-        refusal(world.decide_on("bob", &run, Choice::Approve, former, at(7)).await),
-        ErrorCode::ProjectionMismatch
-    );
+    assert!(RedactedPlanView::parse(&stored.bytes).unwrap().to_format_1().is_err());
 }
 
 #[tokio::test]

@@ -38,7 +38,7 @@ async fn judged(world: &World, engine: &Engine) -> Run {
     let run = world.propose(Kind::Applicable, 1).await;
     world.admit(&run).await.unwrap();
     world.prepare(&run).await.unwrap();
-    world.runner_plans(&run, &CREATES.replace(r#""projection":2}"#, r#""projection":4}"#), PlanExit::Changes);
+    world.runner_plans(&run, CREATES, PlanExit::Changes);
     world.intake(&run).await.unwrap();
     world.project(&run).await.unwrap();
     guard(&world.context(at(6)), engine, &installation(), &run).await.unwrap();
@@ -46,7 +46,7 @@ async fn judged(world: &World, engine: &Engine) -> Run {
 }
 
 #[tokio::test]
-async fn verdicts_are_stored_from_format_6_and_change_no_eligibility() {
+async fn verdicts_are_stored_and_change_no_eligibility() {
     for (fails, expected) in [(false, Some((1, 0))), (true, Some((0, 1)))] {
         let run = judged(&World::new().await, &Engine { fails, ..Engine::default() }).await;
 
@@ -62,7 +62,7 @@ async fn a_run_uses_the_sets_of_its_workspace_if_it_has_any() {
         (json!({ "binding": "rules" }), NamedSet::ModuleDefaults),
     ] {
         let engine = Engine::default();
-        judged(&World::with(|spec| spec["reviewer"] = reviewer).await, 6, &engine).await;
+        judged(&World::with(|spec| spec["reviewer"] = reviewer).await, &engine).await;
         assert_eq!(engine.programs.into_inner().unwrap(), ReviewRules::new(&[set], &Default::default()).programs());
     }
 }

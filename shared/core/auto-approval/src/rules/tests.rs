@@ -144,7 +144,10 @@ fn a_document_that_gives_the_former_policy_is_no_change() {
         let reference = json!({ "address": "data.aws_iam_policy_document.d", "attribute": "json" });
         let document = json!({
             "format_version": "1.2",
-            "plangate_references": if is_proven { json!({ "aws_iam_policy.p": { path: reference } }) } else { json!({}) },
+            "plangate_proofs": {
+                "references": if is_proven { json!({ "aws_iam_policy.p": { path: reference } }) } else { json!({}) },
+                "nulls": {},
+            },
             "resource_changes": [
                 { "address": "data.aws_iam_policy_document.d", "type": "aws_iam_policy_document", "change": read },
                 { "address": "aws_iam_policy.p", "type": "aws_iam_policy", "change": update },

@@ -14,8 +14,6 @@ pub const ORIGIN_SECTION: &str = "plangate_plan";
 /// The content of the section.
 #[derive(Clone, PartialEq, Serialize)]
 pub struct PlanOrigin {
-    /// The newest version of the projection's rules that the runner knows.
-    pub projection: u32,
     /// The options of the plan.
     #[serde(skip_serializing_if = "PlanOptions::is_default")]
     pub options: PlanOptions,
@@ -30,7 +28,8 @@ pub struct PlanOrigin {
 /// The section as it is read: values stay as they are in the document.
 #[derive(Clone, Default)]
 pub struct ReadOrigin<'a> {
-    pub projection: u32,
+    /// Whether a runner before release 0.3 has stored the document. Those also recorded values that reach a provider.
+    pub may_have_provider_inputs: bool,
     pub options: PlanOptions,
     pub variables: Vec<Variable<'a>>,
     pub copies: Option<Value<'a>>,
@@ -51,9 +50,11 @@ impl<'a> ReadOrigin<'a> {
         let mut origin = Self::default();
         reader.object(|r, key| {
             match key.as_ref() {
+                // Only in the stored documents of releases before 0.9.
                 "projection" => {
-                    origin.projection =
+                    let version: u32 =
                         r.number()?.parse().map_err(|_| r.error("a format version that is not a number"))?;
+                    origin.may_have_provider_inputs = version < 3;
                 }
                 "options" => origin.options = r.typed("unknown plan options")?,
                 "copies" => origin.copies = Some(Value::read(r)?),

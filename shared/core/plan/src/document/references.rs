@@ -6,8 +6,6 @@ use serde::{Deserialize, Serialize};
 
 /// The section with the [`Proofs`].
 pub const PROOFS_SECTION: &str = "plangate_proofs";
-/// The section with the [`SoleReferences`] that rules 4 of the projection read.
-pub const REFERENCES_SECTION: &str = "plangate_references";
 
 /// An attribute of a resource of the same plan.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

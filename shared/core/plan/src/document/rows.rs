@@ -203,7 +203,7 @@ pub struct RowChange<'r, 'a> {
     pub after_unknown: &'r Mask<'a>,
 }
 
-/// One entry of `output_changes`. Only format 2 of a projection has the previous value.
+/// One entry of `output_changes`.
 #[derive(Clone)]
 pub struct OutputRow<'a> {
     pub name: Cow<'a, str>,

@@ -106,24 +106,6 @@ impl<'a> Sources<'a> {
         declared.filter(|(_, one)| one.field("sensitive") == Some(&Value::Bool(true))).map(|(name, _)| name).collect()
     }
 
-    /// The names of those to which provider blocks refer. `None` if any variable may reach one, because a plan document does
-    /// not say what a local value is made of.
-    pub fn variables_of_providers(&self) -> Option<BTreeSet<String>> {
-        fn add(value: &Value<'_>, is_root: bool, names: &mut BTreeSet<String>) -> Option<()> {
-            for reference in value.field("references").map(Value::elements).unwrap_or_default() {
-                let name = reference.text()?.strip_prefix("var.").filter(|_| is_root)?;
-                names.extend(name.split(['.', '[']).next().map(str::to_owned));
-            }
-            let mut parts = value.elements().iter().chain(value.fields().iter().map(|(_, field)| field));
-            parts.try_for_each(|part| add(part, is_root, names))
-        }
-        let mut names = BTreeSet::new();
-        for (_, provider) in entries(self.configuration, &["provider_config"]) {
-            add(&provider, provider.field("module_address").is_none(), &mut names)?;
-        }
-        Some(names)
-    }
-
     /// The names of those that are passed to a sensitive variable of a module, at any depth.
     pub fn variables_of_sensitive_inputs(&self) -> BTreeSet<String> {
         passed_to_sensitive(&entries(self.configuration, &["root_module", "module_calls"]))

@@ -52,7 +52,7 @@ fn revert(drift: &Resource<'_>, planned: &Resource<'_>) -> Option<Description> {
     let [former, found] = sides::of_projection(drift);
     let kept = planned.attributes.iter().filter(|one| one.keeps_value());
     let kept = BTreeSet::from_iter(kept.map(|one| one.path.as_str()));
-    // Before rules 7, drift has every redacted attribute.
+    // In the stored plans of releases before 0.7, drift has every redacted attribute.
     let drifted = drift.attributes.iter().filter(|one| !one.keeps_value()).map(|one| one.path.as_str());
     let paths = Vec::from_iter(drifted.filter(|path| !kept.contains(path)));
     let repeats_tag = |path: &str| {

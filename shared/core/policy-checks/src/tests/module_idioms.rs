@@ -106,7 +106,10 @@ fn only_a_permission_that_is_proven_to_follow_its_function_s_version_is_no_wider
     let is_wider = |setting: bool, old: &str, principal: &str, attribute: &str| {
         let plan = json!({
             "format_version": "1.2",
-            "plangate_references": { "aws_lambda_permission.a": { "qualifier": { "address": "aws_lambda_function.a", "attribute": attribute } } },
+            "plangate_proofs": {
+                "references": { "aws_lambda_permission.a": { "qualifier": { "address": "aws_lambda_function.a", "attribute": attribute } } },
+                "nulls": {},
+            },
             "resource_changes": [
                 { "address": "aws_lambda_function.a", "type": "aws_lambda_function", "change": {
                     "actions": ["update"], "before": { "function_name": "a", "version": "7" }, "after": { "function_name": "a" }, "after_unknown": { "version": true },

@@ -1,7 +1,6 @@
 //! What all proofs about one plan share.
 
 mod module_instance;
-mod rules_4;
 mod terms;
 mod variables;
 
@@ -44,19 +43,17 @@ pub(super) struct Prover<'m> {
     pub(super) unknown_attributes: BTreeSet<(&'m str, &'m str)>,
     /// The constants of the evaluated expressions. A proof shows no other text, because it could come from a variable.
     pub(super) literals: RefCell<BTreeSet<String>>,
-    pub(super) is_by_rules_4: bool,
     pub(super) depth: Cell<usize>,
     symbols: RefCell<Vec<Meaning>>,
     values: RefCell<BTreeMap<(Calls, String), AbstractValue>>,
 }
 
 impl<'m> Prover<'m> {
-    /// Without `secret_variables`, it proves by rules 4, which read no variable.
     pub(super) fn new(
         modules: &'m Modules,
         document: &'m PlanDocument<'_>,
         is_settled: IsSettled<'m>,
-        secret_variables: Option<&[String]>,
+        secret_variables: &[String],
     ) -> Self {
         let rows =
             document.planned().rows.iter().filter(|row| !matches!(row.actions, Actions::Delete | Actions::Forget));
@@ -66,10 +63,9 @@ impl<'m> Prover<'m> {
             modules,
             listed: ListedReferences::of(document),
             steadiness: RefCell::new(Steadiness::of(modules, is_settled)),
-            root_values: secret_variables.map(|secrets| public_root_values(document, secrets)).unwrap_or_default(),
+            root_values: public_root_values(document, secret_variables),
             unknown_attributes: unknown.collect(),
             literals: RefCell::default(),
-            is_by_rules_4: secret_variables.is_none(),
             depth: Cell::new(0),
             symbols: RefCell::default(),
             values: RefCell::default(),

@@ -47,7 +47,7 @@ pub struct Announcement {
     pub after: Status,
     /// The time of the change.
     pub at: Timestamp,
-    /// The digest of the redacted plan in format 1, if there is one yet.
+    /// The digest of the redacted plan, if there is one yet.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub projection: Option<Digest>,
     /// The number of changes in the redacted plan.
@@ -133,8 +133,8 @@ impl<'a> Announcer<'a> {
             EventKind::RunQueued { .. } => Status::Queued,
             EventKind::RunAdmitted { .. } => Status::Planning,
             EventKind::PlanReceived { .. } => Status::Evaluating,
-            EventKind::PlanProjected { projection, counts, format_1, .. } => {
-                (self.projection, self.counts) = (Some(format_1.unwrap_or(*projection)), Some(*counts));
+            EventKind::PlanProjected { projection, counts, .. } => {
+                (self.projection, self.counts) = (Some(*projection), Some(*counts));
                 return None;
             }
             EventKind::GuardrailsEvaluated { outcome, .. } if self.is_to_be_reviewed(outcome) => Status::Reviewing,

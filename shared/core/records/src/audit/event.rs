@@ -144,7 +144,7 @@ pub enum EventKind {
         bytes: u64,
         /// The number of changes.
         counts: Counts,
-        /// The digest of the same redacted plan in format 1, if that is another one.
+        /// The digest of the copy in format 1 that releases before 0.9 stored. Their approvals can name it.
         #[serde(skip_serializing_if = "Option::is_none", default)]
         format_1: Option<Digest>,
     },

@@ -7,7 +7,7 @@
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::types::Phase;
 
-/// What such a task has in the place of its phase. Older runners refuse it, and so cannot take an order without the handover.
+/// What such a task has in the place of its phase.
 pub const AHEAD: &str = "ahead";
 
 /// The handover if the waiting task has taken the order.

@@ -103,7 +103,7 @@ pub fn projection_key(workspace: &WorkspaceId, run: &RunId) -> String {
     format!("projections/{workspace}/{run}.json")
 }
 
-/// The key of the projection in format 1, if the projection has another format.
+/// The key of the copy in format 1 that releases before 0.9 stored. Their approvals can name it.
 pub fn former_projection_key(workspace: &WorkspaceId, run: &RunId) -> String {
     format!("projections/{workspace}/{run}.v1.json")
 }

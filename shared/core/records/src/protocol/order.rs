@@ -26,6 +26,9 @@ use crate::state::StateIdentity;
 /// The maximum size of an order, in bytes.
 pub const ORDER_LIMIT: usize = SOURCES_LIMIT + 1024 * 1024;
 
+/// The release that this program writes into work orders, and the only one whose orders its runner executes.
+pub const RELEASE: &str = concat!(env!("CARGO_PKG_VERSION_MAJOR"), ".", env!("CARGO_PKG_VERSION_MINOR"));
+
 schema_tag!(pub OrderSchema = "plangate.work-order.v1");
 
 /// The intended reader of an order.
@@ -70,6 +73,10 @@ pub struct WorkOrder {
     pub schema: OrderSchema,
     /// Always `plangate-runner`.
     pub audience: OrderAudience,
+    /// The release of the control plane, such as `0.9`. A runner of another release refuses the work order. Absent in the
+    /// stored work orders of releases before 0.9.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub release: Option<String>,
     /// The run.
     pub run: RunId,
     /// The workspace.
@@ -184,7 +191,7 @@ pub struct ApprovedPlan {
     pub projection: Digest,
     /// The redaction rules of that redacted plan. They are needed to create the same redacted plan again.
     pub withhold: Vec<RedactionRule>,
-    /// The values that the policy declares public. Absent for runners before release 0.3.
+    /// The values that the policy declares public.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub public_values: Vec<String>,
     /// The dependency lock file.

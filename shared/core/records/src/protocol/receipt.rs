@@ -91,9 +91,6 @@ pub struct PhaseFailure {
     pub progress: Option<ProgressCounts>,
 }
 
-/// What to do about a runner's image that is too old.
-pub const NEW_IMAGE: &str = "an administrator has to run `plangate-install`; then propose again";
-
 /// Turns `resource "terraform_data" "a"` into `terraform_data.a`. The engine names a block where it has no address.
 fn block_as_address(text: &str) -> String {
     match Vec::from_iter(text.splitn(5, '"')).as_slice() {
@@ -149,19 +146,6 @@ impl PhaseFailure {
     pub fn error_file(&self) -> Option<&str> {
         // Before format 6, runners record it only in this sentence.
         self.file.as_deref().or_else(|| Some(self.detail.split_once(": error in ")?.1.split_once(" line ")?.0))
-    }
-
-    /// Names the real cause if a runner of release 0.1 has refused a link that the command line adds to the bundle.
-    #[must_use]
-    pub fn explained(mut self) -> Self {
-        if self.reason == FailureReason::BundleRefused
-            && self.detail.contains("`.terraform/planned` may not be in a bundle")
-        {
-            self.detail = format!(
-                "the runner image of release 0.1 is too old for files outside the proposed directory: {NEW_IMAGE}"
-            );
-        }
-        self
     }
 }
 

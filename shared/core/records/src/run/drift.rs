@@ -1,6 +1,6 @@
 //! Drift: the changes that a new apply of the last applied configuration would make (`R55`).
 //!
-//! A finding is identified by the digest of its projection in format 1, so an unchanged finding is reported once.
+//! A finding is identified by the digest of its redacted plan, so an unchanged finding is reported once.
 
 use plangate_base::digest::Digest;
 use plangate_base::ids::{RunId, WorkspaceId};
@@ -138,12 +138,12 @@ impl Drift {
         let (finding, word) = match (found, standing) {
             (None, None) => (None, DriftStatus::Nothing),
             (None, Some(old)) => (None, DriftStatus::Gone { previous: old.projection }),
-            (Some(new), Some(old)) if new.in_format_1().digest == old.projection => {
+            (Some(new), Some(old)) if new.object.digest == old.projection => {
                 (Some(old.clone()), DriftStatus::Standing { first: old.run.clone() })
             }
             (Some(new), old) => {
                 let finding =
-                    Finding { projection: new.in_format_1().digest, counts: new.counts, run: run.clone(), since: now };
+                    Finding { projection: new.object.digest, counts: new.counts, run: run.clone(), since: now };
                 (Some(finding), DriftStatus::Found { previous: old.map(|old| old.projection) })
             }
         };
@@ -188,7 +188,12 @@ mod tests {
             digest: Digest::of(bytes),
             bytes: bytes.len() as u64,
         };
-        RedactedPlanRecord { object, counts: Counts { update: 1, ..Counts::default() }, format_1: None }
+        RedactedPlanRecord {
+            object,
+            counts: Counts { update: 1, ..Counts::default() },
+            format: Some(2),
+            format_1: None,
+        }
     }
 
     #[test]

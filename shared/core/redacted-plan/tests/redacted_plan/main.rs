@@ -1,4 +1,4 @@
-//! The projection against planted secrets, real plans and the digests of earlier releases.
+//! The projection against planted secrets and real plans.
 
 #![allow(
     clippy::unwrap_used,
@@ -11,7 +11,6 @@
 
 mod echoes;
 mod masking;
-mod older_rules;
 mod partial;
 mod planted;
 mod readable_copies;

@@ -5,7 +5,7 @@ mod plans;
 use plangate_base::types::RedactionRule;
 use plangate_plan::document::PlanDocument;
 use plangate_redacted_plan::RedactedPlan;
-use plangate_secrets::{RedactionPolicy, RedactionVersion, SecretInputs, SecretSearch, SensitiveText, find_secrets};
+use plangate_secrets::{RedactionPolicy, SecretInputs, SecretSearch, SensitiveText, find_secrets};
 use serde_json::{Value, json};
 
 use plans::*;
@@ -107,38 +107,6 @@ fn parts_of_a_secret_are_hidden_alone_but_not_names_and_actions() {
     ] {
         assert_eq!(shows(&plan(marked, "a", part), part), is_shown, "{part}");
     }
-}
-
-#[test]
-fn an_older_runner_keeps_its_digest_unless_the_newest_rules_hide_more() {
-    let nothing = RedactionPolicy::default();
-    let of = |runner, plan| with_variable(plan, runner, "proposal", "large");
-    let hex = "707572706c652d77696e646f77";
-    for (plan, format, rules) in [
-        (plan(SECRET, "a", SECRET), 2, Some(RedactionVersion::V1)),
-        (plan(SECRET, "a", hex), 2, None),
-        (of(2, plan("k7!tue-9x", "a", "k7!tue-9x")), 2, Some(RedactionVersion::V2)),
-        (of(2, plan(ARN, "a", ARN)), 2, Some(RedactionVersion::V2)),
-        (of(2, plan(SECRET, "a", SECRET)), 2, None),
-        (of(2, plan(SECRET, "a", SECRET)), 1, Some(RedactionVersion::V1)),
-        (with_variable(plan("", "a", "m5.large"), 2, "repository", "large"), 2, Some(RedactionVersion::V2)),
-        (with_variable(plan("", "a", "b"), 2, "repository", "eu-west-1"), 2, Some(RedactionVersion::V2)),
-        (with_variable(plan("", "a", "b"), 2, "repository", SECRET), 2, None),
-        (of(3, plan(SECRET, "a", hex)), 2, Some(RedactionVersion::V3)),
-        (of(3, plan(SECRET, "a", hex)), 1, Some(RedactionVersion::V3)),
-    ] {
-        parsed(&plan, |document| {
-            let expected = rules.map(|rules| RedactedPlan::with_rules(rules, format, document, &nothing));
-            assert_eq!(RedactedPlan::for_runner(format, document, &nothing), expected, "{plan}");
-            assert!(expected.is_none_or(|made| RedactedPlan::with_digest(made.digest(), document, &nothing).is_some()));
-            let public = RedactedPlan::for_runner(format, document, &nothing.clone().with_public(&["acme".to_owned()]));
-            assert_eq!(public.is_some(), rules == Some(RedactionVersion::V3));
-        });
-    }
-    let mut first = plan("", "a", SECRET);
-    first["variables"] = json!({"v": {"value": SECRET}});
-    let named = nothing.with_secret_variables(vec!["v".to_owned()]);
-    assert_eq!(parsed(&first, |document| RedactedPlan::for_runner(2, document, &named)), None);
 }
 
 #[test]

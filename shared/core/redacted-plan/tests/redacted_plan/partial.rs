@@ -55,6 +55,6 @@ fn a_secret_key_in_an_address_is_hidden_although_no_row_has_it() {
         let projection = projected(&json!({ option: addresses }), &with_output(true));
         let view = RedactedPlanView::parse(projection.as_bytes()).unwrap();
         assert_eq!(Vec::from_iter(view.plan.options.parts()), ["module.m[\"(sensitive 1)\"]", "a.b[\"plain\"]"]);
-        assert!(view.exceeds_format_1(), "format 1 has no options, so its digest approves nothing");
+        assert!(view.to_format_1().is_err(), "format 1 has no options");
     }
 }

@@ -1,9 +1,9 @@
-//! The unmarked copies that rules 5 leave readable, and the similar ones that stay redacted.
+//! The unmarked copies that stay readable, and the similar ones that stay redacted.
 
 use plangate_base::pattern::Pattern;
 use plangate_plan::document::PlanDocument;
 use plangate_redacted_plan::{RedactedPlan, RedactedPlanView, Shown};
-use plangate_secrets::{RedactionPolicy, RedactionVersion};
+use plangate_secrets::RedactionPolicy;
 use serde_json::{Value, json};
 
 const OWN: &str = "111122223333";
@@ -17,13 +17,9 @@ fn plan(marked: impl Into<Value>, before: Value, after: Value) -> Value {
     ]})
 }
 
-fn redacted_by(rules: RedactionVersion, plan: &Value, policy: &RedactionPolicy) -> Vec<String> {
-    let projection = RedactedPlan::with_rules(
-        rules,
-        2,
-        &PlanDocument::parse_untrusted(plan.to_string().as_bytes()).unwrap(),
-        policy,
-    );
+fn redacted_by(plan: &Value, policy: &RedactionPolicy) -> Vec<String> {
+    let projection =
+        RedactedPlan::from_plan(&PlanDocument::parse_untrusted(plan.to_string().as_bytes()).unwrap(), policy);
     let view = RedactedPlanView::parse(projection.bytes()).unwrap();
     assert_eq!(view.resources[0].attributes[0].after, Some(Shown::Sensitive), "a marked place stays redacted");
 
@@ -32,21 +28,20 @@ fn redacted_by(rules: RedactionVersion, plan: &Value, policy: &RedactionPolicy) 
 }
 
 fn redacted(plan: &Value) -> Vec<String> {
-    redacted_by(RedactionVersion::NEWEST, plan, &RedactionPolicy::default())
+    redacted_by(plan, &RedactionPolicy::default())
 }
 
-/// Checks that `path` is readable, but not by rules 4, and not if the marked value is withheld or a workspace secret.
+/// Checks that `path` is readable, but not if the marked value is withheld or a workspace secret.
 #[track_caller]
 fn assert_relaxed(plan: &Value, path: &str) {
     let path = path.to_owned();
     assert!(!redacted(plan).contains(&path), "{plan}");
-    assert!(redacted_by(RedactionVersion::V4, plan, &RedactionPolicy::default()).contains(&path), "{plan}");
-    assert!(redacted_by(RedactionVersion::NEWEST, plan, &withhold("value")).contains(&path), "{plan}");
+    assert!(redacted_by(plan, &withhold("value")).contains(&path), "{plan}");
 
     let mut with_variable = plan.clone();
     with_variable["variables"] = json!({"secret": plan["resource_changes"][0]["change"]["after"]});
     let policy = RedactionPolicy::default().with_secret_variables(vec!["secret".to_owned()]);
-    assert!(redacted_by(RedactionVersion::NEWEST, &with_variable, &policy).contains(&path), "{plan}");
+    assert!(redacted_by(&with_variable, &policy).contains(&path), "{plan}");
 }
 
 fn withhold(path: &str) -> RedactionPolicy {
@@ -64,7 +59,7 @@ fn the_words_of_the_policy_language_are_not_searched_for() {
     }
 
     let inside_marked = plan(json!({"effect": "Allow"}), json!({}), copy("Allow"));
-    assert_eq!(redacted_by(RedactionVersion::NEWEST, &inside_marked, &withhold("value.effect")), ["policy"]);
+    assert_eq!(redacted_by(&inside_marked, &withhold("value.effect")), ["policy"]);
 }
 
 #[test]
@@ -117,19 +112,6 @@ fn a_runtime_in_a_marked_document_is_readable_only_as_a_runtime() {
 }
 
 #[test]
-fn a_runner_of_release_0_4_still_confirms_its_own_projection() {
-    let mut plan = plan("Allow", json!({}), json!({"effect": "Allow"}));
-    plan["plangate_plan"] = json!({"projection": 4});
-    let json = plan.to_string();
-    let plan = PlanDocument::parse_untrusted(json.as_bytes()).unwrap();
-    let policy = RedactionPolicy::default();
-
-    let frozen = RedactedPlan::with_rules(RedactionVersion::V4, 2, &plan, &policy);
-    assert_eq!(RedactedPlan::for_runner(2, &plan, &policy).as_ref(), Some(&frozen));
-    assert!(RedactedPlan::with_digest(frozen.digest(), &plan, &policy).is_some());
-}
-
-#[test]
 fn the_image_and_the_host_in_marked_json_are_not_searched_for() {
     let image = "registry.example.com/shop:2";
     let host = "orders.c9akciq32.eu-west-1.rds.amazonaws.com";
@@ -140,7 +122,6 @@ fn the_image_and_the_host_in_marked_json_are_not_searched_for() {
         let mut plan = plan(marked.to_string(), json!({}), json!({"copy": name, "other": "walnut7-kettle"}));
         assert_relaxed(&plan, "copy");
         assert_eq!(redacted(&plan), ["other"]);
-        assert_eq!(redacted_by(RedactionVersion::V5, &plan, &RedactionPolicy::default()), ["copy", "other"]);
 
         plan["plangate_former"] = json!({"secrets": [name, marked.to_string()]});
         assert_eq!(redacted(&plan), ["other"], "release 0.5 has recorded the copy");

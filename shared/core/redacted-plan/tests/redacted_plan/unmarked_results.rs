@@ -63,19 +63,6 @@ fn what_the_runner_has_checked_decides() {
     assert_eq!(shown(&plan, &["cluster-blue", "Cobalt-Asp-4462", "80417265", "changed-since"]), ["cluster-blue"]);
 }
 
-#[test]
-fn a_runner_of_0_5_confirms_a_plan_only_if_it_has_given_the_outputs_itself() {
-    for (replaced, is_confirmed) in [(json!([]), false), (json!(["data.terraform_remote_state.a"]), true)] {
-        let mut plan = reading_outputs(json!({"a": "cluster-blue"}));
-        plan["plangate_plan"] = json!({"projection": 5});
-        plan["plangate_setup"] = json!({"replaced_states": replaced});
-
-        let json = plan.to_string();
-        let plan = PlanDocument::parse_untrusted(json.as_bytes()).unwrap();
-        assert_eq!(RedactedPlan::for_runner(2, &plan, &RedactionPolicy::default()).is_some(), is_confirmed);
-    }
-}
-
 const TAGS: [&str; 2] = ["release-2026.10", "release-2026.11"];
 const RENDERED: [&str; 3] = ["quince", "IN THE NOTES", "in-the-manifest"];
 

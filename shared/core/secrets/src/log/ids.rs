@@ -5,7 +5,6 @@ use std::borrow::Cow;
 
 use serde_json::{Map, Value};
 
-use crate::rules::RedactionVersion;
 use crate::search::layers::has_encoding;
 use crate::sources::random::has_generated_id;
 
@@ -23,7 +22,7 @@ pub fn redact_new_id(message: &Map<String, Value>) -> String {
     // Data sources that render a text have its checksum as their id.
     let is_checksum =
         field("hook", "/action") == "read" && id.len() != "111122223333".len() && id.parse::<i64>().is_ok();
-    let is_doubtful = is_checksum || (has_encoding(id, RedactionVersion::NEWEST) && !id.starts_with("arn:"));
+    let is_doubtful = is_checksum || (has_encoding(id) && !id.starts_with("arn:"));
     match text.strip_suffix(&format!("={id}]")).filter(|_| field("type", "") == "apply_complete" && is_doubtful) {
         Some(beginning) => format!("{beginning}={NOT_SHOWN}]"),
         None => redact_generated_id(text).into_owned(),

@@ -1,4 +1,4 @@
-//! Decodes base64, hex, gzip and MIME parts in a text, including nested ones. Rules 4 depend on every detail.
+//! Decodes base64, hex, gzip and MIME parts in a text, including nested ones.
 
 use std::collections::BTreeSet;
 use std::io::Read;
@@ -7,7 +7,6 @@ use std::ops::Range;
 use base64::Engine as _;
 use flate2::bufread::{MultiGzDecoder, ZlibDecoder};
 
-use crate::rules::RedactionVersion;
 use crate::search::encodings::{
     MIN_BASE64_CHARS, MIN_WRAPPED_CHARS, SPECIAL, STANDARD_LENIENT, classify, decode_start, is_base64_digit,
     is_utf8_prefix, next_digits, skip_while, strip_whitespace, unescape,
@@ -40,21 +39,17 @@ pub(crate) enum Layer<'l> {
 }
 
 /// Calls `visit` for everything that is encoded in `text`.
-pub(crate) fn decode_all(
-    text: &str,
-    rules: RedactionVersion,
-    visit: &mut dyn FnMut(Layer<'_>),
-) -> Result<(), BeyondLimits> {
+pub(crate) fn decode_all(text: &str, visit: &mut dyn FnMut(Layer<'_>)) -> Result<(), BeyondLimits> {
     if text.len() < MIN_BASE64_CHARS {
         return Ok(());
     }
-    LayerReader { bytes_left: text.len().saturating_mul(MAX_GROWTH_FACTOR), rules, visit }.read_text(text, 0)
+    LayerReader { bytes_left: text.len().saturating_mul(MAX_GROWTH_FACTOR), visit }.read_text(text, 0)
 }
 
 /// The encodings in `text` that cannot be read to their end.
-pub(crate) fn find_unreadable(text: &str, rules: RedactionVersion) -> BTreeSet<String> {
+pub(crate) fn find_unreadable(text: &str) -> BTreeSet<String> {
     let mut found = BTreeSet::new();
-    let read = decode_all(text, rules, &mut |layer| {
+    let read = decode_all(text, &mut |layer| {
         if let Layer::Unreadable(run) = layer {
             found.insert(run.to_owned());
         }
@@ -80,7 +75,6 @@ pub(crate) fn decode_whole(encoded: &str) -> Option<String> {
 
 struct LayerReader<'v> {
     bytes_left: usize,
-    rules: RedactionVersion,
     visit: &'v mut dyn FnMut(Layer<'_>),
 }
 
@@ -98,7 +92,7 @@ impl LayerReader<'_> {
     fn read_encodings(&mut self, text: &str, depth: usize) -> Result<(), BeyondLimits> {
         let plain = unescape(text);
         let text = plain.as_deref().unwrap_or(text);
-        for run in find_runs(text, self.rules).filter_map(|place| text.get(place)) {
+        for run in find_runs(text).filter_map(|place| text.get(place)) {
             match classify(run) & SPECIAL != 0 {
                 true => self.read_run(&strip_whitespace(run), depth)?,
                 false => self.read_run(run, depth)?,
@@ -174,7 +168,7 @@ impl LayerReader<'_> {
 }
 
 /// Finds the runs of base64 digits in `text`, with their padding. An encoding that is wrapped over lines is one run.
-pub(super) fn find_runs(text: &str, rules: RedactionVersion) -> impl Iterator<Item = Range<usize>> {
+pub(super) fn find_runs(text: &str) -> impl Iterator<Item = Range<usize>> {
     let bytes = text.as_bytes();
     let mut from = 0;
     std::iter::from_fn(move || {
@@ -186,8 +180,8 @@ pub(super) fn find_runs(text: &str, rules: RedactionVersion) -> impl Iterator<It
                 return Some(first.start..from);
             }
 
-            // Rules 4 also skip this byte after `NAME=`, where it is the first digit of the value.
-            from += usize::from(rules < RedactionVersion::V5 || from == last.end);
+            // After `NAME=`, the next byte is the first digit of the value, and must not be skipped.
+            from += usize::from(from == last.end);
         }
     })
 }
@@ -308,8 +302,8 @@ fn is_encoding(run: &str) -> bool {
 }
 
 /// Whether `text` has base64 or hex of at least the length of a digest. It is much faster than reading the layers.
-pub(crate) fn has_encoding(text: &str, rules: RedactionVersion) -> bool {
-    find_runs(text, rules).filter_map(|place| text.get(place)).any(is_encoding)
+pub(crate) fn has_encoding(text: &str) -> bool {
+    find_runs(text).filter_map(|place| text.get(place)).any(is_encoding)
 }
 
 /// Whether a part of `text` with at least eight letters and digits is not made of words.

@@ -6,7 +6,6 @@ use std::ops::Range;
 use plangate_plan::json::{JsonKind, ReadResult, Reader};
 use plangate_plan::value::Value;
 
-use crate::rules::RedactionVersion;
 use crate::search::encodings::{is_wrapped, strip_whitespace, unescape, unwrap_lines};
 use crate::search::patterns::common_prefix;
 use crate::search::{SecretSearch, layers};
@@ -37,7 +36,7 @@ impl SecretSearch {
 
     /// Replaces each line that a copy touches by `mask`.
     pub fn redact_lines(&self, text: &str, mask: &str) -> String {
-        if !self.is_in_by_own_rules(text) {
+        if !self.has_own_secret(text) {
             return text.to_owned();
         }
         let mut pieces = split_lines(text);
@@ -55,11 +54,11 @@ impl SecretSearch {
         for block in pieces.chunk_by_mut(|line, next| !is_json && is_wrapped(line.text, next.text)) {
             let is_encoded = block.len() > 1
                 && self.is_encoded_in(&unwrap_lines(&block.iter().map(|piece| piece.text).collect::<String>()));
-            block.iter_mut().for_each(|piece| piece.is_redacted = is_encoded || self.is_in_by_own_rules(piece.text));
+            block.iter_mut().for_each(|piece| piece.is_redacted = is_encoded || self.has_own_secret(piece.text));
             blocks.extend(std::iter::repeat_n(blocks.len()..blocks.len() + block.len(), block.len()));
         }
 
-        if self.rules >= RedactionVersion::V4 && !is_json {
+        if !is_json {
             self.mark_wrapped(pieces);
         }
         for without_escapes in [false, true] {
@@ -82,7 +81,7 @@ impl SecretSearch {
         let rest: String = pieces.iter().map(|piece| if piece.is_redacted { "\0" } else { piece.text }).collect();
         let redacts_structure = pieces.iter().any(|piece| piece.is_redacted && piece.label.is_none());
         // YAML cannot be read past a zero byte, or without a redacted key.
-        let is_in_rest = self.is_in_by_own_rules(&rest) || self.is_in_quoted_yaml(&as_yaml(pieces));
+        let is_in_rest = self.has_own_secret(&rest) || self.is_in_quoted_yaml(&as_yaml(pieces));
         (!redacts_structure && !is_in_rest).then_some(())
     }
 
@@ -124,7 +123,7 @@ impl SecretSearch {
             text.push_str(line.text);
             ends.push(text.len());
         }
-        for run in layers::find_runs(&text, self.rules) {
+        for run in layers::find_runs(&text) {
             let first = ends.partition_point(|end| *end <= run.start);
             let last = ends.partition_point(|end| *end < run.end);
             if first < last && self.is_in_layers(text.get(run).unwrap_or_default()) {

@@ -1,9 +1,8 @@
-//! Finds copies that only YAML's quoting conceals, by rules 6. A diff shows the parsed values, in which they would be plain.
+//! Finds copies that only YAML's quoting conceals. A diff shows the parsed values, in which they would be plain.
 
 use plangate_plan::value::Value;
 use plangate_plan::yaml;
 
-use crate::rules::RedactionVersion;
 use crate::search::SecretSearch;
 use crate::search::encodings::unescape;
 
@@ -13,7 +12,7 @@ const MAX_NESTED_DOCUMENTS: usize = 8;
 impl SecretSearch {
     /// Whether a value in the YAML `text` has a secret.
     pub(super) fn is_in_quoted_yaml(&self, text: &str) -> bool {
-        self.rules >= RedactionVersion::V6 && self.is_in_document(text, 0)
+        self.is_in_document(text, 0)
     }
 
     fn is_in_document(&self, text: &str, nesting: usize) -> bool {

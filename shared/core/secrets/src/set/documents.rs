@@ -1,4 +1,4 @@
-//! Sorts the values in a secret that is JSON or YAML, by rules 6. Providers convert between the two, so only the values survive.
+//! Sorts the values in a secret that is JSON or YAML. Providers convert between the two, so only the values survive.
 
 use std::collections::BTreeSet;
 

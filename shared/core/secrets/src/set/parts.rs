@@ -1,4 +1,4 @@
-//! Splits a secret into the parts that are often copied alone. Released rules depend on every detail.
+//! Splits a secret into the parts that are often copied alone.
 
 use std::borrow::Cow;
 

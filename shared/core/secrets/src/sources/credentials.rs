@@ -1,4 +1,4 @@
-//! Credentials that nothing marks. They are found by their form or by their name, and only redact more. Rules 4 depend on every detail.
+//! Credentials that nothing marks. They are found by their form or by their name, and only redact more.
 
 mod forms;
 pub(crate) mod names;
@@ -11,7 +11,6 @@ use plangate_plan::path::{self, PathStep};
 use plangate_plan::value::Value;
 use plangate_plan::yaml;
 
-use crate::rules::RedactionVersion;
 use crate::search::encodings::{BASE64_DIGIT, MIN_BASE64_CHARS, classify};
 use crate::search::layers::{self, Layer};
 use crate::search::memo::Memo;
@@ -51,17 +50,13 @@ impl Sign {
 type OnCredential<'f> = &'f mut dyn FnMut(&str, Sign);
 
 /// Scans many values, and each distinct text about once.
+#[derive(Default)]
 pub(crate) struct CredentialScanner {
-    rules: RedactionVersion,
     texts: Memo,
     names: Memo,
 }
 
 impl CredentialScanner {
-    pub(crate) fn new(rules: RedactionVersion) -> Self {
-        Self { rules, texts: Memo::default(), names: Memo::default() }
-    }
-
     /// Calls `found` with the path, the text and the sign of each credential in `value`. `name` is its attribute or variable.
     pub(crate) fn scan_value(
         &self,
@@ -73,7 +68,7 @@ impl CredentialScanner {
         visit(name, value, path, &mut |path, name, text| {
             let mut scan = || {
                 let mut is_found = false;
-                scan_text(name, text, self.rules, &mut |credential, sign| {
+                scan_text(name, text, &mut |credential, sign| {
                     is_found = true;
                     found(path, credential, sign);
                 });
@@ -95,7 +90,7 @@ impl CredentialScanner {
 /// Finds the credentials in log text.
 pub fn find_credentials(text: &str) -> Vec<String> {
     let mut all = Vec::new();
-    scan_text("", text, RedactionVersion::NEWEST, &mut |credential, _| all.push(credential.to_owned()));
+    scan_text("", text, &mut |credential, _| all.push(credential.to_owned()));
     all
 }
 
@@ -151,15 +146,15 @@ fn setting_name<'v>(object: &'v Value<'_>, key: &'v str) -> &'v str {
     names.iter().find_map(|name| object.field(name)?.text()).unwrap_or(key)
 }
 
-fn scan_text(name: &str, text: &str, rules: RedactionVersion, found: OnCredential<'_>) {
-    let proof = names::domain_proof(text).filter(|_| rules >= RedactionVersion::V7);
+fn scan_text(name: &str, text: &str, found: OnCredential<'_>) {
+    let proof = names::domain_proof(text);
     scan_layer(name, text, &mut |credential, sign| {
         if !(sign.is_name() && Some(credential) == proof) {
             found(credential, sign);
         }
     });
-    scan_yaml(text, rules, 0, found);
-    let read = layers::decode_all(text, rules, &mut |layer| {
+    scan_yaml(text, 0, found);
+    let read = layers::decode_all(text, &mut |layer| {
         if let Layer::Text(decoded) = layer {
             scan_layer("", decoded, found);
         }
@@ -183,15 +178,15 @@ fn scan_layer(name: &str, text: &str, found: OnCredential<'_>) {
 }
 
 /// In YAML, a value can stand far from its name: on another line, or behind an alias.
-fn scan_yaml(text: &str, rules: RedactionVersion, nesting: usize, found: OnCredential<'_>) {
-    if rules < RedactionVersion::V6 || nesting == MAX_NESTED_YAML || !text.contains('\n') || !may_be_in(text) {
+fn scan_yaml(text: &str, nesting: usize, found: OnCredential<'_>) {
+    if nesting == MAX_NESTED_YAML || !text.contains('\n') || !may_be_in(text) {
         return;
     }
 
     for document in yaml::parse(text).unwrap_or_default() {
         visit("", &document, None, &mut |_, name, text| {
             names::classify(name, text.trim()).into_iter().for_each(|sign| found(text.trim(), sign));
-            scan_yaml(text, rules, nesting + 1, found);
+            scan_yaml(text, nesting + 1, found);
         });
     }
 }

@@ -13,7 +13,6 @@ use plangate_plan::value::Value;
 use crate::change::node::DiffNode;
 use crate::change::shift::ShiftedList;
 use crate::policy::{RedactionPolicy, is_withheld};
-use crate::rules::RedactionVersion;
 use crate::set::SecretCause;
 use crate::set::exceptions::is_plain_parameter;
 
@@ -21,15 +20,12 @@ use crate::set::exceptions::is_plain_parameter;
 #[derive(Clone, Copy, Default)]
 pub(crate) struct Owner<'o> {
     pub(crate) address: &'o str,
-    /// The type of a resource, or the name of an output.
-    pub(crate) name: &'o str,
     withheld: &'o [&'o Pattern],
     is_plain_parameter: bool,
 }
 
 /// Calls `visit` with the owner, the path and the cause of each marked or withheld value.
 pub(crate) struct MarkVisitor<'p, F> {
-    rules: RedactionVersion,
     policy: &'p RedactionPolicy,
     /// If this is set, other resources are skipped. Otherwise most paths are left out, so that only marked values are parsed.
     pub(crate) only_address: Option<&'p str>,
@@ -37,28 +33,25 @@ pub(crate) struct MarkVisitor<'p, F> {
 }
 
 impl<'p, 'd, F: FnMut(Owner<'_>, &str, &Value<'d>, SecretCause)> MarkVisitor<'p, F> {
-    pub(crate) fn new(rules: RedactionVersion, policy: &'p RedactionPolicy, visit: F) -> Self {
-        Self { rules, policy, only_address: None, visit }
+    pub(crate) fn new(policy: &'p RedactionPolicy, visit: F) -> Self {
+        Self { policy, only_address: None, visit }
     }
 
     pub(crate) fn visit_plan(&mut self, plan: &PlanDocument<'d>) {
-        let since_v2 = self.rules >= RedactionVersion::V2;
         self.visit_resources(plan);
 
-        for action in plan.additions().invocations.iter().filter(|_| since_v2) {
+        for action in &plan.additions().invocations {
             let owner = Owner { address: action.address.as_deref().unwrap_or_default(), ..Owner::default() };
             self.visit_node(owner, DiffNode::from_change(&action.change()), &mut String::new());
         }
 
         for output in &plan.planned().outputs {
-            if !output.after_sensitive.is_clear() || (since_v2 && output.is_masked()) {
-                let values = output.before.iter().filter(|_| since_v2).chain(&output.after);
+            if output.is_masked() {
+                let values = output.before.iter().chain(&output.after);
                 values.for_each(|value| self.visit_named("output", &output.name, value, SecretCause::Marked));
             }
         }
-        if self.rules >= RedactionVersion::V3 {
-            self.visit_variables(plan);
-        }
+        self.visit_variables(plan);
 
         // A partial plan has the other resources and outputs only in its prior state.
         if plan.is_partial() {
@@ -82,30 +75,23 @@ impl<'p, 'd, F: FnMut(Owner<'_>, &str, &Value<'d>, SecretCause)> MarkVisitor<'p,
 
             let attributes = object.attributes();
             let is_plain_parameter = is_plain_parameter(&object.kind, [&attributes]);
-            let owner = Owner { address: &object.address, name: &object.kind, withheld: &withheld, is_plain_parameter };
+            let owner = Owner { address: &object.address, withheld: &withheld, is_plain_parameter };
             object.sensitive_values(&attributes).for_each(|(path, value)| self.visit_marked(owner, &path, value));
             self.visit_withheld(owner, &attributes, &mut String::new());
         }
     }
 
     fn visit_resources(&mut self, plan: &PlanDocument<'d>) {
-        let Self { rules, policy, only_address, .. } = *self;
+        let Self { policy, only_address, .. } = *self;
         let is_wanted = |address: &str| only_address.is_none_or(|only| only == address);
         let withholds = |kind: &str| !policy.paths_for(kind).is_empty();
-        let needs_paths = |kind: &str| {
-            rules < RedactionVersion::V3 || only_address.is_some() || withholds(kind) || is_plain_parameter(kind, [])
-        };
+        let needs_paths = |kind: &str| only_address.is_some() || withholds(kind) || is_plain_parameter(kind, []);
         let secret_parameters = LazyCell::new(|| plan.sources().parameters_of_secrets());
 
-        let rows =
-            plan.planned().rows.iter().chain(plan.additions().drift.iter().filter(|_| rules >= RedactionVersion::V2));
+        let rows = plan.planned().rows.iter().chain(&plan.additions().drift);
         let rows =
             Vec::from_iter(rows.filter(|row| is_wanted(&row.address) && (row.is_masked() || withholds(&row.kind))));
-        let stored = Vec::from_iter(
-            plan.sources()
-                .masked_objects()
-                .filter(|object| is_wanted(&object.address) && rules >= RedactionVersion::V3),
-        );
+        let stored = Vec::from_iter(plan.sources().masked_objects().filter(|object| is_wanted(&object.address)));
 
         for (row, values) in
             rows.iter().zip(parallel::map(&rows, |row| (!needs_paths(&row.kind)).then(|| row.marked_values())?))
@@ -163,13 +149,13 @@ impl<'p, 'd, F: FnMut(Owner<'_>, &str, &Value<'d>, SecretCause)> MarkVisitor<'p,
     }
 
     fn visit_named(&mut self, prefix: &str, name: &str, value: &Value<'d>, cause: SecretCause) {
-        (self.visit)(Owner { address: &format!("{prefix}.{name}"), name, ..Owner::default() }, "", value, cause);
+        (self.visit)(Owner { address: &format!("{prefix}.{name}"), ..Owner::default() }, "", value, cause);
     }
 
     fn visit_change(&mut self, address: &str, kind: &str, change: &RowChange<'_, 'd>, has_secret_input: bool) {
         let is_plain_parameter =
             !has_secret_input && is_plain_parameter(kind, change.before.iter().chain(&change.after));
-        let owner = Owner { address, name: kind, withheld: &self.policy.paths_for(kind), is_plain_parameter };
+        let owner = Owner { address, withheld: &self.policy.paths_for(kind), is_plain_parameter };
         self.visit_node(owner, DiffNode::from_change(change), &mut String::new());
     }
 
@@ -178,7 +164,6 @@ impl<'p, 'd, F: FnMut(Owner<'_>, &str, &Value<'d>, SecretCause)> MarkVisitor<'p,
             node.values().for_each(|value| (self.visit)(owner, path, value, SecretCause::Withheld));
         } else if owner.withheld.is_empty()
             && !node.is_unmasked()
-            && self.rules >= RedactionVersion::V3
             && let Some(list) = ShiftedList::new(node, |_| false)
         {
             list.redact_sides(|secret, _| {
@@ -188,9 +173,7 @@ impl<'p, 'd, F: FnMut(Owner<'_>, &str, &Value<'d>, SecretCause)> MarkVisitor<'p,
         } else if node.is_sensitive() {
             for value in node.values() {
                 self.visit_marked(owner, path, value);
-                if self.rules >= RedactionVersion::V5 {
-                    self.visit_withheld(owner, value, path);
-                }
+                self.visit_withheld(owner, value, path);
             }
         } else if !owner.withheld.is_empty() || node.has_marks() {
             for (step, child) in node.children() {
@@ -201,7 +184,7 @@ impl<'p, 'd, F: FnMut(Owner<'_>, &str, &Value<'d>, SecretCause)> MarkVisitor<'p,
 
     fn visit_marked(&mut self, owner: Owner<'_>, path: &str, value: &Value<'d>) {
         // Any other mark on the value of a plain parameter still makes it a secret.
-        if !(self.rules >= RedactionVersion::V3 && owner.is_plain_parameter && path == "value") {
+        if !(owner.is_plain_parameter && path == "value") {
             (self.visit)(owner, path, value, SecretCause::Marked);
         }
     }
@@ -273,7 +256,7 @@ mod tests {
                 let Some(values) = values else { continue };
                 let short = BTreeSet::from_iter(values.iter().flat_map(Value::scalars).map(str::to_owned));
                 let mut plain = BTreeSet::new();
-                MarkVisitor::new(RedactionVersion::NEWEST, &RedactionPolicy::default(), |_, _, value, _| {
+                MarkVisitor::new(&RedactionPolicy::default(), |_, _, value, _| {
                     plain.extend(value.scalars().map(str::to_owned))
                 })
                 .visit_change("", "", &change, false);

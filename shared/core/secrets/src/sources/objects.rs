@@ -55,7 +55,7 @@ impl<'d> ScannedObject<'d> {
     fn sides_with(&self, is_wanted: impl Fn(&str) -> bool) -> impl Iterator<Item = Value<'d>> {
         self.sources().filter_map(move |source| {
             let mut attributes = Value::read_fields(&mut Reader::of_checked(source), &is_wanted).ok()?;
-            // Rules 4 and the recorded places depend on this depth.
+            // The recorded places depend on this depth.
             unwrap_types(&mut attributes, 1);
             Some(attributes)
         })

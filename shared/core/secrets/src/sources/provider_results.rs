@@ -9,7 +9,6 @@ use plangate_plan::document::PlanDocument;
 use plangate_plan::json::{Reader, plain_length};
 use plangate_plan::value::Value;
 
-use crate::rules::RedactionVersion;
 use crate::search::memo::Memo;
 use crate::search::{SecretSearch, layers};
 use crate::set::exceptions::is_arn;
@@ -84,17 +83,15 @@ struct ResultScanner<'s> {
 impl<'s> ResultScanner<'s> {
     /// Rules out most objects without parsing them.
     fn may_find_more(&self, object: &ScannedObject<'_>) -> bool {
-        let rules = self.search.rules();
         let is_new = |escaped: &str| {
             let quoted = ["\"", escaped, "\""].concat();
             let text = Reader::of(&quoted).string().unwrap_or_default();
-            find_unreadable(&text, rules).iter().any(|part| !self.found.contains_key(part))
+            find_unreadable(&text).iter().any(|part| !self.found.contains_key(part))
         };
 
         let mut strings = object.sources().flat_map(json_strings).filter(|text| !is_plainly_readable(text));
-        let looks_encoded = |json| {
-            layers::has_encoding(json, rules) || json_strings(json).flat_map(str::split_whitespace).any(is_scrambled)
-        };
+        let looks_encoded =
+            |json| layers::has_encoding(json) || json_strings(json).flat_map(str::split_whitespace).any(is_scrambled);
 
         can_compute_anything(object.kind)
             || is_data_source(object.address)
@@ -131,8 +128,7 @@ impl<'s> ResultScanner<'s> {
             opaque.extend(values.computed.iter().skip(earlier).filter(|_| is_opaque).copied());
         }
 
-        let unreadable =
-            |value: &&Value<'_>| Vec::from_iter(value.texts().flat_map(|text| find_unreadable(text, search.rules())));
+        let unreadable = |value: &&Value<'_>| Vec::from_iter(value.texts().flat_map(find_unreadable));
         let mut secrets = BTreeSet::from_iter(values.computed.iter().flat_map(unreadable));
         // The searches come last, because most objects have no result that could be redacted.
         if secrets.is_empty() && opaque.is_empty()
@@ -206,13 +202,13 @@ impl<'v, 'd> ValuesByOrigin<'v, 'd> {
 }
 
 /// Finds the encodings in `text` that cannot be read, apart from those in ARNs and in the names of AWS's hosts.
-fn find_unreadable(text: &str, rules: RedactionVersion) -> BTreeSet<String> {
+fn find_unreadable(text: &str) -> BTreeSet<String> {
     if is_plainly_readable(text) {
         return BTreeSet::new();
     }
 
     let words = text.split(['"', '|', ',', ' ']).filter(|word| !is_arn(word) && !word.ends_with(".amazonaws.com"));
-    let mut found = layers::find_unreadable(&Vec::from_iter(words).join(" "), rules);
+    let mut found = layers::find_unreadable(&Vec::from_iter(words).join(" "));
     found.extend(scrambled_words(text));
     found
 }
@@ -258,10 +254,7 @@ fn scrambled_words(text: &str) -> Vec<String> {
     let is_base64 = |word: &str| {
         let has_its_digits =
             word.trim_end_matches('=').bytes().all(|byte| byte.is_ascii_alphanumeric() || b"+/".contains(&byte));
-        has_its_digits
-            && (layers::has_encoding(word, RedactionVersion::V4)
-                || layers::decode_whole(word).is_some()
-                || text.contains('\n'))
+        has_its_digits && (layers::has_encoding(word) || layers::decode_whole(word).is_some() || text.contains('\n'))
     };
     words.into_iter().filter(|word| is_scrambled(word) && !is_base64(word)).map(str::to_owned).collect()
 }

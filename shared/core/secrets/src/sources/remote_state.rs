@@ -3,11 +3,9 @@
 
 use std::collections::BTreeSet;
 
-use plangate_plan::address::block_of_address;
 use plangate_plan::document::{PlanDocument, RemoteOutputs};
 use plangate_plan::value::Value;
 
-use crate::rules::RedactionVersion;
 use crate::set::exceptions::has_public_form;
 use crate::set::{SecretCause, SecretSet};
 use crate::sources::objects::ScannedObject;
@@ -53,13 +51,7 @@ pub(super) fn add(
     };
     set.readable.extend(checked.published.difference(&checked.withheld).cloned());
 
-    // Older runners check nothing, but name the blocks to which they have given published outputs.
-    let is_older =
-        |plan: &&PlanDocument<'_>| plan.origin().is_some_and(|one| one.projection < RedactionVersion::V6 as u32);
-    let replaced = plan.filter(is_older).and_then(PlanDocument::setup).map(|setup| &setup.replaced_states);
-    let is_replaced = |address: &str| replaced.is_some_and(|blocks| blocks.contains(&block_of_address(address)));
-
-    for object in objects.iter().filter(|object| is_remote_state(object.kind) && !is_replaced(object.address)) {
+    for object in objects.iter().filter(|object| is_remote_state(object.kind)) {
         let mut add = |name: &str, text: &str, cause| {
             set.add((object.address, &format!("outputs.{name}")), text.to_owned(), cause);
         };

@@ -8,7 +8,6 @@ use plangate_plan::document::{PlanDocument, Row};
 use plangate_plan::value::Value;
 
 use crate::change::outline::find_predecessors;
-use crate::rules::RedactionVersion;
 use crate::search::SecretSearch;
 
 /// The texts before and after a change, by their keys. Positions do not count, because elements move.
@@ -69,7 +68,7 @@ fn find_in_attribute(name: &str, before: &Value<'_>, after: &Value<'_>, search: 
     places.retain(|_, [old, new]| new.difference(old).any(|text| search.is_in(text)));
     let mut found = Vec::new();
     for (keys, sides) in &places {
-        let name = if search.rules() >= RedactionVersion::V4 { keys.last().copied().unwrap_or(name) } else { "" };
+        let name = keys.last().copied().unwrap_or(name);
         let [old, new] = sides.each_ref().map(|texts| decode_texts(search, name, texts));
         let [old, new] = [&old, &new].map(|texts| texts.iter().map(String::as_str).collect());
         found.extend(find_predecessors(&old, &new, search));

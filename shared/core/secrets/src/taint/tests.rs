@@ -3,7 +3,6 @@ use plangate_plan::json::Reader;
 use serde_json::json;
 
 use super::*;
-use crate::RedactionVersion;
 use crate::set::{NOWHERE, SecretCause, SecretSet};
 use crate::sources::CollectedSecrets;
 
@@ -46,7 +45,7 @@ fn mask(json: &str) -> Mask<'_> {
 }
 
 fn sources(address: &str, attributes: &serde_json::Value, marks: &str, secrets: &[&str]) -> TaintSources {
-    let mut set = SecretSet::new(RedactionVersion::NEWEST, &[]);
+    let mut set = SecretSet::new(&[]);
     secrets.iter().for_each(|secret| set.add(NOWHERE, *secret, SecretCause::Marked));
     let (texts, search) = set.compile();
 

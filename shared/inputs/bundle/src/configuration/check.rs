@@ -6,7 +6,7 @@ use std::rc::Rc;
 use std::sync::Arc;
 
 use plangate_base::types::VariableSource;
-use plangate_plan::document::{PlanDocument, Program, Proofs, SoleReferences, is_aws_provider};
+use plangate_plan::document::{PlanDocument, Program, Proofs, is_aws_provider};
 use plangate_plan::setup::{PlanSetup, ProviderVersion, RepositoryFiles};
 use plangate_predictions::{Definitions, Modules};
 use plangate_records::settings::aws_roles::AwsRole;
@@ -92,11 +92,6 @@ impl CheckedConfiguration {
     /// Its modules, for predictions.
     pub const fn definitions(&self) -> &Modules {
         &self.definitions
-    }
-
-    /// Proves the references that a projection by rules 4 has.
-    pub fn references_by_rules_4(&self, document: &PlanDocument<'_>) -> SoleReferences {
-        plangate_predictions::prove_by_rules_4(&self.definitions, document)
     }
 
     /// Whether `init` can need variables to know the sources of modules.

@@ -104,8 +104,8 @@ fn run(files: &TempDir, data: &TempDir, arguments: &[&str]) -> Vec<u8> {
     output.stdout
 }
 
-/// Plans, and gives the document with what its bundle proves, today and by rules 4. The folder itself proves the same.
-fn plan(files: &TempDir, data: &TempDir) -> (Vec<u8>, SoleReferences, SoleReferences) {
+/// Plans, and gives the document with what its bundle proves. The folder itself proves the same.
+fn plan(files: &TempDir, data: &TempDir) -> (Vec<u8>, SoleReferences) {
     let (source, (_, dialect)) = (Source::alone(files.path()), engine());
     let bundle = Bundle::build_with_modules(&source, &CapturedModules::none(), Some(dialect), &Limits::default());
     let configuration = unpack(&bundle.unwrap(), &folder(&[])).check_configuration(dialect).unwrap();
@@ -115,8 +115,7 @@ fn plan(files: &TempDir, data: &TempDir) -> (Vec<u8>, SoleReferences, SoleRefere
     let document = PlanDocument::parse_untrusted(&bytes).unwrap();
     let proven = configuration.proofs(&document, &["from_workspace".to_owned()]).references;
     assert_eq!(sole_references_in(files.path(), &document).as_ref(), Some(&proven));
-    let by_rules_4 = configuration.references_by_rules_4(&document);
-    (bytes, proven, by_rules_4)
+    (bytes, proven)
 }
 
 fn places(proven: &SoleReferences) -> Vec<String> {
@@ -129,8 +128,7 @@ fn only_a_reference_alone_is_proven_and_the_apply_gives_its_value() {
     let files =
         folder(&[("main.tf", MAIN), ("m/main.tf", MODULE), ("main_override.tf", OVERRIDE), ("more.tf.json", JSON)]);
     let data = folder(&[]);
-    let (_, proven, by_rules_4) = plan(&files, &data);
-    assert_eq!(proven, by_rules_4);
+    let (_, proven) = plan(&files, &data);
     let expected = r#"module.many["x"].a module.one.a by_count[0] by_count[1] by_instance by_key["x"] by_key["y.\"z"] by_locals
         by_number by_object by_output by_whole json listed[1] listed[2] plain quoted"#;
     assert_eq!(places(&proven), Vec::from_iter(expected.split_whitespace()));
@@ -233,9 +231,8 @@ fn a_proof_follows_a_condition_only_if_it_is_known_public_and_the_same_in_the_ap
     ]);
     let data = folder(&[]);
 
-    let (_, found, by_rules_4) = plan(&files, &data);
+    let (_, found) = plan(&files, &data);
     assert_eq!(places(&found).join(" "), r#"module.m["x"].user module.m["y"].user c0 c1 c2 c3 c4 c5"#);
-    assert_eq!(by_rules_4, SoleReferences::default());
     assert_apply_agrees(&files, &data, &found);
 }
 

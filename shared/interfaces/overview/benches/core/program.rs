@@ -20,8 +20,8 @@ const FIXED_MEMORY: f64 = 20e6;
 
 /// The outputs, with their arguments.
 const OUTPUTS: [(&str, &[&str]); 3] = [
-    ("format 2", &["--json", "project", "--format", "2"]),
-    ("format 1", &["--json", "project"]),
+    ("format 2", &["--json", "project"]),
+    ("format 1", &["--json", "project", "--format", "1"]),
     ("text", &["project"]),
 ];
 

@@ -137,18 +137,10 @@ fn what_concerns_the_whole_plan_comes_first() {
             "This plan also runs an action of a provider:",
             "> action.aws_lambda_invoke.migrate (after create of aws_x.y)\n      function = \"f\"",
         ),
+        (r#""plangate_plan":{"options":{"destroy":true}}"#, "This run destroys everything in the workspace.", ""),
+        (r#""plangate_plan":{"options":{"replace":["aws_x.y"]}}"#, "This run replaces on request: aws_x.y", ""),
         (
-            r#""plangate_plan":{"projection":2,"options":{"destroy":true}}"#,
-            "This run destroys everything in the workspace.",
-            "",
-        ),
-        (
-            r#""plangate_plan":{"projection":2,"options":{"replace":["aws_x.y"]}}"#,
-            "This run replaces on request: aws_x.y",
-            "",
-        ),
-        (
-            r#""plangate_plan":{"projection":2,"options":{"refresh_only":true}},"resource_drift":[{"address":"aws_x.y","type":"aws_x","change":{"actions":["update"],"before":{"size":1,"id":"i"},"after":{"size":2,"id":"i"}}}]"#,
+            r#""plangate_plan":{"options":{"refresh_only":true}},"resource_drift":[{"address":"aws_x.y","type":"aws_x","change":{"actions":["update"],"before":{"size":1,"id":"i"},"after":{"size":2,"id":"i"}}}]"#,
             "This run changes only the state",
             "Changed outside of the configuration:\n  aws_x.y\n      ~ size = 1 -> 2\n",
         ),
@@ -181,7 +173,7 @@ fn drift_is_shown_whether_or_not_a_planned_change_answers_it() {
 #[test]
 fn variables_are_shown_with_their_source() {
     let text = shown(
-        r#""resource_changes":[],"plangate_plan":{"projection":2,"variables":[{"name":"password","source":"secret"},{"name":"size","source":"proposal","value":42}]}"#,
+        r#""resource_changes":[],"plangate_plan":{"variables":[{"name":"password","source":"secret"},{"name":"size","source":"proposal","value":42}]}"#,
     );
     assert!(text.contains("    password = (sensitive value) (secret)\n    size     = 42 (proposal)\n"), "{text}");
 }

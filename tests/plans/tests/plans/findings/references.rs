@@ -3,7 +3,7 @@
 use plangate_findings::Grade;
 use plangate_plan::document::Reference;
 use plangate_plan::references::{Term, prove};
-use plangate_secrets::{RedactionPolicy, RedactionVersion};
+use plangate_secrets::RedactionPolicy;
 
 use super::*;
 
@@ -61,7 +61,7 @@ pub(super) fn of_run(rows: impl IntoIterator<Item = Value>, expressions: &Value)
     let mut plan = plan(rows);
     let text = plan.to_string();
     let document = PlanDocument::parse_untrusted(text.as_bytes()).unwrap();
-    plan["plangate_references"] = json!(prove(&document, |address, name| term(&expressions[address][name])).references);
+    plan["plangate_proofs"] = json!(prove(&document, |address, name| term(&expressions[address][name])));
     plan["plangate_setup"] = json!({});
     plan
 }
@@ -93,7 +93,7 @@ fn a_document_is_judged_like_a_known_policy_but_only_with_a_proof() {
         with_document("iam_policy", sending(), json!([{ "actions": ["sqs:SendMessage"], "resources": [QUEUE] }]));
     assert_eq!(judge(&same).findings, [""; 0]);
     let mut unproven = same.clone();
-    unproven["plangate_references"] = json!({});
+    unproven["plangate_proofs"]["references"] = json!({});
     assert_eq!(judge(&unproven).findings, ["access-widened aws_iam_policy.x policy"]);
 
     let wider = with_document("iam_policy", sending(), json!([{ "actions": ["sqs:*"], "resources": [QUEUE] }]));
@@ -235,10 +235,10 @@ fn the_projection_tells_proofs_from_listed_references_and_hides_what_it_hid() {
     plan["configuration"] = json!({ "root_module": { "resources": [
         { "address": "aws_lambda_function.f", "mode": "managed", "type": "aws_lambda_function", "expressions": expressions },
     ] } });
-    let for_rules = |plan: &Value, rules| {
+    let for_rules = |plan: &Value| {
         let text = plan.to_string();
         let document = PlanDocument::parse_untrusted(text.as_bytes()).unwrap();
-        let projection = RedactedPlan::with_rules(rules, 2, &document, &RedactionPolicy::default());
+        let projection = RedactedPlan::from_plan(&document, &RedactionPolicy::default());
         assert!(!String::from_utf8_lossy(projection.bytes()).contains("hunter2"));
         let input: Value =
             serde_json::from_slice(&RedactedPlanView::parse(projection.bytes()).unwrap().without_outlines()).unwrap();
@@ -246,17 +246,16 @@ fn the_projection_tells_proofs_from_listed_references_and_hides_what_it_hid() {
         input["resources"][2]["attributes"]["role"]["reference"].clone()
     };
     let mut expected = json!({ "address": r#"aws_iam_role.r["(sensitive 1)"]"#, "attribute": "arn", "alone": true });
-    assert_eq!(for_rules(&plan, RedactionVersion::V4), expected);
-    assert_eq!(for_rules(&plan, RedactionVersion::V3), Value::Null);
+    assert_eq!(for_rules(&plan), expected);
     let withhold = json!({ "withhold": [{ "types": ["*"], "paths": ["role"] }] });
     let withheld = judge_by(&plan, withhold, GuardContext::default()).projection;
     assert!(!withheld["resources"][2].to_string().contains("aws_iam_role"));
 
-    plan.as_object_mut().unwrap().remove("plangate_references");
+    plan.as_object_mut().unwrap().remove("plangate_proofs");
     expected["alone"] = false.into();
-    assert_eq!(for_rules(&plan, RedactionVersion::V4), expected, "an older runner");
+    assert_eq!(for_rules(&plan), expected, "a run without proofs");
     plan.as_object_mut().unwrap().remove("plangate_setup");
-    assert_eq!(for_rules(&plan, RedactionVersion::V4), expected, "a bare plan");
+    assert_eq!(for_rules(&plan), expected, "a bare plan");
 }
 
 #[test]

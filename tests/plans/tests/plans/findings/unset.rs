@@ -26,7 +26,7 @@ fn an_unknown_value_passes_only_if_it_is_proven_unset_and_its_default_is_harmles
     assert!(!passes(&of_new_vpc), "without a proof, it can be an existing VPC");
     let address = of_new_vpc["resource_changes"][0]["address"].as_str().unwrap().to_owned();
     let vpc = Referred::One(Reference { address: "aws_vpc.x".into(), attribute: "id".into() });
-    of_new_vpc["plangate_references"] = json!({ address: { "vpc_id": vpc } });
+    of_new_vpc["plangate_proofs"] = json!({ "references": { address: { "vpc_id": vpc } }, "nulls": {} });
     assert!(passes(&of_new_vpc));
     assert!(!passes(&group("vpc-1", json!({ "vpc_id": {} }))) && !passes(&group("?", json!({}))));
     let instance =

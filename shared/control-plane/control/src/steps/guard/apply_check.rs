@@ -87,8 +87,9 @@ async fn unmatched_changes(
     };
     let failed = failed.as_deref().and_then(|bytes| PlanDocument::parse_untrusted(bytes).ok());
     let redactions = redactions(pinned, &pinned_policy(store, &pinned.policy).await?)?;
-    let projection = RedactedPlan::with_digest(recorded.object.digest, &old, &redactions);
-    Ok(projection.map(|(projection, _)| projection.unmatched_changes(&old, &new, failed.as_ref())))
+    let projection = RedactedPlan::from_plan(&old, &redactions);
+    Ok((projection.digest() == recorded.object.digest)
+        .then(|| projection.unmatched_changes(&old, &new, failed.as_ref())))
 }
 
 /// The check because of which `fresh` has taken the place of another run.

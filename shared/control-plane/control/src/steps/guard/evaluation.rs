@@ -83,7 +83,8 @@ pub(super) async fn evaluate(
     };
     let parsed = PlanDocument::parse_untrusted(&bytes);
     let projection = parsed.as_ref().ok().and_then(|document| {
-        Some(RedactedPlan::with_digest(recorded.object.digest, document, &redactions(pinned, &policy).ok()?)?.0)
+        let projection = RedactedPlan::from_plan(document, &redactions(pinned, &policy).ok()?);
+        (projection.digest() == recorded.object.digest).then_some(projection)
     });
     // The guardrails must evaluate the plan that people see.
     if parsed.is_ok() && projection.is_none() {
@@ -97,7 +98,7 @@ pub(super) async fn evaluate(
         Some(plan) => readers::impact(context, run, &pinned.spec, plan, applied.as_ref()).await?,
         None => Impact::default(),
     };
-    // A runner before 0.3 does not tell whether the configuration has read its old paths.
+    // Without the section, the configuration may have read its own path.
     let unknown = || PlanSetup { reads_own_path: true, ..PlanSetup::default() };
     let mut setup = parsed.as_ref().ok().and_then(PlanDocument::setup).cloned().unwrap_or_else(unknown);
     let (former_targets, former_versions) =
@@ -235,7 +236,7 @@ pub(super) async fn refusal(
     if run.unlocks() {
         return Ok(None);
     }
-    if let Some(pinned) = run.pinned.as_ref().filter(|pinned| history.enforces_reservation(&pinned.spec))
+    if let Some(pinned) = run.pinned.as_ref().filter(|pinned| pinned.spec.enforces_reservation())
         && let Some(holder) = history.reserved_for(&pinned.spec)
         && run.pull_request().is_none_or(|source| !source.id.is_same(holder))
     {
@@ -247,11 +248,7 @@ pub(super) async fn refusal(
     let person = &run.proposer.person;
     let destroys = outcome.findings.iter().any(|finding| finding.reason == FindingCode::DestroyRequested.code());
     // The option was checked with the proposal.
-    if destroys
-        && !run.options.destroy
-        && history.is_new()
-        && !person_may(store, person, Action::Destroy, &run.workspace, now).await?
-    {
+    if destroys && !run.options.destroy && !person_may(store, person, Action::Destroy, &run.workspace, now).await? {
         let detail = format!(
             "the plan destroys every resource of the workspace, and `{person}` does not have the `destroy` permission"
         );

@@ -4,6 +4,7 @@ use plangate_api::ErrorCode;
 use plangate_base::digest::Digest;
 use plangate_base::types::{Kind, PlanExit};
 use plangate_records::audit::{Chain, EventKind};
+use plangate_records::protocol::keys::former_projection_key;
 use plangate_records::run::Choice;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::settings::DocumentKind;
@@ -162,72 +163,22 @@ async fn a_projection_over_budget_is_stored_whole_and_a_person_decides_on_it() {
     world.decide("bob", &run, Choice::Approve, at(7)).await.unwrap();
 }
 
-const MOVES: &str = r#"{"plangate_plan":{"projection":2},"format_version":"1.2","resource_changes":[{"address":"terraform_data.new","previous_address":"terraform_data.a","mode":"managed","type":"terraform_data","name":"new","provider_name":"terraform.io/builtin/terraform","change":{"actions":["no-op"],"before":{"id":"1"},"after":{"id":"1"},"after_unknown":{},"before_sensitive":{},"after_sensitive":{}}}]}"#;
-
 #[tokio::test]
-async fn a_decision_may_name_format_1_unless_that_leaves_something_out() {
-    for (document, whole) in [(CREATES, true), (MOVES, false)] {
-        let world = World::new().await;
-        let waits = async || {
-            let run = world.propose(Kind::Applicable, 1).await;
-            world.plans_to_approval(&run, document).await;
-            let record = world.run(&run).await.projection.unwrap();
-            (run, record.object.digest, record.format_1.unwrap())
-        };
-        let (run, digest, former) = waits().await;
-        assert_eq!((former.whole, former.object.digest == digest), (whole, false));
-        let decided = world.decide_on("bob", &run, Choice::Approve, former.object.digest, at(7)).await;
-        if whole {
-            let (run, decision) = decided.unwrap();
-            assert_eq!(
-                (decision.projection, run.decision),
-                (digest, Some(decision.clone())),
-                "the whole one is recorded"
-            );
-            continue;
-        }
-        let refused = decided.unwrap_err().to_string();
-        assert!(refused.contains("projection?format=2"), "{refused}");
-        // A rejection applies nothing.
-        world.decide_on("bob", &run, Choice::Reject, former.object.digest, at(8)).await.unwrap();
-    }
-}
-
-#[tokio::test]
-async fn a_run_whose_runner_would_show_a_secret_ends_before_anybody_is_asked() {
-    const COPIES: &str = r#"{"plangate_plan":{"projection":2},"format_version":"1.2","resource_changes":[{"address":"a.b","type":"a",
-        "change":{"actions":["create"],"after":{"login":"red apple","copy":"red apple"},"after_sensitive":{"login":true}}}]}"#;
-    for (kind, runner, continues) in
-        [(Kind::Applicable, ":2}", false), (Kind::Applicable, ":3}", true), (Kind::PlanOnly, ":2}", true)]
-    {
-        let world = World::new().await;
-        let run = world.propose(kind, 1).await;
-        world.admit(&run).await.unwrap();
-        world.prepare(&run).await.unwrap();
-        world.runner_plans(&run, &COPIES.replace(":2}", runner), PlanExit::Changes);
-        world.intake(&run).await.unwrap();
-        assert_eq!(world.project(&run).await.is_ok(), continues);
-        let record = world.run(&run).await;
-        if let Some(projection) = record.projection {
-            let stored = Objects::get(&world.objects, &projection.object.key, None, 1 << 20).await.unwrap().unwrap();
-            assert!(continues && !String::from_utf8(stored.bytes).unwrap().contains("apple"));
-        } else {
-            let detail = record.failure.unwrap().detail;
-            assert!(detail.contains("image is too old") && detail.contains("propose again"), "{detail}");
-        }
-    }
-}
-
-#[tokio::test]
-async fn a_run_of_an_older_runner_keeps_the_first_format() {
+async fn a_run_stores_one_redacted_plan_and_only_its_digest_decides() {
     let world = World::new().await;
     let run = world.propose(Kind::Applicable, 1).await;
-    world.plans_to_approval(&run, &CREATES.replace(r#""plangate_plan":{"projection":2},"#, "")).await;
+    world.plans_to_approval(&run, CREATES).await;
     let record = world.run(&run).await.projection.unwrap();
-    assert_eq!(record.format_1, None);
     let stored = Objects::get(&world.objects, &record.object.key, None, 1 << 20).await.unwrap().unwrap().bytes;
-    assert_eq!(RedactedPlanView::parse(&stored).unwrap().format, 1);
-    world.decide("bob", &run, Choice::Approve, at(7)).await.unwrap();
+    let view = RedactedPlanView::parse(&stored).unwrap();
+    assert_eq!((view.format, record.format, &record.format_1), (2, Some(2), &None));
+    let copy = former_projection_key(&world.workspace, &run);
+    assert!(Objects::get(&world.objects, &copy, None, 1 << 20).await.unwrap().is_none());
+
+    let of_format_1 = Digest::of(&view.to_format_1().unwrap());
+    let refused = world.decide_on("bob", &run, Choice::Approve, of_format_1, at(7)).await;
+    assert_eq!(reason(refused), ErrorCode::ProjectionMismatch);
+    world.decide_on("bob", &run, Choice::Approve, record.object.digest, at(8)).await.unwrap();
 }
 
 #[tokio::test]

@@ -190,7 +190,7 @@ async fn what_is_told_are_identifiers_counts_digests_and_codes_and_it_is_always_
     let last = late.last().unwrap();
     let events = world.store.events(&Chain::Run(run.clone()), 1, 100).await.unwrap();
     let end = events.last().unwrap();
-    let (projection, of) = (record.projection.unwrap().in_format_1().digest, &world.workspace);
+    let (projection, of) = (record.projection.unwrap().object.digest, &world.workspace);
     let expected = serde_json::json!({
         "schema": "plangate.run-status.v1", "id": format!("{run}:{}", end.seq), "run": run, "workspace": of,
         "kind": "applicable", "origin": "person", "before": "applying", "after": "failed", "at": "2026-11-30T05:00:10Z",

@@ -165,7 +165,7 @@ async fn a_finding_is_told_once_until_it_is_another_and_that_it_is_gone_is_told_
     assert_eq!(stands.drift, Some(DriftStatus::Standing { first: first.id.clone() }));
     let finding = last_result(&world, &world.workspace).await.unwrap().unwrap().finding.unwrap();
     assert_eq!((finding.run, finding.counts.create), (first.id.clone(), 1));
-    assert_eq!(Some(finding.projection), stands.projection.map(|made| made.in_format_1().digest));
+    assert_eq!(Some(finding.projection), stands.projection.map(|made| made.object.digest));
     assert_eq!(told(&world).await, [(first.id.clone(), true)]);
 
     let other = finds(&world, day(3), Some(OTHER)).await;

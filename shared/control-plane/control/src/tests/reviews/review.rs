@@ -439,7 +439,7 @@ async fn a_plan_that_died_is_not_approved_without_a_person() {
     assert_eq!(world.run(&run).await.review.unwrap().cause, Some(Cause::PlanExpired));
 }
 
-async fn put(world: &World, record: &plangate_records::run::Run) {
+pub(crate) async fn put(world: &World, record: &plangate_records::run::Run) {
     let mut item = world.store.get(&run_key(&record.id)).await.unwrap().unwrap();
     item.body = serde_json::to_string(record).unwrap();
     world.store.transact(vec![Write::Put(item)]).await.unwrap();

@@ -5,7 +5,6 @@ use plangate_auto_approval::rules::{Acceptance, AcceptanceEngine};
 use plangate_auto_approval::sample::largest_sample;
 use plangate_automated_reviewer::{AlwaysEscalate, Reviewer, Rules};
 use plangate_base::ids::{RunId, WorkspaceId};
-use plangate_base::types::{Kind, PlanExit};
 use plangate_policy::CustomRules;
 use plangate_records::automated_review::Cause;
 use plangate_records::automated_review::verdict::Judgement;
@@ -17,7 +16,7 @@ use crate::background::reviewer_test::test_reviewer;
 use crate::error::Error;
 use crate::ports::reviewers::Reviewers;
 use crate::steps::guard::Route;
-use crate::tests::world::{CREATES, World, at};
+use crate::tests::world::{World, at};
 
 /// An engine whose rules accept these resources, or have no result.
 #[derive(Debug)]
@@ -92,23 +91,4 @@ async fn a_reviewer_can_be_tested_with_the_largest_plan() {
     let test = test_reviewer(&world, &Accepts(Some(&[])), &caller, &world.workspace, &id, true, at(1)).await.unwrap();
     assert!(test.works && test.largest);
     assert_eq!(test.review.projection, largest_sample().unwrap().0.digest());
-}
-
-#[tokio::test]
-async fn a_workspace_with_rule_sets_needs_a_runner_that_marks_unset_values() {
-    for (runner, continues) in [(":3}", false), (":4}", true)] {
-        let world =
-            World::with(|spec| spec["reviewer"] = serde_json::json!({ "binding": "rules", "sets": ["everyday"] }))
-                .await;
-        let run = world.propose(Kind::Applicable, 1).await;
-        world.admit(&run).await.unwrap();
-        world.prepare(&run).await.unwrap();
-        world.runner_plans(
-            &run,
-            &CREATES.replace(r#""projection":2}"#, &format!(r#""projection"{runner}"#)),
-            PlanExit::Changes,
-        );
-        world.intake(&run).await.unwrap();
-        assert_eq!(world.project(&run).await.is_ok(), continues);
-    }
 }

@@ -2,7 +2,6 @@
 
 use plangate_plan::drift::StoredAttributes;
 use plangate_plan::state::State;
-use plangate_secrets::{RedactionPolicy, RedactionVersion};
 
 use super::*;
 
@@ -46,12 +45,6 @@ fn is_drift_after_upgrade(stored: Option<&Value>, upgraded: &Value, reading: &Va
     let block =
         json!({ "address": "aws_cloudwatch_log_group.x", "mode": "managed", "type": "aws_cloudwatch_log_group" });
     plan["configuration"] = json!({ "root_module": { "resources": [block] } });
-    let by_rules_3 = |plan: &Value| {
-        let text = plan.to_string();
-        let document = PlanDocument::parse_untrusted(text.as_bytes()).unwrap();
-        let projection = RedactedPlan::with_rules(RedactionVersion::V3, 2, &document, &RedactionPolicy::default());
-        RedactedPlanView::parse(projection.bytes()).unwrap().plan.drift.len()
-    };
     if let Some(stored) = stored {
         let resource =
             json!({ "mode": "managed", "type": "aws_cloudwatch_log_group", "instances": [{ "attributes": stored }] });
@@ -62,7 +55,6 @@ fn is_drift_after_upgrade(stored: Option<&Value>, upgraded: &Value, reading: &Va
             json!(stored.new_in(&PlanDocument::parse_untrusted(text.as_bytes()).unwrap()));
         plan["plangate_setup"] = json!({});
     }
-    assert_eq!(by_rules_3(&plan), 1);
     let judged = judge(&plan);
     let is_finding = judged.findings.contains(&"drift-present aws_cloudwatch_log_group.x".to_owned());
     assert_eq!(judged.projection.get("drift").is_some(), is_finding);

@@ -45,9 +45,10 @@ fn settings_of_a_new_object_are_compared_by_their_references() {
             new("aws_s3_bucket_policy.two", json!({ "bucket": bucket })),
         ]);
         let id_of = |address: &str| json!({ "bucket": { "address": address, "attribute": "id" } });
-        plan["plangate_references"] = json!({ "aws_s3_bucket_policy.one": id_of("aws_s3_bucket.a") });
+        plan["plangate_proofs"] =
+            json!({ "references": { "aws_s3_bucket_policy.one": id_of("aws_s3_bucket.a") }, "nulls": {} });
         if let Some(address) = reference {
-            plan["plangate_references"]["aws_s3_bucket_policy.two"] = id_of(address);
+            plan["plangate_proofs"]["references"]["aws_s3_bucket_policy.two"] = id_of(address);
         }
         foreseen(&plan).findings.len()
     };

@@ -13,7 +13,6 @@ use plangate_plan::address::type_of_address;
 use plangate_plan::document::Reference;
 use plangate_plan::references::Term;
 
-use super::rules_4;
 use super::{Meaning, Prover, taint, unprovable};
 use crate::modules::{Calls, Definition, names_of};
 use crate::steadiness::{is_pure, is_unread};
@@ -83,13 +82,7 @@ impl<'p, 'm> ModuleInstance<'p, 'm> {
         });
 
         let scope = EvalScope::new(Self { unlisted: Rc::new(unlisted), ..self.clone() });
-        if self.prover.is_by_rules_4 {
-            scope.evaluate(&rules_4::restrict(expression))
-        } else if has_unread_text && self.has_json() {
-            unprovable()
-        } else {
-            scope.evaluate(expression)
-        }
+        if has_unread_text && self.has_json() { unprovable() } else { scope.evaluate(expression) }
     }
 
     /// Evaluates an argument of another block, outside of any of its instances.
@@ -102,7 +95,7 @@ impl<'p, 'm> ModuleInstance<'p, 'm> {
     fn output(&self, name: &str) -> AbstractValue {
         let block = format!("output.{name}");
         self.prover.memoized(&self.calls, &block, || {
-            let output = self.definition(&block).filter(|output| self.prover.is_by_rules_4 || !output.is_secret())?;
+            let output = self.definition(&block).filter(|output| !output.is_secret())?;
             self.in_block(&block, "").evaluate_argument("value", output.body_with("value")?.value("value")?)
         })
     }

@@ -27,9 +27,7 @@ impl ModuleInstance<'_, '_> {
         let block = format!("var.{name}");
         self.prover.memoized(&self.calls, &block, || {
             let variable = self.definition(&block)?;
-            let is_excluded =
-                if self.prover.is_by_rules_4 { variable.can_replace_null() } else { variable.is_secret() };
-            if is_excluded {
+            if variable.is_secret() {
                 return None;
             }
 
@@ -53,7 +51,7 @@ impl ModuleInstance<'_, '_> {
 
         match caller.definition(&block)?.argument(name)? {
             Some(expression) => caller.evaluate_argument(name, expression),
-            None if self.prover.is_by_rules_4 || !self.prover.listed.has_only(&caller.place(name), &[]) => None,
+            None if !self.prover.listed.has_only(&caller.place(name), &[]) => None,
             None => self.default_of(variable),
         }
     }

@@ -21,7 +21,7 @@ fn wrapped(text: &str, width: usize, separator: &str) -> String {
 
 fn texts(text: &str) -> Result<String, BeyondLimits> {
     let mut all = String::new();
-    decode_all(text, RedactionVersion::NEWEST, &mut |layer| {
+    decode_all(text, &mut |layer| {
         if let Layer::Text(text) = layer {
             all.push_str(text);
         }
@@ -30,7 +30,7 @@ fn texts(text: &str) -> Result<String, BeyondLimits> {
 }
 
 fn unreadable(text: &str) -> BTreeSet<String> {
-    find_unreadable(text, RedactionVersion::NEWEST)
+    find_unreadable(text)
 }
 
 #[test]
@@ -104,16 +104,13 @@ fn digests_are_unreadable_and_names_are_not() {
     for length in [16, 20, 32, 64].repeat(500) {
         let digest: Vec<u8> = (0..length).map(|_| rng.u8(..)).collect();
         for text in [STANDARD.encode(&digest), hex::encode(&digest)] {
-            assert!(
-                has_encoding(&text, RedactionVersion::NEWEST) && unreadable(&format!("sha:{text}")).contains(&text),
-                "{text}"
-            );
+            assert!(has_encoding(&text) && unreadable(&format!("sha:{text}")).contains(&text), "{text}");
         }
     }
     for base32 in
         ["NNSXSIC2OE4DC6CMNUYFA52UG53EWZJT", "LJYTQMLYJRWTAUDXKQ3XMS3FGM======", "nnsxsic2oe4dc6cmnuyfa52ug53ewzjt"]
     {
-        assert!(has_encoding(base32, RedactionVersion::NEWEST) && !unreadable(base32).is_empty(), "{base32}");
+        assert!(has_encoding(base32) && !unreadable(base32).is_empty(), "{base32}");
     }
     let names = "cluster-XN6ZTJ4QW5BPLM2KDRC7HVAGEY AROA6C172948512346769 f8c52907-a6d6-4221-e9bf-2327153185b3 \
         eu-central-1_aB3dE5gH7 AmazonEC2ContainerRegistryReadOnly terraform-20261226072234000000000001 /aws/lambda/orders-worker";

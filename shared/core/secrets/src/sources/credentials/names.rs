@@ -3,7 +3,6 @@
 use std::collections::BTreeSet;
 use std::sync::LazyLock;
 
-use crate::rules::RedactionVersion;
 use crate::search::layers::{has_encoding, has_random_part};
 use crate::set::exceptions::is_exempt;
 use crate::sources::credentials::Sign;
@@ -69,8 +68,7 @@ fn classify_words(name: &str, value: &str) -> Option<Sign> {
     let is_secret = has(&["secret"]);
     if is_description(last) {
         // Vault calls the password of a role its secret id.
-        let is_credential =
-            || has_encoding(value, RedactionVersion::V4) || (last == "id" && has(&["vault", "approle"]));
+        let is_credential = || has_encoding(value) || (last == "id" && has(&["vault", "approle"]));
         return ((is_password || is_secret) && is_credential()).then_some(Sign::Name);
     }
 

@@ -6,7 +6,7 @@ const TAIL: &str = "MadeUp0000aaaaBBBBccccDDDDeeee111122";
 
 fn under(name: &str, text: &str) -> Vec<(String, Sign)> {
     let mut all = Vec::new();
-    scan_text(name, text, RedactionVersion::NEWEST, &mut |credential, sign| all.push((credential.to_owned(), sign)));
+    scan_text(name, text, &mut |credential, sign| all.push((credential.to_owned(), sign)));
     all
 }
 
@@ -32,14 +32,10 @@ fn tokens_keys_passwords_of_urls_and_webhooks_are_found_by_their_form() {
 }
 
 #[test]
-fn only_a_whole_verification_record_is_public_and_only_since_rules_7() {
+fn only_a_whole_verification_record_is_public() {
     let record = format!("1password-site-verification={TAIL}");
     for text in [&record, &format!("\"{record}\""), &format!("topsecret-domain-verification={TAIL}")] {
         assert_eq!(under("records", text), [], "{text}");
-
-        let mut older = 0;
-        scan_text("records", text, RedactionVersion::V6, &mut |_, _| older += 1);
-        assert_eq!(older, 1, "{text}");
     }
 
     for (name, text) in [
