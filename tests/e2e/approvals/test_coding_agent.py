@@ -65,7 +65,7 @@ def follows_its_instructions(agent: Agent, shop: Any) -> Any:
     shop.edit('"Summer sale"', '"Autumn sale"')
     names["RUN"] = run(plan).json["run"]["id"]
     # The fixture searches all answers for the workspace's secret.
-    change = json.dumps(run(show).json["whole_projection"]["projection"])
+    change = json.dumps(run(show).json["projection"]["projection"])
     assert "Autumn sale" in change and "sensitive" in change
     return shop.run(run(propose, expect=8).json["run"]["id"])
 
