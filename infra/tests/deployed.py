@@ -42,14 +42,14 @@ while True:
     result = {{"errorType": said, "errorMessage": "a cause that must not travel"}} if kind == "error" else said
     urllib.request.urlopen(urllib.request.Request(API + request + "/" + kind, json.dumps(result).encode(), method="POST")).read()
 '''
-# A runner that notes what it was told and whose credentials it was given, and ends as the run's script says.
+# A runner that notes what it was told and ends.
 RUNNER = '''\
 #!{python}
-import json, os, pathlib, sys
+import json, os, pathlib
 RUNS, run, phase = pathlib.Path({runs!r}), os.environ["PLANGATE_RUN"], os.environ["PLANGATE_PHASE"]
 with open(RUNS / (run + ".calls"), "a") as log:
-    print(json.dumps(["runner", {{"run": run, "phase": phase, "workspace": os.environ["PLANGATE_WORKSPACE"]}}]), file=log)
-sys.exit(json.loads((RUNS / (run + ".json")).read_text()).get("exit", {{}}).get(phase, 0))
+    print(json.dumps(["runner", {{"run": run, "phase": phase, "workspace": os.environ["PLANGATE_WORKSPACE"],
+                                 "token": os.environ["PLANGATE_TASK_TOKEN"]}}]), file=log)
 '''
 
 
@@ -145,6 +145,7 @@ class Run:
     def __init__(self, gate, machine, script):
         self.id, self._gate = f"run-{uuid.uuid4().hex[:26]}", gate
         self._states, self._notes = gate.stack.client("stepfunctions"), gate.runs / f"{self.id}.calls"
+        self._failing_phase, self._answered = script.pop("failing_phase", None), set()
 
         def order(phase):
             arn = gate.ours[f"{phase.capitalize()}RoleArn"]
@@ -168,7 +169,8 @@ class Run:
     def task_sizes(self):
         """The CPU and memory that its tasks got besides the task definition, by phase."""
         ecs, cluster, found = self._gate.stack.client("ecs"), self._gate.outputs["Cluster"], {}
-        tasks = [arn for page in ecs.get_paginator("list_tasks").paginate(cluster=cluster, desiredStatus="STOPPED") for arn in page["taskArns"]]
+        tasks = [arn for status in ("RUNNING", "STOPPED") for page in ecs.get_paginator("list_tasks").paginate(cluster=cluster, desiredStatus=status)
+                 for arn in page["taskArns"]]
         for task in ecs.describe_tasks(cluster=cluster, tasks=tasks)["tasks"]:
             # A task that a test has stopped early can have none.
             runners = task["overrides"].get("containerOverrides", [])
@@ -180,6 +182,7 @@ class Run:
     def answer(self, function, time=1):
         """Waits until a function holds its token, for the first time or a later one, and answers."""
         def held():
+            self._end_tasks()
             tokens = [told["token"] for name, told in self.calls() if name == function]
             return tokens if len(tokens) >= time else None
         tokens = wait_for(held, PATIENCE, f"token {time} of {function}")
@@ -194,6 +197,16 @@ class Run:
         entered = [event["stateEnteredEventDetails"]["name"] for event in history if event["type"].endswith("StateEntered")]
         return status, [name for name, _ in calls], [told for name, told in calls if name == "conclude"], entered
 
+    def _end_tasks(self):
+        """Ends the state of each task that has run, as the function `sweep` does."""
+        for told in (told for name, told in self.calls() if name == "runner" and told["token"] not in self._answered):
+            self._answered.add(told["token"])
+            if told["phase"] == self._failing_phase:
+                self._states.send_task_failure(taskToken=told["token"], error="TaskFailed")
+            else:
+                self._states.send_task_success(taskToken=told["token"], output="{}")
+
     def _status(self):
+        self._end_tasks()
         status = self._states.describe_execution(executionArn=self._execution)["status"]
         return None if status == "RUNNING" else status

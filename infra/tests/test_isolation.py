@@ -82,4 +82,4 @@ def test_a_control_plane_cannot_call_the_review_function_of_another(gate):
 def test_a_stack_that_is_told_of_no_secrets_is_denied_those_at_the_documented_place(gate):
     gate._workspace("ws-dddddddddddddddd", PlanPolicyArns="arn:aws:iam::aws:policy/ReadOnlyAccess")
     gate.stack.client("ssm").put_parameter(Name="/slack/default-key", Value="x", Type="SecureString")
-    assert refused(gate.client("ws-dddddddddddddddd-plan", "ssm").get_parameter, Name="/slack/default-key", WithDecryption=True)
+    assert refused(gate.client("plangate-ws-dddddddddddddddd-plan", "ssm").get_parameter, Name="/slack/default-key", WithDecryption=True)

@@ -43,10 +43,11 @@ WRITING = [name for name in CONTROL if name not in ("archive", "announce", "witn
 CHATS = ["MAC#x", "ACT#x", "WORD#x", "NOTICE#x"]
 SESSIONS = ["SIGNIN#x", "SESSION#x", "USED#x"]
 PULL_REQUESTS = ["EVENT#x", "PULL#x", "REPORT#x"]
+MIGRATION = ["FORMAT", "PULL#x"]
 ITEMS = {"api": RUNS + LINE + CONFIGURATION + ["REPORT#x", "SIGNIN#x", "DRIFT#x"], "prepare": [*RUNS, "POLICY#x", "CAPACITY"], "review": [*RUNS, "AUTO#x"], "request-approval": RUNS,
          "slack": [*RUNS, *LINE, "DEC#x", "CHAIN#strangers", "REVIEW#x", *CHATS[:3]], "notify": ["CHAIN#run/x", "NOTICE#x"], "drift": [*RUNS, "CHAIN#ws/x", "DRIFT#x", "OBJECT#x"],
          "purge": ["PURGED#x", "CHAIN#run/x", "CHAIN#strangers"], "test-reviewer": ["CHAIN#strangers"],
-         "configure": RUNS + LINE + DOCUMENTS, "webhook": ["EVENT#x"], "pull-requests": [*RUNS, *LINE, "REQ#x", "PULL#x", "DEC#x"],
+         "configure": RUNS + LINE + DOCUMENTS + MIGRATION, "webhook": ["EVENT#x"], "pull-requests": [*RUNS, *LINE, "REQ#x", "PULL#x", "DEC#x"],
          "console": [*RUNS, *LINE, "DEC#x", "REQ#x", "DRIFT#x", "EVENT#x", "CHAIN#strangers", *SESSIONS[1:]]}
 # Who may end a run; whose partitions of the table a function looks through, by one of each kind; who looks for objects that may not be there.
 ENDERS = ("admit", "intake", "project", "guard", "authorize", "conclude", "sweep")
@@ -55,7 +56,7 @@ LOOKS = {"WS#x": (*ENDERS, "api", "configure", "slack", "pull-requests", "notify
 MISSES = (*ENDERS, "api", "console", "prepare", "review", "drift", "notify", "pull-requests")
 # Which of them it may remove, where that is not all or nothing.
 REMOVES = {"prepare": [], "review": [], "request-approval": [], "slack": ["WS#x"], "notify": [], "drift": [], "purge": [], "test-reviewer": [],
-           "webhook": [], "pull-requests": ["WS#x"], "console": ["WS#x", "SESSION#x"]}
+           "configure": RUNS + LINE + DOCUMENTS, "webhook": [], "pull-requests": ["WS#x"], "console": ["WS#x", "SESSION#x"]}
 
 
 @pytest.fixture(scope="module", autouse=True)
@@ -237,10 +238,11 @@ def test_a_function_writes_its_own_kinds_of_items_inside_a_transaction_alone(gat
     dynamodb, table, mine = gate.client(f"plangate-{name}", "dynamodb"), gate.outputs["Table"], ITEMS.get(name, RUNS + LINE)
     item = lambda pk: {"pk": {"S": pk}, "sk": {"S": f"written by {name}"}}  # noqa: E731
     together = lambda *writes: refused(dynamodb.transact_write_items, TransactItems=[*writes])  # noqa: E731
-    kinds = RUNS + LINE + CONFIGURATION + CHATS + PULL_REQUESTS + SESSIONS + ["REVIEW#x", "AUTO#x", "DRIFT#x", "OBJECT#x", "POLICY#x", "CAPACITY", "PURGED#x", "OTHER#x", "RUN", "DOCS#x"]
+    kinds = RUNS + LINE + CONFIGURATION + CHATS + PULL_REQUESTS + SESSIONS + ["REVIEW#x", "AUTO#x", "DRIFT#x", "OBJECT#x", "POLICY#x", "CAPACITY", "PURGED#x", "FORMAT", "OTHER#x", "RUN", "DOCS#x"]
     assert [pk for pk in kinds if not together({"Put": {"TableName": table, "Item": item(pk)}})] == [pk for pk in kinds if pk in mine]
-    # A review link has a grant of its own, which depends on a parameter, and a transaction of its own.
-    assert not together(*({"Put": {"TableName": table, "Item": item(pk)}} for pk in mine if pk != "REVIEW#x"))
+    # A review link has a grant of its own, which depends on a parameter, and a transaction of its own. So has the migration.
+    apart = MIGRATION if name == "configure" else ["REVIEW#x"]
+    assert not together(*({"Put": {"TableName": table, "Item": item(pk)}} for pk in mine if pk not in apart))
     assert together(*({"Put": {"TableName": table, "Item": item(pk)}} for pk in [*mine, "OTHER#x"]))
     assert refused(dynamodb.put_item, TableName=table, Item=item(mine[0]))
     assert refused(dynamodb.delete_item, TableName=table, Key=item(mine[0]))
@@ -248,7 +250,7 @@ def test_a_function_writes_its_own_kinds_of_items_inside_a_transaction_alone(gat
     assert together({"Update": {"TableName": table, "Key": item(mine[0]), "UpdateExpression": "SET a = :a", "ExpressionAttributeValues": {":a": {"S": "1"}}}})
     removes = REMOVES.get(name, mine)
     assert [pk for pk in kinds if not together({"Delete": {"TableName": table, "Key": item(pk)}})] == [pk for pk in kinds if pk in removes]
-    checks = {"api": mine, "prepare": [*mine, "WS#x"], "review": [*mine, "WS#x"], "slack": [pk for pk in mine if pk != "REVIEW#x"],
+    checks = {"api": mine, "configure": removes, "prepare": [*mine, "WS#x"], "review": [*mine, "WS#x"], "slack": [pk for pk in mine if pk != "REVIEW#x"],
               "request-approval": [], "notify": [], "drift": [], "purge": [], "test-reviewer": [], "webhook": []}.get(name, mine)
     check = lambda pk: {"ConditionCheck": {"TableName": table, "Key": item(pk), "ConditionExpression": "attribute_not_exists(nothing)"}}  # noqa: E731
     assert [pk for pk in kinds if not together(check(pk))] == [pk for pk in kinds if pk in checks]
@@ -648,7 +650,7 @@ def test_no_role_of_a_workspace_changes_who_can_sign_whatever_a_policy_allows(ga
 
 def test_receipts_are_signed_by_the_role_of_their_phase_alone(gate: Any, estate: Any) -> None:
     """Their workspace has policies that permit all of KMS, and so has the role `estate`."""
-    workspaces = {f"plangate-{OURS}": gate.ours, THEIRS: gate.theirs}
+    workspaces = {f"plangate-{OURS}": gate.ours, f"plangate-{THEIRS}": gate.theirs}
     roles = [*(f"plangate-{name}" for name in CONTROL), "plangate-machine-plan-only", "plangate-machine-applicable",
              *(f"{name}-{phase}" for name in workspaces for phase in ("plan", "apply")), f"{OURS}-break-glass"]
     deployer = gate.stack.session_for_role(gate.person("deployer", "/plangate/"), "test")

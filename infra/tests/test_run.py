@@ -101,11 +101,11 @@ def test_an_answer_that_lacks_something_fails_the_run_and_not_the_execution(gate
 
 @pytest.mark.parametrize("phase", ["plan", "apply"])
 def test_a_runner_that_fails_is_not_started_again(gate, phase):
-    run = gate.start("MachineApplicableArn", exit={phase: 1}).answer("admit")
+    run = gate.start("MachineApplicableArn", failing_phase=phase).answer("admit")
     if phase == "apply":
         run.answer("request-approval")
     status, calls, concluded, _ = run.end()
-    assert (status, calls[-2:], concluded) == ("SUCCEEDED", ["runner", "conclude"], [{"run": run.id, "error": "States.TaskFailed"}])
+    assert (status, calls[-2:], concluded) == ("SUCCEEDED", ["runner", "conclude"], [{"run": run.id, "error": "TaskFailed"}])
     assert [event["phase"] for name, event in run.calls() if name == "runner"].count(phase) == 1
 
 

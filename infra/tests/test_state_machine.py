@@ -103,13 +103,12 @@ def evaluated(expression, **variables):
 def test_a_task_is_told_its_run_and_phase_and_gets_the_size_of_its_workspace(phase, size):
     arguments = STATES[phase.capitalize()]["Arguments"]
     assert "StartedBy" not in arguments  # which Step Functions sets itself
-    # Functions of the previous release return no `overrides`, and neither does a workspace without a size.
+    # A workspace without a size has no `overrides`.
     answer = {"task_role": "role", "workspace": "ws-1", "run": "run-1", **({"overrides": size} if size else {})}
     assigned = STATES[{"plan": "PreparePlan", "apply": "Authorize"}[phase]]["Assign"]["order"]
     order = {name: evaluated(value, states={"result": {"Payload": answer}}) if value.startswith("{%") else value for name, value in assigned.items()}
-    for task, token in (({"Token": "t"}, "t"), ({}, "")):
-        overrides = evaluated(arguments["Overrides"], order=order, states={"context": {"Task": task}})
-        (runner,) = overrides.pop("ContainerOverrides")
-        assert {each["Name"]: each["Value"] for each in runner["Environment"]} == {
-            "PLANGATE_WORKSPACE": "ws-1", "PLANGATE_RUN": "run-1", "PLANGATE_PHASE": phase, "PLANGATE_TASK_TOKEN": token}
-        assert (runner["Name"], overrides) == ("runner", {"TaskRoleArn": "role", **size})
+    overrides = evaluated(arguments["Overrides"], order=order, states={"context": {"Task": {"Token": "t"}}})
+    (runner,) = overrides.pop("ContainerOverrides")
+    assert {each["Name"]: each["Value"] for each in runner["Environment"]} == {
+        "PLANGATE_WORKSPACE": "ws-1", "PLANGATE_RUN": "run-1", "PLANGATE_PHASE": phase, "PLANGATE_TASK_TOKEN": "t"}
+    assert (runner["Name"], overrides) == ("runner", {"TaskRoleArn": "role", **size})

@@ -104,9 +104,10 @@ def items_have_their_writers(found):
     kinds = {"Api": runs | line | configuration | {"SIGNIN#*", "DRIFT#*"}, "Prepare": runs | {"POLICY#*", "CAPACITY"}, "Review": runs | {"AUTO#*"}, "RequestApproval": runs, "Archive": set(), "Announce": set(), "Witness": set(), "Page": set(),
              "Drift": runs | {"CHAIN#ws/*", "DRIFT#*", "OBJECT#*"}, "Slack": runs | line | {"DEC#*", "MAC#*", "ACT#*", "WORD#*", "CHAIN#strangers"}, "Notify": {"CHAIN#run/*", "NOTICE#*"},
              "Purge": {"PURGED#*", "CHAIN#run/*", "CHAIN#strangers"}, "TestReviewer": {"CHAIN#strangers"},
-             "Configure": runs | line | configuration - {"CHAIN#strangers", "REQ#*", "DEC#*", "FREEZE#gate", "REPORT#*"},
+             "Configure": runs | line | configuration - {"CHAIN#strangers", "REQ#*", "DEC#*", "FREEZE#gate", "REPORT#*"} | {"FORMAT", "PULL#*"},
              "Console": runs | line | {"DEC#*", "REQ#*", "DRIFT#*", "EVENT#*", "SESSION#*", "USED#*", "CHAIN#strangers"}, "Webhook": {"EVENT#*"}, "PullRequests": runs | line | {"PULL#*", "REQ#*", "DEC#*"}}
     checked = {name: kinds[name] | more for name, more in (("Prepare", {"WS#*"}), ("Review", {"DOC#workspace#*", "WS#*"}), ("Slack", {"DOC#workspace#*"}), ("Console", {"DOC#workspace#*"}), ("PullRequests", {"DOC#workspace#*"}))}
+    checked["Configure"] = kinds["Configure"] - {"FORMAT", "PULL#*"}
     found = resolved(found, {**SLACK, **GITHUB, "PullRequestDecisions": "ENABLED", "Console": "ENABLED", "ConsoleDecisions": "ENABLED", "ConsoleActions": "ENABLED"})
     for name in FUNCTIONS:
         allowed, audited = set(), set()
@@ -471,7 +472,7 @@ def test_a_workspace_keeps_the_rule(rule):
 
 def test_what_others_rely_on_is_given():
     assert sorted(of_type(GATE, "AWS::Lambda::Function")) == [f"{name}Function" for name in FUNCTIONS]
-    expected = {"ApiUrl", "ApiId", "ConsoleUrl", "DashboardName", "Table", "AuditTable", "ExchangeBucket", "ArchiveBucket", "AuditorPolicyArn", "SignerPolicyArn", "AlarmTopicArn", "DocumentKeyArn", "OrderKeyArn", "OtherOrderKeyArn", "Cluster", "TaskDefinition", "GateKeyArn", "PageKeyArn", "GitHubKeyArn", "OtherGitHubKeyArn",
+    expected = {"ApiUrl", "ApiId", "RecordFormat", "ConsoleUrl", "DashboardName", "Table", "AuditTable", "ExchangeBucket", "ArchiveBucket", "AuditorPolicyArn", "SignerPolicyArn", "AlarmTopicArn", "DocumentKeyArn", "OrderKeyArn", "OtherOrderKeyArn", "Cluster", "TaskDefinition", "GateKeyArn", "PageKeyArn", "GitHubKeyArn", "OtherGitHubKeyArn",
                 "MachinePlanOnlyArn", "MachineApplicableArn", "RunnerVpcId", "LogGroup", *(f"{name}{part}Arn" for name in FUNCTIONS for part in ("Function", "Role"))}
     assert set(GATE["Outputs"]) == expected
     assert set(WORKSPACE["Outputs"]) == {"StateBucket", "StateKey", "SealedKeyArn", "PlanRoleArn", "ApplyRoleArn", "PlanReceiptKeyArn", "ApplyReceiptKeyArn", "SecretPrefix", "ApplySecretPrefix", "ReviewerKeyPrefix"}
