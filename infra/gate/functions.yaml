@@ -177,8 +177,8 @@ functions:
     variables: [PLANGATE_MACHINE_PLAN_ONLY]
   configure:
     description: >-
-      carries out the changes of the configuration that a second person has accepted, and ends those that were rejected or have lapsed. Its input
-      has no effect.
+      carries out the changes of the configuration that a second person has accepted, and ends those that were rejected or have lapsed. At an
+      upgrade, it migrates the stored data.
     memory: 512
     timeout: 280
     variables: [PLANGATE_MACHINE_PLAN_ONLY, PLANGATE_MACHINE_APPLICABLE, PLANGATE_CONFIGURATION_REVIEW]

@@ -2,7 +2,7 @@
 
 use std::sync::LazyLock;
 
-use plangate_api::{DecisionSettings, ErrorCode, Release, RunView};
+use plangate_api::{DecisionSettings, ErrorCode, RunView};
 use plangate_base::ids::RunId;
 use plangate_base::time::Timestamp;
 use plangate_control::console_urls::ConsoleUrls;

@@ -4,7 +4,7 @@ use plangate_base::time::Timestamp;
 use plangate_records::run::Surface;
 
 use crate::events::api_gateway::{HttpAnswer, HttpRequest};
-use crate::runtime::{Clients, FunctionError, add_request_to_log, run_on_events};
+use crate::runtime::{Clients, FunctionError, add_request_to_log, run_on_requests};
 
 mod apply_folder;
 mod client_release;
@@ -48,7 +48,7 @@ const REQUIRED_ENV: &[&str] = &[
 
 /// Runs the function.
 pub async fn serve() -> Result<(), lambda_runtime::Error> {
-    run_on_events(REQUIRED_ENV, handle).await
+    run_on_requests(REQUIRED_ENV, handle).await
 }
 
 async fn handle(clients: &'static Clients, request: HttpRequest, now: Timestamp) -> Result<HttpAnswer, FunctionError> {

@@ -29,7 +29,7 @@ pub(crate) async fn add_with(context: &RequestContext<'_>, caller: &Caller, view
     view.workspace_name = run.pinned.is_none().then(|| spec.name.clone());
     match Box::pin(next_steps(context.store, &adviser(caller, &run.workspace, spec), run, context.now)).await {
         Ok(steps) => {
-            // Older clients print only the sentence.
+            // For clients that print only the sentence.
             if let Some(commands) = either(&steps).filter(|_| run.has_ended_unwanted()) {
                 let sentences: Vec<String> = view.next_step.take().into_iter().chain([commands]).collect();
                 view.next_step = Some(sentences.join("; "));

@@ -24,8 +24,7 @@ use plangate_control::principals::person_named;
 use plangate_control::renewals::{self, Renewed};
 use plangate_control::workspaces::dismissal::Dismissed;
 use plangate_control::workspaces::last_applied::{last_applied, offered_paths};
-use plangate_records::run::{Choice, Origin, Proposer, Surface};
-use plangate_records::settings::grant::Action;
+use plangate_records::run::{Origin, Proposer, Surface};
 
 use crate::api::context::RequestContext;
 use crate::api::{next_steps, waiting};

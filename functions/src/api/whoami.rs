@@ -1,7 +1,7 @@
 //! `GET /v1/whoami`: the identity that plangate sees, and what it may do. Callers without a principal get an answer too, which only has
 //! what they know already.
 
-use plangate_api::{ErrorCode, Release, WhoamiAnswer};
+use plangate_api::{ErrorCode, WhoamiAnswer};
 use plangate_control::access::{CallerIdentity, identify, not_permitted};
 use plangate_control::documents::groups_of;
 use plangate_control::{Error, Refusal};

@@ -31,14 +31,14 @@ use self::visit::{Console, Enabled};
 use crate::api::context::Installation;
 use crate::browser::BrowserAnswer;
 use crate::events::api_gateway::HttpRequest;
-use crate::runtime::{Clients, FunctionError, add_request_to_log, optional_env, run_on_events};
+use crate::runtime::{Clients, FunctionError, add_request_to_log, optional_env, run_on_requests};
 
 const REQUIRED_ENV: &[&str] = &["PLANGATE_CONSOLE", "PLANGATE_ADMINISTRATOR", "PLANGATE_CLUSTER", "PLANGATE_LOG_GROUP"];
 
 /// Runs the function.
 pub async fn serve() -> Result<(), lambda_runtime::Error> {
     crate::runtime::trust_authorities().await?;
-    run_on_events(REQUIRED_ENV, handle).await
+    run_on_requests(REQUIRED_ENV, handle).await
 }
 
 async fn handle(

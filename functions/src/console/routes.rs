@@ -85,8 +85,6 @@ async fn route(console: &Console<'_>, request: &HttpRequest, identified: &mut Op
         ("GET", ["dependencies"]) => workspaces::order(&visit).await,
         ("GET", ["workspaces", rest @ ..]) => match workspace::find(&visit, rest).await? {
             Some((id, tab)) => workspace::page(&visit, &id, tab).await,
-            // The path of the drawing in release 0.4, unless a workspace has this name.
-            None if rest == ["order"] => workspaces::order(&visit).await,
             None => Err(not_permitted().into()),
         },
         ("GET", ["runs"]) => runs::page(&visit).await,

@@ -83,7 +83,7 @@ impl Request {
 
 impl World {
     async fn new() -> Self {
-        let mut api = crate::api::tests::World::new().await;
+        let api = crate::api::tests::World::new().await;
         for person in ["bob", "cleo"] {
             let (iam, oidc) = (
                 json!([{ "account": "111122223333", "role": person }]),
@@ -173,7 +173,7 @@ impl World {
         let policy = self.pin(json!({})).await;
         let plan = PlanRecord { approvers: None, ..plan_to_sign(self.now().plus_seconds(7200)) };
         edit_run(&self.store, &id, |run| {
-            run.pinned = Some(PinnedWorkspace { etag: "1".to_owned(), spec, policy });
+            run.pinned = Some(PinnedWorkspace { etag: "1".to_owned(), spec: spec.into(), policy });
             (run.status, run.plan) = (Status::AwaitingApproval, Some(plan));
             edit(run);
         })

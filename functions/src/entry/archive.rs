@@ -4,14 +4,14 @@ use plangate_base::time::Timestamp;
 use plangate_control::background::archive::{Archived, archive, backfill};
 
 use crate::events::dynamodb_stream::StreamEvent;
-use crate::runtime::{Clients, FunctionError, run_on_events};
+use crate::runtime::{Clients, FunctionError, run_with_any_format};
 
 /// How far back the daily schedule compares table and archive. A stream keeps its records for one day.
 const DEFAULT_HOURS: u16 = 72;
 
 #[tokio::main(flavor = "current_thread")]
 pub async fn main() -> Result<(), lambda_runtime::Error> {
-    run_on_events(&["PLANGATE_ARCHIVE"], handle).await
+    run_with_any_format(&["PLANGATE_ARCHIVE"], handle).await
 }
 
 async fn handle(clients: &'static Clients, event: StreamEvent, now: Timestamp) -> Result<Archived, FunctionError> {

@@ -9,7 +9,7 @@ use plangate_control::waiting::capacity::{TaskRefusal, pause};
 use serde::de::IgnoredAny;
 use serde::{Deserialize, Serialize};
 
-use crate::runtime::{Clients, Done, FunctionError, run_step};
+use crate::runtime::{Clients, FunctionError, run_step};
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -29,15 +29,8 @@ struct Capacity {
 #[derive(Serialize)]
 #[serde(untagged)]
 enum Answer {
-    Order {
-        #[serde(flatten)]
-        task: TaskParameters,
-        /// Empty. Executions of release 0.1 pass it on to the next steps.
-        hints: Done,
-    },
-    Capacity {
-        pause: u32,
-    },
+    Order(TaskParameters),
+    Capacity { pause: u32 },
 }
 
 #[tokio::main(flavor = "current_thread")]
@@ -49,6 +42,6 @@ async fn handle(clients: &'static Clients, input: Input, now: Timestamp) -> Resu
     let context = clients.context(now);
     Ok(match input.capacity {
         Some(Capacity { refusal }) => Answer::Capacity { pause: pause(&context, &input.run, refusal.as_ref()).await? },
-        None => Answer::Order { task: prepare(&context, &input.run).await?, hints: Done {} },
+        None => Answer::Order(prepare(&context, &input.run).await?),
     })
 }

@@ -96,7 +96,7 @@ async fn after_receipt(clients: &Clients, context: &StepContext<'_>, key: &str) 
     if token.is_none()
         && let Some((run, phase)) = receipt_of_key(key)
     {
-        // Runners of release 0.1 do not store the token with the receipt, and a task that was started ahead has none.
+        // A task that was started ahead has no token to store with its receipt.
         token = clients.tasks.awaited(&run, phase).await?.and_then(|task| task.token);
         if token.is_none() && phase == Phase::Apply {
             token = awaiting_token(context, &run).await?;

@@ -5,6 +5,8 @@ use std::collections::BTreeMap;
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
+use plangate_api::{ApiError, ApiErrorBody, ErrorCode, RELEASE_HEADER};
+use plangate_control::Refusal;
 use serde::{Deserialize, Serialize};
 
 /// A request. `api`, `console` and `slack` add methods that read it for their purposes.
@@ -107,4 +109,32 @@ pub struct HttpAnswer {
     pub(crate) status_code: u16,
     pub(crate) headers: BTreeMap<&'static str, &'static str>,
     pub(crate) body: String,
+}
+
+impl HttpAnswer {
+    /// An answer that contains `value`.
+    pub(crate) fn of<T: Serialize>(status_code: u16, value: &T) -> Result<Self, Refusal> {
+        let body = serde_json::to_string(value)
+            .map_err(|_| Refusal::new(ErrorCode::Internal, "the response could not be serialized"))?;
+        Ok(Self::with_json(status_code, body))
+    }
+
+    /// A refusal, with the suggested next step.
+    pub(crate) fn refusal(refusal: Refusal) -> Self {
+        let Refusal { reason, message, details } = refusal;
+        let message = format!("{message}; {}", reason.next_step_for(&details));
+        let error = ApiError { error: ApiErrorBody { reason, message, details } };
+        let fallback = || format!("{{\"error\":{{\"reason\":\"{reason}\",\"message\":\"{}\"}}}}", reason.next_step());
+        Self::with_json(reason.status(), serde_json::to_string(&error).unwrap_or_else(|_| fallback()))
+    }
+
+    fn with_json(status_code: u16, body: String) -> Self {
+        let headers = BTreeMap::from([
+            ("content-type", "application/json"),
+            ("cache-control", "no-store"),
+            ("x-content-type-options", "nosniff"),
+            (RELEASE_HEADER, plangate_version::VERSION),
+        ]);
+        Self { status_code, headers, body }
+    }
 }

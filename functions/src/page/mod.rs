@@ -24,7 +24,7 @@ use plangate_redacted_plan::RedactedPlanView;
 
 use crate::browser::{BrowserAnswer, PROJECTION_LIMIT};
 use crate::events::api_gateway::HttpRequest;
-use crate::runtime::{Clients, FunctionError, add_request_to_log, optional_env, run_on_events};
+use crate::runtime::{Clients, FunctionError, add_request_to_log, optional_env, run_on_requests};
 
 #[cfg(test)]
 mod tests;
@@ -45,7 +45,7 @@ pub(crate) struct Sources<'a> {
 
 /// Runs the function.
 pub async fn serve() -> Result<(), lambda_runtime::Error> {
-    run_on_events(REQUIRED_ENV, handle).await
+    run_on_requests(REQUIRED_ENV, handle).await
 }
 
 async fn handle(

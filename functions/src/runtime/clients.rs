@@ -1,16 +1,17 @@
 //! The AWS clients of a function, created once per process. The function's IAM role decides which calls are allowed.
 
 use std::num::NonZeroU32;
+use std::sync::atomic::{AtomicBool, Ordering};
 
 use aws_config::SdkConfig;
 use plangate_auto_approval::rules::AcceptanceEngine;
 use plangate_automated_reviewer::Network;
 use plangate_base::ids::WorkspaceId;
 use plangate_base::time::Timestamp;
-use plangate_control::StepContext;
 use plangate_control::ports::parameters::Parameters as _;
 use plangate_control::settings::document_write::ConfigurationRules;
 use plangate_control::table::metered::MeteredStore;
+use plangate_control::{Error, StepContext, upgrade};
 use plangate_records::settings::workspace::LONGEST_PLAN_EXPIRY;
 
 use crate::aws;
@@ -26,6 +27,7 @@ use crate::runtime::log::installation_and_function;
 #[derive(Debug)]
 pub struct Clients {
     config: SdkConfig,
+    has_current_format: AtomicBool,
     /// The table and the audit table.
     pub store: MeteredStore<DynamoStore>,
     /// The exchange bucket.
@@ -77,8 +79,19 @@ impl Clients {
             administrator: optional_env("PLANGATE_ADMINISTRATOR"),
             longest_plan_expiry: seconds_env("PLANGATE_LONGEST_PLAN_EXPIRY", LONGEST_PLAN_EXPIRY)?,
             automatic_approvals_per_day: limit_env("PLANGATE_AUTOMATIC_APPROVALS")?,
+            has_current_format: AtomicBool::new(false),
             config,
         })
+    }
+
+    /// Requires that the stored data was migrated to this release. Once is enough: the next migration begins only when
+    /// the functions of its release have replaced this one.
+    pub async fn require_current_format(&self) -> Result<(), Error> {
+        if !self.has_current_format.load(Ordering::Relaxed) {
+            upgrade::require_current_format(&self.store).await?;
+            self.has_current_format.store(true, Ordering::Relaxed);
+        }
+        Ok(())
     }
 
     /// What a step gets that is called at `now`.

@@ -1,5 +1,5 @@
-//! What all functions share: starting with [`run_step`] or [`run_on_events`], clients, environment variables, logs, and the names
-//! of errors.
+//! What all functions share: starting with [`run_step`], [`run_on_events`] or [`run_on_requests`], clients, environment variables,
+//! logs, and the names of errors.
 
 mod clients;
 mod emf;
@@ -11,18 +11,20 @@ use std::process::ExitCode;
 use std::time::{Instant, SystemTime, UNIX_EPOCH};
 
 use lambda_runtime::{Diagnostic, LambdaEvent, service_fn};
+use plangate_api::ErrorCode;
 use plangate_automated_reviewer::Live;
 use plangate_automated_reviewer::function::{self, ReviewAnswer, ReviewRequest};
 use plangate_base::ids::RunId;
 use plangate_base::time::Timestamp;
 use plangate_base::untrusted;
-use plangate_control::Error;
 use plangate_control::table::metered::emit;
+use plangate_control::{Error, Refusal};
 use plangate_records::audit::measure::Measurement;
-use serde::de::IgnoredAny;
 use serde::{Deserialize, Serialize};
 use tracing::field::Empty;
 use tracing::{Instrument as _, Span};
+
+use crate::events::api_gateway::HttpAnswer;
 
 pub use clients::{Clients, WorkspaceClients, random, trust_authorities};
 pub(crate) use env::decision_settings;
@@ -50,9 +52,6 @@ const INPUT_LIMIT: usize = 128 * 1024;
 pub struct StepInput {
     /// The run.
     pub run: RunId,
-    /// Ignored. Executions that began before this release still send it; remove it with the next one.
-    #[serde(default, rename = "hints")]
-    _hints: IgnoredAny,
 }
 
 /// The input of a step that lets the execution wait.
@@ -61,9 +60,6 @@ pub struct StepInput {
 pub struct WaitingInput {
     /// The run.
     pub run: RunId,
-    /// Ignored, as in [`StepInput`].
-    #[serde(default, rename = "hints")]
-    _hints: IgnoredAny,
     /// The token that resumes the execution.
     pub token: String,
 }
@@ -74,9 +70,6 @@ pub struct WaitingInput {
 pub struct ConcludeInput {
     /// The run.
     pub run: RunId,
-    /// Ignored, as in [`StepInput`].
-    #[serde(default, rename = "hints")]
-    _hints: IgnoredAny,
     /// The name of the error that the state machine caught, if any.
     #[serde(default)]
     pub error: Option<String>,
@@ -144,8 +137,59 @@ where
     .await
 }
 
-/// Runs a function that an event source of AWS or a schedule calls.
+/// Runs a function that an event source of AWS or a schedule calls. During an upgrade, it fails.
 pub async fn run_on_events<I, O, H, F>(required_env: &[&'static str], handle: H) -> Result<(), lambda_runtime::Error>
+where
+    I: for<'de> Deserialize<'de>,
+    O: Serialize,
+    H: Fn(&'static Clients, I, Timestamp) -> F,
+    F: Future<Output = Result<O, FunctionError>>,
+{
+    let handle = &handle;
+    run_with_any_format(required_env, move |clients, event, now| async move {
+        clients.require_current_format().await?;
+        handle(clients, event, now).await
+    })
+    .await
+}
+
+#[derive(Serialize)]
+#[serde(untagged)]
+enum AnswerToRequest<O> {
+    Handled(O),
+    Unavailable(HttpAnswer),
+}
+
+/// Runs a function that API Gateway calls. During an upgrade, its answer tells clients to wait.
+pub async fn run_on_requests<I, O, H, F>(required_env: &[&'static str], handle: H) -> Result<(), lambda_runtime::Error>
+where
+    I: for<'de> Deserialize<'de>,
+    O: Serialize,
+    H: Fn(&'static Clients, I, Timestamp) -> F,
+    F: Future<Output = Result<O, FunctionError>>,
+{
+    let handle = &handle;
+    run_with_any_format(required_env, move |clients, request, now| async move {
+        let refusal = match clients.require_current_format().await {
+            Ok(()) => return handle(clients, request, now).await.map(AnswerToRequest::Handled),
+            Err(error @ Error::Upgrading) => {
+                Refusal::new(ErrorCode::Unavailable, error.to_string()).with(serde_json::json!({ "upgrading": true }))
+            }
+            Err(error) => {
+                tracing::warn!(%error, "the format of the stored data was not read");
+                Refusal::new(ErrorCode::Unavailable, "plangate cannot process this request now")
+            }
+        };
+        Ok(AnswerToRequest::Unavailable(HttpAnswer::refusal(refusal)))
+    })
+    .await
+}
+
+/// Runs a function that works during an upgrade too: the migration, and the archive, which copies bytes.
+pub async fn run_with_any_format<I, O, H, F>(
+    required_env: &[&'static str],
+    handle: H,
+) -> Result<(), lambda_runtime::Error>
 where
     I: for<'de> Deserialize<'de>,
     O: Serialize,
@@ -254,24 +298,4 @@ pub fn add_request_to_log(id: &str) {
 /// The trace id in X-Ray's header.
 fn trace_root(header: &str) -> Option<&str> {
     header.split(';').find_map(|part| part.trim().strip_prefix("Root="))
-}
-
-#[cfg(test)]
-mod tests {
-    use serde_json::json;
-
-    use super::*;
-
-    #[test]
-    fn executions_that_began_before_this_release_may_send_hints() {
-        let run = "run-0123456789abcdefghjkmnpqrs";
-        let old = json!({ "workspace": "ws-ffffffffffffffff", "policy": format!("sha256:{}", "f".repeat(64)) });
-        for hints in [old, json!({})] {
-            let step: StepInput = parse(&json!({ "run": run, "hints": hints }), INPUT_LIMIT).unwrap();
-            assert_eq!(step.run.as_str(), run);
-            parse::<WaitingInput>(&json!({ "run": run, "hints": hints, "token": "t" }), INPUT_LIMIT).unwrap();
-            parse::<ConcludeInput>(&json!({ "run": run, "hints": hints, "error": "e" }), INPUT_LIMIT).unwrap();
-        }
-        assert!(parse::<StepInput>(&json!({ "run": run, "other": 1 }), INPUT_LIMIT).is_err());
-    }
 }

@@ -15,7 +15,7 @@ use tokio::time::Instant;
 
 use crate::events::api_gateway::{HttpAnswer, HttpRequest};
 use crate::review_decisions::ReviewDecision;
-use crate::runtime::{Clients, FunctionError, add_request_to_log, optional_env, run_on_events};
+use crate::runtime::{Clients, FunctionError, add_request_to_log, optional_env, run_on_requests};
 
 mod batches;
 mod changes;
@@ -57,7 +57,7 @@ static REFUSED_CALLERS: LazyLock<RefusedCallers> = LazyLock::new(RefusedCallers:
 /// Runs the function.
 pub async fn serve() -> Result<(), lambda_runtime::Error> {
     crate::runtime::trust_authorities().await?;
-    run_on_events(REQUIRED_ENV, handle).await
+    run_on_requests(REQUIRED_ENV, handle).await
 }
 
 /// API Gateway never sends the field `review`.

@@ -18,13 +18,13 @@ use plangate_rego::Sandbox;
 use crate::api::refusals::refuse;
 use crate::api::routes::no_such_route;
 use crate::events::api_gateway::{HttpAnswer, HttpRequest};
-use crate::runtime::{Clients, FunctionError, add_request_to_log, random, run_on_events};
+use crate::runtime::{Clients, FunctionError, add_request_to_log, random, run_on_requests};
 
 static REFUSED_CALLERS: LazyLock<RefusedCallers> = LazyLock::new(RefusedCallers::new);
 
 /// Runs the function.
 pub async fn serve() -> Result<(), lambda_runtime::Error> {
-    run_on_events(&["PLANGATE_ADMINISTRATOR"], handle).await
+    run_on_requests(&["PLANGATE_ADMINISTRATOR"], handle).await
 }
 
 async fn handle(clients: &'static Clients, request: HttpRequest, now: Timestamp) -> Result<HttpAnswer, FunctionError> {

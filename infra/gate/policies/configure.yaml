@@ -6,6 +6,14 @@
     ForAnyValue:StringEquals: {dynamodb:EnclosingOperation: [TransactWriteItems]}
     ForAllValues:StringLike: {dynamodb:LeadingKeys: ["RUN#*", "CHAIN#run/*", "CHAIN#ws/*", "WS#*", "CHAIN#gate", "DOC#*", "GRANTED#*", "IDENTITY#*", "UNIQUE#*", "WORKSPACES", "CHANGES", "CHANGE#*", "ADMINISTRATORS"]}
     "Null": {dynamodb:LeadingKeys: "false"}
+- Sid: Migrate
+  Effect: Allow
+  Action: dynamodb:PutItem
+  Resource: !GetAtt MainTable.Arn
+  Condition:
+    ForAnyValue:StringEquals: {dynamodb:EnclosingOperation: [TransactWriteItems]}
+    ForAllValues:StringLike: {dynamodb:LeadingKeys: ["FORMAT", "PULL#*"]}
+    "Null": {dynamodb:LeadingKeys: "false"}
 - Sid: CheckRunsLocksAndDocuments
   Effect: Allow
   Action: dynamodb:ConditionCheckItem
@@ -39,9 +47,9 @@
   Effect: Allow
   Action: dynamodb:Query
   Resource: [!Sub "${MainTable.Arn}/index/lists", !Sub "${MainTable.Arn}/index/open"]
-- Sid: StopCanceledRuns
+- Sid: StopRunsThatAreCanceledOrUpgraded
   Effect: Allow
-  Action: states:StopExecution
+  Action: [states:StopExecution, states:DescribeExecution]
   Resource:
   - !Sub arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:execution:${GateName}-plan-only:*
   - !Sub arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:execution:${GateName}-applicable:*

@@ -33,7 +33,7 @@ struct Measured {
 
 /// Measures all operations in a gate with so many workspaces, and with so many recorded runs.
 async fn measure((size, recorded): (u32, u32)) -> Vec<(&'static str, Measured)> {
-    let mut world = World::new().await;
+    let world = World::new().await;
     // The first list of a gate notes from when on the lists by status are complete.
     let first = StepContext { now: now().minus_seconds(1_000 * 86_400), ..world.context() };
     assert_eq!(world.ask_through(&first, "administrator", "GET", "/v1/runs", None).await.0, 200);

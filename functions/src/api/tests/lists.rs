@@ -137,7 +137,7 @@ async fn unlist(world: &World, run: &RunId) {
 
 #[tokio::test]
 async fn runs_of_a_release_without_lists_by_status_are_listed_too() {
-    let mut world = World::new().await;
+    let world = World::new().await;
     let (first, second) = (world.run(1).await.id, world.run(2).await.id);
     unlist(&world, &first).await;
     unlist(&world, &second).await;
@@ -210,8 +210,8 @@ async fn a_queued_run_names_the_run_that_it_waits_for_and_its_position() {
 }
 
 #[tokio::test]
-async fn the_purpose_is_recorded_once_all_functions_can_read_it() {
-    let mut world = World::new().await;
+async fn the_purpose_is_recorded_without_credentials() {
+    let world = World::new().await;
     world.run(1).await;
     let proposal = |number: u8, purpose: Value| {
         let (id, bundle) = (format!("proposal-{number}"), Digest::of(b"bundle"));
@@ -221,20 +221,13 @@ async fn the_purpose_is_recorded_once_all_functions_can_read_it() {
     };
     let purpose =
         json!({ "message": "Open port 443\r\n", "repository": "https://ana:hunter2@github.com/acme/infra.git" });
-    for (format, expected) in
-        [(1, Value::Null), (2, json!({ "message": "Open port 443", "repository": "github.com/acme/infra" }))]
-    {
-        let (status, body) = world.ask("ana", "POST", "/v1/runs", proposal(2 + format as u8, purpose.clone())).await;
-        let answer: Value = serde_json::from_str(&body).unwrap();
-        assert_eq!((status, &answer["run"]["purpose"]), (201, &expected), "format {format}");
-        let events = world.store.all_events().into_iter().map(|event| event.bytes).collect::<String>();
-        assert_eq!(events.contains("Open port 443"), format == 2);
-        assert!(!events.contains("hunter2"));
-    }
-    // A client repeats the request without the purpose if an older function refuses the field, and gets the same run.
-    let (_, with) = world.ask("ana", "POST", "/v1/runs", proposal(4, purpose)).await;
-    let (status, without) = world.ask("ana", "POST", "/v1/runs", proposal(4, Value::Null)).await;
-    assert_eq!((status, with), (201, without));
+    let (status, body) = world.ask("ana", "POST", "/v1/runs", proposal(4, purpose)).await;
+    let answer: Value = serde_json::from_str(&body).unwrap();
+    let expected = json!({ "message": "Open port 443", "repository": "github.com/acme/infra" });
+    assert_eq!((status, &answer["run"]["purpose"]), (201, &expected));
+    let events = world.store.all_events().into_iter().map(|event| event.bytes).collect::<String>();
+    assert!(events.contains("Open port 443") && !events.contains("hunter2"));
+
     let long = json!({ "message": "x".repeat(4_001) });
     assert_eq!(world.reason("ana", "POST", "/v1/runs", proposal(5, long)).await, "invalid-request");
 }

@@ -63,7 +63,7 @@ impl NextSteps {
         let run = &view.run;
         let mut next = Self::default();
         for step in &view.next_steps {
-            let retry = is_retry(visit, step, run).then(|| ConsoleAction::Retry(run.id.clone()));
+            let retry = is_retry(step, run).then(|| ConsoleAction::Retry(run.id.clone()));
             next.add(visit, step, retry.or_else(|| recovery(step, Some(&run.id))))?;
         }
         for form in &mut next.forms {
@@ -130,7 +130,7 @@ fn recovery(step: &NextStep, failed: Option<&RunId>) -> Option<ConsoleAction> {
 }
 
 /// Whether the step proposes the configuration of `run` again.
-fn is_retry(visit: &Visit<'_>, step: &NextStep, run: &Run) -> bool {
+fn is_retry(step: &NextStep, run: &Run) -> bool {
     match step.action {
         StepKind::Repeat => step.run.as_ref() == Some(&run.id),
         StepKind::Comment => {
@@ -150,9 +150,7 @@ fn way_to_stop(visit: &Visit<'_>, run: &Run) -> Option<ConsoleAction> {
         return None;
     }
     match run.status {
-        Status::Applying => {
-            (run.interruptible && may_interrupt(visit.caller, run)).then(|| ConsoleAction::Interrupt(run.id.clone()))
-        }
+        Status::Applying => may_interrupt(visit.caller, run).then(|| ConsoleAction::Interrupt(run.id.clone())),
         _ => may_cancel(visit.caller, run).then(|| ConsoleAction::Cancel(run.id.clone())),
     }
 }

@@ -44,7 +44,7 @@ async fn requests(workspaces: u32, runs: u32) -> Vec<(String, u64)> {
             ("a search without a result", "/search?q=sg-nowhere".to_owned()),
             ("inbox", "/".to_owned()),
             ("workspaces", "/workspaces".to_owned()),
-            ("their order", "/workspaces/order".to_owned()),
+            ("their order", "/dependencies".to_owned()),
             ("a workspace", format!("/workspaces/{busy}")),
             ("its settings", format!("/workspaces/{busy}/settings")),
             ("a run", format!("/runs/{queued}")),

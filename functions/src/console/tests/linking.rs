@@ -72,7 +72,7 @@ async fn a_code_ends_after_half_an_hour_and_has_no_unverified_address() {
 
 #[tokio::test]
 async fn only_the_named_group_lets_a_stranger_in() {
-    let mut login = Login::with_readers().await;
+    let login = Login::with_readers().await;
     for (claim, value, status) in [
         ("groups", json!(["Sales", READERS]), 303),
         ("groups", json!(READERS), 303),

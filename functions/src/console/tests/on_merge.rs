@@ -1,6 +1,6 @@
 //! What the console and the API say of a run that only its merge applies.
 
-use plangate_api::{Document, Release, Shapes, WorkspaceCondition};
+use plangate_api::{Document, WorkspaceCondition};
 use plangate_base::types::Kind;
 use plangate_records::migration::MigrationStep;
 
@@ -25,7 +25,7 @@ impl World {
     }
 
     async fn with_edited_pull_request(change: impl FnOnce(&mut Run)) -> (Self, RunId) {
-        let mut world = Self::new().await;
+        let world = Self::new().await;
         world.change(DocumentKind::Workspace, workspace().as_str(), |spec| spec["pull_requests"] = rules()).await;
         let on_merge = json!({ "pull_request": pull_request(), "commit": "a".repeat(40), "uploaded_by": "ana" });
         let edit = |run: &mut Run| {

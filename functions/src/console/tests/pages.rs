@@ -97,14 +97,14 @@ async fn workspaces_are_searched_filtered_and_drawn_in_their_order() {
         ("/workspaces?only=locked", "payments"),
         ("/workspaces?only=frozen", "Network"),
         ("/workspaces?only=drifted", ""),
-        ("/workspaces/order", "Network payments"),
+        ("/dependencies", "Network payments"),
     ] {
         let page = world.page(&session, place).await;
         let found =
             ["alone", "hidden", "Network", "payments"].into_iter().filter(|name| page.contains(&format!(">{name}<")));
         assert_eq!(Vec::from_iter(found).join(" "), expected, "{place}");
     }
-    let drawing = world.page(&session, "/workspaces/order").await;
+    let drawing = world.page(&session, "/dependencies").await;
     assert!(
         drawing.contains("payments: awaiting approval, after Network<")
             && drawing.matches("class=\"arrow\"").count() == 1,
@@ -171,7 +171,7 @@ async fn markup_in_names_and_messages_stays_text() {
         format!("/runs/{run}"),
         "/pull-request?repository=github.com/acme/shop&number=1".to_owned(),
         format!("/workspaces?search={encoded}"),
-        "/workspaces/order".to_owned(),
+        "/dependencies".to_owned(),
         format!("/workspaces/{id}"),
         format!("/workspaces/{id}/settings"),
         format!("/decisions?workspace={encoded}"),

@@ -25,7 +25,6 @@ async fn the_api_names_urls_that_the_console_opens() {
 async fn a_workspace_opens_by_name_and_a_forbidden_name_looks_like_an_unknown_one() {
     let world = World::new().await;
     let (bob, cleo) = (world.sign_in("bob").await, world.sign_in("cleo").await);
-    let drawing = world.page(&cleo, "/dependencies").await;
     let unknown = world.send(Request::get(&cleo, "/workspaces/unknown")).await;
 
     for (number, name) in (11..).zip(["shop", "Müller 100%", "envs/prod", "settings", "order"]) {
@@ -35,8 +34,7 @@ async fn a_workspace_opens_by_name_and_a_forbidden_name_looks_like_an_unknown_on
             assert_eq!(world.page(&bob, &place).await, world.page(&bob, &format!("/workspaces/{id}{tab}")).await);
 
             let forbidden = world.send(Request::get(&cleo, &place)).await;
-            let expected =
-                if place == "/workspaces/order" { (200, drawing.as_str()) } else { (403, content(&unknown)) };
+            let expected = (403, content(&unknown));
             assert_eq!((forbidden.status_code, content(&forbidden)), expected, "{place}");
         }
     }

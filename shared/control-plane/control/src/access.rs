@@ -303,8 +303,7 @@ pub async fn identify_slack(store: &dyn Store, team: &str, user: &str, now: Time
 }
 
 /// Identifies the person who has an account of GitHub or GitLab, by its number, which the forge's API or a signed message names. The
-/// person has the same permissions as in the API (`R48`, `R50`). Only installations with record format 2 may let the caller act, because
-/// release 0.1's functions cannot read [`Actor::Forge`].
+/// person has the same permissions as in the API (`R48`, `R50`).
 ///
 /// # Errors
 /// The account has no principal, or the table does not answer.
@@ -375,7 +374,7 @@ pub async fn account_owner(store: &dyn Store, host: &str, user: u64) -> Result<O
     let Some(item) = items.iter().flatten().next() else { return Ok(None) };
     let identity: Identity = rows::read(item)?;
 
-    // Release 0.7 refuses an identity item with another field, so only the document has the answer.
+    // Only the document has the answer.
     let writes_on_request = if identity.bot {
         let document = documents::get(store, DocumentKind::Principal, &identity.principal).await?;
         let spec = document.and_then(|document| PrincipalSpec::deserialize(&document.spec).ok());

@@ -1,4 +1,4 @@
-//! Which of plangate's credentials Slack, GitHub or GitLab refuse at present. Releases before 0.5 never read these items.
+//! Which of plangate's credentials Slack, GitHub or GitLab refuse at present.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -11,6 +11,7 @@ use plangate_policy::{Limits, Policy};
 use plangate_records::run::Run;
 use plangate_records::settings::grant::GrantSpec;
 use plangate_records::settings::group::GroupSpec;
+use plangate_records::settings::history::RecordedSpec;
 use plangate_records::settings::profile::ProfileUse;
 use plangate_records::settings::source::Source;
 use plangate_records::settings::workspace::WorkspaceSpec;
@@ -41,13 +42,6 @@ pub(crate) struct StoredDocument {
     /// Whether the workspace was deleted. Its record is kept, and its id can come back.
     #[serde(skip_serializing_if = "std::ops::Not::not", default)]
     pub(crate) retired: bool,
-}
-
-impl StoredDocument {
-    /// Whether a folder or a profile manages the document.
-    pub(crate) fn is_managed(&self) -> bool {
-        !self.source.is_default() || self.profile.is_some()
-    }
 }
 
 /// The etag of a document: its version and the beginning of its digest.
@@ -248,9 +242,9 @@ pub(crate) fn workspace_of(item: &Item) -> Result<WorkspaceSpec, Error> {
     workspace_spec(rows::read::<StoredDocument>(item)?.spec)
 }
 
-/// Parses the spec of a stored workspace.
+/// Parses the spec of a stored workspace. That of a deleted one can be from any release.
 pub fn workspace_spec(spec: serde_json::Value) -> Result<WorkspaceSpec, Error> {
-    parse_spec("a workspace", spec)
+    parse_spec("a workspace", spec).map(RecordedSpec::into_current)
 }
 
 /// Parses the spec of a stored document. `what` names it in an error.

@@ -61,6 +61,9 @@ pub enum Error {
     /// Other processes changed the same items, at every attempt.
     #[error("every attempt conflicted with a concurrent write to the same DynamoDB items")]
     Contended,
+    /// The stored data has not been migrated to this release yet.
+    #[error("plangate is being upgraded")]
+    Upgrading,
     /// A task was asked to stop and is still running.
     #[error("a task of the run has not stopped yet")]
     StillRunning,
@@ -108,8 +111,7 @@ pub enum Error {
     /// The task that was started ahead has taken the apply order, so no other one is started.
     #[error("the runner task that was started in advance has already taken the work order")]
     TakenAhead,
-    /// A freeze is active, or it is outside of the hours of applies, so the run is not started. Executions in flight know only
-    /// this name.
+    /// A freeze is active, or it is outside of the hours of applies, so the run is not started.
     #[error("the run must wait for a freeze to end, or for the hours in which applies are allowed")]
     Frozen,
     /// The run's status does not allow the new one.
@@ -130,9 +132,11 @@ impl Error {
     pub const fn name(&self) -> &'static str {
         match self {
             Self::Store(StoreError::Corrupt(_)) | Self::RecordInvalid { .. } => "RecordInvalid",
-            Self::Store(_) | Self::Objects(ObjectError::Unavailable { .. }) | Self::Workflow(_) | Self::Contended => {
-                "Unavailable"
-            }
+            Self::Store(_)
+            | Self::Objects(ObjectError::Unavailable { .. })
+            | Self::Workflow(_)
+            | Self::Contended
+            | Self::Upgrading => "Unavailable",
             Self::Objects(ObjectError::TooLarge { .. }) => "ObjectTooLarge",
             Self::StillRunning => "StillRunning",
             Self::NoReceipt => "NoReceipt",

@@ -9,6 +9,7 @@ pub mod advice;
 pub mod background;
 pub mod renewals;
 pub mod steps;
+pub mod upgrade;
 
 // The parts that these share.
 pub mod access;

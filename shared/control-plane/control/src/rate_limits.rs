@@ -1,4 +1,4 @@
-//! Which repositories have reached a rate limit of GitHub or GitLab. Releases before 0.6 never read this item.
+//! Which repositories have reached a rate limit of GitHub or GitLab.
 
 use std::collections::{BTreeMap, BTreeSet};
 

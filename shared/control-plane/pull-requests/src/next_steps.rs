@@ -19,7 +19,7 @@ use plangate_records::run::lifecycle::Status;
 use crate::situation::Situation;
 
 /// Replaces each run of a record by its renewal, which can come from Slack or the command line. The forge has to verify that one, too.
-/// A run that only repeats an earlier one is replaced by that, also in the report.
+/// A run that only repeats an earlier one is replaced by that, and a plan that an upgrade has ended by its fresh one, also in the report.
 pub(crate) async fn follow_renewals(
     store: &dyn Store,
     record: &mut PullRequestRecord,
@@ -33,6 +33,10 @@ pub(crate) async fn follow_renewals(
     });
     let mut kept_runs = Vec::new();
     for id in record.runs.values_mut().chain(reported) {
+        while let Some(fresh) = runs.get(id).filter(|run| run.is_preview()).and_then(Run::fresh_run).cloned() {
+            runs.insert(fresh.clone(), RunRow::load(store, &fresh).await?.run);
+            *id = fresh;
+        }
         if let Some(kept) = runs.get(id).and_then(Run::kept_run).cloned() {
             kept_runs.push(kept.clone());
             *id = kept;

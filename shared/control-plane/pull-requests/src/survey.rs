@@ -20,7 +20,7 @@ mod update_scope;
 mod updaters;
 mod upstream;
 
-use std::collections::{BTreeMap, BTreeSet, HashMap};
+use std::collections::{BTreeMap, HashMap};
 use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
 
@@ -82,8 +82,6 @@ pub(crate) struct Surveyor<'a> {
     readiness: BTreeMap<u64, Result<Readiness, CallError>>,
     reviews: BTreeMap<u64, Result<ReviewState, CallError>>,
     counted_reviews: BTreeMap<u64, CountedReviews>,
-    /// The workspaces in which every check of a merged commit counts.
-    counting_all_checks: Option<BTreeSet<WorkspaceId>>,
     ended_runs: Mutex<HashMap<RunId, Run>>,
     history: HistoryCache,
     kept: KeptHistory<'a>,
@@ -111,7 +109,6 @@ impl<'a> Surveyor<'a> {
             readiness: BTreeMap::new(),
             reviews: BTreeMap::new(),
             counted_reviews: BTreeMap::new(),
-            counting_all_checks: None,
             ended_runs: Mutex::default(),
             history: HistoryCache::default(),
             kept: KeptHistory::new(context.store, forge, Memo::history(&id.repository, branch), context.now),
@@ -367,7 +364,13 @@ impl<'a> Surveyor<'a> {
             return Ok(Some(known.clone()));
         }
 
-        let run = RunRow::find(self.store, id).await?.map(|row| row.run);
+        let mut run = RunRow::find(self.store, id).await?.map(|row| row.run);
+        // Reports keep naming a preview that an upgrade has ended before it had a plan.
+        while let Some(fresh) =
+            run.as_ref().filter(|run| run.is_preview() && !run.has_preview()).and_then(Run::fresh_run)
+        {
+            run = Some(RunRow::load(self.store, fresh).await?.run);
+        }
         ended_runs().extend(run.iter().filter(|run| run.status.is_terminal()).map(|run| (id.clone(), run.clone())));
         Ok(run)
     }

@@ -69,8 +69,6 @@ plangate_base::coded_enum! {
         ProjectionMismatch = "projection-mismatch" => (409, "review the run's current plan, then approve or reject it"),
         /// The run is being applied and can no longer be canceled.
         AlreadyApplying = "already-applying" => (409, "wait for the apply to finish, or ask an approver to run `plangate cancel --interrupt`"),
-        /// The apply cannot be interrupted, because its runner is from a release that does not support interruptions.
-        NotInterruptible = "not-interruptible" => (409, "wait for the apply to finish, or ask the AWS account's administrator to stop its ECS task"),
         /// The workspace or the whole installation is frozen, so no run is planned, approved or applied.
         Frozen = "frozen" => (409, "wait until the freeze is lifted; `plangate workspace get` shows who set it and why"),
         /// The plan would expire before the policy's `apply_hours` next allow an apply.
@@ -121,7 +119,6 @@ impl ErrorCode {
 
     /// What the caller should do after a refusal with these `details`.
     pub fn next_step_for(self, details: &serde_json::Value) -> &'static str {
-        // Older CLIs append the general step to a message that does not contain it.
         if self.awaits_merge(details) { "there is no need to ask the remaining approvers" } else { self.next_step() }
     }
 }

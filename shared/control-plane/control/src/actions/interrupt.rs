@@ -40,12 +40,13 @@ async fn record(context: &StepContext<'_>, actor: &Actor, run: &RunId, reason: &
         let mut row = RunRow::load(store, run).await?;
         let status = row.run.status;
         if status != Status::Applying {
-            return Err(Refusal::new(ErrorCode::RunEnded, format!("the run has already finished with the status `{status}`")).into());
+            return Err(Refusal::new(
+                ErrorCode::RunEnded,
+                format!("the run has already finished with the status `{status}`"),
+            )
+            .into());
         }
-        if !row.run.interruptible {
-            let message = "this run was planned before release 0.4 or with an older runner image, so its apply cannot be interrupted";
-            return Err(Refusal::new(ErrorCode::NotInterruptible, message).into());
-        }
+
         let apply = row.run.apply.as_mut().ok_or(Error::NotReady { status })?;
         if apply.interruption.is_some() {
             return Ok(Attempt::Done(row.run));

@@ -212,7 +212,6 @@ pub async fn earlier(
     caller: &Caller,
     request: &ProposeRequest,
 ) -> Result<Vec<EarlierRun>, Error> {
-    if !request.after.is_empty() {}
     earlier_runs::named(context.store, caller, request).await
 }
 
@@ -229,8 +228,8 @@ pub async fn prefetch<'a>(
     Ok(PrefetchedStore::of(store, &keys).await?)
 }
 
-/// The request without its purpose: clients repeat it without one if the function of an older release refuses the field. When an
-/// interrupted command of a pull request is completed, earlier runs may have ended.
+/// The request without what can differ in a repetition. When an interrupted command of a pull request is completed, earlier runs
+/// may have ended.
 fn idempotent(request: &ProposeRequest, proposer: &Proposer, now: Timestamp) -> Result<IdempotentRequest, Error> {
     let request = ProposeRequest { purpose: None, after: Vec::new(), ..request.clone() };
     IdempotentRequest::new(&proposer.person, &request.request_id, &request, now)
@@ -283,8 +282,6 @@ pub(crate) async fn propose_as(
     run: &RunId,
 ) -> Result<Run, Error> {
     let StepContext { store, workflow, now, .. } = *context;
-    if request.options.is_partial() {}
-    if request.on_merge.is_some() {}
     let idempotent = idempotent(request, proposer, now)?;
     let proposed = commit(store, run.as_str(), async || {
         let store: &dyn Store = &PrefetchedStore::of(store, &keys(&idempotent, &request.workspace)).await?;
@@ -302,9 +299,6 @@ pub(crate) async fn propose_as(
         };
         let first = repeated(store, request).await?;
         provenance.rollback = request.rollback || first.as_ref().is_some_and(Run::is_rollback);
-        if request.rollback && first.is_some() {
-            // Without the mark, a rollback to an old run could be approved automatically.
-        }
         // A rollback to a run that undid drift has another aim, and a mark of its own.
         let undoes_drift = request.undo_drift || !request.rollback && first.as_ref().is_some_and(Run::undoes_drift);
         if request.urgent.is_some() || undoes_drift {
@@ -319,7 +313,7 @@ pub(crate) async fn propose_as(
         }
         // In a pull request, the forge names the people behind a plan.
         if let Some(first) = first.filter(|_| !matches!(channel, Channel::PullRequest { .. })) {
-            let is_reviewed = request.rollback && is_reviewed_merge(context, store, &first).await?;
+            let is_reviewed = request.rollback && is_reviewed_merge(store, &first).await?;
             inherit_proposers(&mut proposer, &first, request.rollback, is_reviewed);
             provenance.repeats = Some(RepeatedRun { reviewed: is_reviewed, ..RepeatedRun::of(&first) });
         }
@@ -354,7 +348,7 @@ pub(crate) async fn propose_as(
 }
 
 /// Whether `run` is a pipeline's plan without changes, of a pull request that was reviewed and merged.
-async fn is_reviewed_merge(context: &StepContext<'_>, store: &dyn Store, run: &Run) -> Result<bool, Error> {
+async fn is_reviewed_merge(store: &dyn Store, run: &Run) -> Result<bool, Error> {
     let can_be = run.has_matched_without_apply() && !run.is_from_forge();
     Ok(can_be && MergeStatus::find(store, run).await? == Some(MergeStatus::Reviewed))
 }

@@ -93,6 +93,11 @@ async fn attempt(
     let applied = RunRow::load(store, applied).await?.run;
     if let Some(last) = row.confirmation.runs.last() {
         let check = RunRow::load(store, last).await?.run;
+        if let Some(fresh) = check.fresh_run() {
+            row.confirmation.runs.pop();
+            row.confirmation.runs.push(fresh.clone());
+            return Ok(Attempt::WriteAndRepeat(vec![row.put()?]));
+        }
         let result = ConfirmationResult::of(&applied, &check);
         if result == ConfirmationResult::Pending {
             return Ok(Attempt::Done(None));

@@ -36,10 +36,10 @@ pub struct Notice {
     /// Since when posting the next content has failed, if it has.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub failing_since: Option<Timestamp>,
-    /// The runs of a pull request's message that have awaited approval. Releases before 0.5 never read such a notice.
+    /// The runs of a pull request's message that have awaited approval.
     #[serde(skip_serializing_if = "BTreeMap::is_empty", default)]
     pub runs: BTreeMap<RunId, Announcement>,
-    /// The workspaces that a message with news names. Releases before 0.6 never read such a notice.
+    /// The workspaces that a message with news names.
     #[serde(skip_serializing_if = "BTreeSet::is_empty", default)]
     pub workspaces: BTreeSet<String>,
 }

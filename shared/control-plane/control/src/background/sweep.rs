@@ -228,7 +228,7 @@ async fn sweep_run(
         workflow.execution(run.kind, &run.id).await?
     };
     match (execution, run.status) {
-        (Execution::Absent, Status::Proposed) => {
+        (Execution::Absent, status) if status == Status::Proposed || row.may_lack_execution() => {
             workflow.start(run).await?;
             Ok(SweptRun::Started)
         }

@@ -16,7 +16,7 @@ use crate::workspaces::pauses::WorkspacePause;
 use crate::workspaces::stops::{Compared, ComparedRejections, ComparedStop, Stop, Stops};
 use crate::workspaces::{pauses, stops};
 
-/// Release 0.5 reads the body strictly, so later fields are attributes of the item.
+/// Some fields are attributes of the item.
 const PAUSE_ATTRIBUTE: &str = "pause";
 const REJECTIONS_ATTRIBUTE: &str = "rejections";
 

@@ -31,7 +31,7 @@ pub struct Item {
     pub version: u64,
     /// The body.
     pub body: String,
-    /// Further text attributes: for people, the task token, and what older releases would refuse in a body.
+    /// Further text attributes: for people, the task token, and some fields of records.
     pub attributes: BTreeMap<String, String>,
     /// The keys in the listing index.
     pub lists: Option<(String, String)>,

@@ -18,7 +18,7 @@ pub enum TaskState {
 /// A task for which an execution waits.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct AwaitedTask {
-    /// The token that resumes the execution. A task that was started ahead has none, nor has one of release 0.1.
+    /// The token that resumes the execution. A task that was started ahead has none.
     pub token: Option<String>,
     /// The ARNs of the tasks of the same phase that have not stopped. There are several if one was started twice.
     pub running: Vec<String>,

@@ -1,5 +1,4 @@
-//! What was read from a repository, so that it is not read again. A lost or damaged memo only costs requests. Releases before 0.6 never
-//! read these items.
+//! What was read from a repository, so that it is not read again. A lost or damaged memo only costs requests.
 
 use plangate_base::purpose::RepositoryName;
 use plangate_base::time::Timestamp;

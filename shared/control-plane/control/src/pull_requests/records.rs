@@ -37,43 +37,43 @@ pub struct PullRequestRecord {
     /// The digest of what plangate shows in the pull request.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub shown: Option<Digest>,
-    /// When a wide pull request was last written to, and the digest of what could not wait then. This needs record format 6.
+    /// When a wide pull request was last written to, and the digest of what could not wait then.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub written: Option<(Timestamp, Digest)>,
     /// The newest run of each workspace.
     #[serde(default)]
     pub runs: BTreeMap<WorkspaceId, RunId>,
-    /// The workspaces in which the merge has asked for an apply. Only record format 3 has the setting for that.
+    /// The workspaces in which the merge has asked for an apply.
     #[serde(skip_serializing_if = "BTreeSet::is_empty", default)]
     pub proposed: BTreeSet<WorkspaceId>,
-    /// The workspaces in which it was decided whether the merge needs a plan-only run. This needs record format 4.
+    /// The workspaces in which it was decided whether the merge needs a plan-only run.
     #[serde(skip_serializing_if = "BTreeSet::is_empty", default)]
     pub decided_uploads: BTreeSet<WorkspaceId>,
-    /// Whether it is merged. This needs record format 4.
+    /// Whether it is merged.
     #[serde(skip_serializing_if = "std::ops::Not::not", default)]
     pub merged: bool,
-    /// The workspaces that lack its change, and in which it is time to apply it. This needs record format 4.
+    /// The workspaces that lack its change, and in which it is time to apply it.
     #[serde(skip_serializing_if = "BTreeMap::is_empty", default)]
     pub unapplied: BTreeMap<WorkspaceId, Unapplied>,
-    /// The workspaces in which a later merge or commit, such as `#43`, has taken the change back. This needs record format 4.
+    /// The workspaces in which a later merge or commit, such as `#43`, has taken the change back.
     #[serde(skip_serializing_if = "BTreeMap::is_empty", default)]
     pub reverted: BTreeMap<WorkspaceId, String>,
-    /// The workspaces that no job has planned since the merge, with the plan before it. This needs record format 5.
+    /// The workspaces that no job has planned since the merge, with the plan before it.
     #[serde(skip_serializing_if = "BTreeMap::is_empty", default)]
     pub unplanned: BTreeMap<WorkspaceId, RunId>,
-    /// The commits whose checks it waits for. This needs record format 5.
+    /// The commits whose checks it waits for.
     #[serde(skip_serializing_if = "BTreeSet::is_empty", default)]
     pub awaited_checks: BTreeSet<CommitId>,
-    /// What the comment has shown to reviewers. Only record format 6 has the setting for that.
+    /// What the comment has shown to reviewers.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub shown_plans: Option<ShownPlans>,
-    /// The accounts whose reviews have met the requirement after the merge, while they had access. This needs record format 6.
+    /// The accounts whose reviews have met the requirement after the merge, while they had access.
     #[serde(skip_serializing_if = "BTreeSet::is_empty", default)]
     pub reviewers: BTreeSet<u64>,
-    /// Present if the newest commit was planned as a draft where merges apply their plans. This needs record format 7.
+    /// Present if the newest commit was planned as a draft where merges apply their plans.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub draft: Option<Draft>,
-    /// The cancels that are still to be carried out. They are stored beside the body, so they hold in every record format.
+    /// The cancels that are still to be carried out. They are stored beside the body.
     #[serde(skip)]
     pub cancels: HeldCancels,
     /// The number of the last comment that was read for commands.

@@ -48,7 +48,6 @@ pub async fn put_report(context: &StepContext<'_>, caller: &Caller, report: &Pul
     let mut report = checked(report)?;
     require_workspaces(store, caller, &report).await?;
     require_runs(store, caller, &report).await?;
-    if report.workspaces.iter().any(|one| !one.after.is_empty()) {}
     if report.workspaces.iter().any(|one| matches!(one.result, ReportedResult::Uploaded { .. })) {
         // Without a run, nothing records who has made the bundle, so that person could approve it.
         if report.push.is_none() || !caller.is_bot() {

@@ -9,7 +9,7 @@ use plangate_base::types::{Kind, PlanOptions, StoredObject};
 use plangate_plan::source_lines::SourceLines;
 use plangate_records::audit::{Chain, EventKind};
 use plangate_records::run::lifecycle::Status;
-use plangate_records::run::on_merge::{OnMerge, Outdated};
+use plangate_records::run::on_merge::{EarlierPlan, OnMerge, Outdated};
 use plangate_records::run::provenance::{Provenance, RepeatedRun};
 use plangate_records::run::{Actor, EarlierRun, Origin, Proposer, Run, RunSchema};
 
@@ -146,30 +146,48 @@ pub(crate) fn id_after(earlier: &RunId, purpose: &str, now: Timestamp) -> RunId 
 
 /// The run that plans a change again, because its plan is `outdated`. It has none of its approvals.
 pub(crate) fn fresh_run(outdated: &Run, cause: Outdated, actor: &Actor, now: Timestamp) -> Run {
+    // The others are proposed as they were: their `derived_from` says what they check or repeat.
+    let has_plan_to_apply = outdated.projection.is_some() && !outdated.is_preview() && !outdated.makes_current();
+
     let mut provenance = outdated.provenance.as_deref().cloned().unwrap_or_default();
     if let Some(source) = &mut provenance.pull_request {
-        source.reviewed = Some(outdated.id.clone());
-        source.outdated = Some(cause);
         source.verified_at = None;
-    } else {
+        if has_plan_to_apply {
+            source.reviewed = Some(outdated.id.clone());
+            source.outdated = Some(cause);
+        }
+    } else if !outdated.is_preview() && !outdated.unlocks() {
         // Without a branch, only the age of the proposal tells whether it undoes a later apply.
-        provenance.repeats = Some(RepeatedRun::of(outdated));
+        provenance.repeats.get_or_insert_with(|| RepeatedRun::of(outdated));
     }
+
+    let unmerged = outdated.on_merge.as_deref().filter(|_| outdated.awaits_merge());
+    let commit = unmerged.map(|on_merge| PullRequestCommit {
+        pull_request: on_merge.pull_request.clone(),
+        commit: on_merge.commit.clone(),
+    });
     let proposal = Proposal {
         workspace: &outdated.workspace,
-        kind: Kind::Applicable,
-        on_merge: None,
+        kind: outdated.kind,
+        on_merge: commit.as_ref(),
         bundle: outdated.bundle.digest,
         origin: outdated.origin,
-        derived_from: Some(&outdated.id),
+        derived_from: if has_plan_to_apply { Some(&outdated.id) } else { outdated.derived_from.as_ref() },
         options: &outdated.options,
         purpose: outdated.purpose.as_deref(),
-        provenance: Some(&provenance),
+        provenance: (provenance != Provenance::default()).then_some(&provenance),
         after: &outdated.after,
         proposer: &outdated.proposer,
         actor,
     };
-    proposal.to_run(outdated.bundle.clone(), &id_after(&outdated.id, "fresh", now), now)
+    let mut fresh = proposal.to_run(outdated.bundle.clone(), &id_after(&outdated.id, "fresh", now), now);
+
+    // A review counts only if the new plan adds nothing to the one that the pull request has shown for the same commit.
+    if let Some((own, old)) = fresh.on_merge.as_mut().zip(unmerged) {
+        let shown = if outdated.has_preview() { Some(&outdated.id) } else { old.earlier.as_ref().map(|one| &one.run) };
+        own.earlier = shown.map(|run| EarlierPlan { run: run.clone(), comparison: None });
+    }
+    fresh
 }
 
 /// The writes that store a new run with its first event. The caller writes `ledger` in the same transaction.
@@ -179,7 +197,7 @@ pub(crate) fn open(
     new: &Run,
     actor: &Actor,
 ) -> Result<Vec<Write>, Error> {
-    let StepContext { now, .. } = *context;
+    let now = context.now;
     let proposed = EventKind::RunProposed {
         kind: new.kind,
         bundle: new.bundle.digest,
@@ -194,6 +212,12 @@ pub(crate) fn open(
     };
     let mut chain = ChainRow::fresh(Chain::Run(new.id.clone()));
     chain.append(now, actor, proposed)?;
+    // A run can begin in the place of the one that it replaces.
+    if let Some(place) = new.queued_as {
+        chain.append(now, actor, EventKind::RunQueued { place })?;
+    } else if new.holds_lock() {
+        chain.append(now, actor, EventKind::RunAdmitted { fence: new.fence })?;
+    }
     chain.list(new);
 
     ledger.append(now, actor, EventKind::RunOpened { run: new.id.clone(), partial: new.options.is_partial() })?;

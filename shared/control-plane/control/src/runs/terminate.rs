@@ -17,15 +17,15 @@ use crate::limits;
 use crate::ports::store::{Item, Store, Write};
 use crate::runs::confirmations::ConfirmationRow;
 use crate::runs::open::{fresh_run, open};
-use crate::runs::revoked_approvals;
+use crate::runs::{revoked_approvals, unmerged};
 use crate::table::keys::{
-    UNCHECKED_READERS, apply_history_key, chain_head_key, lock_key, migration_key, queue_key_of, readers_key,
-    shown_reasons_key, state_tracker_key, stops_key,
+    UNCHECKED_READERS, apply_history_key, chain_head_key, lock_key, migration_key, readers_key, shown_reasons_key,
+    state_tracker_key, stops_key,
 };
 use crate::table::prefetch::PrefetchedStore;
 use crate::table::retry::Attempt;
 use crate::table::rows::{ChainRow, LockRow, RunRow};
-use crate::waiting::queue::grant_to_next;
+use crate::waiting::queue::{QueueEntry, grant_to_next};
 use crate::workspaces::drift_results;
 use crate::workspaces::pauses::{self, WorkspacePause};
 use crate::workspaces::state_tracker;
@@ -68,6 +68,10 @@ impl Termination {
 
     pub(crate) fn failed(failure: PhaseFailure, actor: Actor) -> Self {
         Self { failure: Some(failure), ..Self::new(Status::Failed, actor) }
+    }
+
+    pub(crate) fn canceled(cancel: &CancelRecord) -> Self {
+        Self { note: cancel.reason.clone(), ..Self::new(Status::Canceled, cancel.by.clone()) }
     }
 
     /// Before the merge, such a run becomes a plan like any other, so its end fails nothing.
@@ -113,7 +117,9 @@ pub(crate) async fn terminate(
     row.run.step(status, now)?;
     row.run.failure = failure.clone();
     row.token = None;
-    let fresh = note_outdated(&mut row.run, outdated, note.as_deref(), &actor, now);
+    let mut fresh = note_outdated(&mut row.run, outdated, note.as_deref(), &actor, now);
+    // An upgrade ends all runs of a workspace. If each went to the end of the queue, an older change could follow a newer one.
+    let keeps_place = outdated == Some(Outdated::Upgraded);
     let id = row.run.id.clone();
     let workspace = row.run.workspace.clone();
 
@@ -165,9 +171,6 @@ pub(crate) async fn terminate(
         ledger.append(now, &actor, event)?;
     }
     let mut writes = vec![row.put()?];
-    if let Some(fresh) = &fresh {
-        writes.extend(open(context, &mut ledger, fresh, &actor)?);
-    }
     writes.extend(state.into_iter().chain(drift.writes));
     let rolled_back_in = rolled_back_in.as_deref().or(shown.rolled_back_in());
     writes.extend(stops::record_end(step, &row.run, &actor, &shown.compared(), rolled_back_in).await?);
@@ -177,8 +180,17 @@ pub(crate) async fn terminate(
         let lists = Some((UNCHECKED_READERS.to_owned(), id.to_string()));
         writes.push(Write::Put(Item { lists, ..Item::new(readers_key(&id), "{}".to_owned()) }));
     }
-    if let (Status::Queued, Some(position)) = (before, row.run.queued_as) {
-        writes.push(Write::Delete(queue_key_of(&row.run, position), 1));
+    if let (Status::Queued, Some(position)) = (before, row.run.queued_as)
+        && let Some(entry) = QueueEntry::of(store, &row.run, position).await?
+    {
+        match fresh.as_mut().filter(|_| keeps_place) {
+            Some(fresh) => {
+                fresh.queued_as = Some(position);
+                fresh.step(Status::Queued, now)?;
+                writes.push(entry.pass_to(&fresh.id)?);
+            }
+            None => writes.push(entry.delete()),
+        }
     }
     let mut lock_granted = false;
     // Every run that was ever granted the lock has a fence, whatever its record says about its kind now.
@@ -189,12 +201,19 @@ pub(crate) async fn terminate(
                 lock.lock.lock = LockState::Quarantined { run: id.clone(), since: now };
                 let reason = FailureReason::ApplyOutcomeUnknown;
                 ledger.append(now, &actor, EventKind::LockQuarantined { run: id.clone(), reason })?;
+            } else if let Some(fresh) = fresh.as_mut().filter(|_| keeps_place) {
+                fresh.fence = lock.lock.grant(&fresh.id);
+                fresh.step(Status::Planning, now)?;
             } else {
                 writes.extend(grant_to_next(store, &mut lock, &actor, now).await?);
             }
             lock_granted = matches!(lock.lock.lock, LockState::Held { .. });
             writes.push(lock.put()?);
         }
+    }
+    if let Some(fresh) = &fresh {
+        writes.extend(open(context, &mut ledger, fresh, &actor)?);
+        writes.extend(unmerged::replace(store, &id, fresh, now).await?);
     }
     chain.list(&row.run);
     writes.extend(chain.writes()?);
@@ -203,7 +222,7 @@ pub(crate) async fn terminate(
     Ok(Attempt::Write(writes, TerminatedRun { run: row.run, lock_granted }))
 }
 
-/// Records why a plan was not applied. Returns the fresh run, unless the plan was a preview. That begins in the same transaction, so
+/// Records why a plan was not applied. Returns the fresh run, if one follows. That begins in the same transaction, so
 /// the runs that wait for this one always find one of the two.
 fn note_outdated(
     run: &mut Run,
@@ -212,19 +231,22 @@ fn note_outdated(
     actor: &Actor,
     now: Timestamp,
 ) -> Option<Run> {
-    let is_still_wanted = !run.is_preview() && run.interruption().is_none();
+    // A preview is outdated because nobody needs it any more, unless an upgrade ends it. A check ends with the run that it checks.
+    let is_upgrade = known == Some(Outdated::Upgraded);
+    let is_still_wanted =
+        (!run.is_preview() || (is_upgrade && run.checked_run().is_none())) && run.interruption().is_none();
     let refusal = run.failure.as_ref().filter(|_| is_still_wanted && run.has_merged_plan());
     let cause = known.or(refusal.and_then(|refusal| Outdated::of_failure(refusal.reason)))?;
     if let Some(on_merge) = &mut run.on_merge {
         on_merge.outdated = Some(cause);
     }
+    if run.status == Status::Canceled {
+        run.cancel = Some(CancelRecord { by: actor.clone(), reason: note.map(str::to_owned), at: now });
+    }
     if !is_still_wanted {
         return None;
     }
 
-    if run.status == Status::Canceled {
-        run.cancel = Some(CancelRecord { by: actor.clone(), reason: note.map(str::to_owned), at: now });
-    }
     let fresh = fresh_run(run, cause, actor, now);
     run.renewed_as = Some(fresh.id.clone());
     Some(fresh)

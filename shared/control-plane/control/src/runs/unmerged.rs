@@ -66,6 +66,22 @@ pub(crate) async fn add(store: &dyn Store, run: &Run, now: Timestamp) -> Result<
     put(&run.workspace, id, &runs, version, now).map(Some)
 }
 
+/// The write that lists `fresh` in place of the run that it plans again, if it awaits a merge.
+pub(crate) async fn replace(
+    store: &dyn Store,
+    old: &RunId,
+    fresh: &Run,
+    now: Timestamp,
+) -> Result<Option<Write>, Error> {
+    let Some(id) = fresh.on_merge.as_ref().map(|on_merge| &on_merge.pull_request) else { return Ok(None) };
+    let (mut runs, version) = load(store, &fresh.workspace, id).await?;
+    match runs.iter_mut().find(|run| *run == old) {
+        Some(run) => run.clone_from(&fresh.id),
+        None => runs.push(fresh.id.clone()),
+    }
+    put(&fresh.workspace, id, &runs, version, now).map(Some)
+}
+
 /// Reads the listed runs of a pull request in these workspaces.
 pub async fn find(store: &dyn Store, id: &PullRequestId, workspaces: &[&WorkspaceId]) -> Result<UnmergedRuns, Error> {
     let mut keys = Vec::new();

@@ -113,7 +113,7 @@ async fn attempt(
     let spec = change.after.as_ref().map(checked).transpose()?;
 
     let needs_effects = validate_only || rules.second_person || right == WriteRight::WithSecondPerson;
-    let mut effects = match needs_effects {
+    let effects = match needs_effects {
         true => loosening::effects(store, change.stored.as_ref(), change.after.as_ref(), now).await?,
         false => Vec::new(),
     };

@@ -151,22 +151,22 @@ pub(crate) fn destroyed_key(workspace: &WorkspaceId) -> Key {
     Key::new(workspace_partition(workspace), "DESTROYED")
 }
 
-/// The key of the last applies of a workspace, and of its reservation. Releases 0.1 and 0.2 never read it.
+/// The key of the last applies of a workspace, and of its reservation.
 pub(crate) fn apply_history_key(workspace: &WorkspaceId) -> Key {
     Key::new(workspace_partition(workspace), "APPLIES")
 }
 
-/// The key of the stops of a workspace. Releases before 0.4 never read it.
+/// The key of the stops of a workspace.
 pub(crate) fn stops_key(workspace: &WorkspaceId) -> Key {
     Key::new(workspace_partition(workspace), "STOPS")
 }
 
-/// The key of what pauses auto-approval in a workspace. Releases before 0.6 never read it.
+/// The key of what pauses auto-approval in a workspace.
 pub(crate) fn pause_key(workspace: &WorkspaceId) -> Key {
     Key::new(workspace_partition(workspace), "PAUSE")
 }
 
-/// The key of the status of a workspace's migration. Releases before 0.6 never read it.
+/// The key of the status of a workspace's migration.
 pub(crate) fn migration_key(workspace: &WorkspaceId) -> Key {
     Key::new(workspace_partition(workspace), "MIGRATION")
 }
@@ -179,27 +179,27 @@ pub(crate) fn news_key(workspace: &WorkspaceId, name: &str) -> Key {
     Key::new(workspace_partition(workspace), format!("{NEWS}{name}"))
 }
 
-/// The key of the upstream runs that have to stand for the runs of a commit. Releases before 0.6 never read it.
+/// The key of the upstream runs that have to stand for the runs of a commit.
 pub(crate) fn upstream_changes_key(workspace: &WorkspaceId, commit: &CommitId) -> Key {
     Key::new(workspace_partition(workspace), format!("UPSTREAM#{}", commit.as_str()))
 }
 
-/// The key of the release that created a workspace. Releases before 0.5 neither write nor read it.
+/// The key of the release that created a workspace, which 0.5 to 0.8 wrote. Only the upgrade reads it.
 pub(crate) fn creation_key(workspace: &WorkspaceId) -> Key {
     Key::new(workspace_partition(workspace), "CREATED")
 }
 
-/// The key of what is known about the branch around a commit. Releases before 0.5 never read it.
+/// The key of what is known about the branch around a commit.
 pub(crate) fn branch_facts_key(workspace: &WorkspaceId, commit: &CommitId) -> Key {
     Key::new(workspace_partition(workspace), format!("BRANCH#{}", commit.as_str()))
 }
 
-/// The key of the stops and broken conditions that a run shows. Releases before 0.5 never read it.
+/// The key of the stops and broken conditions that a run shows.
 pub(crate) fn shown_reasons_key(run: &RunId) -> Key {
     Key::new(format!("CHAIN#{}", Chain::Run(run.clone())), "SHOWN")
 }
 
-/// The key of the newest check before the apply of a run. Releases before 0.8 never read it.
+/// The key of the newest check before the apply of a run.
 pub(crate) fn apply_check_key(run: &RunId) -> Key {
     Key::new(format!("CHAIN#{}", Chain::Run(run.clone())), "CHECK")
 }
@@ -266,7 +266,7 @@ pub(crate) fn users_of_run_key(run: &RunId) -> Key {
     Key::new(format!("CHAIN#{}", Chain::Run(run.clone())), "USERS")
 }
 
-/// The key of a run's comparisons with upstream workspaces. Releases before 0.5 never read it.
+/// The key of a run's comparisons with upstream workspaces.
 pub(crate) fn upstream_comparisons_key(run: &RunId) -> Key {
     Key::new(format!("CHAIN#{}", Chain::Run(run.clone())), "UPSTREAM")
 }
@@ -299,6 +299,11 @@ pub(crate) fn approval_budget_key(workspace: &WorkspaceId) -> Key {
 /// The same for all workspaces together.
 pub(crate) fn global_approval_budget_key() -> Key {
     Key::new("AUTO#gate", "BUDGET")
+}
+
+/// The key of the format of the stored data. IAM allows only `configure` to write it.
+pub(crate) fn format_key() -> Key {
+    Key::new("FORMAT", "FORMAT")
 }
 
 /// The key of the freeze of all workspaces.
@@ -545,7 +550,7 @@ pub fn pull_request_of_key(key: &Key) -> Option<PullRequestId> {
     Some(PullRequestId { repository: repository.parse().ok()?, number: number.parse().ok()? })
 }
 
-/// The key of the dependency order of a repository. IAM allows only `api` to write it, and releases before 0.6 never read it.
+/// The key of the dependency order of a repository. IAM allows only `api` to write it.
 pub(crate) fn dependency_order_key(repository: &RepositoryName) -> Key {
     Key::new(format!("{REPORTS}{}", repository.as_str().to_ascii_lowercase()), "ORDER")
 }
@@ -603,12 +608,12 @@ pub(crate) fn retry_key(id: &PullRequestId, request: &str) -> Key {
     Key::new(pull_request_partition(PULL_REQUEST_EVENTS, id), format!("{RETRIES}{request}"))
 }
 
-/// The key of the record of a pull request. IAM allows only `pull-requests` to write it.
+/// The key of the record of a pull request. IAM allows only `pull-requests` and the migration to write it.
 pub fn pull_request_key(id: &PullRequestId) -> Key {
     Key::new(pull_request_partition(PULL_REQUESTS, id), "PULL")
 }
 
-/// The sort key of a pull request's checklists. `notify` follows the table's stream, and releases before 0.8 never read them.
+/// The sort key of a pull request's checklists. `notify` follows the table's stream.
 pub const CHECKLISTS: &str = "CHECKLISTS";
 
 pub(crate) fn checklists_key(id: &PullRequestId) -> Key {

@@ -32,7 +32,7 @@ pub(crate) fn read_attribute<T: DeserializeOwned + Default>(item: &Item, name: &
     serde_json::from_str(text).map_err(|error| Error::RecordInvalid { what: name, error: error.to_string() })
 }
 
-/// Stores `value` beside the body, where older releases ignore it. This is for protections that must not wait for a record format.
+/// Stores `value` beside the body. Stored items have some fields there.
 pub(crate) fn write_attribute<T: Serialize + Default + PartialEq>(
     item: &mut Item,
     name: &'static str,
@@ -44,7 +44,7 @@ pub(crate) fn write_attribute<T: Serialize + Default + PartialEq>(
     Ok(())
 }
 
-/// Holds [`Run::late_findings`]. Older releases would refuse a body with it, and approvals need it in every record format.
+/// Holds [`Run::late_findings`].
 const LATE_FINDINGS: &str = "late_findings";
 
 /// A run in the table.
@@ -92,6 +92,14 @@ impl RunRow {
         self.token = Some(token.to_owned());
         self.token_at = Some(now);
         true
+    }
+
+    /// Whether the run is wanted, and no step has left a trace in it. One that takes the place of another run can be queued or
+    /// hold the lock by then.
+    pub(crate) const fn may_lack_execution(&self) -> bool {
+        let run = &self.run;
+        let has_trace = self.token.is_some() || run.plan_order.is_some() || run.plan.is_some();
+        matches!(run.status, Status::Proposed | Status::Queued | Status::Planning) && !has_trace && run.cancel.is_none()
     }
 
     /// The token, if the execution waits with it for an apply. Only the task that was started ahead has no token of its own.

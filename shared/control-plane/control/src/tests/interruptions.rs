@@ -12,7 +12,6 @@ use plangate_records::run::{Choice, Run};
 use plangate_records::settings::DocumentKind;
 use serde_json::json;
 
-use super::reviews::review::put;
 use super::world::{CREATES, Faults, World, at};
 use crate::actions::interrupt::interrupt;
 use crate::background::sweep::sweep_one;

@@ -1,15 +1,12 @@
 //! Where providers act is recorded, shown, and compared with the last applied run.
 
-use plangate_base::types::{Kind, PlanExit};
+use plangate_base::types::Kind;
 use plangate_overview::{Waiting, facts};
-use plangate_policy_checks::NoRuleEngine;
 use plangate_records::audit::{Chain, EventKind};
 use plangate_records::run::{Choice, Run};
 use serde_json::{Value, json};
 
-use super::world::{CREATES, World, at, installation};
-use crate::context::StepContext;
-use crate::steps::guard::guard;
+use super::world::{CREATES, World, at};
 use crate::workspaces::last_applied::offered_paths;
 
 const DEPLOY: &str = "arn:aws:iam::444455556666:role/deploy";

@@ -3,23 +3,22 @@
 use plangate_api::{DocumentDelete, ErrorCode};
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::outputs::{Head, Offered, Output, Outputs, Publication, Withheld};
-use plangate_base::types::{Kind, PlanExit};
+use plangate_base::types::Kind;
 use plangate_overview::{Waiting, Weight, facts};
-use plangate_policy_checks::NoRuleEngine;
 use plangate_records::protocol::keys::{outputs_head_key, outputs_key};
 use plangate_records::run::{Choice, Run};
 use plangate_records::settings::DocumentKind;
 use serde_json::{Value, json};
 
 use super::reviews::review::automatic;
-use super::world::{BUCKET, CREATES, World, at, installation};
+use super::world::{BUCKET, CREATES, World, at};
 use crate::background::readers::check;
 use crate::documents::{find_workspace, get};
 use crate::error::Error;
 use crate::ports::store::{Store, Write};
 use crate::settings::change_document;
 use crate::settings::document_write::ConfigurationRules;
-use crate::steps::guard::{Route, guard};
+use crate::steps::guard::Route;
 use crate::table::keys::{config_key, readers_key};
 use crate::table::rows::RunRow;
 use crate::workspaces::outputs::offers;

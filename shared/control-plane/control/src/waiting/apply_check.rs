@@ -12,7 +12,7 @@ use crate::ports::store::{Item, Store, Write};
 use crate::table::keys::apply_check_key;
 use crate::table::rows;
 
-/// The newest check of an approved run. It is stored beside the run, so it works in every record format.
+/// The newest check of an approved run. It is stored beside the run.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct ApplyCheck {

@@ -38,6 +38,17 @@ impl QueueEntry {
         Ok(Write::Put(Item::new(queue_key_of(run, position), write("a queue entry", &run.id)?)))
     }
 
+    /// Reads the entry of a run that is queued at `position`.
+    pub(crate) async fn of(store: &dyn Store, run: &Run, position: u64) -> Result<Option<Self>, Error> {
+        let item = store.get(&queue_key_of(run, position)).await?;
+        Ok(item.map(|item| Self { key: item.key, run: run.id.clone(), version: item.version }))
+    }
+
+    /// The write that gives the entry to another run.
+    pub(crate) fn pass_to(&self, run: &RunId) -> Result<Write, Error> {
+        Ok(Write::Put(Item { version: self.version, ..Item::new(self.key.clone(), write("a queue entry", run)?) }))
+    }
+
     pub(crate) fn is_urgent(&self) -> bool {
         self.key.sk.starts_with(URGENT)
     }
@@ -47,7 +58,7 @@ impl QueueEntry {
         admits == Admits::All || admits == Admits::Urgent && self.is_urgent()
     }
 
-    fn delete(&self) -> Write {
+    pub(crate) fn delete(&self) -> Write {
         Write::Delete(self.key.clone(), self.version)
     }
 }

@@ -7,7 +7,6 @@ use std::fmt;
 use plangate_base::ids::WorkspaceId;
 use plangate_base::purpose::{CommitId, PullRequestId};
 use plangate_base::time::Timestamp;
-use plangate_records::automated_review::reviewed_plan::{Doubt, ReviewedPlan};
 use plangate_records::run::Run;
 use serde::{Deserialize, Serialize};
 
@@ -22,7 +21,7 @@ const RETENTION_SECONDS: i64 = 90 * 24 * 3600;
 /// How long an apply waits for a running check, or for the job of a later merge or push. After that, a person decides.
 const MAX_PENDING_SECONDS: u32 = 30 * 60;
 
-/// Release 0.6 reads the body strictly, so [`BranchFacts::oldest_review`] is an attribute of the item.
+/// [`BranchFacts::oldest_review`] is an attribute of the item.
 const REVIEW_ATTRIBUTE: &str = "oldest_review";
 
 /// How a change came to the branch.
@@ -44,8 +43,6 @@ pub enum Arrival {
     /// Without a pull request.
     Pushed,
 }
-
-impl Arrival {}
 
 /// A merge or a direct push that is not known to leave the workspace untouched.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -89,8 +86,9 @@ pub enum BranchHead {
 }
 
 /// The branch around one commit, for one workspace. The default knows nothing.
+///
+/// Unknown fields are allowed, because items from before release 0.9 can have `reviewed`.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(deny_unknown_fields)]
 pub struct BranchFacts {
     /// The changes from the workspace's last full apply up to the commit, newest first.
     pub included: Vec<BranchChange>,
@@ -104,9 +102,6 @@ pub struct BranchFacts {
     pub ended_pull_requests: BTreeSet<PullRequestId>,
     /// Since when a check or a plan has been awaited. [`Self::record`] sets it.
     pub pending_since: Option<Timestamp>,
-    /// The number of the merged pull request, with what its reviewers saw, if the workspace accepts reviewed plans.
-    #[serde(skip_serializing_if = "Option::is_none", default)]
-    pub reviewed: Option<(u64, Result<ReviewedPlan, Doubt>)>,
     /// When the oldest review was given on which an auto-approval would rest.
     #[serde(skip)]
     pub oldest_review: Option<Timestamp>,

@@ -38,7 +38,7 @@ use crate::workspaces::stops::Stops;
 
 /// The attribute of a ledger's head that has the last run. The transaction of a proposal writes the head anyway.
 const LAST_RUN: &str = "last_run";
-/// The attribute that has the last applicable run. Older releases would leave it outdated, so it begins with their end.
+/// The attribute that has the last applicable run. The ledgers of old releases lack it.
 const LAST_APPLICABLE: &str = "last_applicable";
 
 /// The last applicable run that was proposed in the workspace of a ledger, if it is known.

@@ -19,8 +19,8 @@ impl Lister<'_> {
         let (stage, outcome) = (situation.stage(), situation.outcome(workspace));
         let mut notes = Vec::new();
         if stage != Stage::Closed && situation.holds(workspace) && matches!(outcome, Outcome::Expected) {
-            let text = "An earlier commit of this pull request is applied in the workspace, so pipelines on release 0.3 plan the workspace \
-                again. If the job has finished, rerun it or comment `/plangate unlock`.";
+            let text = "An earlier commit of this pull request is applied in the workspace, so the job plans the workspace again. \
+                If the job has finished, rerun it or comment `/plangate unlock`.";
             notes.push(text.to_owned());
         }
         if stage == Stage::Closed || !situation.is_unapplied(workspace) {
@@ -39,7 +39,7 @@ impl Lister<'_> {
         let has = |reason: FindingCode| {
             run.into_iter().flat_map(|run| run.findings()).any(|finding| finding.reason == reason.code())
         };
-        if situation.is_new(workspace) && has(FindingCode::DestroyRequested) {
+        if has(FindingCode::DestroyRequested) {
             notes.push(
                 "This plan destroys every resource. Proposing the apply requires the `destroy` permission.".to_owned(),
             );
@@ -61,22 +61,19 @@ impl Lister<'_> {
         notes
     }
 
-    /// What would be an obstacle in a new workspace, or for a plan that is not auto-approved.
+    /// What is no obstacle yet, or only for a plan that is not auto-approved.
     fn warnings(&self) -> Vec<String> {
         let Self { situation, workspace, .. } = *self;
         let mut warnings = Vec::new();
         if let Some(text) = situation.other_target(workspace) {
-            warnings.push(match situation.insists_on_target(workspace) {
-                true => format!("{text} A merge into this branch starts no apply."),
-                false => format!("{text} To block such applies, set `pull_requests.branch` on the workspace."),
-            });
+            warnings.push(format!("{text} A merge into this branch starts no apply."));
         }
         let holder = situation.holder(workspace);
         if let Some(holder) =
             holder.filter(|_| !situation.holds(workspace) && !situation.enforces_reservation(workspace))
         {
             warnings.push(format!(
-                "An apply can undo #{}, which is not merged. To block such applies, set `pull_requests.reserve` on the workspace.",
+                "An apply can undo #{}, which is not merged. To block such applies, remove `pull_requests.reserve: false` from the workspace.",
                 holder.number
             ));
         }

@@ -112,7 +112,7 @@ impl Surveyor<'_> {
         if may_be_auto_approved(situation, run, is_routine) {
             return Ok(MergeForecast::MayBeAutoApproved { is_routine });
         }
-        // An older record format cannot tell the run whom the other merges need.
+        // The run has not been told yet whom the other merges need.
         if !situation.earlier_merges(&run.workspace).is_empty() && run.expected_merges().is_none() {
             return Ok(MergeForecast::AsksAfterMerge(ReviewGap::OtherMerge.clause().to_owned()));
         }

@@ -40,7 +40,7 @@ impl Surveyor<'_> {
 
             let is_due = situation.stage() == Stage::Merged && situation.needs_approver(workspace);
             if is_due && is_distinct && expected.is_possible() {
-                let merge = Box::pin(self.merge_without_approvers(situation, workspace, &people)).await?;
+                let merge = Box::pin(self.merge_without_approvers(situation, workspace)).await?;
                 situation.survey.lacks_approvers.extend(merge.map(|merge| (workspace.clone(), merge)));
             }
             situation.survey.approvals.insert(workspace.clone(), expected);
@@ -62,12 +62,11 @@ impl Surveyor<'_> {
         Ok(Some(ExpectedApproval::new(run, spec, people, candidates)))
     }
 
-    /// An earlier merge or push in the apply that too few people can approve. `own` are the people behind the pull request itself.
+    /// An earlier merge or push in the apply that too few people can approve.
     async fn merge_without_approvers(
         &mut self,
         situation: &Situation,
         workspace: &WorkspaceId,
-        own: &BTreeSet<Option<Person>>,
     ) -> Result<Option<IncludedMerge>, ReconcileError> {
         for merge in Box::pin(self.contents(situation, workspace)).await?.earlier {
             let mut people = BTreeSet::from_iter(merge.people.iter().cloned().map(Some));

@@ -127,7 +127,7 @@ async fn statuses_that_have_passed_wait_for_a_report_about_the_new_target() {
 #[tokio::test]
 async fn an_open_apply_ends_with_its_target_also_where_the_new_one_is_allowed() {
     for is_merged in [false, true] {
-        let mut world = World::new(1, json!({ "apply": "before-merge", "require": [], "branch": "wip" })).await;
+        let world = World::new(1, json!({ "apply": "before-merge", "require": [], "branch": "wip" })).await;
         world.points_at("wip");
         world.plans_for(Some("wip")).await;
         world.applies_plan().await.unwrap();

@@ -68,6 +68,11 @@ impl Actor {
         Self::gate("queue")
     }
 
+    /// The upgrade to a new release, which ends the open runs and plans them again.
+    pub fn upgrade() -> Self {
+        Self::gate("upgrade")
+    }
+
     /// The name for display: the person, the function, or `automatic`.
     pub fn name(&self) -> &str {
         match self {

@@ -78,7 +78,10 @@ impl Run {
     pub fn outdated(&self) -> Option<Outdated> {
         match &self.on_merge {
             Some(on_merge) => on_merge.outdated,
-            // Only a check replaces such a run. People renew one that has expired or failed.
+            None if self.cancel.as_ref().is_some_and(|cancel| cancel.by == Actor::upgrade()) => {
+                Some(Outdated::Upgraded)
+            }
+            // Besides an upgrade, only a check replaces such a run. People renew one that has expired or failed.
             None => (self.status == Status::Canceled && self.renewed_as.is_some()).then_some(Outdated::OtherChanges),
         }
     }

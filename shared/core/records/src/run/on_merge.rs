@@ -120,7 +120,7 @@ coded_enum! {
 }
 
 coded_enum! {
-    /// Why the plan of a pull request is not applied by its merge. The codes are stable.
+    /// Why plangate ends a run without applying its plan. The codes are stable.
     #[derive(JsonSchema)]
     #[schemars(rename = "run.v1.outdated")]
     pub enum Outdated => &'static str {
@@ -150,6 +150,8 @@ coded_enum! {
         OtherPlanFile = "other-plan-file" => "the plan file does not match the merged files and the current secrets",
         /// A review that had approved the run stopped counting before the apply.
         ReviewLapsed = "review-lapsed" => "the review that approved it no longer counts",
+        /// plangate was upgraded. A plan is applied only by the release that made it.
+        Upgraded = "upgraded" => "plangate was upgraded",
     }
 }
 

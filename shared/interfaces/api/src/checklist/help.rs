@@ -148,7 +148,7 @@ fn cases(code: StepCode) -> Vec<String> {
 /// How to avoid the second plan and its approval.
 const fn remedy(cause: Outdated) -> &'static str {
     match cause {
-        Outdated::Replaced | Outdated::Draft | Outdated::ReviewLapsed => "",
+        Outdated::Replaced | Outdated::Draft | Outdated::ReviewLapsed | Outdated::Upgraded => "",
         Outdated::Expired | Outdated::OtherSettings | Outdated::OtherPolicy | Outdated::OtherPlanFile => {
             "Plan again before the review."
         }

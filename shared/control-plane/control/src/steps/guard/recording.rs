@@ -1,4 +1,4 @@
-//! Puts an evaluation into the record of its run, as far as the record format allows.
+//! Puts an evaluation into the record of its run.
 
 use plangate_base::ids::RunId;
 use plangate_base::time::Timestamp;
@@ -27,7 +27,7 @@ pub(super) async fn put_into_run(
     add_people(&mut approvals, run);
     run.required_approvals = approvals.clone();
     run.updated_at = context.now;
-    put_details(context, run, evaluation);
+    put_details(run, evaluation);
 
     // Both read the findings and details from the record, so they come after them.
     let gap = ReviewGap::of(run, evaluation.is_unreadable, evaluation.is_paused);
@@ -49,7 +49,7 @@ pub(super) async fn put_into_run(
     Ok(events)
 }
 
-fn put_details(context: &StepContext<'_>, run: &mut Run, evaluation: &Evaluation) {
+fn put_details(run: &mut Run, evaluation: &Evaluation) {
     let Evaluation { outcome, setup, summary, .. } = evaluation;
     run.provider_versions = setup.providers.clone();
     run.engine_warnings = Some(setup.warnings.clone()).filter(|warnings| warnings.count > 0);

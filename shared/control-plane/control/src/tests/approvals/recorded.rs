@@ -12,7 +12,6 @@ use serde_json::json;
 
 use crate::actions::cancel::cancel;
 use crate::approvals::shown_findings;
-use crate::context::StepContext;
 use crate::ports::objects::Objects;
 use crate::tests::world::{World, at};
 

@@ -8,7 +8,6 @@ use super::*;
 use crate::documents;
 use crate::settings::document_write::ConfigurationRules;
 use crate::settings::{change_document, configure};
-use crate::table::keys::unique_key;
 
 const REFUSED: Option<ErrorCode> = Some(ErrorCode::WrongMigrationStatus);
 

@@ -46,7 +46,7 @@ pub(crate) async fn finding_of_older_commit(
     if !has_auto_approval(run) || pause.latest().is_some() || run.unlocks() {
         return Ok(None);
     }
-    Ok(why_older(context.store, pause, run).await?.map(|why| finding(why)))
+    Ok(why_older(context.store, pause, run).await?.map(finding))
 }
 
 /// Why `run` must not be auto-approved now, as a clause.

@@ -122,10 +122,10 @@ pub struct Stop {
     pub(crate) proposers: BTreeSet<Option<Person>>,
     /// Whether it also stands for older stops, so that it concerns every resource.
     pub(super) has_older: bool,
-    /// The addresses that it still concerns, after people have approved changes of the others. This needs record format 5.
+    /// The addresses that it still concerns, after people have approved changes of the others.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub(super) remaining: Option<BTreeSet<String>>,
-    /// The upstream runs whose change has to be applied for the stop of a merge to end. This needs record format 5.
+    /// The upstream runs whose change has to be applied for the stop of a merge to end.
     #[serde(skip_serializing_if = "Vec::is_empty", default)]
     pub(super) upstream: Vec<RunId>,
 }

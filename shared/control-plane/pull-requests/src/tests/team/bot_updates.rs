@@ -1,15 +1,12 @@
 //! A team of two reviews, merges and approves the updates of a dependency bot.
 
-use plangate_auto_approval::is_auto_approved;
 use plangate_git_hosts::TargetChange;
 use plangate_records::settings::DocumentKind;
 use serde_json::{Value, json};
 
-use super::auto_approval::reasons;
 use super::cases::{has, shows};
 use super::gate::{STAGING, Team};
 use super::repository::Method;
-use super::reviewed_plans::accepts_reviewed_plans;
 use crate::tests::world::{ANA, BOB, BOT, CLEO, EVE, RENOVATE, STRANGER, spec};
 
 /// The rules of a new workspace, or of one from before bots could be merged.
@@ -43,11 +40,6 @@ impl Team {
         let number = self.opens(author).await;
         self.reviews(number, BOB).await;
         number
-    }
-
-    async fn counts_on_reviews(&mut self) {
-        self.configures(1, accepts_reviewed_plans()).await;
-        self.is_routine = |_| false;
     }
 }
 
@@ -124,7 +116,6 @@ async fn a_bot_proposes_only_what_its_merger_could() {
 async fn the_status_of_an_unregistered_bot_waits_until_it_is_registered_or_enough_people_can_approve() {
     for remedy in ["register", "add an approver"] {
         let mut team = team_of_two(merge_rules(true), false).await;
-        team.counts_on_reviews().await;
         let number = team.reviewed_by_bob(STRANGER).await;
         assert!(!team.host.get().passes(number));
         has(&team.host.get().status(number), "register the account");
@@ -138,7 +129,9 @@ async fn the_status_of_an_unregistered_bot_waits_until_it_is_registered_or_enoug
         team.webhook(number).await;
         assert!(team.host.get().passes(number), "{remedy}");
         team.merges(&[number], BOB, Method::Squash).await;
-        if remedy != "register" {
+        if remedy == "register" {
+            assert!(team.approves(BOB).await);
+        } else {
             assert!(!team.approves(BOB).await && !team.approves(ANA).await);
             assert!(team.approves(CLEO).await);
         }
@@ -172,42 +165,4 @@ async fn the_status_waits_while_the_policy_needs_more_people_than_are_left() {
     }
     team.merges(&[3], BOB, Method::Squash).await;
     assert!(!team.approves(BOB).await && team.approves(ANA).await && team.has_applied_main());
-}
-
-#[tokio::test]
-async fn the_forecast_of_a_second_approval_is_true_whoever_merges() {
-    for (has_opted_in, is_forged) in [(true, false), (true, true), (false, false)] {
-        for merger in [ANA, BOB, RENOVATE] {
-            let mut team = team_of_two(merge_rules(has_opted_in), false).await;
-            team.counts_on_reviews().await;
-            let number = team.opens(RENOVATE).await;
-            if is_forged {
-                team.pushes_as_bot(number, ANA).await;
-            }
-            team.reviews(number, BOB).await;
-            let shown = team.host.get().pull(number).shown.clone();
-            assert_eq!(shown.contains("if no other change comes first"), has_opted_in && !is_forged, "{shown}");
-            let is_announced = match merger {
-                BOB => shown.contains("if `bob` does not merge"),
-                RENOVATE => shown.contains("no bot merges it"),
-                _ => false,
-            };
-
-            team.merges(&[number], merger, Method::Squash).await;
-            let run = team.last_production_run();
-            assert_eq!(is_auto_approved(&run), !is_announced, "{has_opted_in} {is_forged} {merger}: {shown}");
-            assert_eq!(reasons(&run).contains(&"merged-by-bot"), merger == RENOVATE);
-            assert!(!is_announced || team.approves(ANA).await);
-            assert!(team.has_applied_main());
-        }
-    }
-}
-
-#[tokio::test]
-async fn the_forecast_knows_that_a_merger_proposes_for_an_author_who_cannot() {
-    let mut team = team_of_two(merge_rules(true), false).await;
-    team.counts_on_reviews().await;
-    let number = team.reviewed_by_bob(EVE).await;
-    shows(&team, number, "if `bob` does not merge");
-    assert!(!team.bob_merges(number).await);
 }

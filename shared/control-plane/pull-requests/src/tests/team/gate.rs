@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use plangate_api::{DecisionRequest, DocumentPut, ErrorCode, FreezeRequest, ProposeRequest, Push, Release};
+use plangate_api::{DecisionRequest, DocumentPut, ErrorCode, FreezeRequest, ProposeRequest, Push};
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::purpose::CommitId;
 use plangate_base::time::Timestamp;

@@ -5,11 +5,9 @@ use plangate_records::run::Choice;
 use serde_json::json;
 
 use super::auto_approval::{reasons, releasing_team};
-use super::cases::has;
-use super::gate::{Team, told};
+use super::gate::Team;
 use super::repository::{Method, Resources};
-use super::reviewed_plans::accepts_reviewed_plans;
-use crate::tests::world::{ANA, BOB, CLEO, DAN, EVE, id};
+use crate::tests::world::{ANA, BOB, CLEO, DAN, id};
 
 impl Team {
     /// Ana begins a branch on that of `bottom`, and opens a pull request into that branch or into `main`.
@@ -110,21 +108,6 @@ async fn a_withdrawn_change_returns_only_with_a_person_or_unless_rejected_with_a
             }
         }
     }
-}
-
-#[tokio::test]
-async fn a_reviewed_plan_does_not_bring_back_what_was_rejected_since() {
-    let mut team = releasing_team(false).await;
-    team.configures(1, accepts_reviewed_plans()).await;
-    team.is_routine = |_| false;
-    let bottom = team.opens(ANA).await;
-    team.reviews(bottom, EVE).await;
-    let top = team.stacks_on(bottom, false).await;
-    team.reviews(top, BOB).await;
-    Box::pin(withdraws(&mut team, bottom, Withdrawal::Rejected)).await;
-
-    assert_eq!(team.findings_of_merge(top).await, ["stopped-change"]);
-    has(&told(&team.last_production_run()), "#2, which cleo rejected");
 }
 
 #[tokio::test]

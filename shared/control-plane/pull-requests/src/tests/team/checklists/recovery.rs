@@ -1,6 +1,6 @@
 //! The fix of a failed apply, or a change in a frozen workspace, says before its merge what it needs.
 
-use plangate_api::StepCode::{Approve, LiftFreeze, Merge, MergeThenApprove, Review};
+use plangate_api::StepCode::{Approve, LiftFreeze, Merge, Review};
 use plangate_base::ids::Person;
 use plangate_records::run::Choice;
 use plangate_records::run::lifecycle::Status;
