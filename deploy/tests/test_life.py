@@ -31,6 +31,7 @@ class Life:
 
     def __init__(self, stack, folder):
         self.stack, self.folder, self.world = stack, folder, None
+        (folder / "served").mkdir()
         self.clone = Clone(stack, folder, "")
         self.engine, self.binaries = self.clone.engine, self.clone.programs
         # While the file `dying` exists, the CLI reads no document.
@@ -38,7 +39,7 @@ class Life:
         script.write_text(f'#!/bin/sh\ncase "$*" in *get*) [ -e {self.dying} ] && exit 1;; esac\nexec {self.binaries / "real-plangate"} "$@"\n')
         script.chmod(0o755)
         linked.launcher(self.binaries / "plangate", script)
-        self.environment = {"PATH": os.defpath, "HOME": str(folder), **stack.environment()}
+        self.environment = {"PATH": os.defpath, "HOME": str(folder), **self.clone.identities["alice"]}
         self.settings = {
             "region": REGION, "stack": STACK, "tags": {"team": "platform"},
             "parameters": {"AdministratorRoleArn": ADMINISTRATOR, "RunnerImage": deploy.IMAGE},

@@ -39,7 +39,7 @@ AWS = """terraform {
     aws = { source = "hashicorp/aws" }
   }
 }
-provider "aws" {}
+provider "aws" { region = "eu-central-1" }
 """
 TABLE = """resource "aws_dynamodb_table" "{name}" {{
   name         = "{name}"

@@ -45,6 +45,10 @@ class Workspace:
         if not (self.folder / "main.tf").exists():
             shutil.copytree(ROOT / "examples/shop", self.folder, dirs_exist_ok=True)
 
+    def stored_spec(self):
+        """The spec as plangate stores it, if it has no `pull_requests`."""
+        return {"apply_minutes": 360, "default_region": "none", **self.spec}
+
     def change(self, **fields):
         """Writes the document anew with other fields."""
         self.spec.update(fields)

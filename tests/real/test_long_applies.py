@@ -9,7 +9,7 @@ from tests.real.newcomer import FAILED
 
 SESSION_SECONDS = 20
 OUTLASTING = f"""
-provider "aws" {{}}
+provider "aws" {{ region = "eu-central-1" }}
 resource "aws_cloudwatch_log_group" "before" {{
   name = "long-before"
 }}

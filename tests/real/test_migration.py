@@ -52,9 +52,9 @@ def test_a_root_that_got_its_region_from_the_pipeline_creates_nothing_in_another
     def findings(run):
         return [each.get("attribute") or each.get("path") for each in newcomer.record(run)["guardrails"]["findings"] if each["reason"] == "provider-changed"]
 
-    assert findings(newcomer.propose(folder, "--plan-only", expect=0)) == [f"default region {REGION}"]
-    change_workspace("logs", default_region="none")
     assert "`default_region`" in newcomer.record(newcomer.propose(folder, "--plan-only", expect=FAILED))["failure"]["detail"]
+    change_workspace("logs", default_region=REGION)
+    assert findings(newcomer.propose(folder, "--plan-only", expect=0)) == [f"default region {REGION}"]
 
     change_workspace("logs", default_region="us-west-2")
     run = newcomer.propose(folder)

@@ -86,7 +86,8 @@ provider "aws" {
   }
 }
 provider "aws" {
-  alias = "hidden"
+  alias  = "hidden"
+  region = "eu-central-1"
   assume_role {
     role_arn = var.hidden
   }
@@ -106,6 +107,7 @@ def test_the_approver_is_told_the_role_of_the_apply_unless_it_is_a_secret(newcom
 
 ELSEWHERE = """
 provider "aws" {
+  region      = "eu-central-1"
   max_retries = 1
   endpoints {
     sqs = "http://plain.localhost:PORT"

@@ -7,8 +7,8 @@ use plangate_base::time::Timestamp;
 use plangate_policy::Policy;
 use plangate_records::audit::{AuditEvent, Chain, EventKind};
 use plangate_records::settings::DocumentKind;
+use plangate_records::settings::history::RecordedSpec;
 use plangate_records::settings::loosening::{Controls, relaxed_controls};
-use plangate_records::settings::workspace::WorkspaceSpec;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
@@ -94,7 +94,7 @@ impl PolicyHistory {
     /// The spans of a workspace that follow from its settings and its policies.
     pub(super) fn spans(&self, chains: &mut Chains<'_>, workspace: &WorkspaceId) -> Result<Vec<RelaxedSpan>, CliError> {
         let events = chains.events(&Chain::Workspace(workspace.clone()))?.into_iter();
-        let settings: Vec<Revision<WorkspaceSpec>> =
+        let settings: Vec<Revision<RecordedSpec>> =
             events.filter_map(|event| Some(revision(DocumentKind::Workspace, event)?.1)).collect();
 
         let mut timeline = Timeline::default();
@@ -139,7 +139,7 @@ impl<'a> Timeline<'a> {
         self.suspended.append(&mut self.open);
     }
 
-    fn change(&mut self, switch: &Switch, spec: Option<&'a WorkspaceSpec>, policy: Option<&'a Revision<Policy>>) {
+    fn change(&mut self, switch: &Switch, spec: Option<&'a RecordedSpec>, policy: Option<&'a Revision<Policy>>) {
         let begin = |(control, effect)| RelaxedSpan { control, effect, relaxed: switch.clone(), restored: None };
         let Some((spec, policy)) = spec.zip(policy.and_then(|policy| policy.spec.as_ref())) else {
             if !self.open.iter().any(|(span, _)| span.is_unknown()) {

@@ -209,10 +209,8 @@ impl<'p> Deployment<'p> {
         if defaults.engine.as_ref() != Some(engine) {
             file.add(&settings, "engine", json!(engine))?;
         }
-        for (field, value) in [("policy", "default"), ("default_region", NO_REGION)] {
-            if file.field(&[DEFAULTS], field).is_none() {
-                file.add(&settings, field, json!(value))?;
-            }
+        if file.field(&[DEFAULTS], "policy").is_none() {
+            file.add(&settings, "policy", json!("default"))?;
         }
         if common.args.beside {
             file.add(&settings, "beside", json!(workspace.beside()?))?;

@@ -83,7 +83,7 @@ fn blocks_are_mapped_through_variables_loops_and_modules_and_no_credential_is_co
     let expected = [read("network", "old", "network"), read("dns", "other", "dns"), read("cluster", "old", "cluster")];
     assert_eq!(all["app"]["reads"], json!(expected));
     let network = json!({
-        "engine": {"name": "terraform", "version": "1.11.4"}, "policy": "default", "default_region": "none", "output_readers": ["app"],
+        "engine": {"name": "terraform", "version": "1.11.4"}, "policy": "default", "output_readers": ["app"],
         "old_state": "s3://old/network", "pull_requests": {"repository": "github.com/acme/infra"},
         "parameters": {"PlanPolicyArns": "arn:aws:iam::aws:policy/ReadOnlyAccess", "AdoptPrincipalArns": "arn:aws:iam::111122223333:role/platform"},
     });

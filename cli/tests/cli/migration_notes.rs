@@ -75,9 +75,9 @@ fn no_region_is_guessed() {
 
     let regions = || ["empty", "implied"].map(|name| workspaces(&repository)[name]["default_region"].clone());
     assert_eq!(init(&repository, &[]).code, 0);
-    assert_eq!(regions(), ["none", "none"]);
+    assert_eq!(regions(), [json!(null), json!(null)]);
     assert_eq!(init(&repository, &["empty", "--default-region", "us-east-2"]).code, 0);
-    assert_eq!(regions(), ["us-east-2", "none"]);
+    assert_eq!(regions(), [json!("us-east-2"), json!(null)]);
 }
 
 #[test]

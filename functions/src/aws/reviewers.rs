@@ -41,7 +41,7 @@ impl Reviewers for AwsReviewers {
     fn of<'a>(&'a self, workspace: &WorkspaceId, run: &RunId, binding: &ReviewerBinding) -> Box<dyn Reviewer + 'a> {
         match binding {
             ReviewerBinding::AlwaysEscalate => Box::new(AlwaysEscalate),
-            ReviewerBinding::Rules { sets, modules, .. } => {
+            ReviewerBinding::Rules { sets, modules } => {
                 Box::new(Rules { engine: &*self.rules, rules: ReviewRules::new(sets, modules) })
             }
             ReviewerBinding::Bedrock { model, budgets } => Box::new(Modelled {

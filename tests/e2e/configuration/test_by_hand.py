@@ -25,7 +25,7 @@ def test_what_get_prints_can_be_edited_and_put_back(world, workspace):
         run(world.admin, "workspace", "put", "-", "--validate-only", stdin=text)
     edited = "sed -i 's/^spec:$/&\\n  drift_hours: 48/'"
     run(world.admin, "workspace", "edit", shop.name, VISUAL="", EDITOR=edited, PATH="/usr/bin:/bin")
-    assert world.admin.ask("GET", f"/v1/workspaces/{shop.id}")["document"]["spec"] == {**shop.spec, "drift_hours": 48}
+    assert world.admin.ask("GET", f"/v1/workspaces/{shop.id}")["document"]["spec"] == {**shop.stored_spec(), "drift_hours": 48}
     assert "etag-mismatch" in run(world.admin, "workspace", "put", "-", stdin=shown, expect=3)
     wrong = shown.replace("spec:\n", "spec:\n  manages_gate: perhaps\n").replace("etag:", "# ")
     refused = run(world.admin, "workspace", "put", "-", stdin=wrong, expect=3)

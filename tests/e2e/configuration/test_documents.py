@@ -65,7 +65,7 @@ def test_a_workspace_that_says_what_it_may_not_is_refused(world, unchanged, fiel
     status, answer = world.admin.call("PUT", f"/v1/workspaces/{shop.id}", request)
     assert (status, answer["error"]["reason"]) == (400, "invalid-document")
     assert "in the clear" not in json.dumps(answer)
-    assert world.admin.ask("GET", f"/v1/workspaces/{shop.id}")["document"]["spec"] == shop.spec
+    assert world.admin.ask("GET", f"/v1/workspaces/{shop.id}")["document"]["spec"] == shop.stored_spec()
 
 
 @pytest.mark.parametrize("role", ["plan_role", "apply_role"])

@@ -70,10 +70,10 @@ def test_a_team_creates_a_workspace_and_changes_infrastructure_there(world: Any,
 def test_a_pipeline_writes_workspaces_within_its_limits(world: Any, team: Team, shop: Any) -> None:
     own = team.own(shop.spec)
     shown = team.pipeline.ask("GET", f"/v1/workspaces/{shop.id}")["document"]
-    assert shown["spec"] == {**shop.spec, "drift_hours": 24}
+    assert shown["spec"] == {**shop.stored_spec(), "drift_hours": 24}
     assert shown["profile"] == {"profile": team.name, "set": {field: own[field] for field in own if field != "profile"}}
     changed = team.put(shop.id, {**own, "drift_hours": 48}, shown["etag"])
-    assert changed["spec"] == {**shop.spec, "drift_hours": 48}
+    assert changed["spec"] == {**shop.stored_spec(), "drift_hours": 48}
 
     new = json.loads(world.admin.cli("workspace", "new-id").out)["id"]
     second = {**own, "name": f"{team.name}-second", "secrets": []}

@@ -4,6 +4,5 @@ pub mod agreements;
 pub mod approval_budget;
 pub mod candidates;
 pub mod places;
-pub mod reviewed_plans;
 pub(crate) mod shown_findings;
 pub(crate) mod signed_approvals;

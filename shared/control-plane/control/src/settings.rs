@@ -5,6 +5,7 @@ pub mod apply_folder;
 pub mod change_document;
 pub mod configure;
 pub mod configure_rights;
+pub(crate) mod defaults;
 pub mod document_pages;
 pub mod document_write;
 pub mod grant_warnings;

@@ -3,7 +3,6 @@
 pub mod apply_history;
 pub mod branch_facts;
 pub(crate) mod ci_jobs;
-pub mod creation;
 pub(crate) mod dependency_order;
 pub mod dismissal;
 pub mod drift_results;

@@ -51,10 +51,8 @@ pub(crate) struct Row<'a> {
     pub(crate) can_decide: bool,
     /// The channel in which Slack tells of its runs.
     pub(crate) channel: Option<&'a str>,
-    /// Whether it has a status even if it is not affected. Each status counts towards the limits of the forge.
+    /// Whether it has a status even if it is not affected, and in a wide pull request. Each status counts towards the limits of the forge.
     always_status: bool,
-    /// Whether its document asks for that, and so it has one in a wide pull request too.
-    insists_on_status: bool,
     /// Whether another tool applies the workspace.
     is_beside: bool,
 }
@@ -172,8 +170,7 @@ impl<'a> PullRequestView<'a> {
                 can_decide: rules.decide && offers.decisions,
                 channel: spec.slack.as_ref().map(|slack| slack.channel.as_str()),
                 is_beside: spec.beside.is_some(),
-                insists_on_status: rules.always_status == Some(true),
-                always_status: rules.always_status.unwrap_or(!situation.is_new(id)),
+                always_status: rules.always_status == Some(true),
             })
         };
         let mut rows = Vec::from_iter(situation.workspaces.iter().filter_map(row));
@@ -252,7 +249,7 @@ impl<'a> PullRequestView<'a> {
         let of_each = rows.into_iter().map(|row| WantedStatus {
             is_optional: !row.is_affected() && !row.always_status
                 || self.corrects_rows && row.run().is_none()
-                || self.has_few_statuses && !row.insists_on_status,
+                || self.has_few_statuses && !row.always_status,
             ..wanted(format!("{OVERALL}/{}", row.name), &row.status(), row.is_affected() && !row.is_beside, row.run())
         });
         let has_actions = self.has_rows && !self.rows.iter().all(|row| row.is_beside);
@@ -314,8 +311,7 @@ impl<'a> PullRequestView<'a> {
     /// of the plans. The rest is progress.
     pub(crate) fn milestone(&self, pipeline: Option<u64>) -> Option<Digest> {
         let verdict = |state| [State::Passed, State::Failed].map(|one| one == state);
-        let required =
-            self.rows.iter().filter(|row| row.insists_on_status).map(|row| row.status().state == State::Passed);
+        let required = self.rows.iter().filter(|row| row.always_status).map(|row| row.status().state == State::Passed);
         let awaits_people =
             |row: &Row<'_>| row.state != State::Running && row.run().is_none_or(|run| run.apply.is_none());
         let seen = json!([

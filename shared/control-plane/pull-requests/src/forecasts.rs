@@ -23,11 +23,6 @@ pub(crate) enum MergeForecast {
     },
     /// No approval from before the merge is enough, because of this clause.
     AsksAfterMerge(String),
-    /// The merge always makes a new plan, for which reviews can count.
-    PlansAgain {
-        asks: bool,
-        outlook: String,
-    },
 }
 
 /// What the target branch has that the workspace lacks, and that the merge will bring too.

@@ -35,10 +35,6 @@ impl Situation {
         self.survey.branch_forecasts.get(workspace).map_or(&[], |forecast| &forecast.earlier)
     }
 
-    pub(crate) fn insists_on_target(&self, workspace: &WorkspaceId) -> bool {
-        self.is_new(workspace) || self.rules(workspace).is_some_and(|rules| rules.branch.is_some())
-    }
-
     pub(crate) fn other_target(&self, workspace: &WorkspaceId) -> Option<String> {
         let named = self.rules(workspace)?.branch.as_ref().map(|branch| branch.as_str());
         let (wanted, target) = (named.or(self.survey.default_branch.as_deref())?, self.facts.target_branch.as_str());

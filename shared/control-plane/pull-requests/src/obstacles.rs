@@ -11,10 +11,7 @@ use crate::situation::Situation;
 
 impl Situation {
     pub(crate) fn requirements(&self, workspace: &WorkspaceId) -> Requirements<'_> {
-        let counts_all_checks = self.survey.counting_all_checks.contains(workspace);
-        self.rules(workspace)
-            .map(|rules| Requirements::new(rules, &self.facts.target_branch, counts_all_checks))
-            .unwrap_or_default()
+        self.rules(workspace).map(|rules| Requirements::new(rules, &self.facts.target_branch)).unwrap_or_default()
     }
 
     pub(crate) fn requires_review(&self, workspace: &WorkspaceId) -> bool {
@@ -53,7 +50,7 @@ impl Situation {
 
     /// Whether the workspace applies nothing from the target branch.
     pub(crate) fn is_for_other_branch(&self, workspace: &WorkspaceId) -> bool {
-        self.other_target(workspace).is_some() && self.insists_on_target(workspace)
+        self.other_target(workspace).is_some()
     }
 
     /// Whether a missing review or a failed check is among these reasons.
@@ -105,7 +102,7 @@ impl Situation {
 
     fn against(&self, workspace: &WorkspaceId, requirements: &Requirements<'_>) -> Vec<Step> {
         let Some(rules) = self.rules(workspace) else { return Vec::new() };
-        let other_target = self.other_target(workspace).filter(|_| self.insists_on_target(workspace));
+        let other_target = self.other_target(workspace);
         let mut found = Vec::from_iter(
             other_target.map(|why| Step::new(StepCode::ChangeTarget, "change the target branch.").with_detail(why)),
         );

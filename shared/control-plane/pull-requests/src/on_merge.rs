@@ -35,8 +35,7 @@ impl UnmergedRunKeeper<'_, '_> {
     /// Needs the survey, and has to come before anything proposes or releases an apply.
     pub(crate) async fn update(&mut self) -> Result<(), ReconcileError> {
         Box::pin(self.end_unwanted()).await?;
-        let is_used = self.situation.workspaces.values().any(|spec| spec.applies_on_merge());
-        if is_used {
+        if self.situation.workspaces.values().any(|spec| spec.applies_on_merge()) {
             Box::pin(self.follow_draft()).await?;
         }
         for workspace in Vec::from_iter(self.situation.workspaces.keys().cloned()) {

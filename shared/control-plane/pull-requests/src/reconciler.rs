@@ -801,7 +801,6 @@ impl<'a> Reconciler<'a> {
         for _ in 0..2 {
             let Self { worker, context, surveyor, leased, situation, .. } = self;
             shown_plans::update(surveyor, &mut leased.record, situation).await?;
-            surveyor.foresee_approvals(situation).await?;
             Box::pin(surveyor.foresee_merges(context, situation, worker.decisions.pull_requests)).await?;
             if foreseen.replace(situation.survey.merge_forecasts.clone()).as_ref()
                 != Some(&situation.survey.merge_forecasts)

@@ -7,7 +7,7 @@ use plangate_base::display::inert;
 use plangate_base::purpose::CommitId;
 use plangate_git_hosts::{CallError, Check, CheckState, Checks};
 use plangate_records::pull_request::command::listed;
-use plangate_records::settings::pull_requests::{ApplyTime, PullRequestRules, Requirement};
+use plangate_records::settings::pull_requests::{ALL_CHECKS, ApplyTime, PullRequestRules, Requirement};
 
 /// The reviews and checks of a pull request.
 #[derive(Debug, Clone)]
@@ -32,7 +32,7 @@ pub(crate) struct Requirements<'a> {
     /// The checks of the pull request that count, unless all do.
     pub(crate) counted_checks: Option<Vec<&'a str>>,
     pub(crate) named_checks: Vec<&'a str>,
-    /// Whether every check of the merged commit counts, as before release 0.5.
+    /// Whether every check of the merged commit counts.
     pub(crate) counts_all_checks: bool,
     /// Whether a named check that does not exist is still to come. An older merge can predate the check.
     pub(crate) awaits_absent_checks: bool,
@@ -48,15 +48,16 @@ pub(crate) struct UnmetRequirements {
 }
 
 impl<'a> Requirements<'a> {
-    pub(crate) fn new(rules: &'a PullRequestRules, target_branch: &'a str, counts_all_checks: bool) -> Self {
+    pub(crate) fn new(rules: &'a PullRequestRules, target_branch: &'a str) -> Self {
         // The merge itself brings the commits of the target branch.
         let is_moot = |one: &Requirement| rules.apply != ApplyTime::BeforeMerge && *one == Requirement::UpToDate;
+        let merge_checks = || rules.merge_checks.iter().flatten().map(|name| name.as_str());
         Self {
             require: rules.require.iter().copied().filter(|one| !is_moot(one)).collect(),
             target_branch,
             counted_checks: rules.checks.as_ref().map(|names| names.iter().map(|name| name.as_str()).collect()),
-            named_checks: rules.merge_checks.iter().flatten().map(|name| name.as_str()).collect(),
-            counts_all_checks,
+            named_checks: merge_checks().filter(|name| *name != ALL_CHECKS).collect(),
+            counts_all_checks: merge_checks().any(|name| name == ALL_CHECKS),
             awaits_absent_checks: true,
         }
     }
@@ -132,7 +133,7 @@ impl<'a> Requirements<'a> {
         }
 
         let why = match self.counts_all_checks {
-            true => "All checks on the merged commit must pass, unless `pull_requests.merge_checks` lists only some.",
+            true => "All checks on the merged commit must pass, because `pull_requests.merge_checks` has `*`.",
             false => "`pull_requests.merge_checks` requires them on the merged commit.",
         };
         (!names.is_empty()).then(|| step(&listed(&Vec::from_iter(names))).with_detail(why))

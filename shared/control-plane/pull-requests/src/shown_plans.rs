@@ -16,8 +16,7 @@ pub(crate) fn begin(record: &mut PullRequestRecord, situation: &Situation) {
     if situation.stage() != Stage::Open || record.newest.as_ref().is_some_and(|newest| newest.commit == *head) {
         return;
     }
-    let workspaces =
-        situation.workspaces.iter().filter(|(_, spec)| spec.accepts_reviewed_plans() || spec.trusts_reviews());
+    let workspaces = situation.workspaces.iter().filter(|(_, spec)| spec.trusts_reviews());
     let mut workspaces = workspaces.map(|(id, _)| id.clone()).peekable();
     if workspaces.peek().is_some() || record.shown_plans.is_some() {
         record.shown_plans = Some(ShownPlans::begin(record.shown_plans.take(), head, workspaces));

@@ -93,8 +93,6 @@ pub(crate) struct Survey {
     pub(crate) default_branch: Option<String>,
     /// Reviews and checks, or why the forge never shows them.
     pub(crate) reviews: Option<Result<ReviewState, CallError>>,
-    /// The workspaces in which every check of the merged commit counts.
-    pub(crate) counting_all_checks: BTreeSet<WorkspaceId>,
     /// Who could approve the apply in each workspace that lacks the change.
     pub(crate) approvals: BTreeMap<WorkspaceId, ExpectedApproval>,
     /// The person or bot who has opened the pull request, unless the account has no principal.
@@ -221,11 +219,6 @@ impl Situation {
         self.report.as_ref().map_or(self.facts.newest_commit(), |report| &report.commit)
     }
 
-    /// See [`ApplyHistory::is_new`].
-    pub(crate) fn is_new(&self, workspace: &WorkspaceId) -> bool {
-        self.survey.histories.get(workspace).is_none_or(ApplyHistory::is_new)
-    }
-
     /// The pull request of this repository for which a workspace is reserved.
     pub(crate) fn holder(&self, workspace: &WorkspaceId) -> Option<&PullRequestId> {
         self.survey.histories.get(workspace)?.reserved_for(self.workspaces.get(workspace)?)
@@ -236,10 +229,9 @@ impl Situation {
         self.holder(workspace).is_some_and(|holder| holder.number == self.facts.number)
     }
 
-    /// See [`ApplyHistory::enforces_reservation`].
+    /// See [`WorkspaceSpec::enforces_reservation`].
     pub(crate) fn enforces_reservation(&self, workspace: &WorkspaceId) -> bool {
-        let known = self.survey.histories.get(workspace).zip(self.workspaces.get(workspace));
-        known.is_none_or(|(history, spec)| history.enforces_reservation(spec))
+        self.workspaces.get(workspace).is_none_or(WorkspaceSpec::enforces_reservation)
     }
 
     /// Notes that a reservation has ended.

@@ -225,10 +225,10 @@ pub struct ReviewRecord {
     #[serde(skip_serializing_if = "Vec::is_empty", default)]
     #[schemars(length(max = verdict::MOST_FINDINGS))]
     pub findings: Vec<Remark>,
-    /// The reviewed plan and its reviews, if the run was accepted because of them (`reviewer.reviewed_plans`).
+    /// The reviewed plan and its reviews, if the run was accepted because of them. Only in runs from before release 0.9.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub reviewed_plan: Option<Box<ReviewedPlan>>,
-    /// Why the reviews of the pull request did not count, if the workspace accepts reviewed plans.
+    /// Why the reviews of the pull request did not count. Only in runs from before release 0.9.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub doubt: Option<Doubt>,
     /// The time.

@@ -11,6 +11,7 @@ pub mod environment;
 pub mod folder_plan;
 pub mod grant;
 pub mod group;
+pub mod history;
 pub mod loosening;
 pub mod principal;
 pub mod profile;

@@ -153,10 +153,10 @@ fn unresolved(reference: &Reference<'_>, graph: &RuleGraph<'_>, replaced: &[&[&s
     let written = to_name(&path(reference.expr));
     match (reference.usage, reference.path.as_slice()) {
         (Usage::Replace, _) => None,
-        (usage, ["walk"]) if set == RuleSet::Deny && usage != Usage::Statement(2) => Some(Problem::WalkAsValue),
+        (usage, ["walk"]) if usage != Usage::Statement(2) => Some(Problem::WalkAsValue),
         (Usage::Call | Usage::Statement(_), path) => {
             let is_defined = || graph.definitions.iter().any(|one| one.is_function() && one.path == path);
-            (!functions::is_available(&written, set) && !is_defined()).then_some(Problem::UnknownFunction(written))
+            (!functions::is_available(&written) && !is_defined()).then_some(Problem::UnknownFunction(written))
         }
         // The set `everyday` reads this table of an optional set, and so do the copies that workspaces have stored.
         (Usage::Read, ["data", "main", "module_defaults", ..]) if set == RuleSet::Accept => None,
@@ -166,10 +166,7 @@ fn unresolved(reference: &Reference<'_>, graph: &RuleGraph<'_>, replaced: &[&[&s
             let mut defined = graph.definitions.iter().map(|one| &one.path[..]).chain(replaced.iter().copied());
             (!defined.any(|known| overlaps(known, path))).then(|| Problem::UndefinedData(to_name(path)))
         }
-        // `with f as g` calls `g`.
-        (Usage::Read, _) => (functions::is_available(&written, RuleSet::Deny)
-            && !functions::is_available(&written, set))
-        .then_some(Problem::UnknownFunction(written)),
+        (Usage::Read, _) => None,
     }
 }
 

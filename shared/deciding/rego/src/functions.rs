@@ -12,8 +12,6 @@ use plangate_base::digest::Digest;
 use regorus::unstable::BUILTINS;
 use regorus::{Engine, Value};
 
-use crate::rule_set::RuleSet;
-
 type Function = fn(&[Value]) -> Result<Value>;
 
 /// Each with its number of arguments.
@@ -28,14 +26,8 @@ const EXTENSIONS: [(&str, u8, Function); 8] = [
     ("urlquery.decode", 1, url_decode),
 ];
 
-/// Before release 0.7, a reviewer's rule with one of these was stored, and then failed. If it worked now, an upgrade would start
-/// auto-approvals by a rule that nobody has ever seen run.
-const NOT_FOR_REVIEWERS: [&str; 10] =
-    ["base64", "crypto.", "glob.", "graph.", "hex.", "json.patch", "net.", "urlquery.", "walk", "yaml."];
-
-pub(crate) fn is_available(name: &str, set: RuleSet) -> bool {
-    let exists = name == "print" || BUILTINS.contains_key(name) || EXTENSIONS.iter().any(|(own, ..)| *own == name);
-    exists && (set == RuleSet::Deny || !NOT_FOR_REVIEWERS.iter().any(|prefix| name.starts_with(prefix)))
+pub(crate) fn is_available(name: &str) -> bool {
+    name == "print" || BUILTINS.contains_key(name) || EXTENSIONS.iter().any(|(own, ..)| *own == name)
 }
 
 pub(crate) fn add_to(engine: &mut Engine) -> Result<()> {

@@ -19,7 +19,6 @@ pub(crate) async fn finding(context: &StepContext<'_>, run: &Run) -> Result<Opti
         None => return Ok(None),
     };
 
-    let reason = FindingCode::PullRequestBypassed;
     let cause = format!("the bot {} proposed this run outside any pull request{claim}", run.proposer.person);
-    Ok(Some(Finding::plan(reason).with(Detail::Cause(cause))))
+    Ok(Some(Finding::plan(FindingCode::PullRequestBypassed).with(Detail::Cause(cause))))
 }

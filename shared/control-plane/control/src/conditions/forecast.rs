@@ -62,7 +62,7 @@ pub(crate) async fn outdated(
     if run.plan_expired(now) {
         return Ok(Some(Outdated::Expired));
     }
-    if *spec != pinned.spec {
+    if *spec != *pinned.spec {
         return Ok(Some(Outdated::OtherSettings));
     }
     if stored_policy(store, &spec.policy).await?.digest() != pinned.policy {

@@ -16,7 +16,7 @@ pub struct ShownPlans {
     pub commit: CommitId,
     /// The beginnings of the commits before it. One that comes back has had plans that are forgotten.
     pub earlier_commits: BTreeSet<String>,
-    /// The workspaces that accepted reviewed plans when the commit was first seen.
+    /// The workspaces in which a review could approve when the commit was first seen.
     pub workspaces: BTreeMap<WorkspaceId, ShownPlan>,
 }
 
@@ -24,7 +24,7 @@ pub struct ShownPlans {
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct ShownPlan {
-    /// The first run with a plan, or the last one where the merge applies it. All have the same plan, unless there is a doubt.
+    /// The last run with a plan. All have the same plan, unless there is a doubt.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub run: Option<RunId>,
     /// When the comment first showed the whole plan, by the clock of the forge, which also dates the reviews.

@@ -56,8 +56,7 @@ pub async fn planned_on_merge(
     caller: &Caller,
     report: &PullRequestReport,
 ) -> Result<Vec<WorkspaceId>, Error> {
-    let is_possible = caller.is_bot();
-    let Some(id) = report.pull_request.as_ref().filter(|_| is_possible) else { return Ok(Vec::new()) };
+    let Some(id) = report.pull_request.as_ref().filter(|_| caller.is_bot()) else { return Ok(Vec::new()) };
     let waiting = report.workspaces.iter().filter(|one| one.result == ReportedResult::Waiting {});
     let ids = Vec::from_iter(waiting.map(|one| one.workspace.clone()));
 

@@ -43,7 +43,7 @@ impl StatusLists {
         Ok(store.get(&status_lists_key()).await?.as_ref().map(rows::read).transpose()?)
     }
 
-    /// The lists by status, if this installation has them. The first call notes their beginning.
+    /// The lists by status. The first call notes their beginning.
     pub async fn find(store: &dyn Store, now: Timestamp) -> Result<Option<Self>, Error> {
         let noted = Self::noted(store).await?;
         if noted.is_some() {

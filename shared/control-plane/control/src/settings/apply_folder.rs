@@ -28,7 +28,7 @@ use crate::ports::store::StoreError;
 use crate::settings::configure_rights::may_write_some;
 use crate::settings::document_write::ConfigurationRules;
 use crate::settings::revision::RevisionRow;
-use crate::settings::{configure, pending_changes};
+use crate::settings::{configure, defaults, pending_changes};
 use crate::settings::{grant_warnings, revocation, source_documents, too_few_approvers};
 use crate::table::rows;
 
@@ -151,7 +151,7 @@ impl Folder<'_> {
             }
             if let (Some(before), true) = (&change.before, self.request.validate_only) {
                 former_bytes += before.spec.to_string().len();
-                result.before = (former_bytes <= FORMER_BYTES).then(|| folder_document(before));
+                result.before = (former_bytes <= FORMER_BYTES).then(|| folder_document(before, change));
             }
             answer.results.push(result);
         }
@@ -283,9 +283,12 @@ fn result(change: &DraftChange) -> DocumentResult {
     }
 }
 
-/// A stored document as people write it.
-fn folder_document(document: &StoredDocument) -> FolderDocument {
-    let StoredDocument { kind, id, namespace, owner, spec, profile, .. } = document.clone();
+/// The document before a change, as people write it.
+fn folder_document(before: &StoredDocument, change: &DraftChange) -> FolderDocument {
+    let StoredDocument { kind, id, namespace, owner, mut spec, profile, .. } = before.clone();
+    if let (DocumentKind::Workspace, Some(written), Some(after)) = (kind, &change.write.content, &change.after) {
+        defaults::hide_unchanged(&mut spec, &written.spec, &after.spec);
+    }
     let spec = profile.map_or(spec, |profile| profile.to_spec());
     FolderDocument { kind, id, namespace, owner, spec }
 }

@@ -8,6 +8,7 @@ use plangate_policy::Policy;
 use plangate_records::settings::DocumentKind;
 use plangate_records::settings::effect::Effect;
 use plangate_records::settings::grant::{Action, GrantSpec, Scope};
+use plangate_records::settings::history::RecordedSpec;
 use plangate_records::settings::loosening::{
     Governed, Live, fewer_approvers, lost_roles, new_identities, new_members, new_rights, takes_over,
     weaker_policy_for, weaker_workspace,
@@ -158,7 +159,7 @@ async fn of_workspace(
     let Ok(id) = after.id.parse::<WorkspaceId>() else { return Ok(Vec::new()) };
     let new: WorkspaceSpec = spec(after)?;
     // Either lets it apply to infrastructure that exists, whatever its runs have seen.
-    let gains_state = readable::<WorkspaceSpec>(before)
+    let gains_state = readable::<RecordedSpec>(before)
         .is_some_and(|old| (old.beside.is_some() && new.beside.is_none()) || old.backend != new.backend);
     if !gains_state && !is_live(store, &id, &new.applied_state()).await? {
         return Ok(Vec::new());

@@ -9,6 +9,7 @@ use serde_json::Value;
 use crate::documents::{StoredDocument, parse_spec};
 use crate::error::{Error, Refusal};
 use crate::ports::store::{Store, Write};
+use crate::settings::defaults;
 use crate::settings::document_write::Content;
 use crate::table::keys::config_key;
 use crate::table::rows;
@@ -24,7 +25,7 @@ pub(crate) struct Expanded {
     pub(crate) unchanged: Result<Option<Write>, Refusal>,
 }
 
-/// Adds the fixed fields of its profile to the spec of the workspace `id`. Other specs stay as they are.
+/// Adds the fixed fields of its profile, and then the defaults, to the spec of the workspace `id`. Other specs stay as they are.
 pub(crate) async fn expand(
     store: &dyn Store,
     kind: DocumentKind,
@@ -37,9 +38,11 @@ pub(crate) async fn expand(
     let (DocumentKind::Workspace, Ok(id)) = (kind, id.parse::<WorkspaceId>()) else {
         return Ok(as_written(None, Ok(None)));
     };
+    let before = store.get(&config_key(DocumentKind::Workspace, id.as_str())).await?;
+    let before: Option<StoredDocument> = before.as_ref().map(rows::read).transpose()?;
     let made = match ProfileUse::in_spec(&content.spec) {
         Ok(Some(made)) => made,
-        Ok(None) => return without_profile(store, &id, content).await,
+        Ok(None) => return Ok(without_profile(&id, content, before)),
         Err(error) => return Ok(as_written(None, Err(invalid(error)))),
     };
     let key = config_key(DocumentKind::Profile, made.profile.as_str());
@@ -49,21 +52,23 @@ pub(crate) async fn expand(
     };
     let profile: ProfileSpec = parse_spec("a profile", rows::read::<StoredDocument>(&item)?.spec)?;
     match profile.workspace(&id, &made.set) {
-        Ok(spec) => Ok(Expanded { spec, profile: Some(made), unchanged: Ok(Some(Write::Check(key, item.version))) }),
+        Ok(mut spec) => {
+            defaults::fill_in(&mut spec, before.as_ref().map(|before| &before.spec), Some(&profile));
+            Ok(Expanded { spec, profile: Some(made), unchanged: Ok(Some(Write::Check(key, item.version))) })
+        }
         Err(error) => Ok(as_written(Some(made), Err(invalid(error)))),
     }
 }
 
 /// A spec that names no profile. A workspace that has one leaves it only with `profile: null`, so that nobody who writes back a whole spec does
 /// this by accident.
-async fn without_profile(store: &dyn Store, id: &WorkspaceId, content: &Content) -> Result<Expanded, Error> {
+fn without_profile(id: &WorkspaceId, content: &Content, before: Option<StoredDocument>) -> Expanded {
     let mut spec = content.spec.clone();
     let leaves = spec.as_object_mut().is_some_and(|fields| fields.remove("profile").is_some());
-    let before = store.get(&config_key(DocumentKind::Workspace, id.as_str())).await?;
-    let before: Option<StoredDocument> = before.as_ref().map(rows::read).transpose()?;
+    defaults::fill_in(&mut spec, before.as_ref().map(|before| &before.spec), None);
     let before = before.filter(|before| !leaves && !before.retired);
     let Some((before, made)) = before.and_then(|before| Some((before.spec, before.profile?))) else {
-        return Ok(Expanded { spec, profile: None, unchanged: Ok(None) });
+        return Expanded { spec, profile: None, unchanged: Ok(None) };
     };
     let message = format!(
         "`{id}` uses the profile `{0}`: specify `profile: {0}` with only the fields that the workspace sets itself, \
@@ -71,5 +76,5 @@ async fn without_profile(store: &dyn Store, id: &WorkspaceId, content: &Content)
         made.profile
     );
     let unchanged = if before == spec { Ok(None) } else { Err(Refusal::new(ErrorCode::InvalidDocument, message)) };
-    Ok(Expanded { spec, profile: Some(made), unchanged })
+    Expanded { spec, profile: Some(made), unchanged }
 }

@@ -24,7 +24,7 @@ use plangate_records::run::{Actor, Run};
 use plangate_redacted_plan::RedactedPlanView;
 
 use crate::actions::decide::{AutomaticGround, approve_automatically};
-use crate::approvals::{approval_budget, reviewed_plans};
+use crate::approvals::approval_budget;
 use crate::context::StepContext;
 use crate::documents::workspace_and_check;
 use crate::error::Error;
@@ -86,23 +86,12 @@ pub async fn review(
     let report = ask_once(store, &*reviewer, &row.run, &eligible, submission, now).await?;
     // A model takes seconds. The time of the record is the time after its answer.
     let now = after(now, started.elapsed());
-    let (mut record, mut verdict) = record_of(reviewer.binding(), report, submission, now);
+    let (mut record, verdict) = record_of(reviewer.binding(), report, submission, now);
     record.rules = pinned.spec.reviewer.rules().map(|rules| rules.digest());
 
     if in_shadow {
         shadow_reviews::record(store, &row.run, record).await?;
         return Ok(Guarded::by(Route::Ask, &row.run, now));
-    }
-    // Rules that have failed leave no verdict, and no review makes up for that.
-    if verdict.as_ref().is_some_and(|verdict| verdict.decision() == Judgement::Escalate) {
-        match Box::pin(reviewed_plans::judge(store, &row.run, &projection, now)).await? {
-            Some(Ok(reviewed)) => {
-                record.take(verdict.insert(Verdict::of_reviewed(&reviewed)));
-                record.reviewed_plan = Some(Box::new(reviewed));
-            }
-            Some(Err(doubt)) => record.doubt = Some(doubt),
-            None => {}
-        }
     }
     commit(store, run.as_str(), async || {
         let mut row = RunRow::load(store, run).await?;

@@ -67,7 +67,7 @@ pub async fn prepare(context: &StepContext<'_>, run: &RunId) -> Result<TaskParam
             return Err(Error::Frozen);
         }
         let (policy, pin_policy) = documents::pin_policy(&store, &policy).await?;
-        let pinned = PinnedWorkspace { etag: etag.clone(), spec, policy };
+        let pinned = PinnedWorkspace { etag: etag.clone(), spec: spec.into(), policy };
         row.run.updated_at = now;
         row.run.sources = outputs::offers(&store, objects, &workspace, &pinned.spec).await?;
         let order = Digest::of(&plan_order(context, &row.run, &pinned, now).await?);

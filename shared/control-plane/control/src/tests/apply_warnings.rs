@@ -43,8 +43,8 @@ async fn only_the_timeout_of_the_planned_operation_is_compared_with_the_limit() 
         (Some(1), json!({}), &["delete"], json!({ "create": "3h", "delete": "2h" }), Some((7200, 60))),
         (Some(1), json!({}), &["delete", "create"], json!({ "create": "1h", "delete": "2h" }), Some((7200, 60))),
         (Some(1), json!({}), &["create"], Value::Null, None),
-        (None, json!({}), &["create"], json!({ "create": "60m" }), Some((3600, 3000))),
-        (None, of_image, &["create"], json!({ "create": "20m" }), Some((1200, 600))),
+        (None, json!({}), &["create"], json!({ "create": "60m" }), None),
+        (None, of_image, &["create"], json!({ "create": "7h" }), Some((25_200, 21_600))),
     ] {
         let run = judged(json!({ "apply_minutes": minutes }), &[queue("a", actions, &timeouts)], sections).await;
         let found = run.apply_warnings.long_timeout.map(|long| (long.seconds, long.limit_seconds));

@@ -119,18 +119,19 @@ async fn a_bundle_without_changes_becomes_current_by_an_approval_while_the_state
 }
 
 #[tokio::test]
-async fn a_plan_that_destroys_everything_needs_the_right_in_new_workspaces() {
+async fn a_plan_that_destroys_everything_needs_the_right_in_every_workspace() {
     for (other, may, is_new, has_finding, fails) in [
         ("delete", false, true, true, true),
         ("create", false, true, true, true),
         ("no-op", false, true, false, false),
         ("delete", true, true, true, false),
-        ("delete", false, false, true, false),
+        ("delete", false, false, true, true),
+        ("delete", true, false, true, false),
     ] {
         let world = World::new().await;
         world.applied_run(1).await;
         if !is_new {
-            // Release 0.2 has left no history, and later applies do not make the workspace new.
+            // Release 0.2 has left no history.
             world.transact(vec![Write::Delete(apply_history_key(&world.workspace), 1)]).await.unwrap();
             world.applied_run(2).await;
         }

@@ -3,6 +3,7 @@
 pub(crate) mod apply_folder;
 mod bots;
 pub(crate) mod configure_rights;
+mod defaults;
 pub(crate) mod deletion;
 pub(crate) mod documents;
 pub(crate) mod loosening;

@@ -18,11 +18,9 @@ use crate::table::rows::RunRow;
 /// How many applies are remembered.
 const REMEMBERED: usize = 20;
 
+/// Unknown fields are allowed, because items from before release 0.9 have `inherited`.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
-#[serde(deny_unknown_fields)]
 struct Stored {
-    /// Whether release 0.1 or 0.2 has applied in the workspace.
-    inherited: bool,
     /// The applies that may have changed something, oldest first.
     applies: Vec<Apply>,
     reserved_for: Option<PullRequestId>,
@@ -48,8 +46,7 @@ pub struct ApplyHistory {
 
 impl ApplyHistory {
     pub(crate) fn of(item: Option<&Item>, current: Option<RunId>) -> Result<Self, Error> {
-        let first = || Stored { inherited: current.is_some(), ..Stored::default() };
-        let stored = item.map(rows::read).transpose()?.unwrap_or_else(first);
+        let stored = item.map(rows::read).transpose()?.unwrap_or_default();
         Ok(Self { current, stored, version: item.map_or(0, |item| item.version) })
     }
 
@@ -70,11 +67,6 @@ impl ApplyHistory {
             }
         }
         Ok(found)
-    }
-
-    /// Whether the stricter defaults hold, because neither release 0.1 nor 0.2 has applied in the workspace.
-    pub const fn is_new(&self) -> bool {
-        !self.stored.inherited
     }
 
     /// The last run that may have changed something. Unlike the current one, it can have failed, destroyed everything, or been partial.
@@ -122,11 +114,6 @@ impl ApplyHistory {
         // Nobody could unlock it in a repository that the workspace has left.
         let rules = spec.pull_requests.as_ref()?;
         self.stored.reserved_for.as_ref().filter(|id| id.repository.is_same(&rules.repository))
-    }
-
-    /// Whether a reservation refuses other applies. Otherwise people are warned.
-    pub fn enforces_reservation(&self, spec: &WorkspaceSpec) -> bool {
-        spec.pull_requests.as_ref().and_then(|rules| rules.reserve).unwrap_or(self.is_new())
     }
 
     /// The pull request of the reservation, in whichever repository.

@@ -115,8 +115,6 @@ impl Lister<'_> {
             Some(MergeForecast::AsksAfterMerge(why)) => {
                 asks(&format!("Expect to approve after the merge, because {why}."))
             }
-            Some(MergeForecast::PlansAgain { asks: true, outlook }) => asks(outlook),
-            Some(MergeForecast::PlansAgain { asks: false, outlook }) => applies(outlook),
             None if situation.facts.is_draft && situation.applies_on_merge(workspace) => {
                 applies("The merge applies the approved plan.")
             }

@@ -14,7 +14,6 @@ use plangate_control::workspaces::stops::Stops;
 use plangate_records::pull_request::PullRequestId;
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
-use plangate_records::settings::workspace::WorkspaceSpec;
 
 use super::history::{Landing, Landings};
 use super::{ReconcileError, Surveyor};
@@ -55,15 +54,11 @@ impl Surveyor<'_> {
             };
             facts.head = with_pushes(facts.head, &later);
             facts.ended_pull_requests = self.ended_pull_requests(workspace, &applies).await?;
-            if situation.workspaces.get(workspace).is_some_and(WorkspaceSpec::accepts_reviewed_plans) {
-                facts.reviewed = Some((self.id.number, Box::pin(self.reviewed_merge(situation, workspace)).await?));
-            }
         } else if let Some(arrival) = Box::pin(self.objection(situation, workspace, &situation.facts)).await? {
             facts
                 .included
                 .insert(0, BranchChange { commit: commit.clone(), pull_request: Some(self.id.number), arrival });
         }
-        for change in facts.included.iter_mut().chain(&mut facts.later) {}
         facts.oldest_review = Box::pin(self.oldest_review(situation, workspace, &included, &facts)).await?;
         Box::pin(self.record_upstream_changes(situation, workspace)).await?;
         Ok(facts.record(self.store, workspace, commit, situation.now).await?)
@@ -86,18 +81,6 @@ impl Surveyor<'_> {
             {
                 times.extend(self.counted_reviews(merge).await?.into_values().max());
             }
-        }
-
-        // Where a review is the approval itself, a newer one by somebody who cannot approve does not renew it.
-        if let Some((_, Ok(reviewed))) = &facts.reviewed {
-            let approvers = self.granted(situation, workspace).await?;
-            let excluded = self.people_behind(situation, workspace, &situation.facts).await?;
-            let counted = self.counted_reviews(&situation.facts).await?;
-            let approving = reviewed
-                .reviews
-                .iter()
-                .filter(|one| approvers.contains(&one.person) && !excluded.contains(&Some(one.person.clone())));
-            times.extend(approving.filter_map(|review| counted.get(&review.user).copied()).max());
         }
         Ok(times.into_iter().min())
     }

@@ -8,7 +8,6 @@ use plangate_control::Error;
 use plangate_control::pull_requests::records;
 use plangate_control::runs::unmerged;
 use plangate_control::workspaces::branch_facts::Arrival;
-use plangate_control::workspaces::creation::created_before_0_5;
 use plangate_git_hosts::{CallError, PullRequestFacts, Readiness};
 use plangate_records::run::Run;
 
@@ -26,9 +25,6 @@ impl Surveyor<'_> {
             self.default_branch = Some(self.forge.default_branch().await?);
         }
         situation.survey.default_branch.clone_from(&self.default_branch);
-        if situation.facts.merged_as.is_some() {
-            situation.survey.counting_all_checks = self.counting_all_checks(situation).await?.clone();
-        }
 
         let mut rules = situation.workspaces.values().filter_map(|spec| spec.pull_requests.as_ref());
         if situation.is_from_fork() || rules.any(|rules| !rules.require.is_empty()) {
@@ -46,11 +42,8 @@ impl Surveyor<'_> {
         merge: &PullRequestFacts,
         pushed_as: Option<&CommitId>,
     ) -> Result<Arrival, ReconcileError> {
-        let requirements = Requirements {
-            counts_all_checks: self.counting_all_checks(situation).await?.contains(workspace),
-            awaits_absent_checks: merge.number == self.id.number,
-            ..situation.requirements(workspace)
-        };
+        let requirements =
+            Requirements { awaits_absent_checks: merge.number == self.id.number, ..situation.requirements(workspace) };
         if !requirements.require.is_empty() {
             let unmet = requirements.unmet(Some(&self.review_state(situation, merge, pushed_as).await?));
             if !unmet.missed.is_empty() {
@@ -109,19 +102,6 @@ impl Surveyor<'_> {
         self.reviews.get(&number).into_iter().flatten().flat_map(|state| state.commits.clone())
     }
 
-    async fn counting_all_checks(&mut self, situation: &Situation) -> Result<&BTreeSet<WorkspaceId>, Error> {
-        let names_none = |id: &&WorkspaceId| {
-            situation.is_affected(id) && situation.rules(id).is_some_and(|rules| rules.merge_checks.is_none())
-        };
-        let known = match self.counting_all_checks.take() {
-            Some(known) => known,
-            None => {
-                created_before_0_5(self.store, &Vec::from_iter(situation.workspaces.keys().filter(names_none))).await?
-            }
-        };
-        Ok(self.counting_all_checks.insert(known))
-    }
-
     /// The inner error is one that a retry does not fix.
     async fn review_state(
         &mut self,
@@ -135,8 +115,7 @@ impl Surveyor<'_> {
 
         let mut merged_commits = BTreeSet::new();
         if let Some(merged_as) = &facts.merged_as
-            && (!self.counting_all_checks(situation).await?.is_empty()
-                || situation.workspaces.keys().any(|id| situation.requirements(id).counts_merge_checks()))
+            && situation.workspaces.keys().any(|id| situation.requirements(id).counts_merge_checks())
         {
             merged_commits.extend([merged_as].into_iter().chain(pushed_as).cloned());
         }

@@ -8,8 +8,6 @@ use plangate_base::untrusted::{self, UntrustedError};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use crate::automated_review::reviewed_plan::ReviewedPlan;
-
 /// The maximum size of a verdict, in bytes.
 pub const VERDICT_LIMIT: usize = 64 * 1024;
 /// The maximum number of findings.
@@ -144,13 +142,6 @@ impl Verdict {
             return Err(VerdictError::Contradiction);
         }
         Ok(Self { decision, reasoning, findings })
-    }
-
-    /// The verdict of the rules reviewer on a run that is known to have the `reviewed` plan.
-    pub fn of_reviewed(reviewed: &ReviewedPlan) -> Self {
-        let people = reviewed.reviewers();
-        let reasoning = format!("This is the plan that {people} approved in the pull request ({}).", reviewed.run);
-        Self { decision: Judgement::Approve, reasoning, findings: Vec::new() }
     }
 
     /// The verdict.

@@ -195,7 +195,7 @@ mod tests {
     }
 
     fn settings(run: &Run, distinct_approver: bool) -> WorkspaceSpec {
-        WorkspaceSpec { distinct_approver, ..run.pinned.clone().unwrap().spec }
+        WorkspaceSpec { distinct_approver, ..run.pinned.clone().unwrap().spec.into_current() }
     }
 
     #[test]

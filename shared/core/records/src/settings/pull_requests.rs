@@ -4,6 +4,10 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use plangate_base::purpose::{Label, RepositoryName};
+use plangate_base::schema;
+
+/// The entry of `merge_checks` that stands for every check of the merged commit.
+pub const ALL_CHECKS: &str = "*";
 
 /// How a workspace works with pull requests.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -26,8 +30,9 @@ pub struct PullRequestRules {
     /// checks count. See docs/guides/required-checks.md#choose-which-ci-checks-must-pass.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub checks: Option<Vec<Label>>,
-    /// The names of checks that must also pass on the merged commit when `checks-passed` is required. If omitted, none
-    /// must, except in workspaces created before release 0.5, where all must. See docs/guides/required-checks.md#choose-which-ci-checks-must-pass.
+    /// The names of checks that must also pass on the merged commit when `checks-passed` is required. `*` stands for
+    /// all checks, and `[]` for none. If omitted, none must, but a workspace that has `["*"]` keeps it. See
+    /// docs/guides/required-checks.md#choose-which-ci-checks-must-pass.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub merge_checks: Option<Vec<Label>>,
     /// Allows approving and rejecting runs in pull request comments. With `apply: on-merge`, an approver's review also
@@ -36,9 +41,9 @@ pub struct PullRequestRules {
     #[schemars(!skip_serializing_if)]
     pub decide: bool,
     /// Refuses `/plangate approve` without a reason if the plan has a critical finding. Otherwise that only causes a
-    /// warning.
+    /// warning. If omitted, plangate stores `true`.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    #[schemars(!skip_serializing_if)]
+    #[schemars(transform = schema::without("default"))]
     pub critical_needs_reason: bool,
     /// Only pull requests into this branch can be applied. If omitted, the repository's default branch is used.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -64,13 +69,11 @@ pub struct PullRequestRules {
     #[schemars(!skip_serializing_if)]
     pub reviewer_may_merge_bots: bool,
     /// Reserves the workspace for a pull request that was applied before its merge, so that other applies are refused
-    /// until it is merged or unlocked. On if omitted, except in some upgraded workspaces
-    /// (docs/operate/upgrade.md#teams-and-pull-requests).
+    /// until it is merged or unlocked. On if omitted.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reserve: Option<bool>,
     /// Posts this workspace's commit status even on commits that do not affect the workspace, so that branch protection
-    /// can require the status. Off if omitted, except in some upgraded workspaces
-    /// (docs/operate/upgrade.md#teams-and-pull-requests).
+    /// can require the status. If omitted, it is off in a new workspace, and an existing one keeps its value.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub always_status: Option<bool>,
 }
@@ -79,6 +82,11 @@ impl PullRequestRules {
     /// Whether a merge proposes its apply without a command.
     pub fn proposes_on_merge(&self) -> bool {
         self.propose_on_merge || self.apply == ApplyTime::OnMerge
+    }
+
+    /// Whether a pull request that was applied before its merge keeps other applies out.
+    pub fn reserves(&self) -> bool {
+        self.reserve.unwrap_or(true)
     }
 }
 

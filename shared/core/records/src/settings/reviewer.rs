@@ -55,11 +55,6 @@ pub enum ReviewerBinding {
         #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
         #[schemars(with = "schema::RegoModules")]
         modules: BTreeMap<String, String>,
-        /// Also accepts the run of a merge whose plan is exactly the one that an approver has reviewed in the pull
-        /// request. See docs/reference/limits.md#reviewed-plans.
-        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-        #[schemars(!skip_serializing_if)]
-        reviewed_plans: bool,
     },
     /// A model on Amazon Bedrock reviews the plan. plangate calls the model with the IAM role of the installation's
     /// review function.
@@ -132,7 +127,7 @@ impl ReviewerBinding {
 
     /// The rules, if the binding has no model.
     pub fn rules(&self) -> Option<ReviewRules> {
-        let Self::Rules { sets, modules, .. } = self else { return None };
+        let Self::Rules { sets, modules } = self else { return None };
         Some(ReviewRules::new(sets, modules))
     }
 

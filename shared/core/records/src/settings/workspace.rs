@@ -243,8 +243,8 @@ pub struct WorkspaceSpec {
     #[serde(skip_serializing_if = "Option::is_none", default)]
     #[schemars(length(max = 1024), pattern(schema::LINE))]
     pub old_state: Option<String>,
-    /// The region for AWS providers that do not set one. `none` gives them no default. If omitted, they get the region
-    /// that plangate is installed in.
+    /// The region for AWS providers that do not set one. `none` gives them no default. If omitted, a new workspace
+    /// gets `none`, and an existing one keeps its value.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     #[schemars(length(max = 27), pattern("^(none|[a-z]+(-[a-z]+)+-[0-9]{1,2})$"))]
     pub default_region: Option<String>,
@@ -323,7 +323,7 @@ pub struct WorkspaceSpec {
     #[serde(skip_serializing_if = "Option::is_none", default)]
     #[schemars(range(min = 1, max = LONGEST_PHASE))]
     pub plan_minutes: Option<u16>,
-    /// The time limit for an apply, in minutes. If omitted, the runner image's limit of 50 minutes applies.
+    /// The time limit for an apply, in minutes. If omitted, plangate stores 360.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     #[schemars(range(min = 1, max = LONGEST_PHASE))]
     pub apply_minutes: Option<u16>,
@@ -507,9 +507,9 @@ impl WorkspaceSpec {
         self.backend.as_ref().map_or_else(|| self.state.clone(), KeptBackend::location)
     }
 
-    /// Whether the review of a pull request can stand for the approval of its run.
-    pub const fn accepts_reviewed_plans(&self) -> bool {
-        self.approves_automatically() && matches!(self.reviewer, ReviewerBinding::Rules { reviewed_plans: true, .. })
+    /// Whether a reservation for a pull request refuses other applies. Otherwise people are warned.
+    pub fn enforces_reservation(&self) -> bool {
+        self.pull_requests.as_ref().is_none_or(PullRequestRules::reserves)
     }
 
     /// Whether the merge of a pull request applies the plan that it showed.
@@ -687,11 +687,6 @@ impl WorkspaceSpec {
             budget.validate()?;
         }
         self.validate_shadow_review()?;
-        require(
-            "reviewer.reviewed_plans",
-            !(self.accepts_reviewed_plans() && self.applies_on_merge()),
-            "cannot be combined with `pull_requests.apply: on-merge`, where `pull_requests.decide` lets reviews approve",
-        )?;
         let channel = self.slack.as_ref().is_none_or(|slack| slack_id(&slack.channel, "CG"));
         require("slack.channel", channel, "must be a Slack channel id such as `C024BE91L`, not the channel's name")?;
         let hours = self.drift_hours.is_none_or(|hours| (1..=720).contains(&hours));

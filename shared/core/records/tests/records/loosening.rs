@@ -108,12 +108,9 @@ fn looser_workspaces() -> Vec<(Value, Value, EffectKind)> {
         (pulls(json!({})), pulls(json!({"reviewer_may_merge": true})), WeakerWorkspace),
         (pulls(json!({})), pulls(json!({"reviewer_may_merge_bots": true})), WeakerWorkspace),
         (pulls(json!({"critical_needs_reason": true})), pulls(json!({})), WeakerWorkspace),
-        (
-            json!({"automatic_approval": true, "reviewer": {"binding": "rules"}}),
-            json!({"automatic_approval": true, "reviewer": {"binding": "rules", "reviewed_plans": true}}),
-            AutomaticApproval,
-        ),
         (pulls(json!({})), pulls(json!({"reserve": false})), WeakerWorkspace),
+        (pulls(json!({"merge_checks": ["*"]})), pulls(json!({"merge_checks": ["scan"]})), WeakerWorkspace),
+        (pulls(json!({"merge_checks": ["scan"]})), pulls(json!({})), WeakerWorkspace),
         (pulls(json!({})), pulls(json!({"branch": "wip"})), WeakerWorkspace),
         (pulls(json!({"only": true})), pulls(json!({})), WeakerWorkspace),
         (pulls(json!({"only": true})), json!({}), WeakerWorkspace),
@@ -158,6 +155,10 @@ fn other_changes_of_a_workspace_are_harmless() {
             json!({"automatic_approval": true, "reviewer": {"binding": "rules", "sets": ["basic"]}}),
         ),
         (json!({"distinct_approver": false}), json!({"plan_expiry_seconds": 60})),
+        (
+            json!({"pull_requests": {"repository": "github.com/acme/infrastructure", "reserve": true}}),
+            json!({"pull_requests": {"repository": "github.com/acme/infrastructure", "merge_checks": ["scan"]}}),
+        ),
         (json!({"pull_requests": {"repository": "github.com/acme/infrastructure", "decide": true}}), json!({})),
         (
             json!({}),

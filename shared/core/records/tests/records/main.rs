@@ -9,4 +9,5 @@
     reason = "a test fails in the shortest way"
 )]
 
+mod history;
 mod loosening;

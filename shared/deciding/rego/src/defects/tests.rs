@@ -128,18 +128,20 @@ fn a_set_that_fails_takes_no_other_with_it() {
 }
 
 #[test]
-fn a_reviewer_s_rules_with_a_defect_or_a_newer_function_accept_nothing() {
+fn a_reviewer_s_rules_have_the_functions_of_a_policy_and_accept_nothing_with_a_defect() {
     let accepts =
         |condition: &str| explain(Accept, &format!("accept contains {{}} if {{ {condition} }}")).accepted.is_some();
-    assert!(accepts("regex.match(`a`, `a`)"));
     for condition in [
-        "not data.blocked.a",
+        "regex.match(`a`, `a`)",
         "glob.match(`*`, [], `a`)",
-        "not net.cidr_contains(`10.0.0.0/8`, input.policy)",
+        "net.cidr_contains(`10.0.0.0/8`, `10.1.2.3`)",
         "walk(input, [_, _])",
-        "lower(`YQ==`) == `a` with lower as base64.decode",
-        "true }\ndeny contains 1 if { true",
     ] {
+        assert!(accepts(condition), "{condition}");
+    }
+    for condition in
+        ["not data.blocked.a", "not http.send({})", "[_, _] := walk(input)", "true }\ndeny contains 1 if { true"]
+    {
         assert!(!accepts(condition), "{condition}");
     }
 }

@@ -14,14 +14,13 @@ use plangate_records::settings::workspace::WorkspaceSpec;
 use serde_json::Value;
 
 use crate::access;
-use crate::documents::{list_workspace, parse_spec};
+use crate::documents::{list_workspace, parse_spec, workspace_spec};
 use crate::error::{Error, Refusal};
 use crate::ports::store::{Store, Write};
 use crate::settings::configure::change::Change;
 use crate::settings::configure::spec::{Spec, parsed};
 use crate::settings::configure::{in_use, old_states, reservations, retirement, shared_roles};
 use crate::table::keys::{config_key, grant_key, state_value};
-use crate::workspaces::creation;
 
 /// The writes for a document that becomes `spec`.
 pub(super) async fn of_change(store: &dyn Store, change: &Change, spec: &Spec) -> Result<Vec<Write>, Error> {
@@ -34,7 +33,7 @@ pub(super) async fn of_change(store: &dyn Store, change: &Change, spec: &Spec) -
             writes.extend(list_workspace(store, id).await?);
             writes.extend(reservations::writes(store, id, old.as_ref(), Some(new)).await?);
             let workspace = workspace_id(id)?;
-            let last: Option<WorkspaceSpec> = parsed(change.stored.as_ref().map(|stored| &stored.spec));
+            let last = change.stored.as_ref().and_then(|stored| workspace_spec(stored.spec.clone()).ok());
             let last = (last.as_ref(), change.stored.is_some() && before.is_none());
             writes.extend(Box::pin(old_states::of_change(store, &workspace, last, new)).await?);
             match old {
@@ -42,8 +41,7 @@ pub(super) async fn of_change(store: &dyn Store, change: &Change, spec: &Spec) -
                     writes.extend(retirement::leave_state(store, &workspace, &old, new).await?);
                 }
                 None if change.stored.is_some() => writes.extend(retirement::bring_back(store, &workspace, new).await?),
-                None => writes.extend(creation::record(store, &workspace).await?),
-                Some(_) => {}
+                Some(_) | None => {}
             }
             Ok(writes)
         }

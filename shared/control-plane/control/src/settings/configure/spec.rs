@@ -6,6 +6,7 @@ use plangate_base::untrusted;
 use plangate_policy::{Policy, never_applies, useless_address, useless_patterns};
 use plangate_records::settings::grant::GrantSpec;
 use plangate_records::settings::group::GroupSpec;
+use plangate_records::settings::history::refuse_retired;
 use plangate_records::settings::principal::PrincipalSpec;
 use plangate_records::settings::profile::{ProfileSpec, ProfileUse};
 use plangate_records::settings::workspace::{DEFAULT_PLAN_EXPIRY, WorkspaceSpec};
@@ -42,6 +43,7 @@ pub(super) fn checked(document: &StoredDocument) -> Result<Spec, Error> {
     let spec = match kind {
         DocumentKind::Workspace => {
             let id: WorkspaceId = id.parse().map_err(|error| refuse(format!("{error}")))?;
+            refuse_retired(spec).map_err(field)?;
             let spec: WorkspaceSpec = parse("workspace's spec", &bytes)?;
             spec.validate(&id).map_err(field)?;
             Spec::Workspace(Box::new(spec))
@@ -72,6 +74,7 @@ pub(super) fn checked(document: &StoredDocument) -> Result<Spec, Error> {
             Spec::Group
         }
         DocumentKind::Profile => {
+            spec.get("workspace").map_or(Ok(()), refuse_retired).map_err(field)?;
             let spec: ProfileSpec = parse("profile's spec", &bytes)?;
             spec.validate().map_err(field)?;
             Spec::Profile(Box::new(spec))

@@ -13,7 +13,7 @@ use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{Actor, DecisionRecord, Run, Surface, failure};
 
 use super::work_order::invalid;
-use crate::approvals::{agreements, reviewed_plans, signed_approvals};
+use crate::approvals::{agreements, signed_approvals};
 use crate::conditions::forbidden;
 use crate::conditions::rule::Violation;
 use crate::conditions::shown::ShownReasons;
@@ -224,10 +224,6 @@ async fn lapsed(
     let now = context.now;
     if !agreements::are_enough(store, run, now).await? {
         let detail = "an approver has lost a permission, an identity or a group membership, and the remaining approvals are not enough";
-        return Ok(Some(failure(FailureReason::ApprovalsLapsed, detail)));
-    }
-    if let Some(doubt) = Box::pin(reviewed_plans::lapse(store, run, now)).await? {
-        let detail = format!("the review of the pull request no longer stands for an approval ({doubt})");
         return Ok(Some(failure(FailureReason::ApprovalsLapsed, detail)));
     }
     let problem = signed_approvals::problem(run, signed.unwrap_or_default(), now);

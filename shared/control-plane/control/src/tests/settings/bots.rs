@@ -42,10 +42,15 @@ async fn request(world: &World, spec: Value) -> DocumentPut {
 }
 
 /// Writes the principal `bot` as the API does.
-async fn put(world: &World, format: u32, spec: Value) -> Result<Outcome, Error> {
-    let (context, caller) = (world.context_at_format(format, at(5)), world.caller("administrator").await);
+async fn put(world: &World, spec: Value) -> Result<Outcome, Error> {
+    let (context, caller) = (world.context(at(5)), world.caller("administrator").await);
     let rules = ConfigurationRules::default();
     change_document::put(&context, &rules, &caller, Principal, "bot", &request(world, spec).await).await
+}
+
+/// Stores the principal `bot` as releases before 0.8 did, which gave no answer by default.
+async fn put_without_default(world: &World, spec: Value) {
+    world.put(Principal, "bot", spec).await;
 }
 
 /// Changes or deletes the principal `bot` as one administrator, and returns the codes of the effects.
@@ -61,23 +66,30 @@ async fn alone(world: &World, spec: Option<Value>) -> Vec<String> {
 
 #[tokio::test]
 async fn a_new_bot_writes_on_request_unless_it_updates_dependencies() {
-    for (name, account, given, format, expected) in [
-        ("coder", 7, None, 8, Some(true)),
-        ("coder", 7, Some(false), 8, Some(false)),
-        ("coder", 7, None, 7, None),
-        ("renovate-agent", 7, None, 8, Some(true)),
-        ("renovate-bot", 7, None, 8, Some(false)),
-        ("dependabot", 7, None, 7, Some(false)),
-        ("renovate", 7, Some(true), 8, Some(true)),
-        ("updates", DEPENDABOT, None, 8, Some(false)),
-        ("updates", RENOVATE, None, 7, Some(false)),
+    for (name, account, given, expected) in [
+        ("coder", 7, None, true),
+        ("coder", 7, Some(false), false),
+        ("renovate-agent", 7, None, true),
+        ("renovate-bot", 7, None, false),
+        ("dependabot", 7, None, false),
+        ("renovate", 7, Some(true), true),
+        ("updates", DEPENDABOT, None, false),
+        ("updates", RENOVATE, None, false),
     ] {
         let world = World::new().await;
-        put(&world, format, bot(name, &[account], given)).await.unwrap();
-        assert_eq!(answer(&world, account).await, expected, "{name} {given:?} {format}");
-        put(&world, 8, bot(name, &[account], given)).await.unwrap();
-        assert_eq!(answer(&world, account).await, expected, "written again: {name} {given:?} {format}");
+        for time in ["first", "second"] {
+            put(&world, bot(name, &[account], given)).await.unwrap();
+            assert_eq!(answer(&world, account).await, Some(expected), "{time}: {name} {given:?}");
+        }
     }
+}
+
+#[tokio::test]
+async fn a_bot_that_was_stored_without_an_answer_gets_none_from_the_same_file() {
+    let world = World::new().await;
+    put_without_default(&world, bot("coder", &[7], None)).await;
+    put(&world, bot("coder", &[7], None)).await.unwrap();
+    assert_eq!(answer(&world, 7).await, None);
 }
 
 #[tokio::test]
@@ -104,31 +116,28 @@ async fn a_directory_gives_a_new_bot_the_default_and_is_then_unchanged() {
 }
 
 #[tokio::test]
-async fn only_a_bot_has_the_field_and_only_from_format_8() {
+async fn only_a_bot_has_the_field() {
     let world = World::new().await;
-    let refused = put(&world, 7, bot("coder", &[7], Some(false))).await.unwrap_err();
-    assert!(format!("{refused:?}").contains("--raise-format"), "{refused:?}");
-
     let mut person = bot("coder", &[7], Some(false));
     person["bot"] = false.into();
-    let refused = put(&world, 8, person.clone()).await.unwrap_err();
+    let refused = put(&world, person.clone()).await.unwrap_err();
     assert!(format!("{refused:?}").contains("only allowed for a bot"), "{refused:?}");
 
     person.as_object_mut().unwrap().remove("writes_on_request");
-    assert_eq!(put(&world, 8, person.clone()).await.unwrap().document.unwrap().spec, person);
+    assert_eq!(put(&world, person.clone()).await.unwrap().document.unwrap().spec, person);
     assert_eq!(answer(&world, 7).await, Some(false));
 
     let job = bot("job", &[], None);
-    assert_eq!(put(&world, 8, job.clone()).await.unwrap().document.unwrap().spec, job);
+    assert_eq!(put(&world, job.clone()).await.unwrap().document.unwrap().spec, job);
 }
 
 #[tokio::test]
 async fn an_answer_holds_only_for_the_accounts_that_the_bot_has() {
     let world = World::new().await;
-    put(&world, 7, bot("updates", &[DEPENDABOT, 7], None)).await.unwrap();
+    put_without_default(&world, bot("updates", &[DEPENDABOT, 7], None)).await;
     assert_eq!((answer(&world, DEPENDABOT).await, answer(&world, 7).await), (Some(false), None));
 
-    put(&world, 8, bot("updates", &[8], Some(false))).await.unwrap();
+    put(&world, bot("updates", &[8], Some(false))).await.unwrap();
     assert_eq!((answer(&world, 7).await, answer(&world, 8).await), (None, Some(false)));
 
     assert!(alone(&world, None).await.is_empty());

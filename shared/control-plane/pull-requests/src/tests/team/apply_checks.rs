@@ -12,7 +12,7 @@ use serde_json::{Value, json};
 use super::gate::{STAGING, Team};
 use super::on_merge::on_merge_team;
 use super::repository::Resources;
-use super::reviewed_plans::update;
+use super::variations::update;
 use crate::tests::world::{ANA, BOB, CLEO, DAN, workspace};
 
 impl Team {

@@ -181,7 +181,7 @@ async fn an_approved_run_waits_while_the_forge_is_down() {
 }
 
 #[tokio::test]
-async fn another_target_is_a_warning_where_an_earlier_release_has_applied() {
+async fn another_target_is_refused_also_where_an_earlier_release_has_applied() {
     let mut team = two(before_merge()).await;
     team.says(1, ANA, "apply").await;
     team.approves(CLEO).await;
@@ -189,7 +189,11 @@ async fn another_target_is_a_warning_where_an_earlier_release_has_applied() {
     team.host.get().pull(1).facts.target_branch = "develop".to_owned();
     team.pushes(1, ANA).await;
     team.reviews(1, DAN).await;
-    shows(&team, 1, "To block such applies");
+    team.says(1, ANA, "apply").await;
+    assert!(team.waiting().await.is_none());
+
+    let rules = json!({ "repository": "github.com/Acme/shop", "apply": "before-merge", "branch": "develop" });
+    team.configures(1, json!({ "pull_requests": rules })).await;
     team.says(1, ANA, "apply").await;
     has(&told(&team.waiting().await.unwrap()), "into develop");
 }
@@ -236,16 +240,16 @@ async fn a_pull_request_without_changes_can_become_the_current_configuration() {
 }
 
 #[tokio::test]
-async fn a_reservation_is_a_warning_where_an_earlier_release_has_applied_unless_it_is_asked_for() {
-    for reserve in [None, Some(true)] {
+async fn a_reservation_holds_also_where_an_earlier_release_has_applied_unless_it_is_turned_off() {
+    for reserve in [None, Some(false)] {
         let mut team = two(json!({ "apply": "before-merge", "reserve": reserve })).await;
         team.says(1, ANA, "apply").await;
         team.approves(CLEO).await;
         team.edit_history("inherited", json!(true)).await;
         team.webhook(2).await;
-        shows(&team, 2, if reserve.is_some() { "The workspace is reserved for" } else { "An apply can undo" });
+        shows(&team, 2, if reserve.is_none() { "The workspace is reserved for" } else { "An apply can undo" });
         team.says(2, BOB, "apply").await;
-        assert_eq!(team.waiting().await.map(|run| run.is_rollback()), reserve.is_none().then_some(true));
+        assert_eq!(team.waiting().await.map(|run| run.is_rollback()), reserve.is_some().then_some(true));
     }
 }
 

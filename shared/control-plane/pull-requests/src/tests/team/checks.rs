@@ -1,6 +1,5 @@
 //! Which checks `checks-passed` counts after the merge.
 
-use plangate_control::ports::store::{Store, Write};
 use plangate_git_hosts::{Check, CheckState, Checks};
 use serde_json::json;
 
@@ -25,20 +24,14 @@ impl Team {
         let spec = spec(1, &json!({ "propose_on_merge": true, "merge_checks": names }));
         self.configures(1, json!({ "pull_requests": spec["pull_requests"] })).await;
     }
-
-    /// Makes the workspace one that release 0.4 created.
-    async fn forgets_creation(&self) {
-        let item = self.world.store.table.items().into_iter().find(|item| item.key.sk == "CREATED").unwrap();
-        self.world.store.transact(vec![Write::Delete(item.key, item.version)]).await.unwrap();
-    }
 }
 
 #[tokio::test]
 async fn a_check_that_failed_on_the_pull_request_stops_its_merge_in_every_workspace() {
-    for is_existing in [false, true] {
+    for counts_all in [false, true] {
         let mut team = releasing_team(false).await;
-        if is_existing {
-            team.forgets_creation().await;
+        if counts_all {
+            team.names_checks(&["*"]).await;
         }
         let number = team.reviewed_pull_request(ANA).await;
         team.checks(number, Checks::Failed(tests())).await;
@@ -103,9 +96,12 @@ async fn a_named_check_has_to_appear_and_pass() {
 }
 
 #[tokio::test]
-async fn an_existing_workspace_counts_every_check_and_names_the_setting() {
+async fn a_star_counts_every_check_and_the_comment_names_the_setting() {
     let mut team = releasing_team(false).await;
-    team.forgets_creation().await;
+    team.names_checks(&["*"]).await;
+    team.lands(ANA, BOB).await;
+    assert!(team.has_applied_main(), "no check is named `*`");
+
     team.merged_commit_has("Dependabot", CheckState::Failed).await;
     let number = team.lands(ANA, BOB).await;
     shows(&team, number, "`pull_requests.merge_checks`");

@@ -10,7 +10,7 @@ use super::auto_approval::{auto_approval, reasons};
 use super::gate::{Mishap, Team};
 use super::on_merge::{DAY, on_merge_team};
 use super::repository::Method;
-use super::reviewed_plans::update;
+use super::variations::update;
 use crate::tests::world::{ANA, BOB, CLEO, DAN, EVE, workspace};
 
 impl Team {
@@ -86,6 +86,49 @@ async fn a_review_counts_only_after_the_unedited_comment_showed_that_plan() {
         assert_eq!(team.is_applied_by_merge(number).await, event.starts_with("same"), "{event}");
         team.approves(BOB).await;
         assert_eq!(team.plan_of(number).status, Status::Applied, "{event}");
+    }
+}
+
+#[tokio::test]
+async fn a_review_in_the_same_second_as_the_plan_is_too_early() {
+    for seconds in [0, 1] {
+        let mut team = on_merge_team(true, false).await;
+        let number = team.opens(ANA).await;
+        let shown_at = team.host.get().pull(number).last_edit.unwrap().at;
+        team.reviews(number, BOB).await;
+        team.host.get().pull(number).approved_at = Some(shown_at.plus_seconds(seconds));
+        assert_eq!(team.is_applied_by_merge(number).await, seconds == 1);
+    }
+}
+
+#[tokio::test]
+async fn a_review_does_not_count_for_a_plan_that_the_comment_has_no_room_for() {
+    let mut team = on_merge_team(true, false).await;
+    let lines = Vec::from_iter((0..2_500).map(|line| format!("line {line} of a long list of settings")));
+    team.service_change = Some(update("", &lines.join("\n"), false));
+    let number = team.reviewed_pull_request(ANA).await;
+    assert!(!team.is_applied_by_merge(number).await);
+}
+
+#[tokio::test]
+async fn a_review_does_not_count_for_a_commit_whose_plans_were_not_all_recorded() {
+    for event in ["nothing", "the setting was off", "the commit came back"] {
+        let mut team = on_merge_team(true, false).await;
+        let number = team.opens(ANA).await;
+        if event == "the setting was off" {
+            for apply in ["after-merge", "on-merge"] {
+                let rules = json!({ "repository": "github.com/Acme/shop", "apply": apply, "decide": true });
+                team.configures(1, json!({ "pull_requests": rules })).await;
+                team.webhook(number).await;
+            }
+        } else if event == "the commit came back" {
+            let first = team.host.get().pull(number).clone();
+            team.pushes(number, ANA).await;
+            *team.host.get().pull(number) = first;
+        }
+        team.reruns_job(number).await;
+        team.reviews(number, BOB).await;
+        assert_eq!(team.is_applied_by_merge(number).await, event == "nothing", "{event}");
     }
 }
 

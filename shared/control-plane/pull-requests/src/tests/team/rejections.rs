@@ -9,7 +9,7 @@ use super::auto_approval::auto_approval;
 use super::gate::{Team, has_stop};
 use super::on_merge::on_merge_team;
 use super::repository::Resources;
-use super::reviewed_plans::update;
+use super::variations::update;
 use crate::tests::world::{ANA, BOB, CLEO, DAN, workspace};
 
 fn names_bob(run: &Run) -> bool {

@@ -7,7 +7,7 @@ use serde_json::json;
 use super::gate::Team;
 use super::on_merge::{DAY, on_merge_team};
 use super::repository::{Method, Resources};
-use super::reviewed_plans::update;
+use super::variations::update;
 use crate::tests::world::{ANA, BOB, CLEO, STRANGER, workspace};
 
 impl Team {

@@ -15,7 +15,7 @@ use super::auto_approval::reasons;
 use super::gate::{Mishap, STAGING, Team};
 use super::on_merge::DAY;
 use super::repository::{Method, Resources};
-use super::reviewed_plans::update;
+use super::variations::update;
 use super::witness::PEOPLE;
 use crate::tests::world::{ANA, BOB, DAN, RENOVATE, workspace};
 

@@ -221,10 +221,6 @@ pub(super) fn weaker_spec(before: &WorkspaceSpec, after: &WorkspaceSpec) -> Vec<
                 .with_parameters(added),
         );
     }
-    if after.accepts_reviewed_plans() && !before.accepts_reviewed_plans() {
-        let text = "the review of a pull request can stand for the approval of its run";
-        effects.push(Effect::new(EffectKind::AutomaticApproval, text).coded("reviewed-plans", &[]));
-    }
     if after.automatic_approval {
         let same_reviewer = differs_only_in_sets(reviewer, &after.reviewer) && after.review_policy == *review_policy;
         if !automatic_approval {
@@ -329,11 +325,8 @@ fn weaker_pull_requests(before: Option<&PullRequestRules>, after: &PullRequestRu
     let (is_on_merge, was_on_merge) = (after.apply == ApplyTime::OnMerge, *apply == ApplyTime::OnMerge);
     let trusts_reviews = is_on_merge && after.decide && !(was_on_merge && *decide);
     let fewer = !require.iter().all(|one| after.require.contains(one));
-    let fewer_checks = match merge_checks {
-        Some(names) => names.iter().any(|name| !after.merge_checks.iter().flatten().any(|kept| kept == name)),
-        // Without a list, an older workspace counts every check.
-        None => after.merge_checks.is_some(),
-    };
+    let fewer_checks =
+        merge_checks.iter().flatten().any(|name| !after.merge_checks.iter().flatten().any(|kept| kept == name));
     // Without a list, a check that does not appear is not missed.
     let other_checks = match checks {
         Some(names) => names.iter().any(|name| !after.checks.iter().flatten().any(|kept| kept == name)),
@@ -354,11 +347,7 @@ fn weaker_pull_requests(before: Option<&PullRequestRules>, after: &PullRequestRu
             "be approved with critical findings and no reason",
         ),
         (after.branch != *branch, "branch", "be applied with another target branch"),
-        (
-            matches!((reserve, after.reserve), (Some(true), None) | (Some(true) | None, Some(false))),
-            "reserve",
-            "replace each other before their merge",
-        ),
+        (*reserve != Some(false) && !after.reserves(), "reserve", "replace each other before their merge"),
         (*only && !after.only, "only", "be bypassed"),
         (after.propose_on_merge && !propose_on_merge, "propose_on_merge", "be applied without a command"),
         (

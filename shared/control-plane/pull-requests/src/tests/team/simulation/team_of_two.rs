@@ -9,8 +9,7 @@ use crate::tests::team::auto_approval::auto_approval;
 use crate::tests::team::bot_updates::merge_rules;
 use crate::tests::team::events::{EVENTS, Event};
 use crate::tests::team::gate::Team;
-use crate::tests::team::repository::{Method, Pull, Resources};
-use crate::tests::team::reviewed_plans::accepts_reviewed_plans;
+use crate::tests::team::repository::{Method, Pull};
 use crate::tests::world::{ANA, BOB, RENOVATE, spec};
 
 const fn other(person: u64) -> u64 {
@@ -25,8 +24,6 @@ fn writer(pull: &Pull) -> Option<u64> {
 struct Day {
     team: Team,
     random: fastrand::Rng,
-    /// The resources whose plan a person other than their author has read in the comment, and approved.
-    seen: Resources,
     /// The pull requests whose comment shows a plan of their newest commit.
     planned: BTreeSet<u64>,
 }
@@ -34,9 +31,6 @@ struct Day {
 impl Day {
     async fn review(&mut self, number: u64, person: u64) {
         let pull = self.team.host.get().pull(number).clone();
-        if self.planned.contains(&number) && pull.last_edit.is_some_and(|edit| edit.is_by_author) {
-            self.seen.extend(pull.own.iter().filter(|(_, name)| pull.shows(*name)));
-        }
         self.team.reviews(number, writer(&pull).map_or(person, other)).await;
     }
 
@@ -125,18 +119,17 @@ impl Day {
 
 #[tokio::test]
 async fn a_second_person_sees_each_change_of_a_team_of_two_and_nobody_is_stuck() {
-    let (mut by_review, mut for_bot) = (0, 0);
+    let mut for_bot = 0;
     for seed in 0..if std::env::var_os("PLANGATE_DEEP").is_some() { 200 } else { 12 } {
         let mut team = Team::new(json!({ "propose_on_merge": true, "reviewer_may_merge": true })).await;
         team.configures(1, json!({ "pull_requests": spec(1, &merge_rules(true))["pull_requests"] })).await;
         team.adds_account("renovate", RENOVATE, true).await;
-        team.configures(1, accepts_reviewed_plans()).await;
+        team.configures(1, auto_approval(true)).await;
         team.is_routine = |(_, name)| name.is_multiple_of(4);
         for person in ["cleo", "dan"] {
             team.may_approve(person, false).await;
         }
-        let mut day =
-            Day { team, random: fastrand::Rng::with_seed(seed), seen: Resources::new(), planned: BTreeSet::new() };
+        let mut day = Day { team, random: fastrand::Rng::with_seed(seed), planned: BTreeSet::new() };
         for _ in 0..40 {
             Box::pin(day.act()).await;
         }
@@ -147,14 +140,13 @@ async fn a_second_person_sees_each_change_of_a_team_of_two_and_nobody_is_stuck()
             let approvers = Vec::from_iter(run.agreed().chain(run.decision.iter().map(|decision| decision.by.name())));
             for resource in after.difference(before) {
                 let is_second = |(id, name): (u64, &str)| id != resource.0 && approvers.contains(&name);
-                let is_seen = [(ANA, "ana"), (BOB, "bob")].into_iter().any(is_second) || day.seen.contains(resource);
+                let is_seen = [(ANA, "ana"), (BOB, "bob")].into_iter().any(is_second);
                 assert!(is_seen || (day.team.is_routine)(resource), "seed {seed}: {resource:?} in {}", run.id);
             }
             for_bot += usize::from(run.proposer.person.as_str() == "renovate");
-            by_review += usize::from(run.review.as_ref().is_some_and(|review| review.reviewed_plan.is_some()));
         }
     }
-    assert!(by_review >= 12 && for_bot >= 3, "{by_review} {for_bot}");
+    assert!(for_bot >= 3, "{for_bot}");
 }
 
 /// The bits of the seed choose whether reviews are trusted, and whether routine changes are auto-approved.
@@ -174,8 +166,7 @@ async fn a_team_of_two_is_not_stuck_where_the_merge_applies_the_plan() {
             team.may_approve(person, false).await;
         }
 
-        let mut day =
-            Day { team, random: fastrand::Rng::with_seed(seed), seen: Resources::new(), planned: BTreeSet::new() };
+        let mut day = Day { team, random: fastrand::Rng::with_seed(seed), planned: BTreeSet::new() };
         for _ in 0..50 {
             match day.random.u8(..4) {
                 0 => Box::pin(day.act_before_merge()).await,
