@@ -85,7 +85,12 @@ fn each_problem_among_a_thousand_workspaces_has_a_next_step_after_four_requests(
             "quarantined",
             "workspace get a".to_owned(),
         ),
-        ("b", json!({ "lock": "held", "run": numbered(2), "holder_has_ended": true }), "locked", "workspace get b".to_owned()),
+        (
+            "b",
+            json!({ "lock": "held", "run": numbered(2), "holder_has_ended": true }),
+            "locked",
+            "workspace get b".to_owned(),
+        ),
         ("c; rm", json!({ "frozen": ["workspace"] }), "frozen", "workspace get 'c; rm'".to_owned()),
         ("d", json!({ "failed_apply": numbered(3), "last_run": last(3) }), "apply-failed", "rollback d".to_owned()),
         ("e", json!({ "last_run": last(4) }), "failed", format!("show {}", numbered(4))),

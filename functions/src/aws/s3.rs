@@ -59,7 +59,7 @@ impl S3Objects {
         }
     }
 
-    /// The token of the execution that waits for the receipt with this key. 
+    /// The token of the execution that waits for the receipt with this key.
     ///
     /// # Errors
     /// The bucket does not answer, or the receipt does not exist.

@@ -35,15 +35,8 @@ impl SlackFunction<'_> {
         let StepContext { store, now, .. } = self.context;
         let caller = plangate_control::access::identify_slack(store, TEAM, &sender.user, now).await.unwrap();
         let (channel, trigger) = ("C0CHANGES".to_owned(), String::new());
-        let pressed = Pressed {
-            sender,
-            channel,
-            trigger,
-            button: Button::Review,
-            about,
-            confirmation: None,
-            action: digest(),
-        };
+        let pressed =
+            Pressed { sender, channel, trigger, button: Button::Review, about, confirmation: None, action: digest() };
 
         let slack = Opened::default();
         let reply = self.with(&slack, async |function| function.send_link(&caller, &pressed, kind).await).await;
