@@ -111,8 +111,6 @@ coded_enum! {
     }
 }
 
-impl Cause {}
-
 impl From<&VerdictError> for Cause {
     fn from(error: &VerdictError) -> Self {
         match error {

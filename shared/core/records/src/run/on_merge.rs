@@ -151,7 +151,7 @@ coded_enum! {
         /// A review that had approved the run stopped counting before the apply.
         ReviewLapsed = "review-lapsed" => "the review that approved it no longer counts",
         /// plangate was upgraded. A plan is applied only by the release that made it.
-        Upgraded = "upgraded" => "plangate was upgraded",
+        Upgraded = "upgraded" => "the installation was upgraded",
     }
 }
 
