@@ -11,7 +11,7 @@ pub(crate) mod s3_object;
 mod sdk_connector;
 pub(crate) mod settings;
 pub(crate) mod signer;
-pub(crate) mod upgrade_wait;
+mod upgrade_wait;
 pub(crate) mod verbose;
 
 use std::collections::BTreeSet;
@@ -318,8 +318,8 @@ impl<'a> Api<'a> {
             let message = format!("plangate is being upgraded; waiting up to {MAX_WAIT_MINUTES} minutes for it");
             self.console.note(&message);
         };
-        let pause = self.upgrade.next_pause(Instant::now(), announce).ok_or(CliError::StillUpgrading)?;
-        std::thread::sleep(pause);
+        let pause = self.upgrade.next_pause(Instant::now(), announce);
+        std::thread::sleep(pause.ok_or(CliError::StillUpgrading { minutes: MAX_WAIT_MINUTES })?);
         Ok(())
     }
 }

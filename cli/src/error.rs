@@ -13,7 +13,6 @@ use plangate_files::document_file::DocumentFile;
 use plangate_http::SendError;
 use plangate_records::audit::ChainError;
 
-use crate::api::upgrade_wait::MAX_WAIT_MINUTES;
 use crate::exit::Exit;
 use crate::format::inert;
 
@@ -40,10 +39,10 @@ pub(crate) enum CliError {
     },
     /// The API has reported an upgrade for too long. This is no refusal, because commands go on after some of those.
     #[error(
-        "plangate is still being upgraded after {MAX_WAIT_MINUTES} minutes; ask its administrators to finish the upgrade \
+        "plangate is still being upgraded after {minutes} minutes; ask its administrators to finish the upgrade \
          (docs/operate/upgrade.md#if-the-upgrade-is-interrupted), and then run this again"
     )]
-    StillUpgrading,
+    StillUpgrading { minutes: u64 },
     /// AWS refused the request before it reached plangate: a missing permission or an invalid signature.
     #[error("the request was refused with HTTP status {status}{}; {next}", in_parentheses(.message))]
     RequestRefused {
@@ -330,7 +329,7 @@ impl CliError {
             Self::Usage(_) => "usage",
             Self::Refused(body) => body.reason.code(),
             Self::UnknownRefusal { reason, .. } => reason,
-            Self::StillUpgrading => ErrorCode::Unavailable.code(),
+            Self::StillUpgrading { .. } => ErrorCode::Unavailable.code(),
             Self::RequestRefused { .. } => "request-refused",
             Self::UnexpectedResponse { .. } => "answer-not-understood",
             Self::NoResponse { .. } | Self::Store { .. } | Self::Directory(_) => "no-answer",

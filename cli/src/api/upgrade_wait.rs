@@ -4,7 +4,7 @@ use std::sync::{Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
 /// The installer's CI job has an hour, and so have its credentials.
-pub(crate) const MAX_WAIT_MINUTES: u64 = 45;
+pub(super) const MAX_WAIT_MINUTES: u64 = 45;
 const MAX_WAIT: Duration = Duration::from_secs(MAX_WAIT_MINUTES * 60);
 
 const MIN_PAUSE: Duration = Duration::from_millis(100);

@@ -7,6 +7,7 @@ import types
 
 import pytest
 
+import published
 from auditor import Auditor
 from deploy import stored_format
 from gate import TERMINAL, Person, Run, wait_until
@@ -29,12 +30,16 @@ def upgraded(request, tmp_path_factory):
             if runs[identity]["status"] not in TERMINAL and "plan" in runs[identity]:
                 deadline = moment(-1 if name == "overdue" else 3600)
                 world.edit(f"RUN#{identity}", "RUN", lambda run, deadline=deadline: run["plan"].update(expires_at=deadline))
+        # `published` lets answers have only the fields that their schemas name. That of retired settings names no other field.
+        for identity, run in runs.items():
+            if "reviewed_plans" in json.dumps(run.get("pinned")):
+                published.forged(identity)
 
         assert world.person("bob").refused("GET", "/v1/runs") == (503, "unavailable")
         stored_format.migrate(stack.client("lambda"), world.outputs)
         documents = {name: world.item(f"DOC#{name}", "DOC")[0] for name in recording.bodies("DOC#", "DOC")}
 
-        move_shared_roles(world, recording)
+        adapt_workspaces(world, recording)
         world.sweep()
         lift_the_recorded_freeze(world, recording)
         world.quiet()
@@ -46,14 +51,15 @@ def world(upgraded):
     return upgraded.world
 
 
-def move_shared_roles(world, recording):
-    """The installer does this after the migration, for the workspaces of 0.1."""
+def adapt_workspaces(world, recording):
+    """Moves the shared roles of 0.1, as the installer does after the migration. The engine becomes the one of this machine."""
+    gate, iam = world.gate, world.stack.client("iam")
     for identity in recording.workspaces.values():
         document = world.admin.ask("GET", f"/v1/workspaces/{identity}")["document"]
-        name = world.gate.name
-        roles = {f"{phase}_role": world.stack.client("iam").get_role(RoleName=f"{name}-{identity}-{phase}")["Role"]["Arn"] for phase in ("plan", "apply")}
-        if document["spec"] | roles != document["spec"]:
-            world.document("workspace", identity, document["spec"] | roles, document["etag"])
+        roles = {f"{phase}_role": iam.get_role(RoleName=f"{gate.name}-{identity}-{phase}")["Role"]["Arn"] for phase in ("plan", "apply")}
+        spec = document["spec"] | roles | {"engine": {"name": gate.engine.name, "version": gate.engine.version}}
+        if spec != document["spec"]:
+            world.document("workspace", identity, spec, document["etag"])
 
 
 def lift_the_recorded_freeze(world, recording):
@@ -91,8 +97,10 @@ def test_every_run_plan_and_log_can_be_read(upgraded, world):
 
     for identity, stored in upgraded.runs.items():
         run = bob.ask("GET", f"/v1/runs/{identity}")["run"]
-        kept = ["kind", "proposer", "bundle", "decision", *(["status", "ended_at"] if stored["status"] in TERMINAL else [])]
+        kept = ["kind", "proposer", "bundle", "pinned", "decision", *(["status", "ended_at"] if stored["status"] in TERMINAL else [])]
         assert {name: run.get(name) for name in kept} == {name: stored.get(name) for name in kept}
+        if "pinned" in run:
+            published.hold("run.v1.json#/$defs/pinned", run["pinned"], identity)
         shown = subprocess.run([deploy.binary("plangate", "dev"), "show", identity], env=bob.environment, capture_output=True, text=True)
         assert shown.returncode == 0 and identity in shown.stdout, shown
 
