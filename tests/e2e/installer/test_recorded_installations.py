@@ -9,7 +9,7 @@ import pytest
 
 import published
 from auditor import Auditor
-from deploy import stored_format
+from deploy import package, stored_format
 from gate import TERMINAL, Person, Run, wait_until
 from local import deploy
 from local.github import GitHub
@@ -170,7 +170,7 @@ def test_a_new_plan_is_applied_and_deleting_everything_needs_its_permission(upgr
 
 def test_the_audit_verifies_and_every_client_gets_the_stored_events(upgraded, world, tmp_path):
     with_header, without_header = Person(world, "bob"), Person(world, "bob")
-    without_header.release = {}
+    with_header.release = {"plangate-release": ".".join(package.version().split(".")[:2])}
     for identity in upgraded.runs:
         recorded = [item for item in upgraded.recording.tables["plangate-audit"] if item["pk"]["S"] == f"run/{identity}"]
         stored = [{"digest": item["digest"]["S"], "event": json.loads(item["event"]["S"])} for item in sorted(recorded, key=lambda item: item["sk"]["S"])]
