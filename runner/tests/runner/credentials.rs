@@ -11,11 +11,24 @@ use plangate_redacted_plan::RedactedPlan;
 use plangate_secrets::RedactionPolicy;
 use serde_json::{Value, json};
 
-use crate::stage::{DOCUMENT, EXCHANGE, RUN, SEALED, STATE_KEY, Stage, WS};
+use crate::stage::{DOCUMENT, EXCHANGE, RUN, SEALED, STATE_KEY, Stage, WS, projection};
 
 /// Each phase with its name, and the exit code of its engine.
 fn phases() -> [(Stage, &'static str, u8); 2] {
     [(Stage::planning(), "plan", 2), (Stage::applying(), "apply", 0)]
+}
+
+/// A plan shows the roles and the environment of its order, so an apply needs the approval of one with the same.
+fn approve_settings(stage: &mut Stage) {
+    if stage.order["phase"] != "apply" {
+        return;
+    }
+    let mut planning = Stage::planning();
+    for field in ["aws_roles", "environment"].into_iter().filter(|field| stage.order.get(field).is_some()) {
+        planning.order[field] = stage.order[field].clone();
+    }
+    planning.memory.parameters.lock().unwrap().extend(stage.memory.parameters.lock().unwrap().clone());
+    stage.order["approved"]["projection"] = json!(projection(&planning.planned_document()));
 }
 
 fn role(name: &str) -> String {
@@ -82,6 +95,7 @@ fn each_profile_gets_the_role_of_the_phase() {
             {"profile": "lookup", "plan_role": role("viewer")},
             {"profile": "own"},
         ]);
+        approve_settings(&mut stage);
         stage.engine(phase, format!("{PROFILES}; exit {exit}"));
         let receipt = stage.run();
         assert_eq!((receipt.failure, receipt.estate_caller), (None, None));
@@ -138,6 +152,7 @@ fn with_environment(stage: &mut Stage) {
     ]);
     let values = [(reading, "token-of-plan\n".to_owned()), (writing, "token-of-apply".to_owned())];
     stage.memory.parameters.lock().unwrap().extend(values);
+    approve_settings(stage);
 }
 
 #[test]
@@ -229,6 +244,7 @@ fn sessions_and_token_files_are_renewed_while_the_engine_runs_also_after_a_failu
     let mut stage = Stage::applying();
     elsewhere(&mut stage);
     stage.order["environment"] = json!([{"name": "OIDC_FILE", "identity_token_file": "cloud"}]);
+    approve_settings(&mut stage);
     *stage.memory.lifetime.lock().unwrap() = Some(Duration::from_millis(200));
     let session = "$(grep -o 'token-[^\"]*' ${AWS_CONFIG_FILE%/*}/aws-session-0)";
     let wait = |value: &str| format!("first={value}; while [ \"{value}\" = \"$first\" ]; do sleep 0.02; done");

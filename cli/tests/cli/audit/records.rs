@@ -1,6 +1,6 @@
 //! What the record shows, and that the audit chain is verified on the reader's own machine.
 
-use plangate_api::{AnnotationAnswer, AnnotationView, ErrorCode, RunsAnswer, WholeRedactedPlan};
+use plangate_api::{AnnotationAnswer, AnnotationView, ErrorCode, RunsAnswer};
 use plangate_base::digest::Digest;
 use plangate_base::ids::RunId;
 use plangate_base::types::Counts;
@@ -20,8 +20,7 @@ fn findings_have_the_size_that_was_judged_and_the_number_of_those_that_were_not_
         outcome.findings[0].reason = "projection-over-budget".to_owned();
         outcome.findings_total = 3;
         answer.run.limits = serde_json::from_str(r#"{"max_changes": {}, "projection_budget_bytes": 60000}"#).unwrap();
-        answer.run.whole_projection =
-            Some(WholeRedactedPlan { format: 2, digest: Digest::of(b"whole"), bytes: 70_000 });
+        answer.run.run.projection.as_mut().unwrap().object.bytes = 70_000;
         ok(&answer)
     });
     let said = gate.run(&["show", run_id().as_str(), "--no-projection"]);

@@ -3,7 +3,7 @@
 use plangate_api::{QueueView, RunAnswer, RunsAnswer};
 use plangate_control::ports::store::Key;
 use plangate_control::steps::admit::admit;
-use plangate_control::table::keys::{lock_key, runs_list};
+use plangate_control::table::keys::{lock_key, runs_list, status_list};
 use plangate_records::run::lifecycle::Status;
 
 use super::*;
@@ -18,7 +18,15 @@ impl World {
         if record.status.is_terminal() {
             item.open = None;
         }
-        self.store.transact(vec![Write::Put(item)]).await.unwrap();
+        let mut head = self.store.get(&head_key(run)).await.unwrap().unwrap();
+        if let Some((list, _)) = &mut head.open {
+            *list = status_list(record.status);
+            head.attributes.insert("status".to_owned(), record.status.to_string());
+            head.attributes.insert("proposer".to_owned(), record.proposer.person.to_string());
+            let behind = record.proposer.on_behalf_of.map(|person| ("on_behalf_of".to_owned(), person.to_string()));
+            head.attributes.extend(behind);
+        }
+        self.store.transact(vec![Write::Put(item), Write::Put(head)]).await.unwrap();
     }
 
     async fn page(&self, query: &str) -> RunsAnswer {
@@ -88,7 +96,7 @@ async fn runs_are_listed_by_status_and_by_proposer() {
 }
 
 #[tokio::test]
-async fn a_rare_status_is_found_among_many_runs_with_few_requests() {
+async fn a_rare_status_is_found_among_many_old_runs_with_few_requests() {
     const RUNS: u32 = 2_500;
     let world = World::new().await;
     let first = world.run(1).await;
@@ -112,6 +120,11 @@ async fn a_rare_status_is_found_among_many_runs_with_few_requests() {
         world.store.transact(writes.to_vec()).await.unwrap();
     }
 
+    // All of them are older than the lists by status, whose beginning this request notes.
+    unlist(&world, &first.id).await;
+    let later = StepContext { now: now().plus_seconds(RUNS), ..world.context() };
+    world.ask_through(&later, "administrator", "GET", "/v1/runs", None).await;
+
     world.change(&first.id, |run| run.status = Status::AwaitingApproval).await;
     assert_eq!(world.listed("status=awaiting_approval").await, std::slice::from_ref(&first.id), "in one request");
 
@@ -127,10 +140,13 @@ async fn a_rare_status_is_found_among_many_runs_with_few_requests() {
     assert_eq!((found, requests), (vec![first.id], 3));
 }
 
+fn head_key(run: &RunId) -> Key {
+    Key::new(format!("CHAIN#run/{run}"), "HEAD")
+}
+
 /// A release without lists by status has written the head of this run's chain.
 async fn unlist(world: &World, run: &RunId) {
-    let key = Key::new(format!("CHAIN#run/{run}"), "HEAD");
-    let head = world.store.get(&key).await.unwrap().unwrap();
+    let head = world.store.get(&head_key(run)).await.unwrap().unwrap();
     let head = Item { open: None, attributes: Default::default(), ..head };
     world.store.transact(vec![Write::Put(head)]).await.unwrap();
 }

@@ -153,6 +153,9 @@ const MODELLED: [&str; 19] = [
     "waiting/queue.rs",
 ];
 
+/// No other function works during the migration, so there is no order of steps to explore.
+const MIGRATION: &str = "upgrade/open_runs.rs";
+
 #[test]
 fn every_file_that_changes_the_status_of_a_run_is_modelled() {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../shared/control-plane/control/src");
@@ -172,5 +175,5 @@ fn every_file_that_changes_the_status_of_a_run_is_modelled() {
             }
         }
     }
-    assert_eq!(found, BTreeSet::from(MODELLED.map(str::to_owned)));
+    assert_eq!(found, MODELLED.into_iter().chain([MIGRATION]).map(str::to_owned).collect());
 }

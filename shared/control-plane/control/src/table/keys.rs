@@ -38,7 +38,7 @@ const RUNS_BY_STATUS: &str = "STATUS#";
 
 /// The partition of the index `open` that has the runs of all workspaces with this status, by their ids. Some statuses share one,
 /// because a list of all runs reads every partition.
-pub(crate) fn status_list(status: Status) -> String {
+pub fn status_list(status: Status) -> String {
     let name = match status {
         Status::Queued => "queued",
         Status::AwaitingApproval => "waiting",

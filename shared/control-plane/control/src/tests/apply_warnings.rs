@@ -59,7 +59,8 @@ async fn the_longest_timeout_is_named_unless_it_is_redacted() {
     let [short, long] =
         [("a", "1h"), ("b", "2h")].map(|(name, time)| queue(name, &["create"], &json!({ "create": time })));
 
-    let long = judged(json!({}), &[short, long, secret], json!({})).await.apply_warnings.long_timeout.unwrap();
+    let run = judged(json!({ "apply_minutes": 50 }), &[short, long, secret], json!({})).await;
+    let long = run.apply_warnings.long_timeout.unwrap();
     assert_eq!((long.address.as_str(), long.others), ("aws_sqs_queue.b", 1));
 }
 

@@ -54,9 +54,9 @@ async fn a_run_survives_the_death_of_any_process_before_or_after_any_write() {
             }
             deaths += 1;
         }
-        // propose, admit, prepare and its order, intake, the projection in both formats and its record, the judgement, guard, ask,
+        // propose, admit, prepare and its order, intake, the projection and its record, the judgement, guard, ask,
         // decide, authorize and its order and signatures, conclude.
-        assert_eq!(deaths, 16, "every write of the story was a place to die");
+        assert_eq!(deaths, 15, "every write of the story was a place to die");
     }
 }
 

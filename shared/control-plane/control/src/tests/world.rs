@@ -255,7 +255,7 @@ impl World {
 
     pub(crate) async fn put(&self, kind: DocumentKind, id: &str, spec: serde_json::Value) {
         let etag = crate::documents::get(self, kind, id).await.unwrap().map(|document| document.etag);
-        let request_id = format!("put-{}-{id}-{}", kind.as_str(), etag.as_deref().unwrap_or("new")).parse().unwrap();
+        let request_id = format!("put-{}-{id}-{}", kind.as_str(), self.store.all_events().len()).parse().unwrap();
         let (namespace, owner) = ("default".to_owned(), "platform".to_owned());
         let put = DocumentPut { etag, request_id, validate_only: false, namespace, owner, spec };
         let administrator = self.caller("administrator").await;

@@ -21,7 +21,8 @@ fn the_region_leaves_the_diff_unless_the_plan_has_another_one() {
     let variables =
         [setting("environment.VAULT_ADDR", "https://vault.example"), setting("environment.AWS_REGION", "eu-west-1")];
     let change = update("terraform_data.a", json!({ "input": 1 }), json!({ "input": 2 }));
-    let plan = json!({ "format_version": "1.2", "resource_changes": [change], "plangate_plan": { "projection": 2, "variables": variables } });
+    let plan =
+        json!({ "format_version": "1.2", "resource_changes": [change], "plangate_plan": { "variables": variables } });
     let mut planned = PlannedRun::new("shop", &plan.to_string(), &Policy::default());
     planned.run.plan.as_mut().unwrap().approvers = None;
     let set_region = |planned: &mut PlannedRun, region: &str| {

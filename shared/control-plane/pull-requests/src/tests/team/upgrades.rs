@@ -71,7 +71,11 @@ async fn a_rejected_pull_request_stays_rejected() {
 #[tokio::test]
 async fn a_merge_that_waits_is_planned_again_without_a_stopped_change() {
     for is_on_merge in [false, true] {
-        let mut team = if is_on_merge { on_merge_team(false, false).await } else { Team::new(json!({})).await };
+        let mut team = if is_on_merge {
+            on_merge_team(false, false).await
+        } else {
+            Team::new(json!({ "propose_on_merge": true })).await
+        };
         let number = team.reviewed_pull_request(ANA).await;
         team.merges(&[number], ANA, Method::Squash).await;
         let old = team.waiting().await.unwrap();
