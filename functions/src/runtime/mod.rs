@@ -185,7 +185,7 @@ where
     .await
 }
 
-/// Runs a function that works during an upgrade too: the migration, and the archive, which copies bytes.
+/// Runs a function that works during an upgrade too: the migration, the archive, which copies bytes, and the webhook, which reads no record.
 pub async fn run_with_any_format<I, O, H, F>(
     required_env: &[&'static str],
     handle: H,

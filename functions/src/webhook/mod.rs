@@ -14,7 +14,7 @@ use plangate_git_hosts::webhook::{Event, GitHubMessage, GitLabMessage, WebhookEr
 use plangate_records::audit::measure::{Doubt, Measurement};
 
 use crate::events::api_gateway::{HttpAnswer, HttpRequest};
-use crate::runtime::{Clients, FunctionError, add_request_to_log, optional_env, run_on_requests};
+use crate::runtime::{Clients, FunctionError, add_request_to_log, optional_env, run_with_any_format};
 
 mod secrets;
 #[cfg(test)]
@@ -42,7 +42,7 @@ struct Settings {
 
 /// Runs the function.
 pub async fn serve() -> Result<(), lambda_runtime::Error> {
-    run_on_requests(&[], handle).await
+    run_with_any_format(&[], handle).await
 }
 
 async fn handle(clients: &'static Clients, request: HttpRequest, now: Timestamp) -> Result<HttpAnswer, FunctionError> {

@@ -1,7 +1,7 @@
 //! The migration of an installation to this release.
 //!
-//! The functions of a release work only on data of its format, which they check with [`require_current_format`]. So nothing else
-//! writes while this runs, and until its first write the previous release can be installed again.
+//! The functions of a release work only on data of its format, which they check with [`require_current_format`]. So no other
+//! record changes while this runs, and until its first write the previous release can be installed again.
 
 mod documents;
 mod open_runs;
@@ -54,7 +54,7 @@ pub async fn migrate(context: &StepContext<'_>, region: &str) -> Result<Migratio
         return Ok(progress);
     }
 
-    // GitHub and GitLab do not repeat the webhooks that were refused during the upgrade.
+    // The table's stream gives up on the events that nobody could handle during the upgrade.
     for (record, _) in records::followed(store).await? {
         records::want(store, &record.id, now).await?;
     }
