@@ -86,6 +86,9 @@ class Review:
                                   encoding="utf-8", check=False)
             self.files = {path.name: path.read_text(encoding="utf-8") for path in pathlib.Path(folder).iterdir()}
         self.code, self.markdown, self.errors = done.returncode, done.stdout, done.stderr
+        # Without its report, the outputs would say that nothing was found.
+        if self.markdown and not self.files:
+            raise propose.Failure("the reviewing binary has written no report. Use plangate or plangate-review 0.7 or later")
 
     @functools.cached_property
     def report(self) -> dict[str, Any]:

@@ -87,6 +87,7 @@ def sandbox(tmp_path, monkeypatch):
     for name, result in {"upload_release": None, "build_image": None, "confined_engine": ENGINE, "find_engine": ENGINE, "make_person": "role",
                          "binary": "plangate"}.items():
         monkeypatch.setattr(deploy, name, mock.Mock(return_value=result))
+    monkeypatch.setattr(deploy.stored_format, "migrate", mock.Mock())
     monkeypatch.setattr(deploy.Gate, "github_secrets", mock.Mock())
     monkeypatch.setattr(play, "Stack", mock.Mock(start=lambda *_, **__: stack, load=lambda _: stack))
     monkeypatch.setattr(play, "beside", lambda *_: fake)

@@ -156,12 +156,13 @@ def test_the_recipe_for_comments_checks_out_no_fork(new_runner, forge):
         assert (result.code == 0, result.outputs["ref"]) == (bool(expected), expected)
 
 
-def test_a_binary_that_writes_no_further_formats_still_gives_all_results(new_runner, tmp_path):
+def test_a_binary_that_writes_no_report_is_refused(new_runner, tmp_path):
     (tmp_path / "old").write_text('#!/bin/sh\nunset PLANGATE_REVIEW_FILES\nexec plangate "$@"\n')
     (tmp_path / "old").chmod(0o755)
     runner = new_runner()
-    assert runner.action({"plans": "my app", "sarif": "out.sarif", "cli": str(tmp_path / "old")}).outputs["severity"] == "high"
-    assert json.loads((runner.workspace / "out.sarif").read_text())["runs"][0]["results"]
+    result = runner.action({"plans": "my app", "sarif": "out.sarif", "cli": str(tmp_path / "old")})
+    assert (result.code, result.outputs.get("severity") or None) == (1, None)
+    assert not (runner.workspace / "out.sarif").exists()
 
 
 def test_code_scanning_gets_a_deletion_at_the_configuration_although_the_job_fails(new_runner):
