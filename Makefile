@@ -318,7 +318,7 @@ docs: ## build the manual as a site with search in target/site, and check its li
 	@$(SYSTEM_PYTHON) -m local.website
 
 .PHONY: test-docs
-test-docs: setup docs ## build the site, and try its search, diagrams and forwarding in Chromium
+test-docs: setup docs ## build the site, and try its search and diagrams in Chromium
 	@$(PYTHON) -m pytest local/website/tests
 
 .PHONY: fmt

@@ -30,10 +30,6 @@ def upgraded(request, tmp_path_factory):
             if runs[identity]["status"] not in TERMINAL and "plan" in runs[identity]:
                 deadline = moment(-1 if name == "overdue" else 3600)
                 world.edit(f"RUN#{identity}", "RUN", lambda run, deadline=deadline: run["plan"].update(expires_at=deadline))
-        # `published` lets answers have only the fields that their schemas name. That of retired settings names no other field.
-        for identity, run in runs.items():
-            if "reviewed_plans" in json.dumps(run.get("pinned")):
-                published.forged(identity)
 
         assert world.person("bob").refused("GET", "/v1/runs") == (503, "unavailable")
         stored_format.migrate(stack.client("lambda"), world.outputs)

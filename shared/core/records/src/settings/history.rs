@@ -126,6 +126,7 @@ impl JsonSchema for RecordedSpec {
                 "type": "object",
                 "required": ["reviewer"],
                 "properties": { "reviewer": { "type": "object", "required": [REVIEWED_PLANS] } },
+                "additionalProperties": true,
             },
         ] })
     }
