@@ -65,7 +65,7 @@ NOT_SEEN = {
     ("configure", "WriteDocumentsAndCancelRunsOfDeletedWorkspaces", "dynamodb:DeleteItem"): "of what a changed document gives up: held_changes.rs",
     ("configure", "CheckRunsLocksAndDocuments", "dynamodb:ConditionCheckItem"): "of what a workspace or a policy names: documents.rs",
     ("configure", "ListRunsAndDocuments", "dynamodb:Query"): "of the administrators, where one person may be alone: held_changes.rs",
-    ("configure", "StopCanceledRuns", "states:StopExecution"): "of a workspace whose deletion was accepted: held_changes.rs",
+    ("configure", "StopRunsThatAreCanceledOrUpgraded", "states:*"): "of a deleted workspace, and in an upgrade: held_changes.rs, tests/upgrade",
     ("slack", "ListApprovers", "dynamodb:Query"): "to tell somebody who may not decide who may: test_slack.py",
     ("authorize", "CompareWithStops", "s3:GetObject"): "of an automatic approval beside an open stop: test_stops.py",
     ("guard", "ReadRights", "dynamodb:Query"): "of the proposer of a plan that destroys everything: test_adoption.py",
