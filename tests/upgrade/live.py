@@ -35,6 +35,8 @@ for name in ("plangate-runner", "plangate"):
     linked.launcher(built / name, (built / name).rename(built / f"real-{name}"), beside=name == "plangate-runner")
 Clone.publish(types.SimpleNamespace(folder=folder, served=served, programs=built, url=""), "previous")
 """
+# The installer of 0.8 keeps an older format, and lets nobody choose one. This is what it makes of an installation from before.
+KEEP_FORMAT = "import deploy.record_format as f; f.newest = lambda _: {}; from deploy.command import main; exit(main())"
 # Each apply notes the file `label` of its configuration, and one with the file `hold` waits.
 BEFORE_THE_ENGINE = """if [ "$1" = apply ]; then
   [ ! -e label ] || cat label >>{0}/applies
@@ -44,10 +46,10 @@ fi
 
 
 @contextlib.contextmanager
-def installed(folder: pathlib.Path, **parameters: str) -> Iterator["Live"]:
+def installed(folder: pathlib.Path, record_format: int | None = None) -> Iterator["Live"]:
     with Stack.start(f"upgrade-{os.getpid()}") as stack, served.serve(folder / "served") as url, GitHub(folder / "github") as github:
         live = Live(stack, folder, url, github)
-        live.install(parameters)
+        live.install(record_format)
         yield live
 
 
@@ -66,7 +68,7 @@ class Live:
         command = [sys.executable, "-c", PUBLISH, self.clone.folder, self.clone.served, stack.directory / "built-previous"]
         subprocess.run(command, cwd=source, env=os.environ | variables, check=True)
         wheel, = (self.clone.served / "previous").glob("*.whl")
-        self.previous_installer, self.previous = f"{installer.installed(wheel, folder / 'previous-installer')} --pause 0.2", f"{url}/previous"
+        self.previous_installer, self.previous = installer.installed(wheel, folder / "previous-installer"), f"{url}/previous"
 
         github.remove_app()
         github.lift_limits()
@@ -74,18 +76,19 @@ class Live:
         self.installer, self.today = check_out(self.clone, self.repository)
         self.clone.variables["GITHUB_API_URL"] = github.api
 
-    def install(self, parameters: dict[str, str]) -> None:
+    def install(self, record_format: int | None) -> None:
         engine = {"name": self.clone.engine.name, "version": self.clone.engine.version}
         workspace = {"engine": engine, "policy": "default"}
         people = {name: {"role": name, "github": self.github.account(name).login, "actions": ["read", "propose", "approve", "administer"]}
                   for name in ("alice", "bob")}
         settings = {
             "region": REGION, "stack": NAME, "image": {"engines": [engine]}, "people": people, "repositories": {REPOSITORY: {}},
-            "parameters": {"GitHubApiUrl": self.github.api, "PullRequestDecisions": "ENABLED", **parameters},
+            "parameters": {"GitHubApiUrl": self.github.api, "PullRequestDecisions": "ENABLED"},
             "workspaces": {"shop": workspace | {"pull_requests": {"repository": REPOSITORY, "decide": True}}, "batch": workspace, "queue": workspace}}
         (self.clone.folder / "deploy.json").write_text(json.dumps(settings))
         answers = [AGREES, ("press Enter.", click_through), ("Are all of them new", "yes")]
-        self.clone.types(f"{self.previous_installer} --release {self.previous} --without-sample", answers)
+        command = f"{self.previous_installer.with_name('python')} -c '{KEEP_FORMAT.format(record_format)}'" if record_format else self.previous_installer
+        self.clone.types(f"{command} --pause 0.2 --release {self.previous} --without-sample", answers)
         self.clone.types("git add .github && git commit -qm job && git push -q")
         self.github.pushed(self.repository, "alice", "main")
 

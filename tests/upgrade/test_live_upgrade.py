@@ -128,7 +128,7 @@ def test_the_previous_release_can_be_installed_again_until_the_migration(tmp_pat
 
 
 def test_an_unattended_upgrade_from_format_6_ends_with_the_newest_format_and_separate_roles(tmp_path):
-    with installed(tmp_path, RecordFormat="6") as live:
+    with installed(tmp_path, record_format=6) as live:
         assert [actions for actions, _ in grants_of_jobs(live.clone)] == [["read", "propose"]]
         run = live.propose("queue", "waiting")
 
