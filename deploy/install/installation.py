@@ -171,7 +171,7 @@ class Installation:
         changes.discard(self.cloudformation, change_set)
         return [f"control plane {self.settings.stack}:", *changes.show(change_set)] if change_set.pending else [], change_set.parameters
 
-    def preview(self, asks: bool) -> list[str]:
+    def preview(self, asks: bool, sample: bool = True) -> list[str]:
         """What the installation would do. The change sets of workspaces are kept for it."""
         account, settings, stack, lines = self.account, self.settings, self.stack(), []
         if administrator.is_missing(account, settings):
@@ -198,7 +198,7 @@ class Installation:
         lines += [people.show(settings, self.journal, name) for name in people.changed(settings, self.journal)]
         lines += bots.show(settings, self.journal)
         lines += retired_settings.show(settings)
-        lines += ["+ a sample run in the workspace try-out"] if not stack or SAMPLE in self.journal.entries else []
+        lines += ["+ a sample run in the workspace try-out"] if sample and (not stack or SAMPLE in self.journal.entries) else []
         return lines + ([] if stack else defaults.show(settings)) + self.cost(is_new=not stack)
 
     def template(self, name: str, parameters: dict[str, str]) -> Template:

@@ -239,7 +239,7 @@ def _confirm(one: Installation, options: Options, is_new: bool) -> bool:
     calls.begin("preview")
     step(f"changes to be made by plangate {one.release.told}")
     accounts = logins.resolve(one.settings, one.journal)
-    lines = one.preview(asks=not options.yes and sys.stdin.isatty()) + accounts + upgrade.show(one)
+    lines = one.preview(asks=not options.yes and sys.stdin.isatty(), sample=options.sample) + accounts + upgrade.show(one)
     say("\n".join(lines) or "nothing")
     _name_mistakes(one, options.unchecked)
     if not options.unchecked:
