@@ -126,7 +126,7 @@ impl JsonSchema for RecordedSpec {
                 "type": "object",
                 "required": ["reviewer"],
                 "properties": { "reviewer": { "type": "object", "required": [REVIEWED_PLANS] } },
-                "additionalProperties": true,
+                "additionalProperties": { "description": "Another setting of the workspace." },
             },
         ] })
     }
