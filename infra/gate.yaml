@@ -979,17 +979,15 @@ Resources:
           - !Sub ${ExchangeBucket.Arn}/orders/*
           - !Sub ${ExchangeBucket.Arn}/receipts/*
           - !Sub ${ExchangeBucket.Arn}/documents/*
-          - !Sub ${ExchangeBucket.Arn}/projections/*
           - !Sub ${ExchangeBucket.Arn}/claims/*
           - !Sub ${ExchangeBucket.Arn}/results/*
-          - !Sub ${ExchangeBucket.Arn}/logs/*
           - !Sub ${ExchangeBucket.Arn}/waiting/*
           - !Sub ${ExchangeBucket.Arn}/outputs/*
-        - Sid: PurgeAloneDeletesBundles # a bundle can contain a secret
+        - Sid: PurgeAloneDeletesBundlesAndWhatTheyShowed # these can contain a secret
           Effect: Deny
           Principal: "*"
           Action: [s3:DeleteObject, s3:DeleteObjectVersion]
-          Resource: !Sub "${ExchangeBucket.Arn}/bundles/*"
+          Resource: [!Sub "${ExchangeBucket.Arn}/bundles/*", !Sub "${ExchangeBucket.Arn}/projections/*", !Sub "${ExchangeBucket.Arn}/logs/*"]
           Condition: {ArnNotEquals: {aws:PrincipalArn: !Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:role/plangate/control/${GateName}-purge"}}
         - Sid: PlanRolesAloneWriteDocumentsAndPlanReceipts
           Effect: Deny
@@ -2413,8 +2411,8 @@ Resources:
           PLANGATE_PAGE_KEY: !GetAtt PageKey.Arn
           PLANGATE_CONSOLE: !If [HasConsole, !GetAtt ConsoleApi.ApiEndpoint, ""]
 
-  # purge: deletes bundles that contain a secret, for the first administrator, and on a schedule those that were never planned. No other role
-  # may.
+  # purge: deletes bundles, plans and logs with a secret, for the first administrator, and on a schedule the bundles that were never planned.
+  # No other role may.
   PurgeRole:
     Type: AWS::IAM::Role
     Properties:
@@ -2465,15 +2463,15 @@ Resources:
             Effect: Allow
             Action: dynamodb:Query
             Resource: !Sub "${MainTable.Arn}/index/open"
-          - Sid: FindVersionsOfBundles
+          - Sid: FindVersionsToPurge
             Effect: Allow
             Action: s3:ListBucketVersions
             Resource: !GetAtt ExchangeBucket.Arn
-            Condition: {StringLike: {s3:prefix: bundles/*}}
-          - Sid: DeleteBundles
+            Condition: {StringLike: {s3:prefix: [bundles/*, projections/*, logs/*]}}
+          - Sid: DeleteBundlesAndWhatTheyShowed
             Effect: Allow
             Action: s3:DeleteObjectVersion
-            Resource: !Sub "${ExchangeBucket.Arn}/bundles/*"
+            Resource: [!Sub "${ExchangeBucket.Arn}/bundles/*", !Sub "${ExchangeBucket.Arn}/projections/*", !Sub "${ExchangeBucket.Arn}/logs/*"]
   PurgeFunction:
     Type: AWS::Lambda::Function
     Properties:

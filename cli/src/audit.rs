@@ -200,7 +200,10 @@ fn description(event: &EventKind, moment: fn(Timestamp) -> String) -> String {
             let corrects = corrects.map_or(String::new(), |place| format!(", corrects event {place}"));
             format!("annotated{corrects}: {}", inert(note))
         }
-        EventKind::BundlePurged { bundle, reason } => format!("bundle {bundle} purged: {}", inert(reason)),
+        EventKind::BundlePurged { bundle, reason, shown } => {
+            let more = if *shown { ", with the run's redacted plan, summary and logs" } else { "" };
+            format!("bundle {bundle} purged{more}: {}", inert(reason))
+        }
         EventKind::RunEnded { status, failure, .. } => {
             let why = failure.as_ref().map_or(String::new(), |failure| format!(": {}", failure.reason.code()));
             format!("ended {status}{why}")

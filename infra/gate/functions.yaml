@@ -125,7 +125,7 @@ functions:
     timeout: 29
     variables: [PLANGATE_PAGE_KEY, PLANGATE_CONSOLE]
   purge:
-    description: deletes bundles that contain a secret, for the first administrator, and on a schedule those that were never planned. No other role may.
+    description: deletes bundles, plans and logs with a secret, for the first administrator, and on a schedule the bundles that were never planned. No other role may.
     memory: 256
     timeout: 300
     variables: [PLANGATE_ADMINISTRATOR]

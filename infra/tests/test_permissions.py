@@ -314,6 +314,11 @@ def test_purge_alone_deletes_bundles_and_only_by_version(gate, estate):
     assert refused(purge.get_object, Bucket=gate.bucket, Key=bundle)
     assert refused(purge.list_object_versions, Bucket=gate.bucket) and not refused(purge.list_object_versions, Bucket=gate.bucket, Prefix="bundles/")
     assert not refused(purge.delete_object, **of_bundle)
+    for key in (f"projections/{OURS}/purged.json", f"logs/{OURS}/purged/plan.log"):
+        writer = gate.client("plangate-project" if key.startswith("projections") else "plangate-conclude", "s3")
+        shown = {"Bucket": gate.bucket, "Key": key, "VersionId": writer.put_object(Bucket=gate.bucket, Key=key, Body=b"a secret", IfNoneMatch="*")["VersionId"]}
+        assert all(refused(gate.client(f"plangate-{name}", "s3").delete_object, **shown) for name in others)
+        assert refused(purge.get_object, Bucket=gate.bucket, Key=key) and not refused(purge.delete_object, **shown)
     # API Gateway and the schedule call it, and no function does.
     assert all(refused(gate.client(f"plangate-{name}", "lambda").invoke, FunctionName="plangate-purge", InvocationType="DryRun") for name in CONTROL)
 

@@ -3,6 +3,7 @@
 mod overflow;
 pub(crate) mod printed;
 
+use std::collections::BTreeSet;
 use std::io::Write;
 use std::path::Path;
 
@@ -72,6 +73,11 @@ impl Log {
     /// Redacts secrets of a plan or a state, from now on and in what is kept.
     pub fn learn_sensitive(&mut self, texts: Vec<SensitiveText>) {
         self.masker = self.masker.with_sensitive(texts);
+    }
+
+    /// Redacts the texts that are not known to be harmless.
+    pub(crate) fn learn_omitted(&mut self, texts: &BTreeSet<String>) {
+        self.masker = self.masker.with_omitted(texts);
     }
 
     /// What hides secrets.

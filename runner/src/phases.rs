@@ -33,6 +33,7 @@ pub(crate) mod secrets;
 pub(crate) mod sections;
 mod show;
 mod state_key;
+mod text_origins;
 mod tokens;
 pub(crate) mod unlock;
 pub(crate) mod variables;

@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use plangate_base::display::count;
 use plangate_findings::{code, quote};
 use plangate_secrets::CheckMessages;
+use plangate_secrets::harmless::redact_words;
 use serde::Deserialize;
 
 const MAX_MESSAGES: usize = 5;
@@ -59,7 +60,7 @@ pub(crate) fn read(plan_json: &[u8], known: Option<&CheckMessages<'_>>) -> BTree
 
 fn describe(address: &str, messages: &BTreeSet<&str>, known: Option<&CheckMessages<'_>>) -> FailedCheck {
     let is_public = |message: &&&str| known.is_some_and(|known| known.is_public(address, message));
-    let public = Vec::from_iter(messages.iter().filter(is_public));
+    let public = Vec::from_iter(messages.iter().filter(is_public).map(|message| redact_words(message)));
     let name = code(address);
 
     let mut sentences =
@@ -71,5 +72,5 @@ fn describe(address: &str, messages: &BTreeSet<&str>, known: Option<&CheckMessag
         let why = if known.is_some() { "may derive from a secret" } else { "needs the files that were planned" };
         sentences.push(format!("A message of {name} is not shown, because it {why}"));
     }
-    FailedCheck { messages: public.into_iter().map(ToString::to_string).collect(), sentences }
+    FailedCheck { messages: public, sentences }
 }

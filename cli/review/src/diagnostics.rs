@@ -10,6 +10,7 @@ use plangate_findings::{code, quote};
 use plangate_overview::{Fact, FactKind, Weight};
 use plangate_plan::address::block_of_address;
 use plangate_secrets::Withholding;
+use plangate_secrets::harmless::redact_words;
 use plangate_secrets::log::is_public_title;
 use serde::Serialize;
 
@@ -63,8 +64,8 @@ pub(crate) fn redact(log: &EngineLog, roots: &[(PathBuf, bool)], rules: &FileRul
             _ => fitting.iter().filter_map(|(_, files)| files.why_withheld(raw)).min(),
         };
         if shown.withheld.is_none() {
-            shown.title.clone_from(&raw.summary);
-            shown.detail = Some(raw.detail.clone()).filter(|text| is_error && !text.is_empty());
+            shown.title = redact_words(&raw.summary);
+            shown.detail = Some(redact_words(&raw.detail)).filter(|text| is_error && !text.is_empty());
         } else {
             shown.argument = fitting.iter().find_map(|(_, files)| files.secret_argument(raw));
         }

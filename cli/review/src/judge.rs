@@ -33,7 +33,7 @@ use crate::redaction::{ConfigurationGap, Redaction};
 use crate::shared_outputs::SharedOutputs;
 use crate::source_map::SourceMap;
 use crate::unguessed::UnguessedResult;
-use crate::{checks, configuration, fingerprints, redaction};
+use crate::{checks, configuration, fingerprints, redaction, repository};
 
 const MAX_REDACTION_NOTES: usize = 50;
 
@@ -122,6 +122,7 @@ impl Judge {
         }
 
         self.outputs.declare_in(&mut plan);
+        json.configuration.iter().for_each(|root| repository::add_origins(&mut plan, root));
         let outline = PlanOutline::from_plan(&plan);
         let (directory, why_ignored) = json
             .configuration
@@ -187,7 +188,7 @@ impl Judge {
         let mut judged = JudgedPlan {
             path: json.path.clone(),
             number: json.number,
-            custom_rules: engine.into_explanation(),
+            custom_rules: engine.into_explanation().redacted(|text| projection.redact_message(text)),
             checks: self.failed_checks(json, &plan, directory.as_ref(), &redaction),
             records: outcome
                 .findings()

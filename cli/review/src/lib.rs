@@ -33,6 +33,7 @@ mod overwrites;
 mod plan_json;
 mod planned_files;
 mod redaction;
+mod repository;
 mod rule_messages;
 mod secret_inputs;
 mod shared_outputs;

@@ -12,7 +12,7 @@ use serde_json::Value;
 
 use crate::documents::{Documents, is_one_object};
 use crate::wrong_input::diagnose;
-use crate::{configuration, redaction};
+use crate::{configuration, redaction, repository};
 
 /// One document that should be plan JSON.
 pub struct PlanJson {
@@ -97,6 +97,7 @@ impl PlanJson {
         let mut plan = PlanDocument::parse_untrusted(&self.bytes)?;
         let directory = self.configuration.as_deref().and_then(|root| configuration::read(root, &plan));
 
+        self.configuration.iter().for_each(|root| repository::add_origins(&mut plan, root));
         let search = redaction::with_files(&mut plan, policy, directory.as_ref());
         Ok((plan, search))
     }

@@ -5,8 +5,8 @@ use plangate_plan::document::PlanDocument;
 use plangate_policy_checks::predictions::is_judged;
 use plangate_predictions::{Sources, omit_constants, predict};
 use plangate_secrets::{
-    Configuration, DeclaredSecrets, FoundSecrets, PlanOutline, RedactionPolicy, RemoteOutputRule, SecretInputs,
-    SecretSearch, find_secrets,
+    Configuration, DeclaredSecrets, FoundSecrets, GuessFilter, PlanOutline, RedactionPolicy, RemoteOutputRule,
+    SecretInputs, SecretSearch, find_secrets,
 };
 
 pub(crate) struct Redaction {
@@ -40,7 +40,7 @@ pub(crate) fn with_files(
     secrets.search
 }
 
-/// Redacts at least what a run does: the `outline` stands in for missing modules, and for all if the `directory` is outdated. Unless it
+/// Redacts as a run does. The `outline` stands in for missing modules, and for all if the `directory` is outdated. Unless it
 /// `guesses`, it redacts only known secrets, and the result must not be shown.
 pub(crate) fn like_a_run(
     plan: &mut PlanDocument<'_>,
@@ -73,7 +73,14 @@ pub(crate) fn like_a_run(
     };
     if gap.is_some() {
         files.modules.extend(missing);
-        secrets = find(plan, policy, Some(&files), remote);
+        let guesses = GuessFilter::new(&secrets.texts, plan, outline);
+        let inputs = SecretInputs {
+            plan: Some(plan),
+            configuration: Some(&files),
+            remote_outputs: remote,
+            ..SecretInputs::default()
+        };
+        secrets = find_secrets(policy, SecretInputs { guesses: Some(&guesses), ..inputs });
     }
 
     if let Some(directory) = directory {

@@ -1,4 +1,4 @@
-//! Quotes the messages and errors of custom rules. Rules read only the redacted plan, so neither can have a redacted value.
+//! Quotes the messages and errors of custom rules. `judge` has redacted them.
 
 use std::collections::BTreeSet;
 

@@ -118,6 +118,9 @@ pub(crate) struct PurgeBundle {
     /// Reason to record in the audit log. Do not include the secret
     #[arg(long)]
     pub(crate) reason: String,
+    /// Also delete the redacted plans, summaries and logs of the finished runs that used the configuration
+    #[arg(long)]
+    pub(crate) shown: bool,
 }
 
 /// `log`

@@ -63,8 +63,22 @@ impl RunEvidence<'_> {
         effective(&self.events).into_iter()
     }
 
-    /// The projection that was shown for the decision, or without one that of the plan.
+    /// Says who has purged the projection, the judgement and the logs, if somebody has.
+    fn purge(&self) -> Option<String> {
+        self.events.iter().find_map(|event| {
+            let EventKind::BundlePurged { shown: true, reason, .. } = &event.what else { return None };
+            let (by, at) = (super::actor(&event.actor), moment_utc(event.at));
+            Some(format!("the redacted plan, the summary and the logs, by {by}, {at}: {reason}"))
+        })
+    }
+
+    /// [`Self::recorded_projection`], unless it was purged.
     pub(super) fn projection(&self) -> Option<StoredRedactedPlan> {
+        self.recorded_projection().filter(|_| self.purge().is_none())
+    }
+
+    /// The projection that was shown for the decision, or without one that of the plan.
+    fn recorded_projection(&self) -> Option<StoredRedactedPlan> {
         let named = self.decisions().last().map(|decision| decision.projection);
         StoredRedactedPlan::of(self.workspace, self.run, &self.events, named)
     }
@@ -73,8 +87,13 @@ impl RunEvidence<'_> {
         Approvals::from_events(&self.events, &RunFacts::of(&self.events).authors)
     }
 
-    /// The judgement that was shown for the decision.
+    /// [`Self::recorded_judgement`], unless it was purged.
     pub(super) fn judgement(&self) -> Option<StoredRedactedPlan> {
+        self.recorded_judgement().filter(|_| self.purge().is_none())
+    }
+
+    /// The judgement that was shown for the decision.
+    fn recorded_judgement(&self) -> Option<StoredRedactedPlan> {
         Some(StoredRedactedPlan::judgement(self.workspace, self.run, self.approvals().shown?.judgement?))
     }
 
@@ -93,6 +112,7 @@ impl RunEvidence<'_> {
             ("reviewed by", names(reviewed_by)),
             ("self-approved by", names(self_approved_by)),
             ("revoked by", revoked_by),
+            ("purged", self.purge()),
         ])
     }
 
@@ -128,9 +148,10 @@ impl RunEvidence<'_> {
         });
         let overview = view.as_ref().map(|view| Overview::with_findings(view, findings.unwrap_or_default()));
         let run = RunFacts::of(&self.events);
+        let missing = if self.purge().is_some() { "purged" } else { "none was shown" };
         let mut facts = known([
             ("result", Some(result(&run))),
-            ("change", Some(overview.as_ref().map_or("none was shown".into(), |change| change.summary.clone()))),
+            ("change", Some(overview.as_ref().map_or(missing.into(), |change| change.summary.clone()))),
             ("urgent", run.urgent.clone()),
         ]);
         facts.extend(known(
@@ -146,8 +167,8 @@ impl RunEvidence<'_> {
             ("apply began", run.apply_began_at.map(moment_utc)),
             ("apply ended", run.apply_ended_at.map(moment_utc)),
             ("workspace", Some(self.workspace.to_string())),
-            ("redacted plan", self.projection().map(|stored| stored.digest.to_string())),
-            ("judgement", self.judgement().map(|stored| stored.digest.to_string())),
+            ("redacted plan", self.recorded_projection().map(|stored| stored.digest.to_string())),
+            ("judgement", self.recorded_judgement().map(|stored| stored.digest.to_string())),
         ]));
         let (mut notices, mut sections) = (Vec::new(), Vec::new());
         for event in &self.events {

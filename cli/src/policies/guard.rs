@@ -131,7 +131,8 @@ pub(crate) fn guard(console: &Console, args: &Guard) -> Result<Exit, CliError> {
     if targets.iter().any(|target| matches!(target.role, Setting::Known(_))) {
         console.note("in a real run, these provider roles also require manual approval unless the workspace's last applied run used them");
     }
-    explain(&engine.into_explanation()).iter().for_each(|message| console.note(&inert(message)));
+    let redact = |text: &str| projection.map_or_else(|| text.to_owned(), |projection| projection.redact_message(text));
+    explain(&engine.into_explanation().redacted(redact)).iter().for_each(|message| console.note(&inert(message)));
     console.note(&console.err_paint.tone(Tone::Dim, &format!("policy {}", record.policy)));
     Ok(if record.eligible { Exit::Success } else { Exit::Refused })
 }

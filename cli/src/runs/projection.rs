@@ -39,7 +39,7 @@ pub(crate) fn fetch(api: &Api<'_>, run: &RunView) -> Result<VerifiedRedactedPlan
 
 /// Like [`fetch`], if the run has a projection already.
 pub(crate) fn fetch_if_present(api: &Api<'_>, run: &RunView) -> Result<Option<VerifiedRedactedPlan>, CliError> {
-    if run.run.projection.is_none() {
+    if run.run.projection.is_none() || run.is_shown_purged() {
         return Ok(None);
     }
     match fetch(api, run) {

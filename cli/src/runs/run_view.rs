@@ -507,7 +507,8 @@ fn add_apply(sheet: &mut Sheet, apply: &ApplyRecord) {
 /// The purge of the run's bundle: its time, administrator and reason.
 fn add_purge(sheet: &mut Sheet, view: &RunView) {
     if let Some(purged) = &view.bundle_purged {
-        let text = format!("{} by {}: {}", moment(purged.at), actor(&purged.by), inert(&purged.reason));
+        let more = if view.is_shown_purged() { ", with the redacted plan and the logs" } else { "" };
+        let text = format!("{} by {}{more}: {}", moment(purged.at), actor(&purged.by), inert(&purged.reason));
         let text = sheet.tone(Tone::Wait, &text);
         sheet.row("bundle purged", &text);
     }

@@ -8,7 +8,7 @@ use plangate_base::types::Phase;
 use plangate_control::Error;
 use plangate_control::Refusal;
 use plangate_control::access::{Caller, hide_missing_run};
-use plangate_control::actions::purge::purged_bundle;
+use plangate_control::actions::purge::{purged_bundle, refuse_if_purged};
 use plangate_control::approvals::agreements::drop_lapsed;
 use plangate_control::approvals::places;
 use plangate_control::documents::judged_limits;
@@ -128,6 +128,7 @@ pub(crate) async fn projection(
         Some(_) => return Err(Refusal::new(ErrorCode::InvalidRequest, "`format` must be 1 or 2").into()),
     };
     let run = readable(context, caller, run, Action::Read).await?;
+    refuse_if_purged(context.store, &run).await?;
     let Some(record) = run.projection else {
         return Err(Refusal::new(
             ErrorCode::NotThereYet,
@@ -176,6 +177,7 @@ pub(crate) async fn log(
     let query = event.query()?;
     let phase: Phase = phase.parse().map_err(|error| Refusal::new(ErrorCode::InvalidRequest, format!("{error}")))?;
     let run = readable(context, caller, run, Action::ReadLogs).await?;
+    refuse_if_purged(context.store, &run).await?;
     let cursor = query.get("cursor").map(String::as_str);
     // The cursor names the kind of log, so a client that began with the live log continues with it.
     let (archived, live) = match cursor.map(|text| text.split_once(':')) {

@@ -7,6 +7,7 @@ use std::sync::LazyLock;
 
 use plangate_base::time::Timestamp;
 use plangate_control::Error;
+use plangate_control::actions::purge::find_shown_purge;
 use plangate_control::console_urls::ConsoleUrls;
 use plangate_control::documents::judged_limits;
 use plangate_control::ports::objects::Objects;
@@ -80,6 +81,10 @@ pub(crate) async fn answer(sources: &Sources<'_>, request: &HttpRequest) -> Resu
                 format!("This link no longer shows the plan. The CLI still shows it: `plangate show {}`.", run.id);
             (410, notice("This link has expired", &next, console))
         }
+        Some(RunRow { run, .. }) if find_shown_purge(sources.store, &run).await?.is_some() => (
+            410,
+            notice("This plan was purged", "An administrator has deleted it, because it showed a secret.", console),
+        ),
         Some(RunRow { run, .. }) => match page(sources, &run, console).await? {
             Some(html) => (200, html),
             None => too_large(run.id.as_str(), console),

@@ -1,5 +1,5 @@
-//! The function `purge`: deletes configuration bundles. An administrator asks for one that contains a secret; on a schedule, those that
-//! were never planned expire.
+//! The function `purge`: deletes configuration bundles. An administrator asks for one that contains a secret, and for what its runs
+//! have shown; on a schedule, those that were never planned expire.
 //!
 //! Only its role may delete. API Gateway calls it with the identity that IAM has authenticated, so no other function can have a bundle
 //! deleted.

@@ -34,12 +34,12 @@
   Effect: Allow
   Action: dynamodb:Query
   Resource: !Sub "${MainTable.Arn}/index/open"
-- Sid: FindVersionsOfBundles
+- Sid: FindVersionsToPurge
   Effect: Allow
   Action: s3:ListBucketVersions
   Resource: !GetAtt ExchangeBucket.Arn
-  Condition: {StringLike: {s3:prefix: bundles/*}}
-- Sid: DeleteBundles
+  Condition: {StringLike: {s3:prefix: [bundles/*, projections/*, logs/*]}}
+- Sid: DeleteBundlesAndWhatTheyShowed
   Effect: Allow
   Action: s3:DeleteObjectVersion
-  Resource: !Sub "${ExchangeBucket.Arn}/bundles/*"
+  Resource: [!Sub "${ExchangeBucket.Arn}/bundles/*", !Sub "${ExchangeBucket.Arn}/projections/*", !Sub "${ExchangeBucket.Arn}/logs/*"]

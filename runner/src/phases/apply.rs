@@ -117,6 +117,7 @@ fn ready(context: &mut PhaseContext<'_>, given_order: &WorkOrder) -> Result<Read
     let copies = Copies::of_plan_file(&artifact, context)?;
     let former = hidden_places::of_plan_file(&artifact, context)?;
     let new = new_attributes::of_plan_file(&artifact, context)?;
+    prepared.passed.read_commit(&artifact)?;
     let document = sections::add(document, context, &prepared, &copies, &former, &new)?;
     let withhold = check_projection(&document, &approved)?;
     if let Some(given) = given {
@@ -128,6 +129,7 @@ fn ready(context: &mut PhaseContext<'_>, given_order: &WorkOrder) -> Result<Read
         context,
         &prepared.configuration,
         &prepared.modules,
+        &prepared.passed,
         &document,
         &withhold,
         RemoteOutputRule::FromPlan,
@@ -450,7 +452,7 @@ fn keep_errored_state(context: &mut PhaseContext<'_>, prepared: &Prepared) -> Un
         Err(error) => return UnsavedState::Lost(error),
     };
     let mut state = State::parse(&bytes);
-    redaction::learn_state(context, &prepared.modules, &mut state);
+    redaction::learn_state(context, &prepared.modules, &prepared.passed, &mut state);
     let is_readable = state.is_complete() && !state.is_encrypted();
     let key = errored_state_key(&context.order.run);
     let kept = retry(context, "cannot store the state that OpenTofu/Terraform could not save", |context| {

@@ -88,7 +88,7 @@ fn plan_initialised(
         let bytes = prepared.decrypt(context, state)?;
         let mut state = State::parse(&bytes);
         let former = hidden_places::of_state(context, &state)?;
-        redaction::learn_state(context, &prepared.modules, &mut state);
+        redaction::learn_state(context, &prepared.modules, &prepared.passed, &mut state);
         (
             former,
             StoredAttributes::from_state(&state),
@@ -144,6 +144,7 @@ fn plan_initialised(
     let artifact = hidden_places::added_to(copies.added_to(artifact)?, &former)?;
     let new = new_attributes::of_plan(&stored, &document);
     let artifact = new_attributes::added_to(artifact, &new)?;
+    let artifact = prepared.passed.added_to(artifact)?;
     let artifact = partial::added_to(artifact, &context.order.options)?;
     let (reads, live_outputs) = live_outputs::recorded(context.order, &prepared.reads);
     let artifact = kept_backend::added_to(artifact, context.order, &live_outputs)?;
@@ -185,7 +186,15 @@ fn plan_initialised(
 
 fn learn_plan(context: &mut PhaseContext<'_>, prepared: &Prepared, json: &[u8], remote: &RemoteStates) -> Result<()> {
     let rule = RemoteOutputRule::Checked(&remote.outputs);
-    redaction::learn_plan(context, &prepared.configuration, &prepared.modules, json, &RedactionPolicy::default(), rule)
+    redaction::learn_plan(
+        context,
+        &prepared.configuration,
+        &prepared.modules,
+        &prepared.passed,
+        json,
+        &RedactionPolicy::default(),
+        rule,
+    )
 }
 
 /// The token with which the plan expires.
@@ -291,6 +300,7 @@ fn run_once(
         redaction::learn_planned_state(
             context,
             &prepared.modules,
+            &prepared.passed,
             &mut state,
             RemoteOutputRule::Checked(&remote.outputs),
         );

@@ -25,6 +25,7 @@ use crate::phase_context::PhaseContext;
 use crate::phases::pinned_providers::PinnedProviders;
 use crate::phases::reads::Reads;
 use crate::phases::secrets::Secrets;
+use crate::phases::text_origins::PassedValues;
 use crate::phases::variables::{Values, Variables};
 use crate::phases::{backend, cli_config, inputs, plan_failure, redaction};
 use crate::providers;
@@ -50,6 +51,7 @@ pub(crate) struct Prepared {
     pub(crate) registry_tokens: Vec<Secret>,
     /// The variable files that the engine gets.
     pub(crate) variables: Variables,
+    pub(crate) passed: PassedValues,
     /// The outputs of other workspaces that it can read.
     pub(crate) reads: Reads,
     /// The dependency lock (`R11`).
@@ -109,6 +111,7 @@ impl Prepared {
         if order.approved.is_none() {
             source.check_reads(dialect, &order.var_files, &order.variables, &secret_names)?;
         }
+        let passed = PassedValues::read(&source, order);
         let configuration = source.make_ready(dialect, &folder.data())?;
         let modules = source.read_modules(&secret_names, &configuration, dialect)?;
         let directory = source.planned_directory();
@@ -156,6 +159,7 @@ impl Prepared {
             credentials,
             registry_tokens: tokens.values().cloned().collect(),
             variables,
+            passed,
             reads,
             lock_file,
             pinned,
@@ -250,7 +254,7 @@ impl Prepared {
         let record = read_plain(&self.folder.data().join("terraform.tfstate"), 1024 * 1024)
             .map_err(|error| error.because(FailureReason::BackendMismatch))?;
         backend::check(record.as_deref(), context.order)?;
-        redaction::learn_state(context, &self.modules, &mut State::default());
+        redaction::learn_state(context, &self.modules, &self.passed, &mut State::default());
         Ok(installed)
     }
 

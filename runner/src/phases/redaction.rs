@@ -6,10 +6,14 @@ use plangate_plan::document::PlanDocument;
 use plangate_plan::provider_target::account_of;
 use plangate_plan::state::State;
 use plangate_records::protocol::order::WorkOrder;
-use plangate_secrets::{Configuration, FoundSecrets, RedactionPolicy, RemoteOutputRule, SecretInputs, find_secrets};
+use plangate_secrets::{
+    Configuration, FoundSecrets, RedactionPolicy, RemoteOutputRule, SecretInputs, find_secrets, omitted_in_plan,
+    omitted_in_state,
+};
 
 use crate::error::Result;
 use crate::phase_context::PhaseContext;
+use crate::phases::text_origins::PassedValues;
 use crate::phases::variables;
 
 /// Returns the account that the run displays as that of the workspace. It is the same in both phases.
@@ -50,17 +54,24 @@ pub(super) fn learn_values(context: &mut PhaseContext<'_>, sensitive_values: &[S
 }
 
 /// Redacts the secrets of a `state` in plain text in the log, and what the configuration computes from them.
-pub(super) fn learn_state(context: &mut PhaseContext<'_>, modules: &Configuration, state: &mut State<'_>) {
-    learn_planned_state(context, modules, state, RemoteOutputRule::Ignored);
+pub(super) fn learn_state(
+    context: &mut PhaseContext<'_>,
+    modules: &Configuration,
+    passed: &PassedValues,
+    state: &mut State<'_>,
+) {
+    learn_planned_state(context, modules, passed, state, RemoteOutputRule::Ignored);
 }
 
 /// The same for the state in a plan file, which has what the plan has read from other states.
 pub(super) fn learn_planned_state(
     context: &mut PhaseContext<'_>,
     modules: &Configuration,
+    passed: &PassedValues,
     state: &mut State<'_>,
     remote_outputs: RemoteOutputRule<'_>,
 ) {
+    context.log.learn_omitted(&omitted_in_state(state, &passed.outside(), &passed.origins));
     let inputs =
         SecretInputs { state: Some(state), configuration: Some(modules), remote_outputs, ..SecretInputs::default() };
     let filter = learn(context, &RedactionPolicy::default(), inputs).take_message_filter(modules, None);
@@ -72,6 +83,7 @@ pub(super) fn learn_plan(
     context: &mut PhaseContext<'_>,
     configuration: &CheckedConfiguration,
     modules: &Configuration,
+    passed: &PassedValues,
     json: &[u8],
     policy: &RedactionPolicy,
     remote_outputs: RemoteOutputRule<'_>,
@@ -84,6 +96,10 @@ pub(super) fn learn_plan(
 
     // The control plane refuses a plan that it cannot read, and says why.
     let mut plan = PlanDocument::parse_untrusted(json).ok();
+    if let Some(plan) = &mut plan {
+        plan.text_origins_mut().clone_from(&passed.origins);
+        context.log.learn_omitted(&omitted_in_plan(plan, policy));
+    }
     let inputs = SecretInputs {
         plan: plan.as_mut(),
         configuration: Some(modules),

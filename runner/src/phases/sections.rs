@@ -5,13 +5,13 @@ use plangate_bundle::{Dialect, FlowGraph};
 use plangate_plan::document::{
     FLOWS_SECTION, FORMER_SECTION, NEW_ATTRIBUTES_SECTION, NewAttributes, ORIGIN_SECTION, PERMISSIONS_SECTION,
     PREDICTIONS_SECTION, PROGRAMS_SECTION, PROOFS_SECTION, PROVIDERS_SECTION, PlanDocument, PlanOrigin,
-    is_aws_provider,
+    TEXT_ORIGINS_SECTION, is_aws_provider,
 };
 use plangate_plan::setup::{PlanSetup, SETUP_SECTION};
 use plangate_policy_checks::predictions::is_judged;
 use plangate_predictions::{Sources, omit_constants, predict};
 use plangate_records::failure::FailureReason;
-use plangate_secrets::{DeclaredSecrets, RedactionPolicy, SecretInputs, find_secrets};
+use plangate_secrets::{DeclaredSecrets, RedactionPolicy, SecretInputs, find_secrets, outside_words};
 use serde::Serialize;
 
 use crate::error::{Result, RunnerError};
@@ -96,6 +96,10 @@ pub(crate) fn add(
 
     // The control plane reports a document that cannot be read.
     let Ok(mut plan) = PlanDocument::parse_untrusted(&json) else { return Ok(json) };
+    *plan.text_origins_mut() = prepared.passed.origins.clone();
+    // The files of other workspaces can have secrets, which this document must not get.
+    let used = outside_words(&plan);
+    plan.text_origins_mut().committed.retain(|word| used.contains(word));
     // The apply must arrive at the same marks, so the secrets of one phase are no input.
     let inputs = SecretInputs {
         plan: Some(&mut plan),
@@ -110,6 +114,7 @@ pub(crate) fn add(
     let mut proofs = configuration.proofs(&plan, &prepared.modules.secret_variables);
     omit_constants(&mut proofs, &plan, &declared);
     let mut of_plan = section(PROOFS_SECTION, &proofs)?;
+    of_plan.extend(section(TEXT_ORIGINS_SECTION, plan.text_origins())?);
     if order.phase == Phase::Plan {
         plan.set_proofs(proofs);
         let (modules, files) = (configuration.definitions(), &prepared.modules);

@@ -54,3 +54,37 @@ def test_a_bundle_is_purged_by_the_administrator_alone_and_the_record_says_so(wo
     assert auditor.verify()["findings"] == []
     # The same folder can be proposed again, which uploads it again.
     shop.waiting().reject()
+
+
+def test_what_the_runs_of_a_bundle_have_shown_is_purged_and_the_evidence_says_so(world, workspace, tmp_path):
+    shop, alice = workspace(), world.person("alice")
+    shop.configure('resource "terraform_data" "note" { input = "lemon-walrus" }\n', "note.tf")
+    rejected = shop.waiting()
+    rejected.reject()
+    rejected.ended_well("rejected")
+    applied = shop.applied()
+    applied.settled()
+    shop.edit("lemon-walrus", "plain", "note.tf")
+    other = shop.propose("--plan-only").wait("planned")
+    other.settled()
+
+    def stored(run):
+        return versions(world, f"projections/{shop.id}/{run.id}") + versions(world, f"logs/{shop.id}/{run.id}")
+
+    # The bundle can be gone already.
+    purge(world.admin, applied)
+    assert stored(rejected) and "lemon-walrus" in alice.cli("show", applied.id).out
+    world.admin.cli("purge-bundle", applied.id, "--shown", "--reason", REASON)
+
+    assert stored(other) and alice.cli("log", other.id, "plan").out
+    for run in (rejected, applied):
+        assert not stored(run) and "lemon-walrus" not in alice.cli("show", run.id).out
+        assert {alice.refused("GET", f"/v1/runs/{run.id}/{part}") for part in ("projection", "log/plan", "log/apply")} == {(404, "not-found")}
+        assert run.events()[-1]["what"]["shown"] and run.digest
+
+    auditor = Auditor(world)
+    auditor.archived()
+    auditor.cli("evidence", tmp_path / "evidence", applied.id)
+    assert auditor.cli("verify", tmp_path / "evidence", offline=True).json["findings"] == []
+    page = (tmp_path / f"evidence/runs/{applied.id}.html").read_text()
+    assert REASON in page and "administrator" in page and applied.digest in page and "lemon-walrus" not in page

@@ -61,7 +61,6 @@ NOT_SEEN = {
     ("test-reviewer", "AskTheNamedModels", "bedrock:InvokeModel"): "of each model that is named; one is asked here",
     ("test-reviewer", "AppendAuditOfRefusedCallers", "dynamodb:PutItem"): "at most 50 refusals an hour are recorded, and tests before this one may have had them",
     ("notify", "AppendAuditOfRuns", "dynamodb:PutItem"): "where people could not be told: test_slack.py",
-    ("purge", "ListRuns", "dynamodb:Query"): "of the workspaces with bundles that are a week old: bundles.rs",
     ("configure", "WriteDocumentsAndCancelRunsOfDeletedWorkspaces", "dynamodb:DeleteItem"): "of what a changed document gives up: held_changes.rs",
     ("configure", "CheckRunsLocksAndDocuments", "dynamodb:ConditionCheckItem"): "of what a workspace or a policy names: documents.rs",
     ("configure", "ListRunsAndDocuments", "dynamodb:Query"): "of the administrators, where one person may be alone: held_changes.rs",
@@ -183,7 +182,7 @@ def lives(world, workspace, models, slack):
     next_.ended_well("rejected")
     # Its configuration is purged, by the administrator alone.
     bob.cli("purge-bundle", next_.id, "--reason", "a password", expect=3)
-    world.admin.cli("purge-bundle", next_.id, "--reason", "a password")
+    world.admin.cli("purge-bundle", next_.id, "--shown", "--reason", "a password")
     # Judged again by another policy.
     world.admin.ask("POST", f"/v1/runs/{next_.id}/trial", {"policy": {"schema": "plangate.policy.v1"}})
     # Asked of a reviewer, and applied without a person.

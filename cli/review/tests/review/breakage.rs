@@ -3,7 +3,7 @@
 use serde_json::{Value, json};
 
 use crate::project::{FORMATS, Project, SECRET, create, plan, row};
-use crate::redaction::plan_with;
+use crate::redaction::plan_of;
 
 const GATE: &str = "- --fail-on high";
 
@@ -23,11 +23,12 @@ fn a_setting_that_cannot_work_stops_the_gate_until_it_is_accepted() {
     assert_eq!(project.review(&format!("{GATE} --accept {}", finding["id"].as_str().unwrap())).code, 0);
 }
 
-/// Without the files, any value may come from the template with the secret.
+/// Without the files, a value with four characters of the secret may come from its template.
 #[test]
 fn a_value_that_only_a_guess_redacts_keeps_its_severity_and_shows_no_limit() {
     for (memory, code) in [("8000", 3), ("8192", 0)] {
-        let mut plan = plan_with(SECRET);
+        let secret = format!("{SECRET}x4096x{memory}x");
+        let mut plan = plan_of(&secret, &secret);
         plan["resource_changes"] = json!([task(memory)]);
 
         let project = Project::with_plan(&plan);

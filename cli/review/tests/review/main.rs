@@ -14,6 +14,7 @@ mod exit_codes;
 mod false_highs;
 mod formats;
 mod frozen_values;
+mod harmless_forms;
 mod hidden_values;
 mod inputs;
 mod markdown_layouts;

@@ -6,9 +6,13 @@ use serde_json::{Value, json};
 
 use crate::project::{FORMATS, Project, SECRET, create, plan, row};
 
+const DIGEST: &str = "8f14e45fceea167a5a36dedd4bea2543c9f0f895";
+/// It has four letters of `SECRET`, so a guess cannot tell it from a part of that.
+const LOCAL: &str = "kettle-room";
+
 const FILES: &str = r#"
 data template_file start {}
-locals { stage = "from-a-local" }
+locals { stage = "kettle-room" }
 resource aws_vpc a {
   digest = sha1(data.template_file.start.rendered)
   stage  = local.stage
@@ -17,11 +21,14 @@ resource aws_vpc a {
 "#;
 
 pub(crate) fn plan_with(rendered: &str) -> Value {
-    let mut plan =
-        plan([create("aws_vpc.a", &json!({ "digest": "a-digest", "stage": "from-a-local", "fixed": "a-constant" }))]);
+    plan_of(SECRET, rendered)
+}
+
+pub(crate) fn plan_of(secret: &str, rendered: &str) -> Value {
+    let mut plan = plan([create("aws_vpc.a", &json!({ "digest": DIGEST, "stage": LOCAL, "fixed": "a-constant" }))]);
     plan["prior_state"] = json!({ "values": { "root_module": { "resources": [{
         "address": "data.template_file.start", "type": "template_file",
-        "values": { "template": SECRET, "rendered": rendered }, "sensitive_values": { "template": true },
+        "values": { "template": secret, "rendered": rendered }, "sensitive_values": { "template": true },
     }] } } });
     plan["configuration"] = json!({ "root_module": { "resources": [
         { "address": "data.template_file.start", "mode": "data", "type": "template_file" },
@@ -36,7 +43,7 @@ pub(crate) fn plan_with(rendered: &str) -> Value {
 
 fn shown(project: &Project, arguments: &str) -> Vec<&'static str> {
     let text = FORMATS.map(|format| project.review(&format!("{arguments} {format}")).out).concat();
-    ["a-digest", "from-a-local", "a-constant", "shows more"].into_iter().filter(|part| text.contains(part)).collect()
+    [DIGEST, LOCAL, "a-constant", "shows more"].into_iter().filter(|part| text.contains(part)).collect()
 }
 
 #[test]
@@ -52,7 +59,7 @@ fn the_prior_state_taints_whether_or_not_a_row_repeats_it() {
 
         let project = Project::with_plan(&plan);
         project.write("main.tf", FILES);
-        assert_eq!(shown(&project, "- --configuration ."), ["from-a-local", "a-constant"], "{in_row}");
+        assert_eq!(shown(&project, "- --configuration ."), [LOCAL, "a-constant"], "{in_row}");
     }
 }
 
@@ -65,7 +72,7 @@ fn only_the_matching_configuration_shows_what_cannot_be_followed() {
     project.write("broken/main.tf", FILES);
     project.write("broken/override.tf", "locals {");
 
-    assert_eq!(shown(&project, "plan.json --configuration own"), ["from-a-local", "a-constant"]);
+    assert_eq!(shown(&project, "plan.json --configuration own"), [LOCAL, "a-constant"]);
     for flags in ["", "--configuration older", "--configuration other", "--configuration broken"] {
         assert_eq!(shown(&project, &format!("plan.json {flags}")), ["a-constant", "shows more"], "{flags}");
     }
@@ -76,23 +83,23 @@ fn files_beside_the_plan_are_trusted_unless_they_are_newer() {
     let project = Project::new();
     let file = project.write("main.tf", FILES);
     project.write("plan.json", plan_with(&format!("join {SECRET}")).to_string());
-    assert_eq!(shown(&project, "plan.json"), ["from-a-local", "a-constant"]);
+    assert_eq!(shown(&project, "plan.json"), [LOCAL, "a-constant"]);
 
     std::fs::File::open(file).unwrap().set_modified(SystemTime::now() + Duration::from_secs(60)).unwrap();
     assert_eq!(shown(&project, "plan.json"), ["a-constant", "shows more"]);
-    assert_eq!(shown(&project, "plan.json --configuration ."), ["from-a-local", "a-constant"]);
+    assert_eq!(shown(&project, "plan.json --configuration ."), [LOCAL, "a-constant"]);
 }
 
 #[test]
 fn without_an_unmarked_copy_nothing_more_is_redacted() {
-    assert_eq!(shown(&Project::with_plan(&plan_with("")), "plan.json"), ["a-digest", "from-a-local", "a-constant"]);
+    assert_eq!(shown(&Project::with_plan(&plan_with("")), "plan.json"), [DIGEST, LOCAL, "a-constant"]);
 }
 
 #[test]
 fn without_recorded_references_nothing_can_be_followed() {
     let mut plan = plan_with(SECRET);
     plan["configuration"].take();
-    assert_eq!(shown(&Project::with_plan(&plan), "plan.json"), ["shows more"]);
+    assert_eq!(shown(&Project::with_plan(&plan), "plan.json"), ["a-constant", "shows more"]);
 }
 
 #[test]
@@ -118,11 +125,10 @@ fn the_configuration_adds_the_blocks_that_plan_json_omits() {
 #[test]
 fn a_default_tag_that_is_computed_from_a_secret_is_redacted() {
     let mut plan = plan_with(SECRET);
-    plan["resource_changes"][0]["change"]["after"] =
-        json!({ "tags_all": { "Build": "a-digest", "Team": "a-constant" } });
+    plan["resource_changes"][0]["change"]["after"] = json!({ "tags_all": { "Build": DIGEST, "Team": "a-constant" } });
     plan["configuration"]["provider_config"] = json!({ "aws": { "name": "aws", "expressions": { "default_tags": [{ "tags": { "references": ["local.tags"] } }] } } });
     let project = Project::with_plan(&plan);
-    assert_eq!(shown(&project, "plan.json"), ["shows more"]);
+    assert_eq!(shown(&project, "plan.json"), ["a-constant", "shows more"]);
 
     let provider = "variable token { sensitive = true }\nprovider aws {\n default_tags { tags = local.tags }\n}";
     for (source, is_shown) in
@@ -131,7 +137,7 @@ fn a_default_tag_that_is_computed_from_a_secret_is_redacted() {
         project
             .write("main.tf", format!("{FILES}{provider}\nlocals {{ tags = {{ Build = sha1({source}), Team = 1 }} }}"));
         let shown = shown(&project, "plan.json --configuration .");
-        assert_eq!((shown.contains(&"a-digest"), shown.contains(&"a-constant")), (is_shown, true), "{source}");
+        assert_eq!((shown.contains(&DIGEST), shown.contains(&"a-constant")), (is_shown, true), "{source}");
     }
 }
 
@@ -180,11 +186,12 @@ fn review_critical(project: &Project) -> (i32, String) {
 #[test]
 fn a_value_that_only_a_guess_redacts_decides_the_severity_and_is_not_shown() {
     for (source, code) in [("0.0.0.0/0", 3), ("10.77.0.0/16", 0)] {
-        let plan = opening_a_database(plan_with(SECRET), r#"aws_security_group.db["a-guessed-key"]"#, source);
+        let secret = format!("{SECRET}:5432@{source}");
+        let plan = opening_a_database(plan_of(&secret, &secret), r#"aws_security_group.db["kettle-key"]"#, source);
         let (exit, text) = review_critical(&Project::with_plan(&plan));
 
         assert_eq!(exit, code, "{text}");
-        assert!(["5432", source, "a-guessed-key"].iter().all(|value| !text.contains(value)), "{text}");
+        assert!(["5432", source, "kettle-key"].iter().all(|value| !text.contains(value)), "{text}");
     }
 }
 
@@ -225,13 +232,13 @@ fn a_guess_hides_no_overwrite_between_plans() {
     let project = Project::new();
     for name in ["one.json", "other.json"] {
         let mut plan = plan_with(SECRET);
-        plan["resource_changes"] = json!([create("aws_s3_bucket.a", &json!({ "bucket": "from-a-local" }))]);
+        plan["resource_changes"] = json!([create("aws_s3_bucket.a", &json!({ "bucket": LOCAL }))]);
         project.write(name, plan.to_string());
     }
 
     let review = project.json("one.json other.json");
     assert_eq!(review["plans"][0]["records"][0]["reason"], "same-object");
-    assert!(!review.to_string().contains("from-a-local"));
+    assert!(!review.to_string().contains(LOCAL));
 }
 
 #[test]

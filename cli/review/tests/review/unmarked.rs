@@ -21,7 +21,6 @@ fn a_telling_label_makes_the_results_of_a_block_secrets() {
         ("random_string.admin_password", json!({ "id": "q7Lm2xWp", "result": "q7Lm2xWp" }), false),
         (r#"module.a.random_id.apiKeys["b"]"#, json!({ "id": "other-spelling", "hex": "q7Lm2xWp" }), false),
         ("data.external.db_password", json!({ "id": "-", "result": { "value": "q7Lm2xWp" } }), false),
-        ("data.external.commit", json!({ "id": "-", "result": { "value": "q7Lm2xWp" } }), true),
         ("random_id.secret_suffix", json!({ "hex": "q7Lm2xWp" }), true),
         ("module.db_password.random_id.name", json!({ "hex": "q7Lm2xWp" }), true),
     ] {

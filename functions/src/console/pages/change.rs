@@ -20,10 +20,12 @@ pub(super) struct RedactedPlan {
 }
 
 impl RedactedPlan {
-    /// `None` if the run has none, or if it is too large for a page.
+    /// `None` if the run has none, if it was purged, or if it is too large for a page.
     pub(super) async fn read(visit: &Visit<'_>, view: &RunView) -> Result<Option<Self>, Error> {
         let stored = view.run.projection.as_ref().map(|projection| &projection.object);
-        let Some(stored) = stored.filter(|stored| stored.bytes <= PROJECTION_LIMIT) else { return Ok(None) };
+        let Some(stored) = stored.filter(|stored| stored.bytes <= PROJECTION_LIMIT && !view.is_shown_purged()) else {
+            return Ok(None);
+        };
         let bytes = projections::read(visit.api.objects, stored, PROJECTION_LIMIT).await?;
         Ok(Some(Self { bytes, digest: stored.digest }))
     }

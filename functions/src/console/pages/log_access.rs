@@ -5,6 +5,7 @@
 
 use plangate_base::types::Phase;
 use plangate_control::Error;
+use plangate_control::actions::purge::find_shown_purge;
 use plangate_control::documents::pinned_policy;
 use plangate_records::protocol::keys::inventory_key;
 use plangate_records::run::Run;
@@ -23,6 +24,7 @@ pub(super) enum LogAccess {
     Unmasked,
     /// They are masked once the apply has ended.
     NotMaskedYet,
+    Purged,
 }
 
 impl LogAccess {
@@ -33,6 +35,9 @@ impl LogAccess {
             enabled if enabled.errors => Self::FirstError,
             _ => return Ok(Self::Disabled),
         };
+        if find_shown_purge(visit.api.store, run).await?.is_some() {
+            return Ok(Self::Purged);
+        }
         // Without a pinned policy, no task has started.
         let Some(pinned) = &run.pinned else { return Ok(enabled) };
         match pinned_policy(visit.api.store, &pinned.policy).await {
@@ -60,6 +65,7 @@ impl LogAccess {
             Self::NotPermitted => {
                 return Some("To read logs and errors, you need the `read-logs` permission.".to_owned());
             }
+            Self::Purged => return Some("An administrator has purged the logs of this run.".to_owned()),
             Self::FirstError => "This console shows only the first error, because `ConsoleLogs` is off",
             Self::Disabled => "This console shows no logs or errors, because `ConsoleLogs` is off",
             Self::Unmasked => "This log is not shown, because it may contain values that the policy's `withhold` hides",

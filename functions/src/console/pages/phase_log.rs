@@ -53,7 +53,7 @@ impl PhaseLog {
         };
         let is_useful = match log.access {
             LogAccess::Whole | LogAccess::FirstError => true,
-            LogAccess::NotPermitted => false,
+            LogAccess::NotPermitted | LogAccess::Purged => false,
             LogAccess::Disabled | LogAccess::Unmasked | LogAccess::NotMaskedYet => phase == Phase::Apply,
         };
         if is_useful && !log.read_archive(visit, run).await? {

@@ -44,6 +44,7 @@ struct RunPage<'a> {
     workspace: Link,
     findings: Findings<'a>,
     diff: Option<Diff<'a>>,
+    is_purged: bool,
     /// The redacted plan that the diff comes from.
     digest: Option<Digest>,
     offer: Offer,
@@ -128,6 +129,7 @@ pub(in crate::console) async fn page(visit: &Visit<'_>, id: &str) -> Result<Answ
         expires: run.plan.as_ref().map(|plan| Time::from_now(plan.expires_at, visit.api.now)),
         workspace: Link::workspace(run.workspace.as_str(), name),
         findings: Findings::new(&summary.facts).linked(&links),
+        is_purged: view.is_shown_purged(),
         diff: summary.overview.as_ref().map(|overview| Diff::new(overview).linked(&links)),
         digest,
         offer: Offer::of(visit, &view, &summary, digest).await?,

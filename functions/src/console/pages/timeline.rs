@@ -88,6 +88,9 @@ fn words<'e>(event: &'e AuditEvent, run: &Run, is_merged: bool) -> Option<(Strin
         EventKind::ApplyOrdered { .. } => plain("Apply started"),
         EventKind::CancelRequested { note } => (format!("Asked to stop by {by}"), note.as_ref()),
         EventKind::RunAnnotated { note, .. } => (format!("Note by {by}"), Some(note)),
+        EventKind::BundlePurged { reason, shown: true, .. } => {
+            (format!("Configuration, plan and logs purged by {by}"), Some(reason))
+        }
         EventKind::BundlePurged { reason, .. } => (format!("Configuration purged by {by}"), Some(reason)),
         EventKind::RunEnded { note, .. } if run.outdated().is_some() => ("Outdated".to_owned(), note.as_ref()),
         EventKind::RunEnded { status, note, .. } => (capital(status.in_words()), note.as_ref()),

@@ -3,7 +3,6 @@
 use plangate_api::ErrorCode;
 use plangate_base::untrusted::UntrustedError;
 use plangate_records::run::lifecycle::{Status, TransitionError};
-use plangate_records::settings::{WORDS_LIMIT, plain};
 use serde::{Deserialize, Serialize};
 
 use crate::ports::objects::ObjectError;
@@ -27,15 +26,6 @@ impl Refusal {
     /// A refusal without details.
     pub fn new(reason: ErrorCode, message: impl Into<String>) -> Self {
         Self { reason, message: message.into(), details: serde_json::Value::Null }
-    }
-
-    /// Checks a text that a person gives as `field`.
-    pub(crate) fn validate_reason(field: &str, text: &str) -> Result<(), Self> {
-        if !text.trim().is_empty() && plain(text, WORDS_LIMIT) {
-            return Ok(());
-        }
-        let message = format!("`{field}` must have 1 to {WORDS_LIMIT} characters, without control characters");
-        Err(Self::new(ErrorCode::InvalidRequest, message))
     }
 
     /// The same refusal with details.

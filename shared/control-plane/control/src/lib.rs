@@ -36,6 +36,7 @@ pub mod sign_in_codes;
 pub mod slack_links;
 pub mod waiting;
 pub mod workspaces;
+pub mod written_text;
 
 // The table and the other interfaces to AWS.
 #[cfg(any(test, feature = "memory"))]

@@ -11,6 +11,7 @@ use plangate_control::ports::store::Store;
 use plangate_control::pull_requests::events::{Press, presses};
 use plangate_control::pull_requests::records::PullRequestRecord;
 use plangate_control::pull_requests::retries::{self, RetryRequest};
+use plangate_control::written_text::redact_credentials;
 use plangate_git_hosts::{Account, CallError, Comment, GitHost};
 use plangate_records::pull_request::PullRequestId;
 use plangate_records::pull_request::accepted::Source;
@@ -63,7 +64,7 @@ impl Inbox {
 /// The command in a comment, if it has one.
 pub(crate) fn from_comment(comment: Comment) -> Option<CommandMessage> {
     let source = Source::Comment { id: comment.id };
-    let line = command_line(&comment.text)?;
+    let line = redact_credentials(&command_line(&comment.text)?);
     let (author, at, is_edited) = (comment.author, comment.at, comment.is_edited);
     Some(CommandMessage { source, author, line, at, is_edited, commit: None })
 }

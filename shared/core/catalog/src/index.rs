@@ -12,6 +12,7 @@ use serde::de::DeserializeOwned;
 use crate::cost::{Costs, PriceKey};
 use crate::entry::{ResourceType, SharedRules};
 use crate::plan_needs::PlanNeeds;
+use crate::texts::Texts;
 
 /// A start and an end in [`TEXT`], or for the name of a type in `ALL_NAMES`. Thousands of `&str` would be relocated at each start of a program.
 type Span = (usize, usize);
@@ -52,6 +53,12 @@ pub fn common() -> Option<&'static SharedRules> {
 /// What plans need.
 pub fn plan_needs() -> &'static PlanNeeds {
     static PARSED: LazyLock<PlanNeeds> = LazyLock::new(|| parse_file(PLAN_NEEDS));
+    &PARSED
+}
+
+/// Where teams leave secrets without a mark.
+pub fn texts() -> &'static Texts {
+    static PARSED: LazyLock<Texts> = LazyLock::new(|| parse_file(TEXTS));
     &PARSED
 }
 

@@ -23,9 +23,10 @@ pub mod plan_needs;
 mod secret_arguments;
 pub mod summary;
 pub mod terms;
+pub mod texts;
 
 pub use entry::{ResourceType, SharedRules};
-pub use index::{canonical, common, costs, digest, find, plan_needs, price_keys, provider_of, types};
+pub use index::{canonical, common, costs, digest, find, plan_needs, price_keys, provider_of, texts, types};
 pub use noun::noun;
 pub use secret_arguments::secret_arguments;
 

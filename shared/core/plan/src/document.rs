@@ -22,6 +22,7 @@ mod providers;
 mod references;
 mod rows;
 mod sources;
+mod text_origins;
 
 use std::collections::{BTreeSet, HashSet};
 use std::fmt;
@@ -56,6 +57,7 @@ pub use providers::{CREDENTIAL_ARGUMENTS, OWN_CREDENTIALS, PROVIDERS_SECTION, RO
 pub use references::{PROOFS_SECTION, Proofs, Reference, Referred, SoleReferences};
 pub use rows::{OutputRow, PlannedChanges, Row, RowChange};
 pub use sources::{Sources, StoredObject};
+pub use text_origins::{TEXT_ORIGINS_SECTION, TextOrigins};
 
 /// Why a plan document has no projection or no outcome. It contains the position and no part of the text, because the
 /// text may be a secret.
@@ -141,6 +143,7 @@ pub struct PlanDocument<'a> {
     /// Absent unless the files of the configuration were read.
     proofs: Option<Proofs>,
     predictions: Predictions,
+    text_origins: TextOrigins,
     /// Absent unless a runner of release 0.4 or later made the plan.
     new_attributes: Option<NewAttributes>,
     /// Absent unless a command has read the files of the configuration. A runner records them in its setup.
@@ -171,6 +174,7 @@ impl<'a> PlanDocument<'a> {
         let mut former_secrets = None;
         let mut proofs = None;
         let mut predictions = Predictions::default();
+        let mut text_origins = TextOrigins::default();
         let mut new_attributes = None;
         let mut sources = Sources::default();
         let mut facts = GuardFacts::default();
@@ -214,6 +218,10 @@ impl<'a> PlanDocument<'a> {
                     predictions = serde_json::from_str(r.source_of(Reader::skip)?).unwrap_or_default();
                     Ok(())
                 }
+                TEXT_ORIGINS_SECTION => {
+                    text_origins = r.typed("a list of public texts in an unknown format")?;
+                    Ok(())
+                }
                 NEW_ATTRIBUTES_SECTION => {
                     new_attributes = Some(r.typed("a list of new attributes in an unknown format")?);
                     Ok(())
@@ -250,6 +258,7 @@ impl<'a> PlanDocument<'a> {
             former_secrets,
             proofs,
             predictions,
+            text_origins,
             new_attributes,
             dynamic_blocks: None,
             facts,
@@ -276,6 +285,16 @@ impl<'a> PlanDocument<'a> {
     /// What was hidden at the last apply, if the runner recorded that.
     pub const fn former_secrets(&self) -> Option<&FormerSecrets> {
         self.former_secrets.as_ref()
+    }
+
+    /// What is known about the origin of its texts.
+    pub const fn text_origins(&self) -> &TextOrigins {
+        &self.text_origins
+    }
+
+    /// Like [`Self::text_origins`], for whoever has read the repository.
+    pub const fn text_origins_mut(&mut self) -> &mut TextOrigins {
+        &mut self.text_origins
     }
 
     /// Whether the document is as the engine has printed it, without the sections of a runner.

@@ -1,7 +1,8 @@
 //! Custom rules of a workspace: written in Rego, part of the policy, and evaluated by an engine outside this crate.
 //!
-//! Their input is the projection in the shape of a plan document, so they see no hidden value. They can only add reasons
-//! against eligibility. If they return no result, that is a reason too (`R32`).
+//! Their input is the projection in the shape of a plan document, so they see no secret. They do see the texts that are only
+//! not known to be harmless, so what they say is redacted. They can only add reasons against eligibility.
+//! If they return no result, that is a reason too (`R32`).
 
 use std::collections::BTreeSet;
 
@@ -59,7 +60,7 @@ pub(super) fn check(
     projection: &RedactedPlan,
     findings: &mut Vec<Finding>,
 ) -> RuleWarnings {
-    let view = RedactedPlanView::parse(projection.bytes()).ok();
+    let view = RedactedPlanView::parse(projection.for_checks().bytes()).ok();
     let input = view.as_ref().and_then(|view| rule_input(view, document, projection.addresses()));
     let (Some(view), Some(input)) = (view, input) else {
         findings.push(Finding::plan(FindingCode::CustomRuleError));
@@ -83,14 +84,25 @@ pub(super) fn check(
         ..Finding::plan(FindingCode::CustomRuleError)
     }));
     let known: BTreeSet<&str> = view.resources.iter().map(|resource| resource.address.as_ref()).collect();
+    // An id can be computed too. One that the rules have as a literal must stay, because `approvals` can name it.
+    let redact_id = |id: String| {
+        let is_literal = || rules.modules.values().any(|source| source.contains(&id));
+        if projection.redact_message(&id) == id || is_literal() { id } else { UNNAMED_RULE.to_owned() }
+    };
     findings.extend(denials.into_iter().map(|denial| Finding {
         address: denial.address.filter(|address| known.contains(address.as_str())),
-        detail: Some(Detail::Rule(if is_valid_id(&denial.rule) { denial.rule } else { UNNAMED_RULE.to_owned() })),
+        detail: Some(Detail::Rule(if is_valid_id(&denial.rule) {
+            redact_id(denial.rule)
+        } else {
+            UNNAMED_RULE.to_owned()
+        })),
         ..Finding::plan(FindingCode::CustomRuleDenied)
     }));
 
-    let warnings = warnings
-        .into_iter()
-        .map(|one| RuleWarning { address: one.address.filter(|address| known.contains(address.as_str())), ..one });
+    let warnings = warnings.into_iter().map(|one| RuleWarning {
+        rule: redact_id(one.rule),
+        address: one.address.filter(|address| known.contains(address.as_str())),
+        message: one.message.map(|message| projection.redact_message(&message)),
+    });
     RuleWarnings::new(warnings.collect())
 }

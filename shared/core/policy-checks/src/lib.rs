@@ -213,6 +213,8 @@ impl PolicyChecks {
         policy: &Policy,
         context: &GuardContext,
     ) -> Outcome {
+        let shown = projection;
+        let projection = shown.map(RedactedPlan::for_checks);
         let mut findings = context.provider_findings.clone();
         findings.extend(context.history_findings.iter().cloned());
         if context.manages_gate {
@@ -278,7 +280,7 @@ impl PolicyChecks {
             // A projection over budget is not given to the custom rules either.
             findings.push(Finding::plan(FindingCode::ProjectionOverBudget));
         } else if let (Checks::All(engine), Some(rules), Ok(document), Some(projection)) =
-            (checks, &policy.own_rules, document, projection)
+            (checks, &policy.own_rules, document, shown)
         {
             rule_warnings = custom_rules::check(engine, rules, document, projection, &mut findings);
         }

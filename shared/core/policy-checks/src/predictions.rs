@@ -64,6 +64,8 @@ pub enum Reassessment {
         severity: Option<Severity>,
         /// Whether a part is still unknown, too large to compare, or a policy that they cannot read.
         is_unreviewable: bool,
+        /// Whether it decides no finding, like the tags of a new role.
+        is_minor: bool,
     },
 }
 
@@ -104,12 +106,13 @@ impl PredictedPlan {
         let view = (!wanted.is_empty())
             .then(|| plan.projection.partial_view(|one| wanted.contains(&*one.address).then_some(one)));
         let (Some(Ok(view)), Ok(redactions)) = (view, plan.policy.withhold()) else { return completion };
-        let useful = completion.select(plan, &OpenValues::new(&view, &records, plan.gaps));
-        let (mut hidden, omitted) = completion.add_expected(plan, &view, &redactions, &useful, &records);
+        let useful = completion.select(plan, &OpenValues::new(&view.with_placeholders(), &records, plan.gaps));
+        let (mut hidden, mut omitted) = completion.add_expected(plan, &view, &redactions, &useful, &records);
 
         let records = completion.records(&records);
         let expected = completion.expected.clone();
         hidden.extend(hidden_places(&view.with_expected(&expected), &records));
+        omitted.extend(omitted_places(&view, &records));
         if !hidden.is_empty() || !omitted.is_empty() {
             completion.hidden = hidden.iter().map(|place| (place.clone(), false)).collect();
             completion.add_grades(plan, &useful, &(&hidden | &omitted), &records);
@@ -276,7 +279,7 @@ impl PredictedPlan {
         document.remove_marks();
 
         // This one has every secret. Only codes, names of attributes and severities may come out of it.
-        let unredacted = RedactedPlan::new(&SecretSearch::default(), &document, &RedactionPolicy::default());
+        let unredacted = RedactedPlan::unredacted(&document);
         let displayed = |address: &str| plan.projection.addresses().displayed(address).to_owned();
         let addresses = BTreeSet::from_iter(places.iter().map(|(address, _)| address));
         let findings = evaluate(plan, &document, &unredacted, Policy { withhold: Vec::new(), ..plan.policy.clone() });
@@ -295,7 +298,8 @@ impl PredictedPlan {
                 one.description.as_ref().is_none_or(|description| description.has_unseen_part)
                     && has_unreviewable_part(resource, attribute.as_deref(), plan.gaps)
             });
-            let is_specific = one.description.as_ref().is_some_and(|description| !description.is_vague);
+            let is_minor = one.description.as_ref().is_some_and(|own| own.is_minor && !own.is_certain);
+            let is_specific = !is_minor && one.description.as_ref().is_some_and(|description| !description.is_vague);
             let shown = FindingRecord { address: Some(displayed(address)), ..record.clone() };
             let shown = if attribute.as_deref().is_none_or(is_name) {
                 shown
@@ -308,8 +312,8 @@ impl PredictedPlan {
                 .and_then(|(kind, name)| Definition::from_path(kind, name));
             let is_unread_policy = !is_specific && definition.is_some_and(|one| one.kind == DefinitionKind::Policy);
             let is_unreviewable = is_unknown || is_unread_policy || one.is_over_budget;
-            grades
-                .insert(shown, Reassessment::Graded { severity: is_specific.then(|| one.severity()), is_unreviewable });
+            let severity = is_specific.then(|| one.severity());
+            grades.insert(shown, Reassessment::Graded { severity, is_unreviewable, is_minor });
         }
         grades.retain(|record, _| is_at(record, places));
 
@@ -381,6 +385,17 @@ fn is_at(record: &FindingRecord, places: &BTreeSet<Place>) -> bool {
 
 fn place(projection: &RedactedPlan, prediction: &Prediction) -> Place {
     (projection.addresses().displayed(&prediction.address).to_owned(), prediction.attribute.clone())
+}
+
+/// The attributes with omitted texts, of the resources that a record is about.
+fn omitted_places(view: &RedactedPlanView<'_>, records: &[FindingRecord]) -> BTreeSet<Place> {
+    let addresses = BTreeSet::from_iter(records.iter().filter_map(|one| one.address.as_deref()));
+    let resources = view.resources.iter().filter(|resource| addresses.contains(&*resource.address));
+    let places = resources.flat_map(|resource| {
+        let omitted = resource.attributes.iter().filter(|part| part.has_omission() && !part.stays());
+        omitted.map(|part| (resource.address.to_string(), part.name().to_owned()))
+    });
+    places.collect()
 }
 
 /// The redacted attributes that a record is about, or that change access.

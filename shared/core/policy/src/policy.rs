@@ -238,8 +238,8 @@ pub struct Policy {
     /// docs/guides/policies.md.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub withhold: Vec<RedactionRule>,
-    /// Values that are not secrets although a plan marks them as sensitive. The marked attribute stays redacted, but
-    /// other attributes that contain such a value stay readable. Each value can have at most 256 bytes. See
+    /// Values that are not secrets although a plan marks them as sensitive, or they look like keys. A marked attribute
+    /// stays redacted, but other attributes that contain such a value stay readable. Each value can have at most 256 bytes. See
     /// docs/reference/redaction.md#exceptions.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 100), inner(length(min = 1, max = 256)))]

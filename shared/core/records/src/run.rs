@@ -514,6 +514,16 @@ pub struct PurgeRecord {
     pub reason: String,
     /// The time.
     pub at: Timestamp,
+    /// The redacted plans, summaries and logs are deleted too, for the runs of this bundle that had finished by this time.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub shown_until: Option<Timestamp>,
+}
+
+impl PurgeRecord {
+    /// Whether the redacted plan, the summary and the logs of `run`, which has the purged bundle, are deleted.
+    pub fn has_purged_shown(&self, run: &Run) -> bool {
+        run.ended_at.zip(self.shown_until).is_some_and(|(ended, until)| ended <= until)
+    }
 }
 
 impl Run {

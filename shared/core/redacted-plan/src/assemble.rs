@@ -9,12 +9,15 @@ use plangate_plan::document::{Additions, Import, Invocation, PlanDocument, Row, 
 use plangate_plan::drift::{self, Drifted};
 use plangate_plan::value::Value;
 use plangate_secrets::change::DiffNode;
-use plangate_secrets::free_text::TextOmitter;
-use plangate_secrets::{DisplayedAddresses, RedactionPolicy, SecretSearch, manifest_secret_paths, redact_variables};
+use plangate_secrets::{
+    DisplayedAddresses, Omissions, Omitter, RedactionPolicy, SecretSearch, manifest_secret_paths, redact_variables,
+};
 
 use crate::attributes::ChangeProjector;
-use crate::changes::{ActionInvocation, DeferredChange, Details, PlanWide, ResourceChange, Shown, VariableValue};
-use crate::drift::omit_free_text;
+use crate::changes::{
+    ActionInvocation, Attribute, DeferredChange, Details, PlanWide, ResourceChange, Shown, VariableValue,
+};
+use crate::omitted::omit_in_attributes;
 
 /// The attributes that identify an object. An object that is only moved or imported is shown with these.
 const IDENTIFYING_ATTRIBUTES: [&str; 3] = ["arn", "id", "name"];
@@ -25,6 +28,7 @@ pub(super) struct Assembler<'s> {
     pub(super) search: &'s SecretSearch,
     pub(super) policy: &'s RedactionPolicy,
     pub(super) addresses: &'s DisplayedAddresses,
+    pub(super) omissions: &'s Omissions<'s>,
 }
 
 /// The additions of plan JSON with their parsed values, which the parts of a projection borrow.
@@ -84,14 +88,18 @@ impl<'s> Assembler<'s> {
         projector: &ChangeProjector<'_>,
     ) -> Details<'s, &'s Value<'d>> {
         let import = details.import.as_ref().map(|Import { id, identity }| match id.as_ref().or(identity.as_ref()) {
-            Some(value) if projector.redactor.is_import_redacted(&DiffNode::from_change(change), value) => {
+            Some(value)
+                if projector.redactor.is_import_redacted(&DiffNode::from_change(change), value)
+                    || self.omissions.outside().is_in_value(value) =>
+            {
                 Shown::Sensitive
             }
             Some(value) => Shown::Known(value),
             None => Shown::Unknown,
         });
 
-        let causes = details.replaced_by.iter().filter(|path| !self.search.is_in(path));
+        let causes =
+            details.replaced_by.iter().filter(|path| !self.search.is_in(path) && !self.omissions.outside().is_in(path));
         Details {
             deposed: details.deposed.as_deref().map(Cow::Borrowed),
             import,
@@ -107,7 +115,7 @@ impl<'s> Assembler<'s> {
         self,
         plan: &'s PlanDocument<'d>,
         parsed: &'s ParsedAdditions<'s, 'd>,
-    ) -> PlanWide<'s, &'s Value<'d>> {
+    ) -> PlanWide<'s, Value<'d>> {
         let additions = plan.additions();
         let drift = self.drift(plan, parsed);
 
@@ -119,7 +127,10 @@ impl<'s> Assembler<'s> {
 
         let invocations = parsed.invocations.iter().map(|(invocation, change)| ActionInvocation {
             address: self.address(invocation.address.as_deref().unwrap_or_default()),
-            config: ChangeProjector::new(self.search, &[]).attributes(change),
+            config: omitted(
+                &ChangeProjector::new(self.search, &[]).attributes(change),
+                &mut Omitter::new(self.omissions, ""),
+            ),
             event: invocation.event.as_deref().map(Cow::Borrowed),
             resource: invocation.resource.as_deref().map(|address| self.address(address)),
         });
@@ -136,7 +147,10 @@ impl<'s> Assembler<'s> {
                 .map(|(variable, value)| VariableValue {
                     name: variable.name.as_ref().into(),
                     source: variable.source,
-                    value: value.map_or(Shown::Sensitive, Shown::Known),
+                    value: value
+                        .filter(|value| !self.omissions.outside().is_in_value(value))
+                        .cloned()
+                        .map_or(Shown::Sensitive, Shown::Known),
                 })
                 .collect(),
         }
@@ -146,7 +160,7 @@ impl<'s> Assembler<'s> {
         self,
         plan: &'s PlanDocument<'d>,
         parsed: &'s ParsedAdditions<'s, 'd>,
-    ) -> Vec<ResourceChange<'s, &'s Value<'d>>> {
+    ) -> Vec<ResourceChange<'s, Value<'d>>> {
         // The engine prints all drift only if the plan exists to accept it.
         let omits = !plan.options().is_some_and(|options| options.refresh_only);
         let changed = plan.planned().rows.iter().filter(|row| !parsed.drift.is_empty() && !row.actions.is_no_op());
@@ -155,18 +169,22 @@ impl<'s> Assembler<'s> {
         let drift = parsed.drift.iter().map(|(Drifted { row, explained }, change)| {
             let mut drifted = self.resource(row, change);
             drifted.attributes.retain(|one| !one.keeps_value() && !explained.contains(one.name()));
-            if !omits {
-                return drifted;
-            }
 
-            let mut omitter = TextOmitter::default();
-            if let Some(planned) = planned.get(&row.object()).map(|row| row.change()) {
-                omitter.keep_changed(planned.before.as_ref(), planned.after.as_ref());
+            // The placeholders of the planned change come first, so that both have the same numbers.
+            let mut omitter = Omitter::new(self.omissions, &row.kind);
+            if let Some(planned) = planned.get(&row.object()) {
+                let planned_change = planned.change();
+                omit_in_attributes(&self.resource(planned, &planned_change).attributes, &mut omitter);
+                omitter.keep_changed(planned_change.before.as_ref(), planned_change.after.as_ref());
             }
             if let Some(deleted) = change.before.as_ref().filter(|_| row.actions == Actions::Delete) {
                 IDENTIFYING_ATTRIBUTES.iter().for_each(|name| omitter.keep_changed(deleted.field(name), None));
             }
-            ResourceChange { attributes: omit_free_text(drifted.attributes, &mut omitter), ..drifted }
+            if omits {
+                omitter.omit_free_text();
+            }
+            let attributes = omitted(&drifted.attributes, &mut omitter);
+            drifted.with_attributes(attributes)
         });
         drift.collect()
     }
@@ -186,4 +204,8 @@ impl<'s> Assembler<'s> {
     fn address(self, address: &'s str) -> Cow<'s, str> {
         self.addresses.displayed(address).into()
     }
+}
+
+fn omitted<'d>(attributes: &[Attribute<&Value<'d>>], omitter: &mut Omitter<'_>) -> Vec<Attribute<Value<'d>>> {
+    omit_in_attributes(attributes, omitter).unwrap_or_else(|| attributes.iter().map(Attribute::cloned).collect())
 }

@@ -205,5 +205,6 @@ pub(super) fn project_output<'m, 'd>(
         actions: output.actions.clone(),
         before: output.before.as_ref().map(shown),
         after,
+        outline: None,
     }
 }

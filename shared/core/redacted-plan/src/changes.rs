@@ -22,6 +22,16 @@ pub enum Shown<V> {
     Sensitive,
 }
 
+impl<V: Clone> Shown<&V> {
+    pub(crate) fn cloned(self) -> Shown<V> {
+        match self {
+            Self::Known(value) => Shown::Known(value.clone()),
+            Self::Unknown => Shown::Unknown,
+            Self::Sensitive => Shown::Sensitive,
+        }
+    }
+}
+
 /// One path of a resource, before and after the change. A side without this path is `None`.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Attribute<V> {
@@ -66,6 +76,18 @@ impl<V> Attribute<V> {
     }
 }
 
+impl<V: Clone> Attribute<&V> {
+    pub(crate) fn cloned(&self) -> Attribute<V> {
+        Attribute {
+            path: self.path.clone(),
+            before: self.before.map(Shown::cloned),
+            after: self.after.map(Shown::cloned),
+            outline: self.outline.clone(),
+            origin: self.origin.clone(),
+        }
+    }
+}
+
 impl<V: PartialEq> Attribute<V> {
     /// Like [`Self::stays`], even if the value gains or loses its sensitive mark.
     pub fn keeps_value(&self) -> bool {
@@ -94,6 +116,16 @@ pub struct ResourceChange<'a, V> {
     pub attributes: Vec<Attribute<V>>,
     /// Imports, moves and reasons. Always empty in format 1.
     pub details: Details<'a, V>,
+}
+
+impl<'a, V: Clone> ResourceChange<'a, &V> {
+    /// Returns it with other `attributes`, which own their values.
+    pub(crate) fn with_attributes(self, attributes: Vec<Attribute<V>>) -> ResourceChange<'a, V> {
+        let Details { deposed, import, previous_address, reason, replaced_by, users } = self.details;
+        let details =
+            Details { deposed, import: import.map(Shown::cloned), previous_address, reason, replaced_by, users };
+        ResourceChange { address: self.address, kind: self.kind, actions: self.actions, attributes, details }
+    }
 }
 
 impl<V> ResourceChange<'_, V> {
@@ -152,6 +184,20 @@ pub struct OutputChange<'a, V> {
     pub before: Option<Shown<V>>,
     /// The value after the apply.
     pub after: Shown<V>,
+    /// Both values with placeholders, if only omitted texts make them sensitive. Always `None` in format 1.
+    pub outline: Option<Box<Outline>>,
+}
+
+impl<'a, V: Clone> OutputChange<'a, &V> {
+    pub(crate) fn cloned(&self) -> OutputChange<'a, V> {
+        OutputChange {
+            name: self.name.clone(),
+            actions: self.actions.clone(),
+            before: self.before.map(Shown::cloned),
+            after: self.after.cloned(),
+            outline: self.outline.clone(),
+        }
+    }
 }
 
 /// The parts of a plan other than resource and output changes. Always empty in format 1.

@@ -116,13 +116,3 @@ impl<'m, 'd> Excerpts<'m, 'd> {
         excerpts
     }
 }
-
-impl<'d> Shown<&Value<'d>> {
-    fn cloned(self) -> Shown<Value<'d>> {
-        match self {
-            Self::Known(value) => Shown::Known(value.clone()),
-            Self::Unknown => Shown::Unknown,
-            Self::Sensitive => Shown::Sensitive,
-        }
-    }
-}

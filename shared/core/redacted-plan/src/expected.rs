@@ -1,5 +1,6 @@
 //! Predicted values, beside a projection. They are an excerpt from the projection of the completed plan, and so have its redaction.
 
+use std::borrow::Cow;
 use std::collections::{BTreeSet, HashMap};
 use std::ops::Deref;
 
@@ -7,14 +8,14 @@ use plangate_plan::document::Referred;
 use plangate_plan::path;
 use plangate_plan::value::Value;
 
-use crate::{Attribute, Details, Origin, Proof, RedactedPlan, RedactedPlanView, ResourceChange, Shown};
+use crate::{Attribute, Details, Origin, OutputChange, Proof, RedactedPlan, RedactedPlanView, ResourceChange, Shown};
 
 /// A projection as people see it. A `Cow` would make its lifetime invariant.
 #[derive(Debug, Clone)]
 pub enum PredictedView<'v> {
-    /// Nothing is predicted.
+    /// Nothing is predicted or left out.
     Planned(&'v RedactedPlanView<'v>),
-    /// A copy with the predictions.
+    /// A copy with the predictions, in which the placeholders of omitted texts are values.
     Expected(Box<RedactedPlanView<'v>>),
 }
 
@@ -54,7 +55,7 @@ impl<'a> RedactedPlanView<'a> {
 
     /// Returns it with the attributes of a [`RedactedPlan::excerpt`] in place of those that are unknown. The result is only for people.
     pub fn with_expected<'v>(&'v self, expected: &'v str) -> PredictedView<'v> {
-        let Some(expected) = RedactedPlanView::from_excerpt(expected) else { return PredictedView::Planned(self) };
+        let Some(expected) = RedactedPlanView::from_excerpt(expected) else { return self.with_placeholders() };
         let mut by_address =
             HashMap::<_, _>::from_iter(expected.resources.into_iter().map(|one| (one.address, one.attributes)));
         let mut view: RedactedPlanView<'v> = self.clone();
@@ -63,7 +64,26 @@ impl<'a> RedactedPlanView<'a> {
                 complete(&mut resource.attributes, attributes);
             }
         }
-        PredictedView::Expected(Box::new(view))
+        view.fill_placeholders()
+    }
+
+    /// Returns it with the placeholders of omitted texts as values. The result is only for people.
+    pub fn with_placeholders<'v>(&'v self) -> PredictedView<'v> {
+        let mut attributes = self.resources.iter().flat_map(|resource| &resource.attributes);
+        if attributes.any(Attribute::has_omission) || self.outputs.iter().any(OutputChange::has_omission) {
+            return self.clone().fill_placeholders();
+        }
+        PredictedView::Planned(self)
+    }
+
+    fn fill_placeholders(mut self) -> PredictedView<'a> {
+        for resource in &mut self.resources {
+            if let Cow::Owned(filled) = resource.with_placeholders() {
+                *resource = filled;
+            }
+        }
+        self.outputs.iter_mut().for_each(OutputChange::fill_placeholders);
+        PredictedView::Expected(Box::new(self))
     }
 }
 

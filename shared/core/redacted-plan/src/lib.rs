@@ -33,12 +33,12 @@ mod assemble;
 mod attributes;
 mod changes;
 mod difference;
-mod drift;
 mod engine_form;
 mod excerpts;
 mod expected;
 pub mod identifiers;
 mod inventory;
+mod omitted;
 mod origins;
 pub mod own_account;
 mod plan_json;
@@ -49,16 +49,21 @@ mod users;
 mod view;
 mod write;
 
+use std::sync::atomic::{AtomicBool, Ordering};
+
 use plangate_base::digest::Digest;
 use plangate_base::parallel;
 use plangate_base::types::Counts;
 use plangate_plan::comparison;
 use plangate_plan::document::{PlanDocument, Row};
 use plangate_plan::value::Value;
-use plangate_secrets::{DisplayedAddresses, RedactionPolicy, SecretSearch};
+use plangate_secrets::free_text::NOT_SHOWN;
+use plangate_secrets::harmless::replace_doubtful;
+use plangate_secrets::{DisplayedAddresses, Omissions, Omitter, RedactionPolicy, SecretSearch};
 
 use crate::assemble::{Assembler, ParsedAdditions};
 use crate::attributes::project_output;
+use crate::omitted::{omit_in_attributes, omit_in_output};
 use crate::origins::Origins;
 
 pub use changes::{
@@ -85,6 +90,9 @@ pub struct RedactedPlan {
     addresses: DisplayedAddresses,
     redacted_changes: Vec<RedactedChanges>,
     secrets: SecretSearch,
+    outside: SecretSearch,
+    /// The same with the texts that this one leaves out, if there are any.
+    checked: Option<Box<Self>>,
 }
 
 impl PartialEq for RedactedPlan {
@@ -103,6 +111,40 @@ impl RedactedPlan {
 
     /// Redacts a plan with `search`, which must be the one that `plangate-secrets` has built for this plan and policy.
     pub fn new(search: &SecretSearch, plan: &PlanDocument<'_>, policy: &RedactionPolicy) -> Self {
+        let omissions = Omissions::from_plan(plan, policy);
+        let (shown, has_omissions) = Self::assemble(search, plan, policy, &omissions, true);
+        let checked = has_omissions.then(|| Box::new(Self::assemble(search, plan, policy, &omissions, false).0));
+        Self { checked, ..shown }
+    }
+
+    /// Redacts nothing but what has a mark. Only codes, names and severities may come out of the result.
+    pub fn unredacted(plan: &PlanDocument<'_>) -> Self {
+        Self::assemble(&SecretSearch::default(), plan, &RedactionPolicy::default(), &Omissions::default(), false).0
+    }
+
+    /// Returns the form that the checks and custom rules judge. It has the texts that are only not known to be harmless, so it must
+    /// not be shown or stored.
+    pub fn for_checks(&self) -> &Self {
+        self.checked.as_deref().unwrap_or(self)
+    }
+
+    /// Redacts the message of a custom rule, which can quote any part of [`Self::for_checks`].
+    pub fn redact_message(&self, message: &str) -> String {
+        if self.checked.is_none() {
+            return message.to_owned();
+        }
+        let is_shown = |word: &str| memchr::memmem::find(&self.bytes, word.as_bytes()).is_some();
+        replace_doubtful(message, |word| if is_shown(word) { word } else { NOT_SHOWN }.to_owned())
+    }
+
+    /// If it `omits` texts, it also returns whether a resource or an output had one.
+    fn assemble(
+        search: &SecretSearch,
+        plan: &PlanDocument<'_>,
+        policy: &RedactionPolicy,
+        omissions: &Omissions<'_>,
+        omits: bool,
+    ) -> (Self, bool) {
         let planned = plan.planned();
         let additions = plan.additions();
 
@@ -113,15 +155,22 @@ impl RedactedPlan {
         let checks = plan.facts().failed_checks.iter().map(AsRef::as_ref);
         let parts = plan.options().into_iter().flat_map(|options| options.parts());
         let all = rows.chain(previous).chain(additions.addresses()).chain(parts).chain(checks);
-        let addresses = DisplayedAddresses::new(all, search);
+        let outside = omissions.outside().clone();
+        let addresses = DisplayedAddresses::new(all, &outside.clone().with_other(search.clone()));
 
         let counts = count(planned.rows.iter().map(|row| &row.actions));
-        let assembler = Assembler { search, policy, addresses: &addresses };
+        let assembler = Assembler { search, policy, addresses: &addresses, omissions };
         let parsed = ParsedAdditions::from_plan(plan);
         let plan_wide = assembler.plan_wide(plan, &parsed);
+        let has_omissions = AtomicBool::new(false);
         let mut bytes = Vec::new();
         write::open(&mut bytes, FORMAT, counts, &plan_wide);
-        let outputs = Vec::from_iter(planned.outputs.iter().map(|output| project_output(output, search)));
+        let outputs = planned.outputs.iter().map(|output| project_output(output, search)).map(|output| {
+            let shown = omits.then(|| omit_in_output(&output, &mut Omitter::new(omissions, ""))).flatten();
+            has_omissions.fetch_or(shown.is_some(), Ordering::Relaxed);
+            shown.unwrap_or_else(|| output.cloned())
+        });
+        let outputs = Vec::from_iter(outputs);
         let mut redacted_changes = RedactedChanges::from_rest(&plan_wide, &outputs);
         write::outputs(&mut bytes, outputs.into_iter());
 
@@ -138,8 +187,18 @@ impl RedactedPlan {
                 let mut resource = assembler.resource(row, &change);
                 origins.add(row, &mut resource.attributes);
                 resource.details.users = users.get(position).cloned();
-                redacted.extend(RedactedChanges::from_resource(&resource));
-                write::resource(&mut out, &resource);
+                let mut omitter = Omitter::new(omissions, &row.kind);
+                if let Some(attributes) =
+                    omits.then(|| omit_in_attributes(&resource.attributes, &mut omitter)).flatten()
+                {
+                    has_omissions.store(true, Ordering::Relaxed);
+                    let resource = resource.with_attributes(attributes);
+                    redacted.extend(RedactedChanges::from_resource(&resource));
+                    write::resource(&mut out, &resource);
+                } else {
+                    redacted.extend(RedactedChanges::from_resource(&resource));
+                    write::resource(&mut out, &resource);
+                }
                 out.push(b',');
             }
             (out, redacted)
@@ -157,12 +216,21 @@ impl RedactedPlan {
         redacted_changes.extend(in_first.into_iter().chain(in_second));
 
         write::close(&mut bytes, &plan_wide);
-        Self { bytes, counts, addresses, redacted_changes, secrets: search.clone() }
+        let secrets = search.clone();
+        (
+            Self { bytes, counts, addresses, redacted_changes, secrets, outside, checked: None },
+            has_omissions.into_inner(),
+        )
     }
 
     /// The search that has redacted the plan. Building it again would cost about as much as the projection.
     pub fn secrets(&self) -> SecretSearch {
         self.secrets.clone()
+    }
+
+    /// Like [`Self::secrets`], with the values from outside the reviewed files. It is for excerpts that people see.
+    pub fn secrets_and_outside_values(&self) -> SecretSearch {
+        if self.outside.is_empty() { self.secrets() } else { self.outside.clone().with_other(self.secrets()) }
     }
 
     /// The canonical bytes, the same for every consumer (`R28`).

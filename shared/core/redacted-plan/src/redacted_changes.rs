@@ -35,6 +35,7 @@ impl RedactedChanges {
             .filter_map(|action| Self::new(Some(&action.address), "", changed_paths(&action.config)));
         let outputs = outputs
             .iter()
+            .filter(|output| !output.has_omission())
             .filter(|output| !output.actions.is_no_op() && is_redacted(output.before.as_ref(), Some(&output.after)));
 
         drift

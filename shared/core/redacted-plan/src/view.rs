@@ -16,7 +16,7 @@ use crate::changes::{
     Shown, VariableValue, count,
 };
 use crate::redacted_changes::RedactedChanges;
-use crate::{drift, origins, users, write};
+use crate::{omitted, origins, users, write};
 
 /// The bytes are not a projection.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -90,7 +90,7 @@ impl<'a> RedactedPlanView<'a> {
 
     /// Serializes the projection. [`Self::parse`] reads it back.
     pub fn canonical_bytes(&self) -> Vec<u8> {
-        self.to_bytes(&self.plan, write::resource)
+        self.to_bytes(&self.plan, &self.outputs, write::resource)
     }
 
     /// Reads only the resources, and keeps what `select` leaves of each.
@@ -124,7 +124,7 @@ impl<'a> RedactedPlanView<'a> {
                 view.format = r.number()?.parse().unwrap_or_default();
                 if (1..=FORMAT).contains(&view.format) { Ok(()) } else { Err(r.error("an unknown format version")) }
             }
-            "outputs" => read_list(r, &mut view.outputs, read_output),
+            "outputs" => r.array(|r, _| read_output_or_outline(r, &mut view.outputs)),
             "resources" => read_list(r, &mut view.resources, read_resource),
             other => read_plan_wide(r, other, &mut view.plan),
         })?;
@@ -143,6 +143,16 @@ impl<'a> RedactedPlanView<'a> {
         planned.chain(RedactedChanges::from_rest(&self.plan, &self.outputs)).collect()
     }
 
+    /// Iterates over the changed values with a part that is left out, because it is not known to be harmless. Each has its path, and
+    /// an output has `output.NAME`.
+    pub fn omitted_changes(&self) -> impl Iterator<Item = Cow<'_, str>> {
+        let attributes = self.resources.iter().flat_map(|resource| &resource.attributes);
+        let attributes = attributes.chain(self.plan.invocations.iter().flat_map(|action| &action.config));
+        let paths = attributes.filter(|one| one.has_omission() && !one.stays()).map(|one| Cow::from(&one.path));
+        let outputs = self.outputs.iter().filter(|one| one.has_omission() && !one.actions.is_no_op());
+        paths.chain(outputs.map(|one| format!("output.{}", one.name).into()))
+    }
+
     /// Whether equal bytes can stand for different changes: a changed value, or the key of an instance, is redacted.
     pub fn hides_changes(&self) -> bool {
         let resources = self.resources.iter().chain(&self.plan.drift);
@@ -151,7 +161,8 @@ impl<'a> RedactedPlanView<'a> {
         let mut addresses = addresses.flatten().chain(self.plan.invocations.iter().map(|action| &action.address));
         addresses.any(|address| DisplayedAddresses::is_redacted(address))
             || !self.redacted_changes().is_empty()
-            || self.plan.drift.iter().flat_map(|drift| &drift.attributes).any(|one| one.omission().is_some())
+            || self.plan.drift.iter().flat_map(|drift| &drift.attributes).any(Attribute::has_omission)
+            || self.omitted_changes().next().is_some()
     }
 
     /// Leaves out what `random_*` resources have generated, for a place that outlasts the review of the plan.
@@ -169,7 +180,7 @@ impl<'a> RedactedPlanView<'a> {
     #[must_use]
     pub fn for_public(mut self) -> Self {
         if self.plan.options.refresh_only {
-            drift::keep_public_forms(&mut self.plan.drift, &mut self.outputs);
+            omitted::keep_public_forms(&mut self.plan.drift, &mut self.outputs);
         }
         self
     }
@@ -177,6 +188,7 @@ impl<'a> RedactedPlanView<'a> {
     fn to_bytes(
         &self,
         plan: &PlanWide<'a, Value<'a>>,
+        outputs: &[OutputChange<'a, Value<'a>>],
         resource: fn(&mut Vec<u8>, &ResourceChange<'a, Value<'a>>),
     ) -> Vec<u8> {
         if self.format == 1 {
@@ -184,7 +196,7 @@ impl<'a> RedactedPlanView<'a> {
         }
         let mut out = Vec::new();
         write::open(&mut out, self.format, self.counts, plan);
-        write::outputs(&mut out, self.outputs.iter().cloned());
+        write::outputs(&mut out, outputs.iter().cloned());
         write::resources(&mut out, self.resources.iter(), resource);
         write::close(&mut out, plan);
         out
@@ -196,7 +208,8 @@ impl<'a> RedactedPlanView<'a> {
         let drifted = plan.drift.iter_mut().flat_map(|one| &mut one.attributes);
         let invoked = plan.invocations.iter_mut().flat_map(|one| &mut one.config);
         drifted.chain(invoked).for_each(|attribute| attribute.outline = None);
-        self.to_bytes(&plan, write::resource_for_rules)
+        let outputs = Vec::from_iter(self.outputs.iter().map(|one| OutputChange { outline: None, ..one.clone() }));
+        self.to_bytes(&plan, &outputs, write::resource_for_rules)
     }
 
     /// Serializes the projection in the specification's format 1. That is only a view: it is never stored or approved.
@@ -211,7 +224,10 @@ impl<'a> RedactedPlanView<'a> {
         let nothing = PlanWide::<Value<'_>>::default();
         let mut out = Vec::new();
         write::open(&mut out, 1, self.counts, &nothing);
-        write::outputs(&mut out, self.outputs.iter().map(|output| OutputChange { before: None, ..output.clone() }));
+        write::outputs(
+            &mut out,
+            self.outputs.iter().map(|output| OutputChange { before: None, outline: None, ..output.clone() }),
+        );
         let changed = self.resources.iter().filter(|resource| !resource.actions.is_no_op());
         write::resources(&mut out, changed, |out, resource| {
             write::resource(out, &resource.clone().into_format_1());
@@ -418,16 +434,12 @@ fn read_attributes<'a>(reader: &mut Reader<'a>) -> ReadResult<Vec<Attribute<Valu
             attributes.push(entry);
             return Ok(());
         }
-        // Another path or another form is written back differently, and so is not canonical.
-        let [before, after] = [entry.before, entry.after].map(|side| match side {
-            Some(Shown::Known(value)) => outline::owned(&value),
-            _ => None,
-        });
+        // Another path is written back differently, and so is not canonical.
         let redacted = attributes
             .last_mut()
             .filter(|last| last.before.iter().chain(&last.after).all(|side| *side == Shown::Sensitive));
         redacted.ok_or_else(|| r.error("an outline for a value that is not redacted"))?.outline =
-            Some(Box::new(Outline { before, after }));
+            Some(to_outline(entry.before, entry.after));
         Ok(())
     })?;
 
@@ -453,6 +465,30 @@ fn read_attribute<'a>(reader: &mut Reader<'a>, path: Cow<'a, str>) -> ReadResult
     Ok(Attribute { path: path.into_owned(), before, after, outline: None, origin: None })
 }
 
+fn read_output_or_outline<'a>(
+    reader: &mut Reader<'a>,
+    outputs: &mut Vec<OutputChange<'a, Value<'a>>>,
+) -> ReadResult<()> {
+    let entry = read_output(reader)?;
+    let is_owner = |last: &&mut OutputChange<'_, _>| {
+        entry.name.strip_suffix(SUFFIX) == Some(&last.name) && last.after == Shown::Sensitive
+    };
+    match outputs.last_mut().filter(is_owner) {
+        Some(owner) => owner.outline = Some(to_outline(entry.before, Some(entry.after))),
+        None => outputs.push(entry),
+    }
+    Ok(())
+}
+
+/// Another form is written back differently, and so is not canonical.
+fn to_outline<'a>(before: Option<Shown<Value<'a>>>, after: Option<Shown<Value<'a>>>) -> Box<Outline> {
+    let [before, after] = [before, after].map(|side| match side {
+        Some(Shown::Known(value)) => outline::owned(&value),
+        _ => None,
+    });
+    Box::new(Outline { before, after })
+}
+
 fn read_output<'a>(reader: &mut Reader<'a>) -> ReadResult<OutputChange<'a, Value<'a>>> {
     let mut name = None;
     let mut actions = None;
@@ -471,7 +507,7 @@ fn read_output<'a>(reader: &mut Reader<'a>) -> ReadResult<OutputChange<'a, Value
     })?;
 
     match (name, actions, after) {
-        (Some(name), Some(actions), Some(after)) => Ok(OutputChange { name, actions, before, after }),
+        (Some(name), Some(actions), Some(after)) => Ok(OutputChange { name, actions, before, after, outline: None }),
         _ => Err(reader.error("a field is missing")),
     }
 }

@@ -62,20 +62,37 @@ pub(super) fn outputs<'a, 'v, V: Borrow<Value<'v>>>(
     outputs: impl Iterator<Item = OutputChange<'a, V>>,
 ) {
     out.extend_from_slice(br#","outputs":["#);
-    write_list(out, outputs, |out, output| {
-        out.extend_from_slice(br#"{"actions":"#);
-        actions(out, &output.actions);
-        out.extend_from_slice(br#","after":"#);
-        shown(out, &output.after);
-        if let Some(before) = &output.before {
-            out.extend_from_slice(br#","before":"#);
-            shown(out, before);
+    write_list(out, outputs, |out, one| {
+        output(out, &one.name, &one.actions, one.before.as_ref(), &one.after);
+        // An outline has the shape of an output, so every reader of format 2 shows it.
+        if let Some(outline) = &one.outline {
+            let after = Shown::Known(outline.after.as_ref().unwrap_or(&Value::Null));
+            out.push(b',');
+            output(
+                out,
+                &[&one.name, SUFFIX].concat(),
+                &one.actions,
+                outline.before.as_ref().map(Shown::Known).as_ref(),
+                &after,
+            );
         }
-        out.extend_from_slice(br#","name":"#);
-        write_string(out, &output.name);
-        out.push(b'}');
     });
     out.push(b']');
+}
+
+fn output<'v, V: Borrow<Value<'v>>>(
+    out: &mut Vec<u8>,
+    name: &str,
+    planned: &Actions,
+    before: Option<&Shown<V>>,
+    after: &Shown<V>,
+) {
+    out.extend_from_slice(br#"{"actions":"#);
+    actions(out, planned);
+    out.push(b',');
+    sides(out, before, Some(after));
+    text(out, "name", Some(name));
+    out.push(b'}');
 }
 
 /// Writes the resources in document order. `write` writes one of them.

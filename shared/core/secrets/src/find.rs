@@ -10,7 +10,9 @@ use plangate_plan::state::State;
 use plangate_plan::value::Value;
 
 use crate::declared::arguments::SecretArgument;
+use crate::guesses::GuessFilter;
 use crate::log::MessageFilter;
+use crate::omission::uuids;
 use crate::outdated::find_outdated;
 use crate::policy::RedactionPolicy;
 use crate::recorded::HiddenPlaces;
@@ -38,6 +40,8 @@ pub struct SecretInputs<'i, 'p, 's> {
     pub sensitive_values: &'i [String],
     /// The secrets that an earlier call has found.
     pub known: &'i [SensitiveText],
+    /// Present if parts of the `configuration` are guessed. The plan must have the marks of the other parts already.
+    pub guesses: Option<&'i GuessFilter>,
     /// The places of computed values that the last apply has recorded.
     pub formerly_computed: Option<&'i ComputedPlaces>,
     /// The AWS account of the workspace, if the plan does not record it.
@@ -72,6 +76,10 @@ pub fn find_secrets(policy: &RedactionPolicy, mut inputs: SecretInputs<'_, '_, '
     }
     if let Some((plan, state)) = inputs.plan.as_deref().zip(inputs.state.as_deref_mut()) {
         copy_data_source_marks(plan, state);
+    }
+
+    if let Some((plan, configuration)) = inputs.plan.as_deref_mut().zip(inputs.configuration) {
+        plan.text_origins_mut().public.extend(literal_uuids(configuration));
     }
 
     let configuration = inputs.configuration;
@@ -172,8 +180,16 @@ impl SecretInputs<'_, '_, '_> {
 
     fn add_marks(&mut self, analysis: &TaintAnalysis) {
         if let Some(plan) = self.plan.as_deref_mut().filter(|_| !analysis.places.is_empty()) {
-            plan.add_marks(MarkedSides::Both, |address| analysis.places.marker(address));
-            plan.add_secret_texts(find_unmarkable(plan, analysis));
+            let guesses = self.guesses;
+            plan.add_marks(MarkedSides::Both, |address| {
+                let mark = analysis.places.marker(address)?;
+                Some(move |arguments: &_| match guesses {
+                    Some(guesses) => guesses.narrow(arguments, &mark(arguments)),
+                    None => mark(arguments),
+                })
+            });
+            let texts = find_unmarkable(plan, analysis).into_iter();
+            plan.add_secret_texts(texts.filter(|text| guesses.is_none_or(|guesses| guesses.hides(text))));
         }
         for object in self.state.iter_mut().flat_map(|state| &mut state.objects) {
             if let Some(mark) = analysis.places.marker(&object.address) {
@@ -250,6 +266,17 @@ impl FoundSecrets {
             _ => value.children().any(|(step, child)| self.misses_marked_value(child, mask.child(step))),
         }
     }
+}
+
+/// A UUID that stands in the reviewed files is taken for an id.
+fn literal_uuids(configuration: &Configuration) -> BTreeSet<String> {
+    let mut found = BTreeSet::new();
+    for file in configuration.modules.iter().flat_map(|module| &module.files) {
+        file.visit(&mut |expression, _| {
+            found.extend(expression.as_str().into_iter().flat_map(uuids).map(str::to_owned))
+        });
+    }
+    found
 }
 
 /// OpenTofu stores a data source without the marks of its schema, although it propagates them. Plan JSON has these marks.

@@ -11,6 +11,9 @@ use crate::set::exceptions::{has_public_form, is_too_short};
 /// The beginning of the placeholder for a text. A number and a parenthesis follow.
 const OMITTED: &str = "(not shown ";
 
+/// The placeholder in a message, where nothing is compared.
+pub const NOT_SHOWN: &str = "(not shown)";
+
 /// The fixed choices of AWS's settings, which stand where other APIs have booleans.
 const CHOICES: &str = "\
     accept active advanced aes256 allow allow-all archive audit authenticated-read aws:kms aws_iam basic block breaching \
@@ -64,6 +67,11 @@ pub fn placeholder(number: usize) -> String {
     format!("{OMITTED}{number})")
 }
 
+/// Returns the highest number of the placeholders in `text`.
+pub fn last_placeholder(text: &str) -> Option<usize> {
+    text.split(OMITTED).skip(1).filter_map(|rest| rest.split_once(')')?.0.parse().ok()).max()
+}
+
 /// Whether `text` is or has a placeholder of [`TextOmitter`].
 pub fn has_omission(text: &str) -> bool {
     text.contains(OMITTED)
@@ -95,6 +103,19 @@ impl TextOmitter {
         self.omit_below(None, value)
     }
 
+    /// Returns the placeholder for `text`.
+    pub(crate) fn replace(&mut self, text: &str) -> String {
+        let next = self.numbers.len() + 1;
+        let number = *self.numbers.entry(text.to_owned()).or_insert(next);
+        self.printed.insert(placeholder(number));
+        placeholder(number)
+    }
+
+    /// Iterates over the texts that it has replaced.
+    pub(crate) fn into_omitted(self) -> impl Iterator<Item = String> {
+        self.numbers.into_keys()
+    }
+
     /// `element` is the nearest key, inside an IAM policy.
     fn omit_below<'d>(&mut self, element: Option<&str>, value: &Value<'d>) -> Value<'d> {
         match value {
@@ -108,10 +129,7 @@ impl TextOmitter {
                         shown if shown == policy => value.clone(),
                         shown => Value::String(shown.to_json().into()),
                     },
-                    None => {
-                        let next = self.numbers.len() + 1;
-                        Value::String(placeholder(*self.numbers.entry(text.to_string()).or_insert(next)).into())
-                    }
+                    None => Value::String(self.replace(text).into()),
                 }
             }
             _ => value.clone(),

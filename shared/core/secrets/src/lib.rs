@@ -18,6 +18,8 @@
 //! 2. The [`RedactionPolicy`] withholds its place.
 //! 3. The [`SecretSearch`] finds a copy of a secret in it. `sources` gives each secret a [`SecretCause`], and `set` has the exceptions.
 //!
+//! A text that is no known secret can still be left out, if it is not known to be [`harmless`]: see [`Omissions`].
+//!
 //! # Example
 //!
 //! ```
@@ -47,7 +49,10 @@ mod error_texts;
 mod explanation;
 mod find;
 pub mod free_text;
+mod guesses;
+pub mod harmless;
 pub mod log;
+mod omission;
 mod outdated;
 mod plain_credentials;
 mod policy;
@@ -57,6 +62,7 @@ mod set;
 mod sources;
 mod taint;
 mod variables;
+mod written_text;
 
 pub use addresses::DisplayedAddresses;
 pub use check_messages::CheckMessages;
@@ -64,6 +70,8 @@ pub use declared::{DeclaredSecrets, has_secret_part};
 pub use error_texts::{EngineError, ErrorTexts, Withholding};
 pub use explanation::{Explainer, RedactionNote, RedactionReason};
 pub use find::{FoundSecrets, SecretInputs, find_secrets};
+pub use guesses::GuessFilter;
+pub use omission::{Omissions, Omitter, omitted_in_plan, omitted_in_state, outside_words};
 pub use plain_credentials::{PlainCredential, plain_credentials};
 pub use policy::{RedactionPolicy, is_withheld};
 pub use recorded::HiddenPlaces;
@@ -77,3 +85,4 @@ pub use sources::random::{has_generated_id, is_generated};
 pub use sources::remote_state::{RemoteOutputRule, find_doubtful_outputs, is_remote_state};
 pub use taint::{ComputedPlaces, Configuration, ModuleFiles, PlanOutline, TemplateReader};
 pub use variables::redact_variables;
+pub use written_text::redact_credentials;

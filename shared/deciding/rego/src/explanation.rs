@@ -126,6 +126,19 @@ impl Explanation {
         errors
     }
 
+    /// Applies `redact` to the texts that can quote the input.
+    #[must_use]
+    pub fn redacted(mut self, redact: impl Fn(&str) -> String) -> Self {
+        for Member { rule, address, message } in self.denials.iter_mut().chain(&mut self.warnings) {
+            [Some(rule), address.as_mut(), message.as_mut()]
+                .into_iter()
+                .flatten()
+                .for_each(|text| *text = redact(text));
+        }
+        self.mistakes.iter_mut().for_each(|mistake| mistake.message = redact(&mistake.message));
+        self
+    }
+
     /// The result for the guardrails.
     pub fn result(&self) -> RuleResult {
         let sets = self.unusable_sets.iter().map(|name| format!("{} returned no set for this plan", code(name)));

@@ -35,7 +35,7 @@ pub use configuration::flows::FlowGraph;
 pub use configuration::lock::{LOCK_FILE_NAME, LockFile, LockedProvider};
 pub use configuration::output_uses::OutputUses;
 pub use configuration::programs::{LocalExec, ProviderCommand};
-pub use configuration::values::{Value, typed};
+pub use configuration::values::{FileOrigin, Value, typed};
 pub use configuration::versions::engine_fits;
 pub use configuration::working_directory::WorkingDirectory;
 pub use content::archive::inspect;

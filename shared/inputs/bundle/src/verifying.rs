@@ -8,4 +8,5 @@ pub(crate) mod ready;
 pub(crate) mod remote_states;
 pub(crate) mod taint_input;
 pub(crate) mod unpack;
+mod variable_files;
 pub(crate) mod written;

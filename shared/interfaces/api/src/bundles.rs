@@ -47,7 +47,10 @@ pub struct BundleAnswer {
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "api.PurgeRequest")]
 pub struct PurgeRequest {
-    /// The reason for the purge. It is recorded, so it must not contain the secret.
+    /// The reason for the purge. It is recorded, so do not repeat the secret.
     #[schemars(with = "schema::Words")]
     pub reason: String,
+    /// Whether to also delete the redacted plans, summaries and logs of the bundle's finished runs, even if the bundle is gone.
+    #[serde(skip_serializing_if = "std::ops::Not::not", default)]
+    pub shown: bool,
 }

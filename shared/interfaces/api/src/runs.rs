@@ -233,6 +233,11 @@ impl From<Run> for RunView {
 }
 
 impl RunView {
+    /// Whether the redacted plan, the summary and the logs of the run were purged.
+    pub fn is_shown_purged(&self) -> bool {
+        self.bundle_purged.as_ref().is_some_and(|purge| purge.has_purged_shown(&self.run))
+    }
+
     /// The state of the run, and the steps that it needs.
     pub fn to_checklist(&self) -> Checklist {
         self.checklist.clone().unwrap_or_else(|| Checklist::from_run(&self.run, &self.next_steps))

@@ -125,6 +125,7 @@ impl Overview {
         findings: &[FindingRecord],
         is_wanted: impl Fn(&ResourceChange<'_, Value<'_>>) -> bool,
     ) -> Self {
+        let view = &*view.with_placeholders();
         let plan = &view.plan;
         let planned = resource::some_planned(view, findings, is_wanted);
         let gaps = || (unreadable::rank(&view.redacted_changes()).collect(), UnknownValues::from_plan(view));

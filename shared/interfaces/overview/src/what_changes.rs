@@ -9,6 +9,7 @@ mod changes;
 mod comparison;
 mod edit;
 mod lists;
+mod omitted;
 mod resources;
 mod sorter;
 mod statements;
@@ -75,7 +76,11 @@ impl WhatChanges {
         let mut additions: Vec<String> = sentence(Verb::Create, "Adds").into_iter().chain(others).collect();
         additions.extend(only_adds.then(|| "Nothing existing changes.".to_owned()));
 
-        let mut lines = [endings, updates, additions].map(|sentences| sentences.join(" "));
+        let mut lines = [endings, updates, additions];
+        if let Some(last) = lines.iter_mut().rfind(|sentences| !sentences.is_empty()) {
+            last.extend(omitted::to_sentence(planned));
+        }
+        let mut lines = lines.map(|sentences| sentences.join(" "));
         if let Some(first) = lines.iter_mut().find(|line| !line.is_empty() && planned.plan.options.is_partial()) {
             first.insert_str(0, "Partial plan. ");
         }

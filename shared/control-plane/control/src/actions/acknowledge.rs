@@ -20,6 +20,7 @@ use crate::table::rows::{ChainRow, LockRow, RunRow};
 use crate::waiting::queue::{grant_to_next, wake_holder};
 use crate::workspaces::last_applied::last_applied;
 use crate::workspaces::{outputs, state_tracker};
+use crate::written_text::to_words;
 
 /// Releases the lock of `workspace` on behalf of `caller`, and grants it to the next queued run. Returns what is left to do.
 pub async fn acknowledge(
@@ -30,7 +31,7 @@ pub async fn acknowledge(
 ) -> Result<Vec<SuggestedCommand>, Error> {
     let StepContext { store, workflow, now, .. } = *context;
     caller.require(Action::Administer, Some(workspace))?;
-    Refusal::validate_reason("note", &request.note)?;
+    let note = to_words("note", &request.note)?;
     let refuse = |message: &str| Error::from(Refusal::new(ErrorCode::NothingToAcknowledge, message));
     let actor = caller.actor();
     let idempotent = IdempotentRequest::new(caller.person(), &request.request_id, &(workspace, request), now)?;
@@ -69,7 +70,7 @@ pub async fn acknowledge(
         writes.push(lock.put()?);
         writes.push(idempotent.write("acknowledged")?);
         let state = shown.plan.as_ref().map(|plan| plan.state.clone());
-        let (note, run) = (request.note.clone(), request.run.clone());
+        let (note, run) = (note.clone(), request.run.clone());
         let mut ledger = ChainRow::of_workspace(store, workspace).await?;
         ledger.append(now, actor, EventKind::LockAcknowledged { note, run, state })?;
         writes.extend(state_tracker::acknowledge(store, &shown, now).await?);

@@ -14,6 +14,7 @@ use crate::ports::store::{Store, StoreError, StoredEvent};
 use crate::table::requests::IdempotentRequest;
 use crate::table::retry::{Attempt, commit};
 use crate::table::rows::{ChainRow, RunRow, events_until};
+use crate::written_text::to_words;
 
 /// How many notes a run may have.
 pub const ANNOTATIONS: usize = 50;
@@ -32,7 +33,7 @@ pub async fn annotate(
     if caller.is_bot() || !(caller.may(Action::Approve, workspace) || caller.may(Action::Administer, workspace)) {
         return Err(not_permitted().into());
     }
-    Refusal::validate_reason("note", &request.note)?;
+    let note = to_words("note", &request.note)?;
     let actor = caller.actor().clone();
     let idempotent = IdempotentRequest::new(caller.person(), &request.request_id, &(run, request), now)?;
     commit(store, caller.identity(), async || {
@@ -51,7 +52,7 @@ pub async fn annotate(
             let message = format!("a run can have at most {ANNOTATIONS} annotations");
             return Err(Refusal::new(ErrorCode::TooManyAnnotations, message).into());
         }
-        let (note, corrects) = (request.note.clone(), request.corrects);
+        let (note, corrects) = (note.clone(), request.corrects);
         chain.append(now, &actor, EventKind::RunAnnotated { note: note.clone(), corrects })?;
         let seq = chain.head().map_or(0, |head| head.seq);
         let mut writes = chain.writes()?;

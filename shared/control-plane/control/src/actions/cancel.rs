@@ -24,6 +24,7 @@ use crate::table::rows::{LockRow, RunRow};
 use crate::waiting::apply_hours::{Admits, queue_admits};
 use crate::waiting::earlier_runs::wake_later;
 use crate::waiting::queue::{wake, wake_holder};
+use crate::written_text::redact_words;
 
 /// Whether `caller` has the permissions to cancel `run`.
 #[must_use]
@@ -108,6 +109,7 @@ pub(crate) async fn cancel_as(
         let message = "`reason` must have at most 1000 characters, without control characters";
         return Err(Refusal::new(ErrorCode::InvalidRequest, message).into());
     }
+    let reason = request.reason.as_deref().map(redact_words);
     let (kind, token) = commit(store, actor.name(), async || {
         let mut row = RunRow::load(store, run).await?;
         permit(&row.run)?;
@@ -124,12 +126,12 @@ pub(crate) async fn cancel_as(
             .into()),
             Status::Planning => {
                 row.run.updated_at = now;
-                row.run.cancel = Some(CancelRecord { by: actor.clone(), reason: request.reason.clone(), at: now });
-                let event = EventKind::CancelRequested { note: request.reason.clone() };
+                row.run.cancel = Some(CancelRecord { by: actor.clone(), reason: reason.clone(), at: now });
+                let event = EventKind::CancelRequested { note: reason.clone() };
                 let writes = row.put_with_event(store, now, actor, event).await?;
                 Ok(Attempt::Write(writes, execution))
             }
-            _ => Ok(end_now(context, row, actor, request.reason.clone()).await?.map(|()| execution)),
+            _ => Ok(end_now(context, row, actor, reason.clone()).await?.map(|()| execution)),
         }
     })
     .await?;

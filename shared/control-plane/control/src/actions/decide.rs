@@ -35,6 +35,7 @@ use crate::waiting::apply_hours::applies_from;
 use crate::waiting::freeze_state;
 use crate::waiting::freeze_state::active_freeze;
 use crate::waiting::queue::wake;
+use crate::written_text::to_words;
 
 /// Decides on a run on behalf of `caller`. The first decision that the table accepts is effective (`R46`); a later one is
 /// recorded and refused. If the policy asks for several people, the approval that completes their number is the decision, and those
@@ -59,12 +60,16 @@ pub(crate) fn decision(
 ) -> Result<DecisionRecord, Refusal> {
     let (choice, projection) = (request.decision, request.projection);
     let reason = match &request.reason {
-        Some(text) => Refusal::validate_reason("reason", text).map(|()| request.reason.clone())?,
+        Some(text) => Some(to_words("reason", text)?),
         None if choice == Choice::Reject => {
             return Err(Refusal::new(ErrorCode::InvalidRequest, "a rejection needs a `reason`"));
         }
         None => None,
     };
+    if choice == Choice::Approve && request.signed.is_some() && reason != request.reason {
+        let message = "the `reason` of this signed approval contains a credential: remove it, and approve again";
+        return Err(Refusal::new(ErrorCode::InvalidRequest, message));
+    }
     Ok(DecisionRecord { choice, by: caller.actor().clone(), surface, projection, reason, signed_with: None, at })
 }
 

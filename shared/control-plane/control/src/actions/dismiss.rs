@@ -5,12 +5,13 @@ use plangate_records::audit::EventKind;
 
 use crate::access::{Caller, hide_missing_run};
 use crate::context::StepContext;
-use crate::error::{Error, Refusal};
+use crate::error::Error;
 use crate::table::retry::{Attempt, commit};
 use crate::table::rows::{ChainRow, RunRow};
 use crate::workspaces::dismissal::Dismissed;
 use crate::workspaces::pauses::WorkspacePause;
 use crate::workspaces::stops::{Stops, permit_approver};
+use crate::written_text::to_words;
 
 /// Dismisses what `run` has caused in its own workspace. Returns whether there was something.
 pub async fn dismiss(context: &StepContext<'_>, caller: &Caller, run: &RunId, reason: &str) -> Result<bool, Error> {
@@ -28,7 +29,7 @@ pub async fn dismiss_in(
 ) -> Result<bool, Error> {
     let StepContext { store, now, .. } = *context;
     permit_approver(caller, workspace)?;
-    Refusal::validate_reason("reason", reason)?;
+    let reason = &to_words("reason", reason)?;
 
     commit(store, workspace.as_str(), async || {
         let mut stops = Stops::load(store, workspace).await?;

@@ -34,6 +34,7 @@ use crate::waiting::freeze_state::{GlobalFreezeRow, already_frozen};
 use crate::waiting::queue::{QueueEntry, grant_to_next, wake, wake_holder};
 use crate::workspaces::migration::{MigrationRow, has_leave_freeze};
 use crate::workspaces::state_tracker::StateTrackerRow;
+use crate::written_text::to_words;
 
 /// How many of a workspace's newest runs are resumed when a freeze is lifted. The sweeper resumes the others.
 const RESUMED: usize = 100;
@@ -41,10 +42,10 @@ const RESUMED: usize = 100;
 /// How many workspaces are processed at the same time, because thousands one by one would take longer than a request may.
 const PARALLEL: usize = 16;
 
-/// Whether the caller may freeze `scope`, and the reason is valid.
-fn check(caller: &Caller, scope: Option<&WorkspaceId>, request: &FreezeRequest) -> Result<(), Refusal> {
+/// Returns the reason to record, if the caller may freeze `scope`.
+fn check(caller: &Caller, scope: Option<&WorkspaceId>, request: &FreezeRequest) -> Result<String, Refusal> {
     caller.require(Action::Administer, scope)?;
-    Refusal::validate_reason("reason", &request.reason)
+    to_words("reason", &request.reason)
 }
 
 /// Freezes a workspace, or all of them if `scope` is `None`, on behalf of `caller`. After this call, no run there is admitted,
@@ -59,9 +60,9 @@ pub async fn freeze(
     request: &FreezeRequest,
 ) -> Result<(), Error> {
     let StepContext { store, now, .. } = *context;
-    check(caller, scope, request)?;
+    let reason = check(caller, scope, request)?;
     let actor = caller.actor();
-    let frozen = Frozen { by: actor.clone(), at: now, reason: request.reason.clone() };
+    let frozen = Frozen { by: actor.clone(), at: now, reason: reason.clone() };
     let idempotent = IdempotentRequest::new(caller.person(), &request.request_id, &("freeze", scope, request), now)?;
     let refusal = commit(store, caller.identity(), async || {
         if idempotent.first_answer(store).await?.is_some() {
@@ -84,7 +85,7 @@ pub async fn freeze(
             return Ok(Attempt::Done(Some(already_frozen(&active))));
         }
         let mut chain = ChainRow::load(store, chain).await?;
-        chain.append(now, actor, EventKind::Frozen { reason: request.reason.clone() })?;
+        chain.append(now, actor, EventKind::Frozen { reason: reason.clone() })?;
         let mut writes = vec![write, idempotent.write("frozen")?];
         writes.extend(chain.writes()?);
         Ok(Attempt::Write(writes, None))
@@ -113,7 +114,7 @@ pub async fn lift(
     request: &FreezeRequest,
 ) -> Result<(), Error> {
     let StepContext { store, now, .. } = *context;
-    check(caller, scope, request)?;
+    let reason = check(caller, scope, request)?;
     let actor = caller.actor();
     let idempotent = IdempotentRequest::new(caller.person(), &request.request_id, &("lift", scope, request), now)?;
     commit(store, caller.identity(), async || {
@@ -144,7 +145,7 @@ pub async fn lift(
             return Err(Refusal::new(ErrorCode::NotFrozen, "no freeze is active").into());
         }
         let mut chain = ChainRow::load(store, chain).await?;
-        chain.append(now, actor, EventKind::FreezeLifted { reason: request.reason.clone() })?;
+        chain.append(now, actor, EventKind::FreezeLifted { reason: reason.clone() })?;
         writes.push(idempotent.write("lifted")?);
         writes.extend(chain.writes()?);
         Ok(Attempt::Write(writes, ()))

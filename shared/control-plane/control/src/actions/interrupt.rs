@@ -15,11 +15,12 @@ use crate::context::StepContext;
 use crate::error::{Error, Refusal};
 use crate::table::retry::{Attempt, commit};
 use crate::table::rows::RunRow;
+use crate::written_text::to_words;
 
 /// Stops a run for a `caller` with the action `approve` or `administer`. The run is canceled if its apply is not ordered yet. Otherwise the
 /// runner is asked to interrupt it, and the run keeps its status and its lock until the runner has reported the result.
 pub async fn interrupt(context: &StepContext<'_>, caller: &Caller, run: &RunId, reason: &str) -> Result<Run, Error> {
-    Refusal::validate_reason("reason", reason)?;
+    let reason = &to_words("reason", reason)?;
     let permit = |run: &Run| if may_interrupt(caller, run) { Ok(()) } else { Err(not_permitted()) };
     let request = CancelRequest { reason: Some(reason.to_owned()) };
     match cancel_as(context, caller.actor(), run, &request, permit).await {

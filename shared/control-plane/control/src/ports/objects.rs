@@ -77,7 +77,7 @@ pub struct ObjectVersion {
     pub written_at: Timestamp,
 }
 
-/// The deletion of objects. Only the role of `purge` may delete, and only bundles.
+/// The deletion of objects. Only the role of `purge` may delete, and only bundles and what runs have shown.
 #[async_trait]
 pub trait ObjectVersions: Send + Sync {
     /// The versions of all objects whose keys begin with `prefix`, or those among them that were written at these times.

@@ -27,6 +27,7 @@ use crate::table::rows::{self, RunRow};
 use crate::workspaces::apply_history::ApplyHistory;
 use crate::workspaces::ci_jobs;
 use crate::workspaces::dependency_order;
+use crate::written_text::{redact_message, redact_purpose};
 
 /// The most characters of the path of a folder.
 const FOLDER_LIMIT: usize = 1_000;
@@ -128,7 +129,7 @@ fn invalid(message: impl Into<String>) -> Refusal {
     Refusal::new(ErrorCode::InvalidRequest, message)
 }
 
-/// The report with its messages in plain text, if it is valid in itself.
+/// The report with its messages in plain text and without credentials, if it is valid in itself.
 fn checked(report: &PullRequestReport) -> Result<PullRequestReport, Refusal> {
     let mut report = report.clone();
     if !(1..=MOST_WORKSPACES).contains(&report.workspaces.len()) {
@@ -161,7 +162,10 @@ fn checked(report: &PullRequestReport) -> Result<PullRequestReport, Refusal> {
             }
             let text: Message =
                 message.parse().map_err(|_| invalid(format!("`message` of `{workspace}` must not be empty")))?;
-            text.as_str().clone_into(message);
+            *message = redact_message(&text).map(|text| text.as_str().to_owned()).unwrap_or_default();
+        }
+        if let ReportedResult::Uploaded { purpose: Some(purpose), .. } = result {
+            **purpose = redact_purpose(purpose);
         }
     }
     Ok(report)

@@ -19,6 +19,7 @@ use crate::limits;
 use crate::ports::store::Write;
 use crate::table::rows::{ChainRow, RunRow};
 use crate::workspaces::workspace_overview;
+use crate::written_text::{redact_message, redact_purpose};
 
 /// What a new run is made of.
 pub(crate) struct Proposal<'a> {
@@ -90,8 +91,10 @@ impl<'a> Proposal<'a> {
             origin,
             derived_from: derived_from.cloned(),
             options: options.clone(),
-            purpose: purpose.cloned().map(Box::new),
-            provenance: provenance.cloned().map(Box::new),
+            purpose: purpose.map(redact_purpose).map(Box::new),
+            provenance: provenance.map(|one| {
+                Box::new(Provenance { urgent: one.urgent.as_ref().and_then(redact_message), ..one.clone() })
+            }),
             after: after.to_vec(),
             proposed_at: now,
             updated_at: now,

@@ -124,6 +124,7 @@ fn without_outputs(
         engine_workspace: spec.engine_workspace.clone(),
         variables: spec.variables.clone(),
         var_files: spec.var_files.clone(),
+        commit: run.commit().filter(|_| phase == Phase::Plan).cloned(),
         options: run.options.clone(),
         skip_refresh: false,
         providers: spec.providers.clone(),

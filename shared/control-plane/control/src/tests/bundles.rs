@@ -76,7 +76,7 @@ async fn purged_at(
     run: &RunId,
     now: Timestamp,
 ) -> Result<(Run, PurgeRecord), Error> {
-    let request = PurgeRequest { reason: "a password".to_owned() };
+    let request = PurgeRequest { reason: "a password".to_owned(), shown: false };
     purge(world, bucket, &world.caller(who).await, run, &request, now).await
 }
 
@@ -111,7 +111,7 @@ async fn all_versions_of_a_bundle_are_deleted_and_the_record_says_by_whom_and_wh
     assert_eq!((record.reason.as_str(), record.by.name(), record.at), ("a password", "administrator", at(100)));
     assert_eq!(purged_bundle(&world, &world.workspace, &digest).await.unwrap(), Some(record.clone()));
     let last = world.chain(Chain::Run(run.clone())).await.pop();
-    assert_eq!(last, Some(EventKind::BundlePurged { bundle: digest, reason: "a password".to_owned() }));
+    assert_eq!(last, Some(EventKind::BundlePurged { bundle: digest, reason: "a password".to_owned(), shown: false }));
     assert_eq!(world.run(&run).await.bundle.digest, digest, "the record keeps the digest");
     // The same request again finds what the first one did.
     assert_eq!(purged(&world, &bucket, "administrator", &run).await.unwrap().1, record);

@@ -45,3 +45,4 @@ mod urgent;
 mod used_objects;
 mod verdicts;
 pub(crate) mod world;
+mod written_text;

@@ -72,7 +72,7 @@ pub(crate) async fn impact(
     if readers.is_empty() || run.unlocks() {
         return Ok(Impact::default());
     }
-    let view = RedactedPlanView::parse(projection.bytes())
+    let view = RedactedPlanView::parse(projection.for_checks().bytes())
         .map_err(|error| Error::RecordInvalid { what: "a redacted plan", error: error.to_string() })?;
     let ended = view.outputs.iter().filter(|output| ends(output)).map(|output| output.name.to_string());
     // No record tells which outputs a reader uses, so each published one counts.

@@ -100,6 +100,12 @@ impl<'a> Sources<'a> {
         entries.filter_map(|(name, variable)| Some((name, variable.field("value")?.clone()))).collect()
     }
 
+    /// Their defaults.
+    pub fn defaults(&self) -> Vec<Value<'a>> {
+        let declared = entries(self.declared_variables, &[]);
+        declared.iter().filter_map(|(_, one)| one.field("default").cloned()).collect()
+    }
+
     /// The names of those that are declared as sensitive.
     pub fn sensitive_variables(&self) -> BTreeSet<Cow<'a, str>> {
         let declared = entries(self.declared_variables, &[]).into_iter();

@@ -6,6 +6,7 @@ use plangate_catalog::summary::SummaryRule;
 use plangate_plan::actions::Actions;
 use plangate_plan::value::Value;
 use plangate_redacted_plan::{Attribute, Shown};
+use plangate_secrets::free_text::has_omission;
 
 use crate::subject::Resource;
 
@@ -130,6 +131,7 @@ impl Link {
         let references = attribute.origin.iter().flat_map(|origin| origin.referred.all());
         let addresses: Vec<String> = references.map(|one| one.address.clone()).collect();
         match attribute.after.as_ref().or(attribute.before.as_ref())? {
+            Shown::Known(value) if value.text().is_some_and(has_omission) => Some(Self::Redacted),
             known @ Shown::Known(_) => visible_text(known).map(|text| Self::Text(text.to_owned())),
             Shown::Unknown if addresses.is_empty() => Some(Self::Unknown),
             Shown::Unknown => Some(Self::Reference(addresses)),
@@ -152,5 +154,6 @@ pub(crate) fn name_attributes(kind: &str) -> impl Iterator<Item = &'static str> 
 
 pub(crate) fn visible_text<'v>(side: &'v Shown<Value<'_>>) -> Option<&'v str> {
     let Shown::Known(value) = side else { return None };
-    value.text().filter(|text| !text.is_empty())
+    // A placeholder is no name, and another resource can have the same one.
+    value.text().filter(|text| !text.is_empty() && !has_omission(text))
 }

@@ -53,7 +53,7 @@ fn unchanged(plan: &PlanDocument<'_>, projection: &RedactedPlan, policy: &Redact
         return Vec::new();
     }
 
-    let excerpts = Excerpts::new(plan, policy, projection.secrets());
+    let excerpts = Excerpts::new(plan, policy, projection.secrets_and_outside_values());
     let excerpts = parallel::map(&rows, |(row, rule)| excerpts.row(row, |name| is_indexed(&row.kind, rule, name)));
     let entry = |one: &Resource<'_>| Entry::new(one, projection.addresses().displayed(&one.address), &mut rules);
     excerpts.iter().map(entry).collect()

@@ -8,7 +8,7 @@ use plangate_plan::document::{HOLE_BRACKETS, OWN_ACCOUNT_HOLE, REGION_HOLE};
 use plangate_plan::path::{self, PathStep};
 use plangate_plan::value::Value;
 use plangate_redacted_plan::{Attribute, RedactedPlanView, Shown};
-use plangate_secrets::free_text::{is_only_mask, is_public, is_public_in_policy, placeholder};
+use plangate_secrets::free_text::{is_only_mask, is_public, is_public_in_policy, last_placeholder, placeholder};
 
 use crate::access::definitions::{Definition, DefinitionKind};
 use crate::index::WorkspaceIndex;
@@ -69,8 +69,10 @@ impl ListedTexts {
                 let name = parts.first()?.name().to_owned();
                 let known = planned.iter().filter(|part| part.name() == name).flat_map(|part| sides(part).1);
                 let shown = parts.iter().flat_map(|part| sides(part).0).chain(known).flat_map(all_texts).collect();
+                let own = parts.iter().chain(planned).flat_map(|part| <[_; 2]>::from(sides(part))).flatten();
+                let taken = own.flat_map(Value::texts).filter_map(last_placeholder).max().unwrap_or_default();
 
-                let mut omitter = Omitter { shown, omitted: BTreeMap::new() };
+                let mut omitter = Omitter { shown, taken, omitted: BTreeMap::new() };
                 parts.iter_mut().for_each(|part| omitter.omit_in(&resource.kind, part));
                 if !omitter.omitted.is_empty() {
                     omitted.insert((resource.address.to_string(), name), omitter.omitted.into_keys().collect());
@@ -165,6 +167,8 @@ impl Field {
 
 struct Omitter {
     shown: BTreeSet<String>,
+    /// The highest number that the redacted plan has given to a text.
+    taken: usize,
     /// With their numbers. Placeholders are equal only if the texts are.
     omitted: BTreeMap<String, usize>,
 }
@@ -195,7 +199,7 @@ impl Omitter {
                     },
                     None if field.shows(text) => value.clone(),
                     None => {
-                        let next = self.omitted.len() + 1;
+                        let next = self.taken + self.omitted.len() + 1;
                         Value::String(placeholder(*self.omitted.entry(text.to_string()).or_insert(next)).into())
                     }
                 }

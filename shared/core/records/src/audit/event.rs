@@ -255,6 +255,9 @@ pub enum EventKind {
         /// The reason.
         #[schemars(with = "schema::Words")]
         reason: String,
+        /// Whether the redacted plan, the summary and the logs of this run were deleted too. Earlier events keep their digests.
+        #[serde(skip_serializing_if = "std::ops::Not::not", default)]
+        shown: bool,
     },
     /// The run finished.
     RunEnded {

@@ -164,6 +164,11 @@ pub fn judgement_key(workspace: &WorkspaceId, run: &RunId) -> String {
     format!("projections/{workspace}/{run}.judgement.json")
 }
 
+/// The beginnings of the keys of all that a run shows of its plan: the redacted plan, what is made of that, and the logs.
+pub fn shown_prefixes(workspace: &WorkspaceId, run: &RunId) -> [String; 2] {
+    [format!("projections/{workspace}/{run}."), format!("logs/{workspace}/{run}/")]
+}
+
 /// The key of a phase's log, or of its first part.
 pub fn log_key(workspace: &WorkspaceId, run: &RunId, phase: Phase) -> String {
     format!("logs/{workspace}/{run}/{phase}.log")

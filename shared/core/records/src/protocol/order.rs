@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use plangate_base::digest::Digest;
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::outputs::{LiveState, Offered, Outputs, SOURCES_LIMIT};
+use plangate_base::purpose::CommitId;
 use plangate_base::schema_tag;
 use plangate_base::time::Timestamp;
 use plangate_base::types::{
@@ -144,6 +145,9 @@ pub struct WorkOrder {
     /// The variable files from the workspace settings, relative to the configuration's directory.
     #[serde(skip_serializing_if = "Vec::is_empty", default)]
     pub var_files: Vec<String>,
+    /// The commit that is planned. It stays readable where a variable passes it on. Only the order of a plan has it.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub commit: Option<CommitId>,
     /// The options of the plan.
     #[serde(skip_serializing_if = "PlanOptions::is_default", default)]
     pub options: PlanOptions,

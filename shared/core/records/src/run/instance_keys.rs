@@ -4,6 +4,7 @@
 
 use plangate_base::types::PlanOptions;
 use plangate_secrets::find_credentials;
+use plangate_secrets::log::MASK;
 
 /// The error for the proposer. It does not repeat the key.
 pub const CREDENTIAL_IN_KEY: &str = "an instance key in `--target`, `--exclude` or `--replace` looks like a credential, \
@@ -21,13 +22,13 @@ pub fn check_proposed_options(options: &PlanOptions) -> Result<(), &'static str>
     if addresses.any(has_credential_key) { Err(CREDENTIAL_IN_KEY) } else { Ok(()) }
 }
 
-/// Whether an address, or a command with addresses, has an instance key in the form of a credential.
+/// Whether an address, or a command with addresses, has an instance key that is a credential, or stands for one.
 pub fn has_credential_key(text: &str) -> bool {
     text.match_indices('[').filter_map(|(start, _)| text.get(start + 1..)).any(|rest| {
         let quoted = serde_json::Deserializer::from_str(rest).into_iter::<String>().next().and_then(Result::ok);
         // A shell may have removed the quotes.
         let key = quoted.as_deref().or(rest.split(']').next()).unwrap_or_default();
-        !find_credentials(key).is_empty()
+        key.contains(MASK) || !find_credentials(key).is_empty()
     })
 }
 

@@ -151,6 +151,16 @@ impl Outline {
         before != after
     }
 
+    /// Whether it has a placeholder for a secret.
+    pub fn has_masks(&self) -> bool {
+        self.texts().flat_map(|text| text.split_inclusive(')')).any(|part| mask_at_end(part).is_some())
+    }
+
+    /// Iterates over the texts of both sides.
+    pub fn texts(&self) -> impl Iterator<Item = &str> {
+        self.sides().flat_map(Value::texts)
+    }
+
     /// Whether the outline says more than that a redacted value comes or goes.
     pub fn says_something(&self) -> bool {
         self.sides().count() == 2 || self.sides().any(|side| side.text() != Some(HIDDEN))

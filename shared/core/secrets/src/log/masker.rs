@@ -13,7 +13,7 @@ use base64::engine::general_purpose::{STANDARD, URL_SAFE};
 
 use crate::search::encodings::base64_patterns;
 use crate::search::patterns::{BLOCK_BYTES, PatternList, PatternSet};
-use crate::search::{SecretSearch, SensitiveText};
+use crate::search::{MAX_COMPARED_BYTES, SecretSearch, SensitiveText};
 use crate::sources::credentials::find_credentials;
 
 /// The placeholder for a secret.
@@ -81,6 +81,19 @@ impl Masker {
             }
         }
         self.rebuild(texts, anywhere, words)
+    }
+
+    /// Adds the texts that a redacted plan leaves out. They are no secrets, so [`Self::texts`] does not pass them on.
+    pub fn with_omitted(&self, omitted: &BTreeSet<String>) -> Self {
+        if omitted.is_empty() {
+            return self.clone();
+        }
+        let mut anywhere = self.anywhere.patterns.clone();
+        for text in omitted.iter().filter(|text| (MIN_LINE_BYTES..=MAX_COMPARED_BYTES).contains(&text.len())) {
+            written_forms(text).iter().for_each(|form| anywhere.push(form));
+            add_base64(text, &mut anywhere);
+        }
+        self.rebuild(Vec::new(), anywhere, self.words.patterns.clone())
     }
 
     fn rebuild(&self, mut texts: Vec<SensitiveText>, anywhere: PatternList, words: PatternList) -> Self {

@@ -89,7 +89,7 @@ pub(crate) fn has_public_form(text: &str) -> bool {
 }
 
 /// Whether `text` is a DNS name or an IPv4 address, with or without a port.
-pub(super) fn is_host(text: &str) -> bool {
+pub(crate) fn is_host(text: &str) -> bool {
     let name = text.rsplit_once(':').filter(|(_, port)| port.parse::<u16>().is_ok()).map_or(text, |(name, _)| name);
     name.bytes().all(|byte| byte.is_ascii_alphanumeric() || matches!(byte, b'-' | b'.'))
 }

@@ -79,6 +79,19 @@ impl<'p> PlanOutline<'p> {
         modules.collect()
     }
 
+    /// Lists the texts that the files have as the whole value of an argument.
+    pub(crate) fn constants(&self) -> Vec<&str> {
+        let mut texts = Vec::new();
+        let mut worklist = vec![&self.configuration];
+        while let Some(value) = worklist.pop() {
+            match value.field("constant_value") {
+                Some(constant) => texts.extend(constant.texts()),
+                None => worklist.extend(value.children().map(|(_, child)| child)),
+            }
+        }
+        texts
+    }
+
     /// Whether `known` has every module of the plan.
     pub fn is_covered_by(&self, known: &[ModuleFiles]) -> bool {
         self.modules_without(known).is_empty()

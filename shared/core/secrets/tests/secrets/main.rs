@@ -2,6 +2,7 @@
 
 #![allow(clippy::unwrap_used, clippy::indexing_slicing, reason = "a test fails in the shortest way")]
 
+mod harmless;
 mod messages;
 mod states;
 

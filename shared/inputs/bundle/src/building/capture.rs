@@ -100,7 +100,7 @@ pub fn capture_modules(
         }
     }
     // A source can depend on them.
-    for file in values::files(&source.workspace_values(limits), &BTreeMap::new(), limits)? {
+    for file in values::files(&source.workspace_values(limits), &BTreeMap::new(), |_| false, limits)? {
         let path = scratch.path().join(tree.in_planned(&format!("~{}", file.name)));
         fs::write(&path, file.content).map_err(BundleError::io("write", &path))?;
     }

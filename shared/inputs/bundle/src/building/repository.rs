@@ -114,7 +114,7 @@ fn collect(
         module.require_files(&collector.tree, *dialect)?;
         variables.extend(module.variables);
     }
-    let proposed = values::files(&source.values, &variables, limits)?;
+    let proposed = values::files(&source.values, &variables, |value| source.is_from_public_env(value), limits)?;
     let mut given = values::expressions(&source.all_values(&is_excluded, limits), &variables);
     for name in source.rendered().into_iter().flat_map(|rendered| rendered.notes.inputs.keys()) {
         // Only the runner knows its value.

@@ -168,6 +168,13 @@ impl Source {
         self.environment.assigned.contains_key(name) || self.settings.public_env().any(|public| public == name)
     }
 
+    /// Whether a public environment variable has given the `value` of a variable, as `TF_VAR_NAME` or among the engine's arguments.
+    pub(super) fn is_from_public_env(&self, value: &Value) -> bool {
+        let Value::Variable { value, .. } = value else { return false };
+        let mut names = self.settings.public_env().chain(self.environment.assigned.keys().map(String::as_str));
+        names.any(|name| matches!(self.environment.get(name), EnvValue::Assigned(text) | EnvValue::Inherited(text) if text.contains(value)))
+    }
+
     /// Whether `TF_WORKSPACE` is set to another engine workspace than this one.
     pub fn selects_other_workspace_than(&self, name: &str) -> bool {
         match self.environment.get("TF_WORKSPACE") {

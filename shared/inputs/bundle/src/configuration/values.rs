@@ -20,6 +20,30 @@ use crate::{BundleError, Limits};
 /// behind every letter.
 const PROPOSED: &str = "~plangate_";
 
+/// In the name of such a file, if `public_env` has given its values.
+const PUBLIC: &str = ".public";
+
+/// Where a variable file of a bundle comes from.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum FileOrigin {
+    /// It is among the uploaded files.
+    Repository,
+    /// An option of the proposal.
+    Proposal,
+    /// An environment variable that `plangate.yaml` sets, or lists under `public_env`.
+    PublicEnvironment,
+}
+
+impl FileOrigin {
+    pub(crate) fn of(path: &str) -> Self {
+        match path.rsplit('/').next().and_then(|name| name.strip_prefix(PROPOSED)) {
+            None => Self::Repository,
+            Some(rest) if rest.contains(PUBLIC) => Self::PublicEnvironment,
+            Some(_) => Self::Proposal,
+        }
+    }
+}
+
 /// What a proposal gives, in the order in which it is given. A later value wins.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Value {
@@ -88,11 +112,13 @@ pub(crate) struct ValueFile {
 pub(crate) fn files(
     values: &[Value],
     variables: &BTreeMap<String, Variable>,
+    is_public: impl Fn(&Value) -> bool,
     limits: &Limits,
 ) -> Result<Vec<ValueFile>, BundleError> {
     let mut files = Vec::new();
     for (number, value) in values.iter().enumerate() {
-        let file = |ending: &str| format!("{PROPOSED}{number:04}.auto.tfvars{ending}");
+        let public = if is_public(value) { PUBLIC } else { "" };
+        let file = |ending: &str| format!("{PROPOSED}{number:04}{public}.auto.tfvars{ending}");
         let (names, file) = match value {
             Value::File { name, content } => {
                 let content = to_utf8(content.clone(), limits.configuration_file_bytes);
@@ -136,7 +162,7 @@ pub(crate) fn found(
 ) -> Result<BTreeMap<String, VariableSource>, BundleError> {
     let mut found = BTreeMap::new();
     for (path, content) in found_files(tree, limits)? {
-        let is_proposed = path.rsplit('/').next().is_some_and(|name| name.starts_with(PROPOSED));
+        let is_proposed = FileOrigin::of(&path) != FileOrigin::Repository;
         for variable in names_in_file(&path, &content, limits)? {
             let Some(declared) = variables.get(&variable) else { continue };
             if is_proposed && declared.is_secret() {

@@ -7,6 +7,7 @@ use plangate_findings::{Detail, FindingCode, FindingRecord, Severity, code};
 use plangate_plan::actions::Actions;
 use plangate_policy_checks::consequences::{Consequence, ConsequenceKind, consequences};
 use plangate_policy_checks::index::WorkspaceIndex;
+use plangate_policy_checks::predictions::Reassessment;
 use plangate_policy_checks::unset_values::{has_unreviewable_part, is_left_unset, risk_of_default};
 use plangate_policy_checks::{Described, Description, ObjectName, Sentence, SubjectKey, say};
 
@@ -203,7 +204,9 @@ impl<'a> Effects<'a> {
         finding.is_over_budget = *is_over_budget;
 
         // The tags of a new role matter less than whatever else cannot be said about it.
-        let is_minor = description.as_ref().is_some_and(|description| description.is_minor);
+        let grade = judged.completion.and_then(|completion| completion.reassess(record));
+        let is_minor = description.as_ref().is_some_and(|description| description.is_minor)
+            || matches!(grade, Some(Reassessment::Graded { is_minor: true, is_unreviewable: false, .. }));
         finding.is_vague |= is_minor && description.as_ref().is_some_and(|description| !description.is_certain);
 
         // What the configuration does not set is not unknown: it gets the default.

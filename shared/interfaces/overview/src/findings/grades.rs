@@ -29,7 +29,7 @@ pub(super) fn apply(
             (subject.is_unreviewable, finding.is_vague, finding.severity) = (false, true, Severity::Medium);
             return;
         }
-        Some(Reassessment::Graded { severity, is_unreviewable }) => {
+        Some(Reassessment::Graded { severity, is_unreviewable, .. }) => {
             subject.is_unreviewable &= is_unreviewable;
             severity
         }

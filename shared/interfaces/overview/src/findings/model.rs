@@ -60,7 +60,7 @@ impl<'a> Judged<'a> {
     {
         match self.completion {
             Some(completion) => (plan.with_expected(&completion.expected), Cow::Owned(completion.records(records))),
-            None => (PredictedView::Planned(plan), Cow::Borrowed(records)),
+            None => (plan.with_placeholders(), Cow::Borrowed(records)),
         }
     }
 }

@@ -5,6 +5,7 @@ use plangate_plan::path;
 use plangate_plan::value::Value;
 use plangate_policy_checks::index::Directory;
 use plangate_redacted_plan::{Attribute, Shown};
+use plangate_secrets::free_text::has_omission;
 
 use crate::compare::{SENSITIVE, UNKNOWN};
 use crate::nouns;
@@ -32,7 +33,9 @@ pub(super) fn sides<'d>(parts: &[Attribute<Value<'d>>]) -> [Option<Value<'d>>; 2
 pub(super) fn visible<'v>(value: &'v Value<'_>) -> Option<&'v str> {
     match value {
         Value::Bool(is_on) => Some(if *is_on { "true" } else { "false" }),
-        _ => value.scalar().filter(|text| !text.is_empty() && *text != UNKNOWN && !text.contains("sensitive value")),
+        _ => value.scalar().filter(|text| {
+            !text.is_empty() && *text != UNKNOWN && !text.contains("sensitive value") && !has_omission(text)
+        }),
     }
 }
 

@@ -18,6 +18,7 @@ use crate::table::retry::{Attempt, commit};
 use crate::table::rows::{ChainRow, RunRow};
 use crate::waiting::queue::wake;
 use crate::workspaces::workspace_overview;
+use crate::written_text::redact_purpose;
 
 /// The run of a merged pull request's last commit, and what the reconciler knows about the merge.
 #[derive(Debug, Clone)]
@@ -124,7 +125,7 @@ fn take_over(run: &mut Run, plan: &MergedPlan, merge: &Merge<'_>, now: Timestamp
     run.step(Status::Proposed, now)?;
     run.proposed_at = now;
     run.proposer = merge.proposer.clone();
-    run.purpose = merge.request.purpose.clone().map(Box::new);
+    run.purpose = merge.request.purpose.as_ref().map(redact_purpose).map(Box::new);
     run.provenance = Some(Box::new(merge.provenance.clone()));
     run.after = merge.after.to_vec();
     if let Some(source) = run.pull_request_mut() {

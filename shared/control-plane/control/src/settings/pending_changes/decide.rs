@@ -15,6 +15,7 @@ use crate::settings::pending_changes::view::view;
 use crate::table::keys::change_decision_key;
 use crate::table::retry::{Attempt, commit};
 use crate::table::rows;
+use crate::written_text::to_words;
 
 /// Records a person's decision about a change. The first decision counts. [`carry_out`](super::carry_out) does the rest.
 pub async fn decide(
@@ -26,20 +27,14 @@ pub async fn decide(
 ) -> Result<ChangeView, Error> {
     let StepContext { store, now, .. } = *context;
     let ChangeDecisionRequest { decision: choice, digest, reason } = request;
-    match reason {
-        Some(reason) => Refusal::validate_reason("reason", reason)?,
+    let reason = match reason {
+        Some(reason) => Some(to_words("reason", reason)?),
         None if *choice == ChangeChoice::Reject => {
             return Err(Refusal::new(ErrorCode::InvalidRequest, "a rejection needs a `reason`").into());
         }
-        None => {}
-    }
-    let decision = ChangeDecision {
-        decision: *choice,
-        by: caller.actor().clone(),
-        digest: *digest,
-        reason: reason.clone(),
-        at: now,
+        None => None,
     };
+    let decision = ChangeDecision { decision: *choice, by: caller.actor().clone(), digest: *digest, reason, at: now };
     commit(store, caller.identity(), async || {
         let row = ChangeRow::find(store, id).await?.ok_or_else(not_permitted)?;
         let (change, documents) = (&row.change, row.documents(store).await?);

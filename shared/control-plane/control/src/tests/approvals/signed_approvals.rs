@@ -106,6 +106,25 @@ async fn a_run_is_approved_with_a_signature_and_the_runner_gets_it_before_the_or
 }
 
 #[tokio::test]
+async fn a_signed_approval_with_a_credential_in_its_reason_is_refused() {
+    let (world, run) = waiting(1).await;
+    let projection = world.run(&run).await.projection.unwrap().object.digest;
+    let signed = Some(signed(&world, &run, BOB, |_| {}).await);
+    for (reason, status) in
+        [(crate::tests::written_text::REASON, Status::AwaitingApproval), ("as agreed", Status::Approved)]
+    {
+        let request = DecisionRequest {
+            decision: Choice::Approve,
+            projection,
+            reason: Some(reason.to_owned()),
+            signed: signed.clone(),
+        };
+        let decided = decide(&world.context(at(7)), &world.caller("bob").await, &run, &request, Surface::Api).await;
+        assert_eq!((decided.is_ok(), world.run(&run).await.status), (status == Status::Approved, status));
+    }
+}
+
+#[tokio::test]
 async fn a_signature_for_anything_else_does_not_count() {
     let (world, run) = waiting(1).await;
     let expires_at = world.run(&run).await.plan.unwrap().expires_at;
