@@ -25,7 +25,7 @@ class States:
     stacks: dict[str, tuple[str, dict[str, str]]]
 
     @classmethod
-    def read(cls, account: Account, settings: Settings, gate: dict[str, Any] | None, without_stack: tuple[str, ...] = ()) -> "States":
+    def read(cls, account: Account, settings: Settings, gate: dict[str, Any] | None, without_stack: tuple[str, ...] = ()) -> States:
         """Ends the command if a control plane responds that it holds an only copy."""
         found = onboard.stacks(account.client("cloudformation"), settings.stack)
         stacks = {tags[onboard.ID]: (tags.get(onboard.NAME, ""), changes.parameters(stack) | changes.outputs(stack))

@@ -38,7 +38,7 @@ def store(account: Account, identity: str, outputs: dict[str, str]) -> None:
     new = {phase: arn for phase, arn in arns.items() if arn not in [key["arn"] for key in stored]}
     if not new:
         return
-    kms, since = account.client("kms"), datetime.datetime.now(datetime.timezone.utc).strftime("%Y-%m-%dT%H:%M:%SZ")
+    kms, since = account.client("kms"), datetime.datetime.now(datetime.UTC).strftime("%Y-%m-%dT%H:%M:%SZ")
     keys = [{"phase": phase, "arn": arn, "public_key": base64.b64encode(kms.get_public_key(KeyId=arn)["PublicKey"]).decode(), "since": since}
             for phase, arn in new.items()]
     value = json.dumps({"schema": "plangate.receipt-keys.v1", "keys": [*stored, *keys]}, separators=(",", ":"))

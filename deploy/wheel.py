@@ -25,7 +25,7 @@ def _metadata() -> str:
     """The libraries have the versions that the tests use."""
     pinned = dict(re.findall(r"^([\w-]+)\S*==(\S+)", (ROOT / "local/requirements.txt").read_text(), re.MULTILINE))
     lines = ["Metadata-Version: 2.1", "Name: plangate-install", f"Version: {version()}", "Summary: Installs plangate in an AWS account",
-             "License: Apache-2.0", "Classifier: Private :: Do Not Upload", "Requires-Python: >=3.10"]
+             "License: Apache-2.0", "Classifier: Private :: Do Not Upload", "Requires-Python: >=3.14"]
     lines += [f"Requires-Dist: {name}=={pinned[name.partition('[')[0]]}" for name in LIBRARIES]
     return "\n".join(lines) + "\n"
 

@@ -41,7 +41,7 @@ class GitHub(GitHubSetup):
         self.folder, self.host = folder, host
         self.webhooks = Webhooks()
 
-    def __enter__(self) -> "GitHub":
+    def __enter__(self) -> GitHub:
         self.server.start()
         return self
 

@@ -161,7 +161,7 @@ class CheckRun:
 class PullRequest:
     """A pull request. Its newest commit is kept at a ref, also if it comes from a fork."""
 
-    repository: "Repository"
+    repository: Repository
     number: int
     title: str
     author: Account

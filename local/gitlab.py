@@ -26,7 +26,7 @@ class GitLab(GitLabApi):
         self.starts_pipelines = True  # with the push; otherwise with their first job
         self.secret = secrets.token_hex(20)
 
-    def __enter__(self) -> "GitLab":
+    def __enter__(self) -> GitLab:
         self.server.start()
         return self
 

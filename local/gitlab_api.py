@@ -29,7 +29,7 @@ numbers = itertools.count(500_001)
 
 def now() -> str:
     """The time as GitLab writes it, in milliseconds."""
-    return datetime.datetime.now(datetime.timezone.utc).isoformat(timespec="milliseconds").replace("+00:00", "Z")
+    return datetime.datetime.now(datetime.UTC).isoformat(timespec="milliseconds").replace("+00:00", "Z")
 
 
 @dataclass(frozen=True)
@@ -99,7 +99,7 @@ class Status:
 class MergeRequest:
     """A merge request."""
 
-    project: "Project"
+    project: Project
     iid: int
     title: str
     author: User

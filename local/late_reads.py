@@ -3,7 +3,7 @@
 import contextlib
 import copy
 from collections.abc import Iterable, Iterator
-from typing import Generic, Literal, Protocol, TypeVar
+from typing import Literal, Protocol
 
 # Each lags on its own, so that reading a list does not make the next read of one comment current.
 Read = Literal["list", "one", "graphql"]
@@ -17,10 +17,7 @@ class Written(Protocol):
     versions: list[str]
 
 
-Comment = TypeVar("Comment", bound=Written)
-
-
-class LateReads(Generic[Comment]):
+class LateReads[Comment: Written]:
     """Keeps the state before a write until each kind of read has returned it once."""
 
     def __init__(self) -> None:

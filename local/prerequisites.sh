@@ -20,13 +20,13 @@ elif command -v "$python" >/dev/null 2>&1; then
     # Debian's Python has `ensurepip` only with a package of its own. One process finds out both, because each `make` waits for this script.
     venv=yes
     found=$("$python" -c 'import sys; print("%d.%d.%d" % sys.version_info[:3]); import venv, ensurepip' 2>/dev/null) || venv=no
-    if ! reaches 3.10 "$found"; then
-        need "Python 3.10 or newer ($python is ${found:-not Python})" "install a newer one, and set PLANGATE_PYTHON to it"
+    if ! reaches 3.14 "$found"; then
+        need "Python 3.14 or newer ($python is ${found:-not Python})" "install a newer one, and set PLANGATE_PYTHON to it"
     elif [ "$venv" = no ]; then
         need "the module venv of $python" "Debian and Ubuntu: sudo apt-get install python${found%.*}-venv"
     fi
 else
-    need "Python 3.10 or newer ($python)" "Debian and Ubuntu: sudo apt-get install python3 python3-venv"
+    need "Python 3.14 or newer ($python)" "install it from your distribution or with uv python install, and set PLANGATE_PYTHON to it"
 fi
 
 [ "${1:-}" != python ] || exit $missing

@@ -22,7 +22,7 @@ button.danger { background: #e01e5a; color: #fff; border-color: #e01e5a }
 def _part(part: dict[str, Any]) -> str:
     """A part of a rich text."""
     if part["type"] == "date":
-        moment = datetime.datetime.fromtimestamp(part["timestamp"], datetime.timezone.utc)
+        moment = datetime.datetime.fromtimestamp(part["timestamp"], datetime.UTC)
         return moment.strftime("%b %-d at %H:%M")
     if part["type"] == "link":
         return f'<a href="{html.escape(part["url"], quote=True)}">{html.escape(part["text"])}</a>'

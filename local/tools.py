@@ -106,8 +106,8 @@ SARIF = ("1.0.0-beta.0", "748e2c3d1a842e7bb258416685c7ea3a0da40005b72267b2052c28
 MERMAID_PACKAGE = ("11.17.2", "28302a2f6bd556bfd223acff76a1fd511bcc9e6f1cac1bad91b904469aeca102")
 # The same for gitlab-ci-local.
 GITLAB_CI_LOCAL = ("4.75.1", "fb1165eafff80c2a9eaf05a3e392f2558b5db7daa747b61d83450e18fb549bb8")
-# gitlab-ci-local needs Node.js 22 and rsync. Helm renders templates with the same Go libraries as Atlantis, of which there is no package.
-JUDGE_PACKAGES = ["nodejs=22.22.3", "rsync=3.4.4", "kubernetes-helm=4.2.0"]
+# gitlab-ci-local needs Node.js and rsync. Helm renders templates with the same Go libraries as Atlantis, of which there is no package.
+JUDGE_PACKAGES = ["nodejs=26.10.0", "rsync=3.4.4", "kubernetes-helm=4.2.0"]
 
 
 class ToolError(Exception):
@@ -365,7 +365,7 @@ def main() -> None:
         "engine": (install_engine, "Install one yourself (https://opentofu.org/docs/intro/install), and set PLANGATE_ENGINE to its path"),
         "providers": (install_providers, "Fill a mirror yourself, and set PLANGATE_PROVIDER_MIRROR to it (docs/develop/suites.md)"),
         "catalog": (install_catalog_providers, "Install micromamba or conda"),
-        "judges": (install_judges, "It needs Python 3.11 or later, and micromamba or conda"),
+        "judges": (install_judges, "It needs micromamba or conda"),
         "kubernetes": (install_kubernetes, "Install micromamba or conda"),
         "postgresql": (install_postgresql, "Install micromamba or conda"),
         "terragrunt": (install_terragrunt, "Install it yourself (https://terragrunt.gruntwork.io), and set PLANGATE_TERRAGRUNT to its path"),

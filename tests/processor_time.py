@@ -18,9 +18,9 @@ COMPILER, EMULATOR, PROGRAMS, ENGINE = "compiler", "emulator", "plangate's progr
 RUST_TESTS, PYTHON_TESTS, OTHERS = "Rust tests", "Python tests", "others"
 # The first pattern that a command line matches gives its kind.
 KINDS = [
-    (r"^\S*\b(cargo|rustc|rustdoc|clippy-driver|cc|cc1|ld|rust-lld|build-script-build)( |$)", COMPILER),
+    (r"^\S*\b(cargo|rustc|rustdoc|clippy-driver|cc|cc1|ld|rust-lld|build_script_build\S*)( |$)", COMPILER),
     (r"local[./]launcher", EMULATOR),
-    (r"^\S*/deps/\S+", RUST_TESTS),
+    (r"^\S*/build/\S+/out/\S+", RUST_TESTS),
     (r"^\S*\b(tofu|terraform|terragrunt)[^/ ]*( |$)", ENGINE),
     (r"^\S*/(plangate[\w-]*|runner|reader)( |$)", PROGRAMS),
     (r"pytest|exec\(eval\(sys\.stdin", PYTHON_TESTS),

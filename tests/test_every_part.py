@@ -47,7 +47,7 @@ def test_parts_run_at_the_same_time(tmp_path):
 
 
 def test_the_slowest_tests_of_all_runners_are_listed_together(tmp_path):
-    rust = "     Running tests/cli/main.rs (target/debug/deps/cli-9dd6)\ntest a ... ok\ntest result: ok. 1 passed; 0 failed; finished in 7.10s"
+    rust = "     Running tests/cli/main.rs (target/debug/build/plangate/9dd6/out/cli-9dd6)\ntest a ... ok\ntest result: ok. 1 passed; 0 failed; finished in 7.10s"
     python = "9.20s call     tests/test_one.py::test_slow\n2.00s setup    tests/test_one.py::test_quick"
     output = run(part(tmp_path / "rust", rust, 0), part(tmp_path / "python", python, 0))[1]
     listed = output.partition("slowest tests\n")[2].partition("\n\n")[0]
@@ -57,7 +57,7 @@ def test_the_slowest_tests_of_all_runners_are_listed_together(tmp_path):
 @pytest.mark.parametrize(("command", "kind"), [
     ("/home/alice/.rustup/toolchains/stable/bin/rustc --crate-name runner", processor_time.COMPILER),
     (".venv/bin/python -m local.launcher", processor_time.EMULATOR),
-    ("/clone/target/debug/deps/runner-0123 ", processor_time.RUST_TESTS),
+    ("/clone/target/debug/build/plangate-runner/0123/out/runner-0123 ", processor_time.RUST_TESTS),
     ("/clone/.plangate/e2e/programs/plangate-functions api", processor_time.PROGRAMS),
     ("/usr/local/bin/terraform plan", processor_time.ENGINE),
     (".terraform/providers/terraform-provider-aws_v6.46.0 ", processor_time.ENGINE),

@@ -51,7 +51,7 @@ jobs:
       - &python
         uses: actions/setup-python@a26af69be951a213d495a4c3e4e4022e16d87065    # v5.6.0
         with:
-          python-version: "3.12"
+          python-version-file: .python-version
       - *compiler
       - run: make dist
       - name: The binaries start, and evaluate rules

@@ -35,7 +35,7 @@ class Access:
     signers: dict[str, set[str]] = dataclasses.field(default_factory=dict)
 
     @classmethod
-    def read(cls, account: Account, administrator: Administrator, stack: dict[str, str], workspaces: list[Document]) -> "Access":
+    def read(cls, account: Account, administrator: Administrator, stack: dict[str, str], workspaces: list[Document]) -> Access:
         """Reads them from the installation."""
         own_role_can_call = functools.cache(lambda role: roles.can_call(account, role, stack["ApiId"]))
         principals, grants = (administrator.ask(kind, "list")["documents"] for kind in ("principal", "grant"))
@@ -115,7 +115,7 @@ class Survey:
     two_can_approve: bool
 
     @classmethod
-    def of(cls, access: Access, workspaces: list[Document], channel: str | None) -> "Survey":
+    def of(cls, access: Access, workspaces: list[Document], channel: str | None) -> Survey:
         """Without a workspace, it tells about one that would be added, and that would get `channel`."""
         future = {"id": "", "spec": {"name": "", "slack": channel and {"channel": channel}}}
         grouped: dict[tuple[str, tuple[str, ...]], list[str]] = {}
@@ -155,7 +155,7 @@ def covers(grant: dict[str, Any], workspace: Document) -> bool:
 
 def _has_ended(grant: dict[str, Any]) -> bool:
     """`until` is a last day or a time, in UTC."""
-    until, now = grant.get("until") or "", datetime.datetime.now(datetime.timezone.utc).isoformat()
+    until, now = grant.get("until") or "", datetime.datetime.now(datetime.UTC).isoformat()
     return bool(until) and (until[:19] <= now[:19] if "T" in until else until < now[:10])
 
 

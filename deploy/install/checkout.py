@@ -41,7 +41,7 @@ class Checkout:
         """The first part of `repository`."""
         return self.repository.partition("/")[0]
 
-    def on_server(self, origin: str) -> "Checkout":
+    def on_server(self, origin: str) -> Checkout:
         """The same, on the server whose pages begin with `origin`."""
         return dataclasses.replace(self, repository=f"{urllib.parse.urlsplit(origin).hostname}/{self.repository.partition('/')[2]}", origin=origin)
 

@@ -49,7 +49,7 @@ class DirectApi:
     credentials: Any
 
     @classmethod
-    def of(cls, account: Account, stack: dict[str, str]) -> "DirectApi":
+    def of(cls, account: Account, stack: dict[str, str]) -> DirectApi:
         """`stack` has the parameters and outputs of the control plane."""
         session: Any = account.session
         assumed = onboard.Administrator(account, stack["AdministratorRoleArn"], stack["ApiUrl"], dist.PROGRAM).credentials

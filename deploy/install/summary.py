@@ -48,7 +48,7 @@ class Summary:
     untried: tuple[str, ...] = ()
 
     @classmethod
-    def read(cls, one: Installation, stack: dict[str, str], is_new: bool) -> "Summary":
+    def read(cls, one: Installation, stack: dict[str, str], is_new: bool) -> Summary:
         """Asks the installation."""
         caller, migrations = one.administrator(), {}
         documents = [each for each in caller.ask("workspace", "list")["documents"] if each["spec"]["name"] != SAMPLE_WORKSPACE]

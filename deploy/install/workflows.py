@@ -74,7 +74,7 @@ plangate-plan:
   stage: %stage
   needs: []
   inherit: {default: [tags]}
-  image: python:3.12-bookworm
+  image: python:3.15-bookworm
   id_tokens:
     PLANGATE_ID_TOKEN: {aud: sts.amazonaws.com}
   variables:

@@ -22,7 +22,7 @@ def install() -> None:
 def check_object_lock(bucket: str, key: str, headers: dict[str, str], version: str | None) -> Any:
     """The refusal of a deletion, or None."""
     if DAYS.is_file() and (retention := s3._object_retention.get((bucket, key, version))):
-        now = datetime.datetime.now(datetime.timezone.utc) + datetime.timedelta(days=int(DAYS.read_text()))
+        now = datetime.datetime.now(datetime.UTC) + datetime.timedelta(days=int(DAYS.read_text()))
         if retention["RetainUntilDate"] <= now.isoformat():
             return None
     return _check_object_lock(bucket, key, headers, version)

@@ -19,9 +19,9 @@ REVIEW_BUILD = {"`cargo install` of plangate-review": ["--package", "plangate-re
 REVIEW_EXCEPTIONS = dict.fromkeys([
     "clap/unstable-ext", "clap_builder/unstable-ext", "crypto-common/getrandom", "crypto-common/rand_core", "digest/mac", "getrandom/std",
     "getrandom/sys_rng", "getrandom/wasm_js", "hashbrown/default-hasher", "hashbrown/inline-more", "hybrid-array/alloc", "hybrid-array/subtle",
-    "hybrid-array/zeroize", "lazy_static/spin", "lazy_static/spin_no_std", "num-traits/libm", "once_cell/default",
-    "regex-automata/dfa-search", "rustix/pty", "similar/default", "similar/inline", "similar/text", "smallvec/const_new",
-    "bstr/default", "bstr/unicode", "form_urlencoded/default", "url/serde",
+    "hybrid-array/zeroize", "once_cell/default",
+    "regex-automata/dfa-search", "rustix/pty", "similar/text", "smallvec/const_new",
+    "bstr/default", "bstr/unicode", "form_urlencoded/default", "url/serde", "block-buffer/zeroize", "digest/zeroize", "sha2/zeroize",
 ], "it adds API or picks an equivalent implementation, so a use of it would not compile")
 
 

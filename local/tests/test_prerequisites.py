@@ -60,7 +60,7 @@ def test_it_installs_an_engine_if_there_is_none_and_fails_if_that_fails(tmp_path
 
 @pytest.mark.parametrize(("program", "script", "words"), [
     ("rustc", "echo 'rustc 1.63.0'", ["(rustc is 1.63.0)", "rustup update stable"]),
-    ("python3", PYTHON.format("sys.version_info = (3, 9, 2)"), ["Python 3.10 or newer (python3 is 3.9.2)", "PLANGATE_PYTHON"]),
+    ("python3", PYTHON.format("sys.version_info = (3, 13, 2)"), ["Python 3.14 or newer (python3 is 3.13.2)", "PLANGATE_PYTHON"]),
     ("python3", PYTHON.format("sys.modules['ensurepip'] = None"), ["venv", f"apt-get install python3.{sys.version_info[1]}-venv"]),
     ("tofu", "echo 'OpenTofu v1.9.1'; echo 'on linux_amd64'", ["1.10 or newer (", "/tofu is 1.9.1)", "https://opentofu.org"]),
     ("cc", "exit 1", ["build-essential"]),

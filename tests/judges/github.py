@@ -46,7 +46,7 @@ def of_webhook(webhook: GitHubWebhook) -> list[str]:
     return [f"webhook {name}: {each}" for each in found]
 
 
-def _of_request(api: "Description", operation: JSON, call: GitHubCall) -> Iterator[str]:
+def _of_request(api: Description, operation: JSON, call: GitHubCall) -> Iterator[str]:
     parameters = {each["name"]: each for each in map(api.resolve, operation.get("parameters", [])) if each["in"] == "query"}
     yield from (f"the parameter `{name}` is missing" for name, each in parameters.items() if each.get("required") and name not in call.query)
     for name, text in call.query.items():
@@ -63,7 +63,7 @@ def _of_request(api: "Description", operation: JSON, call: GitHubCall) -> Iterat
         yield from api.objections(body["content"]["application/json"]["schema"], call.body)
 
 
-def _of_answer(api: "Description", operation: JSON, call: GitHubCall) -> list[str]:
+def _of_answer(api: Description, operation: JSON, call: GitHubCall) -> list[str]:
     described = api.resolve(operation["responses"].get(str(call.status), {}))
     if schema := described.get("content", {}).get("application/json", {}).get("schema"):
         return api.objections(schema, json.loads(call.answer))

@@ -41,7 +41,7 @@ class Examples:
         assert name not in self.shown, f"the story has two examples `{name}`"
         self.shown[name] = "".join(f"{line.rstrip()}\n" for line in markdown.splitlines())
 
-    def __enter__(self) -> "Examples":
+    def __enter__(self) -> Examples:
         return self
 
     def __exit__(self, kind: type[BaseException] | None, error: BaseException | None, trace: TracebackType | None) -> None:

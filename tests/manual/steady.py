@@ -52,7 +52,7 @@ def addresses(text: str) -> str:
 def times(text: str) -> str:
     def moved(found: re.Match[str]) -> str:
         form = f"%Y-%m-%d{found[1]}%H:%M" + (":%S" if found[2] else "")
-        ahead = datetime.datetime.strptime(found[0], form) - datetime.datetime.now(datetime.timezone.utc).replace(tzinfo=None)
+        ahead = datetime.datetime.strptime(found[0], form) - datetime.datetime.now(datetime.UTC).replace(tzinfo=None)
         return (NOW + round(ahead / STEP) * STEP).strftime(form)
 
     text = re.sub(r"\b\d{4}-\d\d-\d\d([ T])\d\d:\d\d(:\d\d)?", moved, text)

@@ -9,7 +9,7 @@ from tests.manual.steady import Steady
 
 
 def play(run, commit, identity, statuses, age):
-    deadline = datetime.datetime.now(datetime.timezone.utc) + datetime.timedelta(minutes=59)
+    deadline = datetime.datetime.now(datetime.UTC) + datetime.timedelta(minutes=59)
     return (f"run-{run} from commit {commit}, account 111122223333, id {identity}\n"
             + "".join(f"04:27:16  {status}\n" for status in statuses)
             + f"until {deadline:%Y-%m-%d %H:%M:%S} UTC\nRUN           {'AGE'.ljust(len(age))}  BY\n{run[:12]}  {age}  alice\n")

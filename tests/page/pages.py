@@ -64,7 +64,7 @@ def of_run(plan: dict[str, Any], folder: pathlib.Path, policy: dict[str, Any] | 
     run = json.loads(EXAMPLES.read_text())[0]
     for ended in ("review", "decision", "apply", "ended_at", "derived_from"):
         del run[ended]
-    expires = datetime.datetime.now(datetime.timezone.utc) + datetime.timedelta(hours=7, minutes=52)
+    expires = datetime.datetime.now(datetime.UTC) + datetime.timedelta(hours=7, minutes=52)
     run["plan"]["expires_at"] = expires.strftime("%Y-%m-%dT%H:%M:%SZ")
     run["projection"]["object"] |= {"digest": digest, "bytes": len(projection.encode())}
     run["guardrails"] = json.loads(plangate("guard", "--policy", folder / "policy.json", folder / "plan.json", "--json"))
@@ -79,7 +79,7 @@ def of_run(plan: dict[str, Any], folder: pathlib.Path, policy: dict[str, Any] | 
 
 def of_status(folder: pathlib.Path, count: int) -> pathlib.Path:
     """The status of so many workspaces, among them three layers with runs and problems."""
-    now = datetime.datetime.now(datetime.timezone.utc)
+    now = datetime.datetime.now(datetime.UTC)
     example = json.loads(EXAMPLES.read_text())[0]
     ids = [f"ws-{number:016}" for number in range(count)]
 

@@ -46,7 +46,7 @@ fi
 
 
 @contextlib.contextmanager
-def installed(folder: pathlib.Path, record_format: int | None = None) -> Iterator["Live"]:
+def installed(folder: pathlib.Path, record_format: int | None = None) -> Iterator[Live]:
     with Stack.start(f"upgrade-{os.getpid()}") as stack, served.serve(folder / "served") as url, GitHub(folder / "github") as github:
         live = Live(stack, folder, url, github)
         live.install(record_format)

@@ -44,7 +44,7 @@ class Recording:
     files: dict[str, bytes]
 
     @classmethod
-    def from_stack(cls, stack: Stack, runs: dict[str, str], workspaces: dict[str, str], buckets: list[str], folder: pathlib.Path) -> "Recording":
+    def from_stack(cls, stack: Stack, runs: dict[str, str], workspaces: dict[str, str], buckets: list[str], folder: pathlib.Path) -> Recording:
         """Reads a sandbox in which nothing moves. `folder` has the files that the release's CLI has exported."""
         cloudformation, dynamodb, ssm, s3 = map(stack.client, ("cloudformation", "dynamodb", "ssm", "s3"))
         keys = {f"{deployed['StackName']}/{resource['LogicalResourceId']}": resource["PhysicalResourceId"]
@@ -72,7 +72,7 @@ class Recording:
         return cls(runs, workspaces, keys, parameters, tables, objects, files)
 
     @classmethod
-    def load(cls, release: str) -> "Recording":
+    def load(cls, release: str) -> Recording:
         with tarfile.open(FIXTURES / release / ARCHIVE) as archive:
             files = {member.name: archive.extractfile(member).read() for member in archive}
         return cls(**json.loads(files.pop(CONTENTS)), files=files)

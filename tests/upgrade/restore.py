@@ -37,7 +37,7 @@ def restore(recording: Recording, stack: Stack, github: Any) -> World:
         for stored in recording.objects:
             fields = {name: value for name, value in stored.items() if name != "VersionId"}
             if "ObjectLockMode" in fields:
-                fields["ObjectLockRetainUntilDate"] = datetime.datetime.now(datetime.timezone.utc) + datetime.timedelta(days=1)
+                fields["ObjectLockRetainUntilDate"] = datetime.datetime.now(datetime.UTC) + datetime.timedelta(days=1)
             stack.client("s3").put_object(**fields, Body=recording.files[f"objects/{stored['VersionId']}"])
         for table, items in recording.tables.items():
             for first in range(0, len(items), 25):

@@ -51,7 +51,7 @@ mod tests {
         let id = "run-01maba7k3q5x9z2w4c6d8f0g1h";
         let run = RunName::Id(id.parse().unwrap());
         for text in
-            [id, &format!(" {id}\n"), &id.to_uppercase(), &id[4..], &format!("\u{a0}{}", &id[4..].to_uppercase())]
+            [id, &format!(" {id}\n"), &id.to_uppercase(), &id[4..], &format!("\u{a0}{}", id[4..].to_uppercase())]
         {
             assert_eq!(text.parse(), Ok(run.clone()), "{text:?}");
         }

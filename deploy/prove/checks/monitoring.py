@@ -8,7 +8,7 @@ from ..trial import Trial
 
 
 def _hours() -> dict[str, datetime.datetime]:
-    now = datetime.datetime.now(datetime.timezone.utc)
+    now = datetime.datetime.now(datetime.UTC)
     return {"StartTime": now - datetime.timedelta(hours=5), "EndTime": now + datetime.timedelta(minutes=5)}
 
 

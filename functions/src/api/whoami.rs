@@ -46,6 +46,6 @@ pub(crate) async fn whoami(context: &RequestContext<'_>, event: &HttpRequest) ->
 /// all others.
 fn entry(identity: CallerIdentity) -> IamMatch {
     let CallerIdentity { account, role, session, .. } = identity;
-    let session = Some(session).filter(|_| role.starts_with(SINGLE_SIGN_ON));
+    let session = role.starts_with(SINGLE_SIGN_ON).then_some(session);
     IamMatch { account, role, role_id: None, session }
 }

@@ -50,7 +50,7 @@ def past_second() -> str:
     """The present second, as soon as it is over: no later event has it."""
     second = int(time.time())
     wait_until(lambda: time.time() >= second + 1, "the next second")
-    return datetime.datetime.fromtimestamp(second, datetime.timezone.utc).strftime("%Y-%m-%dT%H:%M:%SZ")
+    return datetime.datetime.fromtimestamp(second, datetime.UTC).strftime("%Y-%m-%dT%H:%M:%SZ")
 
 
 @pytest.fixture(scope="module")

@@ -8,7 +8,7 @@ DAYS = ["mon", "tue", "wed", "thu", "fri", "sat", "sun"]
 
 def closed() -> dict[str, Any]:
     """Hours that have no beginning today, in any time zone."""
-    today = datetime.datetime.now(datetime.timezone.utc).date()
+    today = datetime.datetime.now(datetime.UTC).date()
     dates = {"from": str(today - datetime.timedelta(days=1)), "to": str(today + datetime.timedelta(days=1))}
     return {"time_zone": "UTC", "windows": [{"days": DAYS, "from": "00:00", "to": "24:00"}], "except": [dates]}
 

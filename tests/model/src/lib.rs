@@ -1,8 +1,6 @@
 //! Models of the protocols of a run, of a task that is started ahead, of a merge that applies its plan, of the configuration and of signed
 //! approvals, and a checker that explores all of them. See `README.md` for what is modelled and what is left out.
 
-#![expect(clippy::indexing_slicing, reason = "a model is a test: a place that is not there is a mistake in it")]
-
 pub mod ahead;
 pub mod bounds;
 mod checker;

@@ -247,7 +247,7 @@ impl Configuration {
         for (what, person) in approvals {
             let run = Run { approvers: earlier | 1 << person, ..run };
             let applied = self.library.are_enough(&state.documents, run.approvers, run.author, run.group);
-            let run = Some(run).filter(|_| !applied);
+            let run = (!applied).then_some(run);
             out.push((by("ana", what), ConfigurationState { run, applied, ..*state }));
         }
     }

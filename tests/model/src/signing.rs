@@ -4,8 +4,6 @@
 //! Two runs belong to a workspace whose first list of approvers names `alice` with two keys and `bob`, who must both sign. The attacker
 //! proposes plans, replaces them at any time, and gives the runner every signature that exists. `mallory` is a key of the attacker.
 
-#![expect(clippy::unwrap_used, reason = "a list or a text that is invalid is a mistake in the model")]
-
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 

@@ -150,7 +150,7 @@ pub(in crate::console) async fn page(visit: &Visit<'_>, id: &str) -> Result<Answ
 /// The phase whose log has something for the page.
 fn shown_phase(visit: &Visit<'_>, run: &Run) -> Option<Phase> {
     let is_planning = run.status == Status::Planning && !run.has_merged_plan();
-    let planning = Some(Phase::Plan).filter(|_| visit.enabled.logs && is_planning);
+    let planning = (visit.enabled.logs && is_planning).then_some(Phase::Plan);
     run.apply.as_ref().map(|_| Phase::Apply).or(failed_phase(run)).or(planning)
 }
 

@@ -1,7 +1,7 @@
 //! The clients. A response with any status is a success.
 
 use std::net::IpAddr;
-use std::sync::OnceLock;
+use std::sync::{Arc, OnceLock};
 use std::time::{Duration, Instant};
 
 use http::request::Builder;
@@ -19,9 +19,15 @@ use crate::error::SendError;
 use crate::resolver::CheckedResolver;
 
 /// By default, ureq uses the proxy that the environment names.
-pub(crate) fn config() -> ConfigBuilder<AgentScope> {
+pub(crate) fn config(roots: RootCerts) -> ConfigBuilder<AgentScope> {
+    #[expect(
+        deprecated,
+        reason = "ring has no post-quantum key exchange, but it is the one C build that deny.toml allows"
+    )]
+    let provider = Arc::new(rustls::crypto::ring::default_provider());
+    let tls = TlsConfig::builder().root_certs(roots).unversioned_rustls_crypto_provider(provider).build();
     let agent = concat!("plangate/", env!("CARGO_PKG_VERSION"));
-    Agent::config_builder().http_status_as_error(false).max_redirects(0).user_agent(agent)
+    Agent::config_builder().http_status_as_error(false).max_redirects(0).user_agent(agent).tls_config(tls)
 }
 
 static AUTHORITIES: OnceLock<RootCerts> = OnceLock::new();
@@ -52,8 +58,8 @@ pub struct Client(Agent);
 impl Client {
     /// Uses the proxy of the environment. A request takes at most `within`, from name resolution to the last byte.
     pub fn new(within: Duration) -> Self {
-        let tls = TlsConfig::builder().root_certs(AUTHORITIES.get().cloned().unwrap_or(RootCerts::WebPki)).build();
-        Self(Agent::new_with_config(config().tls_config(tls).timeout_global(Some(within)).build()))
+        let roots = AUTHORITIES.get().cloned().unwrap_or(RootCerts::WebPki);
+        Self(Agent::new_with_config(config(roots).timeout_global(Some(within)).build()))
     }
 
     /// Connects only to addresses that `check` allows, and so uses no proxy.
@@ -61,7 +67,7 @@ impl Client {
         within: Duration,
         check: impl Fn(&Uri, IpAddr) -> Result<(), String> + Send + Sync + 'static,
     ) -> Self {
-        let config = config().proxy(None).timeout_global(Some(within)).build();
+        let config = config(RootCerts::WebPki).proxy(None).timeout_global(Some(within)).build();
         let resolver = CheckedResolver { names: DefaultResolver::default(), check: Box::new(check) };
         Self(Agent::with_parts(config, DefaultConnector::default(), resolver))
     }

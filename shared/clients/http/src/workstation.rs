@@ -9,7 +9,7 @@ use http::request::Builder;
 use http::{Request, Uri};
 use plangate_base::outside_call::ConnectionFault;
 use rustls_native_certs::{load_certs_from_paths, load_native_certs};
-use ureq::tls::{Certificate, RootCerts, TlsConfig};
+use ureq::tls::{Certificate, RootCerts};
 use ureq::unversioned::transport::DefaultConnector;
 use ureq::{Agent, AsSendBody, Proxy};
 
@@ -71,12 +71,11 @@ impl WorkstationClient {
 }
 
 fn new_agent(roots: RootCerts) -> Agent {
-    let config = config()
+    let config = config(roots)
         .proxy(None)
         .timeout_resolve(Some(CONNECT_TIMEOUT))
         .max_idle_connections(MAX_IDLE_CONNECTIONS)
-        .max_idle_connections_per_host(MAX_IDLE_CONNECTIONS)
-        .tls_config(TlsConfig::builder().root_certs(roots).build());
+        .max_idle_connections_per_host(MAX_IDLE_CONNECTIONS);
     Agent::with_parts(config.build(), DefaultConnector::default(), LoopbackResolver::default())
 }
 

@@ -25,7 +25,7 @@ pub async fn person_named(store: &dyn Store, name: &Person) -> Result<Option<Per
         for document in principals.next(store).await? {
             let principal: PrincipalSpec = parse_spec("a principal", document.spec)?;
             if principal.person == *name {
-                return Ok(Some(principal.person).filter(|_| !principal.bot));
+                return Ok((!principal.bot).then_some(principal.person));
             }
             let mut sessions = principal.iam.iter().filter_map(|iam| iam.session.as_deref());
             let is_other = document.id == name.as_str() || sessions.any(|session| is_name_of(session, name));

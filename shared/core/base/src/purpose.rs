@@ -56,14 +56,18 @@ const ADDRESS_LIMIT: usize = 1_000;
 checked_text!(
     /// Plain text of one or more lines. Lines end with `\n` and have no trailing spaces.
     #[schemars(extend("pattern" = schema::VISIBLE, "maxLength" = MESSAGE_LIMIT))]
-    Message, "message", "1 to 4,000 characters",
+    Message,
+    "message",
+    "1 to 4,000 characters",
     |text| within(bare(&lines(text).join("\n")).to_owned(), MESSAGE_LIMIT)
 );
 
 checked_text!(
     /// One line of plain text, such as the name of a branch or a person.
     #[schemars(rename = "common.v1.purpose_label", extend("pattern" = schema::VISIBLE, "maxLength" = LABEL_LIMIT))]
-    Label, "name", "1 to 250 characters",
+    Label,
+    "name",
+    "1 to 250 characters",
     |text| within(bare(&lines(text).join(" ")).to_owned(), LABEL_LIMIT)
 );
 
@@ -72,7 +76,9 @@ checked_text!(
     /// remote repository. The user, the password, the port and the query are left out.
     #[schemars(extend("maxLength" = ADDRESS_LIMIT))]
     #[schemars(extend("pattern" = r"^[A-Za-z0-9][A-Za-z0-9.-]+/([A-Za-z0-9._~%+-]|[^\s\u0000-\u009f])([A-Za-z0-9/._~%+-]|[^\s\u0000-\u009f])*$"))]
-    RepositoryName, "repository", "the URL of a remote repository, such as `github.com/acme/infrastructure`",
+    RepositoryName,
+    "repository",
+    "the URL of a remote repository, such as `github.com/acme/infrastructure`",
     |text| {
         // `https://user@host:443/path`, `user@host:path` or `host/path`.
         let (authority, path) = match text.trim().split_once("://") {
@@ -93,7 +99,9 @@ checked_text!(
 checked_text!(
     /// The hash of a commit, with 40 or 64 digits.
     #[schemars(extend("pattern" = "^([0-9a-f]{40}|[0-9a-f]{64})$"))]
-    CommitId, "commit", "40 or 64 hexadecimal digits",
+    CommitId,
+    "commit",
+    "40 or 64 hexadecimal digits",
     |text| {
         let hash = text.trim().to_ascii_lowercase();
         (matches!(hash.len(), 40 | 64) && hash.bytes().all(|b| b.is_ascii_hexdigit())).then_some(hash)
@@ -104,10 +112,13 @@ checked_text!(
     /// The web address of a pull or merge request, which ends with its number.
     #[schemars(extend("maxLength" = ADDRESS_LIMIT))]
     #[schemars(extend("pattern" = r"^https?://[A-Za-z0-9][A-Za-z0-9.-]+(:[0-9]*)?/([A-Za-z0-9._~%+-]*/)*[0-9]{1,18}$"))]
-    PullRequest, "pull request", "a URL that ends with a number, such as `https://github.com/acme/infrastructure/pull/42`",
+    PullRequest,
+    "pull request",
+    "a URL that ends with a number, such as `https://github.com/acme/infrastructure/pull/42`",
     |text| {
         let text = text.trim();
-        let (authority, path) = text.strip_prefix("https://").or_else(|| text.strip_prefix("http://"))?.split_once('/')?;
+        let (authority, path) =
+            text.strip_prefix("https://").or_else(|| text.strip_prefix("http://"))?.split_once('/')?;
         host(authority)?;
         let is_path = path.bytes().all(|b| b.is_ascii_alphanumeric() || b"/-._~%+".contains(&b));
         let number = path.rsplit('/').next()?;

@@ -61,7 +61,7 @@ pub(super) fn add_used<'v>(
     let place = Place::of(attributes, side, account);
     visit_texts(attributes, side, &mut |key, text| {
         let form = key.strip_suffix('s').unwrap_or(key).rsplit('_').next();
-        let whole = Some(text).filter(|_| matches!(form, Some("id" | "url")) && is_opaque(text));
+        let whole = (matches!(form, Some("id" | "url")) && is_opaque(text)).then_some(text);
         let generated = text.split(|c: char| !c.is_ascii_alphanumeric() && c != '-').filter(|word| is_generated(word));
         used.extend(arns(text).chain(generated).chain(whole).map(|name| Digest::of(name.as_bytes())));
 

@@ -234,7 +234,7 @@ impl Change<'_> {
         self.truth.is_disturbed |= self.run_count > 0 && (self.is_merged() || !self.runs[0].collects_approvals());
         let run = self.open(Run::new(Kind::AwaitsMerge, self.forge.head, files));
         self.forge.is_job_due = false;
-        self.forge.unsent_report = Some(Report { run, target: self.forge.target }).filter(|_| !self.is_merged());
+        self.forge.unsent_report = (!self.is_merged()).then_some(Report { run, target: self.forge.target });
     }
 
     /// Only the report of the target branch counts from here on.

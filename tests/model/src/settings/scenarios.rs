@@ -1,7 +1,5 @@
 //! The scenarios: each has a few documents that `ana` can change, with all contents that matter there.
 
-#![expect(clippy::panic, reason = "a document that is invalid is a mistake in the model")]
-
 use plangate_base::ids::WorkspaceId;
 use plangate_base::untrusted;
 use plangate_policy::Policy;

@@ -1,7 +1,5 @@
 //! The protocols hold: every state within the bounds is visited, and every property is true of it.
 
-#![expect(clippy::panic, clippy::print_stdout, reason = "what a test does, in a function that several share")]
-
 use std::time::Instant;
 
 use plangate_model::bounds;

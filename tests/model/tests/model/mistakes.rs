@@ -1,7 +1,5 @@
 //! Every property can fail: each is broken by a mistake that somebody could make.
 
-#![expect(clippy::panic, clippy::print_stdout, reason = "what a test does, in a function that several share")]
-
 use plangate_model::bounds::{
     CANCELING, CANCELING_FROZEN, CANCELING_LINE, CANCELING_URGENT, FROZEN, FROZEN_BESIDE, FROZEN_LINE, FUNCTIONS,
     HOURS_LINE, INTERRUPTED, ONE, PEOPLE, REDRIVEN, RENEWED_BESIDE, RENEWED_PEOPLE, RENEWED_TWICE, RENEWED_URGENT,

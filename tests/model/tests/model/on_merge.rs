@@ -1,7 +1,5 @@
 //! A merge applies only the plan that people have approved, and each mistake breaks its property.
 
-#![expect(clippy::panic, clippy::print_stdout, reason = "what a test does, in a function that several share")]
-
 use std::collections::BTreeSet;
 
 use plangate_model::check;

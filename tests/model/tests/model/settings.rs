@@ -1,7 +1,5 @@
 //! No sequence of changes by one person gets a run applied that needs two, and each mistake in the comparison makes one possible.
 
-#![expect(clippy::panic, clippy::print_stdout, reason = "what a test does, in a function that several share")]
-
 use plangate_model::check;
 use plangate_model::settings::{
     ADMINISTRATORS, Configuration, ConfigurationMistake, INFRASTRUCTURE, NOT_ALONE, PEOPLE, RULES, Scenario, TOGETHER,

@@ -2,7 +2,6 @@
 #![allow(clippy::unwrap_used, clippy::indexing_slicing, reason = "a test that cannot go on fails")]
 
 use std::fs;
-use std::path::Path;
 use std::process::{Command, Stdio};
 use std::time::{Duration, Instant};
 
@@ -36,9 +35,10 @@ impl Stage {
     }
 
     fn command(&self) -> Command {
-        // Cargo puts examples beside the folder of the tests.
-        let binary = std::env::current_exe().unwrap();
-        let binary = binary.parent().and_then(Path::parent).unwrap().join("examples/calls");
+        // Cargo names no variable for an example. Its folder is beside `build`, which has the tests.
+        let test = std::env::current_exe().unwrap();
+        let binary =
+            test.ancestors().find(|folder| folder.ends_with("build")).unwrap().with_file_name("examples/calls");
         let mut command = Command::new(binary);
         command.args([self.path("ledger").as_os_str(), BODY.as_ref()]).env("PLANGATE_TEST_FAULTS", self.0.path());
         command

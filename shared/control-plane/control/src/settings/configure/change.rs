@@ -171,6 +171,6 @@ impl Change {
 }
 
 fn approves_automatically(document: &StoredDocument) -> bool {
-    let spec: Option<WorkspaceSpec> = parsed(Some(&document.spec).filter(|_| document.kind == DocumentKind::Workspace));
+    let spec: Option<WorkspaceSpec> = parsed((document.kind == DocumentKind::Workspace).then_some(&document.spec));
     spec.is_some_and(|spec| spec.automatic_approval)
 }

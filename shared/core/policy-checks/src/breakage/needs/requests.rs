@@ -56,7 +56,7 @@ impl<'w, 'm, 'd> Judge<'w, 'm, 'd> {
             who: subject.filter(|one| one.address() != holder.address()).map(|one| workspace.displayed(one)),
             what: target.object.map(|object| workspace.displayed(object)),
             by: role.map(|role| workspace.displayed(role)),
-            at: Some(position).filter(|_| is_outside && need.each.is_none() && need.to.hops.is_empty()),
+            at: (is_outside && need.each.is_none() && need.to.hops.is_empty()).then_some(position),
             is_open: is_outside,
             ..Parties::default()
         };

@@ -187,7 +187,7 @@ impl<'w, 'm, 'd> Traffic<'w, 'm, 'd> {
         any(peer.ids.iter().zip(&peer.groups).map(|(other_id, other)| match (named, other) {
             (Named::Managed(one), Named::Managed(other)) => Some(one.address() == other.address()),
             (Named::Unclear, _) | (_, Named::Unclear) => None,
-            _ => Some(name.rsplit('/').next() == other_id.as_str()).filter(|_| !is_unseen(other_id)),
+            _ => (!is_unseen(other_id)).then(|| name.rsplit('/').next() == other_id.as_str()),
         }))
     }
 

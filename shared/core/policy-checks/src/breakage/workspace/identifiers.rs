@@ -35,7 +35,7 @@ impl Identifiers {
             let values = workspace.values(object, side);
             let add = |index: &mut HashMap<_, Vec<_>>, text: String| {
                 let positions = index.entry(text).or_default();
-                positions.extend(Some(position).filter(|_| positions.last() != Some(&position)));
+                positions.extend((positions.last() != Some(&position)).then_some(position));
             };
             add(&mut all.by_address, object.address().to_owned());
 

@@ -112,7 +112,7 @@ fn parse_value<'t>(before: &str, name: &str, rest: &'t str) -> Option<&'t str> {
         // A sentence can end in `the token: expired`.
         let indented = before.trim_end_matches([' ', '\t', '-']);
         let is_key = is_quoted || paired.is_some() || indented.is_empty() || indented.ends_with(['\n', '{', ',', ':']);
-        let value = Some(value.trim_start_matches(SPACES)).filter(|_| is_key)?;
+        let value = is_key.then(|| value.trim_start_matches(SPACES))?;
         let line = leading(value, |c| c != '\n');
         let plain = line.split_once(" #").map_or(line, |(plain, _)| plain).trim();
         // The engine writes `random_password.db: Creating...`.
