@@ -137,7 +137,7 @@ fn an_error_does_not_repeat_an_argument_that_its_provider_marks() {
         let line = format!("{argument} = var.input");
         let body = if block.is_empty() { format!("\n{line}") } else { format!("{block} {{\n{line}\n}}") };
         let diagnostic = json!({
-            "severity": "error", "summary": format!("expected {argument} to be shorter, got Maple4711"), "detail": "",
+            "severity": "error", "summary": format!("expected {argument} to be shorter, got maple-4711"), "detail": "",
             "address": format!("{kind}.a"), "range": { "filename": "main.tf", "start": { "line": 3 } }, "snippet": { "code": line },
         });
         let project = Project::with_plan(&plan([]));
@@ -147,7 +147,11 @@ fn an_error_does_not_repeat_an_argument_that_its_provider_marks() {
         for format in FORMATS {
             let printed = project.review(&format!("plan.json --log log --configuration . {format}"));
             assert!(printed.err.contains(argument) && printed.err.contains("main.tf:3"), "{printed:?}");
-            assert_eq!(printed.err.contains("Maple4711") || printed.out.contains("Maple4711"), is_shown, "{printed:?}");
+            assert_eq!(
+                printed.err.contains("maple-4711") || printed.out.contains("maple-4711"),
+                is_shown,
+                "{printed:?}"
+            );
         }
     }
 }

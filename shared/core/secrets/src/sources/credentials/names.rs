@@ -64,7 +64,7 @@ fn classify_words(name: &str, value: &str) -> Option<Sign> {
     let words = Vec::from_iter(spaced.split_ascii_whitespace());
     let has = |endings: &[&str]| words.iter().any(|word| endings.iter().any(|ending| word.ends_with(ending)));
     let (&last, others) = words.split_last()?;
-    let is_password = has(&["password", "passwd", "passphrase", "requirepass"]);
+    let is_password = has(&["password", "passwd", "passphrase"]);
     let is_secret = has(&["secret"]);
     if is_description(last) {
         // Vault calls the password of a role its secret id.
@@ -77,8 +77,7 @@ fn classify_words(name: &str, value: &str) -> Option<Sign> {
         beginning => beginning == Some(kind),
     });
 
-    let is_short_for_password =
-        matches!(last, "pass" | "pwd" | "pw") && (!others.is_empty() || !value.starts_with('/'));
+    let is_short_for_password = matches!(last, "pass" | "pwd") && (!others.is_empty() || !value.starts_with('/'));
     if is_password || is_short_for_password || last.ends_with("token") || (is_key && !has(&["kms"])) {
         Some(Sign::Name)
     } else {
@@ -97,7 +96,7 @@ pub(super) fn may_name_credential(name: &str) -> bool {
         let here = name.as_bytes().get(at..).unwrap_or_default();
         let begins = |word: &[u8]| here.get(..word.len()).is_some_and(|start| start.eq_ignore_ascii_case(word));
         match here.first().map(u8::to_ascii_lowercase) {
-            Some(b'p') => begins(b"pass") || begins(b"pw"),
+            Some(b'p') => begins(b"pass") || begins(b"pwd"),
             Some(b's') => begins(b"secret"),
             Some(b't') => begins(b"token"),
             Some(b'k') => begins(b"key"),

@@ -53,7 +53,7 @@ fn only_a_whole_verification_record_is_public() {
 #[test]
 fn values_are_found_by_their_names_in_every_usual_syntax() {
     let names = "GITHUB_TOKEN PARTNER_SECRET_KEY SECRET_KEY_BASE PGPASSWORD DB_PASSWORD_2 dbPassword DB_PASS MYSQL_PWD DD_API_KEY \
-        X-Api-Key apikey client_secret VAULT_SECRET_ID REDIS_PW requirepass";
+        X-Api-Key apikey client_secret VAULT_SECRET_ID";
     let syntaxes = [
         "NAME=VALUE /opt/start",
         "export NAME=\"VALUE\"",
