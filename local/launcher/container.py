@@ -124,7 +124,7 @@ def start(directory, command):
     os.chdir(directory)
     try:
         return os.posix_spawn(
-            command[0], command, own_environment(), file_actions=[(os.POSIX_SPAWN_OPEN, 0, "/dev/null", os.O_RDONLY, 0)], setsid=True,
+            command[0], command, own_environment(), file_actions=[(os.POSIX_SPAWN_OPEN, 0, "/dev/null", os.O_RDONLY, 0)], setpgroup=0,
             setsigdef=[*OURS, signal.SIGPIPE, signal.SIGXFSZ])
     finally:
         os.chdir("/")

@@ -13,7 +13,7 @@ from local.stack import ROOT
 TOOLS = ("cut", "dirname", "head", "sed", "sort")
 # Python, after a line that makes it another one.
 PYTHON = f"""exec '{sys.executable}' -c "import sys; {{}}; exec(sys.argv[1])" "$2" """
-COMPLETE = {"rustc": "echo 'rustc 1.99.0 (0 2026-01-01)'", "cargo": "", "cc": "", "git": "", "python3": PYTHON.format("pass"),
+COMPLETE = {"rustc": "echo 'rustc 1.100.0 (0 2026-01-01)'", "cargo": "", "cc": "", "git": "", "python3": PYTHON.format("pass"),
             "tofu": "echo 'OpenTofu v1.10.0'"}
 
 

@@ -149,7 +149,8 @@ def test_hostile_text_is_shown_as_it_is(browser, tmp_path):
     text = '</b></details></script><script>window.hacked = 1</script><img src=x onerror="hacked = 1"><a href="javascript:1">here</a> a  b'
     plan = plans.document(
         [plans.change(f'aws_x.y[{json.dumps(text)}]', {"value": "x", text: "1"}, {"value": text, text: "2"}), plans.change("aws_x.gone", {"id": text}, None)],
-        output_changes={"output": {"actions": ["create"], "after": text}}, variables={"one": {"value": text}})
+        output_changes={"output": {"actions": ["create"], "after": text}}, variables={"one": {"value": text}},
+        configuration={"root_module": {"variables": {"one": {"default": text}}}})
     browser.view(*WIDE)
     browser.open(pages.of_run(plan, tmp_path, purpose={"message": text, "branch": text}))
     assert browser.evaluate("window.hacked") is None
