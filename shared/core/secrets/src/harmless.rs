@@ -6,7 +6,7 @@
 use std::ops::Range;
 
 use crate::free_text::{NOT_SHOWN, is_public};
-use crate::set::exceptions::is_host;
+use crate::set::exceptions::{is_host, is_region};
 
 /// For each letter, how rare each next letter is: `-log2` of its share, rounded, from 1 to 9. Counted once for each distinct word
 /// that the manual and the catalog have at least twice.
@@ -158,16 +158,24 @@ fn is_plain(word: &str, is_readable: IsReadable<'_>) -> bool {
     word.len() < MIN_KEY_BYTES
         || word.split_inclusive(SEPARATORS).all(|item| {
             let bare = item.trim_end_matches(SEPARATORS);
-            (bare.len() >= MIN_KEY_BYTES && (is_public(bare) || is_phone_number(bare)))
+            (bare.len() >= MIN_KEY_BYTES && (is_public(bare) || has_known_form(bare)))
                 || score_item(item, is_readable, &mut score).is_some()
         })
 }
 
-/// The form of E.164.
-fn is_phone_number(text: &str) -> bool {
-    const MAX_DIGITS: usize = 15;
-    text.strip_prefix('+')
-        .is_some_and(|rest| rest.len() <= MAX_DIGITS && rest.bytes().all(|byte| byte.is_ascii_digit()))
+/// Ordinary settings whose letters look like a key: a phone number, a distribution's host, a user pool, and options of the JVM.
+fn has_known_form(text: &str) -> bool {
+    const MAX_PHONE_DIGITS: usize = 15;
+    const POOL_ID_BYTES: usize = 9;
+    let is_number = |part: &str| part.len() <= MAX_PHONE_DIGITS && part.bytes().all(|byte| byte.is_ascii_digit());
+    let is_run = |part: &str| part.bytes().all(|byte| byte.is_ascii_alphanumeric());
+    let memory = ["-Xms", "-Xmx", "-Xmn", "-Xss"].iter().find_map(|option| text.strip_prefix(option));
+
+    text.strip_prefix('+').is_some_and(is_number)
+        || text.strip_suffix(".cloudfront.net").is_some_and(is_run)
+        || text.split_once('_').is_some_and(|(region, id)| is_region(region) && id.len() == POOL_ID_BYTES && is_run(id))
+        || memory.is_some_and(|size| is_number(size.trim_end_matches(['k', 'm', 'g', 'K', 'M', 'G'])))
+        || text.strip_prefix("-XX:").and_then(|flag| flag.strip_prefix(['+', '-'])).is_some_and(is_run)
 }
 
 /// Adds to `score`, which never falls below zero. Returns `None` as soon as the item is doubtful.

@@ -102,7 +102,7 @@ pub(crate) fn is_plain_parameter<'v, 'd: 'v>(kind: &str, sides: impl IntoIterato
 }
 
 /// Whether `text` is a region such as `eu-west-1`, or a zone such as `eu-west-1a`.
-fn is_region(text: &str) -> bool {
+pub(crate) fn is_region(text: &str) -> bool {
     let mut parts = text.rsplitn(3, '-');
     parts.next().is_some_and(|number| matches!(number.as_bytes(), [b'1'..=b'9'] | [b'1'..=b'9', b'a'..=b'f']))
         && parts.next().is_some_and(|direction| REGION_DIRECTIONS.contains(&direction))

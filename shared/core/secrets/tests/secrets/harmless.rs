@@ -51,6 +51,7 @@ fn ordinary_settings_are_harmless() {
         "-XX:MaxRAMPercentage=75.0 en_US.UTF-8 utf8mb4_unicode_ci",
         "2027-01-15T10:00:00Z 104857600 logs-20270115101500123400000001",
         "Größenänderung 設定",
+        "-Xmx512m -XX:+UseG1GC +15555550100 d2x7kq9zl4mw0p.cloudfront.net eu-west-1_aB7xK2pQz",
         "AmazonLinux2 Route53 python312 Europe/Berlin",
     ] {
         assert!(is_harmless(text), "{}", redact_words(text));
@@ -66,6 +67,7 @@ fn only_the_key_is_replaced() {
         ("btoa(\"Qx7f2LmZ9vKd4TnB\");", "btoa(\"(not shown)\");"),
         ("echo \"ubuntu:Winterfell#19\" | chpasswd", "echo \"ubuntu:(not shown)\" | chpasswd"),
         ("login -p Whales4ever! -q Cachemoney99 -r BlueWhale#7", "login -p (not shown) -q (not shown) -r (not shown)"),
+        ("-XX:Key=Qx7f2LmZ9vKd4TnB eu-west-1_Qx7f2LmZ9vKd4TnB", "-XX:Key=(not shown) (not shown)"),
         ("é Qx7f2Lm€Z9vKd4TnB é", "é (not shown) é"),
     ] {
         assert_eq!(redact_words(text), expected);
