@@ -47,7 +47,7 @@ def test_parts_run_at_the_same_time(tmp_path):
 
 
 def test_the_slowest_tests_of_all_runners_are_listed_together(tmp_path):
-    rust = "     Running tests/cli/main.rs (target/debug/build/plangate/9dd6/out/cli-9dd6)\ntest a ... ok\ntest result: ok. 1 passed; 0 failed; finished in 7.10s"
+    rust = "     Running tests/cli/main.rs (target/debug/build/cli/9d/out/cli-9d)\ntest a ... ok\ntest result: ok. 1 passed; 0 failed; finished in 7.10s"
     python = "9.20s call     tests/test_one.py::test_slow\n2.00s setup    tests/test_one.py::test_quick"
     output = run(part(tmp_path / "rust", rust, 0), part(tmp_path / "python", python, 0))[1]
     listed = output.partition("slowest tests\n")[2].partition("\n\n")[0]
