@@ -22,7 +22,7 @@ import types
 from deploy import workspace_access
 
 from . import defaults, deploy, github_beside, profiles, recorded, sample, shop, tools
-from .stack import ACCOUNT, ROOT, Stack, StackError
+from .stack import ACCOUNT, REGION, ROOT, Stack, StackError
 
 # Tests start theirs under another name, beside that of a developer.
 NAME = os.environ.get("PLANGATE_STACK", "play")
@@ -182,7 +182,8 @@ def add_workspace(name: str, pull_requests: bool = False, plan_secrets: tuple[st
     say(f"deploying infra/workspace.yaml for the workspace {workspace}")
     outputs = gate.workspace(workspace, **parameters)
     gate.stack.client("iam").put_role_policy(RoleName="administrator", PolicyName="adopt", PolicyDocument=json.dumps(ADOPT))
-    for kind, identity, spec in shop.documents(gate, workspace, outputs, name=name, secrets=[], **(PULL_REQUESTS if pull_requests else {})):
+    fields = {"name": name, "secrets": [], "default_region": REGION, **(PULL_REQUESTS if pull_requests else {})}
+    for kind, identity, spec in shop.documents(gate, workspace, outputs, **fields):
         if kind == "workspace":
             put(gate, kind, identity, spec)
         elif kind == "grant":
