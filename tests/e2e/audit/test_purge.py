@@ -79,7 +79,7 @@ def test_what_the_runs_of_a_bundle_have_shown_is_purged_and_the_evidence_says_so
     assert stored(other) and alice.cli("log", other.id, "plan").out
     for run in (rejected, applied):
         assert not stored(run) and "lemon-walrus" not in alice.cli("show", run.id).out
-        assert {alice.refused("GET", f"/v1/runs/{run.id}/{part}") for part in ("projection", "log/plan", "log/apply")} == {(404, "not-found")}
+        assert {alice.refused("GET", f"/v1/runs/{run.id}/{part}") for part in ("projection", "log/plan", "log/apply")} == {(404, "purged")}
         assert run.events()[-1]["what"]["shown"] and run.digest
 
     auditor = Auditor(world)

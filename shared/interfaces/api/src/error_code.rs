@@ -22,6 +22,8 @@ plangate_base::coded_enum! {
         RunPlanOnly = "run-plan-only" => (409, "propose a run that is not plan-only"),
         /// The requested run, workspace or other resource does not exist.
         NotFound = "not-found" => (404, "check the id"),
+        /// An administrator has purged the redacted plan and the logs of the run.
+        Purged = "purged" => (404, "the run's audit events have the reason"),
         /// The API has no such route.
         NoSuchRoute = "no-such-route" => (404, "see the list of routes"),
         /// The configuration document was changed or deleted after the caller read it, or the caller tried to create

@@ -57,12 +57,12 @@ plangate_base::coded_enum! {
         GetProjection = "GET /v1/runs/{run}/projection" => |_| iam("runs", "the `read` permission")
             .query("format", |_, _| json_schema!({ "enum": ["1", "2"], "default": "2" }), "The format of the redacted plan. Format 1 is only a view, whose digest approves nothing. It is refused for a plan of which it would omit a change, and above 3 MB. A run without `whole_projection` has only format 1, which is then the default.")
             .answers(200, of::<runs::RedactedPlanAnswer>)
-            .refuses(&[NoSuchRoute, NotThereYet]),
+            .refuses(&[NoSuchRoute, NotThereYet, Purged]),
         /// Returns the log of the run's `plan` or `apply` phase, while the phase runs or afterward.
         ReadLog = "GET /v1/runs/{run}/log/{phase}" => |_| iam("runs", "the `read-logs` permission")
             .query("cursor", |_, _| json_schema!({ "type": "string", "pattern": "^(line|live):.+$" }), CURSOR)
             .answers(200, of::<logs::LogAnswer>)
-            .refuses(&[NoSuchRoute]),
+            .refuses(&[NoSuchRoute, Purged]),
         /// Returns the run's audit events, with their exact bytes and digests.
         ReadAudit = "GET /v1/runs/{run}/audit" => |_| iam("runs", "the `read` permission")
             .query("cursor", |_, _| json_schema!({ "type": "integer", "minimum": 1, "maximum": i64::MAX }), CURSOR)

@@ -103,7 +103,7 @@ pub async fn find_shown_purge(store: &dyn Store, run: &Run) -> Result<Option<Pur
 pub async fn refuse_if_purged(store: &dyn Store, run: &Run) -> Result<(), Error> {
     let Some(purge) = find_shown_purge(store, run).await? else { return Ok(()) };
     let message = format!("`{}` has purged the redacted plan and the logs of {}", purge.by.name(), run.id);
-    Err(Refusal::new(ErrorCode::NotFound, message).into())
+    Err(Refusal::new(ErrorCode::Purged, message).into())
 }
 
 /// When and why a bundle was purged, if it was. It may have been uploaded again since then.
