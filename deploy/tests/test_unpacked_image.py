@@ -75,7 +75,7 @@ def test_a_plan_runs_in_the_unpacked_image_as_its_user_with_a_read_only_root(tmp
     libraries = re.findall(r"(/\S+) \(0x", subprocess.run(["ldd", runner, "/bin/sh", "/usr/bin/id"], capture_output=True, text=True).stdout)
     with Stack.start(f"image-{os.getpid()}") as stack, served.serve(tmp_path / "registry", Registry) as url:
         gate, account = deploy.deploy_gate(stack), Account(stack.session())
-        index, _ = publish_base(tmp_path / "registry", {*libraries, "/bin/sh", "/usr/bin/id"})
+        index, _ = publish_base(tmp_path / "registry", {*libraries, "/etc/ld.so.cache", "/bin/sh", "/usr/bin/id"})
         settings = parse({"region": REGION, "stack": "plangate", "parameters": {}, "image": {"base": f"{url[7:]}/team/base@{index}"}})
         written = image.write(account, settings, Release(runner.parent, {"architecture": deploy.ARCHITECTURE, "version": "1"}), gate.outputs,
                               [{"name": engine.name, "version": engine.version, "file": engine.path, "sha256": engine.sha256}], endpoint_url=stack.endpoint)

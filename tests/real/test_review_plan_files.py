@@ -54,7 +54,7 @@ def test_a_plan_file_is_reviewed_without_what_is_computed_from_a_secret(shell, t
     assert visible(shell("cd ..; plangate-review app/tfplan", TF_LOG="trace", TF_LOG_PATH="trace.log")) == READABLE
     assert set(tmp_path.rglob("*")) == files
     bare = shell(f"{engine} show -json tfplan | plangate-review")
-    assert visible(bare) == READABLE[:2] and "`--configuration DIRECTORY` shows more" in bare
+    assert visible(bare) == READABLE and "`--configuration DIRECTORY` shows more" in bare
     assert visible(shell("mv digest moved; plangate-review tfplan")) == READABLE
 
     other = {"tofu": "terraform", "terraform": "tofu"}[engine]
@@ -66,14 +66,14 @@ def test_a_plan_file_is_reviewed_without_what_is_computed_from_a_secret(shell, t
 def test_a_removed_block_is_redacted_only_if_it_depended_on_a_copy(shell, tmp_path, engine):
     main = tmp_path / "app/main.tf"
     text = main.read_text()
-    main.write_text(text + 'resource "terraform_data" "other" { input = "independent" }')
+    main.write_text(text + 'resource "terraform_data" "other" { input = "independent-8f14e45fceea167a" }')
     shell(f"{engine} init; {engine} apply -auto-approve")
     main.write_text(text.partition("\nlocals")[0])
     assert "computed-" in shell(f"{engine} plan -out tfplan")
 
     for command in ("plangate-review tfplan", f"{engine} show -json tfplan | plangate-review"):
         review = shell(command)
-        assert visible(review) == [] and "independent" in review
+        assert visible(review) == READABLE and "independent-8f14e45fceea167a" in review
 
 
 def test_the_advice_for_an_encrypted_plan_works(shell):

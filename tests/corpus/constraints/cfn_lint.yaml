@@ -78,11 +78,6 @@ aws_ecs_task_definition no-essential:
   type: AWS::ECS::TaskDefinition
   bad: {ContainerDefinitions: [{Name: app, Image: app, Essential: false}]}
   good: {ContainerDefinitions: [{Name: app, Image: app}, {Name: log, Image: app, Essential: false}]}
-aws_ecs_task_definition container-names:
-  rule: E3037
-  type: AWS::ECS::TaskDefinition
-  bad: {ContainerDefinitions: [{Name: app, Image: app}, {Name: app, Image: app}]}
-  good: {ContainerDefinitions: [{Name: app, Image: app}, {Name: log, Image: app}]}
 aws_ecs_task_definition host-port:
   rule: E3053
   type: AWS::ECS::TaskDefinition

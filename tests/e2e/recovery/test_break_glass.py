@@ -122,13 +122,13 @@ def test_infrastructure_in_another_account_is_changed_by_hand_under_the_break_gl
     assert s3.list_objects_v2(Bucket=there["Bucket"])["KeyCount"] == 1, "a lock is left"
     assert list(named.home.glob("plangate-by-hand.*/aws-*")) == []
 
-    # The stack of an earlier release has no such role.
+    # Somebody has deleted the role.
     iam, role = estate.root.client("iam"), {"RoleName": estate.outputs["BreakGlassRoleArn"].rsplit("/", 1)[-1]}
     for policy in iam.list_attached_role_policies(**role)["AttachedPolicies"]:
         iam.detach_role_policy(**role, PolicyArn=policy["PolicyArn"])
     iam.delete_role(**role)
     code, said = named.runs(script, named.code())
-    assert code != 0 and "update both" in said and "docs/operate/accounts.md" in said, said
+    assert code != 0 and "cannot assume" in said and "docs/operate/accounts.md" in said, said
 
 
 def test_providers_get_the_profiles_and_the_environment_of_an_apply_by_hand(world, tmp_path):

@@ -256,7 +256,7 @@ def test_the_plan_of_a_unit_equals_that_of_terragrunt(layered, name):
     before = layered.git("status", "--porcelain", "--ignored")
     ours, run = layered.planned()
     assert layered.git("status", "--porcelain", "--ignored") == before
-    assert all("value" not in variable for variable in run.projection().get("variables", []))
+    assert all(variable["value"] == {"sensitive": True} for variable in run.projection()["variables"])
     layered.terragrunt("app", "plan", "-out", layered.top.parent / "plan")
     theirs = json.loads(layered.terragrunt("app", "show", "-json", layered.top.parent / "plan"))["resource_changes"]
     assert ours == theirs and ours
