@@ -70,7 +70,7 @@ resource "aws_cloudwatch_log_group" "there" {
 IN_JSON = {
     "provider": {"aws": [{"alias": "json", "profile": "absent", "assume_role": [{"role_arn": f"{NAMED}-hub"}, {"role_arn": NAMED, "duration": "1h"}]}]},
     "data": {"aws_caller_identity": {"json": {"provider": "aws.json"}}},
-    "output": {"caller": {"value": "${split(\"/\", data.aws_caller_identity.json.arn)[1]}"}},
+    "output": {"caller": {"value": "arn:aws:iam::111122223333:role/${split(\"/\", data.aws_caller_identity.json.arn)[1]}"}},
 }
 WRITE = """
 data "aws_kms_ciphertext" "write" {
@@ -111,7 +111,7 @@ def test_a_configuration_is_applied_in_two_accounts_and_its_plans_cannot_write(n
     run = newcomer.propose(folder)
     shown = newcomer.plangate("bob", "show", run)
     assert ("an unknown role" if seconds else f"{SECOND_ACCOUNT} as role/plangate/estate/apply/{apply_role}") in shown, shown
-    assert not seconds or f'caller = "{apply_role.removesuffix("apply")}plan"' in shown, shown
+    assert not seconds or f'caller = "arn:aws:iam::111122223333:role/{apply_role.removesuffix("apply")}plan"' in shown, shown
     preflight = "has an unknown role" if seconds else f"read the permissions of arn:aws:iam::{SECOND_ACCOUNT}:"
     assert preflight in newcomer.plangate("alice", "log", run)
     newcomer.approve(run)
