@@ -68,7 +68,7 @@ class Live:
         command = [sys.executable, "-c", PUBLISH, self.clone.folder, self.clone.served, stack.directory / "built-previous"]
         subprocess.run(command, cwd=source, env=os.environ | variables, check=True)
         wheel, = (self.clone.served / "previous").glob("*.whl")
-        self.previous_installer, self.previous = installer.installed(wheel, folder / "previous-installer"), f"{url}/previous"
+        self.previous_installer, self.previous = installer.installed(wheel, folder / "previous-installer", "--no-deps"), f"{url}/previous"
 
         github.remove_app()
         github.lift_limits()
