@@ -30,7 +30,8 @@ READ_ONLY, ADMINISTRATOR = "arn:aws:iam::aws:policy/ReadOnlyAccess", "arn:aws:ia
 # Those of the workspaces that people add. With more than the installer grants, a trial would hide what plans lack.
 ROLES = defaults.ROLES
 ADDITIONS = defaults.announcement(
-    "in workspaces that you add, the administrator can migrate states, and move them back (`AdoptPrincipalArns`, `BreakGlassPermissionSet`)")
+    "in workspaces that you add, the administrator can migrate states, and move them back (`AdoptPrincipalArns`, `BreakGlassPermissionSet`)",
+    "in workspaces that you add, a provider without a region gets that of the sandbox (`default_region`)")
 
 # The emulator asks for this besides the trust of the role.
 ADOPT = {"Version": "2012-10-17", "Statement": [{"Effect": "Allow", "Action": "sts:AssumeRole", "Resource": "arn:aws:iam::*:role/plangate/adopt/*"}]}
