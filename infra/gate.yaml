@@ -1017,7 +1017,7 @@ Resources:
           Effect: Deny
           Principal: "*"
           Action: s3:PutObject
-          Resource: [!Sub "${ExchangeBucket.Arn}/orders/*/apply.json", !Sub "${ExchangeBucket.Arn}/orders/*/apply.sig.json", !Sub "${ExchangeBucket.Arn}/orders/*/apply.approvals.json"]
+          Resource: [!Sub "${ExchangeBucket.Arn}/orders/*/apply.json", !Sub "${ExchangeBucket.Arn}/orders/*/apply.sig.json", !Sub "${ExchangeBucket.Arn}/orders/*/apply.approvals.json", !Sub "${ExchangeBucket.Arn}/orders/*/apply.resumption-*"]
           Condition: {ArnNotEquals: {aws:PrincipalArn: !Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:role/plangate/control/${GateName}-authorize"}}
         - Sid: ApiAndConsoleAloneInterrupt
           Effect: Deny
@@ -1059,7 +1059,7 @@ Resources:
           Action: s3:PutObject
           Resource: !Sub "${ExchangeBucket.Arn}/projections/*.judgement.json"
           Condition: {ArnNotEquals: {aws:PrincipalArn: !Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:role/plangate/control/${GateName}-guard"}}
-        - Sid: ApplyRolesAndConclusionsAloneClaim
+        - Sid: ApplyRolesAndWhatStopsThemAloneClaim
           Effect: Deny
           Principal: "*"
           Action: s3:PutObject
@@ -1068,7 +1068,14 @@ Resources:
             ArnNotLike:
               aws:PrincipalArn:
               - !Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:role/plangate/apply/*"
+              - !Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:role/plangate/control/${GateName}-admit"
+              - !Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:role/plangate/control/${GateName}-api"
+              - !Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:role/plangate/control/${GateName}-authorize"
               - !Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:role/plangate/control/${GateName}-conclude"
+              - !Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:role/plangate/control/${GateName}-configure"
+              - !If [ChangesRunsInConsole, !Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:role/plangate/control/${GateName}-console", !Ref AWS::NoValue]
+              - !If [HasForge, !Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:role/plangate/control/${GateName}-pull-requests", !Ref AWS::NoValue]
+              - !If [HasSlack, !Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:role/plangate/control/${GateName}-slack", !Ref AWS::NoValue]
               - !Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:role/plangate/control/${GateName}-sweep"
         - Sid: ApplyRolesAndTheirStepsAloneHandOver
           Effect: Deny
@@ -1393,6 +1400,20 @@ Resources:
             ForAllValues:StringLike: {dynamodb:LeadingKeys: ["WS#*"]}
             "Null": {dynamodb:LeadingKeys: "false"}
 
+  # For functions that can stop an ordered apply. They write its claim before a runner does.
+  RecallPolicy:
+    Type: AWS::IAM::ManagedPolicy
+    Properties:
+      ManagedPolicyName: !Sub ${GateName}-recall
+      Path: /plangate/control/
+      PolicyDocument:
+        Version: "2012-10-17"
+        Statement:
+        - Sid: RecallApplies
+          Effect: Allow
+          Action: [s3:PutObject, s3:GetObject]
+          Resource: !Sub "${ExchangeBucket.Arn}/claims/*"
+
   # For conclude and sweep, which determine how a run ended and stop what is left of it.
   OutcomePolicy:
     Type: AWS::IAM::ManagedPolicy
@@ -1463,7 +1484,7 @@ Resources:
       Path: /plangate/control/
       PermissionsBoundary: !If [HasBoundary, !Ref PermissionsBoundaryArn, !Ref AWS::NoValue]
       AssumeRolePolicyDocument: {Version: "2012-10-17", Statement: {Effect: Allow, Principal: {Service: lambda.amazonaws.com}, Action: sts:AssumeRole}}
-      ManagedPolicyArns: [!Ref FunctionBasePolicy, !Ref MissingObjectsPolicy, !Ref RunEnderPolicy]
+      ManagedPolicyArns: [!Ref FunctionBasePolicy, !Ref MissingObjectsPolicy, !Ref RunEnderPolicy, !Ref RecallPolicy]
       Policies:
       - PolicyName: admit
         PolicyDocument:
@@ -1872,7 +1893,7 @@ Resources:
       Path: /plangate/control/
       PermissionsBoundary: !If [HasBoundary, !Ref PermissionsBoundaryArn, !Ref AWS::NoValue]
       AssumeRolePolicyDocument: {Version: "2012-10-17", Statement: {Effect: Allow, Principal: {Service: lambda.amazonaws.com}, Action: sts:AssumeRole}}
-      ManagedPolicyArns: [!Ref FunctionBasePolicy, !Ref MissingObjectsPolicy, !Ref RunEnderPolicy]
+      ManagedPolicyArns: [!Ref FunctionBasePolicy, !Ref MissingObjectsPolicy, !Ref RunEnderPolicy, !Ref RecallPolicy]
       Policies:
       - PolicyName: authorize
         PolicyDocument:
@@ -1980,7 +2001,7 @@ Resources:
       Path: /plangate/control/
       PermissionsBoundary: !If [HasBoundary, !Ref PermissionsBoundaryArn, !Ref AWS::NoValue]
       AssumeRolePolicyDocument: {Version: "2012-10-17", Statement: {Effect: Allow, Principal: {Service: lambda.amazonaws.com}, Action: sts:AssumeRole}}
-      ManagedPolicyArns: [!Ref FunctionBasePolicy, !Ref MissingObjectsPolicy]
+      ManagedPolicyArns: [!Ref FunctionBasePolicy, !Ref MissingObjectsPolicy, !Ref RecallPolicy]
       Policies:
       - PolicyName: api
         PolicyDocument:
@@ -2263,6 +2284,13 @@ Resources:
               Resource:
               - !Sub arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:execution:${GateName}-plan-only:*
               - !Sub arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:execution:${GateName}-applicable:*
+            - !Ref AWS::NoValue
+          - !If
+            - ChangesRunsInConsole
+            - Sid: RecallApplies
+              Effect: Allow
+              Action: [s3:PutObject, s3:GetObject]
+              Resource: !Sub "${ExchangeBucket.Arn}/claims/*"
             - !Ref AWS::NoValue
           - !If
             - ActsInConsole
@@ -2572,7 +2600,7 @@ Resources:
       Path: /plangate/control/
       PermissionsBoundary: !If [HasBoundary, !Ref PermissionsBoundaryArn, !Ref AWS::NoValue]
       AssumeRolePolicyDocument: {Version: "2012-10-17", Statement: {Effect: Allow, Principal: {Service: lambda.amazonaws.com}, Action: sts:AssumeRole}}
-      ManagedPolicyArns: [!Ref FunctionBasePolicy]
+      ManagedPolicyArns: [!Ref FunctionBasePolicy, !Ref RecallPolicy]
       Policies:
       - PolicyName: slack
         PolicyDocument:
@@ -2985,7 +3013,7 @@ Resources:
       Path: /plangate/control/
       PermissionsBoundary: !If [HasBoundary, !Ref PermissionsBoundaryArn, !Ref AWS::NoValue]
       AssumeRolePolicyDocument: {Version: "2012-10-17", Statement: {Effect: Allow, Principal: {Service: lambda.amazonaws.com}, Action: sts:AssumeRole}}
-      ManagedPolicyArns: [!Ref FunctionBasePolicy]
+      ManagedPolicyArns: [!Ref FunctionBasePolicy, !Ref RecallPolicy]
       Policies:
       - PolicyName: configure
         PolicyDocument:
@@ -3409,7 +3437,7 @@ Resources:
       Path: /plangate/control/
       PermissionsBoundary: !If [HasBoundary, !Ref PermissionsBoundaryArn, !Ref AWS::NoValue]
       AssumeRolePolicyDocument: {Version: "2012-10-17", Statement: {Effect: Allow, Principal: {Service: lambda.amazonaws.com}, Action: sts:AssumeRole}}
-      ManagedPolicyArns: [!Ref FunctionBasePolicy, !Ref MissingObjectsPolicy]
+      ManagedPolicyArns: [!Ref FunctionBasePolicy, !Ref MissingObjectsPolicy, !Ref RecallPolicy]
       Policies:
       - PolicyName: pull-requests
         PolicyDocument:
@@ -4478,13 +4506,17 @@ Resources:
           Action: s3:ListBucket
           Resource: !GetAtt ExchangeBucket.Arn
           Condition: {StringLike: {s3:prefix: claims/*}}
+        - Sid: ReadClaims # that of a recalled apply is no runner's
+          Effect: Allow
+          Action: s3:GetObject
+          Resource: !Sub "${ExchangeBucket.Arn}/claims/*"
         - Sid: UseTheKeyForThem
           Effect: Allow
           Action: [kms:Decrypt, kms:GenerateDataKey]
           Resource: !If [MakesGateKey, !GetAtt GateKey.Arn, !Ref ExistingGateKeyArn]
           Condition:
             StringEquals: {kms:ViaService: !Sub "s3.${AWS::Region}.amazonaws.com"}
-            StringLike: {kms:EncryptionContext:aws:s3:arn: [!Sub "${ExchangeBucket.Arn}/orders/*/apply.revocation.json", !Sub "${ExchangeBucket.Arn}/receipts/*/plan.json"]}
+            StringLike: {kms:EncryptionContext:aws:s3:arn: [!Sub "${ExchangeBucket.Arn}/orders/*/apply.revocation.json", !Sub "${ExchangeBucket.Arn}/receipts/*/plan.json", !Sub "${ExchangeBucket.Arn}/claims/*"]}
 
   # ---- Alarms and dashboard: docs/operate/monitoring.md ----
   # The topic of the alarms, unless AlarmTopicArn names one.

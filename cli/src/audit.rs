@@ -183,6 +183,11 @@ fn description(event: &EventKind, moment: fn(Timestamp) -> String) -> String {
             format!("{} without effect: {}", past_tense(decision.choice), inert(reason))
         }
         EventKind::ApplyOrdered { artifact, .. } => format!("apply requested, plan file {artifact}"),
+        EventKind::ApplyRecalled { state_lock: None, .. } => "apply recalled before it began".to_owned(),
+        EventKind::ApplyRecalled { state_lock: Some(lock), .. } => {
+            format!("apply recalled, because the state is locked: {}", inert(&lock.holder()))
+        }
+        EventKind::ApplyResumed { .. } => "apply requested again".to_owned(),
         EventKind::ApplyReceived { apply } => apply
             .exit_code
             .map_or_else(|| "apply ended".to_owned(), |code| format!("apply ended with exit code {code}")),

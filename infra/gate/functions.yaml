@@ -7,7 +7,7 @@ functions:
     step: true
     memory: 512
     timeout: 120
-    shared_policies: [MissingObjectsPolicy, RunEnderPolicy]
+    shared_policies: [MissingObjectsPolicy, RunEnderPolicy, RecallPolicy]
   prepare:
     description: writes the plan's work order.
     step: true
@@ -54,7 +54,7 @@ functions:
     step: true
     memory: 256
     timeout: 60
-    shared_policies: [MissingObjectsPolicy, RunEnderPolicy]
+    shared_policies: [MissingObjectsPolicy, RunEnderPolicy, RecallPolicy]
     variables: [PLANGATE_ORDER_KEY]
   conclude:
     description: determines the final status of a run from its record and the exchange.
@@ -71,7 +71,7 @@ functions:
     memory: 512
     timeout: 29
     concurrency: Api
-    shared_policies: [MissingObjectsPolicy]
+    shared_policies: [MissingObjectsPolicy, RecallPolicy]
     variables:
     - PLANGATE_MACHINE_PLAN_ONLY
     - PLANGATE_MACHINE_APPLICABLE
@@ -143,6 +143,7 @@ functions:
     memory: 1024 # for processor time, which Lambda assigns by memory: a cold start must answer within Slack's three seconds
     timeout: 120 # for a batch of 100 runs. The function itself ends a request of Slack in time
     concurrency: Slack
+    shared_policies: [RecallPolicy]
     variables:
     - PLANGATE_MACHINE_APPLICABLE
     - PLANGATE_SLACK_SIGNING_SECRET
@@ -181,6 +182,7 @@ functions:
       upgrade, it migrates the stored data.
     memory: 512
     timeout: 280
+    shared_policies: [RecallPolicy]
     variables: [PLANGATE_MACHINE_PLAN_ONLY, PLANGATE_MACHINE_APPLICABLE, PLANGATE_CONFIGURATION_REVIEW]
   archive:
     description: copies each event from the audit table's stream to the locked bucket and, on a schedule, the events that the stream did not deliver.
@@ -223,7 +225,7 @@ functions:
     calls_out: true
     memory: 512
     timeout: 280
-    shared_policies: [MissingObjectsPolicy]
+    shared_policies: [MissingObjectsPolicy, RecallPolicy]
     variables:
     - PLANGATE_MACHINE_PLAN_ONLY
     - PLANGATE_MACHINE_APPLICABLE

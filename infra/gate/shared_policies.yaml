@@ -129,6 +129,20 @@ RunEnderPolicy:
           ForAllValues:StringLike: {dynamodb:LeadingKeys: ["WS#*"]}
           "Null": {dynamodb:LeadingKeys: "false"}
 
+# For functions that can stop an ordered apply. They write its claim before a runner does.
+RecallPolicy:
+  Type: AWS::IAM::ManagedPolicy
+  Properties:
+    ManagedPolicyName: !Sub ${GateName}-recall
+    Path: /plangate/control/
+    PolicyDocument:
+      Version: "2012-10-17"
+      Statement:
+      - Sid: RecallApplies
+        Effect: Allow
+        Action: [s3:PutObject, s3:GetObject]
+        Resource: !Sub "${ExchangeBucket.Arn}/claims/*"
+
 # For conclude and sweep, which determine how a run ended and stop what is left of it.
 OutcomePolicy:
   Type: AWS::IAM::ManagedPolicy

@@ -20,10 +20,14 @@ SignerPolicy:
         Action: s3:ListBucket
         Resource: !GetAtt ExchangeBucket.Arn
         Condition: {StringLike: {s3:prefix: claims/*}}
+      - Sid: ReadClaims # that of a recalled apply is no runner's
+        Effect: Allow
+        Action: s3:GetObject
+        Resource: !Sub "${ExchangeBucket.Arn}/claims/*"
       - Sid: UseTheKeyForThem
         Effect: Allow
         Action: [kms:Decrypt, kms:GenerateDataKey]
         Resource: !If [MakesGateKey, !GetAtt GateKey.Arn, !Ref ExistingGateKeyArn]
         Condition:
           StringEquals: {kms:ViaService: !Sub "s3.${AWS::Region}.amazonaws.com"}
-          StringLike: {kms:EncryptionContext:aws:s3:arn: [!Sub "${ExchangeBucket.Arn}/orders/*/apply.revocation.json", !Sub "${ExchangeBucket.Arn}/receipts/*/plan.json"]}
+          StringLike: {kms:EncryptionContext:aws:s3:arn: [!Sub "${ExchangeBucket.Arn}/orders/*/apply.revocation.json", !Sub "${ExchangeBucket.Arn}/receipts/*/plan.json", !Sub "${ExchangeBucket.Arn}/claims/*"]}

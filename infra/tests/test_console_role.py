@@ -16,7 +16,7 @@ def test_by_default_there_is_no_console():
 def test_without_decisions_its_role_changes_no_run_and_starts_nothing():
     for transactions in ("ITEM", "TABLE"):
         reading, deciding = (console_role(ConsoleDecisions=choice, TransactionKeys=transactions) for choice in ("DISABLED", "ENABLED"))
-        for right in ("DEC#*", "RUN#*", "CHAIN#run/*", "CHAIN#ws/*", '"ws/*"', "states:", "ConditionCheckItem"):
+        for right in ("DEC#*", "RUN#*", "CHAIN#run/*", "CHAIN#ws/*", '"ws/*"', "states:", "ConditionCheckItem", "claims/*"):
             assert right in deciding and right not in reading, right
 
 
@@ -24,7 +24,7 @@ def test_actions_and_decisions_each_need_their_own_parameter():
     for transactions in ("ITEM", "TABLE"):
         acting, deciding = (console_role(**{name: "ENABLED"}, TransactionKeys=transactions) for name in ("ConsoleActions", "ConsoleDecisions"))
         assert "DEC#*" not in acting and "RUN#*" in acting
-        for right in ("REQ#*", "DRIFT#*", "EVENT#*", "StopExecution", "-plan-only", "s3:PutObject"):
+        for right in ("REQ#*", "DRIFT#*", "EVENT#*", "StopExecution", "-plan-only", "apply.interrupt.json"):
             assert right in acting and right not in deciding, right
 
 

@@ -20,13 +20,15 @@ WRITERS = {
     f"orders/{OURS}/%/apply.json": {"plangate-authorize"},
     f"orders/{OURS}/%/apply.sig.json": {"plangate-authorize"},
     f"orders/{OURS}/%/apply.approvals.json": {"plangate-authorize"},
+    f"orders/{OURS}/%/apply.resumption-2.json": {"plangate-authorize"},
     f"orders/{OURS}/%/apply.interrupt.json": {"plangate-api", "plangate-console"},  # with ConsoleActions
     f"receipts/{OURS}/%/plan.json": {f"plangate-{OURS}-plan"},
     f"receipts/{OURS}/%/apply.json": {f"plangate-{OURS}-apply"},
     f"documents/{OURS}/%.json": {f"plangate-{OURS}-plan"},
     f"projections/{OURS}/%.json": {"plangate-project"},
     f"projections/{OURS}/%.judgement.json": {"plangate-guard"},
-    f"claims/{OURS}/%": {f"plangate-{OURS}-apply", "plangate-conclude", "plangate-sweep"},
+    f"claims/{OURS}/%": {f"plangate-{OURS}-apply", *(f"plangate-{name}" for name in (  # whatever can stop a run
+        "admit", "api", "authorize", "conclude", "configure", "console", "pull-requests", "slack", "sweep"))},
     f"waiting/{OURS}/%/handover": {f"plangate-{OURS}-apply", "plangate-authorize", "plangate-conclude", "plangate-sweep"},
     f"waiting/{OURS}/%/heartbeat-0": {f"plangate-{OURS}-apply"},
     f"results/{OURS}/%.json": {f"plangate-{OURS}-apply"},

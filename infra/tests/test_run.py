@@ -11,7 +11,7 @@ def test_a_run_that_a_person_approves_takes_twelve_states(gate):
     run = gate.start("MachineApplicableArn").answer("admit").answer("request-approval")
     status, calls, concluded, entered = run.end()
     assert (status, calls) == ("SUCCEEDED", [*PLANNED, "request-approval", "authorize", "runner", "conclude"])
-    assert concluded == [{"run": run.id}]
+    assert concluded == [{"run": run.id, "claim": 1}]
     assert len(entered) == 12
     told = dict(run.calls()[::-1])  # of each the first
     assert {name: set(event) for name, event in told.items() if name not in ("conclude", "runner")} == {
@@ -56,7 +56,7 @@ def test_any_other_review_asks_a_person(gate, verdict):
     run = gate.start("MachineApplicableArn", guard=[{"route": "review", "seconds_left": 600}], review=[verdict])
     status, calls, concluded, entered = run.answer("admit").answer("request-approval").end()
     assert (status, calls[6:]) == ("SUCCEEDED", ["review", "request-approval", "authorize", "runner", "conclude"])
-    assert concluded == [{"run": run.id}]
+    assert concluded == [{"run": run.id, "claim": 1}]
     assert len(entered) <= 14
 
 

@@ -14,7 +14,7 @@ TASKS = {name: state for name, state in STATES.items() if state["Type"] == "Task
 def test_every_failure_but_the_conclusions_own_leads_to_the_conclusion_or_to_a_person():
     ends = {name: [(catch["ErrorEquals"], catch["Next"]) for catch in state.get("Catch", [])] for name, state in TASKS.items()}
     everything = ["States.ALL"]
-    assert ends.pop("Conclude") == []  # a failed conclusion fails the execution, and the sweeper hears of it
+    assert ends.pop("Conclude") == [(["Recalled"], "WaitAfterRecall")]  # a failed conclusion fails the execution, and the sweeper hears of it
     assert ends.pop("Review") == ends.pop("ReviewInShadow") == [(everything, "RequestApproval")]
     assert ends.pop("Admit") == [(["States.Timeout"], "Admit"), (everything, "Conclude")]
     # A token that somebody else completed is no admission and no approval, and who is frozen is not started: the run waits on.
@@ -110,5 +110,6 @@ def test_a_task_is_told_its_run_and_phase_and_gets_the_size_of_its_workspace(pha
     overrides = evaluated(arguments["Overrides"], order=order, states={"context": {"Task": {"Token": "t"}}})
     (runner,) = overrides.pop("ContainerOverrides")
     assert {each["Name"]: each["Value"] for each in runner["Environment"]} == {
-        "PLANGATE_WORKSPACE": "ws-1", "PLANGATE_RUN": "run-1", "PLANGATE_PHASE": phase, "PLANGATE_TASK_TOKEN": "t"}
+        "PLANGATE_WORKSPACE": "ws-1", "PLANGATE_RUN": "run-1", "PLANGATE_PHASE": phase, "PLANGATE_TASK_TOKEN": "t",
+        **({"PLANGATE_CLAIM": "1"} if phase == "apply" else {})}
     assert (runner["Name"], overrides) == ("runner", {"TaskRoleArn": "role", **size})

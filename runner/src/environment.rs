@@ -2,11 +2,13 @@
 //! The environment of the engine is built from nothing.
 
 use std::collections::BTreeMap;
+use std::num::NonZeroU32;
 use std::time::Duration;
 
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::types::Phase;
 use plangate_records::protocol::ahead::AHEAD;
+use plangate_records::protocol::receipt::FIRST_CLAIM;
 use plangate_records::settings::workspace::LONGEST_WAIT;
 
 use crate::error::{Result, RunnerError};
@@ -47,6 +49,8 @@ pub struct Invocation {
     pub run: RunId,
     /// The phase.
     pub phase: Phase,
+    /// The number of the claim that an apply asks for.
+    pub claim: u32,
     /// The ARN of the exchange bucket's default key. Task definitions before release 0.6 do not name it.
     pub gate_key: Option<String>,
     /// The token with which the run's execution waits for the receipt. Others wait for the end of the task.
@@ -88,10 +92,12 @@ impl Invocation {
         } else {
             None
         };
+        let claim = variables.contains_key("PLANGATE_CLAIM").then(|| read(&variables, "PLANGATE_CLAIM")).transpose()?;
         Ok(Self {
             workspace: read(&variables, "PLANGATE_WORKSPACE")?,
             run: read(&variables, "PLANGATE_RUN")?,
             phase: if ahead.is_some() { Phase::Apply } else { read(&variables, "PLANGATE_PHASE")? },
+            claim: claim.map_or(FIRST_CLAIM, NonZeroU32::get),
             ahead,
             gate_key: variables.get("PLANGATE_GATE_KEY").filter(|key| !key.is_empty()).cloned(),
             task_token: variables.get("PLANGATE_TASK_TOKEN").filter(|token| !token.is_empty()).cloned(),

@@ -3,6 +3,7 @@
 pub(crate) mod apply;
 pub(crate) mod approvers;
 pub(crate) mod backend;
+pub(crate) mod claim;
 pub(crate) mod cli_config;
 mod comparison;
 mod copies;

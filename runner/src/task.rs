@@ -10,6 +10,7 @@ use std::time::{Duration, Instant};
 use plangate_base::digest::Digest;
 use plangate_base::time::Timestamp;
 use plangate_base::types::{Kind, Phase, StoredObject};
+use plangate_records::failure::FailureReason;
 use plangate_records::protocol::keys::{log_part_key, receipt_key};
 use plangate_records::protocol::log_parts::next_part_line;
 use plangate_records::protocol::order::{Roles, WorkOrder};
@@ -31,7 +32,7 @@ use crate::order::{check, find};
 use crate::phase_context::{Evidence, PhaseContext, time_limit};
 use crate::phases::apply::{Outcome, apply};
 use crate::phases::plan::plan;
-use crate::phases::unlock;
+use crate::phases::{claim, unlock};
 use crate::state::locks::{self, HeldLock};
 use crate::stop::Stop;
 use crate::task::ahead::Waiting;
@@ -61,7 +62,7 @@ pub struct Task<'t> {
 /// Runs the task and gives the receipt that it has written. A task that was started ahead writes none unless it gets the order.
 ///
 /// # Errors
-/// [`RunnerError::Unusable`] only: no receipt was written.
+/// [`RunnerError::Unusable`] only: no receipt was written, for example because the apply was recalled.
 pub fn run(task: Task<'_>) -> Result<Option<Receipt>> {
     let mut log = Log::new(task.out, task.config.limits.log_bytes).with_overflow(&task.config.work_root);
     let invocation = task.invocation;
@@ -104,6 +105,16 @@ pub fn run(task: Task<'_>) -> Result<Option<Receipt>> {
             result
         }
     };
+    if let (Phase::Apply, None, Some(error)) = (invocation.phase, &result.applied, &result.failure)
+        && claim::is_recalled(task.cloud, task.config, invocation)
+    {
+        if !error.is(FailureReason::ClaimTaken) {
+            log.text(&format!("plangate: {error}"));
+        }
+        return Err(RunnerError::unusable(
+            "the apply was recalled before it began, so this task ends without a result",
+        ));
+    }
     // Those of an engine that could not be watched until its end.
     print_held(&mut log, false);
     // A call that has failed without ending the phase would only alarm.

@@ -24,7 +24,7 @@ STEPS = {
     "reviewing": {"awaiting_approval", "approved", "failed", "expired", "canceled"},
     "awaiting_approval": {"approved", "rejected", "expired", "failed", "canceled"},
     "approved": {"applying", "expired", "failed", "canceled"},
-    "applying": {"applied", "failed"},
+    "applying": {"applied", "failed", "approved", "canceled"},
 }
 UNKNOWN = "apply-outcome-unknown"
 TOUCHED = {"apply-errored", UNKNOWN}  # the failures that own that an engine was at work

@@ -42,8 +42,9 @@ class RunFacts:
 
     @functools.cached_property
     def claim(self):
-        """The claim as it was first written; None if nobody has."""
-        written = self.facts.written(f"claims/{self.workspace}/{self.id}")
+        """The last claim as it was first written, after those of recalled applies; None if nobody has."""
+        suffix = f".{len(self.all('apply-resumed')) + 1}" if self.all("apply-resumed") else ""
+        written = self.facts.written(f"claims/{self.workspace}/{self.id}{suffix}")
         return json.loads(written[0].content) if written else None
 
     @property
@@ -179,4 +180,4 @@ class Facts:
 
 def _tombstone(key, content):
     """Whether this is the gate's own claim, which says that nobody may apply."""
-    return key.startswith("claims/") and json.loads(content).get("holder") == "gate"
+    return key.startswith("claims/") and json.loads(content).get("holder") in ("gate", "nobody")

@@ -75,7 +75,7 @@ OBJECTS = {
     rf"orders/{WS}/{RUN}/apply\.sig\.json": "signatures.v1.json",
     rf"orders/{WS}/{RUN}/apply\.approvals\.json": "approvals.v1.json",
     rf"receipts/{WS}/{RUN}/(plan|apply)\.json": "receipt.v1.json",
-    rf"claims/{WS}/{RUN}": "claim.v1.json",
+    rf"claims/{WS}/{RUN}(\.[0-9]+)?": "claim.v1.json",
     rf"results/{WS}/{RUN}\.json": "result.v1.json",
     rf"projections/{WS}/{RUN}\.json": "projection.v2.json",
     rf"projections/{WS}/{RUN}\.v1\.json": "projection.v1.json",

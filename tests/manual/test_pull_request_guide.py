@@ -61,7 +61,8 @@ def test_a_configuration_goes_from_a_push_to_its_apply(laptop, clone, tmp_path):
 
         review_and_merge(page)
         examples.comment("applied", without_folds(showing(f"{page}.md", "✅ Applied")))
-    applied, *others = runs(bob)
+    check, applied, *others = runs(bob)
+    assert (check["kind"], check["derived_from"], check["status"]) == ("plan-only", applied["id"], "planned")
     assert (applied["id"], applied["plan"]["artifact"], len(others)) == (reviewed["id"], reviewed["plan"]["artifact"], len(earlier))
     assert "terraform_data.topic" in bob.output("plangate state list orders")
 

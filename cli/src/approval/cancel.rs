@@ -26,7 +26,7 @@ struct CancelOutput {
     revocation: Option<Revocation>,
 }
 
-/// Cancels a run that is not being applied yet, or interrupts its apply.
+/// Cancels a run whose apply has not begun, or interrupts its apply.
 pub(crate) fn cancel(api: &Api<'_>, console: &Console, args: Cancel) -> Result<Exit, CliError> {
     let run = find(api, console, args.run.as_ref(), Candidates::Open)?;
     // First, because a compromised control plane could respond to the cancel with the apply.

@@ -8,7 +8,7 @@ use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::types::Phase;
 use plangate_records::protocol::approvers::ApproversSummary;
 use plangate_records::protocol::keys::{CHECKS_REVOCATIONS, claim_key, receipt_key, revocation_key};
-use plangate_records::protocol::receipt::RECEIPT_LIMIT;
+use plangate_records::protocol::receipt::{Claim, FIRST_CLAIM, RECEIPT_LIMIT};
 use plangate_signed_approvals::{Approvers, REVOCATION_NAMESPACE, SignedRevocation, revocation_statement};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
@@ -84,12 +84,21 @@ impl RunToRevoke<'_> {
         }
 
         // After the revocation is stored: a runner that claims later finds it.
-        let list = s3.list_objects_v2().bucket(bucket).expected_bucket_owner(account).prefix(claim_key(workspace, run));
+        let prefix = claim_key(workspace, run, FIRST_CLAIM);
+        let list = s3.list_objects_v2().bucket(bucket).expected_bucket_owner(account).prefix(prefix);
         let claims = runtime.block_on(list.send()).map_err(|error| CliError::store(bucket, &error))?;
-        Ok(match claims.contents() {
-            [_, ..] => Revocation::Claimed,
-            [] if metadata.contains_key(CHECKS_REVOCATIONS) => Revocation::Confirmed,
-            [] => Revocation::RunnerTooOld,
+        let may_be_runners = |key: &str| {
+            let get = s3.get_object().expected_bucket_owner(account).key(key);
+            let stored = runtime.block_on(objects::get_with_metadata(get, bucket, RECEIPT_LIMIT as u64));
+            stored.ok().and_then(|(claim, _)| Claim::parse_unless_runners(claim.as_bytes())).is_none()
+        };
+        let mut keys = claims.contents().iter().filter_map(|claim| claim.key());
+        Ok(if claims.is_truncated() == Some(true) || keys.any(may_be_runners) {
+            Revocation::Claimed
+        } else if metadata.contains_key(CHECKS_REVOCATIONS) {
+            Revocation::Confirmed
+        } else {
+            Revocation::RunnerTooOld
         })
     }
 

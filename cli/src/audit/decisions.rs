@@ -98,7 +98,10 @@ impl RunFacts {
                 EventKind::PlanReceived { plan } => {
                     facts.signatures = plan.approvers.as_ref().map_or(0, |list| list.required)
                 }
-                EventKind::ApplyOrdered { .. } => facts.apply_began_at = Some(event.at),
+                EventKind::ApplyOrdered { .. } | EventKind::ApplyResumed { .. } => {
+                    facts.apply_began_at = Some(event.at)
+                }
+                EventKind::ApplyRecalled { .. } => facts.apply_began_at = None,
                 EventKind::RunEnded { status, failure, .. } => {
                     facts.result = Some(status.as_str());
                     facts.failure = failure.as_ref().map(|failure| failure.reason.code());

@@ -22,7 +22,7 @@ use crate::format::{self, actor, bytes, count, distance, inert, moment, remark, 
 use crate::runs::confirmation;
 use crate::runs::facts::{LABELS, add_facts, time};
 use crate::runs::state_lock;
-use crate::runs::waiting::{capacity, holder_text, hours, position};
+use crate::runs::waiting::{holder_text, hours, missing_task, position};
 
 /// The status of a run at the time `now`, and what it waits for.
 pub(crate) fn status(view: &RunView, now: Timestamp, paint: Paint) -> String {
@@ -192,7 +192,7 @@ fn add_waiting(sheet: &mut Sheet, view: &RunView, now: Timestamp) {
         let text = sheet.tone(Tone::Wait, &text);
         sheet.row("apply hours", &text);
     }
-    if let Some(text) = capacity(view) {
+    if let Some(text) = missing_task(view) {
         let text = sheet.tone(Tone::Wait, &text);
         sheet.row("task", &text);
     }

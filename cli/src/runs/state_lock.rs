@@ -3,6 +3,7 @@
 use plangate_base::time::Timestamp;
 use plangate_records::protocol::receipt::OrphanedLock;
 use plangate_records::run::Run;
+use plangate_records::run::recall::MAX_STATE_LOCK_WAIT_SECONDS;
 
 use crate::format::{inert, moment, span};
 
@@ -29,8 +30,9 @@ fn advice(run: &Run, lock: &OrphanedLock, now: Timestamp) -> String {
     let command = run.remove_lock_command(lock).unwrap_or_else(|| "plangate state unlock WORKSPACE ID".to_owned());
     // The removal is a run, so it needs the workspace's lock.
     let first = if run.status.is_terminal() { "" } else { "cancel this run and " };
+    let wait = if run.kept_backend().is_some() { span(MAX_STATE_LOCK_WAIT_SECONDS) } else { "one minute".to_owned() };
     format!(
-        "Another process has locked the state: {}\nAn apply waits one minute for this lock, then it fails. If the process has \
+        "Another process has locked the state: {}\nAn apply waits {wait} for this lock, then it fails. If the process has \
          ended, {first}remove the lock with:\n  {}\n",
         holder(lock, now),
         inert(&command)

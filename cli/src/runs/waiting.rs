@@ -16,7 +16,7 @@ pub(crate) fn causes(view: &RunView, now: Timestamp) -> Vec<String> {
     let next = if view.run.has_merged_plan() { "continue" } else { "be planned" };
     lines.extend(earlier.map(|one| format!("will {next} after {} in {} succeeds", one.run, inert(&one.name))));
     lines.extend(hours(view));
-    lines.extend(capacity(view));
+    lines.extend(missing_task(view));
     let Some(queue) = &view.queue else { return lines };
     if let Some(quarantine) = &queue.quarantine {
         lines.push(format!(
@@ -48,9 +48,13 @@ pub(crate) fn withdrawal(run: &Run) -> Option<String> {
     Some(format!("the merge of #{number} now starts no apply in this workspace, unless a new commit is pushed"))
 }
 
-/// That ECS has refused the task of a run, and why.
-pub(crate) fn capacity(view: &RunView) -> Option<String> {
-    view.run.waits_for_capacity.as_ref().map(|why| format!("waiting for Fargate capacity: {}", inert(why)))
+/// Why a run has no task: ECS has refused it, or it has found the state locked.
+pub(crate) fn missing_task(view: &RunView) -> Option<String> {
+    if let Some(why) = &view.run.waits_for_capacity {
+        return Some(format!("waiting for Fargate capacity: {}", inert(why)));
+    }
+    let wait = view.run.state_lock_wait().filter(|_| view.run.status == Status::Approved)?;
+    Some(format!("waiting until {} for the state lock: {}", moment(wait.until), inert(&wait.lock.holder())))
 }
 
 /// What the hours of applies mean for a run. `None` if they do not affect it.

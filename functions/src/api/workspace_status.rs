@@ -101,7 +101,7 @@ fn evidence(context: &RequestContext<'_>, run: &Run) -> Vec<Evidence> {
     add("apply ordered at", apply.ordered_at.to_string());
     add(
         "apply claim (identifies the only process allowed to apply)",
-        format!("s3://{}/{}", context.bucket, claim_key(&run.workspace, &run.id)),
+        format!("s3://{}/{}", context.bucket, claim_key(&run.workspace, &run.id, run.claim_number())),
     );
     if let Some(plan) = &run.plan {
         add("state that the plan was made from", plan.state.to_string());

@@ -221,9 +221,9 @@ impl Task {
         self.stop_code.as_deref() == Some("UserInitiated")
     }
 
-    /// Whether another task of its phase can have taken its place.
+    /// Whether another task of its phase can have taken its place. Any apply can have been recalled.
     pub(crate) fn may_have_successor(&self) -> bool {
-        self.has_stopped() && (self.failed_to_start() || self.is_ahead())
+        self.has_stopped() && (self.failed_to_start() || self.phase() == Some(Phase::Apply))
     }
 
     fn created_at(&self) -> f64 {

@@ -5,7 +5,7 @@ use plangate_base::types::Phase;
 use plangate_control::Error;
 use plangate_control::runs::phase_logs::archive_log;
 use plangate_control::steps::await_apply::await_apply;
-use plangate_control::steps::conclude::conclude;
+use plangate_control::steps::conclude::{conclude, conclude_apply};
 use plangate_records::run::lifecycle::Status;
 use serde::Serialize;
 
@@ -28,7 +28,10 @@ async fn handle(clients: &'static Clients, input: ConcludeInput, now: Timestamp)
         await_apply(&clients.context(now), tasks, &input.run, token).await?;
         return Ok(Answer { status: Status::Applying });
     }
-    let run = conclude(&clients.context(now), tasks, &input.run, input.error.as_deref(), "conclude").await?;
+    let run = match input.claim {
+        Some(number) => conclude_apply(&clients.context(now), tasks, &input.run, number).await?,
+        None => conclude(&clients.context(now), tasks, &input.run, input.error.as_deref(), "conclude").await?,
+    };
     for phase in [Phase::Plan, Phase::Apply] {
         match archive_log(objects, tasks, logs, &run, phase).await {
             // The state machine calls again.

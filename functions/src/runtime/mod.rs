@@ -76,6 +76,9 @@ pub struct ConcludeInput {
     /// With this token, the execution only waits for the apply of a task that was started ahead.
     #[serde(default)]
     pub token: Option<String>,
+    /// The number of the claim, if the task of an apply has just ended.
+    #[serde(default)]
+    pub claim: Option<u32>,
 }
 
 /// The answer of a step whose result is only in the run's record.

@@ -123,6 +123,13 @@
     - !Sub arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:execution:${GateName}-applicable:*
   - !Ref AWS::NoValue
 - !If
+  - ChangesRunsInConsole
+  - Sid: RecallApplies
+    Effect: Allow
+    Action: [s3:PutObject, s3:GetObject]
+    Resource: !Sub "${ExchangeBucket.Arn}/claims/*"
+  - !Ref AWS::NoValue
+- !If
   - ActsInConsole
   - Sid: AskRunnersToInterrupt
     Effect: Allow

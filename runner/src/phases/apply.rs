@@ -9,16 +9,16 @@ use plangate_base::types::StoredObject;
 use plangate_plan::document::PlanDocument;
 use plangate_plan::state::State;
 use plangate_records::failure::{APPLY_TIME_LIMIT, FailureReason, TASK_STOPPED};
-use plangate_records::protocol::keys::{artifact_key, claim_key, errored_state_key, result_key};
+use plangate_records::protocol::keys::{artifact_key, errored_state_key, result_key};
 use plangate_records::protocol::order::{ApprovedPlan, WorkOrder};
-use plangate_records::protocol::receipt::{Applied, ApplyResult, Claim, ClaimHolder, ClaimSchema, ResultSchema};
+use plangate_records::protocol::receipt::{Applied, ApplyResult, ResultSchema};
 use plangate_records::state::StateIdentity;
 use plangate_redacted_plan::RedactedPlan;
 use plangate_secrets::ComputedPlaces;
 use plangate_secrets::{HiddenPlaces, RedactionPolicy, RemoteOutputRule};
 use plangate_signed_approvals::Approvers;
 
-use crate::cloud::{Fetched, Place, Protection, Put, store, store_verified};
+use crate::cloud::{Fetched, Place, Protection, store, store_verified};
 use crate::engine::output::print_held;
 use crate::engine::{Ended, Output, Stopped, abilities};
 use crate::error::{Result, RunnerError};
@@ -31,8 +31,8 @@ use crate::phases::prepare::{Prepared, variable_argument};
 use crate::phases::publish::{self, Publisher};
 use crate::phases::show::GivenPlan;
 use crate::phases::{
-    approvers, hidden_places, kept_backend, live_outputs, new_attributes, partial, progress, redaction, revocation,
-    secrets, sections, show, state_key, written_files,
+    approvers, claim, hidden_places, kept_backend, live_outputs, new_attributes, partial, progress, redaction,
+    revocation, secrets, sections, show, state_key, written_files,
 };
 use crate::schemas::Schemas;
 use crate::{order, state};
@@ -87,6 +87,8 @@ fn ready(context: &mut PhaseContext<'_>, given_order: &WorkOrder) -> Result<Read
     // The signatures come first, so that an order which no approver has signed reads no secret.
     let signers = approvers::check_signed(context, &approved)?;
     let is_signed = signers.is_some();
+    // Also before `init`, so that a task which has to give way does so within seconds.
+    kept_backend::give_way_to_lock(context)?;
     let secrets = secrets::resolve(context.cloud, &context.order.secrets, context.log)?;
     let mut prepared = Prepared::unpack(context, &secrets)?;
 
@@ -173,8 +175,8 @@ fn check_nothing_has_changed(
     approved: &ApprovedPlan,
     given_order: &WorkOrder,
 ) -> Result<StateIdentity> {
-    // The holder of a lock may write the state, and the wait uses up the plan's time.
-    kept_backend::wait_for_locks(context)?;
+    // Before the state is compared, because the holder of a lock may write it.
+    kept_backend::give_way_to_lock(context)?;
     order::check_expiry(context.order, (context.clock)())?;
     let before = check_state(context, approved)?;
     state_key::check_backend(context).map_err(|error| error.because(FailureReason::ApplyNotStarted))?;
@@ -186,9 +188,8 @@ fn check_nothing_has_changed(
     // Before the apply, which can put secrets into the state that only this workspace knows to be secret.
     kept_backend::name_owner(context, &prepared.folder)?;
 
-    // The last moment at which a stop or an interruption leaves no claim behind.
+    // The last moment at which a stop leaves no claim behind.
     context.check_stop()?;
-    Interruption::of(context).check()?;
     Ok(before)
 }
 
@@ -250,7 +251,7 @@ fn start(context: &mut PhaseContext<'_>, order_digest: Digest, ready: Ready) -> 
     let Ready { ref prepared, plan, variables, before, copies, publisher, signers } = ready;
 
     // The claim can be written once, so a repeated task never applies the plan a second time.
-    if let Err(error) = claim(context) {
+    if let Err(error) = claim::take(context) {
         return Outcome { applied: None, failure: Some(error) };
     }
     // After the claim: whoever revokes and then finds no claim knows that the apply will not start.
@@ -403,33 +404,6 @@ fn remember_places(
             "plangate: warning: the list of redacted attributes was not saved, so a later change that removes a new \
              secret's variable can reveal its value: {error}"
         ));
-    }
-}
-
-/// Writes the claim. Only the task that wrote it may apply.
-///
-/// If this task cannot determine whether it wrote the claim, it does not apply. The control plane then finds a claim
-/// without a result and treats the outcome as unknown, because another task may have applied.
-pub(super) fn claim(context: &mut PhaseContext<'_>) -> Result<()> {
-    let claim = Claim {
-        schema: ClaimSchema::V1,
-        run: context.order.run.clone(),
-        workspace: context.order.workspace.clone(),
-        holder: ClaimHolder::Runner,
-        fence: context.order.fence,
-        at: (context.clock)(),
-    };
-    let bytes =
-        serde_json::to_vec(&claim).map_err(|_| RunnerError::gate("cannot serialize the one-time apply claim"))?;
-    let key = claim_key(&context.order.workspace, &context.order.run);
-    let place = Place { bucket: &context.config.exchange_bucket, key: &key };
-    match context.cloud.claim(place, &bytes) {
-        Ok(Put::Written { .. }) => Ok(()),
-        Ok(Put::Exists | Put::Perhaps) => Err(RunnerError::failed(
-            FailureReason::ClaimTaken,
-            format!("the one-time apply claim `{place}` already exists: another process may be applying this run"),
-        )),
-        Err(error) => Err(error.because(FailureReason::ApplyNotStarted)),
     }
 }
 

@@ -1,4 +1,5 @@
-//! A person's request to interrupt the apply. It is an object in the exchange bucket, and only its existence counts.
+//! A person's request to interrupt the apply. It is an object in the exchange bucket, and only its existence counts. It is
+//! written only after the claim, because until then the request cancels the run.
 //!
 //! The engine gets at most one signal, because it exits without saving the state after a second one. Before its first
 //! resource a signal is not enough: Terraform 1.15.5 prints "Stopping operation", and then applies the whole plan. So
@@ -8,11 +9,9 @@ use std::sync::mpsc::{RecvTimeoutError, channel};
 use std::time::Duration;
 
 use plangate_base::time::Timestamp;
-use plangate_records::failure::FailureReason;
 use plangate_records::protocol::keys::interruption_key;
 
 use crate::cloud::{Cloud, Place};
-use crate::error::{Result, RunnerError};
 use crate::phase_context::PhaseContext;
 use crate::state::locks;
 use crate::stop::Stop;
@@ -36,18 +35,6 @@ impl<'p> Interruption<'p> {
     pub(super) fn of(context: &PhaseContext<'p>) -> Self {
         let key = interruption_key(&context.order.workspace, &context.order.run);
         Self { cloud: context.cloud, bucket: &context.config.exchange_bucket, key, pause: context.retry_pause }
-    }
-
-    /// Checks that the apply may begin.
-    ///
-    /// # Errors
-    /// `apply-not-started` if the request exists.
-    pub(super) fn check(&self) -> Result<()> {
-        if self.is_requested() {
-            let detail = format!("{INTERRUPTED} before it changed anything");
-            return Err(RunnerError::failed(FailureReason::ApplyNotStarted, detail));
-        }
-        Ok(())
     }
 
     /// Calls `work`, and sets its argument once the request exists. Another thread looks for it, so a slow S3 does not block the engine's

@@ -14,15 +14,13 @@ use crate::engine::output::Refusal;
 use crate::error::{Result, RunnerError};
 use crate::folder::Folder;
 use crate::phase_context::PhaseContext;
-use crate::phases::interruption::Interruption;
+use crate::phases::claim;
 use crate::plan_file;
-use crate::state::{fetch_foreign, locks};
+use crate::state::fetch_foreign;
+use crate::state::locks::{self, HeldLock};
 
 /// The name of the backend and the live outputs in a plan file.
 const MEMBER: &str = "plangate/backend.json";
-
-/// How often an apply looks at the locks before it gives up. With the usual pause, that takes a minute.
-const LOCK_CHECKS: u32 = 30;
 
 /// The plan file with the backend and the `live_outputs` that it was made with. Signed approvals cover the plan file.
 pub(super) fn added_to(
@@ -82,29 +80,16 @@ pub(super) fn check_missing_state(context: &PhaseContext<'_>) -> Result<()> {
     }
 }
 
-/// Waits until the team's run has released the state. The state is compared only afterwards, because that run may write it.
-pub(super) fn wait_for_locks(context: &mut PhaseContext<'_>) -> Result<()> {
+/// Ends the task without the claim if the team's run holds the state. The run then waits, and can still be stopped.
+pub(super) fn give_way_to_lock(context: &PhaseContext<'_>) -> Result<()> {
     if context.order.backend.is_none() {
         return Ok(());
     }
-    let mut checks = 0;
-    while let Some(held) = locks::held(context.cloud, context.order)?.first() {
-        let lock = held.describe();
-        let holder = format!("{} since {}", lock.operation, lock.created);
-        checks += 1;
-        if checks == 1 {
-            context.log.text(&format!("plangate: waiting for the state's lock: {holder}"));
-        }
-        if checks == LOCK_CHECKS {
-            let detail = format!("nothing was applied, because the state is locked: {holder}");
-            return Err(RunnerError::failed(FailureReason::ApplyNotStarted, detail));
-        }
+    let Some(lock) = locks::held(context.cloud, context.order)?.first().map(HeldLock::describe) else { return Ok(()) };
 
-        context.check_stop()?;
-        Interruption::of(context).check()?;
-        std::thread::sleep(context.retry_pause);
-    }
-    Ok(())
+    let detail = format!("nothing was applied, because the state is locked: {}", lock.holder());
+    claim::leave_for(context, lock)?;
+    Err(RunnerError::failed(FailureReason::ApplyNotStarted, detail))
 }
 
 /// Why the engine has written nothing, if the team's run got the lock between the runner's checks and the engine's. The state in the

@@ -17,9 +17,8 @@ use plangate_signed_approvals::Approvers;
 use crate::cloud::{Place, Protection, store};
 use crate::error::{Result, RunnerError};
 use crate::phase_context::PhaseContext;
-use crate::phases::apply::{Outcome, check_projection, check_state, claim, with_unchanged_state};
-use crate::phases::interruption::Interruption;
-use crate::phases::{approvers, revocation};
+use crate::phases::apply::{Outcome, check_projection, check_state, with_unchanged_state};
+use crate::phases::{approvers, claim, revocation};
 use crate::state::locks::{self, HeldLock};
 use crate::{order, state};
 
@@ -109,8 +108,7 @@ fn check_and_claim(context: &mut PhaseContext<'_>, id: &str) -> Result<Claimed> 
     let state = check_state(context, approved)?;
     order::check_expiry(order, (context.clock)())?;
     context.check_stop()?;
-    Interruption::of(context).check()?;
-    claim(context)?;
+    claim::take(context)?;
     Ok(Claimed { locks, state, signers })
 }
 

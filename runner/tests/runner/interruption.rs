@@ -57,17 +57,6 @@ fn apply(stage: &Stage, script: &str, meanwhile: impl FnOnce() + Send) -> Receip
 }
 
 #[test]
-fn a_request_before_the_claim_keeps_the_engine_from_applying() {
-    let stage = Stage::applying();
-    request(&stage);
-    let (reason, detail) = stage.fails();
-    assert_eq!(reason, FailureReason::ApplyNotStarted);
-    assert_eq!(detail, "the apply was interrupted on request before it changed anything");
-    assert!(!stage.calls().lines().any(|call| call.starts_with("apply")));
-    assert!(stage.memory.get(EXCHANGE, &format!("claims/{WS}/{RUN}")).is_none());
-}
-
-#[test]
 fn the_engine_gets_one_signal_and_more_than_the_grace_period_for_its_calls() {
     let mut stage = Stage::applying();
     stage.settings["limits"]["grace_seconds"] = json!(1);

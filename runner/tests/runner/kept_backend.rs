@@ -2,6 +2,7 @@
 
 use plangate_base::digest::Digest;
 use plangate_records::failure::FailureReason;
+use plangate_records::protocol::receipt::{Claim, ClaimHolder};
 use serde_json::{Value, json};
 
 use crate::stage::{EXCHANGE, RUN, SEALED, STATE, Stage, WS, projection};
@@ -77,8 +78,12 @@ fn an_apply_does_not_begin_under_either_lock_of_the_team() {
     for (place, key) in [LOCK_FILE, LOCK_ITEM] {
         let stage = approved(planning());
         stage.memory.put(place, key, LOCK.as_bytes(), None);
-        assert_eq!(refusal(&stage), FailureReason::ApplyNotStarted);
+        stage.is_recalled();
         assert!(stage.memory.get(place, key).is_some());
+
+        let claim = stage.memory.get(EXCHANGE, &format!("claims/{WS}/{RUN}")).unwrap();
+        let claim = Claim::parse_untrusted(&claim.bytes).unwrap();
+        assert_eq!((claim.holder, claim.state_lock.unwrap().owner()), (ClaimHolder::Nobody, Some("ana@laptop")));
     }
 }
 

@@ -54,6 +54,8 @@ pub(crate) struct Stage {
     pub(crate) order: Value,
     pub(crate) stop: Stop,
     pub(crate) now: &'static str,
+    /// The number of the claim that the task is started with.
+    pub(crate) claim: &'static str,
     signer: EcdsaKeyPair,
     printed: Printed,
 }
@@ -115,6 +117,7 @@ impl Stage {
             memory: Arc::new(Memory::default()),
             stop: Stop::default(),
             now: NOW,
+            claim: "1",
             signer,
             printed: Printed::default(),
             folder,
@@ -283,6 +286,7 @@ impl Stage {
             ("PLANGATE_WORKSPACE", WS),
             ("PLANGATE_RUN", RUN),
             ("PLANGATE_PHASE", phase),
+            ("PLANGATE_CLAIM", self.claim),
             ("PLANGATE_WAIT_SECONDS", seconds),
             ("PLANGATE_TASK_DEFINITION", "runner:7"),
             ("AWS_ACCESS_KEY_ID", "ASIAEXAMPLE"),
@@ -319,6 +323,15 @@ impl Stage {
     pub(crate) fn fails(&self) -> (FailureReason, String) {
         let failure = self.run().failure.unwrap();
         (failure.reason, failure.detail)
+    }
+
+    /// Runs an apply that must end as recalled, and leave the keys of the receipt and the log to the next task.
+    pub(crate) fn is_recalled(&self) {
+        self.send_order();
+        assert!(self.run_as(Phase::Apply).is_err());
+        let is_left = |key: &str| ["receipts/", "logs/", "results/"].iter().any(|at| key.starts_with(at));
+        assert!(self.memory.keys().iter().all(|(_, key)| !is_left(key) || key.contains("/plan.")));
+        assert!(!self.calls().lines().any(|call| call.starts_with("apply")));
     }
 
     /// What the task has printed so far.

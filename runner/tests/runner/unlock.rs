@@ -110,15 +110,10 @@ fn an_order_for_another_id_than_the_approved_projection_has_removes_nothing() {
 }
 
 #[test]
-fn a_closed_claim_and_an_interruption_keep_the_lock() {
-    for (key, reason) in [
-        (format!("claims/{WS}/{RUN}"), FailureReason::ClaimTaken),
-        (format!("orders/{WS}/{RUN}/apply.interrupt.json"), FailureReason::ApplyNotStarted),
-    ] {
-        let stage = applying();
-        stage.memory.put(EXCHANGE, &key, b"{}", None);
-        assert_eq!(refusal(&stage), reason);
-    }
+fn a_closed_claim_keeps_the_lock() {
+    let stage = applying();
+    stage.memory.put(EXCHANGE, &format!("claims/{WS}/{RUN}"), b"{}", None);
+    assert_eq!(refusal(&stage), FailureReason::ClaimTaken);
 }
 
 #[test]

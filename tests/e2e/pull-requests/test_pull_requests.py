@@ -299,6 +299,7 @@ NOT_SEEN = {
     ("*", "AnyTaskToken", "states:SendTaskSuccess"): "of a run that waits, unless the stop of its execution was faster",
     ("*", "PassTheLockOn", "dynamodb:DeleteItem"): "of the next run in the queue",
     ("*", "StopCanceledRuns", "states:StopExecution"): "of a plan that a new push replaces while it is made",
+    ("*", "RecallApplies", "s3:*"): "of an apply that is ordered and has not begun: test_waiting_apply.py",
     ("*", "*GitLabsToken", "*"): "there is no merge request here",
 }
 

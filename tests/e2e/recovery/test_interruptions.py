@@ -115,7 +115,7 @@ def test_a_request_before_the_task_begins_applies_nothing(world: Any, workspace:
         run = shop.waiting()
         run.approve()
         post.reached()
-        interrupt(run)
+        assert interrupt(run).json["run"]["status"] == "canceled"
         post.open()
-        run.ended_well("failed", "apply-not-started")
-    assert shop.state() is None and "interrupted on request" in run.record["failure"]["detail"]
+        wait_until(lambda: not run.tasks("apply"), "the end of the task")
+    assert shop.state() is None and world.keys(f"receipts/{shop.id}/{run.id}/apply.json") == []

@@ -44,12 +44,6 @@ def held(world, name):
     return f'resource "terraform_data" "{name}" {{\n  provisioner "local-exec" {{ command = "{command}" }}\n}}\n', gate
 
 
-def waits_for_locks(world):
-    """How many applies have said that they wait."""
-    pages = world.stack.client("logs").get_paginator("filter_log_events").paginate(logGroupName=world.outputs["LogGroup"])
-    return sum("waiting for the state's lock" in each["message"] for page in pages for each in page["events"])
-
-
 def assert_locks_exclude_each_other(world, team, name, locks):
     key = f"{name}.tfstate"
     text, gate = held(world, "ours")
@@ -64,11 +58,11 @@ def assert_locks_exclude_each_other(world, team, name, locks):
 
     text, gate = held(world, "theirs")
     team.write({f"{name}/theirs.tf": text})
-    run, before, earlier = team.proposes(name), team.object(key), waits_for_locks(world)
+    run, before = team.proposes(name), team.object(key)
     with team.engine_in_background(name, "apply -auto-approve") as theirs:
         wait_until(lambda: team.locks() == locks, "the team's apply")
         team.types(f"plangate approve {run['id']} --yes", by="bob")
-        wait_until(lambda: waits_for_locks(world) > earlier, "the wait")
+        wait_until(lambda: team.record(run).get("recalls", {}).get("state_lock"), "the wait")
         assert team.object(key) == before
         gate.touch()
         assert theirs.result().returncode == 0
@@ -89,6 +83,22 @@ def test_the_team_and_plangate_take_turns_under_the_same_locks(world, team, name
     team.takes_turns(name, key)
     assert_locks_exclude_each_other(world, team, name, list(kinds))
     assert team.object(key)[1] == team.key and (name == "file" or team.has_right_checksum(key))
+
+
+def test_a_colleagues_plan_delays_the_apply_and_costs_no_approval(world, team):
+    team.write({"jobs/main.tf": team.backend("jobs", "use_lockfile = true") + ONE})
+    team.applies("jobs")
+    team.keeps_states()
+    team.edit("jobs/main.tf", "first", "second")
+    run, place = team.proposes("jobs"), {"Bucket": team.bucket, "Key": "jobs.tfstate.tflock"}
+    team.s3.put_object(**place, Body=json.dumps({"ID": "4f0c", "Operation": "OperationTypePlan", "Who": "carol@laptop"}))
+
+    team.types(f"plangate approve {run['id']} --yes", by="bob")
+    wait_until(lambda: team.record(run).get("recalls", {}).get("count", 0) >= 2, "a second task to give way")
+    assert "carol@laptop" in team.types(f"plangate show {run['id']}", by="bob").out
+    team.s3.delete_object(**place)
+    wait_until(lambda: team.record(run)["status"] == "applied", "its end")
+    assert team.engine_plan("jobs") == {}
 
 
 def test_an_alias_a_prefix_and_an_acl_are_kept_and_a_missing_lock_is_confirmed_once(world, team):

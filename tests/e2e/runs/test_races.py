@@ -110,12 +110,13 @@ def test_of_many_decisions_at_once_one_has_effect_and_the_others_are_recorded(wo
 
     answers = together(count, decide)
     effective = [(choice, person) for status, choice, person, answer in answers if has_decided(person, status, answer)]
-    assert len(effective) == 1, answers
-    (choice, by), = effective
-    refused = [answer for answer in answers if answer[2] != by]
+    choice, by = run.record["decision"]["choice"], run.record["decision"]["by"]["person"]
+    # One rejection can still cancel an approved run.
+    canceled_by = run.record.get("cancel", {}).get("by", {}).get("person")
+    assert set(effective) == {(choice, by), *([("reject", canceled_by)] if canceled_by else [])}, answers
+    refused = [answer for answer in answers if answer[2] not in (by, canceled_by)]
     assert {(status, answer["error"]["reason"], answer["error"]["details"]["by"]) for status, _, _, answer in refused} == {(409, "already-decided", by)}
-    run.ended_well("applied" if choice == "approve" else "rejected")
-    assert (run.record["decision"]["choice"], run.record["decision"]["by"]["person"]) == (choice, by)
+    run.ended_well("canceled" if canceled_by else "applied" if choice == "approve" else "rejected")
     events = run.events()
     assert [event["actor"]["person"] for event in events if event["what"]["type"] == "decided"] == [by]
     late = {(event["actor"]["person"], event["what"]["decision"]["choice"], event["what"]["reason"]) for event in events

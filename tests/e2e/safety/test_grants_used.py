@@ -29,6 +29,7 @@ NOT_SEEN = {
     ("*", "AnyTaskToken", "states:SendTaskSuccess"): "a run that waits was decided or granted at the moment of its call: shown in test_contests.py and crashes.rs",
     ("*", "TellMissingFromForbidden*", "s3:ListBucket"): "asked where an object is missing: shown in test_attacks.py and test_audit.py",
     ("*", "CloseClaimsAndKeepLogs", "s3:PutObject"): "of a task that died, by whoever comes first: test_deaths.py",
+    ("*", "RecallApplies", "s3:*"): "of an apply that is ordered and has not begun: test_waiting_apply.py, test_permissions.py",
     ("*", "ReadRunnerLog", "logs:GetLogEvents"): "the same",
     ("conclude", "CloseHandovers", "s3:*"): "of an apply without a result, in a workspace with `apply_ahead_minutes`: test_task_ahead.py",
     ("sweep", "CloseHandovers", "s3:*"): "of a waiting task that has to end: test_task_ahead.py",

@@ -150,7 +150,9 @@ fn way_to_stop(visit: &Visit<'_>, run: &Run) -> Option<ConsoleAction> {
         return None;
     }
     match run.status {
-        Status::Applying => may_interrupt(visit.caller, run).then(|| ConsoleAction::Interrupt(run.id.clone())),
+        Status::Applying if run.waits_for_capacity.is_none() => {
+            may_interrupt(visit.caller, run).then(|| ConsoleAction::Interrupt(run.id.clone()))
+        }
         _ => may_cancel(visit.caller, run).then(|| ConsoleAction::Cancel(run.id.clone())),
     }
 }

@@ -85,7 +85,11 @@ fn words<'e>(event: &'e AuditEvent, run: &Run, is_merged: bool) -> Option<(Strin
         EventKind::ApprovalRevoked { approvals, .. } => {
             (format!("Approval by {} revoked by {by}", names(approvals)), None)
         }
-        EventKind::ApplyOrdered { .. } => plain("Apply started"),
+        EventKind::ApplyOrdered { .. } | EventKind::ApplyResumed { .. } => plain("Apply started"),
+        EventKind::ApplyRecalled { state_lock: None, .. } => plain("Apply recalled before it changed anything"),
+        EventKind::ApplyRecalled { state_lock: Some(lock), .. } => {
+            (format!("Apply waits for the state lock: {}", lock.holder()), None)
+        }
         EventKind::CancelRequested { note } => (format!("Asked to stop by {by}"), note.as_ref()),
         EventKind::RunAnnotated { note, .. } => (format!("Note by {by}"), Some(note)),
         EventKind::BundlePurged { reason, shown: true, .. } => {

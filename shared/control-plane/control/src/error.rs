@@ -95,9 +95,9 @@ pub enum Error {
     /// Too few people may approve the run.
     #[error("too few people are allowed to approve the run")]
     NoApprover,
-    /// The apply was ordered, and its approvals have lapsed before a task was started.
-    #[error("the approvals of the run no longer count")]
-    ApprovalsLapsed,
+    /// The task of the apply has ended without the claim, and the run is approved again.
+    #[error("the apply was recalled before it began")]
+    Recalled,
     /// The task that was started ahead has taken the apply order, so no other one is started.
     #[error("the runner task that was started in advance has already taken the work order")]
     TakenAhead,
@@ -137,7 +137,7 @@ impl Error {
             Self::AlreadyPlanned => "AlreadyPlanned",
             Self::NotApproved => "NotApproved",
             Self::NoApprover => "NoApprover",
-            Self::ApprovalsLapsed => "ApprovalsLapsed",
+            Self::Recalled => "Recalled",
             Self::TakenAhead => "TakenAhead",
             Self::Frozen => "Frozen",
             Self::Transition(_) => "TransitionRefused",
@@ -153,7 +153,7 @@ impl Error {
                 | Self::AlreadyPlanned
                 | Self::NotApproved
                 | Self::NoApprover
-                | Self::ApprovalsLapsed
+                | Self::Recalled
                 | Self::TakenAhead
                 | Self::Frozen
                 | Self::StillRunning

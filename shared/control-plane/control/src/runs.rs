@@ -1,5 +1,6 @@
 //! What belongs to a run besides its record: orders, receipts, logs, pages and its end. And lists of runs.
 
+pub mod claims;
 pub mod confirmations;
 pub mod judgements;
 pub(crate) mod open;

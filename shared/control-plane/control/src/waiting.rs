@@ -3,6 +3,7 @@
 
 pub(crate) mod apply_check;
 pub mod apply_hours;
+pub(crate) mod approved_run;
 pub mod capacity;
 pub mod decision;
 pub(crate) mod earlier_runs;

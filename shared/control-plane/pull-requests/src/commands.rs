@@ -196,7 +196,7 @@ impl CommandInterpreter<'_> {
             }
             Verb::Reject => {
                 let (workspace, reason) = command.rejection(&known).map_err(explain)?;
-                let run = self.decidable(caller, workspace.id)?;
+                let run = self.rejectable(caller, workspace.id)?;
                 let projection = run.projection.as_ref().map(|projection| projection.object.digest);
                 let projection =
                     projection.ok_or("The run has no plan to reject yet. Try again when the plan has finished.")?;
@@ -426,6 +426,14 @@ impl CommandInterpreter<'_> {
             return Err(self.decide_elsewhere(caller, newest));
         }
         newest.ok_or_else(|| "No run in this workspace is awaiting approval.".to_owned())
+    }
+
+    /// A rejection also stops an approved run whose apply has not begun.
+    fn rejectable(&self, caller: &Caller, workspace: &WorkspaceId) -> Result<&Run, String> {
+        match self.situation.pending_apply(workspace) {
+            Some(run) if run.decision.is_some() && self.takes_decisions(workspace) => Ok(run),
+            _ => self.decidable(caller, workspace),
+        }
     }
 
     fn takes_decisions(&self, workspace: &WorkspaceId) -> bool {

@@ -21,6 +21,7 @@ use plangate_control::pull_requests::records::{
 };
 use plangate_control::pull_requests::shown_plans::ShownPlans;
 use plangate_control::rate_limits;
+use plangate_control::runs::claims::has_begun;
 use plangate_control::runs::page_links::PageLinks;
 use plangate_control::runs::unmerged;
 use plangate_control::table::keys::run_key;
@@ -39,6 +40,7 @@ use plangate_records::pull_request::status::Outcome;
 use plangate_records::pull_request::{CommandAnswer, PullRequestId};
 use plangate_records::run::Run;
 use plangate_records::run::instance_keys::without_credential_keys;
+use plangate_records::run::lifecycle::Status;
 use plangate_records::settings::workspace::WorkspaceSpec;
 
 use crate::approval_places::ApprovalPlaces;
@@ -272,6 +274,12 @@ impl Worker<'_> {
             && last.suffices(self.store, leased, &inbox, &situation).await?
         {
             (surveyor, reused_from) = (surveyor.reusing(last.responses), Some(last.at));
+        }
+        for run in situation.runs.values().filter(|run| run.status == Status::Applying) {
+            // Without news from the forge, there is nothing that could stop an apply.
+            if reused_from.is_some() || has_begun(self.objects, run).await? {
+                situation.survey.claimed.insert(run.id.clone());
+            }
         }
         if let Some(batch) = Box::pin(surveyor.merge_batch(&situation)).await? {
             situation.join_batch(batch);

@@ -54,6 +54,8 @@ pub(crate) struct Survey {
     pub(crate) histories: BTreeMap<WorkspaceId, ApplyHistory>,
     /// The paused workspaces among those that a merge affects.
     pub(crate) pauses: BTreeMap<WorkspaceId, WorkspacePause>,
+    /// The runs whose apply has passed the point of no return.
+    pub(crate) claimed: BTreeSet<RunId>,
     /// The cancels that the record holds.
     pub(crate) cancels: HeldCancels,
     /// Why a report about the newest commit does not count.
@@ -289,7 +291,12 @@ impl Situation {
 
     /// The applicable run that has not begun its apply yet.
     pub(crate) fn pending_apply(&self, workspace: &WorkspaceId) -> Option<&Run> {
-        self.newest_run(workspace).filter(|run| is_open_apply(run) && run.status != Status::Applying)
+        self.newest_run(workspace).filter(|run| is_open_apply(run) && !self.has_begun(run))
+    }
+
+    /// Whether a runner is known to have the claim of `run`. Whatever stops another run asks for the claim itself.
+    fn has_begun(&self, run: &Run) -> bool {
+        self.survey.claimed.contains(&run.id)
     }
 
     /// What the pipeline has reported about a workspace.
@@ -308,10 +315,10 @@ impl Situation {
         self.refresh(run);
     }
 
-    /// The open runs that a push, a new target, a merge or the end of the pull request has replaced, with the reason. None of them is being applied.
+    /// The open runs that a push, a new target, a merge or the end of the pull request has replaced, with the reason. None of their applies has begun.
     pub(crate) fn replaced(&self, record: &PullRequestRecord) -> BTreeMap<RunId, &'static str> {
         let recorded = record.runs.values().filter_map(|run| self.runs.get(run));
-        let waits = |run: &&Run| is_open(run) && run.status != Status::Applying;
+        let waits = |run: &&Run| is_open(run) && !self.has_begun(run);
         let named = |runs: Vec<&Run>, why| runs.into_iter().map(|run| (run.id.clone(), why)).collect();
         if self.stage() == Stage::Closed {
             let reported = reported_runs(self.report.as_ref()).filter_map(|(_, run)| self.runs.get(run));

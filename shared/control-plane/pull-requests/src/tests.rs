@@ -123,6 +123,7 @@ async fn a_push_ends_the_runs_that_it_replaces_and_nothing_that_is_being_applied
     world.reconcile().await.unwrap();
     let applies = world.applies();
     world.becomes(&applies[0].id, Status::Applying).await;
+    assert!(world.runner_claims(&world.applies()[0]).await);
 
     world.wait(60);
     world.forge.page().facts.head = commit('b');

@@ -21,6 +21,7 @@ mod merged_plan;
 pub mod merges;
 pub mod on_merge;
 pub mod provenance;
+pub mod recall;
 pub mod rollback;
 pub mod shadow_review;
 pub mod state_lock;
@@ -59,6 +60,7 @@ use crate::run::lifecycle::{Status, TransitionError};
 use crate::run::on_merge::OnMerge;
 pub use crate::run::provenance::EarlierRun;
 use crate::run::provenance::Provenance;
+use crate::run::recall::Recalls;
 use crate::run::state_tracker::{ExternalChange, ObservedState, StateComparison};
 use crate::settings::history::RecordedSpec;
 use crate::settings::workspace::Engine;
@@ -282,7 +284,7 @@ pub struct FailedPlan {
 pub struct ApplyRecord {
     /// The digest of the work order's bytes.
     pub order: Digest,
-    /// The time at which the work order was written.
+    /// The time at which the work order was written, or at which a recalled apply was resumed.
     pub ordered_at: Timestamp,
     /// The identity of the runner.
     #[serde(skip_serializing_if = "Option::is_none", default)]
@@ -462,6 +464,9 @@ pub struct Run {
     /// Whether this run's apply can be interrupted.
     #[serde(skip_serializing_if = "std::ops::Not::not", default)]
     pub interruptible: bool,
+    /// Present if the apply was ordered and then recalled, because the run had to wait or was stopped before it began.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub recalls: Option<Box<Recalls>>,
     /// The apply.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub apply: Option<ApplyRecord>,

@@ -69,7 +69,7 @@ plangate_base::coded_enum! {
         PlanExpired = "plan-expired" => (409, "propose again, and approve the new plan before it expires"),
         /// The approval or rejection has the digest of a different plan from the run's.
         ProjectionMismatch = "projection-mismatch" => (409, "review the run's current plan, then approve or reject it"),
-        /// The run is being applied and can no longer be canceled.
+        /// A runner has begun the apply, so the run can no longer be canceled.
         AlreadyApplying = "already-applying" => (409, "wait for the apply to finish, or ask an approver to run `plangate cancel --interrupt`"),
         /// The workspace or the whole installation is frozen, so no run is planned, approved or applied.
         Frozen = "frozen" => (409, "wait until the freeze is lifted; `plangate workspace get` shows who set it and why"),

@@ -125,8 +125,12 @@ fn dangers(run: &Run, judgement: &Judgement) -> Vec<Fact> {
     );
     facts.extend(why_without_findings(run).map(|why| Fact::new("findings", why, Weight::Plain)));
 
-    if let Some(lock) = run.held_state_lock() {
-        let text = format!("for {} since {}. An apply would fail", inert(&lock.operation), inert(&lock.created));
+    if let Some(wait) = run.state_lock_wait().filter(|_| run.status == Status::Approved) {
+        let text = format!("for {}. The apply waits until", inert(&wait.lock.holder()));
+        facts.push(Fact { at: Some(wait.until), ..Fact::new("state locked", text, Weight::Notice) });
+    } else if let Some(lock) = run.held_state_lock() {
+        let effect = if run.kept_backend().is_some() { "wait for it" } else { "fail" };
+        let text = format!("for {}. An apply would {effect}", inert(&lock.holder()));
         facts.push(Fact::new("state locked", text, Weight::Danger));
     }
     if let Some(lock) = run.state_lock_to_remove() {

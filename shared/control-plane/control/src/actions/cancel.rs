@@ -1,4 +1,4 @@
-//! Canceling a run before it is applied.
+//! Canceling a run before a runner has claimed its apply.
 //!
 //! A run that is planning keeps the workspace lock until its task has stopped. Otherwise the next run would start while
 //! that task is still working.
@@ -16,7 +16,8 @@ use crate::access::{Caller, hide_missing_run, not_permitted};
 use crate::context::StepContext;
 use crate::error::{Error, Refusal};
 use crate::ports::store::Store;
-use crate::runs::terminate::{Termination, terminate};
+use crate::runs::claims::terminate_unless_begun;
+use crate::runs::terminate::{TerminatedRun, Termination};
 use crate::table::keys::lock_key;
 use crate::table::prefetch::PrefetchedStore;
 use crate::table::retry::{Attempt, commit};
@@ -48,7 +49,7 @@ pub fn may_interrupt(caller: &Caller, run: &Run) -> bool {
 /// and ends once its task has stopped, because the lock must not be granted before.
 ///
 /// # Errors
-/// A refusal (`already-applying` once the apply is ordered), or AWS does not answer.
+/// A refusal (`already-applying` once a runner has the claim), or AWS does not answer.
 pub async fn cancel(
     context: &StepContext<'_>,
     caller: &Caller,
@@ -75,7 +76,7 @@ fn require_effect(caller: &Caller, run: &Run) -> Result<(), Refusal> {
     Err(Refusal::new(ErrorCode::RunEnded, message))
 }
 
-/// Cancels a run on behalf of `actor`, whatever its rights. A run that is being applied or has ended stays as it is.
+/// Cancels a run on behalf of `actor`, whatever its rights. A run whose apply has begun, or that has ended, stays as it is.
 pub async fn cancel_if_open(context: &StepContext<'_>, actor: &Actor, run: &RunId, why: &str) -> Result<(), Error> {
     let request = CancelRequest { reason: Some(why.to_owned()) };
     let mut next = Some(run.clone());
@@ -109,7 +110,7 @@ pub(crate) async fn cancel_as(
         let message = "`reason` must have at most 1000 characters, without control characters";
         return Err(Refusal::new(ErrorCode::InvalidRequest, message).into());
     }
-    let reason = request.reason.as_deref().map(redact_words);
+    let cancel = CancelRecord { by: actor.clone(), reason: request.reason.as_deref().map(redact_words), at: now };
     let (kind, token) = commit(store, actor.name(), async || {
         let mut row = RunRow::load(store, run).await?;
         permit(&row.run)?;
@@ -118,7 +119,6 @@ pub(crate) async fn cancel_as(
             // A repeated request stops the execution again, because the first call may have failed after its transaction.
             Status::Canceled => Ok(Attempt::Done(execution)),
             Status::Planning if row.run.cancel.is_some() => Ok(Attempt::Done(execution)),
-            Status::Applying => Err(Refusal::new(ErrorCode::AlreadyApplying, "the run is being applied").into()),
             status if status.is_terminal() => Err(Refusal::new(
                 ErrorCode::RunEnded,
                 format!("the run has already finished with the status `{status}`"),
@@ -126,12 +126,15 @@ pub(crate) async fn cancel_as(
             .into()),
             Status::Planning => {
                 row.run.updated_at = now;
-                row.run.cancel = Some(CancelRecord { by: actor.clone(), reason: reason.clone(), at: now });
-                let event = EventKind::CancelRequested { note: reason.clone() };
+                row.run.cancel = Some(cancel.clone());
+                let event = EventKind::CancelRequested { note: cancel.reason.clone() };
                 let writes = row.put_with_event(store, now, actor, event).await?;
                 Ok(Attempt::Write(writes, execution))
             }
-            _ => Ok(end_now(context, row, actor, reason.clone()).await?.map(|()| execution)),
+            _ => match cancel_unless_begun(context, row, cancel.clone()).await? {
+                Some(ended) => Ok(ended.map(|_| execution)),
+                None => Err(Refusal::new(ErrorCode::AlreadyApplying, "the apply has begun").into()),
+            },
         }
     })
     .await?;
@@ -148,16 +151,15 @@ pub(crate) async fn cancel_as(
     Ok(row.run)
 }
 
-/// The transaction that cancels a run of which no task is running.
-async fn end_now(
+/// The transaction that cancels a run which is not being planned. `None` if its apply has begun.
+pub(crate) async fn cancel_unless_begun(
     context: &StepContext<'_>,
     mut row: RunRow,
-    by: &Actor,
-    reason: Option<String>,
-) -> Result<Attempt<()>, Error> {
-    row.run.cancel = Some(CancelRecord { by: by.clone(), reason: reason.clone(), at: context.now });
-    let termination = Termination { note: reason, ..Termination::new(Status::Canceled, by.clone()) };
-    Ok(terminate(context.store, row, termination, context).await?.map(drop))
+    cancel: CancelRecord,
+) -> Result<Option<Attempt<TerminatedRun>>, Error> {
+    let termination = Termination::canceled(&cancel);
+    row.run.cancel = Some(cancel);
+    terminate_unless_begun(context.store, row, termination, context).await
 }
 
 /// Cancels the holder of the lock for the queued run `urgent`, if that asks for it. The holder must only wait for a decision or for its
@@ -181,13 +183,14 @@ pub(crate) async fn make_way(context: &StepContext<'_>, urgent: &Run) -> Result<
                 Admits::Urgent => urgent.urgent().is_some(),
                 Admits::Nothing => false,
             };
-        let only_waits = matches!(row.run.status, Status::AwaitingApproval | Status::Approved);
+        let only_waits = matches!(row.run.status, Status::AwaitingApproval | Status::Approved | Status::Applying);
         let Some(reason) = reason_to_make_way(&row.run, urgent).filter(|_| only_waits && would_begin) else {
             return Ok(Attempt::Done(None));
         };
         let token = row.token.clone();
-        let ended = end_now(&StepContext { store, ..*context }, row, &Actor::queue(), Some(reason)).await?;
-        Ok(ended.map(|()| Some((holder, token))))
+        let cancel = CancelRecord { by: Actor::queue(), reason: Some(reason), at: now };
+        let ended = cancel_unless_begun(&StepContext { store, ..*context }, row, cancel).await?;
+        Ok(ended.map_or(Attempt::Done(None), |ended| ended.map(|_| Some((holder, token)))))
     })
     .await?;
     let Some((holder, token)) = canceled else { return Ok(false) };
@@ -202,7 +205,8 @@ pub(crate) async fn make_way(context: &StepContext<'_>, urgent: &Run) -> Result<
 
 /// Why the `holder` of the workspace's lock yields to `next`, if it does.
 fn reason_to_make_way(holder: &Run, next: &Run) -> Option<String> {
-    if holder.held_state_lock().zip(next.options.unlock.as_ref()).is_some_and(|(lock, id)| lock.id == id.as_str()) {
+    let in_the_way = holder.state_lock_wait().map(|wait| &wait.lock).or(holder.held_state_lock());
+    if in_the_way.zip(next.options.unlock.as_ref()).is_some_and(|(lock, id)| lock.id == id.as_str()) {
         return Some(format!("this run's apply would fail on the state lock that {} removes", next.id));
     }
     (next.cancels_waiting() && holder.urgent().is_none())

@@ -13,12 +13,13 @@ use plangate_records::protocol::approvers::SignedApproval;
 use plangate_records::run::approval_rights::{ApprovalRights, Approver};
 use plangate_records::run::approvers::MissingApproval;
 use plangate_records::run::lifecycle::Status;
-use plangate_records::run::{Actor, Choice, DecisionRecord, Run, Surface};
+use plangate_records::run::{Actor, CancelRecord, Choice, DecisionRecord, Run, Surface};
 use plangate_records::settings::DocumentKind;
 use plangate_records::settings::grant::Action;
 use plangate_records::settings::workspace::WorkspaceSpec;
 
 use crate::access::{Caller, hide_missing_run};
+use crate::actions::cancel::cancel_unless_begun;
 use crate::approvals::agreements::Count;
 use crate::approvals::{agreements, candidates, shown_findings, signed_approvals};
 use crate::context::StepContext;
@@ -38,7 +39,7 @@ use crate::waiting::queue::wake;
 use crate::written_text::to_words;
 
 /// Decides on a run on behalf of `caller`. The first decision that the table accepts is effective (`R46`); a later one is
-/// recorded and refused. If the policy asks for several people, the approval that completes their number is the decision, and those
+/// recorded and refused, except that a rejection cancels an approved run until its apply has begun. If the policy asks for several people, the approval that completes their number is the decision, and those
 /// before it are recorded and refused with `approvals-missing`. So is each approval of a run that awaits its merge.
 pub async fn decide(
     context: &StepContext<'_>,
@@ -101,7 +102,7 @@ pub(crate) async fn decide_with(
     if let Some(token) = &token {
         wake(workflow, run, token).await;
     }
-    let decision = decided.decision.clone().unwrap_or(decision);
+    let decision = decided.decision.clone().filter(|stored| stored.choice == decision.choice).unwrap_or(decision);
     Ok((decided, decision))
 }
 
@@ -128,6 +129,13 @@ async fn try_decision(
     // An earlier attempt was committed, and its answer was lost. The next step would refuse it as `already-decided`.
     if row.run.decision.as_ref() == Some(&decision) {
         return Ok(Attempt::Done(Taken::Decided(row.run, token)));
+    }
+
+    if decision.choice == Choice::Reject
+        && let Some(canceled) =
+            Box::pin(cancel_approved(&StepContext { store: &store, ..*context }, &row, &decision)).await?
+    {
+        return Ok(canceled.map(|run| Taken::Decided(run, token)));
     }
 
     // The present settings say who can approve, so a change of them counts at once.
@@ -175,6 +183,26 @@ async fn try_decision(
     let unchanged = [unchanged, lock.check()];
     let approval = Approval { decision: &decision, signature, shown, reviewed: None, unchanged };
     Ok(approve(&store, row, approval, now).await?.map(|run| Taken::Decided(run, token)))
+}
+
+/// The transaction with which a rejection stops a run that somebody has approved before. The approval stays the run's decision (`R46`),
+/// so the run ends as canceled. `None` if the run is not approved, or its apply has begun.
+async fn cancel_approved(
+    context: &StepContext<'_>,
+    row: &RunRow,
+    rejection: &DecisionRecord,
+) -> Result<Option<Attempt<Run>>, Error> {
+    let cancel = CancelRecord { by: rejection.by.clone(), reason: rejection.reason.clone(), at: rejection.at };
+    // An earlier attempt was committed, and its answer was lost.
+    if row.run.decision.is_some() && row.run.cancel.as_ref() == Some(&cancel) {
+        return Ok(Some(Attempt::Done(row.run.clone())));
+    }
+    if !matches!(row.run.status, Status::Approved | Status::Applying) {
+        return Ok(None);
+    }
+
+    let ended = cancel_unless_begun(context, row.clone(), cancel).await?;
+    Ok(ended.map(|ended| ended.map(|ended| ended.run)))
 }
 
 /// Why the workspace takes no approval of this run now, from anybody.

@@ -1,9 +1,9 @@
-//! Freezing one workspace or all of them: until the freeze is lifted, no run is admitted, approved or applied. Running tasks
-//! finish.
+//! Freezing one workspace or all of them: until the freeze is lifted, no run is admitted, approved or applied. Plans that
+//! are running finish, and so do applies that a runner has claimed.
 //!
 //! A global freeze has three steps. (1) Write its item; every step that starts later reads it and waits. (2) Rewrite each
 //! workspace's lock unchanged, which raises its version, so a step that read the lock before fails its transaction and reads
-//! again. (3) Return success. No transaction checks the item itself, because the transactions of all workspaces would contend
+//! again, and hold back an apply that is ordered already. (3) Return success. No transaction checks the item itself, because the transactions of all workspaces would contend
 //! for it.
 //!
 //! The list of workspaces has its own partition, because step 2 needs a consistent read and an index can lag. Approvals
@@ -25,6 +25,7 @@ use crate::context::StepContext;
 use crate::documents::{self, workspaces};
 use crate::error::{Error, Refusal};
 use crate::ports::store::{Store, Write};
+use crate::runs::claims::hold_back;
 use crate::table::keys::runs_list;
 use crate::table::requests::IdempotentRequest;
 use crate::table::retry::{Attempt, commit};
@@ -49,7 +50,7 @@ fn check(caller: &Caller, scope: Option<&WorkspaceId>, request: &FreezeRequest) 
 }
 
 /// Freezes a workspace, or all of them if `scope` is `None`, on behalf of `caller`. After this call, no run there is admitted,
-/// approved or ordered until the freeze is lifted.
+/// approved, ordered or claimed until the freeze is lifted.
 ///
 /// # Errors
 /// A refusal (after `already-frozen` the freeze is active too), or AWS does not answer. The same request can be repeated.
@@ -91,15 +92,36 @@ pub async fn freeze(
         Ok(Attempt::Write(writes, None))
     })
     .await?;
-    if scope.is_none() {
-        // A second or repeated request does this too, because the process of the first one may have crashed.
+
+    // A second or repeated request does this too, because the process of the first one may have crashed.
+    if let Some(workspace) = scope {
+        hold_back_holder(context, &LockRow::load(store, workspace).await?.lock.lock).await?;
+    } else {
         let version = GlobalFreezeRow::load(store).await?.version;
         for_each_workspace(store, |workspace| async move {
-            rewrite_lock(store, &workspace, None, Some(version), now).await.map(drop)
+            let lock = match rewrite_lock(store, &workspace, None, Some(version), now).await? {
+                Some(lock) => lock,
+                None => LockRow::load(store, &workspace).await?.lock.lock,
+            };
+            hold_back_holder(context, &lock).await
         })
         .await?;
     }
     refusal.map_or(Ok(()), |refusal| Err(refusal.into()))
+}
+
+/// Keeps the apply of the run that holds `lock` from beginning, if it is ordered.
+async fn hold_back_holder(context: &StepContext<'_>, lock: &LockState) -> Result<(), Error> {
+    let LockState::Held { run } = lock else { return Ok(()) };
+    match RunRow::load(context.store, run).await {
+        Ok(row) => hold_back(context, &row.run).await.map(drop),
+        // One damaged record must not keep the other workspaces from being frozen.
+        Err(error) if error.is_unreadable() || matches!(error, Error::NoSuchRun) => {
+            tracing::error!(%run, %error, "the holder of a lock cannot be read");
+            Ok(())
+        }
+        Err(error) => Err(error),
+    }
 }
 
 /// Lifts the freeze of a workspace, or the global one if `scope` is `None`, on behalf of `caller`. Waiting runs continue in the

@@ -17,7 +17,7 @@ use crate::table::retry::{Attempt, commit};
 use crate::table::rows::RunRow;
 use crate::written_text::to_words;
 
-/// Stops a run for a `caller` with the action `approve` or `administer`. The run is canceled if its apply is not ordered yet. Otherwise the
+/// Stops a run for a `caller` with the action `approve` or `administer`. The run is canceled if no runner has claimed its apply yet. Otherwise the
 /// runner is asked to interrupt it, and the run keeps its status and its lock until the runner has reported the result.
 pub async fn interrupt(context: &StepContext<'_>, caller: &Caller, run: &RunId, reason: &str) -> Result<Run, Error> {
     let reason = &to_words("reason", reason)?;

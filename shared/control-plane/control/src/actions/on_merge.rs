@@ -20,7 +20,8 @@ use crate::actions::propose::start;
 use crate::context::StepContext;
 use crate::documents::pinned_policy;
 use crate::error::Error;
-use crate::runs::terminate::{Termination, terminate};
+use crate::runs::claims::terminate_unless_begun;
+use crate::runs::terminate::Termination;
 use crate::table::retry::{Attempt, commit};
 use crate::table::rows::RunRow;
 use crate::waiting::queue::wake;
@@ -34,7 +35,7 @@ pub async fn set_aside(context: &StepContext<'_>, run: &RunId, cause: Outdated) 
     end_if(context, run, cause, Run::collects_approvals).await
 }
 
-/// Ends a run that waits with a task token as outdated, if its current record is `meant`.
+/// Ends a run that waits as outdated, if its current record is `meant` and its apply has not begun.
 async fn end_if(
     context: &StepContext<'_>,
     run: &RunId,
@@ -48,7 +49,10 @@ async fn end_if(
             return Ok(Attempt::Done((row.run, None)));
         }
         let (token, termination) = (row.token.clone(), Termination::outdated(&row.run, cause, reconciler()));
-        Ok(Box::pin(terminate(store, row, termination, context)).await?.map(|ended| (ended.run, token)))
+        Ok(match terminate_unless_begun(store, row.clone(), termination, context).await? {
+            Some(ended) => ended.map(|ended| (ended.run, token)),
+            None => Attempt::Done((row.run, None)),
+        })
     })
     .await?;
 

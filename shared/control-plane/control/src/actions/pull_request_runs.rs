@@ -261,7 +261,7 @@ pub async fn plan_for_merge(
     propose_as(context, channel, &proposal, (&plan.proposer, actor), &[], &run).await
 }
 
-/// Cancels a run that a new push or the end of its pull request has replaced. A run that is being applied or has ended stays as it is.
+/// Cancels a run that a new push or the end of its pull request has replaced. A run whose apply has begun, or that has ended, stays as it is.
 pub async fn end_replaced(context: &StepContext<'_>, run: &RunId, why: &str) -> Result<(), Error> {
     if on_merge::set_aside(context, run, Outdated::Replaced).await?.status.is_terminal() {
         return Ok(());

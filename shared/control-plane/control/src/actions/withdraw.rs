@@ -5,7 +5,6 @@ use std::collections::BTreeSet;
 use plangate_api::PullRequestReport;
 use plangate_base::ids::{Person, RunId, WorkspaceId};
 use plangate_base::purpose::PullRequestId;
-use plangate_records::run::lifecycle::Status;
 use plangate_records::run::lock::LockState;
 use plangate_records::run::{Actor, Run};
 
@@ -14,6 +13,7 @@ use crate::conditions::show_late_findings;
 use crate::context::StepContext;
 use crate::error::Error;
 use crate::ports::store::Store;
+use crate::runs::claims::hold_back;
 use crate::table::retry::{Attempt, commit};
 use crate::table::rows::{ChainRow, LockRow, RunRow};
 use crate::workspaces::branch_facts::contains_pull_request;
@@ -50,21 +50,25 @@ pub enum Withdrawal {
 /// checked that `by` may cancel.
 pub async fn withdraw(context: &StepContext<'_>, by: &Actor, merge: &MergeToWithdraw<'_>) -> Result<Withdrawal, Error> {
     let store = context.store;
-    if holder_with(store, merge).await?.is_some_and(|run| run.status == Status::Applying) {
+    if let Some(run) = holder_with(store, merge).await?
+        && !hold_back(context, &run).await?
+    {
         return Ok(Withdrawal::TooLate);
     }
 
-    // `authorize` orders an apply on condition that the pause has not changed. So one that has not begun after this write never will.
+    // `authorize` orders an apply on condition that the pause has not changed. So one that is not ordered after this write never will be.
     Box::pin(pause_and_stop(context, by, merge)).await?;
     if let Some(run) = merge.pending_apply {
         let why = format!("canceled in the pull request {}", merge.id);
         Box::pin(cancel_if_open(context, by, &run.id, &why)).await?;
     }
 
-    match holder_with(store, merge).await? {
-        Some(run) if run.status == Status::Applying => return Ok(Withdrawal::TooLate),
-        Some(run) => drop(show_late_findings(context, &run, "pull-requests").await?),
-        None => {}
+    // An apply can have been ordered before the pause.
+    if let Some(run) = holder_with(store, merge).await? {
+        if !hold_back(context, &run).await? {
+            return Ok(Withdrawal::TooLate);
+        }
+        show_late_findings(context, &run, "pull-requests").await?;
     }
     Ok(Withdrawal::Done)
 }

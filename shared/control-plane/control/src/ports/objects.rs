@@ -8,7 +8,7 @@ use plangate_base::time::Timestamp;
 use plangate_base::types::StoredObject;
 pub use plangate_records::protocol::keys::{
     approvals_key, artifact_key, bundle_key, claim_key, document_key, log_key, log_part_key, order_key, projection_key,
-    receipt_key, result_key, signatures_key,
+    receipt_key, result_key, resumption_key, signatures_key,
 };
 
 /// An object that was read.

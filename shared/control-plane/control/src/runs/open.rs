@@ -107,6 +107,7 @@ impl<'a> Proposal<'a> {
             plan_ordered_at: None,
             state_revision: None,
             waits_for_capacity: None,
+            recalls: None,
             plan: None,
             compared: None,
             projection: None,

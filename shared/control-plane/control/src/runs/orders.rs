@@ -23,6 +23,9 @@ pub struct TaskParameters {
     pub workspace: String,
     /// The run.
     pub run: String,
+    /// The number of the claim that the task of an apply asks for, unless it is the first.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub claim: Option<u32>,
     /// How long the task may exist, in seconds.
     pub task_seconds: u32,
     /// The size of the task, if the workspace sets it.
@@ -50,6 +53,7 @@ impl TaskParameters {
             task_role: role.clone(),
             workspace: run.workspace.to_string(),
             run: run.id.to_string(),
+            claim: run.recalls.is_some().then(|| run.claim_number()),
             task_seconds: spec.task_seconds(phase),
             overrides: spec
                 .task_size

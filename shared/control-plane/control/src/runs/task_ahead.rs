@@ -52,8 +52,9 @@ impl TaskAhead {
     }
 }
 
+/// Such a task has the number of the first claim.
 fn may_have_one(run: &Run) -> bool {
-    run.pinned.as_ref().is_some_and(|pinned| pinned.spec.apply_ahead_minutes.is_some())
+    run.recalls.is_none() && run.pinned.as_ref().is_some_and(|pinned| pinned.spec.apply_ahead_minutes.is_some())
 }
 
 /// Keeps every waiting task from taking the order of `run`. Returns false if one has taken it already.

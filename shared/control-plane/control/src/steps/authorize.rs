@@ -16,11 +16,10 @@ use crate::approvals::signed_approvals;
 use crate::context::StepContext;
 use crate::error::Error;
 use crate::ports::signer::Signer;
-use crate::ports::store::{Store, Write};
+use crate::ports::store::Write;
 use crate::ports::trials::Trials;
 use crate::runs::orders::TaskParameters;
-use crate::runs::task_ahead;
-use crate::runs::terminate::terminate;
+use crate::runs::{claims, task_ahead};
 use crate::table::prefetch::PrefetchedStore;
 use crate::table::retry::{Attempt, commit};
 use crate::table::rows::{ChainRow, RunRow};
@@ -33,11 +32,14 @@ enum Authorized {
     Ordered(Box<Run>, ApplyFiles),
     /// An earlier call has ordered the apply, and may have signed the order.
     OrderedBefore(Box<Run>, ApplyFiles),
+    /// The run is approved, and has to wait.
+    Waits,
     /// The run has ended.
     Ended(Status),
 }
 
-/// Orders the apply of an approved run. Called again, it writes the same order.
+/// Orders the apply of an approved run. Called again, as after a wait for a task, it checks all conditions again, and writes the same
+/// order or recalls it.
 ///
 /// # Errors
 /// `Ended` if the run has expired or must not be applied, `NotApproved` if there is no decision and the plan has not expired,
@@ -53,9 +55,8 @@ pub async fn authorize(
     let authorized = commit(store, run.as_str(), async || {
         let (mut store, row) = PrefetchedStore::load_run(store, run).await?;
         match row.run.status {
-            Status::Applying => return repeat_order(context, &store, trials, row.run).await.map(Attempt::Done),
             Status::AwaitingApproval if !row.run.plan_expired(now) => return Err(Error::NotApproved),
-            Status::AwaitingApproval | Status::Approved => {}
+            Status::AwaitingApproval | Status::Approved | Status::Applying => {}
             Status::Proposed | Status::Queued | Status::Planning if row.run.has_merged_plan() => {
                 return Err(Error::NotAdmitted);
             }
@@ -63,13 +64,8 @@ pub async fn authorize(
         }
 
         conditions::prefetch(&mut store, &row.run).await?;
-        match conditions::check(context, &store, trials, &row.run).await? {
-            Checked::Passed(passed) => order_apply(&StepContext { store: &store, ..*context }, row, *passed).await,
-            Checked::Ends(termination) => {
-                let status = termination.status;
-                Ok(terminate(&store, row, *termination, context).await?.map(|_| Authorized::Ended(status)))
-            }
-        }
+        let checked = conditions::check(context, &store, trials, &row.run).await?;
+        Box::pin(follow(&StepContext { store: &store, ..*context }, row, checked)).await
     })
     .await?;
 
@@ -77,8 +73,34 @@ pub async fn authorize(
     match authorized {
         Authorized::Ordered(run, files) => put_signed(objects, signer, &run, &files, false).await,
         Authorized::OrderedBefore(run, files) => put_signed(objects, signer, &run, &files, true).await,
+        Authorized::Waits => Err(Error::Frozen),
         Authorized::Ended(status) => Err(Error::Ended { status }),
     }
+}
+
+/// Does what the conditions ask for. Once a runner has the claim, they no longer count.
+async fn follow(context: &StepContext<'_>, row: RunRow, checked: Checked) -> Result<Attempt<Authorized>, Error> {
+    let StepContext { store, objects, now, .. } = *context;
+    let is_ordered = row.run.status == Status::Applying;
+    match checked {
+        Checked::Passed(passed) if !is_ordered => return order_apply(context, row, *passed).await,
+        Checked::Passed(_) => {}
+        Checked::Waits if !is_ordered => return Ok(Attempt::Done(Authorized::Waits)),
+        Checked::Waits => {
+            // A task that has taken the order must end first, or its receipt could take the place of the next one's.
+            if claims::hold_back(context, &row.run).await? && task_ahead::close(objects, &row.run).await? {
+                let writes = claims::recall_writes(store, row, None, &Actor::gate("authorize"), now).await?;
+                return Ok(Attempt::Write(writes, Authorized::Waits));
+            }
+        }
+        Checked::Ends(termination) => {
+            let status = termination.status;
+            if let Some(ended) = claims::terminate_unless_begun(store, row.clone(), *termination, context).await? {
+                return Ok(ended.map(|_| Authorized::Ended(status)));
+            }
+        }
+    }
+    repeat_order(context, row.run).await.map(Attempt::Done)
 }
 
 /// The transaction that makes the run `applying`.
@@ -87,7 +109,7 @@ async fn order_apply(context: &StepContext<'_>, mut row: RunRow, passed: Passed)
     let Passed { policy, approvals, pause, unchanged } = passed;
 
     row.run.step(Status::Applying, now)?;
-    let bytes = apply_order(objects, &policy, &row.run, now).await?;
+    let bytes = apply_order(objects, &policy, &row.run, row.run.first_ordered_at().unwrap_or(now)).await?;
     let order = Digest::of(&bytes);
     row.run.apply = Some(ApplyRecord {
         order,
@@ -105,30 +127,27 @@ async fn order_apply(context: &StepContext<'_>, mut row: RunRow, passed: Passed)
     row.token = None;
 
     let (artifact, projection) = approved_digests(&row.run)?;
-    let event = EventKind::ApplyOrdered { order, artifact, projection };
+    let is_resumed = row.run.recalls.is_some();
+    let event = if is_resumed {
+        EventKind::ApplyResumed { claim: row.run.claim_number() }
+    } else {
+        EventKind::ApplyOrdered { order, artifact, projection }
+    };
     let mut writes = row.put_with_event(store, now, &Actor::gate("authorize"), event).await?;
     writes.extend(unchanged);
     writes.extend(Box::pin(begin_or_check_pause(context, &row.run, pause)).await?);
-    Ok(Attempt::Write(writes, Authorized::Ordered(Box::new(row.run), ApplyFiles { order: bytes, approvals })))
+
+    let (run, files) = (Box::new(row.run), ApplyFiles { order: bytes, approvals });
+    let authorized = if is_resumed { Authorized::OrderedBefore(run, files) } else { Authorized::Ordered(run, files) };
+    Ok(Attempt::Write(writes, authorized))
 }
 
-/// Makes the same order again, for a repeated call or after a wait for Fargate.
-async fn repeat_order(
-    context: &StepContext<'_>,
-    store: &dyn Store,
-    trials: &dyn Trials,
-    run: Run,
-) -> Result<Authorized, Error> {
-    let ordered_at = run.apply.as_ref().map_or(context.now, |apply| apply.ordered_at);
+/// Makes the same order again.
+async fn repeat_order(context: &StepContext<'_>, run: Run) -> Result<Authorized, Error> {
+    let StepContext { store, objects, now, .. } = *context;
     let policy = policy_of(store, &run).await?;
-    let order = apply_order(context.objects, &policy, &run, ordered_at).await?;
+    let order = apply_order(objects, &policy, &run, run.first_ordered_at().unwrap_or(now)).await?;
     let approvals = signed_approvals::load(store, &run).await?;
-
-    if !conditions::still_hold(context, store, trials, &run, &policy, approvals.as_deref()).await? {
-        // The order is signed, so only `conclude` can end the run, with the claim.
-        let is_unanswered = task_ahead::close(context.objects, &run).await?;
-        return Err(if is_unanswered { Error::ApprovalsLapsed } else { Error::TakenAhead });
-    }
     Ok(Authorized::OrderedBefore(Box::new(run), ApplyFiles { order, approvals }))
 }
 

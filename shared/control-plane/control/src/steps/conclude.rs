@@ -7,7 +7,7 @@ use plangate_base::types::Phase;
 use plangate_records::audit::EventKind;
 use plangate_records::failure::FailureReason;
 use plangate_records::protocol::receipt::{
-    Applied, ApplyResult, Claim, ClaimHolder, ClaimSchema, PhaseFailure, RECEIPT_LIMIT, Receipt,
+    Applied, ApplyResult, ClaimHolder, OrphanedLock, PhaseFailure, RECEIPT_LIMIT, Receipt,
 };
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{Actor, Run, failure};
@@ -15,14 +15,13 @@ use plangate_records::run::{Actor, Run, failure};
 use crate::approvals::candidates::shortage;
 use crate::context::StepContext;
 use crate::error::Error;
-use crate::ports::objects::{Objects, PutOutcome, claim_key, receipt_key, result_key};
+use crate::ports::objects::{Objects, receipt_key, result_key};
 use crate::ports::tasks::{TaskState, Tasks};
 use crate::runs::receipts::{is_log_of, verify_receipt};
-use crate::runs::task_ahead;
 use crate::runs::terminate::{TerminatedRun, Termination, terminate};
+use crate::runs::{claims, task_ahead};
 use crate::table::prefetch::PrefetchedStore;
 use crate::table::retry::{Attempt, commit};
-use crate::table::rows::write;
 use crate::waiting::earlier_runs::wake_later;
 use crate::waiting::queue::wake_holder;
 
@@ -39,21 +38,60 @@ pub async fn conclude(
     caught: Option<&str>,
     function: &str,
 ) -> Result<Run, Error> {
+    end(context, tasks, run, &Call { caught, actor: Actor::gate(function), ended_claim: None }).await
+}
+
+/// As [`conclude`], for an execution whose task for the claim with this `number` has ended.
+///
+/// # Errors
+/// Also `Recalled` if the run does not end, because that task had no claim. The execution then goes back to `authorize`.
+pub async fn conclude_apply(
+    context: &StepContext<'_>,
+    tasks: &dyn Tasks,
+    run: &RunId,
+    number: u32,
+) -> Result<Run, Error> {
+    end(context, tasks, run, &Call { caught: None, actor: Actor::gate("conclude"), ended_claim: Some(number) }).await
+}
+
+/// Who asks for the end of a run, and why.
+struct Call<'a> {
+    caught: Option<&'a str>,
+    actor: Actor,
+    /// Present if an execution is there to start a recalled apply again.
+    ended_claim: Option<u32>,
+}
+
+/// What follows the task of an apply.
+enum AfterTask {
+    Ends(Box<Termination>),
+    /// With the state lock that the task has found, if that is the reason.
+    Recalled(Option<OrphanedLock>),
+}
+
+async fn end(context: &StepContext<'_>, tasks: &dyn Tasks, run: &RunId, call: &Call<'_>) -> Result<Run, Error> {
     let StepContext { store, objects, workflow, now, .. } = *context;
-    let actor = Actor::gate(function);
+    let Call { caught, ref actor, ended_claim } = *call;
     let ended = commit(store, run.as_str(), async || {
         let (store, mut row) = PrefetchedStore::load_run(store, run).await?;
         let termination = match row.run.status {
             // The process that ended the run may have crashed before it resumed the next one.
             status if status.is_terminal() => {
-                return Ok(Attempt::Done(TerminatedRun { run: row.run, lock_granted: true }));
+                return Ok(Attempt::Done(Some(TerminatedRun { run: row.run, lock_granted: true })));
             }
-            Status::Applying => apply_result(objects, tasks, &mut row.run, caught, &actor, now).await?,
+            // A repeated or late call must not touch the next start of the apply.
+            _ if ended_claim.is_some_and(|number| number < row.run.claim_number()) => return Ok(Attempt::Done(None)),
+            Status::Applying => match apply_result(objects, tasks, &mut row.run, call, now).await? {
+                AfterTask::Ends(termination) => *termination,
+                AfterTask::Recalled(lock) => {
+                    return Ok(Attempt::Write(claims::recall_writes(&store, row, lock, actor, now).await?, None));
+                }
+            },
             Status::Planning => {
                 if tasks.stop(run, Phase::Plan).await? == TaskState::Stopping {
                     return Err(Error::StillRunning);
                 }
-                failed_plan(tasks, &row.run, caught, &actor).await
+                failed_plan(tasks, &row.run, caught, actor).await
             }
             Status::AwaitingApproval if row.run.plan_expired(now) => Termination::expired(&row.run, actor.clone()),
             Status::Approved if row.run.plan_expired(now) => {
@@ -68,9 +106,11 @@ pub async fn conclude(
                 None => Termination::failed(failed_execution(status, caught), actor.clone()),
             },
         };
-        terminate(&store, row, termination, context).await
+        Ok(terminate(&store, row, termination, context).await?.map(Some))
     })
     .await?;
+
+    let ended = ended.ok_or(Error::Recalled)?;
     if ended.lock_granted {
         wake_holder(store, workflow, &ended.run.workspace).await?;
     }
@@ -121,44 +161,55 @@ async fn failed_plan(tasks: &dyn Tasks, run: &Run, caught: Option<&str>, actor: 
 }
 
 /// Determines the result of an apply, from what the runner reported or else from the claim. The first process that writes the
-/// claim owns it: a runner before it starts the engine, or this function to prevent that. Time alone proves nothing, and a
-/// receipt that reports no apply counts only with this function's claim, because another task of the run may still apply.
+/// claim owns it: a runner before it starts the engine, or plangate to prevent that. Time alone proves nothing, and a
+/// receipt that reports no apply counts only with a closed claim, because another task of the run may still apply.
 async fn apply_result(
     objects: &dyn Objects,
     tasks: &dyn Tasks,
     run: &mut Run,
-    caught: Option<&str>,
-    actor: &Actor,
+    call: &Call<'_>,
     now: Timestamp,
-) -> Result<Termination, Error> {
-    if let Some(termination) = reported_result(objects, run, actor).await? {
-        return Ok(termination);
+) -> Result<AfterTask, Error> {
+    let ends = |termination| Ok(AfterTask::Ends(Box::new(termination)));
+    if let Some(termination) = reported_result(objects, run, &call.actor).await? {
+        return ends(termination);
     }
     task_ahead::close(objects, run).await?;
-    let runner_may_apply = !claim(objects, run, now).await?;
-    let stopped = tasks.stop(&run.id, Phase::Apply).await? == TaskState::Stopped;
-    if !runner_may_apply {
-        let reported = match apply_receipt(objects, run).await? {
-            Some(receipt) => record_receipt(run, receipt),
-            None => None,
-        };
-        return Ok(match reported {
-            Some(failure) if failure.reason != FailureReason::ClaimTaken => termination_of(run, Some(failure), actor),
-            _ if caught == Some(Error::ApprovalsLapsed.name()) => {
-                let detail =
-                    "an approval became invalid, or the policy changed, before the apply task could be started";
-                Termination::failed(failure(FailureReason::ApplyNotStarted, detail), actor.clone())
-            }
-            _ => {
-                let detail = reason_of_ecs(tasks, run, Phase::Apply).await;
-                let detail = detail.as_deref().unwrap_or("the apply task exited before it started OpenTofu/Terraform");
-                Termination::failed(failure(FailureReason::ApplyNotStarted, detail), actor.clone())
-            }
-        });
-    }
-    if !stopped {
+    let closed = claims::close(objects, run, ClaimHolder::Gate, now).await?;
+    let is_recalled =
+        call.ended_claim.is_some() && closed.as_ref().is_some_and(|claim| claim.holder == ClaimHolder::Nobody);
+    let stopped = if is_recalled {
+        // A late call could stop the next task, so this one is left to end by itself.
+        tasks.awaited(&run.id, Phase::Apply).await?.is_none_or(|task| task.running.is_empty())
+    } else {
+        tasks.stop(&run.id, Phase::Apply).await? == TaskState::Stopped
+    };
+    // A recalled task could still write the receipt that the next one needs.
+    if !stopped && (is_recalled || closed.is_none()) {
         return Err(Error::StillRunning);
     }
+    let Some(claim) = closed else { return ends(claimed_result(objects, run, &call.actor).await?) };
+
+    let reported = apply_receipt(objects, run).await?.and_then(|receipt| record_receipt(run, receipt));
+    if let Some(failure) = reported.filter(|failure| failure.reason != FailureReason::ClaimTaken) {
+        return ends(termination_of(run, Some(failure), &call.actor));
+    }
+
+    let detail = match claim.state_lock {
+        Some(lock) if !is_recalled || run.waits_for_lock_until(&lock, now) <= now => {
+            format!("nothing was applied, because the state is locked: {}", lock.holder())
+        }
+        lock if is_recalled => return Ok(AfterTask::Recalled(lock)),
+        _ => match reason_of_ecs(tasks, run, Phase::Apply).await {
+            Some(reason) => reason,
+            None => "the apply task exited before it started OpenTofu/Terraform".to_owned(),
+        },
+    };
+    ends(Termination::failed(failure(FailureReason::ApplyNotStarted, detail), call.actor.clone()))
+}
+
+/// How a run ends whose runner may have had the claim. Its task has stopped.
+async fn claimed_result(objects: &dyn Objects, run: &mut Run, actor: &Actor) -> Result<Termination, Error> {
     // The runner may have reported a result between the first read and the end of its task.
     if let Some(termination) = reported_result(objects, run, actor).await? {
         return Ok(termination);
@@ -168,28 +219,6 @@ async fn apply_result(
         _ => failure(FailureReason::ApplyOutcomeUnknown, "the apply may have started, and no result was recorded"),
     };
     Ok(Termination::failed(unknown, actor.clone()))
-}
-
-/// Takes the claim of an apply, so that no runner can start the engine any more. Returns false if a runner may have it.
-async fn claim(objects: &dyn Objects, run: &Run, now: Timestamp) -> Result<bool, Error> {
-    let claim = Claim {
-        schema: ClaimSchema::V1,
-        run: run.id.clone(),
-        workspace: run.workspace.clone(),
-        holder: ClaimHolder::Gate,
-        fence: run.fence,
-        at: now,
-    };
-    let key = claim_key(&run.workspace, &run.id);
-    match objects.put_new(&key, write("a claim", &claim)?.into_bytes()).await? {
-        PutOutcome::Written { .. } => Ok(true),
-        PutOutcome::Exists => {
-            let claim = objects.get(&key, None, RECEIPT_LIMIT as u64).await?;
-            let claim = claim.and_then(|object| Claim::parse_untrusted(&object.bytes).ok());
-            // An unreadable claim may be a runner's.
-            Ok(claim.is_some_and(|claim| claim.holder != ClaimHolder::Runner))
-        }
-    }
 }
 
 /// How a run ends if the runner has reported the result of its apply, in the receipt or in the result.

@@ -1,17 +1,19 @@
 //! Step `request-approval`: the run waits until a person decides (`R45`).
 
 use plangate_base::ids::RunId;
+use plangate_base::time::Timestamp;
 use plangate_records::audit::EventKind;
-use plangate_records::run::Actor;
 use plangate_records::run::lifecycle::Status;
+use plangate_records::run::{Actor, Run};
 
 use crate::approvals::candidates::can_be_approved;
 use crate::context::StepContext;
 use crate::error::Error;
+use crate::ports::store::Store;
 use crate::table::prefetch::PrefetchedStore;
 use crate::table::retry::{Attempt, commit};
-use crate::waiting::apply_check::awaits_check;
-use crate::waiting::apply_hours::run_must_wait;
+use crate::table::rows::LockRow;
+use crate::waiting::approved_run::apply_must_wait;
 
 /// Lets the run wait for a decision with `token`. Called again, it only replaces the token. An approved run that a freeze,
 /// the hours, its forge or a check keep from being applied waits here too, until its plan expires.
@@ -37,9 +39,7 @@ pub async fn request_approval(context: &StepContext<'_>, run: &RunId, token: &st
                 Some(EventKind::ApprovalRequested { projection, expires_at })
             }
             Status::AwaitingApproval => None,
-            Status::Approved if !row.run.plan_expired(now) && row.run.awaits_forge(now) => None,
-            Status::Approved if !row.run.plan_expired(now) && run_must_wait(&store, &row.run, now).await? => None,
-            Status::Approved if !row.run.plan_expired(now) && awaits_check(&store, &row.run, now).await? => None,
+            Status::Approved if still_waits(&store, &row.run, now).await? => None,
             // The run is decided or has ended, so it waits for nothing. The next step reads its status.
             status if status == Status::Approved || status.is_terminal() => return Ok(Attempt::Done(false)),
             // The merge has come in between, so the run needs the lock first.
@@ -63,4 +63,9 @@ pub async fn request_approval(context: &StepContext<'_>, run: &RunId, token: &st
         workflow.wake(token).await?;
     }
     Ok(())
+}
+
+async fn still_waits(store: &dyn Store, approved: &Run, now: Timestamp) -> Result<bool, Error> {
+    let lock = LockRow::load(store, &approved.workspace).await?;
+    Ok(!approved.plan_expired(now) && apply_must_wait(store, &lock, approved, now).await?)
 }

@@ -369,6 +369,7 @@ async fn look(world: &World, run: &RunId) {
 async fn cancel_is_refused_once_applying() {
     let world = World::new().await;
     let run = to_applying(&world).await;
+    assert!(world.runner_claims(&run));
     let bob = world.caller("bob").await;
     let refused = cancel(&world.context(at(8)), &bob, &run, &Default::default()).await;
     assert!(matches!(refused, Err(Error::Refused(r)) if r.reason == ErrorCode::AlreadyApplying));
@@ -512,7 +513,7 @@ async fn forged_receipts_are_not_believed() {
     world.write_receipt(&forged);
     world.conclude(&run, Some("States.TaskFailed")).await.unwrap();
     assert_eq!(outcome(&world, &run).await, (Status::Failed, Some("apply-not-started")));
-    assert!(world.objects.keys().contains(&claim_key(&world.workspace, &run)));
+    assert!(world.objects.keys().contains(&claim_key(&world.workspace, &run, 1)));
 }
 
 #[tokio::test]

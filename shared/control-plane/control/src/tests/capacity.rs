@@ -1,14 +1,15 @@
 //! Runs whose task ECS refuses.
 
-use plangate_api::FreezeRequest;
 use plangate_base::ids::RunId;
 use plangate_base::types::Kind;
+use plangate_records::failure::FailureReason;
 use plangate_records::settings::DocumentKind;
 
+use super::freeze::{frozen, lifted};
 use super::world::{BUCKET, World, at};
-use crate::actions::freeze::freeze;
 use crate::background::drift::propose_drift_checks;
 use crate::background::sweep::sweep;
+use crate::error::Error;
 use crate::ports::tasks::AwaitedTask;
 use crate::waiting::capacity::{TaskRefusal, pause};
 use crate::workspaces::drift_results::last_check;
@@ -68,14 +69,18 @@ async fn an_apply_goes_before_drift_checks_and_for_a_while_before_plans() {
 }
 
 #[tokio::test]
-async fn an_apply_that_waits_starts_neither_during_a_freeze_nor_after_its_plan_has_expired() {
-    let world = World::new().await;
+async fn an_apply_waits_110_minutes_for_a_task_however_long_a_freeze_lasts_in_between() {
+    let world = World::with(|spec| spec["plan_expiry_seconds"] = 86_400.into()).await;
     let run = applying(&world).await;
-    asks(&world, &run, 100, Some(full())).await.unwrap();
-    let request = FreezeRequest { request_id: "request-freeze-1".parse().unwrap(), reason: "an incident".to_owned() };
-    freeze(&world.context(at(101)), &world.caller("administrator").await, None, &request).await.unwrap();
-    assert!(asks(&world, &run, 120, None).await > Some(0));
-    assert_eq!(asks(&world, &run, 4000, None).await, None);
+    asks(&world, &run, 3007, Some(full())).await.unwrap();
+    frozen(&world).await;
+    assert!(matches!(world.authorize(&run, at(3007)).await, Err(Error::Frozen)));
+    lifted(&world).await;
+
+    world.passes_check(&run, at(50_000)).await;
+    world.authorize(&run, at(50_000)).await.unwrap();
+    assert!(asks(&world, &run, 53_599, Some(full())).await > Some(0));
+    assert_eq!(asks(&world, &run, 53_600, Some(full())).await, None);
     let ended = world.conclude(&run, Some("NotReady")).await.unwrap();
     assert_eq!(ended.failure.unwrap().detail, "ECS refused the apply task: no room");
 }
@@ -115,9 +120,9 @@ async fn an_apply_that_has_waited_is_not_started_if_its_approver_has_lost_the_ri
     assert!(world.authorize(&run, at(120)).await.is_ok());
     let grant = serde_json::json!({ "person": "bob", "workspaces": [world.workspace], "actions": ["read"] });
     world.put(DocumentKind::Grant, "bob", grant).await;
-    let refused = world.authorize(&run, at(140)).await.err().unwrap();
-    let ended = world.conclude(&run, Some(refused.name())).await.unwrap();
-    assert!(ended.failure.unwrap().detail.starts_with("an approval became invalid"));
+    assert!(matches!(world.authorize(&run, at(140)).await, Err(Error::Ended { .. })));
+    assert_eq!(world.check_ended(&run).await.failure.unwrap().reason, FailureReason::ApprovalsLapsed);
+    assert!(!world.runner_claims(&run));
 }
 
 #[tokio::test]

@@ -33,11 +33,11 @@ fn because(id: &str) -> FreezeRequest {
     FreezeRequest { request_id: format!("request-{id}").parse().unwrap(), reason: "an incident".to_owned() }
 }
 
-async fn try_freeze(world: &World, scope: Option<&WorkspaceId>, id: &str) -> Result<(), Error> {
+pub(super) async fn try_freeze(world: &World, scope: Option<&WorkspaceId>, id: &str) -> Result<(), Error> {
     freeze(&world.context(at(6)), &world.caller("administrator").await, scope, &because(id)).await
 }
 
-async fn try_lift(world: &World, scope: Option<&WorkspaceId>, id: &str) -> Result<(), Error> {
+pub(super) async fn try_lift(world: &World, scope: Option<&WorkspaceId>, id: &str) -> Result<(), Error> {
     lift(&world.context(at(8)), &world.caller("administrator").await, scope, &because(id)).await
 }
 

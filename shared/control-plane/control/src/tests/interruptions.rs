@@ -29,6 +29,7 @@ async fn applying() -> (World, RunId) {
     world.plans_to_approval(&run, CREATES).await;
     world.decide("bob", &run, Choice::Approve, at(7)).await.unwrap();
     world.authorize(&run, at(7)).await.unwrap();
+    assert!(world.runner_claims(&run));
     (world, run)
 }
 
@@ -78,7 +79,7 @@ async fn the_run_keeps_its_lock_and_its_execution_and_ends_as_a_failed_apply_and
     assert_eq!(world.workflow.execution(Kind::Applicable, &run).await.unwrap(), Execution::Running);
     assert_eq!(world.lock().await, LockState::Held { run: run.clone() });
 
-    world.runner_applies(&run, 1);
+    world.runner_results(&run, 1);
     world.conclude(&run, None).await.unwrap();
     let ended = world.check_ended(&run).await;
     assert_eq!(ended.interruption().unwrap().reason.as_deref(), Some(WHY));
@@ -91,7 +92,7 @@ async fn the_run_keeps_its_lock_and_its_execution_and_ends_as_a_failed_apply_and
 #[tokio::test]
 async fn a_request_that_comes_too_late_stops_nothing() {
     let (world, run) = applying().await;
-    world.runner_applies(&run, 0);
+    world.runner_results(&run, 0);
     asks(&world, "bob", &run, WHY).await.unwrap();
     assert_eq!(world.conclude(&run, None).await.unwrap().status, Status::Applied);
     assert!(Stops::load(&world, &world.workspace).await.unwrap().open().is_empty());
@@ -110,7 +111,7 @@ async fn a_run_whose_apply_is_not_ordered_yet_is_canceled() {
 
 #[tokio::test]
 async fn after_a_crash_no_request_lacks_its_event_and_a_repetition_completes_it() {
-    for write in 1..=2 {
+    for write in 1..=3 {
         for has_happened in [false, true] {
             let (mut world, run) = applying().await;
             world.faults = Faults::at(write, has_happened);

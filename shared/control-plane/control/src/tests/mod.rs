@@ -29,6 +29,7 @@ mod pull_requests;
 mod queue;
 mod races;
 mod readers;
+mod recalls;
 mod redaction_notes;
 mod refreshes;
 mod refused_callers;

@@ -118,7 +118,7 @@ fn of_fifty_decisions_at_once_one_is_the_decision() {
     race(10, |seed| {
         let gate = &Busy::new(1);
         let run = &waiting(gate);
-        let (effective, refused) = (&Cell::new(None), &Cell::new(0));
+        let (effective, refused) = (&RefCell::new(Vec::new()), &Cell::new(0));
         let mut schedule = Schedule::new(seed);
         for number in 0..50 {
             let who = format!("decider-{number}");
@@ -126,22 +126,27 @@ fn of_fifty_decisions_at_once_one_is_the_decision() {
             schedule.start(async move {
                 let choice = if number % 2 == 0 { Choice::Approve } else { Choice::Reject };
                 match gate.decide(&who, run, choice).await {
-                    Ok(()) => assert_eq!(effective.replace(Some(choice)), None, "a second decision had effect"),
+                    Ok(()) => effective.borrow_mut().push(choice),
                     Err(ErrorCode::AlreadyDecided) => refused.set(refused.get() + 1),
                     Err(reason) => panic!("{reason:?}"),
                 }
             });
         }
         schedule.run();
-        let choice = effective.get().expect("one had effect");
+        // An approval stays the decision, and one rejection then cancels the run.
         let record = futures(gate.world.run(run));
-        assert_eq!((record.decision.unwrap().choice, refused.get()), (choice, 49));
+        let (choices, status) = match record.decision.unwrap().choice {
+            Choice::Approve => (vec![Choice::Approve, Choice::Reject], Status::Canceled),
+            Choice::Reject => (vec![Choice::Reject], Status::Rejected),
+        };
+        effective.borrow_mut().sort_by_key(|choice| *choice == Choice::Reject);
+        assert_eq!((&*effective.borrow(), record.status, refused.get()), (&choices, status, 50 - choices.len()));
         let chain = futures(gate.world.chain(Chain::Run(run.clone())));
         let of = |is: fn(&EventKind) -> bool| chain.iter().filter(|what| is(what)).count();
         assert_eq!(of(|what| matches!(what, EventKind::Decided { .. })), 1);
         assert_eq!(
             of(|what| matches!(what, EventKind::DecisionWithoutEffect { .. })),
-            49,
+            refused.get(),
             "the late ones are recorded"
         );
     });

@@ -221,7 +221,8 @@ async fn an_automatic_approval_is_checked_again_after_a_wait_for_capacity() {
         spec.automatic_approval = stays_on;
         shop.world.put(DocumentKind::Workspace, shop.world.workspace.as_str(), json!(spec)).await;
 
-        let has_lapsed = matches!(shop.world.authorize(&run, at(8)).await, Err(Error::ApprovalsLapsed));
+        let has_lapsed = matches!(shop.world.authorize(&run, at(8)).await, Err(Error::Ended { .. }));
+        assert_eq!(shop.world.runner_claims(&run), !has_lapsed);
         assert_eq!(has_lapsed, is_stopped || !stays_on);
     }
 }

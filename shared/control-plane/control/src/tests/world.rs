@@ -20,8 +20,8 @@ use plangate_records::failure::FailureReason;
 use plangate_records::protocol::approvers::ApproversSummary;
 use plangate_records::protocol::order::{Signature, SignatureAlgorithm, WorkOrder};
 use plangate_records::protocol::receipt::{
-    Applied, ApplyResult, Claim, ClaimHolder, ClaimSchema, Isolation, Planned, Receipt, ReceiptAudience, ReceiptSchema,
-    ResultSchema, ShortLivedToken, StateLockEvidence,
+    Applied, ApplyResult, Claim, ClaimHolder, ClaimSchema, Isolation, OrphanedLock, Planned, Receipt, ReceiptAudience,
+    ReceiptSchema, ResultSchema, ShortLivedToken, StateLockEvidence,
 };
 use plangate_records::run::lock::LockState;
 use plangate_records::run::{Proposer, Run, Surface, failure};
@@ -41,7 +41,7 @@ use crate::memory::trials::LocalTrials;
 use crate::memory::{MemoryObjects, MemoryStore, MemoryTasks, MemoryWorkflow};
 use crate::ports::objects::{
     Object, ObjectError, Objects, PutOutcome, artifact_key, bundle_key, claim_key, document_key, log_key, order_key,
-    receipt_key, result_key,
+    receipt_key, result_key, resumption_key,
 };
 use crate::ports::reviewers::Reviewers;
 use crate::ports::signer::Signer;
@@ -449,18 +449,23 @@ impl World {
 
     /// The runner takes the claim; whether it was the first.
     pub(crate) fn runner_claims(&self, run: &RunId) -> bool {
+        self.runner_writes_claim(run, ClaimHolder::Runner, None)
+    }
+
+    /// The task that `authorize` has allowed last writes its claim; whether it was the first.
+    pub(crate) fn runner_writes_claim(
+        &self,
+        run: &RunId,
+        holder: ClaimHolder,
+        state_lock: Option<OrphanedLock>,
+    ) -> bool {
         let (order, _) = self.order(run, Phase::Apply);
-        let (workspace, fence) = (self.of(run), order.fence);
-        let claim = Claim {
-            schema: ClaimSchema::V1,
-            run: run.clone(),
-            workspace,
-            holder: ClaimHolder::Runner,
-            fence,
-            at: at(8),
-        };
-        let bytes = serde_json::to_vec(&claim).unwrap();
-        let put = futures(Objects::put_new(&self.objects, &claim_key(&self.of(run), run), bytes)).unwrap();
+        let (workspace, keys) = (self.of(run), self.objects.keys());
+        let resumed = (2..).take_while(|number| keys.contains(&resumption_key(&workspace, run, *number)));
+        let key = claim_key(&workspace, run, resumed.last().unwrap_or(1));
+        let (schema, fence) = (ClaimSchema::V1, order.fence);
+        let claim = Claim { schema, run: run.clone(), workspace, holder, fence, state_lock, at: at(8) };
+        let put = futures(Objects::put_new(&self.objects, &key, serde_json::to_vec(&claim).unwrap())).unwrap();
         matches!(put, PutOutcome::Written { .. })
     }
 

@@ -133,7 +133,7 @@ pub async fn pause(context: &StepContext<'_>, run: &RunId, refusal: Option<&Task
     let (status, next) = commit(store, run.as_str(), async || {
         let mut row = RunRow::load(store, run).await?;
         let status = row.run.status;
-        let ordered_at = ordered_at(&row.run).ok_or_else(|| Error::not_ready(status))?;
+        let ordered_at = waits_since(&row.run, now).ok_or_else(|| Error::not_ready(status))?;
         let next = next_step(store, &row.run, ordered_at, refusal, now).await?;
         // The record gets a refusal, and loses it when the task starts.
         let changes_record = refusal.is_some() || next == NextStep::Start;
@@ -158,11 +158,11 @@ pub async fn pause(context: &StepContext<'_>, run: &RunId, refusal: Option<&Task
     }
 }
 
-/// When the phase that needs a task was ordered. `None` if the run needs none.
-fn ordered_at(run: &Run) -> Option<Timestamp> {
+/// Since when the run has needed a task, as if without interruption. `None` if it needs none.
+fn waits_since(run: &Run, now: Timestamp) -> Option<Timestamp> {
     match run.status {
         Status::Planning if run.cancel.is_none() => run.plan_ordered_at,
-        Status::Applying => run.apply.as_ref().map(|apply| apply.ordered_at),
+        Status::Applying => Some(now.minus_seconds(run.applying_seconds(now))),
         _ => None,
     }
 }
@@ -175,9 +175,8 @@ async fn next_step(
     now: Timestamp,
 ) -> Result<NextStep, Error> {
     let has_waited_too_long = ordered_at.seconds_until(now) >= LONGEST_WAIT;
-    let has_expired = run.status == Status::Applying && run.plan_expired(now);
     let is_refused_for_good = refusal.is_some_and(|refusal| !refusal.is_temporary());
-    if has_waited_too_long || has_expired || is_refused_for_good {
+    if has_waited_too_long || is_refused_for_good {
         return Ok(NextStep::GiveUp);
     }
     if refusal.is_some() || stands_back(store, run, now).await? {
@@ -186,10 +185,13 @@ async fn next_step(
     Ok(NextStep::Start)
 }
 
-/// Whether a run must not start its task now. A freeze and the hours of applies hold for a task that starts late, too.
+/// Whether a plan must not start its task now. A freeze and the hours of applies hold for a task that starts late, too. An apply
+/// goes on to `authorize`, which has all its conditions.
 async fn stands_back(store: &dyn Store, run: &Run, now: Timestamp) -> Result<bool, Error> {
-    if run.status == Status::Planning
-        && let Some(since) = apply_waits_since(store, now).await?
+    if run.status == Status::Applying {
+        return Ok(false);
+    }
+    if let Some(since) = apply_waits_since(store, now).await?
         && (run.looks_for_drift() || since.seconds_until(now) < LONGEST_PRECEDENCE)
     {
         return Ok(true);

@@ -45,6 +45,7 @@ mod unknown_merges;
 mod update_branch;
 mod upgrades;
 mod variations;
+mod waiting_applies;
 mod ways_out;
 mod week;
 mod withdrawals;

@@ -10,9 +10,12 @@ use plangate_base::types::Kind;
 use plangate_control::Error;
 use plangate_control::access::{Caller, CallerIdentity, identify};
 use plangate_control::console_urls::ConsoleUrls;
+use plangate_control::ports::objects::{Objects as _, claim_key};
 use plangate_control::pull_requests::records::{PullRequestRecord, due, lease, release};
 use plangate_control::pull_requests::reports::put_report;
+use plangate_control::runs::claims::has_begun;
 use plangate_control::table::rows::RunRow;
+use plangate_records::protocol::receipt::{Claim, ClaimHolder, ClaimSchema};
 use plangate_records::pull_request::PullRequestId;
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
@@ -212,6 +215,22 @@ impl World {
             run.projection = Some(serde_json::from_value(projection).unwrap());
         })
         .await;
+    }
+
+    /// Whether the runner has the claim, or gets it now.
+    pub(super) async fn runner_claims(&self, run: &Run) -> bool {
+        let claim = Claim {
+            schema: ClaimSchema::V1,
+            run: run.id.clone(),
+            workspace: run.workspace.clone(),
+            holder: ClaimHolder::Runner,
+            fence: run.fence,
+            state_lock: None,
+            at: self.now(),
+        };
+        let key = claim_key(&run.workspace, &run.id, run.claim_number());
+        self.objects.put_new(&key, serde_json::to_vec(&claim).unwrap()).await.unwrap();
+        has_begun(&self.objects, run).await.unwrap()
     }
 
     /// Another process of the function looks at the pull request, as after an event.

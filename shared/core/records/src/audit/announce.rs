@@ -140,7 +140,8 @@ impl<'a> Announcer<'a> {
             EventKind::GuardrailsEvaluated { outcome, .. } if self.is_to_be_reviewed(outcome) => Status::Reviewing,
             EventKind::ApprovalRequested { .. } => Status::AwaitingApproval,
             EventKind::Decided { decision, .. } if decision.choice == Choice::Approve => Status::Approved,
-            EventKind::ApplyOrdered { .. } => Status::Applying,
+            EventKind::ApplyOrdered { .. } | EventKind::ApplyResumed { .. } => Status::Applying,
+            EventKind::ApplyRecalled { .. } => Status::Approved,
             EventKind::RunEnded { status, failure: why, .. } => {
                 failure = why.as_ref().map(|why| why.reason);
                 *status

@@ -17,7 +17,7 @@ use crate::automated_review::ReviewRecord;
 use crate::failure::FailureReason;
 use crate::migration::MigrationStatus;
 use crate::protocol::order::Roles;
-use crate::protocol::receipt::PhaseFailure;
+use crate::protocol::receipt::{OrphanedLock, PhaseFailure};
 use crate::run::approvers::MissingApproval;
 use crate::run::lifecycle::Status;
 use crate::run::provenance::PullRequestSource;
@@ -217,6 +217,19 @@ pub enum EventKind {
         artifact: Digest,
         /// The digest of the approved redacted plan.
         projection: Digest,
+    },
+    /// The apply was recalled before a runner had claimed it, so nothing was applied. The run is approved again.
+    ApplyRecalled {
+        /// The number of the claim that no runner can get any more.
+        claim: u32,
+        /// The lock of another process on the state, if that was the reason.
+        #[serde(skip_serializing_if = "Option::is_none", default)]
+        state_lock: Option<OrphanedLock>,
+    },
+    /// All conditions of a recalled apply held again. It has the same work order.
+    ApplyResumed {
+        /// The number of the claim that a runner can get now.
+        claim: u32,
     },
     /// The apply ended.
     ApplyReceived {

@@ -5,6 +5,8 @@ use plangate_base::digest::Digest;
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::types::Phase;
 
+use crate::protocol::receipt::FIRST_CLAIM;
+
 /// In the sealed bucket: the secrets of the environment of which the state has a copy. Plans can read both.
 pub const COPIES_KEY: &str = "state/plangate-copies.json";
 
@@ -108,9 +110,17 @@ pub fn former_projection_key(workspace: &WorkspaceId, run: &RunId) -> String {
     format!("projections/{workspace}/{run}.v1.json")
 }
 
-/// The key of the claim.
-pub fn claim_key(workspace: &WorkspaceId, run: &RunId) -> String {
-    format!("claims/{workspace}/{run}")
+/// The key of a claim. That of the first one is the beginning of all others.
+pub fn claim_key(workspace: &WorkspaceId, run: &RunId, number: u32) -> String {
+    match number {
+        FIRST_CLAIM => format!("claims/{workspace}/{run}"),
+        _ => format!("claims/{workspace}/{run}.{number}"),
+    }
+}
+
+/// The key of the empty object with which `authorize` resumes a recalled apply, and allows a runner the claim with this number.
+pub fn resumption_key(workspace: &WorkspaceId, run: &RunId, number: u32) -> String {
+    format!("orders/{workspace}/{run}/apply.resumption-{number}.json")
 }
 
 /// The key of the apply result.

@@ -334,7 +334,12 @@ pub enum ClaimHolder {
     Runner,
     /// The control plane, after it found that the run has ended. Then no runner can apply the plan any more.
     Gate,
+    /// The apply was recalled. No task that was started for this claim can apply the plan, but the run may get another claim.
+    Nobody,
 }
+
+/// The number of a run's first claim. Each recall of the apply raises the number by one.
+pub const FIRST_CLAIM: u32 = 1;
 
 schema_tag!(pub ClaimSchema = "plangate.claim.v1");
 
@@ -353,6 +358,9 @@ pub struct Claim {
     pub holder: ClaimHolder,
     /// The fencing token from the work order.
     pub fence: u64,
+    /// The lock of another process on the state, if a runner has left the claim to nobody because of it.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub state_lock: Option<OrphanedLock>,
     /// The time.
     pub at: Timestamp,
 }
@@ -388,6 +396,11 @@ impl Claim {
     /// The bytes are not a claim.
     pub fn parse_untrusted(bytes: &[u8]) -> Result<Self, UntrustedError> {
         untrusted::parse("claim", bytes, RECEIPT_LIMIT)
+    }
+
+    /// Reads a claim that has let no apply begin. An unreadable one may be a runner's.
+    pub fn parse_unless_runners(bytes: &[u8]) -> Option<Self> {
+        Self::parse_untrusted(bytes).ok().filter(|claim| claim.holder != ClaimHolder::Runner)
     }
 }
 

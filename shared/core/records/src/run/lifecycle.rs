@@ -23,7 +23,7 @@ pub enum Status {
     AwaitingApproval,
     /// The run was approved.
     Approved,
-    /// The work order of the apply is written.
+    /// The work order of the apply is written. Until a runner has claimed it, the run can be canceled, or become `approved` again.
     Applying,
     /// The plan changes nothing (`R14`).
     NoChanges,
@@ -154,6 +154,8 @@ pub const TRANSITIONS: &[(Status, Status, bool)] = {
         (S::Approved, S::Expired, false),
         (S::Approved, S::Failed, true),
         (S::Approved, S::Canceled, false),
+        // Only while no runner has the claim: see `recall`.
+        (S::Applying, S::Approved, false),
         (S::Applying, S::Applied, true),
         (S::Applying, S::Failed, true),
     ]
@@ -295,7 +297,7 @@ mod tests {
         assert_eq!(before, [&Status::Applying]);
         assert!(
             check(Kind::Applicable, Status::Applying, Status::Canceled).is_err(),
-            "cancel is refused once applying"
+            "a cancel recalls the apply first"
         );
     }
 

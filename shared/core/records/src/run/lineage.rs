@@ -200,9 +200,14 @@ impl Run {
 
     /// Whether the run is approved, and its forge has to be asked again before the apply.
     pub fn awaits_forge(&self, now: Timestamp) -> bool {
+        self.status == Status::Approved && self.lacks_answer_of_forge(now)
+    }
+
+    /// Whether the run comes from a pull request, and its forge has not allowed the apply just now.
+    pub fn lacks_answer_of_forge(&self, now: Timestamp) -> bool {
         let is_stale =
             |source: &PullRequestSource| source.verified_at.is_none_or(|at| at.plus_seconds(VERIFIED_SECONDS) < now);
-        self.status == Status::Approved && self.pull_request().is_some_and(is_stale)
+        self.pull_request().is_some_and(is_stale)
     }
 
     /// What a team calls the run: `#42`, or its id.

@@ -1,4 +1,4 @@
-//! Locks on the state. A plan finds that of another process, so an approver knows that an apply would wait for it and fail. An apply
+//! Locks on the state. A plan finds that of another process, so an approver knows that an apply would wait for it. An apply
 //! can leave one behind, and a run with the option `unlock` removes it.
 
 use plangate_base::display::shell_word;
@@ -29,6 +29,11 @@ impl OrphanedLock {
     /// The user and the machine that hold the lock, if they are known.
     pub fn owner(&self) -> Option<&str> {
         self.operation.split_once(BY).map(|(_, owner)| owner)
+    }
+
+    /// Who holds the lock, for what, and since when. The text is not escaped.
+    pub fn holder(&self) -> String {
+        format!("{} since {}", self.operation, self.created)
     }
 
     /// The command that removes the lock. One without a usable id is left to the account's administrator.

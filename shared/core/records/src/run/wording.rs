@@ -101,6 +101,7 @@ impl Run {
             Status::Planning | Status::Applying if self.waits_for_capacity.is_some() => {
                 "waiting for Fargate capacity".to_owned()
             }
+            Status::Approved if self.state_lock_wait().is_some() => "approved, waiting for the state lock".to_owned(),
             Status::Proposed if !self.after.is_empty() => format!("waiting for {}", self.earlier_names()),
             Status::Planned if matches!(self.drift, Some(DriftStatus::Found { .. } | DriftStatus::Standing { .. })) => {
                 "drift found".to_owned()

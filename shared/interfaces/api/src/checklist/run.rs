@@ -6,6 +6,7 @@ use plangate_records::advice::{NextStep, StepKind, either};
 use plangate_records::failure::FailureReason;
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
+use plangate_records::run::recall::StateLockWait;
 
 use super::{ChangeState, Checklist, Step, StepCode};
 
@@ -87,6 +88,14 @@ impl Step {
     /// For a run that continues by itself.
     fn progress(run: &Run) -> Self {
         let wait = |what: &str| Self::new(StepCode::Wait, format!("wait for {what}."));
+        if let Some(StateLockWait { lock, until }) = run.state_lock_wait() {
+            let owner = inert(lock.owner().unwrap_or("another process"));
+            let step = Self::new(
+                StepCode::WaitForApply,
+                format!("wait for the apply, which follows the state lock of {owner}."),
+            );
+            return step.with_detail(format!("It fails if the state is still locked at {until}."));
+        }
         match run.status {
             Status::Applying => Self::new(StepCode::WaitForApply, "wait for the apply."),
             Status::Approved => wait("the apply to begin"),

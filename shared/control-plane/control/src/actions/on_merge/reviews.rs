@@ -1,4 +1,4 @@
-//! Keeps a run in step with the reviews of its pull request, which people can dismiss until the apply.
+//! Keeps a run in step with the reviews of its pull request, which people can dismiss until a runner has claimed the apply.
 
 use plangate_records::audit::EventKind;
 use plangate_records::run::approval_rights::ApprovalRights;
@@ -25,7 +25,8 @@ pub async fn record_reviews(context: &StepContext<'_>, run: &Run, reviews: Vec<D
     let rests_on_lapsed = |run: &Run| {
         let approvals = || run.decision.iter().chain(run.agreements.iter().map(|one| &one.decision));
         let is_used = |review: &Agreement| approvals().any(|one| *one == review.decision);
-        run.status == Status::Approved && recorded(run).iter().any(|review| has_lapsed(review) && is_used(review))
+        let is_approved = matches!(run.status, Status::Approved | Status::Applying);
+        is_approved && recorded(run).iter().any(|review| has_lapsed(review) && is_used(review))
     };
     let wanted = |run: &Run| match run.collects_approvals() {
         true => standing.clone(),
@@ -38,8 +39,9 @@ pub async fn record_reviews(context: &StepContext<'_>, run: &Run, reviews: Vec<D
     let run = commit(store, run.id.as_str(), async || {
         let mut row = RunRow::load(store, &run.id).await?;
         let (old, new) = (recorded(&row.run).to_vec(), wanted(&row.run));
-        let is_too_late = row.run.status == Status::Applying || row.run.status.is_terminal();
-        if old == new || is_too_late || rests_on_lapsed(&row.run) {
+        // A review that an ordered apply does not rest on makes no difference.
+        let is_settled = row.run.status == Status::Applying || row.run.status.is_terminal();
+        if old == new || is_settled || rests_on_lapsed(&row.run) {
             return Ok(Attempt::Done(row.run));
         }
 

@@ -1,4 +1,4 @@
-//! The conditions of an apply. [`check`] lists them, and [`still_hold`] asks again after an ordered apply has waited.
+//! The conditions of an apply. [`check`] is their one list, and runs before every start of a task.
 
 use plangate_auto_approval::is_auto_approved;
 use plangate_base::time::Timestamp;
@@ -31,9 +31,8 @@ use crate::table::keys::{
 use crate::table::prefetch::PrefetchedStore;
 use crate::table::rows;
 use crate::table::rows::LockRow;
-use crate::waiting::apply_check::awaits_check;
 use crate::waiting::apply_hours;
-use crate::waiting::apply_hours::must_wait;
+use crate::waiting::approved_run::apply_must_wait;
 use crate::workspaces::migration::MigrationRow;
 use crate::workspaces::pauses::WorkspacePause;
 use crate::workspaces::stops::{Compared, Stops};
@@ -41,6 +40,8 @@ use crate::workspaces::{pauses, stops};
 
 pub(super) enum Checked {
     Passed(Box<Passed>),
+    /// The run keeps its approval, and is checked again from the start.
+    Waits,
     Ends(Box<Termination>),
 }
 
@@ -53,7 +54,7 @@ pub(super) struct Passed {
     pub(super) unchanged: Vec<Write>,
 }
 
-/// The order matters. `Err(Frozen)` means that the run waits, and is checked again from the start.
+/// The order matters. The run is `applying` if it has waited for a task.
 pub(super) async fn check(
     context: &StepContext<'_>,
     store: &dyn Store,
@@ -72,8 +73,8 @@ pub(super) async fn check(
 
     // Waits come before the approvals, which must hold when the apply starts, and not when it began to wait. The global freeze is
     // read after the lock, because the transaction checks the lock, but not that freeze.
-    if run.awaits_forge(now) || must_wait(store, &lock, run, now).await? || awaits_check(store, run, now).await? {
-        return Err(Error::Frozen);
+    if apply_must_wait(store, &lock, run, now).await? {
+        return Ok(Checked::Waits);
     }
 
     // Other steps can write the record, so it proves neither the decision nor how many people were needed.
@@ -112,32 +113,6 @@ pub(super) async fn check(
         unchanged.push(stops.check(&run.workspace));
     }
     Ok(Checked::Passed(Box::new(Passed { policy, approvals, pause, unchanged })))
-}
-
-/// For an apply that was ordered, and has waited for Fargate since. `waiting::capacity` holds it back for its expiry, a freeze and
-/// the hours of applies.
-pub(super) async fn still_hold(
-    context: &StepContext<'_>,
-    store: &dyn Store,
-    trials: &dyn Trials,
-    run: &Run,
-    policy: &Policy,
-    approvals: Option<&[SignedApproval]>,
-) -> Result<bool, Error> {
-    let pause = WorkspacePause::load(store, &run.workspace).await?;
-    Ok(lapsed(store, run, approvals, context).await?.is_none()
-        && broken_condition(context, run, &pause).await?.is_none()
-        && forbidden::check(store, trials, run, policy).await?.is_none()
-        && !has_lost_auto_approval(context, store, run).await?)
-}
-
-/// Whether people have turned auto-approval off since the run got it, or have stopped a change that the run may bring back.
-async fn has_lost_auto_approval(context: &StepContext<'_>, store: &dyn Store, run: &Run) -> Result<bool, Error> {
-    if !is_auto_approved(run) {
-        return Ok(false);
-    }
-    let stops = Stops::load(store, &run.workspace).await?;
-    Ok(!allows_auto_approval(store, run).await? || stopped_meanwhile(context, &stops, run).await?.is_some())
 }
 
 async fn allows_auto_approval(store: &dyn Store, run: &Run) -> Result<bool, Error> {
@@ -195,7 +170,7 @@ fn not_applicable(run: &Run, lock: &LockRow, now: Timestamp) -> Option<Terminati
 }
 
 /// Compares the decision in the run's record with the one that was stored in the same transaction: the record alone does not
-/// prove an approval. An automatic approval also needs everything that it is based on, and a workspace that still allows it.
+/// prove an approval. An automatic approval also needs everything that it is based on.
 async fn check_decision(store: &dyn Store, run: &Run) -> Result<(), Error> {
     let decision = run.decision.as_ref().ok_or_else(|| invalid("it has no decision"))?;
     // `guard` cannot write a person's decision. It only chooses one of the approvals that were stored before the merge.
@@ -208,7 +183,7 @@ async fn check_decision(store: &dyn Store, run: &Run) -> Result<(), Error> {
         return Err(invalid("its decision differs from the stored one"));
     }
     let is_automatic = decision.by == Actor::Automatic || decision.surface == Surface::Automatic;
-    if is_automatic && !(is_auto_approved(run) && allows_auto_approval(store, run).await?) {
+    if is_automatic && !is_auto_approved(run) {
         return Err(invalid("it does not meet the conditions for auto-approval"));
     }
     Ok(())
@@ -222,6 +197,10 @@ async fn lapsed(
     context: &StepContext<'_>,
 ) -> Result<Option<PhaseFailure>, Error> {
     let now = context.now;
+    if is_auto_approved(run) && !allows_auto_approval(store, run).await? {
+        let detail = "the run requires manual approval, because auto-approval is turned off";
+        return Ok(Some(failure(FailureReason::ApprovalsLapsed, detail)));
+    }
     if !agreements::are_enough(store, run, now).await? {
         let detail = "an approver has lost a permission, an identity or a group membership, and the remaining approvals are not enough";
         return Ok(Some(failure(FailureReason::ApprovalsLapsed, detail)));

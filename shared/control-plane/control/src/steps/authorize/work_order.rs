@@ -9,7 +9,7 @@ use plangate_records::protocol::order::{ApprovedPlan, Signatures};
 use plangate_records::run::{Choice, Run};
 
 use crate::error::Error;
-use crate::ports::objects::{Objects, approvals_key, put_same, signatures_key};
+use crate::ports::objects::{Objects, approvals_key, put_same, resumption_key, signatures_key};
 use crate::ports::signer::Signer;
 use crate::runs::orders::TaskParameters;
 use crate::runs::{orders, task_ahead};
@@ -61,7 +61,7 @@ pub(super) async fn apply_order(
     orders::bytes(&order)
 }
 
-/// Writes the signed approvals, the apply order and its signature. If the order may have been signed before, an existing signature is kept.
+/// Writes the signed approvals, the apply order, its signature and any resumption. If the order may have been signed before, an existing signature is kept.
 pub(super) async fn put_signed(
     objects: &dyn Objects,
     signer: &dyn Signer,
@@ -83,6 +83,9 @@ pub(super) async fn put_signed(
         let signatures = Signatures { signatures: vec![signer.sign(&apply.order).await?] };
         // Two calls at once sign the same bytes, so either signature is valid.
         objects.put_new(&key, write("signatures", &signatures)?.into_bytes()).await?;
+    }
+    if run.recalls.is_some() {
+        objects.put_new(&resumption_key(&run.workspace, &run.id, run.claim_number()), b"{}".to_vec()).await?;
     }
     task_ahead::hand_over(objects, run).await?;
     let pinned = run.pinned.as_ref().ok_or_else(|| invalid("the run was not prepared"))?;

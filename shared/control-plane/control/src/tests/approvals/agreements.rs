@@ -57,7 +57,7 @@ async fn the_person_who_completes_the_number_decides() {
 
     let (decided, decision) = world.decide("cleo", &run, Choice::Approve, at(8)).await.unwrap();
     assert_eq!((decided.status, decision.by.name(), agreed(&decided)), (Status::Approved, "cleo", vec!["bob"]));
-    assert_eq!(reason(world.decide("bob", &run, Choice::Reject, at(8)).await), ErrorCode::AlreadyDecided);
+    assert_eq!(reason(world.decide("bob", &run, Choice::Approve, at(8)).await), ErrorCode::AlreadyDecided);
     world.authorize(&run, at(9)).await.unwrap();
     let chain = world.chain(Chain::Run(run)).await;
     let count = |is: fn(&EventKind) -> bool| chain.iter().filter(|what| is(what)).count();

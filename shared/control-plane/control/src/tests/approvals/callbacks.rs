@@ -104,21 +104,21 @@ async fn a_decision_in_slack_is_the_decision_and_shows_whose_and_where() {
     assert_eq!((decision.by, decision.surface), (who, Surface::Slack));
     assert_eq!(*world.workflow.woken.lock().unwrap().last().unwrap(), format!("ask {run}"));
     // The other surface finds it decided, and so does the same one.
-    let late = world.decide("cleo", &run, Choice::Reject, at(8)).await;
+    let late = world.decide("cleo", &run, Choice::Approve, at(8)).await;
     assert!(
         matches!(late, Err(Error::Refused(r)) if r.reason == ErrorCode::AlreadyDecided && r.message.contains("bob"))
     );
-    assert_eq!(refused(act(&world, "cleo", &run, Choice::Reject, "b", 9).await.unwrap()), ErrorCode::AlreadyDecided);
+    assert_eq!(refused(act(&world, "cleo", &run, Choice::Approve, "b", 9).await.unwrap()), ErrorCode::AlreadyDecided);
 }
 
 #[tokio::test]
 async fn the_same_action_told_again_is_answered_as_before_and_leaves_nothing_more() {
     let (world, run) = waiting().await;
     let first = act(&world, "bob", &run, Choice::Approve, "a", 7).await.unwrap();
-    let refusal = act(&world, "cleo", &run, Choice::Reject, "b", 8).await.unwrap();
+    let refusal = act(&world, "cleo", &run, Choice::Approve, "b", 8).await.unwrap();
     let chain = world.chain(Chain::Run(run.clone())).await;
     assert_eq!(act(&world, "bob", &run, Choice::Approve, "a", 200).await.unwrap(), first);
-    assert_eq!(act(&world, "cleo", &run, Choice::Reject, "b", 200).await.unwrap(), refusal);
+    assert_eq!(act(&world, "cleo", &run, Choice::Approve, "b", 200).await.unwrap(), refusal);
     assert_eq!(world.chain(Chain::Run(run.clone())).await, chain);
     // The same person, pressing once more, is another action.
     assert_eq!(refused(act(&world, "bob", &run, Choice::Approve, "c", 201).await.unwrap()), ErrorCode::AlreadyDecided);

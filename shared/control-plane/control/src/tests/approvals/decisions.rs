@@ -66,9 +66,12 @@ async fn the_first_decision_is_the_decision_and_the_second_is_recorded() {
     let run = world.propose(Kind::Applicable, 1).await;
     world.to_approval(&run).await;
     world.decide("bob", &run, Choice::Approve, at(7)).await.unwrap();
+    assert_eq!(reason(world.decide("cleo", &run, Choice::Approve, at(8)).await), ErrorCode::AlreadyDecided);
+    world.authorize(&run, at(8)).await.unwrap();
+    assert!(world.runner_claims(&run));
     assert_eq!(reason(world.decide("cleo", &run, Choice::Reject, at(8)).await), ErrorCode::AlreadyDecided);
     let record = world.run(&run).await;
-    assert_eq!((record.status, record.decision.unwrap().choice), (Status::Approved, Choice::Approve));
+    assert_eq!((record.status, record.decision.unwrap().by.name()), (Status::Applying, "bob"));
     let chain = world.chain(Chain::Run(run)).await;
     assert!(
         matches!(chain.last(), Some(EventKind::DecisionWithoutEffect { reason, .. }) if reason == "already-decided")

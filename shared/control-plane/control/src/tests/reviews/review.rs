@@ -158,7 +158,7 @@ async fn a_person_who_decides_after_the_gate_has_is_told_so() {
     let world = World::with(automatic).await;
     let run = reviewing(&world).await;
     world.review_by(&StubReviewer::text(APPROVES), &run).await.unwrap();
-    let late = world.decide("bob", &run, Choice::Reject, at(7)).await;
+    let late = world.decide("bob", &run, Choice::Approve, at(7)).await;
     assert!(
         matches!(late, Err(Error::Refused(refusal)) if refusal.reason == ErrorCode::AlreadyDecided && refusal.message.contains("`automatic`"))
     );

@@ -58,6 +58,10 @@ pub(super) struct Team {
     pub(super) begun: Vec<BegunApply>,
     /// Whether applies take their time.
     pub(super) holds_applies: bool,
+    /// Whether ordered applies get no task.
+    pub(super) lacks_capacity: bool,
+    /// The runs that have waited for a task, and so go to `authorize` again.
+    pub(super) refused: BTreeSet<RunId>,
     /// Whether the job of a merge hands its bundles over, as jobs do since 0.4.
     pub(super) plans_once: bool,
     /// Whether the job of a pull request merges the target branch into its files, as jobs do since 0.7.
@@ -145,6 +149,8 @@ impl Team {
             is_stepping: false,
             begun: Vec::new(),
             holds_applies: false,
+            lacks_capacity: false,
+            refused: BTreeSet::new(),
             plans_once: true,
             previews_merges: false,
             smuggled: None,

@@ -16,7 +16,7 @@ use plangate_base::types::{Kind, LockFile, Phase, PlanExit, StoredObject};
 use plangate_control::actions::propose::propose;
 use plangate_control::memory::MemoryTasks;
 use plangate_control::memory::trials::LocalTrials;
-use plangate_control::ports::objects::{Objects, artifact_key, claim_key, document_key, order_key, receipt_key};
+use plangate_control::ports::objects::{Objects, artifact_key, document_key, order_key, receipt_key};
 use plangate_control::ports::reviewers::Reviewers;
 use plangate_control::ports::signer::Signer;
 use plangate_control::ports::store::{Store, Write};
@@ -33,8 +33,7 @@ use plangate_records::failure::FailureReason;
 use plangate_records::protocol::keys::{outputs_head_key, outputs_key};
 use plangate_records::protocol::order::{Signature, SignatureAlgorithm, WorkOrder};
 use plangate_records::protocol::receipt::{
-    Applied, Claim, ClaimHolder, ClaimSchema, Isolation, Planned, Receipt, ReceiptAudience, ReceiptSchema,
-    StateLockEvidence,
+    Applied, Isolation, Planned, Receipt, ReceiptAudience, ReceiptSchema, StateLockEvidence,
 };
 use plangate_records::pull_request::PullRequestId;
 use plangate_records::rule_sets::ReviewRules;
@@ -319,8 +318,23 @@ impl Team {
                 }
                 self.asks_for_approval(id).await
             }
-            Status::Applying if self.holds_applies => Ok(()),
-            Status::Applying => Box::pin(self.apply(run.clone())).await,
+            Status::Applying if self.lacks_capacity => {
+                self.refused.insert(id.clone());
+                Ok(())
+            }
+            Status::Applying => {
+                if self.refused.remove(id) {
+                    authorize::authorize(&context, &OrderKey, &LocalTrials(context), id).await?;
+                }
+                let is_current = run.plan.as_ref().unwrap().state == self.state_of(&run.workspace);
+                if is_current && !self.world.runner_claims(run).await {
+                    let ended =
+                        conclude::conclude_apply(&context, &MemoryTasks::default(), id, run.claim_number()).await;
+                    assert!(matches!(ended, Err(Error::Recalled)), "{ended:?}");
+                    return Ok(());
+                }
+                if self.holds_applies { Ok(()) } else { Box::pin(self.apply(run.clone())).await }
+            }
             _ => {
                 authorize::authorize(&context, &OrderKey, &LocalTrials(context), id).await?;
                 let (before, after) = (self.estate_of(&run.workspace).clone(), self.resources_of(run).await);
@@ -542,15 +556,6 @@ impl Team {
         } else if order.approved.as_ref().unwrap().state != before {
             failed = Some(failure(FailureReason::StateIdentityMismatch, "the state has changed since the plan"));
         } else {
-            let claim = Claim {
-                schema: ClaimSchema::V1,
-                run: id.clone(),
-                workspace: workspace.clone(),
-                holder: ClaimHolder::Runner,
-                fence: order.fence,
-                at: now,
-            };
-            objects.replace(&claim_key(workspace, id), &serde_json::to_vec(&claim).unwrap());
             let (exit_code, state_after) = match mishap {
                 None => (0, state(serial + 1)),
                 Some(Mishap::Fails) => (1, before.clone()),
