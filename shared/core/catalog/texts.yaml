@@ -72,26 +72,25 @@ settings_of:
 
 releases: [code_sha256, digest, etag, image, image_tag, image_uri, object_version, s3_key, source_code_hash, source_hash, tag, version_id]
 
-contents:
-  - {types: [aws_s3_object, aws_s3_bucket_object], names: [body, body_base64, metadata]}
-  - {types: [aws_ssm_parameter], names: [value, insecure_value]}
-  - {types: [aws_ssm_parameters_by_path], names: [values]}
-  - {types: [aws_ssm_document], names: [content]}
-  - {types: [aws_lambda_function, aws_ecs_container_definition], names: [environment]}
-  - {types: [aws_lambda_invocation], names: [result]}
-  - {types: [aws_ecs_task_definition], names: [container_definitions]}
-  - {types: [aws_dynamodb_table_item], names: [item]}
-  - {types: [aws_cloudformation_stack], names: [outputs, parameters]}
-  - {types: [aws_cloudformation_export], names: [value]}
-  - {types: [aws_instance, aws_launch_template, aws_launch_configuration], names: [user_data, user_data_base64]}
-  - {types: [aws_cognito_user_pool_client], names: [client_secret]}
-  - {types: [terraform_remote_state], names: [outputs]}
-  - {types: [tfe_outputs], names: [nonsensitive_values]}
-  - {types: [http], names: [body, response_body, response_body_base64]}
-  - {types: [external], names: [result]}
-  - {types: [local_file], names: [content, content_base64]}
-  - {types: [kubernetes_config_map*], names: [data, binary_data]}
-  - {types: [kubernetes_resource, kubernetes_resources], names: [object, objects]}
-  - {types: [consul_keys, consul_key_prefix], names: [var, subkeys]}
-  - {types: [google_storage_bucket_object_content, github_repository_file], names: [content]}
-  - {types: [azurerm_app_configuration_key], names: [value]}
+# An attribute needs an entry only if its ordinary values look like keys. A text that another attribute has too stays hidden.
+metadata:
+  # what identifies an object
+  - types: [aws_*, awscc_*, azuread_*, azurerm_*, cloudflare_*, google_*]
+    names: [id, ids, "*_id", "*_ids", name, names, "*_name", "*_names", arn, arns, "*_arn", "*_arns", arn_suffix, self_link]
+  - types: [aws_*]
+    names: [bucket, identifier, "*_identifier", domain, name_servers, policy, "*_policy", etag, version, "checksum_*", "*_sha256", source_code_hash]
+  - {types: [aws_ami, aws_ami_ids], names: [description, filter, image_location, name_regex]}
+  - {types: [aws_ecr_image, aws_ecs_container_definition, aws_lambda_function], names: [image, "image_*"]}
+  - {types: [aws_s3_object, aws_s3_bucket_object], names: [key]}
+  - {types: [aws_eks_cluster], names: [certificate_authority, endpoint, identity]}
+  - {types: [aws_iam_openid_connect_provider], names: [thumbprint_list, url]}
+  - {types: [aws_db_instance, aws_rds_cluster], names: [master_user_secret]}
+  - {types: [aws_sqs_queue], names: [url]}
+  - {types: [aws_organizations_organization], names: [accounts, non_master_accounts, roots]}
+  - {types: [aws_organizations_organizational_units], names: [children]}
+  - {types: [tls_certificate], names: ["*"]}
+  - {types: [terraform_remote_state], names: [backend, config, workspace]}
+  - {types: [local_file], names: [id, filename, content_md5, "content_sha*", "content_base64sha*"]}
+  # what is computed from the arguments
+  - {types: [aws_iam_policy_document, aws_cloudwatch_log_data_protection_policy_document, aws_arn, google_iam_policy], names: ["*"]}
+  - {types: [archive_file, cloudinit_config, template_cloudinit_config, template_file, null_data_source], names: ["*"]}

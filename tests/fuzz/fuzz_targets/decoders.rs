@@ -1,4 +1,5 @@
-//! Passes arbitrary text to the decoders of escapes, base64, hex, gzip, MIME and YAML. No text before a secret may conceal it.
+//! Passes arbitrary text to the decoders of escapes, base64, hex, gzip, MIME and YAML, and to the search for harmless forms.
+//! No text before a secret may conceal it.
 
 #![no_main]
 
@@ -7,10 +8,13 @@ use std::sync::LazyLock;
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use libfuzzer_sys::fuzz_target;
+use plangate_secrets::harmless::{is_harmless, redact_words};
 use plangate_secrets::log::Masker;
 use plangate_secrets::{RedactionPolicy, SecretInputs, SecretSearch, decode_user_data, find_secrets};
 
 const SECRET: &str = "walnut7-kettle";
+/// It has no harmless form.
+const KEY: &str = "Qx7f2LmZ9vKd4TnB";
 /// The secret in gzip and base64.
 const COMPRESSED: &str = "H4sIAAAAAAACAytPzMkrLTHXzU4tKclJBQCMYB9ODgAAAA==";
 
@@ -26,5 +30,7 @@ fuzz_target!(|bytes: &[u8]| {
         drop(decode_user_data("user_data", &text));
         assert!(SEARCH.is_in(&format!("{text} A={COMPRESSED}")));
         assert!(!MASKER.mask(&format!("{text}{SECRET}")).contains(SECRET));
+        assert!(!is_harmless(&text) || redact_words(&text) == text);
+        assert!(!redact_words(&format!("{text} {KEY}")).ends_with(KEY));
     }
 });

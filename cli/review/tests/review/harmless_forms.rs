@@ -148,6 +148,39 @@ fn a_value_from_outside_is_hidden_wherever_it_is_copied_to() {
     assert!(!shown(&Project::with_plan(&with_variable(plan([queue(&sentence)]), &sentence)), "").contains("walrus"));
 }
 
+fn with_data_source(mut plan: Value, kind: &str, values: &Value) -> Value {
+    let read = json!({ "address": format!("data.{kind}.a"), "type": kind, "values": values });
+    plan["prior_state"] = json!({ "values": { "root_module": { "resources": [read] } } });
+    plan
+}
+
+#[test]
+fn all_that_a_data_source_returns_is_from_outside_except_its_metadata() {
+    for (kind, values) in [
+        ("acme_license", json!({ "text": KEY })),
+        ("acme_license", json!({ "id": KEY })),
+        ("aws_api_gateway_api_key", json!({ "value": KEY })),
+        ("aws_vpc", json!({ "tags": { "Note": KEY } })),
+        ("aws_cloudfront_distribution", json!({ "origin": [{ "header": [{ "value": KEY }] }] })),
+        ("aws_secretsmanager_random_password", json!({ "id": KEY, "random_password": KEY })),
+    ] {
+        assert_shown(&with_data_source(plan([queue(KEY)]), kind, &values), &[]);
+    }
+
+    let document = json!({ "Statement": [{ "Sid": "Qz7xK2mV9wLp", "Effect": "Deny" }] }).to_string();
+    for (kind, name, value, readable) in [
+        ("acme_network", "subnet", "subnet-0a1b2c3d4e5f60718", "subnet-0a1b2c3d4e5f60718"),
+        ("aws_ami", "id", "ami-0a1b2c3d4e5f60718", "ami-0a1b2c3d4e5f60718"),
+        ("aws_availability_zones", "zone_ids", "euw1-az1", "euw1-az1"),
+        ("aws_route53_zone", "zone_id", "Z0712345X9QK7LMV2WJT", "Z0712345X9QK7LMV2WJT"),
+        ("aws_kms_key", "id", UUID, UUID),
+        ("aws_lb", "arn_suffix", "app/web/50dc6c495c0c9188", "50dc6c495c0c9188"),
+        ("aws_iam_policy_document", "json", &document, "Qz7xK2mV9wLp"),
+    ] {
+        assert_shown(&with_data_source(plan([queue(value)]), kind, &json!({ name: value })), &[readable]);
+    }
+}
+
 #[test]
 fn the_predecessor_of_a_value_from_outside_is_hidden_too() {
     let tags = |note| json!({ "tags": { "Note": note, "Team": "payments" } });

@@ -16,8 +16,9 @@ pub struct Texts {
     pub settings_of: Vec<NamesOfTypes>,
     /// The names of the texts that identify a release, and so stay readable. They match as `settings` do.
     pub releases: HashSet<String>,
-    /// The attributes in which a data source returns content that the reviewed files do not have.
-    pub contents: Vec<NamesOfTypes>,
+    /// The attributes of data sources that identify or describe an object, or that are computed from the arguments alone. Every other
+    /// attribute of every data source counts as content from outside the reviewed files.
+    pub metadata: Vec<PatternsOfTypes>,
 }
 
 /// Attributes or blocks of some types.
@@ -28,6 +29,14 @@ pub struct NamesOfTypes {
     pub names: Vec<String>,
 }
 
+/// Top-level attributes of some types.
+#[derive(Debug, PartialEq, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct PatternsOfTypes {
+    pub types: Vec<Pattern>,
+    pub names: Vec<Pattern>,
+}
+
 impl Texts {
     /// Whether `name` is that of a program setting in every type.
     pub fn is_setting(&self, name: &str) -> bool {
@@ -36,7 +45,8 @@ impl Texts {
 
     /// The further names of settings in the type `kind`.
     pub fn settings_of(&self, kind: &str) -> Vec<&str> {
-        names_of(&self.settings_of, kind)
+        let own = self.settings_of.iter().filter(|entry| has_type(&entry.types, kind));
+        own.flat_map(|entry| &entry.names).map(String::as_str).collect()
     }
 
     /// Whether a text with this `name` is an image, a code hash or an object version.
@@ -44,15 +54,14 @@ impl Texts {
         has_ending(&self.releases, name)
     }
 
-    /// The attributes with the content of a data source of the type `kind`.
-    pub fn contents_of(&self, kind: &str) -> Vec<&str> {
-        names_of(&self.contents, kind)
+    /// The attributes of a data source of the type `kind` that have no content from outside.
+    pub fn metadata_of(&self, kind: &str) -> Vec<&Pattern> {
+        self.metadata.iter().filter(|entry| has_type(&entry.types, kind)).flat_map(|entry| &entry.names).collect()
     }
 }
 
-fn names_of<'t>(entries: &'t [NamesOfTypes], kind: &str) -> Vec<&'t str> {
-    let own = entries.iter().filter(|entry| entry.types.iter().any(|pattern| pattern.matches(kind)));
-    own.flat_map(|entry| &entry.names).map(String::as_str).collect()
+fn has_type(types: &[Pattern], kind: &str) -> bool {
+    types.iter().any(|pattern| pattern.matches(kind))
 }
 
 /// Whether `names` has `name` or its last words. `imageTag` and `IMAGE_TAG` are `image_tag`.

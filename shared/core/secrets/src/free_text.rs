@@ -45,10 +45,15 @@ fn is_version_or_size(text: &str) -> bool {
         family.len() <= "cache.r6gd-flex".len()
             && SIZES.contains(&size.trim_start_matches(|c: char| c.is_ascii_digit()))
     };
+    let has_short_parts = |rest: &str| {
+        let is_short =
+            |part: &str| part.len() <= "RFC9151".len() && part.bytes().all(|byte| byte.is_ascii_alphanumeric());
+        rest.split(['-', '_', '.']).all(is_short)
+    };
 
     text.splitn(3, '.').all(is_number)
         || text.rsplit_once('.').is_some_and(is_size)
-        || TLS_POLICIES.iter().any(|prefix| text.starts_with(prefix)) && !text.contains(char::is_whitespace)
+        || TLS_POLICIES.iter().filter_map(|prefix| text.strip_prefix(prefix)).any(has_short_parts)
 }
 
 /// Whether the value of `key` in an IAM policy is public. That includes the names of callers, which AWS or an identity provider attests.

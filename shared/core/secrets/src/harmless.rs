@@ -172,10 +172,29 @@ fn has_known_form(text: &str) -> bool {
     let memory = ["-Xms", "-Xmx", "-Xmn", "-Xss"].iter().find_map(|option| text.strip_prefix(option));
 
     text.strip_prefix('+').is_some_and(is_number)
-        || text.strip_suffix(".cloudfront.net").is_some_and(is_run)
+        || text.strip_suffix(".cloudfront.net").is_some_and(is_distribution)
         || text.split_once('_').is_some_and(|(region, id)| is_region(region) && id.len() == POOL_ID_BYTES && is_run(id))
         || memory.is_some_and(|size| is_number(size.trim_end_matches(['k', 'm', 'g', 'K', 'M', 'G'])))
-        || text.strip_prefix("-XX:").and_then(|flag| flag.strip_prefix(['+', '-'])).is_some_and(is_run)
+        || text.strip_prefix("-XX:").and_then(|flag| flag.strip_prefix(['+', '-'])).is_some_and(is_jvm_flag)
+}
+
+/// CloudFront generates names such as `d111111abcdef8`.
+fn is_distribution(name: &str) -> bool {
+    matches!(name.len(), 13 | 14)
+        && name.starts_with('d')
+        && name.bytes().all(|byte| byte.is_ascii_lowercase() || byte.is_ascii_digit())
+}
+
+/// A flag such as `UseG1GC` consists of ordinary words and the JVM's abbreviations.
+fn is_jvm_flag(flag: &str) -> bool {
+    const SHORT_WORDS: &str =
+        "AES At CDS CMS CPU GC In JIT JNI JVM JVMCI NMT NUMA Of On OOM OS OSR PLAB SHA TLAB To VM Z ZGC";
+    let flag = flag.replace("G1", "");
+    if !flag.starts_with(|c: char| c.is_ascii_uppercase()) || !flag.bytes().all(|byte| byte.is_ascii_alphabetic()) {
+        return false;
+    }
+    let words: String = pieces(&flag).filter(|piece| !SHORT_WORDS.split(' ').any(|word| word == *piece)).collect();
+    score_run(&words, &mut 0).is_some()
 }
 
 /// Adds to `score`, which never falls below zero. Returns `None` as soon as the item is doubtful.

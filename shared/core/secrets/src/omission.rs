@@ -98,7 +98,7 @@ pub fn omitted_in_plan(plan: &PlanDocument<'_>, policy: &RedactionPolicy) -> BTr
 pub fn omitted_in_state(state: &State<'_>, variables: &Value<'_>, origins: &TextOrigins) -> BTreeSet<String> {
     let objects = || state.objects.iter().map(|object| (object.kind.as_ref(), object.attributes()));
     let read = state.objects.iter().filter(|object| !object.is_managed);
-    let contents = read.flat_map(|object| outside::contents(&object.kind, || Some(object.attributes())));
+    let contents = read.flat_map(|object| outside::contents(&object.kind, |_| Some(object.attributes())));
     let values = Vec::from_iter(contents.chain([variables.clone()]));
 
     let readable = Readable::new(objects().map(|(_, attributes)| attributes).chain([variables.clone()]), origins);

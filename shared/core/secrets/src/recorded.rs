@@ -11,6 +11,7 @@ use plangate_plan::value::Value;
 use serde::{Deserialize, Serialize};
 
 use crate::addresses::DisplayedAddresses;
+use crate::search::automata;
 use crate::search::{SecretSearch, SensitiveText, layers};
 use crate::sources::objects::ScannedObject;
 
@@ -47,7 +48,7 @@ impl HiddenPlaces {
         }
 
         let plain =
-            AhoCorasick::builder().match_kind(MatchKind::LeftmostLongest).build(texts.iter().map(|one| &one.text)).ok();
+            automata::builder().match_kind(MatchKind::LeftmostLongest).build(texts.iter().map(|one| &one.text)).ok();
         let addresses = DisplayedAddresses::new(state.objects.iter().map(|object| object.address.as_ref()), search);
         for object in state.objects.iter().map(ScannedObject::from_state).filter(is_kept) {
             let address = addresses.displayed(object.address);

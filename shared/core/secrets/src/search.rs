@@ -3,6 +3,7 @@
 //! There are too many ways to escape and indent a secret to search for each. So the search removes escapes and line
 //! breaks from the text instead.
 
+pub(crate) mod automata;
 pub(crate) mod encodings;
 pub(crate) mod layers;
 pub(crate) mod memo;

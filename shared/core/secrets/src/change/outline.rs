@@ -5,12 +5,13 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use aho_corasick::{AhoCorasick, MatchKind};
+use aho_corasick::MatchKind;
 use plangate_plan::json::Reader;
 use plangate_plan::path::PathStep;
 use plangate_plan::value::Value;
 
 use crate::search::SecretSearch;
+use crate::search::automata;
 use crate::search::encodings::unescape;
 use crate::search::pieces::Piece;
 
@@ -204,7 +205,7 @@ pub(crate) fn find_predecessors(old: &BTreeSet<&str>, new: &BTreeSet<&str>, secr
     let mut found: BTreeSet<&str> = found.map(|(piece, _)| piece.text.trim()).filter(|text| !text.is_empty()).collect();
 
     // A line that only grows was not replaced, and as a secret it would redact what it has gained.
-    if let Ok(search) = AhoCorasick::builder().match_kind(MatchKind::LeftmostLongest).build(&found) {
+    if let Ok(search) = automata::builder().match_kind(MatchKind::LeftmostLongest).build(&found) {
         for piece in new.pieces.iter().filter(|piece| !piece.is_redacted) {
             for kept in search.find_iter(piece.text).filter_map(|at| piece.text.get(at.range())) {
                 found.remove(kept);

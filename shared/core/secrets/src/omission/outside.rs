@@ -10,6 +10,7 @@ use plangate_plan::document::PlanDocument;
 use plangate_plan::value::Value;
 
 use crate::harmless::{doubtful_words, is_harmless};
+use crate::search::automata;
 use crate::search::{MAX_COMPARED_BYTES, SecretSearch, SensitiveText, layers};
 
 /// Documents can have documents, and those base64.
@@ -42,7 +43,7 @@ impl OutsideValues {
 
         let short = Vec::from_iter(texts.iter().filter(|text| text.len() <= MAX_COMPARED_BYTES));
         let finder =
-            AhoCorasick::builder().match_kind(MatchKind::LeftmostLongest).ascii_case_insensitive(true).build(&short);
+            automata::builder().match_kind(MatchKind::LeftmostLongest).ascii_case_insensitive(true).build(&short);
         let search = SecretSearch::from_texts(&Vec::from_iter(texts.iter().map(SensitiveText::new)));
         Self { finder: finder.ok(), search, texts }
     }
@@ -83,16 +84,20 @@ pub(super) fn values<'d>(plan: &PlanDocument<'d>) -> Vec<Value<'d>> {
         Vec::from_iter(passed.filter(|leaf| leaf.text().is_some_and(|text| !defaults.contains(text))).cloned());
 
     for object in plan.sources().stored.iter().filter(|object| is_data_source(&object.address)) {
-        values.extend(contents(&object.kind, || object.change(|_| true).before));
+        values.extend(contents(&object.kind, |is_content| object.change(is_content).before));
     }
     values
 }
 
-/// Returns what a data source of the type `kind` has read.
-pub(super) fn contents<'d>(kind: &str, attributes: impl FnOnce() -> Option<Value<'d>>) -> Vec<Value<'d>> {
-    let names = plangate_catalog::texts().contents_of(kind);
-    let Some(attributes) = (!names.is_empty()).then(attributes).flatten() else { return Vec::new() };
-    names.into_iter().filter_map(|name| attributes.field(name).cloned()).collect()
+/// Returns what a data source of the type `kind` has read: all but its metadata. `attributes` can leave out the others.
+pub(super) fn contents<'d>(
+    kind: &str,
+    attributes: impl FnOnce(&dyn Fn(&str) -> bool) -> Option<Value<'d>>,
+) -> Vec<Value<'d>> {
+    let metadata = plangate_catalog::texts().metadata_of(kind);
+    let is_content = |name: &str| !metadata.iter().any(|pattern| pattern.matches(name));
+    let Some(attributes) = attributes(&is_content) else { return Vec::new() };
+    attributes.fields().iter().filter(|(name, _)| is_content(name)).map(|(_, value)| value.clone()).collect()
 }
 
 /// Visits each text, and those that `jsondecode` and `base64decode` get from it.

@@ -26,7 +26,8 @@ impl Readable {
         let changes = plan.planned().rows.iter().filter(|row| !row.is_unchanged()).map(|row| row.change());
         let read = plan.sources().stored.iter().filter(|object| is_data_source(&object.address));
         let read = read.filter(|object| object.kind.starts_with("aws_ecs_"));
-        let read = read.flat_map(|object| outside::contents(&object.kind, || object.change(|_| true).before));
+        let read =
+            read.flat_map(|object| outside::contents(&object.kind, |is_content| object.change(is_content).before));
         let sides = changes.flat_map(|change| change.before.into_iter().chain(change.after));
 
         let mut readable = Self::new(sides.chain(read), plan.text_origins());

@@ -2,10 +2,10 @@
 
 use std::collections::BTreeSet;
 
-use aho_corasick::AhoCorasick;
 use plangate_plan::address::type_of_address;
 use plangate_plan::value::Value;
 
+use crate::search::automata;
 use crate::search::encodings::base64_patterns;
 use crate::search::patterns::PatternList;
 use crate::search::{SecretSearch, SensitiveText};
@@ -74,7 +74,7 @@ fn find_inside_secrets(values: &[Vec<String>], names: &BTreeSet<String>, secrets
         }
     }
 
-    let search = AhoCorasick::builder().ascii_case_insensitive(true).build(patterns.iter().map(|(pattern, _)| pattern));
+    let search = automata::builder().ascii_case_insensitive(true).build(patterns.iter().map(|(pattern, _)| pattern));
     let Ok(search) = search else { return (0..values.len()).collect() };
     let find_owners =
         |text| search.find_overlapping_iter(text).filter_map(|hit| Some(patterns.get(hit.pattern().as_usize())?.1));

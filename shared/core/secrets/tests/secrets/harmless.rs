@@ -52,6 +52,10 @@ fn ordinary_settings_are_harmless() {
         "2027-01-15T10:00:00Z 104857600 logs-20270115101500123400000001",
         "Größenänderung 設定",
         "-Xmx512m -XX:+UseG1GC +15555550100 d2x7kq9zl4mw0p.cloudfront.net eu-west-1_aB7xK2pQz",
+        "-XX:+HeapDumpOnOutOfMemoryError -XX:+UseZGC -XX:+ZGenerational -XX:-UseGCOverheadLimit -XX:+UseContainerSupport",
+        "-XX:+UnlockExperimentalVMOptions -XX:+UseConcMarkSweepGC -XX:+PrintGCDateStamps -XX:-OmitStackTraceInFastThrow",
+        "-XX:+AlwaysPreTouch -XX:+UseNUMA -XX:+UseStringDeduplication -XX:+UseCompressedOops -XX:+DisableExplicitGC",
+        "ELBSecurityPolicy-TLS13-1-2-Ext2-FIPS-2023-04 Policy-Min-TLS-1-2-PFS-2023-10 TLSv1.2_2021",
         "AmazonLinux2 Route53 python312 Europe/Berlin",
     ] {
         assert!(is_harmless(text), "{}", redact_words(text));
@@ -71,6 +75,16 @@ fn only_the_key_is_replaced() {
         ("é Qx7f2Lm€Z9vKd4TnB é", "é (not shown) é"),
     ] {
         assert_eq!(redact_words(text), expected);
+    }
+}
+
+#[test]
+fn the_frame_of_a_known_form_shows_no_key() {
+    for frame in ["-XX:+KEY", "-XX:-KEY", "-XX:+UseKEY", "KEY.cloudfront.net", "dKEY.cloudfront.net", "TLSv1.KEY"] {
+        for key in ["Qx7f2LmZ9vKd4TnB", "QxzfKLmZwvKdjTnB", "8c1d5e0a9b7f3c2e6d4a", "Qx7f2LmZ9vKd4"] {
+            let text = redact_words(&frame.replace("KEY", key));
+            assert!(!text.contains(&key[2..10]), "{text}");
+        }
     }
 }
 
