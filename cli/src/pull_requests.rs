@@ -12,6 +12,7 @@ mod own_settings;
 pub(crate) mod plan;
 mod polling;
 pub(crate) mod public_env;
+mod remote_modules;
 mod report;
 mod repository_workspace;
 mod results;

@@ -19,6 +19,7 @@ use super::order::Order;
 use super::other_branches;
 use super::own_settings::Ignored;
 use super::public_env;
+use super::remote_modules;
 use super::report;
 use super::repository_workspace::{RepositoryWorkspace, Upload};
 use super::results::{self, PlannedWorkspace, Results};
@@ -83,8 +84,9 @@ impl Checkout {
         }
         generate_stacks(&stack_units(&top, &assigning)?, console)?;
         let mut workspaces = workspaces::find(api, &top, &assigning, &change, &mut ignored)?;
-        // This takes a request for each workspace, which a change of modules alone is spared.
+        // These take a download and a request for each workspace, which a change of modules alone is spared.
         if !change.paths.iter().all(|path| workspaces::is_configuration(path)) {
+            remote_modules::mark_readers(console, &change, &mut workspaces);
             built_inputs::doubt_earlier_builds(api, &top, &mut workspaces);
         }
 

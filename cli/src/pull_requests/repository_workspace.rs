@@ -6,6 +6,7 @@ use plangate_api::{Caveat, Document, ProposeRequest};
 use plangate_base::digest::Digest;
 use plangate_base::ids::WorkspaceId;
 use plangate_base::purpose::RepositoryName;
+use plangate_bundle::RemoteCaller;
 use plangate_records::settings::pull_requests::{ApplyTime, PullRequestRules};
 use plangate_records::settings::repository::Assignment;
 
@@ -32,6 +33,8 @@ pub(super) struct RepositoryWorkspace {
     pub(super) document: Option<Document>,
     /// The folders that it depends on, if it is a Terragrunt unit.
     pub(super) dependencies: BTreeSet<String>,
+    /// Its root modules that call remote modules.
+    pub(super) remote_callers: Vec<RemoteCaller>,
     /// Whether the change touches it.
     pub(super) is_affected: bool,
     /// The files that it reads and git does not track.

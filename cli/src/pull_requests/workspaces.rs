@@ -199,6 +199,7 @@ fn named(documents: &[Document], folder: String, assignment: Assignment) -> Repo
         document: document.cloned(),
         assignment,
         dependencies: BTreeSet::new(),
+        remote_callers: Vec::new(),
         is_affected: false,
         built_inputs: BTreeSet::new(),
         is_in_doubt: false,
@@ -262,6 +263,7 @@ fn mark_affected(workspaces: &mut [RepositoryWorkspace], top: &Path, change: &Ch
         let is_touched = match read_usage(&mut reader, &source) {
             Ok(usage) => {
                 workspace.dependencies.clone_from(&usage.dependencies);
+                workspace.remote_callers.clone_from(&usage.remote_callers);
                 workspace.built_inputs = reader.untracked_inputs(&usage);
                 let is_unit = top.join(folder).join("terragrunt.hcl").is_file();
                 change.paths.iter().any(|path| usage.includes(path))

@@ -135,3 +135,29 @@ resource "terraform_data" "service" {
     shown = plain(world, "show", run.id)
     for line in ("done       terraform_data.network", "failed     terraform_data.gateway", "not begun  terraform_data.service"):
         assert line in shown, shown
+
+
+def test_a_changed_file_that_a_remote_module_reads_starts_a_plan(world, workspace, tmp_path):
+    def commit(top, files):
+        for name, text in files.items():
+            (top / name).parent.mkdir(parents=True, exist_ok=True)
+            (top / name).write_text(text)
+        for arguments in (["init", "-q"], ["add", "."], ["commit", "-qm", "Change"]):
+            subprocess.run(["git", "-c", "user.name=alice", "-c", "user.email=alice@example.com", *arguments], cwd=top, check=True)
+
+    def planned(files):
+        commit(tmp_path / "repository", files)
+        command = [binary("plangate", "dev"), "--json", "repo", "plan", "--since", "HEAD^", "--interval", "0.2"]
+        environment = world.person("alice").environment | {"PLANGATE_ENGINE": str(find_engine().path)}
+        done = subprocess.run(command, cwd=tmp_path / "repository", env=environment, capture_output=True, text=True, check=False)
+        assert done.returncode == 0, done.stderr
+        (result,) = json.loads(done.stdout)["workspaces"]
+        return str(catalog.run(result["run"]).projection()) if result["affected"] else None
+
+    catalog = workspace(spec={"secrets": []})
+    commit(tmp_path / "module", {"main.tf": 'resource "terraform_data" "rules" { input = file("${path.root}/../settings/rules.txt") }\n'})
+    commit(tmp_path / "repository", {"plangate.yaml": json.dumps({"folders": {"catalog": catalog.id}}), "settings/rules.txt": "first rules",
+                                     "catalog/main.tf": f'module "rules" {{ source = "git::file://{tmp_path}/module" }}\n'})
+
+    assert "second rules" in planned({"settings/rules.txt": "second rules"})
+    assert planned({"settings/other.txt": "", "README.md": ""}) is None

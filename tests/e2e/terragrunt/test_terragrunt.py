@@ -597,3 +597,16 @@ def test_a_parallelism_that_cannot_be_read_is_refused(checkout):
         block = f'{SOURCE}\nextra_arguments "slow" {{\ncommands = ["apply"]\narguments = ["{argument}"]\n}}'
         checkout.write({"live/app/terragrunt.hcl": f"terraform {{\n{block}\n}}\ninputs = {{ tags = {{}} }}\n"})
         assert advice in checkout.refusal()
+
+
+@pytest.mark.parametrize("files", [UNITS["its own configuration with a remote module"],
+                                   {"modules/app/remote.tf": 'module "remote" { source = "git::file://@TOP@//modules/label?ref=v1" }\n'}],
+                         ids=["own", "source"])
+def test_a_unit_is_not_touched_by_a_file_that_its_remote_module_does_not_read(checkout, files):
+    for change in ({**files, "plangate.yaml": json.dumps({"folders": {"live/app": checkout.app.id}})}, {"README.md": "Shop"}):
+        checkout.write(change)
+        checkout.git("add", ".")
+        checkout.git("commit", "-qm", "Change")
+    command = [deploy.binary("plangate", "dev"), "--json", "repo", "plan", "--since", "HEAD^"]
+    done = subprocess.run(command, cwd=checkout.top, env=checkout.world.person("alice").environment, capture_output=True, text=True, check=False)
+    assert [one["affected"] for one in json.loads(done.stdout)["workspaces"]] == [False], done.stderr

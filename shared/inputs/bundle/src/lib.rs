@@ -25,7 +25,7 @@ pub use building::outline::Outline;
 pub use building::pack::Bundle;
 pub use building::root_module::RootModule;
 pub use building::source::{SETTINGS_FILE_NAMES, Source};
-pub use building::usage::{Usage, UsageReader, configuration_folders};
+pub use building::usage::{RemoteCaller, Usage, UsageReader, configuration_folders};
 pub use building::variable_file::VariableFile;
 pub use configuration::backend::{Backend, DEFAULT_WORKSPACE, Unlocated};
 pub use configuration::check::CheckedConfiguration;

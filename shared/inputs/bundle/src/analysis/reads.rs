@@ -57,6 +57,8 @@ pub(crate) struct Analysis {
     pub(crate) programs: BTreeMap<Option<String>, Place>,
     /// Whether a program or a provider can read files that the configuration does not name.
     pub(crate) has_unpredictable_reads: bool,
+    /// Whether it calls a remote module whose files are not at hand.
+    pub(crate) has_absent_module: bool,
     /// The blocks with `count = 0`, by the number of their module and their address.
     switched_off: BTreeSet<(usize, String)>,
     /// Why a module could not be read. It counts as empty.
@@ -127,6 +129,7 @@ impl Analysis {
                 }
                 let Some(scope) = modules.scope(number, address) else { continue };
                 let is_absent = address.strip_prefix("module.").is_some_and(|name| !instance.called.contains_key(name));
+                found.has_absent_module |= is_absent;
                 for (file, block) in blocks {
                     if block.kind == "provider" {
                         for (name, value) in identities(&modules, &scope, &block.body) {

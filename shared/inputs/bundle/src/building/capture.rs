@@ -69,7 +69,17 @@ pub fn capture_modules(
     engine: Option<Dialect>,
     limits: &Limits,
 ) -> Result<CapturedModules, BundleError> {
-    let Gathered { tree, analyses, .. } = gather(source, &CapturedModules::none(), engine, limits)?;
+    fetch(source, gather(source, &CapturedModules::none(), engine, limits)?, fetcher, engine, limits)
+}
+
+/// The same for files that are gathered already.
+pub(crate) fn fetch(
+    source: &Source,
+    Gathered { tree, analyses, .. }: Gathered,
+    fetcher: Fetcher<'_>,
+    engine: Option<Dialect>,
+    limits: &Limits,
+) -> Result<CapturedModules, BundleError> {
     let dialects = engine.map_or_else(|| dialects(&tree), |engine| vec![engine]);
     let mut remote = false;
     for dialect in &dialects {

@@ -62,6 +62,15 @@ pub(crate) fn gather(
     gather_with(TrackedFiles::Irrelevant, source, modules, engine, limits)
 }
 
+/// The same without remote modules, also for the module of a Terragrunt unit that is not rendered.
+pub(crate) fn gather_module(
+    source: &Source,
+    engine: Option<Dialect>,
+    limits: &Limits,
+) -> Result<Gathered, BundleError> {
+    collect(TrackedFiles::Irrelevant, source, &CapturedModules::none(), engine, true, limits)
+}
+
 /// Gathers the files of a bundle.
 pub(crate) fn gather_with(
     tracked: TrackedFiles,

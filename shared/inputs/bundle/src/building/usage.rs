@@ -3,6 +3,7 @@
 //! The paths are those that the configuration names, whether something is there or not, so that a deleted file counts too. Where the
 //! bundle depends on the engine, both engines count.
 
+mod remote_modules;
 mod untracked;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -17,10 +18,13 @@ use crate::building::checkout::declared_submodules;
 use crate::building::ignore::{IGNORE_FILE_NAME, IgnoreFile};
 use crate::configuration::check::join;
 use crate::configuration::config::is_tofu_file;
+use crate::configuration::manifest::package;
 use crate::configuration::values::{expressions, is_found};
-use crate::content::names::{Disposition, TERRAGRUNT_FILES, check_path, fate, is_tool_data, is_value_file};
+use crate::content::names::{Disposition, MODULES, TERRAGRUNT_FILES, check_path, fate, is_tool_data, is_value_file};
 use crate::content::tree::is_above;
-use crate::{BundleError, Dialect, Limits, Source, Value};
+use crate::{BundleError, CapturedModules, Dialect, Limits, Source, Value};
+
+pub use remote_modules::RemoteCaller;
 
 /// What a folder uses. All paths are relative to the top of the repository.
 #[derive(Debug, Clone, Default)]
@@ -35,6 +39,8 @@ pub struct Usage {
     pub included_units: BTreeSet<String>,
     /// The folders of which a stack generates it.
     pub stack_sources: BTreeSet<String>,
+    /// Its root modules whose remote modules can read further files.
+    pub remote_callers: Vec<RemoteCaller>,
     /// Whether a stack generates the folder from files in git.
     is_generated: bool,
     /// Whether it runs a program, or can read any file for another reason.
@@ -143,15 +149,19 @@ impl<'l> UsageReader<'l> {
         read_unit: impl FnOnce(&Source, &Limits) -> Result<Option<UnitUsage>, BundleError>,
     ) -> Result<Usage, BundleError> {
         let source = source.clone().beside(&self.repository);
-        let mut usage = self.read_folder(&source)?;
+        let mut usage = self.read_folder(&source, &CapturedModules::none())?;
         let Some(unit) = read_unit(&source, self.limits)? else { return Ok(usage) };
         if let Some(folder) = unit.module {
             let inputs = vec![unit.known_inputs];
-            let module = self.read_folder(&source.clone().with_folder(folder.clone()).with_values(inputs))?;
+            let module = self.read_folder(
+                &source.clone().with_folder(folder.clone()).with_values(inputs),
+                &CapturedModules::none(),
+            )?;
             usage.modules.extend(module.modules.into_iter().chain((folder != usage.folder).then(|| folder.clone())));
             usage.files.extend(module.files.into_iter().chain([folder]));
             usage.patterns.extend(module.patterns);
             usage.written.extend(module.written);
+            usage.remote_callers.extend(module.remote_callers);
         }
         usage.is_generated = unit.is_generated;
         usage.stack_sources.extend(unit.stack_sources);
@@ -164,10 +174,14 @@ impl<'l> UsageReader<'l> {
     }
 
     /// What the engine uses in a folder.
-    fn read_folder(&mut self, source: &Source) -> Result<Usage, BundleError> {
-        let (tree, limits) = (source.tree(), self.limits);
+    fn read_folder(&mut self, source: &Source, remote: &CapturedModules) -> Result<Usage, BundleError> {
+        let (mut tree, limits) = (source.tree(), self.limits);
+        if let Some(folder) = remote.folder() {
+            tree.place(MODULES, folder);
+        }
+        let captured = remote.calls.iter().map(|call| (call.key.clone(), call.clone())).collect();
         let ignore = IgnoreFile::all(&self.top, &tree.planned, limits)?;
-        let is_excluded = |path: &str| ignore.iter().any(|file| file.ignores(path));
+        let is_excluded = |path: &str| package(path).is_none() && ignore.iter().any(|file| file.ignores(path));
         let mut usage = Usage { folder: tree.planned.clone(), ..Usage::default() };
         usage.files.extend(source.included().map(str::to_owned));
         let assigned = source
@@ -178,15 +192,20 @@ impl<'l> UsageReader<'l> {
         let given = expressions(&source.all_values(&is_excluded, limits), &BTreeMap::new());
         for dialect in [Dialect::OpenTofu, Dialect::Terraform] {
             let files = Files { tree: &tree, dialect, is_excluded: &is_excluded, limits };
-            let analysis = Analysis::of(files, &mut self.definitions, &BTreeMap::new(), &given, true);
+            let analysis = Analysis::of(files, &mut self.definitions, &captured, &given, true);
             usage.modules.extend(analysis.local.into_keys().filter(|folder| *folder != tree.planned));
             usage.has_unpredictable_reads |= analysis.has_unpredictable_reads;
+            if analysis.has_absent_module && usage.remote_callers.is_empty() {
+                usage.remote_callers.push(RemoteCaller(source.clone()));
+            }
             for (pattern, access) in analysis.paths.into_keys() {
                 let exact = pattern.is_exact().then(|| pattern.base.clone());
                 usage.required.extend(exact.clone().filter(|_| access == Access::Required));
                 match access {
                     Access::Written => usage.written.extend(exact),
                     Access::Mentioned if pattern.base == tree.planned || is_above(&pattern.base, &tree.planned) => {}
+                    // Modules that pack code read what their own program has written. That path can be any.
+                    Access::Computed if !remote.calls.is_empty() && pattern.base.is_empty() => {}
                     Access::Mentioned | Access::Passed => usage.patterns.extend([pattern.below(), pattern]),
                     Access::Optional | Access::Required | Access::Computed => usage.patterns.extend([pattern]),
                 }
