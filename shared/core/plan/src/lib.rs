@@ -15,6 +15,7 @@ pub mod mask;
 pub mod path;
 pub mod provider_target;
 pub mod references;
+pub mod restrictions;
 pub mod setup;
 pub mod source_lines;
 pub mod state;

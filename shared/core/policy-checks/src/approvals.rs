@@ -113,6 +113,16 @@ mod tests {
     }
 
     #[test]
+    fn an_address_needs_its_approvers_in_every_instance() {
+        let policy = policy(r#"[{"addresses":["module.db.*","aws_db_instance.a"],"group":"data"}]"#);
+        for (address, expected) in
+            [("module.db[0].a_b.c", "data 1"), ("aws_db_instance.a[1]", "data 1"), ("module.dbs[0].a_b.c", "")]
+        {
+            assert_eq!(needs(&policy, &[(FindingCode::ProtectedDeleted, address)]), expected, "{address}");
+        }
+    }
+
+    #[test]
     fn a_rule_without_reasons_is_about_every_finding() {
         let everything = policy(r#"[{"people":2},{"types":["aws_db_*"],"group":"data"}]"#);
         assert_eq!(needs(&everything, &[(FindingCode::DriftPresent, "aws_db_instance.a")]), "data 1, anybody 2");

@@ -8,6 +8,7 @@ use plangate_base::ids::WorkspaceId;
 use plangate_base::pattern::Pattern;
 use plangate_findings::{Finding, FindingCode};
 use plangate_plan::document::PlanDocument;
+use plangate_plan::restrictions::matches_address;
 use plangate_plan::value::Value;
 use plangate_policy::Policy;
 
@@ -131,7 +132,7 @@ pub(super) fn check(document: &PlanDocument<'_>, policy: &Policy, context: &Guar
             continue;
         }
         let previous = row.details.as_ref().and_then(|details| details.previous.as_deref());
-        if protected.in_text(&row.address) || previous.is_some_and(|old| protected.in_text(old)) {
+        if protected.in_address(&row.address) || previous.is_some_and(|old| protected.in_address(old)) {
             findings.push(Finding::about(FindingCode::TouchesGate, row.object()));
         }
         let change = row.change();
@@ -177,6 +178,10 @@ struct ProtectedNames<'n> {
 }
 
 impl ProtectedNames<'_> {
+    fn in_address(&self, address: &str) -> bool {
+        self.in_text(address) || self.patterns.iter().any(|pattern| matches_address(pattern, address))
+    }
+
     fn in_text(&self, text: &str) -> bool {
         self.exact.iter().any(|name| text.contains(name)) || self.patterns.iter().any(|pattern| pattern.matches(text))
     }

@@ -9,6 +9,7 @@ use plangate_plan::actions::Actions;
 use plangate_plan::document::RowChange;
 use plangate_plan::mask::{CLEAR, Mask};
 use plangate_plan::path::{self, PathStep};
+use plangate_plan::restrictions::matches_path;
 use plangate_plan::value::Value;
 use plangate_redacted_plan::{Attribute, ResourceChange, Shown};
 
@@ -108,7 +109,7 @@ impl<'d> Masks<'_, 'd> {
         if self.unknown.makes_unknown(Some(value)) {
             return UNKNOWN.clone();
         }
-        let is_hidden = self.sensitive.hides(Some(value)) || self.withheld.iter().any(|one| one.matches(path));
+        let is_hidden = self.sensitive.hides(Some(value)) || self.withheld.iter().any(|one| matches_path(one, path));
         if !is_hidden && self.sensitive.is_clear() && self.unknown.is_clear() && self.withheld.is_empty() {
             return value.clone();
         }

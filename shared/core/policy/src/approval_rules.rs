@@ -34,7 +34,8 @@ pub struct ApprovalRule {
     /// Limits the entry to findings on resource types that match these patterns. Default: all types.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub types: Vec<Pattern>,
-    /// Limits the entry to findings on resource addresses that match these patterns. Default: all addresses.
+    /// Limits the entry to findings on resource addresses that match these patterns. Instance keys can be left out.
+    /// Default: all addresses.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub addresses: Vec<Pattern>,
     /// The id of the group that the required approvers must belong to. Default: anyone who is allowed to approve.

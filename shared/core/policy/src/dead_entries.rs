@@ -2,6 +2,7 @@
 
 use plangate_base::pattern::Pattern;
 use plangate_findings::FindingCode;
+use plangate_plan::address::block_of_address;
 
 use crate::policy::{AccessWidening, Policy, ProtectedFrom};
 use crate::rule_effect::RuleEffect;
@@ -91,8 +92,14 @@ const fn is_about_the_plan(reason: FindingCode) -> bool {
 /// Whether a plan can have a finding with this reason for which the rule is meant.
 fn is_reported(policy: &Policy, rule: Selector<'_>, reason: FindingCode) -> bool {
     use ProtectedFrom::{Any, Delete, Forget, Replace};
+    // Either pattern also matches addresses with the instance keys that only the other one names.
+    let without_keys = |one: &Pattern, other: &Pattern| {
+        Pattern::new(block_of_address(one.as_str())).is_ok_and(|block| block.overlaps(other))
+    };
+    let meet =
+        |one: &Pattern, other: &Pattern| one.overlaps(other) || without_keys(one, other) || without_keys(other, one);
     let overlap = |some: &[Pattern], others: &[Pattern]| {
-        some.is_empty() || others.is_empty() || some.iter().any(|one| others.iter().any(|other| one.overlaps(other)))
+        some.is_empty() || others.is_empty() || some.iter().any(|one| others.iter().any(|other| meet(one, other)))
     };
     let protects = |from: &[ProtectedFrom]| {
         policy.protect.iter().any(|protect| {

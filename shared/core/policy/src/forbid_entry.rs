@@ -51,7 +51,7 @@ pub struct ForbidEntry {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub types: Vec<Pattern>,
     /// Limits the entry to resource addresses that match these patterns. An address without `*` works like `-target`:
-    /// it includes all instances of a resource, or all resources of a module.
+    /// it includes all instances of a resource, or all resources of a module. Instance keys can be left out.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub addresses: Vec<Pattern>,
     /// What happens when the plan does not show whether the entry matches, for example because a value is unknown. If

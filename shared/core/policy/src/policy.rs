@@ -10,6 +10,7 @@ use plangate_base::schema_tag;
 use plangate_base::types::RedactionRule;
 use plangate_base::untrusted::{self, UntrustedError};
 use plangate_plan::canonical;
+use plangate_plan::restrictions::matches_address;
 use plangate_secrets::RedactionPolicy;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -59,7 +60,8 @@ pub struct Protect {
     /// needs `types` or `addresses`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub types: Vec<Pattern>,
-    /// The resource addresses to protect, as patterns in which `*` matches any characters. Default: all addresses.
+    /// The resource addresses to protect, as patterns in which `*` matches any characters. Instance keys can be left
+    /// out. Default: all addresses.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub addresses: Vec<Pattern>,
     /// The kinds of change that raise a finding for these resources. `delete` includes a replacement that destroys the
@@ -71,9 +73,8 @@ pub struct Protect {
 impl Protect {
     /// Whether a resource belongs to the class.
     pub fn covers(&self, kind: &str, address: &str) -> bool {
-        let matches =
-            |patterns: &[Pattern], text: &str| patterns.is_empty() || patterns.iter().any(|p| p.matches(text));
-        matches(&self.types, kind) && matches(&self.addresses, address)
+        (self.types.is_empty() || self.types.iter().any(|pattern| pattern.matches(kind)))
+            && (self.addresses.is_empty() || self.addresses.iter().any(|pattern| matches_address(pattern, address)))
     }
 }
 

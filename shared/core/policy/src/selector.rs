@@ -2,7 +2,8 @@
 
 use plangate_base::pattern::Pattern;
 use plangate_findings::{FindingCode, Grade};
-use plangate_plan::address::type_of_address;
+use plangate_plan::address::{steps_of_address, type_of_address};
+use plangate_plan::restrictions::matches_address;
 
 /// The longest id of a rule, in bytes.
 const MAX_ID_BYTES: usize = 64;
@@ -52,15 +53,30 @@ impl Selector<'_> {
 
     /// Whether its `types` and `addresses` select the resource.
     pub fn covers(self, address: &str) -> bool {
-        let matches = |patterns: &[Pattern], text: Option<&str>| {
-            patterns.is_empty() || text.is_some_and(|text| patterns.iter().any(|one| one.matches(text)))
+        let kind = type_of_address(address);
+        let has_type = |pattern: &Pattern| kind.is_some_and(|kind| pattern.matches(kind));
+        let has_address = |pattern: &Pattern| {
+            matches_address(pattern, address) || (self.includes_children && is_parent(pattern, address))
         };
-        let is_child_of =
-            |parent: &Pattern| address.strip_prefix(parent.as_str()).is_some_and(|rest| rest.starts_with(['.', '[']));
-        matches(self.types, type_of_address(address))
-            && (matches(self.addresses, Some(address))
-                || self.includes_children && self.addresses.iter().any(is_child_of))
+        (self.types.is_empty() || self.types.iter().any(has_type))
+            && (self.addresses.is_empty() || self.addresses.iter().any(has_address))
     }
+}
+
+/// Whether the pattern is the address of a module around the resource.
+fn is_parent(pattern: &Pattern, address: &str) -> bool {
+    if address.strip_prefix(pattern.as_str()).is_some_and(|rest| rest.starts_with(['.', '['])) {
+        return true;
+    }
+    if pattern.as_str().contains('*') || !address.contains('[') {
+        return false;
+    }
+
+    let mut start = String::new();
+    steps_of_address(address).into_iter().any(|(name, key)| {
+        start.extend([if start.is_empty() { "" } else { "." }, name, key]);
+        matches_address(pattern, &start)
+    })
 }
 
 /// Whether a text can be the id of a custom rule, or the name of an entry.

@@ -2,6 +2,7 @@
 
 use plangate_base::pattern::{Pattern, PatternError};
 use plangate_base::types::RedactionRule;
+use plangate_plan::restrictions::matches_path;
 
 /// Settings that redact more than the engine's marks, or fewer copies. None of them reveals a marked place.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -51,5 +52,5 @@ impl RedactionPolicy {
 
 /// Whether one of the patterns withholds `path`. A whole resource is never withheld.
 pub fn is_withheld(patterns: &[&Pattern], path: &str) -> bool {
-    !path.is_empty() && patterns.iter().any(|pattern| pattern.matches(path))
+    !path.is_empty() && patterns.iter().any(|pattern| matches_path(pattern, path))
 }
