@@ -217,7 +217,7 @@ fn summarize<'a>(judge: &Judge, plan: &'a JudgedPlan, view: &'a RedactedPlanView
 fn why_incomplete(plan: &JudgedPlan, summary: &PlanSummary<'_>) -> Option<String> {
     if summary.all_findings().any(|finding| finding.is_over_budget) {
         return Some(
-            "the plan's access policies and network rules are too large to compare, so severities may be too low; split the change"
+            "the plan's access policies and network rules are too large to compare, so findings may be missing and severities too low; split the change"
                 .to_owned(),
         );
     }

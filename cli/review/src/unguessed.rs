@@ -39,8 +39,11 @@ impl UnguessedResult {
         let is_safe = |detail: &str| is_name(detail) || detail == Detail::UnknownName.to_path();
         let path = |path: &Option<String>| filter_path(path.as_deref(), is_safe);
 
-        // A finding about the whole plan depends on no value, and a key in another address may be what the guess redacts.
+        // Any other finding about the whole plan depends on no value, and a key in another address may be what the guess redacts.
         let placed = |record: &FindingRecord| {
+            if record.detail() == Some(Detail::OverBudget) {
+                return Some(record.clone());
+            }
             let own = record.address.as_deref().filter(|own| addresses.contains_key(own) || !own.contains('['))?;
             Some(FindingRecord { reason: record.reason.clone(), address: Some(address(own)), path: path(&record.path) })
         };

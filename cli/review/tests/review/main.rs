@@ -3,6 +3,7 @@
 #![allow(clippy::unwrap_used, clippy::indexing_slicing, reason = "test helpers")]
 
 mod acceptance;
+mod address_patterns;
 mod breakage;
 mod catalog;
 mod completion;
@@ -17,6 +18,7 @@ mod frozen_values;
 mod harmless_forms;
 mod hidden_values;
 mod inputs;
+mod large_plans;
 mod markdown_layouts;
 mod messages;
 mod predicted_secrets;

@@ -80,6 +80,8 @@ details! {
     UnknownStateOrigin = "no full run has been applied to this state yet" for StateWrittenOutside,
     /// The provider's `exec` block has the same text as in the last applied run.
     UnchangedExec = "exec, as in the last apply" for ProgramExecution,
+    /// The comparisons of policies and rules have run out of steps.
+    OverBudget = "too large to compare" for GuardrailError,
     /// There is no price file.
     NoPrices = "no price file" for CostUnknown,
     ---

@@ -56,6 +56,9 @@ fn from_detail(finding: &Finding, general: Headline) -> Option<Headline> {
             Headline { cause: Some(inert(why)), ..general.saying("A custom rule cannot check this plan") }
         }
         (_, Detail::CostIncrease(amounts)) => general.saying(format!("The monthly cost changes by {}", inert(amounts))),
+        (_, Detail::OverBudget) => general
+            .saying("The policies and rules are too large to compare, so findings may be missing")
+            .with_remedy("Split the change, or read all of it"),
         (_, Detail::NoPrices) => general
             .saying("The policy limits the cost, but there is no price file")
             .with_remedy("For `plangate review`, pass `--prices`. In an installation, run `plangate-install` again"),

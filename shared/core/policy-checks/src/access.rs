@@ -48,13 +48,14 @@ use crate::sentence::say;
 use crate::sides::Change;
 
 pub use iam::{ALL_RESOURCES, sort_actions};
-pub(super) use iam::{AllowedActions, Caller, IamPolicy, Request, Ruling};
+pub(super) use iam::{AllowedActions, Caller, IamPolicy, ParsedPolicies, Request, Ruling};
 pub(super) use network::{AddressRange, Peer, Protocol, Rule};
 pub(super) use origins::{Origins, PLACEMENT};
 pub(super) use redacted_policies::describe_visible_part;
 pub(super) use sentences::describe;
 pub(super) use severity::with_context;
 pub(super) use step_budget::StepBudget;
+pub use step_budget::{Budgeted, over_budget};
 
 /// Whether the value at `path` of a resource of this type is a policy, a network rule, or otherwise grants or limits access.
 pub fn is_about_access(kind: &str, path: &str) -> bool {
@@ -92,10 +93,11 @@ pub(super) fn check<'d>(
     policies: &ResolvedPolicies<'_, 'd>,
     policy: &Policy,
     context: &GuardContext,
+    budget: &StepBudget,
     findings: &mut Vec<Finding>,
 ) {
     let is_denied = policy.access_widening == AccessWidening::Deny;
-    let budget = StepBudget::new();
+    let budget = budget.another();
     let unset = Unset::of(document, context.is_run);
     let plan_roles = PlanRoles::of(document, context.plan_role.as_deref());
     let deciding_tags = LazyCell::new(|| tags::deciding(document));

@@ -27,6 +27,7 @@ use plangate_redacted_plan::{Excerpts, RedactedPlan};
 use plangate_secrets::RedactionPolicy;
 
 use self::workspace::Workspace;
+use crate::access::StepBudget;
 
 pub(crate) use sentences::describe;
 
@@ -36,14 +37,15 @@ pub(crate) fn check<'d>(
     excerpts: &Excerpts<'_, 'd>,
     redactions: &RedactionPolicy,
     policy: &Policy,
+    budget: &StepBudget,
     findings: &mut Vec<Finding>,
 ) {
     let workspace = Workspace::new(document, projection, excerpts, redactions);
-    let mut found = constraints::check(&workspace);
+    let mut found = constraints::check(&workspace, budget);
     found.extend(inline_rules::check(&workspace));
     // What a partial plan leaves out may meet any need.
     if policy.deny_harm && !document.is_partial() && !document.leaves_out_resources() {
-        found.extend(needs::check(&workspace));
+        found.extend(needs::check(&workspace, budget));
     }
 
     findings.extend(found.into_iter().filter(|finding| match finding.reason {

@@ -38,6 +38,16 @@ pub fn describe<'f>(
     index: Option<&WorkspaceIndex<'_, '_>>,
     account: Option<&str>,
 ) -> Vec<Described<'f>> {
+    // Each result says whether the steps have lasted until it.
+    StepBudget::run(|budget| describe_within(findings, index, account, budget)).found
+}
+
+fn describe_within<'f>(
+    findings: &'f [FindingRecord],
+    index: Option<&WorkspaceIndex<'_, '_>>,
+    account: Option<&str>,
+    budget: &StepBudget,
+) -> Vec<Described<'f>> {
     let resource_of = |finding: &'f FindingRecord| {
         let subject = finding.object()?;
         let mut at_address = index?.at_address(subject.0);
@@ -50,10 +60,10 @@ pub fn describe<'f>(
     let has_cluster =
         index.is_some_and(|index| index.plan.resources.iter().any(|one| one.kind.starts_with("aws_eks_")));
     // Better words must not use up the steps on which grades depend.
-    let (budget, budget_for_words) = (StepBudget::new(), StepBudget::new());
-    let origins = index.map(|index| Origins::of(index, account, &budget));
+    let budget_for_words = budget.another();
+    let origins = index.map(|index| Origins::of(index, account, budget));
     let objects = index.map(Sentences::of);
-    let losses = LazyCell::new(|| index.map(Losses::from_index).unwrap_or_default());
+    let losses = LazyCell::new(|| index.map(|index| Losses::from_index(index, budget)).unwrap_or_default());
     let mut tables = harm::Tables::default();
     let mut last = None;
     let mut description = |finding: &'f FindingRecord| {
@@ -105,7 +115,7 @@ pub fn describe<'f>(
         last.take_if(|(known, _)| *known != subject);
         let (_, [before, after]) = &*last.get_or_insert_with(|| (subject, origins.sides(resource)));
         let change = sides::Change { kind: &resource.kind, actions: &resource.actions, before, after };
-        let of_harm = harm::describe(change, tables.of(&resource.kind), reason, path, &budget);
+        let of_harm = harm::describe(change, tables.of(&resource.kind), reason, path, budget);
         if reason == FindingCode::AccessLost {
             let lost = Description::joined(
                 of_harm.into_iter().chain(losses.describe(subject.0, path).filter(|_| is_in_use)).collect(),
@@ -131,10 +141,10 @@ pub fn describe<'f>(
                 return None;
             }
             let of_unknown = origins.describe(resource, change, path);
-            of_unknown.or_else(|| access::describe_visible_part(resource, path?, account, &budget))
+            of_unknown.or_else(|| access::describe_visible_part(resource, path?, account, budget))
         };
         let found =
-            of_harm.or_else(of_partial_values).unwrap_or_else(|| access::describe(change, path, account, &budget));
+            of_harm.or_else(of_partial_values).unwrap_or_else(|| access::describe(change, path, account, budget));
         if reason.is_harm() {
             return Some(found);
         }
@@ -160,7 +170,7 @@ pub fn describe<'f>(
         let name = if is_about_itself { ObjectName::from_resource } else { ObjectName::from_target };
         let object = resource.filter(|_| description.is_some()).map(name);
         let description = description.map(|description| object.iter().fold(description, Description::name_object));
-        Described { finding, description, object, is_over_budget: budget.is_spent() }
+        Described { finding, description, object, is_over_budget: budget.has_given_up() }
     };
     findings.iter().map(described).collect()
 }

@@ -60,7 +60,9 @@ pub fn recorded_matches(policy: &Policy, findings: &[FindingRecord]) -> Vec<Forb
 
 fn certainty(selector: Selector<'_>, found: &Found<'_>, policy: &Policy) -> Option<Certainty> {
     if !selector.is_about_reasons() {
-        let has_failed = found.reason == FindingCode::GuardrailError && found.may_match(selector, policy);
+        let has_failed = found.reason == FindingCode::GuardrailError
+            && !found.is_about_budget()
+            && found.may_match(selector, policy);
         return has_failed.then_some(Certainty::RuleFailed);
     }
     if !found.may_match(selector, policy) {

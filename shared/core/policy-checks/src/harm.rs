@@ -43,12 +43,13 @@ pub(super) fn check<'m, 'd>(
     document: &'m PlanDocument<'d>,
     policies: &ResolvedPolicies<'_, 'd>,
     policy: &Policy,
+    budget: &StepBudget,
     findings: &mut Vec<Finding>,
 ) -> BTreeSet<SubjectKey<'m>> {
     let is_denied = |reason: FindingCode| {
         if reason.is_harm() { policy.deny_harm } else { policy.access_widening == AccessWidening::Deny }
     };
-    let (redactions, budget) = (policy.withhold().unwrap_or_default(), StepBudget::new());
+    let (redactions, budget) = (policy.withhold().unwrap_or_default(), budget.another());
     let (mut tables, mut disabled) = (Tables::default(), BTreeSet::new());
     let new_objects = LazyCell::new(|| new_objects(document));
     for row in document.planned().rows.iter().filter(|row| row.actions.counted().is_some() || row.actions.replaces()) {
@@ -81,6 +82,11 @@ pub(super) fn check<'m, 'd>(
         }));
     }
     disabled
+}
+
+/// Returns the objects that a plan disables. No budget decides that, and the evaluation reports one that is spent.
+pub(super) fn disabled_objects<'m>(document: &'m PlanDocument<'_>, policy: &Policy) -> BTreeSet<SubjectKey<'m>> {
+    StepBudget::run(|budget| check(document, &ResolvedPolicies::default(), policy, budget, &mut Vec::new())).found
 }
 
 /// The identities of the resources that the plan creates.

@@ -19,6 +19,8 @@ pub struct HiddenValues {
     guessed_credentials: BTreeSet<FindingRecord>,
     /// By displayed addresses.
     drift: BTreeMap<String, Severity>,
+    /// Whether the drift is too large to compare, so that its severities can be too low.
+    pub is_over_budget: bool,
 }
 
 impl HiddenValues {
@@ -48,7 +50,9 @@ impl HiddenValues {
         }
         if has(FindingCode::DriftPresent) {
             let excerpts = Excerpts::new(plan, policy, projection.secrets());
-            for (address, severity) in harmful_drift(plan, &excerpts, account) {
+            let drift = StepBudget::run(|budget| harmful_drift(plan, &excerpts, account, budget));
+            values.is_over_budget = drift.is_over_budget;
+            for (address, severity) in drift.found {
                 let known = values.drift.entry(displayed(address)).or_insert(severity);
                 *known = severity.at_least(*known);
             }
@@ -80,10 +84,10 @@ fn harmful_drift<'p, 'd>(
     plan: &'p PlanDocument<'d>,
     excerpts: &Excerpts<'_, 'd>,
     account: Option<&str>,
+    budget: &StepBudget,
 ) -> Vec<(&'p str, Severity)> {
     let changed = plan.planned().rows.iter().filter(|row| !row.actions.is_no_op());
     let changed = BTreeMap::from_iter(changed.map(|row| (row.object(), row)));
-    let budget = StepBudget::new();
     let mut tables = harm::Tables::default();
 
     let updated = drift::of(plan).into_iter().filter(|one| one.row.actions == Actions::Update);
@@ -91,8 +95,7 @@ fn harmful_drift<'p, 'd>(
         let mut drift = excerpts.row(row, |name| !explained.contains(name));
         drift.attributes.retain(|one| !one.stays());
         let planned = changed.get(&row.object()).map(|row| excerpts.row(row, |_| true));
-        let description =
-            staying_drift::describe_one(&drift, planned.as_ref(), account, &budget, tables.of(&row.kind))?;
+        let description = staying_drift::describe_one(&drift, planned.as_ref(), account, budget, tables.of(&row.kind))?;
         Some((row.address.as_ref(), description.severity()?))
     });
     harmful.collect()

@@ -62,12 +62,13 @@ use plangate_policy::{Policy, useless_patterns};
 use plangate_redacted_plan::{Excerpts, RedactedPlan};
 use plangate_secrets::plain_credentials;
 
+use crate::access::StepBudget;
 use crate::index::WorkspaceIndex;
 use crate::resolved_policies::ResolvedPolicies;
 use crate::selection::Found;
 
 pub use access::tags::DESCRIBING_TAGS;
-pub use access::{ALL_RESOURCES, is_about_access, sort_actions};
+pub use access::{ALL_RESOURCES, Budgeted, is_about_access, over_budget, sort_actions};
 pub use approvals::{add_required_approvals, are_recorded};
 pub use change_limits::{ExceededLimit, kept_replacements};
 pub use custom_rules::{Denial, NoRuleEngine, RuleEngine, RuleResult};
@@ -222,45 +223,10 @@ impl PolicyChecks {
         }
         match document {
             Ok(document) => {
-                plan_rules::check(document, policy, context.applied_exec_blocks, &mut findings);
-                plangate_resources::check(document, policy, context, &mut findings);
-                let mut policies = ResolvedPolicies::of(document, projection);
-                if policy.allow_release_replacements {
-                    policies.follow_next_versions(document);
-                }
-                access::check(document, &policies, policy, context, &mut findings);
-                access::contents::check(document, policy, context.account.as_deref(), &mut findings);
-                let disabled = harm::check(document, &policies, policy, &mut findings);
-                default_region::check(document, &mut findings);
-                terragrunt_role::check(document, context.workspace_account.as_deref(), &mut findings);
-                permissions::check(document, &mut findings);
-                frozen_values::check(document, &mut findings);
-                let redactions = policy.withhold().unwrap_or_default();
-                if let Some(projection) = projection {
-                    objects::check(
-                        document,
-                        projection,
-                        &redactions,
-                        context.workspace_account.as_deref(),
-                        &mut findings,
-                    );
-                }
-                if let Some(projection) = projection {
-                    let excerpts = Excerpts::new(document, &redactions, projection.secrets());
-                    if policy.deny_harm {
-                        access::losses::check(document, projection, &excerpts, &mut findings);
-                        metric_writers::check(document, projection, &excerpts, &mut findings);
-                        users::check(document, projection, &excerpts, &disabled, &mut findings);
-                    }
-                    if let Checks::All(_) = checks {
-                        breakage::check(document, projection, &excerpts, &redactions, policy, &mut findings);
-                        if let Some(limit) = policy.max_monthly_increase {
-                            let prices = context.prices.as_deref();
-                            cost::check(document, projection, &redactions, prices, limit, &mut findings);
-                        }
-                    }
-                }
-                findings.extend(plain_credentials(document, &redactions).into_iter().map(hidden_values::to_finding));
+                let checked = StepBudget::run(|budget| {
+                    check_document(checks, document, projection, policy, context, budget, &mut findings);
+                });
+                findings.extend(checked.is_over_budget.then(over_budget));
             }
             Err(error) => findings.push(Finding::plan(match error {
                 DocumentError::Unparseable { .. } => FindingCode::PlanUnparseable,
@@ -291,8 +257,51 @@ impl PolicyChecks {
             let warnings = forbid::matches(policy, rows(document.ok()), &[], projection);
             return Outcome::Eligible(Eligible { policy: policy.digest(), warnings, rule_warnings });
         }
-        ineligible(&findings, rule_warnings, document.ok(), projection, policy, context)
+        ineligible(checks, &findings, rule_warnings, document.ok(), projection, policy, context)
     }
+}
+
+/// Adds the findings of the built-in checks that read the plan.
+fn check_document(
+    checks: Checks<'_>,
+    document: &PlanDocument<'_>,
+    projection: Option<&RedactedPlan>,
+    policy: &Policy,
+    context: &GuardContext,
+    budget: &StepBudget,
+    findings: &mut Vec<Finding>,
+) {
+    plan_rules::check(document, policy, context.applied_exec_blocks, findings);
+    plangate_resources::check(document, policy, context, findings);
+    let mut policies = ResolvedPolicies::of(document, projection);
+    if policy.allow_release_replacements {
+        policies.follow_next_versions(document);
+    }
+    access::check(document, &policies, policy, context, budget, findings);
+    access::contents::check(document, policy, context.account.as_deref(), findings);
+    let disabled = harm::check(document, &policies, policy, budget, findings);
+    default_region::check(document, findings);
+    terragrunt_role::check(document, context.workspace_account.as_deref(), findings);
+    permissions::check(document, budget, findings);
+    frozen_values::check(document, findings);
+
+    let redactions = policy.withhold().unwrap_or_default();
+    if let Some(projection) = projection {
+        objects::check(document, projection, &redactions, context.workspace_account.as_deref(), findings);
+        let excerpts = Excerpts::new(document, &redactions, projection.secrets());
+        if policy.deny_harm {
+            access::losses::check(document, projection, &excerpts, budget, findings);
+            metric_writers::check(document, projection, &excerpts, findings);
+            users::check(document, projection, &excerpts, &disabled, findings);
+        }
+        if let Checks::All(_) = checks {
+            breakage::check(document, projection, &excerpts, &redactions, policy, budget, findings);
+            if let Some(limit) = policy.max_monthly_increase {
+                cost::check(document, projection, &redactions, context.prices.as_deref(), limit, findings);
+            }
+        }
+    }
+    findings.extend(plain_credentials(document, &redactions).into_iter().map(hidden_values::to_finding));
 }
 
 /// Whether a finding makes no sense without an installation.
@@ -314,6 +323,7 @@ fn rows<'d, 'a>(document: Option<&'d PlanDocument<'a>>) -> &'d [Row<'a>] {
 
 /// The outcome with these findings, which have the addresses of `document`.
 fn ineligible(
+    checks: Checks<'_>,
     findings: &[Finding],
     rule_warnings: RuleWarnings,
     document: Option<&PlanDocument<'_>>,
@@ -330,21 +340,34 @@ fn ineligible(
     let is_graded = !policy.forbid.is_empty() || policy.approvals.iter().any(|rule| !rule.grades.is_empty());
     // Ranking describes every finding, and only serves a record that must drop some.
     let is_ranked = !context.is_standalone && PolicyChecksRecord::may_cut(&shown);
-    let needs_view = is_ranked || is_graded && shown.iter().any(|one| one.reason.is_described());
+    // A run's record must say if the severities that people will see can be too low.
+    let is_recorded = !context.is_standalone && matches!(checks, Checks::All(_));
+    let needs_consequences =
+        is_ranked || (is_recorded && shown.iter().any(|one| one.reason == FindingCode::DriftPresent));
+    let needs_view =
+        needs_consequences || ((is_graded || is_recorded) && shown.iter().any(|one| one.reason.is_described()));
     let view = projection.filter(|_| needs_view).and_then(|made| made.view().ok());
     let records: Vec<FindingRecord> = shown.iter().map(FindingRecord::with_whole_address).collect();
     let index = view.as_ref().map(WorkspaceIndex::new);
     let described = describe(&records, index.as_ref(), context.account.as_deref());
     let consequences = index
         .as_ref()
-        .filter(|_| is_ranked)
-        .map(|index| consequences::consequences(index, context.account.as_deref()))
-        .unwrap_or_default();
-    let hidden = document.zip(projection).filter(|_| is_ranked).map(|(document, projection)| {
+        .filter(|_| needs_consequences)
+        .map(|index| consequences::consequences(index, context.account.as_deref()));
+    let hidden = document.zip(projection).filter(|_| needs_consequences).map(|(document, projection)| {
         let redactions = policy.withhold().unwrap_or_default();
         HiddenValues::new(document, projection, &redactions, findings, context.account.as_deref())
     });
-    let ranks = ranking::ranks(&described, &consequences, &hidden.unwrap_or_default());
+    let hidden = hidden.unwrap_or_default();
+    let is_over_budget = described.iter().any(|one| one.is_over_budget)
+        || consequences.as_ref().is_some_and(|all| all.is_over_budget)
+        || hidden.is_over_budget;
+    if is_over_budget && !findings.contains(&over_budget()) {
+        let findings = [findings, &[over_budget()]].concat();
+        return ineligible(checks, &findings, rule_warnings, document, projection, policy, context);
+    }
+
+    let ranks = ranking::ranks(&described, &consequences.map(|all| all.found).unwrap_or_default(), &hidden);
     let has_entries = !(policy.approvals.is_empty() && policy.forbid.is_empty());
     let found = if has_entries { Found::all(document, findings, &described) } else { Vec::new() };
     let approvals = approvals::required(policy, &found);

@@ -14,6 +14,7 @@ use plangate_findings::{Detail, Finding, FindingCode, FindingRecord, MissingPerm
 use plangate_plan::document::PlanDocument;
 
 use self::roles::{readable_roles, role_of};
+use crate::access::StepBudget;
 use crate::description::Description;
 use crate::sentence::{Sentence, say};
 
@@ -33,12 +34,12 @@ pub fn has_unchecked_role(document: &PlanDocument<'_>) -> bool {
 }
 
 /// Adds `apply-may-fail` for each action that a change needs and its role lacks.
-pub(crate) fn check(document: &PlanDocument<'_>, findings: &mut Vec<Finding>) {
+pub(crate) fn check(document: &PlanDocument<'_>, budget: &StepBudget, findings: &mut Vec<Finding>) {
     let roles = readable_roles(document);
     if roles.is_empty() {
         return;
     }
-    later_plans::check(document, findings);
+    later_plans::check(document, budget, findings);
 
     let mut obstacles = BTreeMap::new();
     for row in &document.planned().rows {
@@ -46,7 +47,9 @@ pub(crate) fn check(document: &PlanDocument<'_>, findings: &mut Vec<Finding>) {
             let Some((name, role)) = role_of(document, row).and_then(|name| roles.get_key_value(name)) else {
                 continue;
             };
-            if let Some(obstacle) = obstacles.entry((name, need.clone())).or_insert_with(|| role.obstacle(&need)) {
+            if let Some(obstacle) =
+                obstacles.entry((name, need.clone())).or_insert_with(|| role.obstacle(&need, budget))
+            {
                 let actions = need.split('|').map(str::to_owned).collect();
                 let missing = Detail::MissingPermission(MissingPermission { actions, obstacle: *obstacle });
                 findings.push(Finding::about(FindingCode::ApplyMayFail, row.object()).with(missing));

@@ -31,7 +31,7 @@ use crate::subject::Resource;
 use crate::unknown_values::UnknownValues;
 use crate::unset_values::{ConfigurationGaps, has_unreviewable_part};
 use crate::withheld::{has_unknown_withheld, reads_withheld};
-use crate::{Checks, GuardContext, PolicyChecks, describe, hidden_values, is_about_access};
+use crate::{Checks, GuardContext, PolicyChecks, describe, hidden_values, is_about_access, over_budget};
 
 pub use listed_fields::ListedTexts;
 pub use selection::is_judged;
@@ -243,6 +243,7 @@ impl PredictedPlan {
 
         self.expected = listed.expected;
         let findings = evaluate(plan, &document, &projection, plan.policy.clone());
+        self.note_budget(findings.contains(&over_budget()));
         self.compare(records, &BTreeSet::from_iter(findings.iter().map(FindingRecord::with_whole_address)), &public);
         (secret, listed.omitted.into_keys().collect())
     }
@@ -283,6 +284,7 @@ impl PredictedPlan {
         let displayed = |address: &str| plan.projection.addresses().displayed(address).to_owned();
         let addresses = BTreeSet::from_iter(places.iter().map(|(address, _)| address));
         let findings = evaluate(plan, &document, &unredacted, Policy { withhold: Vec::new(), ..plan.policy.clone() });
+        self.note_budget(findings.contains(&over_budget()));
         let real = findings.iter().map(FindingRecord::with_whole_address).filter(is_about_values);
         let real = Vec::from_iter(
             real.filter(|one| one.address.as_deref().is_some_and(|own| addresses.contains(&displayed(own)))),
@@ -292,6 +294,7 @@ impl PredictedPlan {
 
         let mut grades = BTreeMap::new();
         for one in describe(&real, Some(&resources), plan.context.account.as_deref()) {
+            self.note_budget(one.is_over_budget);
             let (record, attribute) = (one.finding, one.finding.attribute());
             let address = record.address.as_deref()?;
             let is_unknown = resources.in_use(address).is_some_and(|resource| {
@@ -338,6 +341,11 @@ impl PredictedPlan {
         self.compare(records, &grades.keys().cloned().collect(), places);
         self.reassessed.extend(grades);
         Some(())
+    }
+
+    /// The predicted and the hidden values can be too large to compare, although the rest of the plan is not.
+    fn note_budget(&mut self, is_over_budget: bool) {
+        self.added.extend(is_over_budget.then(|| FindingRecord::with_whole_address(&over_budget())));
     }
 
     /// Notes how the records at `places` differ once the checks have more values.

@@ -89,8 +89,10 @@ impl Found<'_> {
             return false;
         }
 
-        let hides_another =
-            || selector.selected_reasons().any(|reason| reason != self.reason && may_hide(self.reason, reason, policy));
+        let hides = |reason: FindingCode| {
+            if self.is_about_budget() { needs_steps(reason) } else { may_hide(self.reason, reason, policy) }
+        };
+        let hides_another = || selector.selected_reasons().any(|reason| reason != self.reason && hides(reason));
         if selector.is_about_resources() {
             if self.address.and_then(type_of_address).is_none() {
                 return hides_another();
@@ -117,6 +119,11 @@ impl Found<'_> {
         selector.has_reason(self.reason) && (!self.reason.is_harm() || certain.is_some() || self.has_users())
     }
 
+    /// Whether the finding says that comparisons have run out of steps. All other checks have their results.
+    pub(super) fn is_about_budget(&self) -> bool {
+        self.detail == Some(Detail::OverBudget)
+    }
+
     /// Whether the finding names the users of an object, and so needs no description.
     pub(super) fn has_users(&self) -> bool {
         self.detail.as_ref().is_some_and(|detail| detail.is_about_users())
@@ -126,6 +133,11 @@ impl Found<'_> {
         self.reason == FindingCode::AccessWidened
             || self.reason == FindingCode::AccessNotUnderstood && !selector.has_reason(self.reason)
     }
+}
+
+/// Whether a finding with this reason can come from a comparison that has a budget.
+const fn needs_steps(reason: FindingCode) -> bool {
+    reason.is_described() || matches!(reason, FindingCode::NextPlanFails)
 }
 
 /// Whether the guardrails may have missed a finding with the reason `missed`, because there is one with the reason `found` (`R32`).

@@ -14,7 +14,6 @@ use plangate_secrets::{RedactionPolicy, SecretSearch};
 use crate::harm;
 use crate::objects::Claim;
 use crate::providers::targets_without;
-use crate::resolved_policies::ResolvedPolicies;
 use crate::revisions::{is_planned_release_replacement, is_planned_revision};
 use crate::subject::SubjectKey;
 
@@ -30,7 +29,7 @@ pub fn taken_away(
     if !policy.deny_harm {
         return Vec::new();
     }
-    let disabled = harm::check(document, &ResolvedPolicies::default(), policy, &mut Vec::new());
+    let disabled = harm::disabled_objects(document, policy);
     let is_routine = |row: &Row<'_>| {
         row.actions.replaces() && plangate_catalog::is_disposable(&row.kind)
             || is_planned_revision(row)

@@ -11,7 +11,6 @@ use plangate_policy::Policy;
 use plangate_redacted_plan::{Excerpt, Excerpts, Mentions, Names, RedactedPlan, Shown};
 
 use crate::harm;
-use crate::resolved_policies::ResolvedPolicies;
 use crate::subject::SubjectKey;
 
 const MAX_NAMED_USERS: usize = 3;
@@ -69,7 +68,7 @@ impl PlanUsage {
         let mut usage = Self { account: account.map(str::to_owned), ..Self::default() };
         let Some(redactions) = policy.withhold().ok().filter(|_| policy.deny_harm) else { return usage };
         let excerpts = Excerpts::new(document, &redactions, projection.secrets());
-        let disabled = harm::check(document, &ResolvedPolicies::default(), policy, &mut Vec::new());
+        let disabled = harm::disabled_objects(document, policy);
 
         for row in &document.planned().rows {
             let excerpt = excerpts.row(row, |_| true);

@@ -22,6 +22,8 @@ pub(super) const KEY: &str = "(still used by)";
 pub(super) const MAX_NAMED_USERS: usize = 20;
 /// A shorter id is not taken for a generated one.
 const MIN_GENERATED_ID_BYTES: usize = 8;
+/// An automaton takes hundreds of bytes for each byte of a name, so the rest of a longer one is compared at each match.
+const MAX_INDEXED_BYTES: usize = 256;
 /// Attributes that mention an object without using it.
 const DESCRIPTIVE_ATTRIBUTES: [&str; 6] = ["annotations", "comment", "description", "labels", "tags", "tags_all"];
 
@@ -148,15 +150,16 @@ impl Names {
         if self.0.is_empty() {
             return None;
         }
-        Some(NameSearch { automaton: AhoCorasick::new(self.0.keys()).ok()?, names: self.0.into_values().collect() })
+        let starts = self.0.keys().map(|text| text.as_bytes().get(..MAX_INDEXED_BYTES).unwrap_or(text.as_bytes()));
+        Some(NameSearch { automaton: AhoCorasick::new(starts).ok()?, names: self.0.into_iter().collect() })
     }
 }
 
 /// Finds the names of objects in the values of other resources.
 pub struct NameSearch {
     automaton: AhoCorasick,
-    /// The names for each pattern of the automaton.
-    names: Vec<Vec<ObjectName>>,
+    /// The whole text and the names for each pattern of the automaton.
+    names: Vec<(String, Vec<ObjectName>)>,
 }
 
 impl NameSearch {
@@ -182,13 +185,15 @@ impl NameSearch {
 
     fn search(&self, key: &str, text: &str, may_be_meant: &dyn Fn(usize) -> bool, used: &mut BTreeSet<usize>) {
         for found in self.automaton.find_overlapping_iter(text) {
-            for name in self.names.get(found.pattern().as_usize()).into_iter().flatten() {
+            let Some((whole, names)) = self.names.get(found.pattern().as_usize()) else { continue };
+            let (start, end) = (found.start(), found.start() + whole.len());
+            for name in names {
                 let is_use = match &name.chosen_for {
                     // `role = "app"` uses the role `app`, and `bucket = "app"` does not.
-                    Some(kind) => found.len() == text.len() && is_about(key, kind) && may_be_meant(name.object),
-                    None => is_whole_name(text, found.start(), found.end()),
+                    Some(kind) => whole.len() == text.len() && is_about(key, kind) && may_be_meant(name.object),
+                    None => is_whole_name(text, start, end),
                 };
-                if is_use {
+                if is_use && text.get(start..end) == Some(whole) {
                     used.insert(name.object);
                 }
             }
@@ -257,18 +262,20 @@ pub(super) fn is_about(key: &str, kind: &str) -> bool {
 /// Whether the part of `text` is no part of a longer name, as the ARN of the queue `jobs` is in that of `jobs-failed`.
 fn is_whole_name(text: &str, start: usize, end: usize) -> bool {
     let continues = |byte: &u8| byte.is_ascii_alphanumeric() || b"-_".contains(byte);
+    if start.checked_sub(1).and_then(|before| text.as_bytes().get(before)).is_some_and(continues) {
+        return false;
+    }
     let name = text.get(start..end).unwrap_or_default();
     let rest = text.get(end..).unwrap_or_default().as_bytes();
 
     // After the ARN of a bucket or a table, a slash begins a key or an index. In other ARNs it belongs to the name.
     let has_parts = !name.starts_with("arn:") || name.contains(":s3:::") || name.contains(":table/");
-    let ends = match rest {
+    match rest {
         [b'/', ..] => has_parts,
         [b'.', next, ..] => !(name.starts_with("arn:") && continues(next)),
         [next, ..] => !continues(next),
         [] => true,
-    };
-    ends && !start.checked_sub(1).and_then(|before| text.as_bytes().get(before)).is_some_and(continues)
+    }
 }
 
 /// Converts `users` to the value of the entry [`KEY`].

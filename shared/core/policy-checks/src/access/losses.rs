@@ -49,26 +49,26 @@ pub(crate) struct Losses<'r> {
 }
 
 impl<'r> Losses<'r> {
-    pub(crate) fn from_index(index: &WorkspaceIndex<'r, 'r>) -> Self {
-        Self::new(index, [])
+    pub(crate) fn from_index(index: &WorkspaceIndex<'r, 'r>, budget: &StepBudget) -> Self {
+        Self::new(index, [], budget)
     }
 
-    fn new(index: &WorkspaceIndex<'r, 'r>, unchanged: impl IntoIterator<Item = Row<'r>>) -> Self {
+    fn new(index: &WorkspaceIndex<'r, 'r>, unchanged: impl IntoIterator<Item = Row<'r>>, budget: &StepBudget) -> Self {
         let changed =
             index.plan.resources.iter().filter(|one| one.details.deposed.is_none() && !one.actions.is_no_op());
         let documents = PolicyDocuments::of(index.plan);
         let resources = changed.filter(|one| gives_access(&one.kind) && !one.actions.only_reads());
         let rows = Vec::from_iter(resources.map(|one| Row::new(one, &documents)).chain(unchanged));
-        Self::from_rows(&rows, index.lifetimes())
+        Self::from_rows(&rows, index.lifetimes(), budget)
     }
 
     /// Compares one change without the rest of its plan.
-    pub(crate) fn from_change(address: &'r str, change: Change<'r>) -> Self {
-        Self::from_rows(&[Row::from_change(address, change)], &Lifetimes::default())
+    pub(crate) fn from_change(address: &'r str, change: Change<'r>, budget: &StepBudget) -> Self {
+        Self::from_rows(&[Row::from_change(address, change)], &Lifetimes::default(), budget)
     }
 
-    fn from_rows(rows: &[Row<'r>], objects: &Lifetimes) -> Self {
-        let (mut losses, budget) = (Self::default(), StepBudget::new());
+    fn from_rows(rows: &[Row<'r>], objects: &Lifetimes, budget: &StepBudget) -> Self {
+        let (mut losses, budget) = (Self::default(), budget.another());
         let mut add = |comparison| losses.add(comparison);
         policies::compare(rows, objects, &budget, &mut add);
         traffic::compare(rows, objects, &budget, &mut add);
@@ -189,6 +189,7 @@ pub(crate) fn check<'d>(
     document: &PlanDocument<'d>,
     projection: &RedactedPlan,
     excerpts: &Excerpts<'_, 'd>,
+    budget: &StepBudget,
     findings: &mut Vec<Finding>,
 ) {
     let rows = document.planned().rows.iter().filter(|row| gives_access(&row.kind) && !row.is_deposed());
@@ -197,9 +198,11 @@ pub(crate) fn check<'d>(
         return;
     }
 
-    let Ok(view) = projection.partial_view(essential_part) else { return };
+    let Ok(view) = projection.partial_view(essential_part) else {
+        return findings.push(Finding::plan(FindingCode::GuardrailError));
+    };
     let index = WorkspaceIndex::new(&view);
-    let losses = Losses::new(&index, unchanged.into_iter().map(|row| Row::from_unchanged(row, excerpts)));
+    let losses = Losses::new(&index, unchanged.into_iter().map(|row| Row::from_unchanged(row, excerpts)), budget);
     let displayed = |address| projection.addresses().displayed(address);
 
     findings.retain(|finding| {
@@ -218,7 +221,7 @@ pub(crate) fn check<'d>(
         findings.extend(redacted_losses(row, projection.addresses().displayed(&row.address), &losses, excerpts));
     }
 
-    let visible = LazyCell::new(|| Losses::from_index(&index));
+    let visible = LazyCell::new(|| Losses::from_index(&index, budget));
     let removals = findings
         .iter_mut()
         .filter(|one| matches!(one.reason, FindingCode::ProtectedDeleted | FindingCode::ProtectedReplaced));

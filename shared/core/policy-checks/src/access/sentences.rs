@@ -49,7 +49,7 @@ pub(crate) fn describe(
         return with_outsiders(description, change, path, account)
             .with_severity(weighed.severity().unwrap_or(Severity::Medium));
     }
-    let description = of_grants(change, path)
+    let description = of_grants(change, path, budget)
         .or_else(|| templates::describe(change, path))
         .or_else(|| destinations::describe(change, path?, account))
         .or_else(|| by_rules::describe(change, path, account, budget));
@@ -83,13 +83,13 @@ fn of_containers(change: Change<'_>, path: Option<&str>) -> Option<Description> 
 }
 
 /// What a resource grants after the change, and did not before.
-fn of_grants(change: Change<'_>, path: Option<&str>) -> Option<Description> {
+fn of_grants(change: Change<'_>, path: Option<&str>, budget: &StepBudget) -> Option<Description> {
     let names = attributes(change, path);
     let grants = |resource: &Value<'_>| {
         let mut all = match change.kind.split_once('_') {
-            Some(("azurerm", kind)) => azure::grants(kind, resource),
-            Some(("google", kind)) => google::grants(kind, resource),
-            Some(("kubernetes", kind)) => kubernetes::grants(kind, resource),
+            Some(("azurerm", kind)) => azure::grants(kind, resource, budget),
+            Some(("google", kind)) => google::grants(kind, resource, budget),
+            Some(("kubernetes", kind)) => kubernetes::grants(kind, resource, budget),
             _ => Vec::new(),
         };
         if all.is_empty() {

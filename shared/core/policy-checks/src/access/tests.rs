@@ -11,7 +11,14 @@ fn found(kind: &str, change: &Json) -> Vec<String> {
     let text = json!({"format_version": "1.2", "resource_changes": [row]}).to_string();
     let document = PlanDocument::parse_untrusted(text.as_bytes()).unwrap();
     let mut findings = Vec::new();
-    check(&document, &ResolvedPolicies::default(), &Policy::default(), &GuardContext::default(), &mut findings);
+    check(
+        &document,
+        &ResolvedPolicies::default(),
+        &Policy::default(),
+        &GuardContext::default(),
+        &StepBudget::new(),
+        &mut findings,
+    );
     findings.iter().map(ToString::to_string).collect()
 }
 

@@ -12,11 +12,12 @@ use super::clauses::Scope;
 use super::record;
 use super::values::{blocks_at, key_of};
 use super::workspace::{Object, Side, Workspace};
+use crate::access::StepBudget;
 
-/// More blocks than AWS allows in a firewall. Beyond this, a renamed block is not compared with each new one.
+/// More blocks than AWS allows in a firewall. Each removed block is compared with each new one.
 const MAX_RENAMED: usize = 200;
 
-pub(super) fn check(workspace: &Workspace<'_, '_>) -> Vec<Finding> {
+pub(super) fn check(workspace: &Workspace<'_, '_>, budget: &StepBudget) -> Vec<Finding> {
     let mut findings = Vec::new();
     let changed_kinds = workspace.kinds().filter(|(_, objects)| objects.iter().any(Object::is_changed));
     let changed_kinds = BTreeSet::from_iter(changed_kinds.map(|(kind, _)| kind));
@@ -42,7 +43,7 @@ pub(super) fn check(workspace: &Workspace<'_, '_>) -> Vec<Finding> {
             let sides = workspace.read(object, |name| attributes.contains(name));
             let is_same = matches!(&sides, [before, after] if before == after);
             for constraint in constraints.iter().filter(|one| !is_same || reads_changed(one)) {
-                findings.extend(Case { workspace, object, constraint, sides: &sides }.findings());
+                findings.extend(Case { workspace, object, constraint, sides: &sides }.findings(budget));
             }
         }
     }
@@ -58,7 +59,7 @@ struct Case<'c, 'w, 'm, 'd> {
 }
 
 impl Case<'_, '_, '_, '_> {
-    fn findings(&self) -> Vec<Finding> {
+    fn findings(&self, budget: &StepBudget) -> Vec<Finding> {
         let Self { workspace, object, constraint, sides: [before, after] } = *self;
         let has_former = object.exists(Side::Before);
         if constraint.was.is_some() && !has_former {
@@ -102,9 +103,14 @@ impl Case<'_, '_, '_, '_> {
         // A block that is gone is taken to be renamed if none of the new ones does its job.
         let is_renamed = LazyCell::new(|| {
             let is_weaker = |old: &&Json| pairs.added.iter().all(|new| is_broken(new, Some(old)));
-            constraint.was.is_some()
-                && pairs.added.len() <= MAX_RENAMED
-                && pairs.removed.iter().take(MAX_RENAMED).any(is_weaker)
+            if constraint.was.is_none() {
+                return false;
+            }
+            if pairs.added.len().saturating_mul(pairs.removed.len()) > MAX_RENAMED * MAX_RENAMED {
+                budget.give_up();
+                return false;
+            }
+            pairs.removed.iter().any(is_weaker)
         });
 
         let mut findings = Vec::new();

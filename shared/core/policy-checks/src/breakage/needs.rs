@@ -9,10 +9,10 @@ mod traffic;
 
 use std::cell::{LazyCell, RefCell};
 use std::collections::{BTreeMap, BTreeSet};
+use std::rc::Rc;
 
 use plangate_catalog::need::Need;
 use plangate_findings::{Finding, FindingCode, Parties};
-use plangate_plan::actions::Actions;
 
 use self::policies::Policies;
 use self::traffic::Traffic;
@@ -21,7 +21,7 @@ use super::record;
 use super::values::{entered, is_unseen};
 use super::workspace::{Kept, Object, Side, Workspace};
 use crate::access::losses::gives_access;
-use crate::sides;
+use crate::access::{ParsedPolicies, StepBudget};
 
 pub(super) const ROLE: &str = "aws_iam_role";
 
@@ -36,6 +36,14 @@ struct Demand<'w, 'm, 'd> {
     parties: Parties,
     /// The resources that meet it, and after them the others that decide it.
     involved: Vec<&'w Object<'m, 'd>>,
+}
+
+/// The requests on which policies are asked. The others can have no finding, and would use up the steps in a large workspace.
+#[derive(Clone, Copy)]
+enum Focus<'f, 'w, 'm, 'd> {
+    /// Those that a change can reach, also through a policy before the apply.
+    Changes(&'f Policies<'w, 'm, 'd>),
+    Keys(&'f BTreeSet<Key>),
 }
 
 /// A resource with needs.
@@ -54,7 +62,7 @@ struct Judge<'w, 'm, 'd> {
     traffic: Traffic<'w, 'm, 'd>,
 }
 
-pub(super) fn check(workspace: &Workspace<'_, '_>) -> Vec<Finding> {
+pub(super) fn check(workspace: &Workspace<'_, '_>, budget: &StepBudget) -> Vec<Finding> {
     let needs_of = |kind| plangate_catalog::find(kind).map_or(&[][..], |entry| &entry.needs);
     let objects = workspace.kinds().filter(|(kind, _)| !needs_of(kind).is_empty()).flat_map(|(_, objects)| objects);
     let holders: Vec<_> =
@@ -62,25 +70,38 @@ pub(super) fn check(workspace: &Workspace<'_, '_>) -> Vec<Finding> {
     let hops = workspace.kinds().flat_map(|(kind, _)| needs_of(kind)).flat_map(Need::paths).flat_map(|path| &path.hops);
     let passed = BTreeSet::from_iter(hops.map(|(kind, _)| kind.as_str()));
     let mut deciding = workspace.kinds().filter(|(kind, _)| matters(kind) || passed.contains(kind));
-    if holders.is_empty() || !deciding.any(|(_, objects)| objects.iter().any(may_break)) {
+    if holders.is_empty() || !deciding.any(|(_, objects)| objects.iter().any(Object::may_break)) {
         return Vec::new();
     }
 
-    let [before, after] = [Side::Before, Side::After].map(|side| Judge::new(workspace, side));
+    let parsed = Rc::default();
+    let [before, after] = [Side::Before, Side::After].map(|side| Judge::new(workspace, side, &parsed, budget));
     let each = || holders.iter().flat_map(|holder| holder.needs.iter().map(move |need| (holder, need)));
-    let old = LazyCell::new(|| {
-        let demands = each().flat_map(|(holder, need)| before.demands(holder, need).unwrap_or_default());
-        BTreeMap::from_iter(demands.map(|demand| (demand.key.clone(), demand)))
-    });
 
-    let (mut findings, mut named) = (Vec::new(), BTreeSet::new());
+    let mut unmet = Vec::new();
     // The guesses come last, because they only add what is not yet named.
     for (holder, need) in each().filter(|(_, need)| !need.is_guess).chain(each().filter(|(_, need)| need.is_guess)) {
-        let unmet = after.demands(holder, need).into_iter().flatten().filter(|demand| demand.is_met == Some(false));
+        let mut demands = after.demands(holder, need, Focus::Changes(&before.policies)).unwrap_or_default();
+        demands.retain(|demand| demand.is_met == Some(false));
+        if !demands.is_empty() {
+            unmet.push((holder, need, demands));
+        }
+    }
+    if unmet.is_empty() {
+        return Vec::new();
+    }
+
+    let keys: BTreeSet<_> = unmet.iter().flat_map(|(_, _, demands)| demands).map(|one| one.key.clone()).collect();
+    let old = each().flat_map(|(holder, need)| before.demands(holder, need, Focus::Keys(&keys)).unwrap_or_default());
+    let old: BTreeMap<_, _> = old.map(|demand| (demand.key.clone(), demand)).collect();
+
+    let (mut findings, mut named) = (Vec::new(), BTreeSet::new());
+    for (holder, need, demands) in unmet {
+        let was_readable = LazyCell::new(|| before.demands(holder, need, Focus::Keys(&BTreeSet::new())).is_some());
         let mut reported = BTreeSet::new();
-        for demand in unmet {
+        for demand in demands {
             let former = old.get(&demand.key);
-            let is_news = former.map_or_else(|| before.demands(holder, need).is_some(), |old| old.is_met == Some(true));
+            let is_news = former.map_or_else(|| *was_readable, |old| old.is_met == Some(true));
             let is_repeated = is_news && !named.insert(demand.key.clone()) && need.is_guess;
             // One missing action is enough to name.
             if is_news && !is_repeated && reported.insert((demand.parties.what.clone(), demand.parties.at)) {
@@ -100,7 +121,7 @@ fn finding<'w, 'm, 'd>(
     former: Option<&Demand<'w, 'm, 'd>>,
 ) -> Option<Finding> {
     let granted = former.iter().flat_map(|old| old.involved.iter().copied());
-    let place = granted.chain([holder]).chain(demand.involved).find(|object| may_break(object))?;
+    let place = granted.chain([holder]).chain(demand.involved).find(|object| object.may_break())?;
     let is_own = place.address() == holder.address();
 
     let mut parties = Parties { was_met: former.is_some(), ..demand.parties };
@@ -118,22 +139,23 @@ fn matters(kind: &str) -> bool {
     has_part || gives_access(kind) || traffic::matters(kind)
 }
 
-/// Spares a plan that only changes tags the reading of all policies.
-fn may_break(object: &Object<'_, '_>) -> bool {
-    if object.row.actions != Actions::Update {
-        return object.is_changed();
-    }
-    let [before, after] = sides::of_row(&object.row.difference(), &[]);
-    before.differing(&after).iter().any(|name| !matches!(*name, "description" | "tags" | "tags_all"))
-}
-
 impl<'w, 'm, 'd> Judge<'w, 'm, 'd> {
-    fn new(workspace: &'w Workspace<'m, 'd>, side: Side) -> Self {
-        Self { workspace, side, policies: Policies::new(workspace, side), traffic: Traffic::new(workspace, side) }
+    fn new(workspace: &'w Workspace<'m, 'd>, side: Side, parsed: &Rc<ParsedPolicies>, budget: &StepBudget) -> Self {
+        Self {
+            workspace,
+            side,
+            policies: Policies::new(workspace, side, Rc::clone(parsed), budget.another()),
+            traffic: Traffic::new(workspace, side),
+        }
     }
 
     /// `None` if the resource may have other demands, which cannot be read. Those before the apply could then be any.
-    fn demands(&self, holder: &Holder<'w, 'm, 'd>, need: &Need) -> Option<Vec<Demand<'w, 'm, 'd>>> {
+    fn demands(
+        &self,
+        holder: &Holder<'w, 'm, 'd>,
+        need: &Need,
+        focus: Focus<'_, 'w, 'm, 'd>,
+    ) -> Option<Vec<Demand<'w, 'm, 'd>>> {
         let Self { workspace, side, .. } = *self;
         let object = holder.object;
         let mut all = Vec::new();
@@ -168,7 +190,7 @@ impl<'w, 'm, 'd> Judge<'w, 'm, 'd> {
             for (position, target) in targets.iter().enumerate().filter(|_| applies.is_some()) {
                 let demands = match need.groups {
                     Some(_) => self.traffic.demands(scope, need, target),
-                    None => self.requests(scope, object, need, target, position),
+                    None => self.requests(scope, object, need, (position, target), focus),
                 };
                 all.extend(demands.into_iter().map(|mut demand| {
                     demand.involved.extend(visited.borrow().iter());

@@ -56,6 +56,7 @@ pub(crate) struct Object<'m, 'd> {
     pub(crate) kind: &'m str,
     pub(crate) row: &'m Row<'d>,
     values: Kept,
+    may_break: OnceCell<bool>,
 }
 
 /// Attributes of both sides, once they have been read. An unchanged resource has them only once.
@@ -98,6 +99,17 @@ impl<'m> Object<'m, '_> {
         !self.row.actions.is_no_op() && self.row.actions != Actions::Forget
     }
 
+    /// Whether it changes in more than its tags and its description.
+    pub(crate) fn may_break(&self) -> bool {
+        if self.row.actions != Actions::Update {
+            return self.is_changed();
+        }
+        *self.may_break.get_or_init(|| {
+            let [before, after] = sides::of_row(&self.row.difference(), &[]);
+            before.differing(&after).iter().any(|name| !matches!(*name, "description" | "tags" | "tags_all"))
+        })
+    }
+
     pub(crate) fn exists(&self, side: Side) -> bool {
         self.row.actions != if side == Side::Before { Actions::Create } else { Actions::Delete }
     }
@@ -113,7 +125,12 @@ impl<'m, 'd> Workspace<'m, 'd> {
         let mut by_kind = BTreeMap::<_, Vec<_>>::new();
         for row in document.planned().rows.iter().filter(|row| !row.is_deposed() && is_managed(&row.address)) {
             let kind = plangate_catalog::canonical(&row.kind);
-            by_kind.entry(kind).or_default().push(Object { kind, row, values: Kept::default() });
+            by_kind.entry(kind).or_default().push(Object {
+                kind,
+                row,
+                values: Kept::default(),
+                may_break: OnceCell::new(),
+            });
         }
         let (predictions, identifiers) = Default::default();
         Self {

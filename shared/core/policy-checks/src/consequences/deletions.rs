@@ -10,6 +10,7 @@ use plangate_findings::{Severity, code};
 use plangate_plan::actions::Actions;
 
 use super::consequence::{Consequence, ConsequenceKind};
+use crate::access::StepBudget;
 use crate::access::losses::{Losses, gives_access};
 use crate::description::{Description, OBJECT, codes};
 use crate::index::WorkspaceIndex;
@@ -24,9 +25,9 @@ const RULE_PEERS: &str = "cidr_blocks cidr_ipv4 cidr_ipv6 ipv6_cidr_blocks prefi
     referenced_security_group_id source_security_group_id";
 const MAX_NAMED_USERS: usize = 3;
 
-pub(super) fn describe<'v>(workspace: &WorkspaceIndex<'v, '_>) -> Vec<Consequence<'v>> {
+pub(super) fn describe<'v>(workspace: &WorkspaceIndex<'v, '_>, budget: &StepBudget) -> Vec<Consequence<'v>> {
     let resources = &workspace.plan.resources;
-    let losses = LazyCell::new(|| Losses::from_index(workspace));
+    let losses = LazyCell::new(|| Losses::from_index(workspace, budget));
     let Dependencies { users, owners } = Dependencies::new(workspace);
     let all = resources.iter().zip(remains(workspace)).enumerate();
     let removed =

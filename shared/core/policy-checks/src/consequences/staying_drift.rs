@@ -18,13 +18,17 @@ use crate::sides::{self, Change, has_unseen};
 use crate::subject::{Resource, subject_key};
 use crate::{access, harm};
 
-pub(super) fn describe<'v>(index: &WorkspaceIndex<'v, '_>, account: Option<&str>) -> Vec<Consequence<'v>> {
-    let (budget, mut tables) = (StepBudget::new(), harm::Tables::default());
+pub(super) fn describe<'v>(
+    index: &WorkspaceIndex<'v, '_>,
+    account: Option<&str>,
+    budget: &StepBudget,
+) -> Vec<Consequence<'v>> {
+    let mut tables = harm::Tables::default();
     let consequences =
         index.plan.plan.drift.iter().filter(|drift| drift.actions == Actions::Update).filter_map(|drift| {
             let planned = index.resource(subject_key(drift)).filter(|one| !one.actions.is_no_op());
             let description =
-                describe_one(&drift.with_placeholders(), planned, account, &budget, tables.of(&drift.kind))?;
+                describe_one(&drift.with_placeholders(), planned, account, budget, tables.of(&drift.kind))?;
             let object = ObjectName::from_target(planned.unwrap_or(drift));
             let description = description.name_object(&object);
             Some(Consequence {
@@ -51,7 +55,7 @@ pub(crate) fn describe_one<'a>(
     let change = Change { kind: &drift.kind, actions: &Actions::Update, before, after };
 
     let mut all = access::widenings(change, account, budget);
-    all.extend(Losses::from_change(&drift.address, change).descriptions().cloned());
+    all.extend(Losses::from_change(&drift.address, change, budget).descriptions().cloned());
     all.extend(harm::describe_all(change, entries, budget));
     // A sentence about placeholders can be wrong. `HiddenValues` has the severity by their texts.
     all.retain(|one| !one.is_vague && one.is_certain && !has_omission(&one.text.claim));

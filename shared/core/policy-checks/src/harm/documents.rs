@@ -77,16 +77,23 @@ fn merged<'v>(base: Value<'v>, overlay: Value<'v>) -> Value<'v> {
     }
 }
 
+/// Merges by halves, because each merge copies its base.
+fn merge_all(mut values: Vec<Value<'_>>) -> Value<'_> {
+    if values.len() <= 1 {
+        return values.pop().unwrap_or(Value::Null);
+    }
+    let later = values.split_off(values.len() / 2);
+    merged(merge_all(values), merge_all(later))
+}
+
 /// A value that moves from a file to `set` is not removed.
 fn with_settings<'v>(values: Value<'v>, release: &'v Value<'v>) -> Value<'v> {
     const MAX_NAMES: usize = 16;
-    const MAX_SETTINGS: usize = 1000;
-    let settings =
-        release.get("set").as_list().iter().filter(|one| !has_unseen(one)).take(MAX_SETTINGS).filter_map(|setting| {
-            let names = setting.get("name").text()?.rsplitn(MAX_NAMES, '.');
-            Some(names.fold(setting.get("value").clone(), |inner, name| Value::Object([(name.into(), inner)].into())))
-        });
-    let settings = settings.fold(Value::Null, merged);
+    let settings = release.get("set").as_list().iter().filter(|one| !has_unseen(one)).filter_map(|setting| {
+        let names = setting.get("name").text()?.rsplitn(MAX_NAMES, '.');
+        Some(names.fold(setting.get("value").clone(), |inner, name| Value::Object([(name.into(), inner)].into())))
+    });
+    let settings = merge_all(settings.collect());
     if values.is_empty() { settings } else { merged(settings, values) }
 }
 

@@ -141,6 +141,11 @@ impl Directory {
         self.entries.get(*only)
     }
 
+    /// Whether a resource that people call `noun` has exactly this name.
+    pub fn has_name(&self, noun: &str, name: &str) -> bool {
+        self.by_exact_name.0.iter().any(|(kind, all)| all.contains_key(name) && plangate_catalog::noun(kind) == noun)
+    }
+
     /// The name of a resource, unless another one of its type has it too. A key has that of its alias.
     pub fn unique_name<'e>(&'e self, entry: &'e Entry) -> Option<&'e str> {
         match &entry.name {

@@ -20,7 +20,7 @@ pub fn plan_roles_to_check(document: &PlanDocument<'_>) -> BTreeSet<String> {
     creations(document).map(|(_, role, _)| role).collect()
 }
 
-pub(super) fn check(document: &PlanDocument<'_>, findings: &mut Vec<Finding>) {
+pub(super) fn check(document: &PlanDocument<'_>, budget: &StepBudget, findings: &mut Vec<Finding>) {
     let mut creations = creations(document).peekable();
     if creations.peek().is_none() {
         return;
@@ -30,8 +30,8 @@ pub(super) fn check(document: &PlanDocument<'_>, findings: &mut Vec<Finding>) {
     let rows = BTreeMap::from_iter(document.planned().rows.iter().map(|row| (row.address.as_ref(), row)));
     for (row, role, action) in creations {
         let Some(role) = roles.get(role.as_str()) else { continue };
-        let is_unlisted = |arn: String| !role.policies.may_allow_on(action, &arn, &StepBudget::new());
-        if role.obstacle(action).is_some() || secret_arn(document, &rows, row).is_some_and(is_unlisted) {
+        let is_unlisted = |arn: String| !role.policies.may_allow_on(action, &arn, &budget.another());
+        if role.obstacle(action, budget).is_some() || secret_arn(document, &rows, row).is_some_and(is_unlisted) {
             findings.push(
                 Finding::about(FindingCode::NextPlanFails, row.object()).with(Detail::PlanLacks(action.to_owned())),
             );

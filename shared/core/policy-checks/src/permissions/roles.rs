@@ -51,8 +51,8 @@ impl Role {
     }
 
     /// Returns why none of the alternatives of `need` can be called.
-    pub(super) fn obstacle(&self, need: &str) -> Option<PermissionObstacle> {
-        let budget = StepBudget::new();
+    pub(super) fn obstacle(&self, need: &str, budget: &StepBudget) -> Option<PermissionObstacle> {
+        let budget = budget.another();
         let of_action = |action| {
             let is_outside =
                 |boundary: &AllowedActions| boundary.denies(action, &budget) || !boundary.may_allow(action, &budget);

@@ -26,7 +26,7 @@ fn new_role(statements: &Value) -> Value {
 
 fn findings(plan: &Value) -> Vec<Finding> {
     let mut findings = Vec::new();
-    check(&PlanDocument::parse_untrusted(plan.to_string().as_bytes()).unwrap(), &mut findings);
+    check(&PlanDocument::parse_untrusted(plan.to_string().as_bytes()).unwrap(), &StepBudget::new(), &mut findings);
     findings
 }
 

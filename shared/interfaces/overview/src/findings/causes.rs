@@ -9,7 +9,7 @@ use plangate_policy_checks::consequences::{Consequence, ConsequenceKind, consequ
 use plangate_policy_checks::index::WorkspaceIndex;
 use plangate_policy_checks::predictions::Reassessment;
 use plangate_policy_checks::unset_values::{has_unreviewable_part, is_left_unset, risk_of_default};
-use plangate_policy_checks::{Described, Description, ObjectName, Sentence, SubjectKey, say};
+use plangate_policy_checks::{Described, Description, ObjectName, Sentence, SubjectKey, over_budget, say};
 
 use super::draft::Draft;
 use super::grades;
@@ -37,12 +37,17 @@ pub(super) fn describe<'a>(
     judged: &Judged<'a>,
     index: Option<&'a WorkspaceIndex<'a, 'a>>,
 ) -> Vec<Draft> {
-    let mut consequences = index.map(|index| consequences(index, judged.account)).unwrap_or_default();
+    let consequences = index.map(|index| consequences(index, judged.account));
+    let (mut consequences, is_over_budget) =
+        consequences.map(|all| (all.found, all.is_over_budget)).unwrap_or_default();
     let kept = records.iter().filter(|record| record.detail() == Some(Detail::AccessStays));
     let kept = BTreeSet::from_iter(kept.filter_map(FindingRecord::object));
     consequences.iter_mut().filter(|one| kept.contains(&one.subject())).for_each(Consequence::keep_access);
     let plan = Effects::new(index, &consequences);
     let mut described = plangate_policy_checks::describe(records, index, judged.account);
+    let is_over_budget = is_over_budget
+        || described.iter().any(|one| one.is_over_budget)
+        || judged.hidden.is_some_and(|hidden| hidden.is_over_budget);
     described.sort_by_cached_key(Described::rank);
     let (users, described): (Vec<_>, Vec<_>) = described.into_iter().partition(|one| names_users(one.finding));
 
@@ -57,6 +62,10 @@ pub(super) fn describe<'a>(
     let by_cause = split(parts.into_iter().enumerate().collect(), |(index, part)| part.cause.clone().ok_or(*index));
     let joined = by_cause.into_iter().filter_map(|parts| join(parts.into_iter().map(|(_, part)| part).collect()));
     let mut findings = Vec::from_iter(joined);
+    let incomplete = FindingRecord::with_whole_address(&over_budget());
+    if is_over_budget && !records.contains(&incomplete) {
+        findings.push(headlines::from_record(&incomplete, judged));
+    }
     headlines::join_verification(&mut findings, records);
     add_users(&mut findings, users.iter().map(|record| plan.record_part(record, judged).draft));
     findings.sort_by_key(|one| one.finding.severity.sort_key());

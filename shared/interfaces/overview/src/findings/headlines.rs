@@ -20,6 +20,7 @@ pub(super) fn from_record(record: &FindingRecord, judged: &Judged<'_>) -> Draft 
 
     let Headline { severity, text, cause, remedy, names_address, names_detail } = Headline::new(&found);
     finding.severity = severity;
+    finding.is_over_budget = found.detail == Some(Detail::OverBudget);
     let named = [
         (&record.address, names_address),
         (&found.detail.as_ref().map(|detail| detail.to_path().into_owned()), names_detail),

@@ -96,7 +96,7 @@ pub struct Finding {
     pub has_more_subjects: bool,
     /// Whether plangate cannot say what happens. People then see a change that was not checked, and no finding.
     pub is_vague: bool,
-    /// Whether the comparisons ran out of steps, so that the severity can be too low.
+    /// Whether the comparisons ran out of steps, so that the severity can be too low, or findings can be missing.
     pub is_over_budget: bool,
     /// In `plangate review`, its id in each plan that has it.
     #[serde(skip)]

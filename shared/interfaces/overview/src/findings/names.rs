@@ -182,7 +182,9 @@ fn renamed(object: &ObjectName, directory: &Directory) -> ObjectName {
         })
     } else {
         let text = object.name.trim_matches('`');
-        directory.at(text).or_else(|| identified(text, directory)).map(|entry| {
+        // The name of a role can be the id of something else.
+        let by_id = || identified(text, directory).filter(|_| !directory.has_name(&object.noun, text));
+        directory.at(text).or_else(by_id).map(|entry| {
             let named = nouns::object(entry, directory);
             if named.noun.ends_with(&object.noun) { named } else { ObjectName { name: named.name, ..object.clone() } }
         })

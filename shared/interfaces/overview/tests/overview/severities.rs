@@ -243,6 +243,7 @@ fn drift_is_reverted_only_if_the_former_value_returns() {
         let run = PlannedRun::new("shop", &plan.to_string(), &Policy::default());
         let plan = run.projection.view().unwrap();
         let headline = plangate_policy_checks::consequences::consequences(&WorkspaceIndex::new(&plan), None)
+            .found
             .remove(0)
             .description
             .text

@@ -20,6 +20,7 @@ fn shown(plan: &Value, policy: Value) -> (String, Vec<String>) {
     let view = RedactedPlanView::parse(bytes.as_bytes()).unwrap();
     let overview = Overview::with_findings(&view, &judged.outcome.record(Policy::default().digest(), None).findings);
     let facts = plangate_policy_checks::consequences::consequences(&WorkspaceIndex::new(&view), None)
+        .found
         .into_iter()
         .map(|one| one.description);
     let facts = facts.filter(|one| {

@@ -306,5 +306,17 @@ fn a_plan_does_not_pass_by_being_too_large_to_compare() {
 
     let (outcome, findings) = judge_by(&plan(&rows), json!({ "protect": [] }));
     assert!(outcome.findings().iter().any(|one| one.reason.is_outage()));
+    assert!(outcome.findings().contains(&plangate_policy_checks::over_budget()));
     assert_eq!((findings[0].severity, findings[0].is_vague), (Severity::High, false));
+}
+
+#[test]
+fn a_run_records_that_its_severities_can_be_too_low() {
+    for (count, is_incomplete) in [(1000, false), (1001, true)] {
+        let ports: Vec<_> = (0..count).map(|port: u16| port.to_string()).collect();
+        let firewall = json!({ "allow": [{ "protocol": "tcp", "ports": ports }], "source_ranges": ["0.0.0.0/0"] });
+        let (outcome, findings) = judge_by(&plan(&[create("google_compute_firewall.a", firewall)]), json!({}));
+        assert_eq!(outcome.findings().contains(&plangate_policy_checks::over_budget()), is_incomplete);
+        assert_eq!(findings.iter().any(|one| one.reasons == ["guardrail-error"]), is_incomplete);
+    }
 }

@@ -42,7 +42,7 @@ impl AllowedActions {
 
         let data_actions = Vec::from_iter(data_actions.iter().map(|action| glob(action)));
         actions.writes.retain(|(_, write)| {
-            let budget = StepBudget::new();
+            let budget = StepBudget::unlimited();
             !data_actions.iter().any(|data| data.covers(write, &budget))
         });
         Some(actions)

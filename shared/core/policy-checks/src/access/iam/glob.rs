@@ -4,6 +4,9 @@
 use crate::access::iam::name_set::NamePattern;
 use crate::access::step_budget::StepBudget;
 
+/// Enough for two patterns of a thousand characters each.
+const MAX_POSITION_PAIRS: usize = 1 << 20;
+
 /// One element of a pattern.
 #[derive(Debug, Clone, PartialEq, Eq)]
 enum Symbol {
@@ -125,24 +128,38 @@ impl NamePattern for Glob {
     }
 
     fn overlaps(&self, other: &Self, budget: &StepBudget) -> bool {
-        let width = other.0.len() + 1;
-        let pairs = (self.0.len() + 1).saturating_mul(width);
-        // The search visits each pair of positions at most once, and needs memory for each. No pattern in AWS has a
-        // thousand characters.
-        if pairs > 1 << 20 || !budget.spend_many(pairs) {
+        // Most names differ in a character before their first wildcard, or behind their last one.
+        let is_same = |(one, next): &(&Symbol, &Symbol)| matches!(one, Symbol::Char(_)) && one == next;
+        let start = self.0.iter().zip(&other.0).take_while(is_same).count();
+        let [own, other] = [self, other].map(|glob| glob.0.get(start..).unwrap_or_default());
+        let end = own.iter().rev().zip(other.iter().rev()).take_while(is_same).count();
+        let [own, other] = [own, other].map(|rest| rest.get(..rest.len() - end).unwrap_or_default());
+        if !budget.spend_many(start + end + 1) {
+            return true;
+        }
+        let differs = |pair| matches!(pair, (Some(&Symbol::Char(one)), Some(&Symbol::Char(next))) if one != next);
+        if differs((own.first(), other.first())) || differs((own.last(), other.last())) {
+            return false;
+        }
+
+        let width = other.len() + 1;
+        let pairs = (own.len() + 1).saturating_mul(width);
+        // The search visits each pair of positions at most once, and needs memory for each.
+        if pairs > MAX_POSITION_PAIRS || !budget.spend_many(pairs) {
+            budget.give_up();
             return true;
         }
         let mut seen = vec![false; pairs];
         let mut open = vec![(0, 0)];
         while let Some((at, read)) = open.pop() {
-            if at > self.0.len() || read > other.0.len() {
+            if at > own.len() || read > other.len() {
                 continue;
             }
             match seen.get_mut(at * width + read) {
                 Some(seen) if !*seen => *seen = true,
                 _ => continue,
             }
-            let (one, next) = (self.0.get(at), other.0.get(read));
+            let (one, next) = (own.get(at), other.get(read));
             if one.is_none() && next.is_none() {
                 return true;
             }

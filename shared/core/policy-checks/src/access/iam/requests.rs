@@ -53,15 +53,14 @@ impl IamPolicy {
 
     /// Whether nobody can change this policy of a key again.
     pub(crate) fn locks_key(&self) -> bool {
-        let (action, budget) = (NameSet::In(vec![Glob::literal("kms:putkeypolicy", false)]), StepBudget::new());
+        let (action, budget) = (NameSet::In(vec![Glob::literal("kms:putkeypolicy", false)]), StepBudget::unlimited());
         let statements = Vec::from_iter(self.statements.iter().filter(|one| one.actions.covers(&action, &budget)));
         let admits_identity = |one: &&Statement| {
             matches!(one.principals, NameSet::NotIn(_))
                 || one.named().iter().any(|named| matches!(named.kind, "*" | "AWS"))
         };
         let denies_all = |one: &&Statement| !one.allow && one.conditions.is_empty() && one.is_for_everybody();
-        !budget.is_spent()
-            && (statements.iter().any(denies_all) || !statements.iter().filter(|one| one.allow).any(admits_identity))
+        statements.iter().any(denies_all) || !statements.iter().filter(|one| one.allow).any(admits_identity)
     }
 }
 

@@ -109,8 +109,8 @@ pub(super) fn compare<'r>(
             limits::new_boundary(row, &managed, budget).or_else(|| limits::exclusive_list(row, &role_rows, objects));
         limit.into_iter().for_each(&mut *report);
     }
-    // A spent budget is a high finding, which the search for partial losses must not cause.
-    let own_budget = StepBudget::new();
+    // The search for partial losses must not use up the steps that find the graver ones.
+    let own_budget = budget.another();
     ledger.compare(budget, report, |holder, account| {
         let context =
             LossContext { holder: &holder.in_words(), is_destroyed: &is_destroyed, role_policy: &role_policy, budget };
@@ -183,10 +183,6 @@ fn names(grants: &[Grant]) -> impl Iterator<Item = &String> {
     grants.iter().filter_map(|grant| if let Grant::Named(name) = grant { Some(name) } else { None })
 }
 
-fn parse(value: &Value<'_>) -> Option<Grant> {
-    IamPolicy::of_attribute(value).map(|policy| Grant::Statements(policy.into()))
-}
-
 impl Holder {
     fn identity(kind: &str, name: &str) -> Self {
         Self { kind: kind.to_owned(), name: name.to_owned(), is_resource: false }
@@ -250,7 +246,7 @@ fn add_inline<'r>(row: &Row<'r>, managed: &ManagedPolicies<'_, 'r>, ledger: &mut
         let place = row.place(Some(attribute));
         // What the service allows without a policy is not in the plan.
         let ends = without != WithoutPolicy::Nothing && row.after.get(attribute).is_empty();
-        let grant = |side: &Value<'_>, _| Some(vec![parse(side.get(attribute)).filter(|_| !ends)?]);
+        let grant = |side: &Value<'_>, _| Some(vec![managed.parse(side.get(attribute)).filter(|_| !ends)?]);
         if entry.presence == Presence::Object {
             if row.updates(attribute) {
                 ledger.add(row, place, |_| Some(resource(row.kind, row.address)), grant);

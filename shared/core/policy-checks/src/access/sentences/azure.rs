@@ -7,6 +7,7 @@ use plangate_plan::value::Value;
 
 use crate::access::sentences::sources;
 use crate::access::sentences::wording::{at, named, quoted, visible};
+use crate::access::step_budget::StepBudget;
 use crate::description::Description;
 use crate::sentence::say;
 use crate::sides::has_unseen;
@@ -23,16 +24,17 @@ const ROLES: [(&str, &str); 5] = [
 const VAST: u32 = 1 << 16;
 
 /// `kind` is the type without its prefix.
-pub(super) fn grants(kind: &str, resource: &Value<'_>) -> Vec<Description> {
+pub(super) fn grants(kind: &str, resource: &Value<'_>, budget: &StepBudget) -> Vec<Description> {
     let grants = match kind {
         _ if resource.is_empty() => None,
         "role_assignment" | "pim_active_role_assignment" | "pim_eligible_role_assignment" => {
             Some(vec![assignment(resource)])
         }
         "role_definition" => Some(definition(resource)),
-        "network_security_rule" => security_rule(resource),
+        "network_security_rule" => security_rule(resource, budget),
         "network_security_group" => {
-            let rules: Option<Vec<_>> = at(resource, "security_rule").into_iter().map(security_rule).collect();
+            let rules: Option<Vec<_>> =
+                at(resource, "security_rule").into_iter().map(|rule| security_rule(rule, budget)).collect();
             rules.map(|rules| rules.concat())
         }
         _ if kind.ends_with("_firewall_rule") => firewall_rule(resource).map(|one| vec![one]),
@@ -86,7 +88,7 @@ fn definition(role: &Value<'_>) -> Vec<Description> {
 }
 
 /// `None` if the effect of the rule cannot be seen.
-fn security_rule(rule: &Value<'_>) -> Option<Vec<Description>> {
+fn security_rule(rule: &Value<'_>, budget: &StepBudget) -> Option<Vec<Description>> {
     if visible(rule.get("access"))?.eq_ignore_ascii_case("deny") {
         return Some(Vec::new());
     }
@@ -100,7 +102,7 @@ fn security_rule(rule: &Value<'_>) -> Option<Vec<Description>> {
         return Some(ports.into_iter().map(outgoing).collect());
     }
     let sources = all(&["source_address_prefix", "source_address_prefixes", "source_application_security_group_ids"]);
-    sources::all_opened(&ports, &sources).filter(|all| !all.is_empty() || !has_unseen(rule))
+    sources::all_opened(&ports, &sources, budget).filter(|all| !all.is_empty() || !has_unseen(rule))
 }
 
 fn firewall_rule(rule: &Value<'_>) -> Option<Description> {

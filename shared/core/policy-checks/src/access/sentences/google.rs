@@ -5,6 +5,7 @@ use plangate_plan::value::Value;
 
 use crate::access::sentences::sources;
 use crate::access::sentences::wording::{at, in_words, named, quoted, visible};
+use crate::access::step_budget::StepBudget;
 use crate::description::Description;
 use crate::sentence::{Sentence, say};
 use crate::sides::is_unseen;
@@ -19,14 +20,14 @@ const ADMINISTRATIVE: [&str; 5] =
     ["admin", "owner", "roles/editor", "serviceaccounttokencreator", "serviceaccountuser"];
 
 /// `kind` is the type without its prefix.
-pub(super) fn grants(kind: &str, resource: &Value<'_>) -> Vec<Description> {
+pub(super) fn grants(kind: &str, resource: &Value<'_>, budget: &StepBudget) -> Vec<Description> {
     match kind.rsplit_once("_iam_") {
         Some((object, "member" | "binding")) => binding(object, resource, resource),
         Some((object, "policy")) => {
             let policy = visible(resource.get("policy_data")).and_then(Value::of_document).unwrap_or(Value::Null);
             policy.get("bindings").elements().iter().flat_map(|one| binding(object, resource, one)).collect()
         }
-        _ if kind == "compute_firewall" => firewall(resource).unwrap_or_default(),
+        _ if kind == "compute_firewall" => firewall(resource, budget).unwrap_or_default(),
         // Access lists have several forms, such as `READER:allUsers`.
         _ => {
             let entries = resource.leaves().into_iter().filter_map(visible);
@@ -95,7 +96,7 @@ fn with_role(mut description: Description, role: Option<&str>) -> Description {
     if is_narrow { description } else { description.possibly(&[Grade::Administrative]) }
 }
 
-fn firewall(rule: &Value<'_>) -> Option<Vec<Description>> {
+fn firewall(rule: &Value<'_>, budget: &StepBudget) -> Option<Vec<Description>> {
     let allowed = rule.get("allow");
     if is_unseen(allowed) || *rule.get("disabled") == Value::Bool(true) {
         return None;
@@ -116,5 +117,5 @@ fn firewall(rule: &Value<'_>) -> Option<Vec<Description>> {
     let sources: Vec<&Value<'_>> = names.into_iter().flat_map(|name| at(rule, name)).collect();
     // Without a source, a rule is for all.
     let any = Value::String("*".into());
-    sources::all_opened(&ports, &if sources.is_empty() { vec![&any] } else { sources })
+    sources::all_opened(&ports, &if sources.is_empty() { vec![&any] } else { sources }, budget)
 }

@@ -7,6 +7,7 @@ use plangate_plan::value::Value;
 use crate::access::pods;
 use crate::access::sentences::sources;
 use crate::access::sentences::wording::{all_quoted, at, named, visible};
+use crate::access::step_budget::StepBudget;
 use crate::description::Description;
 use crate::sentence::say;
 use crate::sides::has_unseen;
@@ -18,7 +19,7 @@ const EVERYBODY: [(&str, &str); 3] = [
 ];
 
 /// `kind` is the type without its prefix.
-pub(super) fn grants(kind: &str, resource: &Value<'_>) -> Vec<Description> {
+pub(super) fn grants(kind: &str, resource: &Value<'_>, budget: &StepBudget) -> Vec<Description> {
     let (kind, object) = match kind {
         "manifest" => (visible(resource.get("manifest").get("kind")).unwrap_or_default(), resource.get("manifest")),
         _ => (kind.trim_end_matches("_v1"), resource),
@@ -27,7 +28,7 @@ pub(super) fn grants(kind: &str, resource: &Value<'_>) -> Vec<Description> {
         "cluster_role_binding" | "ClusterRoleBinding" => binding(object, "the whole cluster"),
         "role_binding" | "RoleBinding" => binding(object, "its namespace"),
         "cluster_role" | "role" | "ClusterRole" | "Role" => role(object),
-        "service" | "Service" => service(object),
+        "service" | "Service" => service(object, budget),
         _ => pods::privileges(object.get("spec")),
     }
 }
@@ -76,7 +77,7 @@ fn role(object: &Value<'_>) -> Vec<Description> {
     either(object, "rule", "rules").into_iter().filter_map(grant).collect()
 }
 
-fn service(object: &Value<'_>) -> Vec<Description> {
+fn service(object: &Value<'_>, budget: &StepBudget) -> Vec<Description> {
     let ports = either(object, "spec.port.port", "spec.ports.port");
     let ports: Vec<_> = ports.into_iter().map(|port| sources::ports(&Value::Null, port)).collect();
     let each = |describe: &dyn Fn(&sources::Ports) -> Description| ports.iter().map(describe).collect();
@@ -89,7 +90,7 @@ fn service(object: &Value<'_>) -> Vec<Description> {
             let ranges = either(object, "spec.load_balancer_source_ranges", "spec.loadBalancerSourceRanges");
             let any = Value::String("*".into());
             let ports: Vec<_> = ports.iter().map(|port| port.of("a load balancer")).collect();
-            let opened = sources::all_opened(&ports, &if ranges.is_empty() { vec![&any] } else { ranges });
+            let opened = sources::all_opened(&ports, &if ranges.is_empty() { vec![&any] } else { ranges }, budget);
             // Not every controller enforces the ranges.
             opened.into_iter().flatten().map(|one| one.possibly(&[Grade::Public])).collect()
         }

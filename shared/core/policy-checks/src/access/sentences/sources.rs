@@ -7,6 +7,7 @@ use plangate_plan::value::Value;
 
 use crate::access::network::{AddressRange, is_web_port};
 use crate::access::sentences::wording::{named, visible};
+use crate::access::step_budget::StepBudget;
 use crate::description::{Description, OBJECT};
 use crate::sentence::say;
 
@@ -67,8 +68,9 @@ fn opened(ports: &Ports, source: &Value<'_>) -> Description {
 }
 
 /// One description for each port and source. There is none if they are too many.
-pub(super) fn all_opened(ports: &[Ports], sources: &[&Value<'_>]) -> Option<Vec<Description>> {
+pub(super) fn all_opened(ports: &[Ports], sources: &[&Value<'_>], budget: &StepBudget) -> Option<Vec<Description>> {
     if ports.len().saturating_mul(sources.len()) > MAX_PAIRS {
+        budget.give_up();
         return None;
     }
     Some(ports.iter().flat_map(|port| sources.iter().map(move |source| opened(port, source))).collect())

@@ -10,7 +10,7 @@ use plangate_plan::value::Value;
 use serde_json::{Value as Json, json};
 
 use super::ROLE;
-use crate::access::{IamPolicy, Request, Ruling, StepBudget};
+use crate::access::{IamPolicy, ParsedPolicies, Request, Ruling, StepBudget};
 use crate::breakage::values::{is_unseen, values_at, visible};
 use crate::breakage::workspace::{Named, Object, Side, Workspace};
 
@@ -43,6 +43,7 @@ struct Parts<'w, 'm, 'd> {
 pub(super) struct Policies<'w, 'm, 'd> {
     workspace: &'w Workspace<'m, 'd>,
     side: Side,
+    parsed: Rc<ParsedPolicies>,
     budget: StepBudget,
     /// By the type of the parts.
     parts: RefCell<HashMap<(String, Side), Rc<Parts<'w, 'm, 'd>>>>,
@@ -59,12 +60,18 @@ impl<'w, 'm, 'd> Grants<'w, 'm, 'd> {
 }
 
 impl<'w, 'm, 'd> Policies<'w, 'm, 'd> {
-    pub(super) fn new(workspace: &'w Workspace<'m, 'd>, side: Side) -> Self {
+    pub(super) fn new(
+        workspace: &'w Workspace<'m, 'd>,
+        side: Side,
+        parsed: Rc<ParsedPolicies>,
+        budget: StepBudget,
+    ) -> Self {
         let (parts, of_roles, of_resources, of_aws) = Default::default();
-        Self { workspace, side, budget: StepBudget::new(), parts, of_roles, of_resources, of_aws }
+        Self { workspace, side, parsed, budget, parts, of_roles, of_resources, of_aws }
     }
 
-    /// `None` if only a policy that cannot be read could allow it. The resources that allow it are added to `granted_by`.
+    /// `None` if only a policy that cannot be read could allow it, or if the steps have run out. The resources that allow it
+    /// are added to `granted_by`.
     pub(super) fn rule_on(
         &self,
         grants: &Grants<'w, 'm, 'd>,
@@ -78,6 +85,13 @@ impl<'w, 'm, 'd> Policies<'w, 'm, 'd> {
             result = result.max(ruling);
         }
         Some(result).filter(|result| !self.budget.is_spent() && (*result != Ruling::Silent || !grants.has_unreadable))
+    }
+
+    /// Whether the plan changes a resource that gives the `role` or the `target` one of its policies.
+    pub(super) fn may_change(&self, role: Option<&'w Object<'m, 'd>>, target: Option<&'w Object<'m, 'd>>) -> bool {
+        let grants = [role.map(|role| self.of_role(role)), target.map(|target| self.of_resource(target))];
+        let mut sources = grants.iter().flatten().flat_map(|grants| &grants.policies).flat_map(|(_, sources)| sources);
+        sources.any(|source| source.may_break())
     }
 
     pub(super) fn of_role(&self, role: &'w Object<'m, 'd>) -> Rc<Grants<'w, 'm, 'd>> {
@@ -94,7 +108,9 @@ impl<'w, 'm, 'd> Policies<'w, 'm, 'd> {
         let mut grants = Grants::default();
         let (inline, has_unclear) = self.parts_of(role, INLINE, self.side);
         grants.has_unreadable |= has_unclear;
-        inline.into_iter().for_each(|policy| grants.add(parse(self.field(policy, "policy", self.side)), vec![policy]));
+        inline
+            .into_iter()
+            .for_each(|policy| grants.add(self.parse(self.field(policy, "policy", self.side)), vec![policy]));
         for kind in ATTACHMENTS {
             let (attachments, has_unclear) = self.parts_of(role, kind, self.side);
             grants.has_unreadable |= has_unclear;
@@ -112,7 +128,7 @@ impl<'w, 'm, 'd> Policies<'w, 'm, 'd> {
         for block in listed("inline_policy") {
             if block.get("name").is_none_or(|name| is_unseen(name) || !names.contains(&name)) {
                 grants.add(
-                    parse(if block.is_object() { block.get("policy").unwrap_or(&Json::Null) } else { &block }),
+                    self.parse(if block.is_object() { block.get("policy").unwrap_or(&Json::Null) } else { &block }),
                     vec![role],
                 );
             }
@@ -131,7 +147,7 @@ impl<'w, 'm, 'd> Policies<'w, 'm, 'd> {
     fn attach(&self, grants: &mut Grants<'w, 'm, 'd>, arn: &Json, attachment: &'w Object<'m, 'd>) {
         match self.workspace.find("aws_iam_policy", arn, self.side) {
             Named::Managed(policy) => {
-                grants.add(parse(self.field(policy, "policy", self.side)), vec![attachment, policy])
+                grants.add(self.parse(self.field(policy, "policy", self.side)), vec![attachment, policy])
             }
             _ => grants.add(visible(arn).and_then(|arn| self.of_aws(arn)), vec![attachment]),
         }
@@ -143,7 +159,7 @@ impl<'w, 'm, 'd> Policies<'w, 'm, 'd> {
             let listed = plangate_catalog::provider_of(ROLE).into_iter().flat_map(|rules| &rules.managed_policies);
             let text =
                 |actions| json!({ "Statement": { "Effect": "Allow", "Action": actions, "Resource": "*" } }).to_string();
-            listed.filter_map(|(name, actions)| Some((name.as_str(), parse(&text(actions).into())?))).collect()
+            listed.filter_map(|(name, actions)| Some((name.as_str(), self.parse(&text(actions).into())?))).collect()
         });
         all.get(name).cloned()
     }
@@ -163,9 +179,9 @@ impl<'w, 'm, 'd> Policies<'w, 'm, 'd> {
         for setter in &setters {
             let values = self.workspace.values(setter, self.side);
             let policy = if setter.kind == "aws_lambda_permission" {
-                permission(values, &self.source_of(values))
+                permission(values, &self.source_of(values)).and_then(|text| self.parse(&text))
             } else {
-                parse(self.field(setter, "policy", self.side))
+                self.parse(self.field(setter, "policy", self.side))
             };
             grants.add(policy, vec![setter]);
         }
@@ -173,7 +189,7 @@ impl<'w, 'm, 'd> Policies<'w, 'm, 'd> {
             // The object still repeats the policy of a resource that is gone.
             let attribute = rule.attribute.as_ref().filter(|_| parts(&rule.set_by, Side::Before).0.is_empty());
             let own = attribute.map(|name| self.field(object, name, self.side)).filter(|own| visible(own) != Some(""));
-            grants.add(parse(own.unwrap_or(&rule.default.clone().into())), vec![object]);
+            grants.add(self.parse(own.unwrap_or(&rule.default.clone().into())), vec![object]);
         }
         grants
     }
@@ -211,6 +227,10 @@ impl<'w, 'm, 'd> Policies<'w, 'm, 'd> {
         (parts.by_owner.get(owner.address()).cloned().unwrap_or_default(), parts.has_unclear)
     }
 
+    fn parse(&self, text: &Json) -> Option<Rc<IamPolicy>> {
+        self.parsed.parse(&Value::String(visible(text)?.into()))
+    }
+
     /// Every attribute of a resource that is redacted as a whole is so too.
     fn field(&self, object: &'w Object<'m, 'd>, name: &str, side: Side) -> &'w Json {
         let values = self.workspace.values(object, side);
@@ -218,17 +238,13 @@ impl<'w, 'm, 'd> Policies<'w, 'm, 'd> {
     }
 }
 
-fn parse(text: &Json) -> Option<Rc<IamPolicy>> {
-    IamPolicy::of_attribute(&Value::String(visible(text)?.into())).map(Rc::new)
-}
-
-/// A Lambda permission as a policy. Only its source is a condition that can be judged.
-fn permission(values: &Json, source: &Json) -> Option<Rc<IamPolicy>> {
+/// A Lambda permission as the text of a policy. Only its source is a condition that can be judged.
+fn permission(values: &Json, source: &Json) -> Option<Json> {
     let [principal, action] = ["principal", "action"].map(|name| values.get(name).map_or(Some(""), visible));
     let source = visible(source).filter(|arn| !arn.is_empty()).unwrap_or("*");
     let kind = if principal?.contains(".amazonaws.com") { "Service" } else { "AWS" };
     let statement = json!({
         "Effect": "Allow", "Principal": { kind: principal }, "Action": action?, "Condition": { "StringLike": { "aws:SourceArn": source } },
     });
-    parse(&json!({ "Statement": statement }).to_string().into())
+    Some(json!({ "Statement": statement }).to_string().into())
 }

@@ -6,7 +6,7 @@ use plangate_plan::document::{HOLE_BRACKETS, OWN_ACCOUNT};
 use serde_json::Value as Json;
 
 use super::policies::Grants;
-use super::{Demand, Judge, ROLE};
+use super::{Demand, Focus, Judge, ROLE};
 use crate::access::{Caller, Request, Ruling};
 use crate::breakage::clauses::Scope;
 use crate::breakage::values::visible;
@@ -27,8 +27,8 @@ impl<'w, 'm, 'd> Judge<'w, 'm, 'd> {
         scope: Scope<'_, 'w, 'm, 'd>,
         holder: &'w Object<'m, 'd>,
         need: &Need,
-        value: &Json,
-        position: usize,
+        (position, value): (usize, &Json),
+        focus: Focus<'_, 'w, 'm, 'd>,
     ) -> Vec<Demand<'w, 'm, 'd>> {
         let Self { workspace, side, .. } = *self;
         let Some(target) = self.target(need, value) else { return Vec::new() };
@@ -51,6 +51,16 @@ impl<'w, 'm, 'd> Judge<'w, 'm, 'd> {
             scope.values(path);
             scope.visited.borrow().get(count).copied()
         });
+        if let Focus::Changes(former) = focus {
+            let mut objects = [holder].into_iter().chain(role).chain(target.object);
+            let is_reached = objects.any(Object::may_break)
+                || scope.visited.borrow().iter().any(|object| object.may_break())
+                || [former, &self.policies].iter().any(|policies| policies.may_change(role, target.object));
+            if !is_reached {
+                return Vec::new();
+            }
+        }
+
         let is_outside = target.object.is_none() && need.kind.is_some();
         let parties = Parties {
             who: subject.filter(|one| one.address() != holder.address()).map(|one| workspace.displayed(one)),
@@ -64,13 +74,16 @@ impl<'w, 'm, 'd> Judge<'w, 'm, 'd> {
         let of_role = role.map(|role| self.policies.of_role(role));
         let of_target = target.object.map(|object| self.policies.of_resource(object));
         let what = target.object.map(Object::address).or(target.arns.first().map(String::as_str)).unwrap_or_default();
-        let demands = need.actions.iter().enumerate().map(|(action, name)| {
+        let demands = need.actions.iter().enumerate().filter_map(|(action, name)| {
+            let key = [who.clone(), name.clone(), what.to_owned()];
+            if matches!(focus, Focus::Keys(keys) if !keys.contains(&key)) {
+                return None;
+            }
             let request = Request { caller, action: name, resources: &target.arns };
             let mut involved = Vec::new();
             let is_met = self.is_allowed(request, of_role.as_deref(), of_target.as_deref(), &mut involved);
             involved.extend(role.into_iter().chain(target.object));
-            let key = [who.clone(), name.clone(), what.to_owned()];
-            Demand { key, is_met, parties: Parties { action, ..parties.clone() }, involved }
+            Some(Demand { key, is_met, parties: Parties { action, ..parties.clone() }, involved })
         });
         demands.collect()
     }

@@ -35,7 +35,7 @@ fn effects(judged: &Judgement, key: Option<&str>) -> HashSet<(String, Severity, 
         (name, one.severity(), one.description.map(|description| description.grades).unwrap_or_default())
     });
     let consequences =
-        consequences(&WorkspaceIndex::new(&view), Some(ACCOUNT)).into_iter().filter(|one| one.deposed == key);
+        consequences(&WorkspaceIndex::new(&view), Some(ACCOUNT)).found.into_iter().filter(|one| one.deposed == key);
     let consequences = consequences
         .map(|one| (format!("{:?} {}", one.kind, one.address), one.description.severity().unwrap(), BTreeSet::new()));
     described.chain(consequences).collect()
