@@ -16,7 +16,7 @@ from .journal import Journal
 from .settings import Settings
 
 LEAVING = "Give the states back first with `plangate repo leave` (docs/guides/leave.md#if-the-states-are-sealed)"
-RECOVERING = "Recover it first (docs/operate/recovery.md#recover-a-state-that-was-not-saved)"
+RECOVERING = "Take the steps that `plangate workspace get` prints first (docs/operate/recovery.md#recover-a-state-that-was-not-saved)"
 GUIDE = "docs/operate/removal.md#if-plangate-is-broken-or-gone"
 # Begins the entries of the journal, which end with the id of a workspace.
 ENTRY = "migration/"
@@ -34,6 +34,8 @@ class Holder:
     is_undecided: bool
     # It applies in the team's own backend.
     keeps_state: bool = False
+    # An apply may have failed to save its state.
+    has_unsaved_state: bool = False
 
 
 def ask(caller: onboard.Administrator) -> dict[str, Holder]:
@@ -41,7 +43,7 @@ def ask(caller: onboard.Administrator) -> dict[str, Holder]:
     def holder(document: dict[str, Any]) -> Holder:
         answer = caller.ask("state", "leave", document["id"], "--dry-run")
         return Holder(document["spec"]["name"], answer["migration"], answer["only_copy"], answer.get("undecided", False),
-                      bool(document["spec"].get("backend")))
+                      bool(document["spec"].get("backend")), answer.get("unsaved", False))
 
     documents = caller.ask("workspace", "list")["documents"]
     with concurrent.futures.ThreadPoolExecutor(AT_A_TIME) as pool:
@@ -72,7 +74,7 @@ def keep_reading_steps(journal: Journal, steps: dict[str, str]) -> None:
 
 def refuse_only_copies(holders: dict[str, Holder]) -> None:
     """Ends the command while `plangate repo leave` has something to give back, or a state has to be recovered."""
-    if names := [f"`{each.name}`" for each in holders.values() if each.has_only_copy and each.keeps_state]:
+    if names := [f"`{each.name}`" for each in holders.values() if each.has_only_copy and (each.keeps_state or each.has_unsaved_state)]:
         raise DeployError(f"nothing was deleted, because only plangate may have the state after the last apply of {', '.join(names)}. {RECOVERING}")
     if names := [f"`{each.name}`" for each in holders.values() if each.has_only_copy]:
         raise DeployError(f"nothing was deleted, because plangate may hold the only current copy of the migrated state of {', '.join(names)}. {LEAVING}")
@@ -92,7 +94,7 @@ def not_given_back(account: Account, journal: Journal, gate: dict[str, Any] | No
             if migration is None:
                 migration = entry.get("migration") or ({"status": "verified"} if known.get("adopted") else {})
             if unsaved := known.get("unsaved"):
-                found[identity] = f"the apply of {unsaved['run']} may have failed to save its state in your backend"
+                found[identity] = f"the apply of {unsaved['run']} may have failed to save its state"
             elif may_be_only_copy(migration) and not _is_back(account, migration, known):
                 found[identity] = f"its state was migrated from {migration.get('source', 'another backend')}, and has not been given back"
         except (*errors.AWS, KeyError, ValueError) as error:

@@ -558,6 +558,7 @@ Resources:
             Resource:
             - !Sub arn:${AWS::Partition}:s3:::plangate-${WorkspaceId}-${AWS::AccountId}/state/*
             - !Sub arn:${AWS::Partition}:s3:::plangate-${WorkspaceId}-${AWS::AccountId}/schemas/*
+            - !Sub arn:${AWS::Partition}:s3:::plangate-${WorkspaceId}-${AWS::AccountId}/sealed/*/errored.tfstate # to tell whether it was pushed
           - Sid: KeepArtifact
             Effect: Allow
             Action: s3:PutObject

@@ -217,6 +217,12 @@ fn description(event: &EventKind, moment: fn(Timestamp) -> String) -> String {
         EventKind::RunOpened { run, partial: true } => format!("{run} opened, with a partial plan"),
         EventKind::RunClosed { run, status, .. } => format!("{run} closed, {status}"),
         EventKind::LockQuarantined { run, reason } => format!("lock quarantined by {run}: {}", reason.code()),
+        EventKind::LockAcknowledged { run, accepted: Some(digest), .. } => {
+            format!("state {digest} accepted, which {run} has read")
+        }
+        EventKind::LockAcknowledged { run, discarded: Some(digest), .. } => {
+            format!("unsaved state {digest} of {run} discarded")
+        }
         EventKind::LockAcknowledged { run, .. } => format!("quarantine lifted after the check by {run}"),
         EventKind::ReservationEnded { pull_request, merged } => {
             let how = if *merged { "merged" } else { "unlocked" };

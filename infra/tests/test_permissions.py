@@ -477,6 +477,15 @@ def test_plan_reads_the_state_and_cannot_write_it(gate):
     assert refused(s3.put_object, Bucket=gate.bucket, Key=f"claims/{OURS}/{RUN}-plan", Body=b"", IfNoneMatch="*")
 
 
+def test_of_the_sealed_objects_plan_reads_only_a_state_that_was_not_saved(gate):
+    plan, apply = (gate.client(f"plangate-{OURS}-{phase}", "s3") for phase in ("plan", "apply"))
+    unsaved, other = ({"Bucket": gate.ours["StateBucket"], "Key": f"sealed/{RUN}-read/{name}"} for name in ("errored.tfstate", "other"))
+    for place in (unsaved, other):
+        apply.put_object(**place, Body=b"state", IfNoneMatch="*")
+    assert plan.get_object(**unsaved)["Body"].read() == b"state"
+    assert refused(plan.get_object, **other) and refused(gate.client(f"plangate-{THEIRS}-plan", "s3").get_object, **unsaved)
+
+
 def test_plan_keeps_provider_packages_which_apply_only_reads(gate):
     plan, apply = (gate.client(f"plangate-{OURS}-{phase}", "s3") for phase in ("plan", "apply"))
     package = {"Bucket": gate.ours["StateBucket"], "Key": "providers/linux_amd64/package.tar.zst"}

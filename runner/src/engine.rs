@@ -104,6 +104,8 @@ pub struct Ended {
     pub lock_error: bool,
     /// Whether the lock file has a version that the configuration does not allow.
     pub lock_inconsistent: bool,
+    /// Whether the checksum in a lock table does not match its state.
+    pub wrong_checksum: bool,
     /// Why it has not begun to apply, if another run is the cause.
     pub refusal: Option<Refusal>,
     /// Whether the configuration may not read the state of another one.
@@ -287,6 +289,7 @@ impl Engine {
             kept: heard.kept,
             lock_error: heard.renderer.saw_lock_error(),
             lock_inconsistent: heard.renderer.lock_inconsistent,
+            wrong_checksum: heard.renderer.wrong_checksum,
             refusal: heard.renderer.refusal.filter(|_| code == 1 && !heard.renderer.has_begun),
             remote_state_denied: heard.renderer.saw_remote_state_denied(),
             missing: heard.renderer.missing.clone(),

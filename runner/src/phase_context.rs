@@ -9,6 +9,7 @@ use plangate_records::failure::{FailureCause, FailureReason, TASK_STOPPED};
 use plangate_records::protocol::order::WorkOrder;
 use plangate_records::protocol::progress::ProgressCounts;
 use plangate_records::protocol::receipt::OrphanedLock;
+use plangate_records::state::StateIdentity;
 
 use crate::cloud::Cloud;
 use crate::config::{Config, EngineUser};
@@ -53,6 +54,8 @@ pub(crate) struct Evidence {
     pub(crate) lock_file: Option<LockFile>,
     /// The value of the parameter with the keys that sign receipts, once it was read. A workspace can have none.
     pub(crate) receipt_keys: Option<Option<String>>,
+    /// The state, if `init` has failed in a plan.
+    pub(crate) state: Option<StateIdentity>,
     /// How far a failed apply has come.
     pub(crate) progress: Option<ProgressCounts>,
 }

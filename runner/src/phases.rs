@@ -37,5 +37,6 @@ mod state_key;
 mod text_origins;
 mod tokens;
 pub(crate) mod unlock;
+mod unsaved_state;
 pub(crate) mod variables;
 mod written_files;

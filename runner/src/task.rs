@@ -153,6 +153,7 @@ pub fn run(task: Task<'_>) -> Result<Option<Receipt>> {
         log: stored_log,
         planned: result.planned,
         applied: result.applied,
+        state: evidence.state,
         lock_file: evidence.lock_file.filter(|_| failure.is_some()),
         failure: failure.map(|failure| PhaseFailure { progress: evidence.progress, ..failure }),
     };

@@ -224,7 +224,7 @@ def ask(estate, label, mode, turn=0):
             estate.etags[path.split("/")[2], document["id"]] = document["etag"]
         if mode == GenerationMode.POSITIVE and answer.status_code == 400:
             # Only what must agree with something else is refused of what is as the description wants it.
-            assert answer.json()["error"]["reason"] == "invalid-document" or re.search("unknown query parameter|`corrects` must be the number of|the directory defines the .+ twice|can be made current|has no applied configuration to compare with|only an urgent run can|set either `run` or `pull_request`|a run that removes a state lock must|in `after` must be a run that can be applied|is for the ordinary plan of a bot", answer.text), f"{what}: {answer.text}"
+            assert answer.json()["error"]["reason"] == "invalid-document" or re.search("unknown query parameter|`corrects` must be the number of|the directory defines the .+ twice|can be made current|has no applied configuration to compare with|only an urgent run can|the request needs `run`|set either `run` or `pull_request`|a run that removes a state lock must|in `after` must be a run that can be applied|is for the ordinary plan of a bot", answer.text), f"{what}: {answer.text}"
 
     asked()
 

@@ -4,6 +4,7 @@ use std::path::PathBuf;
 
 use clap::builder::{PossibleValuesParser, TypedValueParser};
 use clap::{Args, Subcommand};
+use plangate_base::digest::Digest;
 use plangate_records::settings::DocumentKind;
 
 use super::break_glass::BreakGlassLogin;
@@ -99,17 +100,27 @@ pub(crate) enum WorkspaceCommand {
     List,
     /// Generate an ID for a new workspace
     NewId,
-    /// Lift the quarantine that blocks a workspace after an apply with an unknown outcome, once you have checked the infrastructure
-    Acknowledge {
-        /// Workspace name or ID
-        workspace: String,
-        /// A plan-only run created after the quarantine started, which recorded the current state
-        #[arg(long)]
-        run: RunName,
-        /// What you found when you checked the infrastructure; recorded in the audit log
-        #[arg(long)]
-        note: String,
-    },
+    /// Lift the quarantine after an apply with an unknown outcome, accept a refused state, or discard an unsaved one (docs/operate/recovery.md)
+    Acknowledge(Acknowledgement),
+}
+
+/// The arguments of `plangate workspace acknowledge`.
+#[derive(Debug, Args)]
+pub(crate) struct Acknowledgement {
+    /// Workspace name or ID
+    pub(crate) workspace: String,
+    /// Lift the quarantine: a plan-only run created after it started, which recorded the current state
+    #[arg(long, required_unless_present_any = ["accept_state", "discard_state"])]
+    pub(crate) run: Option<RunName>,
+    /// Let plans start from the older, foreign or outdated state with this digest, which has failed the last plan
+    #[arg(long, value_name = "DIGEST")]
+    pub(crate) accept_state: Option<Digest>,
+    /// Give up the state with this digest, which an apply could not save
+    #[arg(long, value_name = "DIGEST")]
+    pub(crate) discard_state: Option<Digest>,
+    /// What you found when you checked the infrastructure; recorded in the audit log
+    #[arg(long)]
+    pub(crate) note: String,
 }
 
 /// Commands for states.

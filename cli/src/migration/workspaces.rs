@@ -164,7 +164,7 @@ impl Migration {
             let remote = RemoteWorkspace::read(api, &assignment.workspace)?;
             let setup = Setup::of(&remote.spec, is_chosen.then(local_terragrunt));
             let local = LocalWorkspace::read(&repository.top, folder, assignment.clone(), setup)?;
-            let MigrationAnswer { migration: record, only_copy, undecided } = own_state::holder(api, &remote.id)?;
+            let MigrationAnswer { migration: record, only_copy, undecided, .. } = own_state::holder(api, &remote.id)?;
             let (has_only_copy, is_undecided) = (only_copy != Some(false), undecided);
             let path = repository.top.join(folder);
             let directory = shell_word(shown(&path.strip_prefix(&current).unwrap_or(&path).to_string_lossy()));

@@ -121,6 +121,17 @@ fn add_state(sheet: &mut Sheet, known: &KnownView) {
         let text = sheet.tone(Tone::Bad, &format!("unsettled: the outcome of the apply of {run} is unknown"));
         sheet.row("", &text);
     }
+    for unsaved in &known.unsaved {
+        let text = format!("only plangate has the state that the apply of {} could not save", unsaved.run);
+        sheet.row("unsaved", &sheet.tone(Tone::Bad, &text));
+        add_steps(sheet, &unsaved.steps);
+    }
+    if let Some(refused) = &known.refused {
+        let text = format!("plans fail with the state that {} has found", refused.found.run);
+        sheet.row("refused", &sheet.tone(Tone::Bad, &text));
+        sheet.row("", &identity(&refused.found));
+        add_steps(sheet, &refused.steps);
+    }
     let Some(change) = &known.outside else { return };
     let text = sheet.tone(Tone::Bad, &format!("changed outside plangate, detected by {}", change.after.run));
     sheet.row("outside", &text);

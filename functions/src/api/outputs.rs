@@ -45,9 +45,10 @@ pub(crate) async fn read(context: &RequestContext<'_>, caller: &Caller, id: &str
         });
     };
     let published = RunRow::find(store, &current.run).await?.and_then(|row| row.run.apply?.state_after);
-    let seen = StateTrackerRow::load(store, &workspace).await?.tracker.seen;
+    let tracker = StateTrackerRow::load(store, &workspace).await?.tracker;
     Ok(OutputsAnswer {
-        outdated: changing.is_some() || published.zip(seen).is_some_and(|(published, seen)| published != seen.state),
+        outdated: changing.is_some()
+            || published.is_some_and(|state| tracker.seen.is_some() && !tracker.is_current(&state)),
         outputs: outputs::read(objects, &workspace, &current).await?,
         resources: Download { url: presigner.get(&key).await?.url, bytes, digest },
         run: current.run,

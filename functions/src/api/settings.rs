@@ -249,7 +249,7 @@ pub(crate) async fn record_migration(
     let request: MigrationRequest = event.json()?;
     let workspace: WorkspaceId = id.parse().map_err(|_| not_permitted())?;
     let migration = Box::pin(migrate::record(&context.step(), caller, &workspace, &request)).await?;
-    Ok(HttpAnswer::of(200, &MigrationAnswer { migration, only_copy: None, undecided: false })?)
+    Ok(HttpAnswer::of(200, &MigrationAnswer { migration, only_copy: None, unsaved: false, undecided: false })?)
 }
 
 /// `POST /v1/workspaces/{id}/acknowledge`.

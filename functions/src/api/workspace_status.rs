@@ -1,6 +1,9 @@
 //! The status of a workspace: its lock, its last recorded state and its drift. For a quarantined lock, also the commands that release it.
 
-use plangate_api::{CurrentView, DriftView, Evidence, KnownView, LockStatus, LockView, OutsideView, SuggestedCommand};
+use plangate_api::{
+    CurrentView, DriftView, Evidence, KnownView, LockStatus, LockView, OutsideView, RefusedView, SuggestedCommand,
+    UnsavedView,
+};
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::types::StoredObject;
 use plangate_control::Error;
@@ -8,9 +11,11 @@ use plangate_control::ports::objects::claim_key;
 use plangate_control::table::rows::{LockRow, RunRow};
 use plangate_control::waiting::{freeze_state, queue};
 use plangate_control::workspaces::drift_results::{is_conclusive, last_check, last_result};
+use plangate_control::workspaces::state_tracker::StateTrackerRow;
+use plangate_records::protocol::keys::errored_state_key;
 use plangate_records::run::Run;
 use plangate_records::run::lock::LockState;
-use plangate_records::run::state_tracker::StateTracker;
+use plangate_records::run::state_tracker::{StateTracker, UnsavedState, accept_command};
 use plangate_records::settings::workspace::WorkspaceSpec;
 
 use crate::api::context::RequestContext;
@@ -48,6 +53,12 @@ pub(crate) async fn lock(context: &RequestContext<'_>, workspace: &WorkspaceId) 
             view.reason = failure.map(|failure| failure.reason.code().to_owned());
             view.detail = failure.map(|failure| failure.detail.clone());
             add_release(&mut view, context, workspace, &run, record.as_ref());
+
+            let tracker = StateTrackerRow::load(context.store, workspace).await?.tracker;
+            let has_copy = tracker.unsaved.is_some_and(|unsaved| unsaved.run == run && unsaved.digest.is_some());
+            if has_copy && let Some(pinned) = record.and_then(|run| run.pinned) {
+                view.steps.insert(2, download_step(&pinned.spec, &run));
+            }
         }
     }
     Ok(view)
@@ -75,12 +86,6 @@ fn add_release(
             format!("plangate workspace acknowledge {workspace} --run RUN --note TEXT"),
         ),
     ];
-    let unsaved = record.and_then(|run| run.apply.as_ref()).filter(|apply| !apply.errored_state_is_partial());
-    if let Some(StoredObject { bucket, key, .. }) = unsaved.and_then(|apply| apply.errored_state.as_ref()) {
-        let what = "under the break-glass role, download the state that could not be saved, and push it \
-                    (docs/operate/recovery.md#recover-a-state-that-was-not-saved)";
-        view.steps.insert(2, step(what, format!("aws s3api get-object --bucket {bucket} --key {key} errored.tfstate")));
-    }
     view.next_step = Some(format!(
         "plangate does not know which changes `{run}` applied: check the infrastructure, propose a plan-only run, \
          then run `plangate workspace acknowledge {workspace} --run RUN --note TEXT`"
@@ -91,6 +96,26 @@ fn add_release(
              plan-only run, then run `plangate workspace acknowledge {workspace} --run RUN --note TEXT`"
         ));
     }
+}
+
+fn download_step(spec: &WorkspaceSpec, run: &RunId) -> SuggestedCommand {
+    let what = "under the break-glass role, download the state that could not be saved, and push it \
+                (docs/operate/recovery.md#recover-a-state-that-was-not-saved)";
+    let (bucket, key) = (&spec.sealed_bucket, errored_state_key(run));
+    let command = format!("aws s3api get-object --bucket {bucket} --key {key} errored.tfstate");
+    SuggestedCommand { what: what.to_owned(), command }
+}
+
+/// `None` for an apply that has stored no copy.
+fn unsaved_view(known: &StateTracker, unsaved: &UnsavedState, spec: &WorkspaceSpec) -> Option<UnsavedView> {
+    // The steps of a quarantine have the download already.
+    let download = (known.unsettled.as_ref() != Some(&unsaved.run)).then(|| download_step(spec, &unsaved.run));
+    let discard = SuggestedCommand {
+        what: "if you do not want to recover it, an administrator discards it".to_owned(),
+        command: unsaved.discard_command(&known.workspace)?,
+    };
+    let steps = download.into_iter().chain([discard]).collect();
+    Some(UnsavedView { run: unsaved.run.clone(), digest: unsaved.digest?, steps })
 }
 
 /// The facts about an apply: its claim, and the states before and after it.
@@ -139,6 +164,12 @@ pub(crate) fn known(
     if known.seen.is_none() && known.unsettled.is_none() {
         return None;
     }
+    let unsaved = known.unsaved_states().filter_map(|unsaved| unsaved_view(&known, unsaved, spec)).collect();
+    let refused = known.refused.map(|found| {
+        let what = "if it is the right state, an administrator accepts it (docs/operate/recovery.md#restore-or-accept-a-state)";
+        let accept = SuggestedCommand { what: what.to_owned(), command: accept_command(workspace, &found.state) };
+        RefusedView { found, steps: vec![accept] }
+    });
     let outside = known.external_change.map(|change| OutsideView {
         who: trail::queries(workspace, spec, change.before.from, change.after.to),
         before: change.before,
@@ -151,7 +182,7 @@ pub(crate) fn known(
         configuration: run.repository_files.and_then(|files| files.configuration()),
         run: run.id,
     });
-    Some(KnownView { seen: known.seen, unsettled: known.unsettled, outside, current })
+    Some(KnownView { seen: known.seen, unsettled: known.unsettled, outside, current, refused, unsaved })
 }
 
 /// The drift of a workspace; `None` if it was never checked and is not scheduled.

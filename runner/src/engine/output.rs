@@ -15,6 +15,9 @@ const LOCK_FILE: &str = "lock file";
 /// The error of `plan` for a locked version outside the constraints.
 const LOCK_INCONSISTENT: &str = r#""summary":"Inconsistent dependency lock file""#;
 
+/// The error for a state whose checksum in the lock table is another.
+const WRONG_CHECKSUM: &str = "state data in S3 does not have the expected";
+
 /// The errors of an apply that has not begun, because of another run.
 const REFUSALS: [(&str, Refusal); 3] = [
     ("Error acquiring the state lock", Refusal::Locked),
@@ -58,6 +61,7 @@ pub(crate) struct Renderer {
     scripts: ScriptOutput,
     lock_error: bool,
     pub(super) lock_inconsistent: bool,
+    pub(super) wrong_checksum: bool,
     state_dumped: bool,
     pub(super) refusal: Option<Refusal>,
     /// Whether the engine has begun to work on a resource.
@@ -134,6 +138,7 @@ impl Renderer {
                 let text = String::from_utf8_lossy(&line);
                 self.lock_error |= text.contains(LOCK_FILE) && is_error(&text);
                 self.lock_inconsistent |= text.contains(LOCK_INCONSISTENT);
+                self.wrong_checksum |= text.contains(WRONG_CHECKSUM);
                 self.state_dumped |= text.contains(STATE_DUMP);
                 self.has_begun |= text.contains(HOOK);
                 self.refreshes.learn(&text);

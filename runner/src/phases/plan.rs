@@ -35,7 +35,7 @@ use crate::phases::show::GivenPlan;
 use crate::phases::written_files::Snapshots;
 use crate::phases::{
     approvers, hidden_places, kept_backend, live_outputs, local_exec, new_attributes, partial, plan_failure, redaction,
-    refresh, revocation, secrets, sections, show, state_key, tokens,
+    refresh, revocation, secrets, sections, show, state_key, tokens, unsaved_state,
 };
 use crate::providers::Package;
 use crate::providers::new_packages::NewPackages;
@@ -58,7 +58,11 @@ fn plan_with_outputs(context: &mut PhaseContext<'_>) -> Result<Planned> {
     check_engine_workspace(context)?;
     let secrets = secrets::resolve(context.cloud, &context.order.secrets, context.log)?;
     let mut prepared = Prepared::unpack(context, &secrets)?;
-    let installed = prepared.initialise(context)?;
+    let installed = prepared.initialise(context).inspect_err(|_| {
+        // A replaced state fails `init` through the lock table's checksum, or through the providers that it needs.
+        context.evidence.state =
+            state::identity(context.cloud, context.order, context.config.limits.document_bytes).ok();
+    })?;
     let packages = prepared.packages(&installed);
     let new = NewPackages::open(context, installed, &prepared.kept, &prepared.platform, &prepared.folder);
     let planned =
@@ -83,6 +87,7 @@ fn plan_initialised(
             "plangate: warning: the state's bucket keeps no versions, so an overwritten state cannot be restored",
         );
     }
+    let unsaved = unsaved_state::check(context, prepared, &before, &state)?;
     let copies = Copies::of_state(context)?;
     let (mut former, stored, former_outputs, mut remote, stored_blocks) = {
         let bytes = prepared.decrypt(context, state)?;
@@ -181,6 +186,7 @@ fn plan_initialised(
         live_outputs,
         token,
         refresh_skipped,
+        unsaved,
     })
 }
 

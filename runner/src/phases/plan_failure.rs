@@ -27,6 +27,11 @@ const MAX_NAMED_BLOCKS: usize = 3;
 
 /// The failure of `init`.
 pub(super) fn of_init(context: &PhaseContext<'_>, ended: &Ended) -> RunnerError {
+    if ended.wrong_checksum {
+        let item = context.order.planned_state().lock_item();
+        let detail = format!("the lock table's checksum does not match the state: it is in the item `{item}-md5`");
+        return RunnerError::failed(FailureReason::InitFailed, detail).caused_by(Some(FailureCause::StateChecksum));
+    }
     let mut detail = format!("`init` ended with {}", ended.describe());
     let mut cause = ended.cause();
     if let Some(required) = &ended.missing.engine {

@@ -2,7 +2,7 @@
 
 use std::borrow::Cow;
 use std::ffi::OsString;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use plangate_records::failure::FailureReason;
 
@@ -49,7 +49,7 @@ pub(super) fn document(
     }
     let ended = match ended {
         Some(ended) => ended,
-        None => run(context, prepared, "show", plan)?,
+        None => run(context, prepared, "show", &plan.path)?,
     };
     if ended.stopped == Some(Stopped::Output) {
         let limit = context.config.limits.document_bytes;
@@ -94,7 +94,7 @@ fn replayed(
     let excerpt = Excerpt::of(recordings, members)?;
     let ended = replay::during(&excerpt.recordings, |variable| {
         prepared.engine.environment.push(variable);
-        let ended = run(context, prepared, "show with recorded schemas", plan);
+        let ended = run(context, prepared, "show with recorded schemas", &plan.path);
         prepared.engine.environment.pop();
         ended
     });
@@ -103,11 +103,12 @@ fn replayed(
     (is_complete || ended.stopped == Some(Stopped::Output)).then_some(ended)
 }
 
-fn run(context: &mut PhaseContext<'_>, prepared: &Prepared, name: &str, plan: &GivenPlan<'_>) -> Result<Ended> {
+/// Runs `show -json` for a plan file or a state file.
+pub(super) fn run(context: &mut PhaseContext<'_>, prepared: &Prepared, name: &str, file: &Path) -> Result<Ended> {
     let mut arguments: Vec<OsString> = ["show", "-json"].map(OsString::from).into();
     if abilities::reads_variables_early(&context.order.engine) {
         arguments.extend(prepared.variable_arguments());
     }
-    arguments.push(plan.path.clone().into());
+    arguments.push(file.into());
     prepared.run(context, name, &arguments, Output::Keep(context.config.limits.document_bytes))
 }

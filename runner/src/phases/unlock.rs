@@ -57,6 +57,7 @@ pub(crate) fn plan(context: &mut PhaseContext<'_>, id: &str) -> Result<Planned> 
         live_outputs: BTreeMap::new(),
         refresh_skipped: false,
         token: None,
+        unsaved: None,
     })
 }
 

@@ -9,8 +9,7 @@ use super::{documents, edit};
 use crate::api::random_ids;
 use crate::api::settings::workspace_id;
 use crate::api::{Api, RetryPolicy};
-use crate::args::documents::WorkspaceCommand;
-use crate::args::run::RunName;
+use crate::args::documents::{Acknowledgement, WorkspaceCommand};
 use crate::error::CliError;
 use crate::exit::Exit;
 use crate::format::inert;
@@ -36,7 +35,7 @@ pub(crate) fn workspace(api: &Api<'_>, console: &Console, command: WorkspaceComm
         }
         WorkspaceCommand::List => documents::list(api, console, KIND),
         WorkspaceCommand::NewId => new_id(console),
-        WorkspaceCommand::Acknowledge { workspace, run, note } => acknowledge(api, console, &workspace, &run, note),
+        WorkspaceCommand::Acknowledge(arguments) => acknowledge(api, console, arguments),
     }
 }
 
@@ -51,23 +50,26 @@ pub(crate) fn new_id(console: &Console) -> Result<Exit, CliError> {
     Ok(Exit::Success)
 }
 
-/// Lifts the quarantine of a workspace.
-fn acknowledge(
-    api: &Api<'_>,
-    console: &Console,
-    workspace: &str,
-    run: &RunName,
-    note: String,
-) -> Result<Exit, CliError> {
-    let run = find(api, console, Some(run), Candidates::Newest)?;
-    let id = workspace_id(api, workspace)?;
-    let request = AcknowledgeRequest { request_id: random_ids::request_id()?, run, note };
+/// Lifts the quarantine of a workspace, or decides on one of its states.
+fn acknowledge(api: &Api<'_>, console: &Console, arguments: Acknowledgement) -> Result<Exit, CliError> {
+    let Acknowledgement { workspace, run, accept_state, discard_state, note } = arguments;
+    let run = run.map(|run| find(api, console, Some(&run), Candidates::Newest)).transpose()?;
+    let id = workspace_id(api, &workspace)?;
+    let request = AcknowledgeRequest { request_id: random_ids::request_id()?, run, accept_state, discard_state, note };
     let path = ["v1", "workspaces", id.as_str(), "acknowledge"];
     let answer: serde_json::Value = api.send(&Method::POST, &path, &request, RetryPolicy::Idempotent)?;
     if console.json {
         console.out_json(&answer)?;
     }
-    console.note(&format!("the quarantine of {id} is lifted"));
+    if accept_state.is_some() {
+        console.note(&format!("the state is accepted, and the next plan of {id} starts from it"));
+    }
+    if discard_state.is_some() {
+        console.note("the unsaved state is discarded, and no longer counts as the only copy");
+    }
+    if request.run.is_some() {
+        console.note(&format!("the quarantine of {id} is lifted"));
+    }
     let steps = answer.get("steps").and_then(|steps| Vec::<SuggestedCommand>::deserialize(steps).ok());
     for step in steps.unwrap_or_default() {
         console.note(&format!("next: {}:\n  {}", inert(&step.what), inert(&step.command)));

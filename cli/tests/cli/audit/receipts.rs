@@ -35,6 +35,7 @@ pub(crate) fn receipt(run: &Run, phase: Phase) -> Receipt {
         approvers: plan.approvers,
         reads: Vec::new(),
         token: None,
+        unsaved: None,
     };
     let applied = Applied {
         exit_code: apply.exit_code.unwrap(),
@@ -67,6 +68,7 @@ pub(crate) fn receipt(run: &Run, phase: Phase) -> Receipt {
         applied: (!is_plan).then_some(applied),
         failure: None,
         lock_file: None,
+        state: None,
     }
 }
 

@@ -18,6 +18,7 @@ pub mod plan_comparison;
 pub(crate) mod readers;
 pub mod search_index;
 pub(crate) mod state_origin;
+mod state_refusal;
 pub mod state_tracker;
 pub mod stops;
 pub mod upstream;

@@ -357,6 +357,10 @@ impl<'a> Adviser<'a> {
                 | Reason::StateMissing
                 | Reason::DestroyNotPermitted,
             ) => Vec::new(),
+            Some(Reason::StateNotAccepted) => {
+                let then = again().into_iter().map(|step| NextStep { follows: true, ..step });
+                [self.inspect()].into_iter().chain(then).collect()
+            }
             Some(Reason::WorkspaceReserved) => now.reserved_for.map_or_else(again, |id| self.reserved(id)),
             Some(Reason::NoApprover) => Vec::from_iter(self.rollback_by_first_proposer(run)),
             Some(Reason::EarlierRunFailed) if run.pull_request().is_none() => {

@@ -46,6 +46,10 @@ coded_enum! {
         EngineExcluded = "engine-excluded" =>
             "have an administrator add that version to `image.engines` in `deploy.json`, and set it as the workspace's \
              `engine`. Then run `plangate-install`, and plan again (docs/guides/workspaces.md#upgrade-opentofu-or-terraform)",
+        /// The checksum in the backend's lock table does not match the state.
+        StateChecksum = "state-checksum" =>
+            "restore the newest state, or delete its checksum from the lock table. No change of the files helps \
+             (docs/guides/change-the-backend.md#if-the-state-is-missing)",
         /// The runner refused the plan, or the plan exceeds one of its limits.
         Refused = "refused" => "plangate's runner refused this plan: change what the message names, and propose the result",
     }
@@ -167,6 +171,10 @@ coded_enum! {
         /// docs/guides/change-the-backend.md#if-the-state-is-missing.
         StateMissing = "state-missing" =>
             "restore the state, or correct its location with `plangate repo init DIRECTORY`; if the root module is new, an administrator runs `plangate repo adopt DIRECTORY --empty`",
+        /// The state is older than the recorded one, has another lineage, lacks what an apply could not save, or is a sealed state that
+        /// is gone. See docs/operate/recovery.md#restore-or-accept-a-state.
+        StateNotAccepted = "state-not-accepted" =>
+            "restore the right state, or have an administrator accept this one with the command that `plangate workspace get` prints",
         /// The workspace's list of people who can sign approvals is invalid or cannot be read.
         ApproversInvalid = "approvers-invalid" => "run `plangate approvers show`, and fix the version of the approver list named in the error; if Parameter Store did not respond, propose again",
         /// The workspace requires signed approvals, and the run has too few, or its plan file was not made from the

@@ -61,7 +61,7 @@ use crate::run::on_merge::OnMerge;
 pub use crate::run::provenance::EarlierRun;
 use crate::run::provenance::Provenance;
 use crate::run::recall::Recalls;
-use crate::run::state_tracker::{ExternalChange, ObservedState, StateComparison};
+use crate::run::state_tracker::{ExternalChange, ObservedState, StateComparison, UnsavedState};
 use crate::settings::history::RecordedSpec;
 use crate::settings::workspace::Engine;
 use crate::state::StateIdentity;
@@ -391,6 +391,12 @@ pub struct Run {
     /// The revision of the recorded state (`moves` in known.v1.json) when the plan's work order was written.
     #[serde(rename = "known_moves", skip_serializing_if = "Option::is_none", default)]
     pub state_revision: Option<u64>,
+    /// The recorded state at that time, with which the plan's state is compared.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub recorded_state: Option<Box<StateIdentity>>,
+    /// The unsaved state that the plan looks for.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub unsaved_state: Option<Box<UnsavedState>>,
     /// The plan.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub plan: Option<PlanRecord>,

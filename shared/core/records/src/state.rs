@@ -27,7 +27,38 @@ pub enum StateIdentity {
     },
 }
 
+/// How a state relates to the recorded one.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum StateRelation {
+    /// It is the same object, or there is still none.
+    Same,
+    /// It was written since, with the same lineage and at least the same serial, or as the first state.
+    Successor,
+    /// It has the same lineage and a lower serial.
+    Older,
+    /// It has another lineage.
+    OtherLineage,
+    /// There is no state any more.
+    Missing,
+}
+
 impl StateIdentity {
+    /// How this state relates to `recorded`.
+    pub fn relation_to(&self, recorded: &Self) -> StateRelation {
+        match (self, recorded) {
+            // The same bytes in a new version are a write too: they can replace an apply that nobody has seen.
+            _ if self == recorded => StateRelation::Same,
+            (Self::None, _) => StateRelation::Missing,
+            (Self::Present { lineage, .. }, Self::Present { lineage: former, .. }) if lineage != former => {
+                StateRelation::OtherLineage
+            }
+            (Self::Present { serial, .. }, Self::Present { serial: former, .. }) if serial < former => {
+                StateRelation::Older
+            }
+            (Self::Present { .. }, _) => StateRelation::Successor,
+        }
+    }
+
     /// The digest of the state object, if there is one.
     pub const fn digest(&self) -> Option<Digest> {
         match self {

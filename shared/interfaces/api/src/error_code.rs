@@ -81,8 +81,9 @@ plangate_base::coded_enum! {
         NotFrozen = "not-frozen" => (409,
             "see what is frozen with `plangate workspace get`; installation-wide and workspace freezes are lifted \
              separately"),
-        /// The workspace is not quarantined, or the given run did not read the state after the quarantine started.
-        NothingToAcknowledge = "nothing-to-acknowledge" => (409, "see the lock with `plangate workspace get`, and specify a plan-only run made since the quarantine started"),
+        /// The workspace is not quarantined, the given run did not read the state after the quarantine started, or the given digest is not
+        /// that of the refused or an unsaved state.
+        NothingToAcknowledge = "nothing-to-acknowledge" => (409, "`plangate workspace get` shows what can be acknowledged, with the commands"),
         /// State cannot be migrated into the workspace, because it already has a state or a run is in progress.
         NotAdoptable = "not-adoptable" => (409, "migrate state only into a workspace with no state and no runs in progress; see `plangate workspace get`"),
         /// The step is not possible at this stage of the workspace's migration.

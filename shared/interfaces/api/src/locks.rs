@@ -1,5 +1,6 @@
 //! The lock of a workspace, and how to open one that is closed.
 
+use plangate_base::digest::Digest;
 use plangate_base::ids::{RequestId, RunId};
 use plangate_base::schema;
 use plangate_base::time::Timestamp;
@@ -92,7 +93,8 @@ pub struct SuggestedCommand {
 }
 
 /// `POST /v1/workspaces/{id}/acknowledge`: confirms that a person has checked the infrastructure after an apply with an
-/// unknown result.
+/// unknown result, accepts a refused state, or discards an unsaved one. It needs at least one of `run`, `accept_state` and
+/// `discard_state`.
 #[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "api.AcknowledgeRequest")]
@@ -100,8 +102,15 @@ pub struct AcknowledgeRequest {
     /// An idempotency key. A request that is sent again has no further effect.
     pub request_id: RequestId,
     /// A plan-only run that finished as `planned` or `no_changes` after the quarantine started, and so recorded the
-    /// current state.
-    pub run: RunId,
+    /// current state. This lifts the quarantine.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub run: Option<RunId>,
+    /// The digest of the state that has failed the last plan. Later plans start from it.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub accept_state: Option<Digest>,
+    /// The digest of a state that an apply could not save. It no longer counts as the only copy.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub discard_state: Option<Digest>,
     /// What the person found.
     #[schemars(with = "schema::Words")]
     pub note: String,

@@ -168,7 +168,7 @@ plangate_base::coded_enum! {
             .answers(200, of::<settings::ChangeAnswer>)
             .refuses(&[DistinctApproverRequired, ChangeMoved]),
         /// Lifts a workspace's quarantine, once a person has checked the infrastructure after an apply with an unknown
-        /// result. `steps` in the response lists what is left to do.
+        /// result. Also accepts a refused state, or discards an unsaved one. `steps` in the response lists what is left to do.
         Acknowledge = "POST /v1/workspaces/{workspace}/acknowledge" => |_| iam("configuration", "the `administer` permission")
             .takes(of::<locks::AcknowledgeRequest>)
             .answers(200, of::<locks::LockView>)

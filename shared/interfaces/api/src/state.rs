@@ -29,6 +29,34 @@ pub struct KnownView {
     /// The workspace's current configuration.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub current: Option<CurrentView>,
+    /// The state that fails every plan until an administrator accepts it.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub refused: Option<RefusedView>,
+    /// The states that applies could not save, and of which plangate has the only copy. The newest is first.
+    #[serde(skip_serializing_if = "Vec::is_empty", default)]
+    pub unsaved: Vec<UnsavedView>,
+}
+
+/// A state from which no plan may start.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[schemars(rename = "api.Refused")]
+pub struct RefusedView {
+    /// The state, and the last run that read it.
+    pub found: ObservedState,
+    /// How to accept it.
+    pub steps: Vec<SuggestedCommand>,
+}
+
+/// A state that an apply could not save.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[schemars(rename = "api.Unsaved")]
+pub struct UnsavedView {
+    /// The run of that apply.
+    pub run: RunId,
+    /// The digest of the stored copy.
+    pub digest: Digest,
+    /// How to recover it, or else to discard it.
+    pub steps: Vec<SuggestedCommand>,
 }
 
 /// The current configuration of a workspace.
@@ -106,10 +134,13 @@ pub struct MigrationRequest {
 pub struct MigrationAnswer {
     /// The workspace's migration.
     pub migration: MigrationRecord,
-    /// Whether plangate may hold the only current copy of a migrated state, or of one that an apply could not save in the
-    /// workspace's `backend`. The workspace can then be neither deleted nor put into side-by-side mode. Only `GET` returns it.
+    /// Whether plangate may hold the only current copy of a migrated state, or of one that an apply could not save.
+    /// The workspace can then be neither deleted nor put into side-by-side mode. Only `GET` returns it.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub only_copy: Option<bool>,
+    /// Whether that copy is of a state that an apply could not save. Only `GET` returns it.
+    #[serde(skip_serializing_if = "std::ops::Not::not", default)]
+    pub unsaved: bool,
     /// Whether the workspace has no state, awaits none, and was not started empty. Only `GET` returns it.
     #[serde(skip_serializing_if = "std::ops::Not::not", default)]
     pub undecided: bool,

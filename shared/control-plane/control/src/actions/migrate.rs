@@ -35,7 +35,7 @@ pub async fn read(store: &dyn Store, caller: &Caller, workspace: &WorkspaceId) -
         None => row.is_undecided(),
     };
     let undecided = is_open && tracker.seen_digest().is_none();
-    Ok(MigrationAnswer { migration: row.migration, only_copy, undecided })
+    Ok(MigrationAnswer { migration: row.migration, only_copy, unsaved: tracker.unsaved.is_some(), undecided })
 }
 
 /// Records a step on behalf of `caller`. Once a workspace has left, no further apply is ordered there.

@@ -68,8 +68,8 @@ pub(crate) async fn outdated(
     if stored_policy(store, &spec.policy).await?.digest() != pinned.policy {
         return Ok(Some(Outdated::OtherPolicy));
     }
-    let seen = StateTrackerRow::load(store, &run.workspace).await?.tracker.seen;
-    Ok(seen.is_none_or(|seen| seen.state != plan.state).then_some(Outdated::OtherState))
+    let tracker = StateTrackerRow::load(store, &run.workspace).await?.tracker;
+    Ok((!tracker.is_current(&plan.state)).then_some(Outdated::OtherState))
 }
 
 /// The first finding that the merge will get from the commits before it, as a clause. Only an approval after the merge covers it.

@@ -106,6 +106,8 @@ impl<'a> Proposal<'a> {
             plan_order: None,
             plan_ordered_at: None,
             state_revision: None,
+            recorded_state: None,
+            unsaved_state: None,
             waits_for_capacity: None,
             recalls: None,
             plan: None,

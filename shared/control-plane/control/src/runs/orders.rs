@@ -131,6 +131,7 @@ fn without_outputs(
         commit: run.commit().filter(|_| phase == Phase::Plan).cloned(),
         options: run.options.clone(),
         skip_refresh: false,
+        unsaved: run.unsaved_state.clone().filter(|_| phase == Phase::Plan && spec.beside.is_none()),
         providers: spec.providers.clone(),
         sources: run.sources.iter().map(|offer| source(offer, spec)).collect(),
         sealed: Sealed { bucket: spec.sealed_bucket.clone(), key_arn: spec.sealed_key.clone() },

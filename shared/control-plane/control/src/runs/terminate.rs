@@ -42,6 +42,8 @@ pub(crate) struct Termination {
     pub(crate) note: Option<String>,
     /// Events that precede the last one.
     pub(crate) events: Vec<EventKind>,
+    /// An event for the workspace's ledger that precedes the end.
+    pub(crate) ledger_event: Option<Box<EventKind>>,
     /// Further writes of the same transaction.
     pub(crate) writes: Vec<Write>,
     /// The upstream workspace whose rollback ends the run.
@@ -59,6 +61,7 @@ impl Termination {
             failure: None,
             note: None,
             events: Vec::new(),
+            ledger_event: None,
             writes: Vec::new(),
             rolled_back_in: None,
             outdated: None,
@@ -112,7 +115,8 @@ pub(crate) async fn terminate(
     context: &StepContext<'_>,
 ) -> Result<Attempt<TerminatedRun>, Error> {
     let now = context.now;
-    let Termination { status, failure, note, events, writes: further, rolled_back_in, outdated, actor } = termination;
+    let Termination { status, failure, note, events, ledger_event, writes: further, rolled_back_in, outdated, actor } =
+        termination;
     let before = row.run.status;
     row.run.step(status, now)?;
     row.run.failure = failure.clone();
@@ -149,6 +153,9 @@ pub(crate) async fn terminate(
     chain.append(now, &actor, EventKind::RunEnded { status, failure, guardrails, note, failed_plan })?;
 
     let mut ledger = ChainRow::load(store, ledger).await?;
+    if let Some(event) = ledger_event {
+        ledger.append(now, &actor, *event)?;
+    }
     let shown = if was_shown { ShownReasons::load(store, &id).await? } else { ShownReasons::default() };
     let step = &StepContext { store, ..*context };
     let pause_writes = Box::pin(pause_or_resume(step, &mut ledger, &row.run, &shown, &actor)).await?;

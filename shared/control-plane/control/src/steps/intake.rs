@@ -6,11 +6,14 @@ use plangate_base::time::Timestamp;
 use plangate_base::types::Phase;
 use plangate_records::audit::EventKind;
 use plangate_records::failure::FailureReason;
-use plangate_records::protocol::receipt::{PhaseFailure, Planned, RECEIPT_LIMIT, Receipt, ShortLivedToken};
+use plangate_records::protocol::receipt::{
+    PhaseFailure, Planned, RECEIPT_LIMIT, Receipt, ShortLivedToken, UnsavedStateCheck,
+};
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::on_merge::MAX_LOCKED_SECONDS;
 use plangate_records::run::{Actor, FailedPlan, PlanRecord, Run, failure};
 use plangate_records::settings::workspace::WorkspaceSpec;
+use plangate_records::state::StateIdentity;
 use plangate_signed_approvals::Approvers;
 
 use crate::context::StepContext;
@@ -24,7 +27,7 @@ use crate::table::prefetch::PrefetchedStore;
 use crate::table::retry::{Attempt, commit};
 use crate::table::rows::ChainRow;
 use crate::workspaces::outputs;
-use crate::workspaces::state_tracker::compare_state;
+use crate::workspaces::state_tracker::{ComparedState, PlanEnd, compare_state};
 
 /// Records the plan of a run from its receipt, or ends the run if the plan failed. The plan expires as the workspace says, and
 /// after `longest_expiry` seconds at the latest (`R13`): the workspace may be older than that limit. A token in the plan can end earlier.
@@ -48,11 +51,19 @@ pub async fn intake(context: &StepContext<'_>, run: &RunId, longest_expiry: u32)
         let key = receipt_key(&row.run.workspace, run, Phase::Plan);
         // `conclude` ends the run, once its task has stopped.
         let receipt = objects.get(&key, None, RECEIPT_LIMIT as u64).await?.ok_or(Error::NoReceipt)?;
-        let (mut plan, token) = match plan_of(&row.run, &receipt, longest_expiry, now) {
+        store.prefetch(&[state_tracker_key(&row.run.workspace), lock_key(&row.run.workspace)]).await?;
+        let (mut plan, token, unsaved) = match plan_of(&row.run, &receipt, longest_expiry, now) {
             Ok(plan) => plan,
             Err(failure) => {
-                row.run.failed_plan = evidence(&row.run, &receipt).map(Box::new);
-                let termination = Termination::failed(failure, actor.clone());
+                let (failed_plan, state) = evidence(&row.run, &receipt).unzip();
+                row.run.failed_plan = failed_plan.map(Box::new);
+                let mut compared = match state.flatten() {
+                    Some(state) => {
+                        compare_state(&store, &mut row.run, state, PlanEnd::Failed(failure.cause), now).await?
+                    }
+                    None => ComparedState::default(),
+                };
+                let termination = failed_with(compared.failure.take().unwrap_or(failure), compared, &actor);
                 return Ok(terminate(&store, row, termination, context).await?.map(|_| true));
             }
         };
@@ -61,13 +72,18 @@ pub async fn intake(context: &StepContext<'_>, run: &RunId, longest_expiry: u32)
         if let Some(token) = token {
             apply_warnings::add_token(&mut row.run, &token);
         }
-        row.run.step(Status::Evaluating, now)?;
-        store.prefetch(&[state_tracker_key(&row.run.workspace), lock_key(&row.run.workspace)]).await?;
-        let (state, changed_outside) = compare_state(&store, &mut row.run, now).await?;
+        let end = PlanEnd::Planned(unsaved);
+        let mut compared = compare_state(&store, &mut row.run, plan.state.clone(), end, now).await?;
         let event = EventKind::PlanReceived { plan: Box::new(plan) };
+        if let Some(failure) = compared.failure.take() {
+            let termination = Termination { events: vec![event], ..failed_with(failure, compared, &actor) };
+            return Ok(terminate(&store, row, termination, context).await?.map(|_| true));
+        }
+
+        row.run.step(Status::Evaluating, now)?;
         let mut writes = row.put_with_event(&store, now, &actor, event).await?;
-        writes.extend(state);
-        if let Some(event) = changed_outside {
+        writes.extend(compared.write);
+        if let Some(event) = compared.event {
             let mut ledger = ChainRow::of_workspace(&store, &row.run.workspace).await?;
             ledger.append(now, &actor, event)?;
             writes.extend(ledger.writes()?);
@@ -78,13 +94,19 @@ pub async fn intake(context: &StepContext<'_>, run: &RunId, longest_expiry: u32)
     if failed { Err(Error::Ended { status: Status::Failed }) } else { Ok(()) }
 }
 
-/// The plan that the receipt describes with its first token to expire, or why the plan failed.
+/// The end of a failed run, with what its state has shown.
+fn failed_with(failure: PhaseFailure, compared: ComparedState, actor: &Actor) -> Termination {
+    let writes = compared.write.into_iter().collect();
+    Termination { writes, ledger_event: compared.event.map(Box::new), ..Termination::failed(failure, actor.clone()) }
+}
+
+/// The plan that the receipt describes, its first token to expire and its check of an unsaved state, or why the plan failed.
 fn plan_of(
     run: &Run,
     object: &Object,
     longest_expiry: u32,
     now: Timestamp,
-) -> Result<(PlanRecord, Option<ShortLivedToken>), PhaseFailure> {
+) -> Result<(PlanRecord, Option<ShortLivedToken>, Option<UnsavedStateCheck>), PhaseFailure> {
     let receipt = Receipt::parse_untrusted(&object.bytes)
         .map_err(|error| failure(FailureReason::ReceiptInvalid, error.to_string()))?;
     let (receipt, planned) = verify_plan(run, receipt)?;
@@ -127,21 +149,22 @@ fn plan_of(
         expires_with,
         refresh_skipped: planned.refresh_skipped,
     };
-    Ok((plan, planned.token))
+    Ok((plan, planned.token, planned.unsaved))
 }
 
-/// What a valid receipt tells of a plan that failed (`R5`).
-fn evidence(run: &Run, object: &Object) -> Option<FailedPlan> {
+/// What a valid receipt tells of a plan that failed (`R5`), and the state that it has found.
+fn evidence(run: &Run, object: &Object) -> Option<(FailedPlan, Option<StateIdentity>)> {
     let receipt = Receipt::parse_untrusted(&object.bytes).ok()?;
     verify_receipt(run, Phase::Plan, run.plan_order, &receipt).ok()?;
     receipt.failure?;
-    Some(FailedPlan {
+    let failed = FailedPlan {
         receipt: Digest::of(&object.bytes),
         caller: receipt.caller,
         estate_caller: receipt.estate_caller,
         lock_file: receipt.lock_file,
         log: receipt.log.filter(|log| is_log_of(run, Phase::Plan, log)),
-    })
+    };
+    Some((failed, receipt.state))
 }
 
 /// Verifies that a receipt answers this run's order and that the plan succeeded.

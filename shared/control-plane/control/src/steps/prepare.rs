@@ -22,7 +22,7 @@ use crate::table::rows::RunRow;
 use crate::waiting::apply_hours;
 use crate::waiting::freeze_state::active_freeze;
 use crate::workspaces::outputs;
-use crate::workspaces::state_tracker::StateTrackerRow;
+use crate::workspaces::state_tracker::{StateTrackerRow, unsaved_to_check};
 
 /// How long a plan order is valid, in seconds: longer than any task needs to start.
 const PLAN_ORDER_SECONDS: u32 = 2 * 3600;
@@ -70,13 +70,16 @@ pub async fn prepare(context: &StepContext<'_>, run: &RunId) -> Result<TaskParam
         let pinned = PinnedWorkspace { etag: etag.clone(), spec: spec.into(), policy };
         row.run.updated_at = now;
         row.run.sources = outputs::offers(&store, objects, &workspace, &pinned.spec).await?;
+        // The plan reads the state after this, so `intake` compares it with what is recorded now.
+        let tracker = StateTrackerRow::load(&store, &workspace).await?.tracker;
+        row.run.state_revision = Some(tracker.revision);
+        row.run.recorded_state = tracker.expected().map(|expected| Box::new(expected.state.clone()));
+        row.run.unsaved_state = unsaved_to_check(&store, &tracker).await?.map(Box::new);
         let order = Digest::of(&plan_order(context, &row.run, &pinned, now).await?);
         let roles = Roles { plan: pinned.spec.plan_role.clone(), apply: pinned.spec.apply_role.clone() };
         row.run.pinned = Some(pinned);
         row.run.plan_order = Some(order);
         row.run.plan_ordered_at = Some(now);
-        // The plan reads the state after this, so `intake` can tell whether the recorded state has changed since.
-        row.run.state_revision = Some(StateTrackerRow::load(&store, &workspace).await?.tracker.revision);
         row.token = None;
         let event = EventKind::PlanOrdered { order, workspace_etag: etag, roles };
         let mut writes = row.put_with_event(&store, now, &Actor::gate("prepare"), event).await?;

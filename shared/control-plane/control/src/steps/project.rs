@@ -32,7 +32,6 @@ use crate::table::rows::{self, RunRow};
 use crate::waiting::apply_check::{ApplyCheck, CheckResult};
 use crate::workspaces::apply_history::ApplyHistory;
 use crate::workspaces::outputs;
-use crate::workspaces::state_tracker;
 
 /// The most bytes of a plan document that a function reads.
 pub const DOCUMENT_LIMIT: u64 = 256 * 1024 * 1024;
@@ -85,9 +84,8 @@ pub async fn project(context: &StepContext<'_>, run: &RunId) -> Result<Projected
     let pinned = row.run.pinned.as_ref().ok_or(Error::NotReady { status: row.run.status })?;
     let policy = pinned_policy(&store, &pinned.policy).await?;
     let state = |run: &Run| run.plan.as_ref().map(|plan| plan.state.clone());
-    let rendered = match (state_tracker::missing_state(&store, &row.run).await?, earlier) {
-        (Some(failure), _) => Rendered::Failed(failure, None),
-        (None, Some(first)) if state(&first) != state(&row.run) => moved("the state has changed"),
+    let rendered = match earlier {
+        Some(first) if state(&first) != state(&row.run) => moved("the state has changed"),
         _ => render(objects, &row.run, pinned, &policy).await?,
     };
     let reviewed = row.run.pull_request().and_then(|source| source.reviewed.as_ref());

@@ -314,7 +314,9 @@ async fn an_unknown_outcome_closes_the_lock_until_somebody_has_looked() {
     let administrator = world.caller("administrator").await;
     let request = |run: &RunId| AcknowledgeRequest {
         request_id: "acknowledge-1".parse().unwrap(),
-        run: run.clone(),
+        run: Some(run.clone()),
+        accept_state: None,
+        discard_state: None,
         note: "looked at the estate: the queue exists".into(),
     };
     for too_early in [&run, &waiting, &looker] {
@@ -349,8 +351,13 @@ async fn a_lock_that_an_ended_run_still_holds_can_be_opened() {
     let looker = world.try_propose_at(Kind::PlanOnly, 2, at(11)).await.unwrap().id;
     look(&world, &looker).await;
     let administrator = world.caller("administrator").await;
-    let request =
-        AcknowledgeRequest { request_id: "acknowledge-1".parse().unwrap(), run: looker, note: "looked".into() };
+    let request = AcknowledgeRequest {
+        request_id: "acknowledge-1".parse().unwrap(),
+        run: Some(looker),
+        accept_state: None,
+        discard_state: None,
+        note: "looked".into(),
+    };
     acknowledge(&world.context(at(20)), &administrator, &world.workspace, &request).await.unwrap();
     assert_eq!(world.lock().await, LockState::Free);
     // Sent again, it is the same answer and changes nothing more.

@@ -485,7 +485,9 @@ async fn a_quarantine_that_is_opened_under_a_freeze_lets_nobody_in() {
     frozen(&world).await;
     let request = plangate_api::AcknowledgeRequest {
         request_id: "acknowledge-1".parse().unwrap(),
-        run: looker,
+        run: Some(looker),
+        accept_state: None,
+        discard_state: None,
         note: "looked".to_owned(),
     };
     let administrator = world.caller("administrator").await;

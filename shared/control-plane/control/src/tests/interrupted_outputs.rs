@@ -43,7 +43,13 @@ async fn looked(world: &World, is_locked: bool) -> Run {
 /// The commands that `acknowledge` names.
 async fn acknowledged(world: &World, is_locked: bool) -> Vec<String> {
     let run = looked(world, is_locked).await.id;
-    let request = AcknowledgeRequest { request_id: "acknowledge-1".parse().unwrap(), run, note: "looked".into() };
+    let request = AcknowledgeRequest {
+        request_id: "acknowledge-1".parse().unwrap(),
+        run: Some(run),
+        accept_state: None,
+        discard_state: None,
+        note: "looked".into(),
+    };
     let caller = world.caller("administrator").await;
     let steps = acknowledge(&world.context(at(20)), &caller, &world.workspace, &request).await.unwrap();
     steps.into_iter().map(|step| step.command).collect()

@@ -3,6 +3,7 @@
 mod first_applies;
 mod in_place;
 mod old_states;
+mod refused_states;
 
 use plangate_api::{AdoptRequest, ErrorCode, FreezeRequest, MigrationRequest};
 use plangate_base::digest::Digest;

@@ -211,7 +211,9 @@ async fn after_an_unknown_outcome_nothing_is_told_until_somebody_has_looked() {
     let administrator = world.caller("administrator").await;
     let request = AcknowledgeRequest {
         request_id: "acknowledge-1".parse().unwrap(),
-        run: looker.clone(),
+        run: Some(looker.clone()),
+        accept_state: None,
+        discard_state: None,
         note: "all there".into(),
     };
     acknowledge(&world.context(at(20)), &administrator, &world.workspace, &request).await.unwrap();

@@ -122,7 +122,7 @@ pub(crate) struct World {
     pub(crate) workspace: WorkspaceId,
     pub(crate) faults: Faults,
     /// The states of the workspaces, as they stand in their buckets.
-    states: Mutex<BTreeMap<WorkspaceId, StateIdentity>>,
+    pub(crate) states: Mutex<BTreeMap<WorkspaceId, StateIdentity>>,
     /// The options of the runs that are proposed from now on.
     pub(crate) options: Mutex<PlanOptions>,
     /// What was told of the transactions that were taken.
@@ -385,6 +385,7 @@ impl World {
             applied: None,
             failure: None,
             lock_file: None,
+            state: None,
         }
     }
 
@@ -432,6 +433,7 @@ impl World {
         };
         let mut receipt = self.receipt(run, Phase::Plan);
         receipt.planned = Some(Planned {
+            unsaved: None,
             live_outputs: BTreeMap::new(),
             refresh_skipped: *self.skips_refresh.lock().unwrap(),
             exit_code,

@@ -5,12 +5,15 @@ use plangate_base::ids::WorkspaceId;
 use plangate_base::time::Timestamp;
 use plangate_base::types::Phase;
 use plangate_records::audit::EventKind;
-use plangate_records::failure::FailureReason;
-use plangate_records::protocol::receipt::PhaseFailure;
+use plangate_records::failure::FailureCause;
+use plangate_records::protocol::receipt::{PhaseFailure, UnsavedStateCheck};
+use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::lock::LockState;
-use plangate_records::run::state_tracker::{ObservedState, StateComparison, StateTracker, UnsavedState};
-use plangate_records::run::{Run, failure};
+use plangate_records::run::state_tracker::{
+    ObservedState, PlanReading, StateComparison, StateTracker, StateVerdict, UnsavedState,
+};
+use plangate_records::state::StateIdentity;
 
 use crate::documents::live_workspaces::mark_destroyed;
 use crate::error::Error;
@@ -18,7 +21,7 @@ use crate::ports::store::{Item, Store, Write};
 use crate::table::keys::{apply_history_key, state_tracker_key};
 use crate::table::rows::{LockRow, RunRow, read, write};
 use crate::workspaces::apply_history::ApplyHistory;
-use crate::workspaces::migration;
+use crate::workspaces::{migration, state_refusal};
 
 /// A workspace's last recorded state in the table.
 #[derive(Debug, Clone)]
@@ -31,10 +34,19 @@ pub struct StateTrackerRow {
 impl StateTrackerRow {
     /// Reads the last recorded state. It is empty before the first plan.
     pub async fn load(store: &dyn Store, workspace: &WorkspaceId) -> Result<Self, Error> {
-        match store.get(&state_tracker_key(workspace)).await? {
-            Some(item) => Ok(Self { tracker: read(&item)?, version: item.version }),
-            None => Ok(Self { tracker: StateTracker::new(workspace.clone()), version: 0 }),
+        let Some(item) = store.get(&state_tracker_key(workspace)).await? else {
+            return Ok(Self { tracker: StateTracker::new(workspace.clone()), version: 0 });
+        };
+        let mut tracker: StateTracker = read(&item)?;
+
+        // Releases before 0.9 have recorded the copy only in its run. Since then, the end of an apply sets `compared_from`.
+        if tracker.compared_from == 0
+            && let Some(unsaved) = tracker.unsaved_to_check().filter(|unsaved| unsaved.digest.is_none())
+            && let Some(row) = Box::pin(RunRow::find(store, &unsaved.run)).await?
+        {
+            note_reported_copy(&mut tracker, &row.run);
         }
+        Ok(Self { tracker, version: item.version })
     }
 
     /// The condition that it has not changed since it was read.
@@ -51,28 +63,61 @@ impl StateTrackerRow {
     }
 }
 
-/// Compares the state that the plan of `run` read with the last recorded one, and stores the result in `run`. Returns the
-/// write for the same transaction, and an event for the workspace's ledger if the state was changed outside plangate.
+/// The consequences of the state that a plan has read, for the transaction that takes in its receipt.
+#[derive(Debug, Default)]
+pub(crate) struct ComparedState {
+    /// The write of the last recorded state.
+    pub(crate) write: Option<Write>,
+    /// The event for the workspace's ledger, if the state was changed outside plangate.
+    pub(crate) event: Option<EventKind>,
+    /// The failure of the run, if no plan may start from this state.
+    pub(crate) failure: Option<PhaseFailure>,
+}
+
+/// How the runner's plan has ended.
+#[derive(Debug)]
+pub(crate) enum PlanEnd {
+    /// With a plan, and the comparison with an unsaved state.
+    Planned(Option<UnsavedStateCheck>),
+    /// With a failure of `init`, and its cause.
+    Failed(Option<FailureCause>),
+}
+
+/// Compares the `state` that the plan of `run` read with the recorded one, and stores the result in `run`.
 ///
 /// The caller has read the receipt before, so an apply that starts later cannot affect the result.
 pub(crate) async fn compare_state(
     store: &dyn Store,
     run: &mut Run,
+    state: StateIdentity,
+    end: PlanEnd,
     now: Timestamp,
-) -> Result<(Option<Write>, Option<EventKind>), Error> {
-    let (Some(observed), Some(revision)) = (run.observed_state(now), run.state_revision) else {
-        return Ok((None, None));
+) -> Result<ComparedState, Error> {
+    let (Some(from), Some(revision)) = (run.plan_ordered_at, run.state_revision) else {
+        return Ok(ComparedState::default());
     };
     // Any other run holds the lock itself, so no other run applies.
-    let applying = run.is_preview() && is_applying(store, &run.workspace).await?;
+    let is_applying = run.is_preview() && is_applying(store, &run.workspace).await?;
     let mut row = StateTrackerRow::load(store, &run.workspace).await?;
     if run.is_beside() {
         // The other tool is expected to write this state, so there is nothing to compare.
-        let is_first = !std::mem::replace(&mut row.tracker.was_beside, true);
-        return Ok((is_first.then(|| row.put()).transpose()?, None));
+        let is_first = matches!(end, PlanEnd::Planned(_)) && !std::mem::replace(&mut row.tracker.was_beside, true);
+        return Ok(ComparedState { write: is_first.then(|| row.put()).transpose()?, ..ComparedState::default() });
     }
+
     let before = row.tracker.clone();
-    let comparison = row.tracker.record_plan(observed, revision, applying);
+    let observed = ObservedState { state: state.clone(), run: run.id.clone(), phase: Phase::Plan, from, to: now };
+    let recorded = run.recorded_state.as_deref().cloned();
+    let reading = PlanReading { observed, revision, recorded, is_applying, unsaved: None };
+    let (verdict, cause) = match end {
+        PlanEnd::Planned(unsaved) => (Some(row.tracker.check_plan(PlanReading { unsaved, ..reading })), None),
+        PlanEnd::Failed(cause) => (row.tracker.check_failed_plan(reading), cause),
+    };
+    let Some(StateVerdict { comparison, refusal }) = verdict else { return Ok(ComparedState::default()) };
+
+    // Nobody can restore a state while it is locked, and removing the lock changes nothing else.
+    let failure =
+        if run.unlocks() { None } else { state_refusal::failure_of(run, &row.tracker, &state, refusal, cause) };
     let event = match &comparison {
         StateComparison::ChangedOutside { change } => {
             let (before, after) = (change.before.clone(), change.after.clone());
@@ -82,19 +127,7 @@ pub(crate) async fn compare_state(
     };
     run.compared = Some(comparison);
     let write = if row.tracker == before { None } else { Some(row.put()?) };
-    Ok((write, event))
-}
-
-/// The failure of a plan that has found no state in the team's own backend, unless none is expected there.
-pub(crate) async fn missing_state(store: &dyn Store, run: &Run) -> Result<Option<PhaseFailure>, Error> {
-    let Some(backend) = run.kept_backend() else { return Ok(None) };
-    let has_state = run.plan.as_ref().is_some_and(|plan| plan.state.digest().is_some());
-    if has_state || run.unlocks() || StateTrackerRow::load(store, &run.workspace).await?.tracker.starts_empty {
-        return Ok(None);
-    }
-    let detail =
-        format!("there is no state at `{}`, so this plan would create everything again", backend.location().url());
-    Ok(Some(failure(FailureReason::StateMissing, detail)))
+    Ok(ComparedState { write, event, failure })
 }
 
 /// Whether the run that holds the workspace's lock is applying.
@@ -128,10 +161,15 @@ pub(crate) async fn record_apply(
         }
         _ => row.tracker.mark_unknown(run.id.clone()),
     }
-    if unknown && run.kept_backend().is_some() {
-        let is_whole = apply.errored_state.is_some() && !apply.errored_state_is_partial();
-        let outdated = apply.state_after.clone().filter(|_| is_whole);
-        row.tracker.unsaved = Some(UnsavedState { run: run.id.clone(), outdated });
+    if unknown {
+        if let Some(state) = apply.state_after.clone() {
+            let (run, phase) = (run.id.clone(), Phase::Apply);
+            row.tracker.record_unsettled(ObservedState { state, run, phase, from: apply.ordered_at, to: now });
+        }
+        if run.kept_backend().is_some() {
+            row.tracker.suspect_copy(&run.id);
+        }
+        note_reported_copy(&mut row.tracker, run);
     }
     if !run.options.refresh_only {
         let item = store.get(&apply_history_key(&run.workspace)).await?;
@@ -151,16 +189,21 @@ pub(crate) async fn record_apply(
     Ok(writes)
 }
 
-/// The write that records the state that `run` read as the known one, after a person has checked an apply with an unknown
-/// result. There is no write if no such apply is open.
-pub(crate) async fn acknowledge(store: &dyn Store, run: &Run, now: Timestamp) -> Result<Option<Write>, Error> {
-    let mut row = StateTrackerRow::load(store, &run.workspace).await?;
-    let at = run.plan.as_ref().map_or(now, |plan| plan.received_at);
-    match run.observed_state(at) {
-        Some(observed) if row.tracker.unsettled.is_some() => {
-            row.tracker.acknowledge(observed);
-            row.put().map(Some)
-        }
-        _ => Ok(None),
+/// Records the copy that the apply of `run` has reported. After a crash, that is only a part of the state, which nobody must push.
+fn note_reported_copy(tracker: &mut StateTracker, run: &Run) {
+    if let Some(apply) = run.apply.as_ref().filter(|apply| !apply.errored_state_is_partial())
+        && let Some(copy) = &apply.errored_state
+    {
+        tracker.note_copy(&run.id, apply.state_after.clone(), copy.digest);
     }
+}
+
+/// The unsaved state that the next plan looks for. The partial copy after a crash is none.
+pub(crate) async fn unsaved_to_check(store: &dyn Store, tracker: &StateTracker) -> Result<Option<UnsavedState>, Error> {
+    let Some(unsaved) = tracker.unsaved_to_check() else { return Ok(None) };
+    let has_crashed = unsaved.digest.is_none()
+        && RunRow::find(store, &unsaved.run)
+            .await?
+            .is_some_and(|row| row.run.apply.is_some_and(|apply| apply.errored_state_is_partial()));
+    Ok((!has_crashed).then_some(unsaved))
 }

@@ -318,16 +318,24 @@ pub enum EventKind {
         /// The failure.
         reason: FailureReason,
     },
-    /// Workspace audit log: a person checked the infrastructure and lifted the quarantine.
+    /// Workspace audit log: a person checked the infrastructure and lifted the quarantine. With `accepted` or `discarded`, the person
+    /// decided on a state instead, and a quarantine stays.
     LockAcknowledged {
         /// The person's note.
         #[schemars(with = "schema::Words")]
         note: String,
-        /// The plan-only run that read the state after the quarantine started.
+        /// The plan-only run that read the state after the quarantine started, the run that read the accepted state, or the run whose
+        /// unsaved state was discarded.
         run: RunId,
         /// The identity of that state. Later changes are reported again.
         #[serde(skip_serializing_if = "Option::is_none", default)]
         state: Option<StateIdentity>,
+        /// The digest of the refused state that the person accepted.
+        #[serde(skip_serializing_if = "Option::is_none", default)]
+        accepted: Option<Digest>,
+        /// The digest of the unsaved state that the person discarded.
+        #[serde(skip_serializing_if = "Option::is_none", default)]
+        discarded: Option<Digest>,
     },
     /// Workspace audit log: a person is migrating an existing state into the workspace. The next plan compares the
     /// state in the bucket with the state described here.

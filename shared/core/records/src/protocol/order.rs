@@ -16,6 +16,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
+use crate::run::state_tracker::UnsavedState;
 use crate::settings::aws_roles::{self, AwsRole, DEFAULT_PROFILE, GATE_PROFILE};
 use crate::settings::backend::KeptBackend;
 use crate::settings::environment::{self, EnvironmentVariable};
@@ -154,6 +155,9 @@ pub struct WorkOrder {
     /// Whether the plan must not refresh, because it checks an approved plan that did not.
     #[serde(skip_serializing_if = "std::ops::Not::not", default)]
     pub skip_refresh: bool,
+    /// The state that an earlier apply may have failed to save. The plan compares it with the state that it reads.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub unsaved: Option<Box<UnsavedState>>,
     /// The settings for private registries and mirrors of providers.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub providers: Option<ProviderSources>,

@@ -180,6 +180,33 @@ pub struct Planned {
     /// Whether the plan was made without a refresh. It then only forgets resources.
     #[serde(skip_serializing_if = "std::ops::Not::not", default)]
     pub refresh_skipped: bool,
+    /// The comparison with the unsaved state of the work order. Absent if that apply has stored no copy.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub unsaved: Option<UnsavedStateCheck>,
+}
+
+/// The comparison of a plan's state with one that an apply could not save.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct UnsavedStateCheck {
+    /// The run of that apply.
+    pub run: RunId,
+    /// The digest of the stored copy.
+    pub digest: Digest,
+    /// The result.
+    pub recovery: Recovery,
+}
+
+/// Whether a state has the lineage, the resources and the outputs of an unsaved one. The serial does not count.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+pub enum Recovery {
+    /// It has them, and no others.
+    Exact,
+    /// It has them, and further ones.
+    Extended,
+    /// It lacks some, or they cannot be compared.
+    Incomplete,
 }
 
 /// A token that a data source has put into a plan. The apply uses the same one.
@@ -295,6 +322,9 @@ pub struct Receipt {
     /// `planned`.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub lock_file: Option<LockFile>,
+    /// The state, if `init` has failed in a plan. A replaced state can be the cause.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub state: Option<StateIdentity>,
 }
 
 impl Receipt {

@@ -1,9 +1,11 @@
 //! The last recorded state of a workspace, and changes to it outside plangate (`R56`).
 //!
-//! A plan reads the state at some moment between its order and its receipt. If the recorded state changed meanwhile, or if
-//! an apply was running when the receipt was accepted, the plan may have read either version. Then the result is
-//! [`StateComparison::Unclear`] and nothing is recorded; the next plan is compared instead. `revision` orders these events,
-//! because timestamps of different machines cannot.
+//! A plan reads the state at some moment between its order and its receipt, so it is compared with what was recorded at its order. If it
+//! overlapped an apply, it may have read any version. Then the result is [`StateComparison::Unclear`] and nothing is recorded; the
+//! next plan is compared instead. `revision` orders these events, because timestamps of different machines cannot.
+
+mod acceptance;
+mod unsaved;
 
 use plangate_base::digest::Digest;
 use plangate_base::ids::{RunId, WorkspaceId};
@@ -14,7 +16,9 @@ use plangate_base::untrusted;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use crate::state::StateIdentity;
+pub use self::acceptance::{PlanReading, StateRefusal, StateVerdict, accept_command, digest_to_accept};
+pub use self::unsaved::UnsavedState;
+use crate::state::{StateIdentity, StateRelation};
 
 schema_tag!(pub KnownSchema = "plangate.known.v1");
 
@@ -54,7 +58,7 @@ pub enum StateComparison {
     /// No state was recorded before.
     #[serde(deserialize_with = "untrusted::no_fields")]
     First,
-    /// The state is the recorded one.
+    /// The state is the recorded one, or one that an earlier plan has reported and refused.
     #[serde(deserialize_with = "untrusted::no_fields")]
     AsKnown,
     /// The state has changed, and plangate did not write it.
@@ -81,18 +85,6 @@ pub struct AdoptedState {
     pub at: Timestamp,
 }
 
-/// A state that an apply may have failed to save in a team's own backend. Only the workspace's sealed bucket has it.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[serde(deny_unknown_fields)]
-#[schemars(rename = "known.v1.unsaved")]
-pub struct UnsavedState {
-    /// The run of that apply.
-    pub run: RunId,
-    /// The outdated state that the backend had afterwards. Absent if the apply has not reported a state to recover.
-    #[serde(skip_serializing_if = "Option::is_none", default)]
-    pub outdated: Option<StateIdentity>,
-}
-
 /// The last recorded state of a workspace.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
@@ -102,9 +94,12 @@ pub struct StateTracker {
     pub schema: KnownSchema,
     /// The workspace.
     pub workspace: WorkspaceId,
-    /// Increases with every change of the recorded state. A plan that was ordered at another revision is not compared.
+    /// Increases with every change of the recorded state.
     #[serde(rename = "moves")]
     pub revision: u64,
+    /// The revision after the last apply, migration or change of the backend. A plan that was ordered before is not compared.
+    #[serde(skip_serializing_if = "is_zero", default)]
+    pub compared_from: u64,
     /// The last recorded state, if there is one.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub seen: Option<ObservedState>,
@@ -124,12 +119,32 @@ pub struct StateTracker {
     /// infrastructure.
     #[serde(skip_serializing_if = "std::ops::Not::not", default)]
     pub was_beside: bool,
-    /// Whether a workspace with its own `backend` was started empty, and has had no state since.
+    /// Whether an administrator has let the workspace start empty, and it has had no state since.
     #[serde(skip_serializing_if = "std::ops::Not::not", default)]
     pub starts_empty: bool,
-    /// The state that an apply could not save in the workspace's `backend`, until it is recovered.
+    /// The last state before a plan found none. A state that comes back is compared with it.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub lost: Option<ObservedState>,
+    /// The state that has failed the last plan, and that an administrator can accept.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub refused: Option<ObservedState>,
+    /// Whether the backend lacks what an apply could not save, and no administrator has accepted that.
+    #[serde(rename = "outdated", skip_serializing_if = "std::ops::Not::not", default)]
+    pub is_outdated: bool,
+    /// The newest state that an apply could not save, until it is recovered or discarded.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub unsaved: Option<UnsavedState>,
+    /// The earlier ones, oldest first.
+    #[serde(skip_serializing_if = "Vec::is_empty", default)]
+    pub earlier_unsaved: Vec<UnsavedState>,
+    /// The last apply with an unknown result whose copy is no longer looked for.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub ended_copy: Option<RunId>,
+}
+
+#[allow(clippy::trivially_copy_pass_by_ref, reason = "serde passes a reference")]
+const fn is_zero(number: &u64) -> bool {
+    *number == 0
 }
 
 impl StateTracker {
@@ -140,6 +155,7 @@ impl StateTracker {
             schema,
             workspace,
             revision: 0,
+            compared_from: 0,
             seen: None,
             unsettled: None,
             applied: None,
@@ -147,7 +163,12 @@ impl StateTracker {
             adopted: None,
             was_beside: false,
             starts_empty: false,
+            lost: None,
+            refused: None,
+            is_outdated: false,
             unsaved: None,
+            earlier_unsaved: Vec::new(),
+            ended_copy: None,
         }
     }
 
@@ -162,7 +183,9 @@ impl StateTracker {
         self.adopted = Some(adopted);
         // What a plan has seen of a replaced copy says nothing about the new one.
         self.seen.take_if(|seen| seen.state != StateIdentity::None);
-        self.revision += 1;
+        self.lost = None;
+        self.is_outdated = false;
+        self.restart_comparison();
     }
 
     /// Records that the workspace uses another state from now on, because its `backend` has changed.
@@ -172,7 +195,9 @@ impl StateTracker {
         self.seen = None;
         self.external_change = None;
         self.starts_empty = false;
-        self.revision += 1;
+        self.lost = None;
+        self.is_outdated = false;
+        self.restart_comparison();
     }
 
     /// The first plan after an adoption has found a state. It is the adopted one, or another was written outside plangate.
@@ -193,16 +218,16 @@ impl StateTracker {
         StateComparison::ChangedOutside { change: Box::new(change) }
     }
 
-    /// Compares the state that a plan has read, and records it. `revision` is that of the plan's order. `applying` is
-    /// whether an apply of plangate is running; the caller must check this after it has read the receipt.
+    /// Records the state that a plan has read. `revision` is that of the plan's order.
     ///
     /// A change outside plangate is reported once, because the new state is then the recorded one.
-    pub fn record_plan(&mut self, observed: ObservedState, revision: u64, applying: bool) -> StateComparison {
-        if applying || revision != self.revision {
+    fn record_plan(&mut self, observed: ObservedState, revision: u64) -> StateComparison {
+        let is_same = self.has_seen(&observed.state);
+        // If another plan has recorded a state since the order, only the serial can tell which of the two is newer.
+        let is_newer =
+            self.seen.as_ref().is_some_and(|seen| seen.state.relation_to(&observed.state) == StateRelation::Older);
+        if revision != self.revision && !is_same && !is_newer {
             return StateComparison::Unclear;
-        }
-        if self.unsettled.is_none() {
-            self.note_recovery(&observed.state);
         }
         if let StateIdentity::Present { digest, .. } = observed.state
             && let Some(adopted) = self.adopted.take()
@@ -210,12 +235,13 @@ impl StateTracker {
             return self.record_adopted(&adopted, digest, observed);
         }
         match (&mut self.seen, &self.unsettled) {
-            (Some(seen), _) if seen.state == observed.state => {
+            (Some(seen), unsettled) if is_same => {
+                let is_of_unknown_apply = unsettled.as_ref() == Some(&seen.run);
                 // The later observation narrows down the time of the next change.
                 if observed.from > seen.from {
                     *seen = observed;
                 }
-                StateComparison::AsKnown
+                if is_of_unknown_apply { StateComparison::Unsettled } else { StateComparison::AsKnown }
             }
             (_, Some(_)) => {
                 self.record(observed);
@@ -238,153 +264,51 @@ impl StateTracker {
     pub fn record_apply(&mut self, observed: ObservedState) {
         self.unsettled = None;
         self.adopted = None;
-        self.note_recovery(&observed.state);
         self.record(observed);
+        self.restart_comparison();
     }
 
     /// Records that the apply of `run` ended with an unknown result.
     pub fn mark_unknown(&mut self, run: RunId) {
         self.unsettled = Some(run);
-        self.revision += 1;
+        self.restart_comparison();
     }
 
-    /// Ends the unknown result of an apply: a person has checked the state `observed`. Later changes are reported again.
-    pub fn acknowledge(&mut self, observed: ObservedState) {
-        self.note_recovery(&observed.state);
-        if self.unsettled.take().is_some() && self.seen.as_ref().is_none_or(|seen| seen.state != observed.state) {
+    /// Records the state that such an apply has reported, so that the one before it is an older state from now on.
+    pub fn record_unsettled(&mut self, observed: ObservedState) {
+        if self.seen.as_ref().is_some_and(|seen| observed.state.relation_to(&seen.state) == StateRelation::Successor) {
             self.record(observed);
         }
     }
 
-    /// An unsaved state counts as recovered once a person has checked the apply, and the backend has a newer state.
-    fn note_recovery(&mut self, present: &StateIdentity) {
-        let is_newer = |outdated: &StateIdentity| present.digest().is_some() && present.digest() != outdated.digest();
-        self.unsaved.take_if(|unsaved| unsaved.outdated.as_ref().is_none_or(is_newer));
+    /// Ends the unknown result of an apply: a person has checked the state `observed`. Later changes are reported again.
+    pub fn acknowledge(&mut self, observed: ObservedState) {
+        self.end_suspicion();
+        if self.unsettled.take().is_some() && !self.has_seen(&observed.state) {
+            self.record(observed);
+        }
+    }
+
+    /// Whether `state` is the last recorded one.
+    pub fn has_seen(&self, state: &StateIdentity) -> bool {
+        self.seen.as_ref().is_some_and(|seen| state.relation_to(&seen.state) == StateRelation::Same)
     }
 
     fn record(&mut self, observed: ObservedState) {
-        self.starts_empty &= observed.state == StateIdentity::None;
-        self.seen = Some(observed);
+        let is_empty = observed.state == StateIdentity::None;
+        self.starts_empty &= is_empty;
+        let former = self.seen.replace(observed).filter(|former| former.state != StateIdentity::None);
+        self.lost = if is_empty { former.or(self.lost.take()) } else { None };
         self.revision += 1;
+    }
+
+    /// Nothing that earlier plans have read counts any more.
+    fn restart_comparison(&mut self) {
+        self.refused = None;
+        self.revision += 1;
+        self.compared_from = self.revision;
     }
 }
 
 #[cfg(test)]
-mod tests {
-    use super::*;
-
-    fn state(serial: u64) -> StateIdentity {
-        let digest = Digest::of(&serial.to_be_bytes());
-        StateIdentity::Present { lineage: "l".into(), serial, version_id: serial.to_string(), digest }
-    }
-
-    /// The state with this serial, as a run has read it `second` seconds after the start.
-    fn observed(run: u8, serial: u64, second: u32) -> ObservedState {
-        let at = "2026-11-30T05:00:00Z".parse::<Timestamp>().unwrap().plus_seconds(second);
-        ObservedState {
-            state: state(serial),
-            run: RunId::new(at, [run; 10]),
-            phase: Phase::Plan,
-            from: at,
-            to: at.plus_seconds(9),
-        }
-    }
-
-    fn new() -> StateTracker {
-        StateTracker::new(WorkspaceId::new([5; 10]))
-    }
-
-    #[test]
-    fn an_external_change_is_reported_once_with_both_states() {
-        let mut tracker = new();
-        assert_eq!(tracker.record_plan(observed(1, 1, 0), 0, false), StateComparison::First);
-        assert_eq!(tracker.record_plan(observed(2, 1, 20), 1, false), StateComparison::AsKnown);
-        let StateComparison::ChangedOutside { change } = tracker.record_plan(observed(3, 7, 40), 1, false) else {
-            panic!("{tracker:?}")
-        };
-        // `before` is the last observation of the old state, because the change happened after it.
-        assert_eq!((change.before.clone(), change.after.clone()), (observed(2, 1, 20), observed(3, 7, 40)));
-        assert_eq!(tracker.external_change.as_ref(), Some(&*change));
-        assert_eq!(tracker.record_plan(observed(4, 7, 60), 2, false), StateComparison::AsKnown);
-        assert_eq!(tracker.external_change.as_ref(), Some(&*change), "the record keeps it");
-    }
-
-    #[test]
-    fn an_adopted_state_is_no_external_change_and_another_in_its_place_is_one() {
-        let adopted =
-            |serial: u64| AdoptedState { digest: Digest::of(&serial.to_be_bytes()), at: observed(1, 1, 5).from };
-        for seen in [false, true] {
-            let mut tracker = new();
-            if seen {
-                tracker.record_plan(ObservedState { state: StateIdentity::None, ..observed(1, 0, 0) }, 0, false);
-            }
-            let revision = tracker.revision;
-            tracker.adopt(adopted(7));
-            assert_eq!(
-                tracker.record_plan(observed(2, 7, 10), revision, false),
-                StateComparison::Unclear,
-                "ordered before"
-            );
-            let early = ObservedState { state: StateIdentity::None, ..observed(3, 0, 20) };
-            tracker.record_plan(early, tracker.revision, false);
-            assert!(tracker.adopted.is_some(), "the state is not there yet");
-            let mut other = tracker.clone();
-            assert_eq!(tracker.record_plan(observed(4, 7, 30), tracker.revision, false), StateComparison::First);
-            assert_eq!((tracker.adopted, tracker.external_change), (None, None));
-            let StateComparison::ChangedOutside { change } =
-                other.record_plan(observed(4, 8, 30), other.revision, false)
-            else {
-                panic!("{other:?}")
-            };
-            assert_eq!((change.before.state, change.after), (StateIdentity::None, observed(4, 8, 30)));
-        }
-    }
-
-    #[test]
-    fn an_older_observation_does_not_replace_a_newer_one() {
-        let mut tracker = new();
-        tracker.record_plan(observed(1, 1, 50), 0, false);
-        assert_eq!(tracker.record_plan(observed(2, 1, 40), 1, false), StateComparison::AsKnown);
-        assert_eq!(tracker.seen, Some(observed(1, 1, 50)));
-        tracker.record_plan(observed(3, 2, 60), 1, false);
-        // This plan was ordered at revision 1 and read the state before it changed.
-        let before = tracker.clone();
-        assert_eq!(tracker.record_plan(observed(4, 1, 55), 1, false), StateComparison::Unclear);
-        assert_eq!(tracker, before);
-    }
-
-    #[test]
-    fn an_apply_of_plangate_is_no_external_change() {
-        let mut tracker = new();
-        tracker.record_plan(observed(1, 1, 0), 0, false);
-        let before = tracker.clone();
-        let during = tracker.record_plan(observed(2, 2, 10), 1, true);
-        assert_eq!(during, StateComparison::Unclear, "the engine saves the state while it applies");
-        assert_eq!(tracker, before);
-        tracker.record_apply(observed(1, 3, 20));
-        for serial in [1, 2, 3] {
-            let ordered_before = tracker.record_plan(observed(3, serial, 15), 1, false);
-            assert_eq!(ordered_before, StateComparison::Unclear, "ordered before the apply ended");
-        }
-        assert_eq!(tracker.record_plan(observed(4, 3, 30), 2, false), StateComparison::AsKnown);
-        assert!(tracker.external_change.is_none());
-    }
-
-    #[test]
-    fn after_an_unknown_result_no_change_is_reported_until_a_person_acknowledges_it() {
-        let mut tracker = new();
-        tracker.record_plan(observed(1, 1, 0), 0, false);
-        tracker.mark_unknown(observed(1, 1, 0).run);
-        let ordered_before = tracker.record_plan(observed(2, 1, 5), 1, false);
-        assert_eq!(ordered_before, StateComparison::Unclear, "ordered before the apply ended");
-        assert_eq!(tracker.record_plan(observed(3, 4, 10), 2, false), StateComparison::Unsettled);
-        assert_eq!(tracker.record_plan(observed(4, 5, 20), 3, false), StateComparison::Unsettled);
-        // The person has checked the first of the two states. So the second is a change since then.
-        tracker.acknowledge(observed(3, 4, 10));
-        assert_eq!((tracker.unsettled.clone(), tracker.revision), (None, 5));
-        assert!(matches!(tracker.record_plan(observed(5, 5, 30), 5, false), StateComparison::ChangedOutside { .. }));
-        let acknowledged = tracker.clone();
-        tracker.acknowledge(observed(3, 4, 10));
-        assert_eq!(tracker, acknowledged, "there is nothing to acknowledge");
-    }
-}
+mod tests;

@@ -105,11 +105,16 @@ pub(super) async fn require_other_copy(
 }
 
 fn only_copy_refusal(spec: &WorkspaceSpec, change: &str, tracker: &StateTracker) -> Error {
-    let cause = match &tracker.unsaved {
-        Some(unsaved) => format!(
-            "only plangate may have the state after the apply of {}. Recover that state first \
-             (docs/operate/recovery.md#recover-a-state-that-was-not-saved)",
-            unsaved.run
+    let unsaved = tracker.unsaved.as_ref().map(|unsaved| (&unsaved.run, unsaved.discard_command(&tracker.workspace)));
+    let cause = match unsaved.or(tracker.unsettled.as_ref().filter(|_| spec.backend.is_some()).map(|run| (run, None))) {
+        Some((run, Some(discard))) => format!(
+            "only plangate has the state after the apply of {run}. Recover that state first \
+             (docs/operate/recovery.md#recover-a-state-that-was-not-saved), or discard it: `{discard}`"
+        ),
+        Some((run, None)) => format!(
+            "the result of the apply of {run} is unknown. Lift the quarantine first, with the steps that \
+             `plangate workspace get {}` prints",
+            tracker.workspace
         ),
         None => "plangate may hold the only current copy of its migrated state. Give the state back first with \
                  `plangate repo leave` (docs/guides/leave.md#if-the-states-are-sealed)"

@@ -1,15 +1,11 @@
 //! A workspace that keeps its state in the team's own backend.
 
-use plangate_api::AcknowledgeRequest;
 use plangate_base::ids::WorkspaceId;
 use plangate_base::outputs::Offered;
-use plangate_records::protocol::receipt::Applied;
-use plangate_records::run::lock::LockState;
 use plangate_records::state::StateIdentity;
 use serde_json::Value;
 
 use super::*;
-use crate::actions::acknowledge::acknowledge;
 use crate::documents::find_workspace;
 use crate::steps::guard::Route;
 use crate::table::rows::RunRow;
@@ -70,8 +66,7 @@ impl World {
     async fn failure_without_state(&self, number: u8) -> Option<FailureReason> {
         let run = self.looking(number).await;
         self.runner_has_planned(&run, CREATES, plangate_base::types::PlanExit::Changes, StateIdentity::None);
-        self.intake(&run).await.unwrap();
-        let _ = self.project(&run).await;
+        let _ = self.intake(&run).await;
         self.run(&run).await.failure.map(|failure| failure.reason)
     }
 
@@ -188,37 +183,6 @@ async fn a_sealed_state_is_not_left_behind_and_a_kept_one_is_sealed_by_an_adopti
     world.exports().await;
     assert_eq!(world.sets(OWN, kept("payments.tfstate")).await, None);
     world.applied_run(5).await;
-}
-
-#[tokio::test]
-async fn an_unsaved_state_is_the_only_copy_until_the_backend_has_a_newer_one() {
-    let world = World::in_place().await;
-    let run = world.asks(1).await;
-    assert!(world.runner_claims(&run));
-    let (outdated, errored_state) =
-        (world.state(&world.workspace), world.run(&run).await.plan.map(|plan| plan.artifact));
-    world.runner_tells(
-        &run,
-        Applied { exit_code: 1, state_before: outdated.clone(), state_after: outdated, errored_state },
-    );
-    world.conclude(&run, None).await.unwrap();
-    assert!(matches!(world.lock().await, LockState::Quarantined { .. }));
-    assert!(world.holds_only_copy().await);
-    assert_eq!(world.sets(OWN, kept("other.tfstate")).await, REFUSED);
-
-    let look = world.try_propose_at(Kind::PlanOnly, 2, at(11)).await.unwrap().id;
-    world.admit(&look).await.unwrap();
-    world.prepare(&look).await.unwrap();
-    world.looks(&look, None).await;
-    let request = AcknowledgeRequest { request_id: "acknowledge-1".parse().unwrap(), run: look, note: "seen".into() };
-    acknowledge(&world.context(at(20)), &world.caller("administrator").await, &world.workspace, &request)
-        .await
-        .unwrap();
-    assert!(world.holds_only_copy().await, "nobody has pushed it");
-
-    world.write_state(&world.workspace, "pushed");
-    world.looks(&world.looking(3).await, None).await;
-    assert!(!world.holds_only_copy().await);
 }
 
 #[tokio::test]

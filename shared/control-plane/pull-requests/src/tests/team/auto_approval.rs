@@ -1,6 +1,9 @@
 //! The four conditions of auto-approval, each in both directions.
 
 use plangate_auto_approval::is_auto_approved;
+use plangate_base::digest::Digest;
+use plangate_control::actions::acknowledge::acknowledge;
+use plangate_control::memory::fixture::administrator;
 use plangate_records::failure::FailureReason;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{Choice, Run};
@@ -134,10 +137,16 @@ async fn a_break_glass_fix_is_undone_only_by_a_person() {
 }
 
 #[tokio::test]
-async fn a_state_that_vanished_requires_a_person_also_without_a_pull_request() {
+async fn a_state_that_vanished_fails_the_plan_and_requires_a_person_once_that_is_accepted() {
     let mut team = releasing_team(false).await;
     let resources = std::mem::take(&mut team.estate);
     team.serials.clear();
+    let refused = team.proposes(ANA, (&workspace(1), &resources), |_| {}).await.unwrap();
+    assert_eq!(team.run(&refused).await.failure.unwrap().reason, FailureReason::StateNotAccepted);
+
+    let request = json!({ "request_id": "accept-1", "accept_state": Digest::of(b""), "note": "it is all gone" });
+    let (request, caller) = (serde_json::from_value(request).unwrap(), administrator(&team.world.store).await);
+    Box::pin(acknowledge(&team.world.context(), &caller, &workspace(1), &request)).await.unwrap();
     team.proposes(ANA, (&workspace(1), &resources), |_| {}).await.unwrap();
     assert_eq!(reasons(&team.waiting().await.unwrap()), ["state-written-outside"]);
 }

@@ -552,6 +552,7 @@ impl Team {
                 approvers: self.signers.clone().map(|list| serde_json::from_value(list).unwrap()),
                 reads: Vec::new(),
                 token: None,
+                unsaved: None,
             });
         } else if order.approved.as_ref().unwrap().state != before {
             failed = Some(failure(FailureReason::StateIdentityMismatch, "the state has changed since the plan"));
@@ -587,6 +588,7 @@ impl Team {
             applied,
             failure: failed,
             lock_file: None,
+            state: None,
         };
         objects.replace(&receipt_key(workspace, id, phase), &serde_json::to_vec(&receipt).unwrap());
     }

@@ -97,7 +97,13 @@ impl Team {
         let resources = self.estate_of(place).clone();
         let run = self.proposes(by, (place, &resources), |request| request.kind = Kind::PlanOnly).await.unwrap();
         let request_id = format!("request-{}", self.request()).parse().unwrap();
-        let request = AcknowledgeRequest { request_id, run, note: "I have looked".to_owned() };
+        let request = AcknowledgeRequest {
+            request_id,
+            run: Some(run),
+            accept_state: None,
+            discard_state: None,
+            note: "I have looked".to_owned(),
+        };
         let caller = administrator(&self.world.store).await;
         let lifted = Box::pin(acknowledge(&self.world.context(), &caller, place, &request)).await;
         self.settle().await;

@@ -96,6 +96,7 @@ impl Class {
             | F::WorkspaceReserved
             | F::StateNotAdopted
             | F::StateMissing
+            | F::StateNotAccepted
             | F::OutputsChanged
             | F::EarlierRunFailed
             | F::ApprovalRevoked
