@@ -48,8 +48,10 @@ pub enum AheadMistake {
     AuthorizeDoesNotClose,
     /// `authorize` takes each handover that exists for `taken`.
     ClosedCountsAsTaken,
-    /// A repeated `authorize` only reads the handover before it fails for lapsed approvals.
-    LapseDoesNotClose,
+    /// A repeated `authorize` ends the run for lapsed approvals without writing the claim.
+    LapseLeavesTheClaim,
+    /// The handover of a recalled claim also counts for the next one.
+    HandoverOutlivesTheRecall,
     /// `AwaitApply` stores its token without looking for the receipt and at the tasks.
     TokenIsOnlyStored,
     /// Only events wake `AwaitApply`.
@@ -124,6 +126,7 @@ enum Handover {
 enum Claim {
     Runner,
     Gate,
+    Nobody,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
@@ -160,7 +163,10 @@ pub struct AheadState {
     /// `StopTask` was called.
     stopping: bool,
     handover: Option<Handover>,
+    /// The present one.
     claim: Option<Claim>,
+    /// The first claim was recalled. A task that was started ahead has only that number.
+    is_resumed: bool,
     receipt: Option<Receipt>,
     /// The run's row has the token of `AwaitApply`.
     token: bool,
@@ -168,7 +174,7 @@ pub struct AheadState {
     event: bool,
     event_lost: bool,
     sweep: Option<Sweep>,
-    /// How many tasks have gone on with the order.
+    /// How many tasks have gone on with the order for the present claim.
     takers: u8,
     engines: u8,
 }
@@ -187,9 +193,23 @@ impl AheadState {
         *self.handover.get_or_insert(Handover::Closed)
     }
 
+    /// Writes the claim as `nobody`, and returns whether no runner has it.
+    fn hold_back(&mut self) -> bool {
+        *self.claim.get_or_insert(Claim::Nobody) != Claim::Runner
+    }
+
+    /// The run is approved again, and comes to `authorize` with the next number.
+    fn resume(&mut self) {
+        (self.is_resumed, self.claim, self.takers) = (true, None, 0);
+        (self.token, self.stopping, self.tasks[ORDINARY]) = (false, false, Task::None);
+        self.at = At::Authorize;
+    }
+
     fn end_task(&mut self, which: usize, receipt: Option<Receipt>) {
         self.tasks[which] = Task::Stopped;
-        self.receipt = self.receipt.or(receipt);
+        if self.claim != Some(Claim::Nobody) {
+            self.receipt = self.receipt.or(receipt);
+        }
         self.event |= which != ORDINARY;
     }
 }
@@ -272,10 +292,8 @@ impl Steps<'_> {
         let (state, mistake) = (self.state, self.mistake);
         match state.at {
             At::Authorize if state.lapsed => self.add("authorize", "finds lapsed approvals", Class::Plain, |state| {
-                if mistake != Some(AheadMistake::LapseDoesNotClose) {
-                    state.close();
-                }
-                state.at = if state.handover == Some(Handover::Taken) { At::AwaitApply } else { At::Conclude };
+                let ends = mistake == Some(AheadMistake::LapseLeavesTheClaim) || state.hold_back();
+                state.at = if ends { At::Ended } else { At::AuthorizeSigns };
             }),
             At::Authorize => self.add("authorize", "orders the apply", Class::Plain, |state| {
                 state.ordered = true;
@@ -288,12 +306,23 @@ impl Steps<'_> {
             }),
             _ => self.add("authorize", "tries to close the handover", Class::Plain, |state| {
                 let is_taken = match mistake {
+                    _ if state.is_resumed && mistake != Some(AheadMistake::HandoverOutlivesTheRecall) => false,
                     Some(AheadMistake::AuthorizeDoesNotClose) => state.handover == Some(Handover::Taken),
                     Some(AheadMistake::ClosedCountsAsTaken) if state.handover.is_some() => true,
                     _ => state.close() == Handover::Taken,
                 };
                 state.at = if is_taken { At::AwaitApply } else { At::Apply };
             }),
+        }
+        if state.at == At::Authorize && state.ordered && !state.is_resumed {
+            self.add("authorize", "finds that the run must wait", Class::Fault, |state| {
+                // A task that has taken the order has to end first.
+                if state.hold_back() && state.close() == Handover::Closed {
+                    state.resume();
+                } else {
+                    state.at = At::AuthorizeSigns;
+                }
+            });
         }
         self.add("authorize", "is given up, and called again", Class::Fault, |state| {
             state.signs_late |= state.at == At::AuthorizeSigns;
@@ -311,6 +340,7 @@ impl Steps<'_> {
                 return self.go("conclude", "ends the run", Class::Plain, At::Ended);
             }
             return self.add("conclude", "tries to take the claim", Class::Plain, |state| {
+                state.close();
                 state.claim.get_or_insert(Claim::Gate);
                 state.at = At::ConcludeStops;
             });
@@ -319,7 +349,10 @@ impl Steps<'_> {
         let stopped = if overlooks { !state.tasks[ORDINARY].is_running() } else { state.has_no_running_task() };
         self.add("conclude", "stops the tasks", Class::Plain, |state| {
             state.stopping |= !stopped;
-            if stopped || state.claim == Some(Claim::Gate) {
+            let is_recalled = state.claim == Some(Claim::Nobody) && !state.failed;
+            if is_recalled && stopped && state.receipt.is_none() {
+                state.resume();
+            } else if stopped || (state.claim != Some(Claim::Runner) && !is_recalled) {
                 state.at = At::Ended;
             }
         });
@@ -445,6 +478,9 @@ impl Model for Ahead {
         steps.execution();
         (0..state.tasks.len()).for_each(|which| steps.task(which));
         steps.sweep();
+        if state.ordered && !state.is_resumed && state.at != At::Ended {
+            steps.add("freeze", "recalls the claim", Class::Person, |state| _ = state.hold_back());
+        }
         if state.signs_late {
             steps.add("authorize", "signs, although it was given up", Class::Fault, |state| {
                 (state.signed, state.signs_late) = (true, false);

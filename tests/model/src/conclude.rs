@@ -41,12 +41,12 @@ impl Turn<'_> {
             },
             Pc::PutClaim => {
                 let mut state = self.state.clone();
-                let claim = &mut state.objects[self.run()].claim;
-                let claimed = *claim == Some(ClaimHolder::Runner);
-                if claim.is_none() && !self.made(Mistake::NoTombstone) {
-                    *claim = Some(ClaimHolder::Gate);
+                let (claims, number) = (&mut state.objects[self.run()].claims, self.process.row.claim);
+                let claimed = claims.holder(number) == Some(ClaimHolder::Runner);
+                if !self.made(Mistake::NoTombstone) {
+                    claims.create(number, ClaimHolder::Gate);
                 }
-                let what = if claimed { "conclude finds a claim" } else { "conclude puts the tombstone" };
+                let what = if claimed { "conclude finds a claim" } else { "conclude puts the tombstone, or finds one" };
                 self.did(what, state, Process { pc: Pc::StopTasks, claimed, ..self.process });
             }
             Pc::StopTasks => self.stops_tasks(),
@@ -66,6 +66,9 @@ impl Turn<'_> {
                 state.put_lock(self.model, lock);
                 self.ends("conclude releases the lock again", state, Outcome::Next(At::Ended));
             }
+            _ if self.process.ending.is_none() => {
+                self.ends("conclude: approved again", self.recalled(), Outcome::Recalled);
+            }
             _ => self.finishes_and_returns("conclude: ended"),
         }
     }
@@ -73,6 +76,7 @@ impl Turn<'_> {
     fn conclude_begins(&mut self) {
         let loaded = self.load(false);
         let late = loaded.late == Some(true);
+        let is_overtaken = loaded.number.is_some_and(|number| number < loaded.row.claim);
         match loaded.row.status {
             status if status.is_terminal() => {
                 if self.made(Mistake::ReleaseIgnoresFence) && loaded.row.fence > 0 {
@@ -83,6 +87,12 @@ impl Turn<'_> {
                     state.wake_holder();
                     self.ends("conclude finds the run ended", state, Outcome::Next(At::Ended));
                 }
+            }
+            Status::Approved if is_overtaken && !self.made(Mistake::ConcludeEndsARecalledRun) => {
+                self.returns("conclude finds the run recalled", Outcome::Recalled);
+            }
+            Status::Applying if is_overtaken && !self.made(Mistake::ConcludeTakesAnyClaim) => {
+                self.returns("conclude finds the run ordered again", Outcome::Recalled);
             }
             Status::Applying => self.goes("conclude finds the run applying", Process { pc: Pc::Told, ..loaded }),
             Status::Planning => self.goes("conclude finds the run planning", Process { pc: Pc::StopTasks, ..loaded }),
@@ -97,10 +107,28 @@ impl Turn<'_> {
         }
     }
 
+    /// Whether the run goes on with its approval. The sweeper's call, and one after an error, have no execution to go on with.
+    fn resumes(&self) -> bool {
+        let holder = self.state.objects[self.run()].claims.holder(self.process.row.claim);
+        let is_recalled = holder == Some(ClaimHolder::Nobody) && self.refusal().is_none();
+        is_recalled && self.process.number.is_some() && !self.made(Mistake::ConcludeResumesNothing)
+    }
+
     fn stops_tasks(&mut self) {
         let applying = self.process.row.status == Status::Applying;
         let stopped = self.state.stopped(self.process.run, applying) || self.made(Mistake::ConcludeDoesNotWait);
         match (applying, self.process.claimed, stopped) {
+            (true, false, false) if self.resumes() => {
+                self.returns("conclude: a recalled task still runs", Outcome::StillRunning);
+            }
+            (true, false, true) if self.resumes() => {
+                self.commits_after_recall("conclude finds the claim recalled", self.state.clone());
+                let bounds = &self.model.bounds;
+                if !bounds.calm && self.state.left.colleagues < bounds.left.colleagues {
+                    let ending = failed(FailureReason::ApplyNotStarted);
+                    self.finishing("conclude: the state has been locked for too long", self.process, ending);
+                }
+            }
             (true, false, _) => {
                 let reason = match self.refusal() {
                     Some(reason) if reason != FailureReason::ClaimTaken => reason,

@@ -7,33 +7,57 @@ use crate::state::{Admits, At, LockState, Pc, Process, Scope, Slot, State, Step}
 use crate::table::{Outcome, Turn};
 
 impl Turn<'_> {
-    /// Reading and writing are one action where what is read is in the transaction's condition.
+    /// Reading and writing are one action where what is read is in the transaction's condition. The withdrawal of an earlier
+    /// merge holds a run back as the freeze of a workspace does.
     pub(crate) fn freeze(&mut self, scope: Scope) {
         let mut state = self.state.clone();
+        let next = |pc| Process { pc, ..self.process };
         match (scope, self.process.pc) {
+            (_, Pc::FindHolder) => match state.lock.lock {
+                LockState::Held(run)
+                    if state.runs[run as usize].status == Status::Applying
+                        && !self.made(Mistake::FreezeLeavesTheClaim) =>
+                {
+                    let number = Some(state.runs[run as usize].claim);
+                    self.goes("freeze reads an applying run", Process { run, number, ..next(Pc::Recall) });
+                }
+                _ => self.answers("freeze finds no apply, and answers", state, scope),
+            },
+            (_, Pc::Recall) => {
+                self.answers(
+                    "freeze tries to recall the claim, and answers",
+                    self.recall_claim().unwrap_or(state),
+                    scope,
+                );
+            }
+            (Scope::Workspace, _) if state.lock.frozen && self.made(Mistake::SecondFreezeLeavesTheClaim) => {
+                self.answers("freeze: frozen already, and that is answered", state, scope);
+            }
+            (Scope::Workspace, _) if state.lock.frozen => self.to("freeze: frozen already", Pc::FindHolder),
             (Scope::Workspace, _) => {
                 let lock = crate::Lock { frozen: true, ..state.lock };
                 state.put_lock(self.model, lock);
-                state.answered[0] = true;
-                self.ends("freeze: the workspace is frozen", state, Outcome::Done);
+                self.did("freeze: the workspace is frozen", state, next(Pc::FindHolder));
             }
             (Scope::Gate, Pc::Load) => {
                 state.gate_frozen = true;
                 if self.made(Mistake::FreezeLeavesTheLocks) {
-                    state.answered[1] = true;
-                    self.ends("freeze: the gate is frozen, and that is answered", state, Outcome::Done);
+                    self.answers("freeze: the gate is frozen, and that is answered", state, scope);
                 } else {
-                    let process = Process { pc: Pc::RewriteLock, ..self.process };
-                    self.did("freeze: the gate is frozen", state, process);
+                    self.did("freeze: the gate is frozen", state, next(Pc::RewriteLock));
                 }
             }
             (Scope::Gate, _) => {
                 let lock = state.lock;
                 state.put_lock(self.model, lock);
-                state.answered[1] = true;
-                self.ends("freeze writes the lock again, and answers", state, Outcome::Done);
+                self.did("freeze writes the lock again", state, next(Pc::FindHolder));
             }
         }
+    }
+
+    fn answers(&mut self, what: &'static str, mut state: State, scope: Scope) {
+        state.answered[scope as usize] = true;
+        self.ends(what, state, Outcome::Done);
     }
 
     pub(crate) fn lift(&mut self, scope: Scope) {

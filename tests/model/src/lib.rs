@@ -2,8 +2,10 @@
 //! approvals, and a checker that explores all of them. See `README.md` for what is modelled and what is left out.
 
 pub mod ahead;
+mod authorize;
 pub mod bounds;
 mod checker;
+mod claims;
 mod conclude;
 mod freeze;
 mod mistake;

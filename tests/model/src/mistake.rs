@@ -51,14 +51,14 @@ pub enum Mistake {
     CancelDoesNotWait,
     /// `intake` does not look whether the run was withdrawn.
     IntakeIgnoresCancel,
-    /// `cancel` withdraws a run that is being applied.
+    /// `cancel` ends an `applying` run without writing its claim.
     CancelWhileApplying,
     /// `interrupt` ends the run, as `cancel` does.
     InterruptEndsTheRun,
     /// `interrupt` writes the object for the runner, and records nothing.
     InterruptIsNotRecorded,
-    /// The runner looks for the request only while its engine runs.
-    RunnerLooksTooLate,
+    /// `interrupt` takes each `applying` run for one that a runner has claimed.
+    InterruptSkipsTheClaim,
     /// The runner signals its engine for each reason that it finds.
     RunnerSignalsAgain,
     /// The sweeper wakes nobody.
@@ -123,4 +123,34 @@ pub enum Mistake {
     ProposalCancelsAtOnce,
     /// `cancel_waiting` does not look whether an urgent run would get the lock.
     CancelWaitingIgnoresTheLine,
+    /// `cancel` writes the claim and answers, without ending the run.
+    CancelOnlyRecalls,
+    /// A freeze leaves the claim of an `applying` run alone.
+    FreezeLeavesTheClaim,
+    /// A freeze that finds the workspace frozen answers at once.
+    SecondFreezeLeavesTheClaim,
+    /// The runner takes any claim whose earlier ones are recalled.
+    NoTicket,
+    /// The runner takes whichever claim it was started with.
+    NumberIsTrusted,
+    /// Whoever recalls does not look at the holder of a claim that exists.
+    RecallIgnoresTheRunner,
+    /// A recalled run keeps its number.
+    RecallKeepsTheNumber,
+    /// A task whose claim is recalled writes a receipt.
+    RecalledTaskReports,
+    /// A task that finds a colleague's lock ends without writing its claim.
+    LockedTaskOnlyEnds,
+    /// `conclude` ends a run whose claim is recalled.
+    ConcludeResumesNothing,
+    /// A repeated `conclude` ends the run that the first call has made `approved`.
+    ConcludeEndsARecalledRun,
+    /// `conclude` acts on the run's present claim, whichever its task had.
+    ConcludeTakesAnyClaim,
+    /// After a wait for a task, `authorize` skips the conditions that make a run wait.
+    RepeatedOrderAsksLess,
+    /// After a wait for a task, `authorize` does not look at the expiry.
+    OnlyTheRunnerSeesTheExpiry,
+    /// `authorize` ends an `applying` run without writing its claim.
+    AuthorizeEndsWithoutTheClaim,
 }

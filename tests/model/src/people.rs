@@ -5,8 +5,9 @@ use plangate_records::run::Choice;
 use plangate_records::run::lifecycle::Status;
 
 use crate::checker::Class;
+use crate::claims::recalling;
 use crate::mistake::Mistake;
-use crate::state::{Decision, LockState, Pc, Process, RunRow, State};
+use crate::state::{Decision, LockState, Pc, Process, RunRow, State, Step, Token};
 use crate::steps::ended;
 use crate::table::{Outcome, Turn};
 
@@ -20,7 +21,10 @@ impl Turn<'_> {
                 let wrong = !digest_right && !self.made(Mistake::DecideIgnoresDigest);
                 let frozen =
                     choice == Choice::Approve && self.state.frozen() && !self.made(Mistake::DecideIgnoresFreeze);
-                if row.decision.is_some() || row.status != Status::AwaitingApproval || late || wrong || frozen {
+                if choice == Choice::Reject && matches!(row.status, Status::Approved | Status::Applying) {
+                    let cancel = Process::call(Step::Cancel, self.process.run, Token::None);
+                    self.goes("decide: the rejection of an approved run cancels it", cancel);
+                } else if row.decision.is_some() || row.status != Status::AwaitingApproval || late || wrong || frozen {
                     // Recorded in the run's chain; the run itself is not touched.
                     self.returns("decide: refused", Outcome::Done);
                 } else if choice == Choice::Reject {
@@ -68,6 +72,7 @@ impl Turn<'_> {
         self.ends(what, state, Outcome::Done);
     }
 
+    /// Also a late rejection, a dismissed review and `/plangate cancel`.
     pub(crate) fn cancel(&mut self) {
         match (self.process.pc, self.process.ending) {
             (Pc::Load, _) => {
@@ -84,12 +89,35 @@ impl Turn<'_> {
                     Status::Applying if self.made(Mistake::CancelWhileApplying) => {
                         self.finishing("cancel reads an applying run", loaded, ended(Status::Canceled));
                     }
-                    Status::Applying => self.returns("cancel: already applying", Outcome::Done),
+                    Status::Applying => {
+                        // `cancel_waiting` has looked at the line, so its transaction depends on that.
+                        let read = if self.process.step == Step::CancelWaiting { self.load(true) } else { loaded };
+                        let ending = Some(ended(Status::Canceled));
+                        self.goes("cancel reads an applying run", Process { ending, ..recalling(read) });
+                    }
                     status if status.is_terminal() => self.returns("cancel: ended", Outcome::Done),
                     _ => self.finishing("cancel reads", loaded, ended(Status::Canceled)),
                 }
             }
-            (Pc::Commit, Some(_)) => self.finishes("cancel: canceled", Pc::StopExecution),
+            (Pc::Recall, _) => match self.recall_claim() {
+                Some(mut state) if self.made(Mistake::CancelOnlyRecalls) => {
+                    state.withdrawn[self.run()] = true;
+                    self.ends("cancel recalls the claim, and answers", state, Outcome::Done);
+                }
+                Some(state) => self.commits_after_recall("cancel recalls the claim", state),
+                None if self.process.step == Step::Interrupt => {
+                    self.goes("interrupt finds a runner's claim", Process { pc: Pc::TooLate, ..self.process.again() });
+                }
+                None => self.returns("cancel: a runner has the claim", Outcome::Done),
+            },
+            (Pc::Commit, Some(_)) => match self.terminate() {
+                // It can be answered from here on.
+                Some(mut state) => {
+                    state.withdrawn[self.run()] = true;
+                    self.wrote("cancel: canceled", state, Pc::StopExecution);
+                }
+                None => self.goes("is refused by the table: reads again", self.process.again()),
+            },
             (Pc::Commit, None) => {
                 let mut state = self.state.clone();
                 state.put_run(self.model, self.process.run, RunRow { cancel: true, ..self.process.row });
@@ -111,11 +139,14 @@ impl Turn<'_> {
         }
     }
 
-    /// Before the apply is ordered, it is the ordinary cancellation.
+    /// Until a runner has the claim, it is the ordinary cancellation.
     pub(crate) fn interrupt(&mut self) {
         let row = self.process.row;
         match self.process.pc {
-            Pc::Load if self.state.runs[self.run()].status == Status::Applying => {
+            Pc::TooLate if self.state.runs[self.run()].status != Status::Applying => {
+                self.returns("interrupt: ended", Outcome::Done);
+            }
+            Pc::TooLate => {
                 let loaded = self.load(false);
                 if self.made(Mistake::InterruptEndsTheRun) {
                     self.finishing("interrupt reads, to end the run", loaded, ended(Status::Canceled));
@@ -129,6 +160,9 @@ impl Turn<'_> {
                 let mut state = self.state.clone();
                 state.put_run(self.model, self.process.run, RunRow { interrupted: true, ..row });
                 self.wrote("interrupt: recorded", state, Pc::PutInterruption);
+            }
+            Pc::Recall if self.made(Mistake::InterruptSkipsTheClaim) => {
+                self.goes("interrupt reads an applying run", Process { pc: Pc::TooLate, ..self.process.again() });
             }
             Pc::PutInterruption => {
                 let mut state = self.state.clone();
@@ -150,7 +184,7 @@ impl Turn<'_> {
             },
             Pc::Load => {
                 let row = self.state.runs[self.run()];
-                let waits = matches!(row.status, Status::AwaitingApproval | Status::Approved)
+                let waits = matches!(row.status, Status::AwaitingApproval | Status::Approved | Status::Applying)
                     || self.made(Mistake::CancelWaitingIgnoresStatus);
                 // Read together with the lock, so the transaction that cancels gives the lock to this very run.
                 let next = self.state.head().map(|head| self.state.runs[head as usize]);

@@ -8,7 +8,8 @@ use plangate_records::run::lifecycle::Status;
 use crate::checker::{Action, Class, Model, Possibility};
 use crate::protocols::Protocols;
 use crate::state::{
-    Admits, ApplyTask, At, Decision, Execution, Left, LockState, Pc, Process, RUNS, RunRow, Slot, State, Step, Way,
+    Admits, ApplyTask, At, ClaimHolder, Decision, Execution, Left, LockState, Pc, Process, RUNS, RunRow, Slot, State,
+    Step, Way,
 };
 use crate::table::Turn;
 use crate::world::World;
@@ -38,13 +39,20 @@ const BY_ENOUGH: &str = "a run is approved by as many different people as its po
 const WITHDRAWN_STAYS: &str = "a run that was withdrawn is never applied";
 const SIGNALED_ONCE: &str = "an engine gets at most one signal";
 const INTERRUPTED_ON_RECORD: &str = "the runner is asked to interrupt only after the request is recorded";
-const INTERRUPTED_STAYS: &str = "a task that begins after an interruption starts no engine";
+const INTERRUPTED_IF_CLAIMED: &str = "an interruption is recorded only if a runner has the claim";
 const UNKNOWN_CLOSES: &str = "an unknown outcome closes the lock";
 const AUTOMATIC_IF_ELIGIBLE: &str = "a run is approved without a person only where the guardrails found it eligible";
 const OPENED_BY_A_PERSON: &str = "a quarantined lock is opened by a person alone";
 const FROZEN_STAYS: &str = "once a freeze was answered, nothing is admitted, approved or ordered until it is lifted";
 const FORGE_AGREES: &str =
     "the apply of a pull request is ordered only if its forge has confirmed it after the approval";
+const NO_CLAIM_AFTER_CANCEL: &str = "no runner gets a claim after a cancel was answered";
+const NO_CLAIM_UNDER_FREEZE: &str = "once a freeze was answered, no runner gets a claim until it is lifted";
+const ONE_CLAIM: &str = "at most one claim of a run is a runner's, and the run is applying until it has a result";
+const KEEPS_APPROVAL: &str = "a freeze, a colleague's lock or a wait for a task costs no approval";
+const ASKED_AGAIN: &str = "an order is repeated only if the run need not wait, or a runner has the claim";
+const EXPIRY_ENDS_WAITS: &str = "the expiry ends every wait";
+const CAN_BE_APPLIED: &str = "a recalled run can still be applied";
 const CAN_END: &str = "every open run can end, or waits for a person who is told";
 const NOT_SLEPT_THROUGH: &str = "an approval whose execution waits for it is never slept through";
 
@@ -76,11 +84,18 @@ pub const PROPERTIES: &[&str] = &[
     WITHDRAWN_STAYS,
     SIGNALED_ONCE,
     INTERRUPTED_ON_RECORD,
-    INTERRUPTED_STAYS,
+    INTERRUPTED_IF_CLAIMED,
     UNKNOWN_CLOSES,
     OPENED_BY_A_PERSON,
     FROZEN_STAYS,
     FORGE_AGREES,
+    NO_CLAIM_AFTER_CANCEL,
+    NO_CLAIM_UNDER_FREEZE,
+    ONE_CLAIM,
+    KEEPS_APPROVAL,
+    ASKED_AGAIN,
+    EXPIRY_ENDS_WAITS,
+    CAN_BE_APPLIED,
     CAN_END,
     NOT_SLEPT_THROUGH,
 ];
@@ -138,6 +153,13 @@ impl Protocols {
             if nothing_done && tasks.engines > 0 {
                 return Some(NOTHING_IS_NOTHING);
             }
+            let runners = state.objects[r].claims.held_by_runners();
+            if runners > 1 || (runners == 1 && matches!(row.status, Status::Approved | Status::Canceled)) {
+                return Some(ONE_CLAIM);
+            }
+            if row.interrupted && runners == 0 {
+                return Some(INTERRUPTED_IF_CLAIMED);
+            }
         }
         None
     }
@@ -168,11 +190,15 @@ impl Protocols {
         if by_people && before.decision.is_none() && after.approvers.count_ones() < self.bounds.people.into() {
             return Some(BY_ENOUGH);
         }
-        if self.bounds.team && after.status == Status::Applying && !before.verified {
+        if self.bounds.team && (before.status, after.status) == (Status::Approved, Status::Applying) && !before.verified
+        {
             return Some(FORGE_AGREES);
         }
-        let only_waits =
-            matches!(before.status, Status::AwaitingApproval | Status::Approved) && !from.objects[run].order;
+        if let Some(property) = self.broken_by_claim(run, from, to) {
+            return Some(property);
+        }
+        let is_closed = from.objects[run].claims.holder(before.claim).is_some_and(|by| by != ClaimHolder::Runner);
+        let only_waits = matches!(before.status, Status::AwaitingApproval | Status::Approved) || is_closed;
         if canceled_for_urgent(run, from, to) && (!only_waits || self.urgent(run)) {
             return Some(CANCELS_ONLY_WAITING);
         }
@@ -182,11 +208,6 @@ impl Protocols {
         }
         if before.cancel && after.status == Status::Applying {
             return Some(WITHDRAWN_STAYS);
-        }
-        let mut steps_of_tasks = from.tasks[run].apply.into_iter().zip(to.tasks[run].apply);
-        let goes_on = steps_of_tasks.any(|step| matches!(step, (ApplyTask::Started, ApplyTask::Checked { .. })));
-        if from.objects[run].interruption && goes_on {
-            return Some(INTERRUPTED_STAYS);
         }
         if to.tasks[run].engines > from.tasks[run].engines {
             let in_time = from.tasks[run].apply.contains(&ApplyTask::Claimed { late: false });
@@ -198,18 +219,49 @@ impl Protocols {
                 return Some(ONLY_AS_APPROVED);
             }
         }
-        let frozen = (0..2).any(|scope| from.answered[scope] && to.answered[scope]);
-        let goes_on = matches!(after.status, Status::Planning | Status::Approved | Status::Applying);
-        if frozen && (before.status != after.status && goes_on || before.plan_order != after.plan_order) {
+        let goes_on = matches!(after.status, Status::Planning | Status::Approved | Status::Applying)
+            && before.status != Status::Applying;
+        if stays_frozen(from, to) && (before.status != after.status && goes_on || before.plan_order != after.plan_order)
+        {
             return Some(FROZEN_STAYS);
         }
         if before.there && before.status != after.status {
-            self.taken.borrow_mut().insert((before.status, after.status, !self.applicable(run)));
+            // A cancel takes two transitions in one transaction, and the first is the recall.
+            let is_recalled = (before.status, after.status) == (Status::Applying, Status::Canceled);
+            let status = if is_recalled { Status::Approved } else { before.status };
+            self.taken.borrow_mut().insert((status, after.status, !self.applicable(run)));
             if self.applicable(run) && after.status == Status::Planning {
                 return self.broken_by_grant(run, from);
             }
         }
         None
+    }
+
+    /// What must hold between the first work order and a runner's claim.
+    fn broken_by_claim(&self, run: usize, from: &State, to: &State) -> Option<&'static str> {
+        let (before, after) = (&from.runs[run], &to.runs[run]);
+        if !from.objects[run].order && before.status != Status::Applying {
+            return None;
+        }
+
+        let runners = from.objects[run].claims.held_by_runners();
+        let is_claimed = to.objects[run].claims.held_by_runners() > runners;
+        if is_claimed && from.withdrawn[run] {
+            return Some(NO_CLAIM_AFTER_CANCEL);
+        }
+        if is_claimed && stays_frozen(from, to) {
+            return Some(NO_CLAIM_UNDER_FREEZE);
+        }
+
+        let has_cause = |reason| matches!(reason, FailureReason::PlanExpired | FailureReason::ApprovalsLapsed);
+        if self.bounds.calm && after.failure.is_some_and(|reason| !has_cause(reason)) {
+            return Some(KEEPS_APPROVAL);
+        }
+
+        let pc = |state: &State| state.executions[run].step.map(|process| process.pc);
+        let repeats = before.status == Status::Applying && pc(from) != pc(to) && pc(to) == Some(Pc::PutOrder);
+        let must_wait = from.held_back(before) || (self.bounds.team && !before.verified);
+        (repeats && must_wait && runners == 0).then_some(ASKED_AGAIN)
     }
 
     /// What must hold when a run gets the lock.
@@ -261,11 +313,14 @@ impl Model for Protocols {
             gate_frozen: false,
             closed: self.bounds.night,
             answered: [false; 2],
+            withdrawn: [false; RUNS],
+            no_room: false,
             line: [None; RUNS],
             newest: None,
             objects: Default::default(),
             tasks: Default::default(),
             executions: [Execution::ABSENT; RUNS],
+            variables: Default::default(),
             start: [false; RUNS],
             expired: [false; RUNS],
             zombie: None,
@@ -313,7 +368,14 @@ impl Model for Protocols {
     }
 
     fn possibilities(&self) -> Vec<Possibility<State>> {
-        vec![
+        let mut possibilities = vec![
+            Possibility {
+                name: EXPIRY_ENDS_WAITS,
+                asked: |state| has_expired_run(state) && (state.no_room || state.admits() != Admits::All),
+                reached: |state| !has_expired_run(state),
+                // Neither ends a freeze or a shortage.
+                by: &[Class::Plain, Class::Time],
+            },
             Possibility {
                 name: CAN_END,
                 asked: |_| true,
@@ -342,7 +404,21 @@ impl Model for Protocols {
                 },
                 by: &[Class::Plain],
             },
-        ]
+        ];
+        if self.bounds.calm {
+            possibilities.push(Possibility {
+                name: CAN_BE_APPLIED,
+                asked: |state| {
+                    let (row, claims) = (&state.runs[0], state.objects[0].claims);
+                    let is_wanted = state.asked.iter().flatten().all(|process| process.step != Step::Cancel);
+                    let is_recalled = claims.holder(0) == Some(ClaimHolder::Nobody);
+                    is_recalled && row.status == Status::Approved && is_wanted && !state.expired[0]
+                },
+                reached: |state| state.runs[0].status == Status::Applied,
+                by: &[Class::Plain, Class::Time, Class::Fault, Class::Person],
+            });
+        }
+        possibilities
     }
 
     fn show(&self, state: &State) -> String {
@@ -352,12 +428,22 @@ impl Model for Protocols {
                 let cancel = if row.cancel { " withdrawn" } else { "" };
                 let wake = if execution.wake { ", woken" } else { "" };
                 let urgent = if row.urgent { "urgent, " } else { "" };
-                format!("{urgent}{}{cancel} token {:?} in {:?}{wake}", row.status, row.token, execution.at)
+                let RunRow { status, claim, token, .. } = row;
+                format!("{urgent}{status}{cancel} claim {claim} token {token:?} in {:?}{wake}", execution.at)
             })
             .collect();
         let frozen = if state.admits() != Admits::All { ", frozen or outside of the hours" } else { "" };
         format!("{} | lock {:?}{frozen}", runs.join("; "), state.lock.lock)
     }
+}
+
+/// Whether a freeze is answered both before and after a step.
+fn stays_frozen(from: &State, to: &State) -> bool {
+    (0..2).any(|scope| from.answered[scope] && to.answered[scope])
+}
+
+fn has_expired_run(state: &State) -> bool {
+    state.runs.iter().zip(state.expired).any(|(row, expired)| row.open() && expired)
 }
 
 /// What must hold when the renewal of a run is stored.

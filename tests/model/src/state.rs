@@ -9,6 +9,8 @@ use plangate_records::run::lifecycle::Status;
 
 /// How many runs a model may have.
 pub const RUNS: usize = 3;
+/// How many claims a run may have. The model numbers them from 0.
+pub const CLAIMS: usize = 5;
 
 /// A token, as seen from its run's execution: the one that it waits with now, or one of an earlier wait.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Default)]
@@ -76,6 +78,8 @@ pub struct RunRow {
     pub urgent: bool,
     /// The run that it renews.
     pub renews: Option<u8>,
+    /// The number of its present claim. A recall raises it.
+    pub claim: u8,
 }
 
 impl RunRow {
@@ -85,6 +89,7 @@ impl RunRow {
         verified: false,
         urgent: false,
         renews: None,
+        claim: 0,
         status: Status::Proposed,
         fence: 0,
         queued_as: 0,
@@ -124,7 +129,7 @@ impl Hash for RunRow {
         let failure = self.failure.map_or(0, |failure| failure as u64 + 1);
         let decision = self.decision.map_or(0, |decision| decision.choice as u64 + 1);
         let packed = small.iter().fold(flags, |bits, field| bits << 4 | field);
-        hasher.write_u64(packed << 16 | failure << 8 | decision);
+        hasher.write_u64((packed << 4 | u64::from(self.claim)) << 16 | failure << 8 | decision);
     }
 }
 
@@ -187,6 +192,18 @@ pub enum ClaimHolder {
     Runner,
     /// The gate: a tombstone.
     Gate,
+    /// Nobody: it is recalled, and the run can get a further one.
+    Nobody,
+}
+
+/// The holders of a run's claims, by their numbers.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
+pub struct Claims(pub [Option<ClaimHolder>; CLAIMS]);
+
+impl Hash for Claims {
+    fn hash<H: Hasher>(&self, hasher: &mut H) {
+        hasher.write_u64(self.0.iter().fold(0, |bits, claim| bits << 2 | claim.map_or(0, |holder| holder as u64 + 1)));
+    }
 }
 
 /// What an apply's receipt says.
@@ -209,8 +226,10 @@ pub struct Objects {
     pub signature: bool,
     /// The request to interrupt the apply.
     pub interruption: bool,
-    /// The claim.
-    pub claim: Option<ClaimHolder>,
+    /// The claims.
+    pub claims: Claims,
+    /// One bit for each number above the first that `authorize` has released.
+    pub tickets: u8,
     /// The result: whether the engine succeeded.
     pub result: Option<bool>,
     /// The apply's receipt.
@@ -279,6 +298,8 @@ pub struct Tasks {
     pub plan: [PlanTask; 2],
     /// Of the apply.
     pub apply: [ApplyTask; 2],
+    /// The number with which each of those was started.
+    pub numbers: [u8; 2],
     /// How often an engine was started with the plan.
     pub engines: u8,
     /// How many signals that engine has got. After a second one it ends without saving its state.
@@ -339,6 +360,15 @@ impl Execution {
     pub const fn running(&self) -> bool {
         !matches!(self.at, At::Absent | At::Ended)
     }
+}
+
+/// What an execution remembers from state to state, also over a redrive.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Default)]
+pub struct Variables {
+    /// The number with which `Apply` starts its task.
+    pub number: u8,
+    /// Whether `Conclude` was reached by the end of that task, and not by an error.
+    pub can_continue: bool,
 }
 
 /// What a freeze is of.
@@ -402,8 +432,12 @@ pub enum Pc {
     Commit,
     /// Writes the apply order.
     PutOrder,
-    /// Signs it.
+    /// Signs it, and writes the ticket.
     Sign,
+    /// Writes the claim as `nobody`.
+    Recall,
+    /// Reads the run whose claim a runner has, to interrupt it.
+    TooLate,
     /// Writes the request to interrupt.
     PutInterruption,
     /// Stops the execution.
@@ -493,6 +527,8 @@ pub struct Process {
     pub ending: Option<Ending>,
     /// Whether a runner has the claim.
     pub claimed: bool,
+    /// The claim that it orders or recalls. `conclude` has one only if its execution has caught no error.
+    pub number: Option<u8>,
 }
 
 impl Hash for Process {
@@ -527,12 +563,14 @@ impl Process {
             token,
             ending: None,
             claimed: false,
+            number: None,
         }
     }
 
     /// The same, beginning again.
     pub const fn again(&self) -> Self {
-        Self { late: self.late, ..Self::call(self.step, self.run, self.token) }
+        let number = if matches!(self.step, Step::Conclude) { self.number } else { None };
+        Self { late: self.late, number, ..Self::call(self.step, self.run, self.token) }
     }
 }
 
@@ -561,6 +599,10 @@ pub struct Left {
     pub freezes: u8,
     /// How often the hours of applies end or begin.
     pub hours: u8,
+    /// How often ECS begins to refuse the apply's task.
+    pub shortages: u8,
+    /// How often a runner finds a colleague's state lock.
+    pub colleagues: u8,
 }
 
 /// All there is.
@@ -576,6 +618,10 @@ pub struct State {
     pub closed: bool,
     /// Whether a freeze has been answered, of the workspace and of the gate, and is not lifted.
     pub answered: [bool; 2],
+    /// Whether somebody was told that the run is canceled. Only the properties read this.
+    pub withdrawn: [bool; RUNS],
+    /// Whether ECS refuses the apply's task.
+    pub no_room: bool,
     /// The line: who stands at each place.
     pub line: [Option<u8>; RUNS],
     /// The newest applicable proposal, by the head of the workspace's ledger.
@@ -586,6 +632,8 @@ pub struct State {
     pub tasks: [Tasks; RUNS],
     /// The executions.
     pub executions: [Execution; RUNS],
+    /// What they remember.
+    pub variables: [Variables; RUNS],
     /// Whether a StartExecution is on its way.
     pub start: [bool; RUNS],
     /// Whether the plan's life is over.
@@ -723,4 +771,6 @@ pub struct Bounds {
     pub people: u8,
     /// Whether the runs come from pull requests of a team, in which workspaces are reserved and people leave.
     pub team: bool,
+    /// Whether nothing fails for good: no task dies, and no function or wait is given up. Then no approved run may fail.
+    pub calm: bool,
 }

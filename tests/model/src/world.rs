@@ -17,6 +17,8 @@ impl State {
     /// The execution enters a state, and calls its function.
     pub(crate) fn enter(&mut self, run: u8, at: At) {
         self.outlive_token(run);
+        self.variables[run as usize].can_continue &= at == At::Conclude;
+        let variables = self.variables[run as usize];
         let step = match at {
             At::Admit => Step::Admit,
             At::PreparePlan => Step::Prepare,
@@ -33,7 +35,8 @@ impl State {
             }
         };
         let token = if matches!(at, At::Admit | At::RequestApproval) { Token::Current } else { Token::None };
-        let step = Some(Process::call(step, run, token));
+        let number = variables.can_continue.then_some(variables.number);
+        let step = Some(Process { number, ..Process::call(step, run, token) });
         self.executions[run as usize] = Execution { at, step, ..Execution::ABSENT };
     }
 
@@ -51,7 +54,7 @@ impl State {
     }
 
     /// What the execution does with what its function told: `run.asl.json`.
-    pub(crate) fn returned(self, run: u8, outcome: Outcome) -> Vec<Self> {
+    pub(crate) fn returned(self, run: u8, outcome: Outcome, calm: bool) -> Vec<Self> {
         let at = self.executions[run as usize].at;
         match (at, outcome) {
             (_, Outcome::Next(At::Ended)) => vec![self.entered(run, At::Ended)],
@@ -63,6 +66,14 @@ impl State {
             }
             (At::PreparePlan, Outcome::NotAdmitted | Outcome::Frozen) => vec![self.entered(run, At::Admit)],
             (At::Authorize, Outcome::NotApproved | Outcome::Frozen) => vec![self.entered(run, At::RequestApproval)],
+            (At::Conclude, Outcome::Recalled) => {
+                // The places of its stopped tasks serve the next claim.
+                let mut state = self.entered(run, At::Authorize);
+                let tasks = state.tasks[run as usize].apply.iter_mut();
+                tasks.filter(|task| **task == ApplyTask::Stopped).for_each(|task| *task = ApplyTask::None);
+                vec![state]
+            }
+            (At::Conclude, Outcome::StillRunning) if calm => vec![self.entered(run, At::Conclude)],
             (At::Conclude, Outcome::StillRunning) => vec![self.entered(run, At::Conclude), self.given_up(run)],
             _ => vec![self.given_up(run)],
         }
@@ -133,7 +144,9 @@ impl World<'_> {
     /// `verify`, and the time after which its answer is too old.
     fn forge(&mut self, run: u8) {
         let (model, row) = (self.model, self.state.runs[run as usize]);
-        if !model.bounds.team || row.status != Status::Approved {
+        // Only a wait for a task makes a second look at the answer. One such wait is enough, or the claims would have no end.
+        let waits = row.status == Status::Applying && self.state.no_room && row.claim == 0;
+        if !model.bounds.team || !(row.status == Status::Approved || waits) {
             return;
         }
         let changed = RunRow { verified: !row.verified, ..row };
@@ -223,18 +236,33 @@ impl World<'_> {
             } else {
                 tasks.apply.iter().position(|task| *task == ApplyTask::None)
             };
+            let is_refused = !plan && self.state.no_room;
             if let Some(place) = place {
-                self.with("execution", run, "RunTask", Class::Plain, |state| {
+                // No run may depend on the end of a shortage.
+                let class = if is_refused { Class::Fault } else { Class::Plain };
+                self.with("execution", run, "RunTask", class, |state| {
                     state.executions[r].waiting = true;
                     if plan {
                         state.tasks[r].plan[place] = PlanTask::Running;
                     } else {
+                        state.no_room = false;
                         state.tasks[r].apply[place] = ApplyTask::Started;
+                        state.tasks[r].numbers[place] = state.variables[r].number;
                     }
                 });
             }
-            let class = if place.is_some() { Class::Fault } else { Class::Plain };
-            self.with("execution", run, "RunTask fails", class, |state| state.enter(run, At::Conclude));
+            if is_refused || (!plan && self.state.left.shortages > 0) {
+                let class = if is_refused { Class::Time } else { Class::Fault };
+                self.with("execution", run, "ECS refuses the task: pauses", class, |state| {
+                    state.left.shortages -= u8::from(!is_refused);
+                    state.no_room = true;
+                    state.enter(run, At::Authorize);
+                });
+            }
+            if place.is_none() || !self.model.bounds.calm {
+                let class = if place.is_some() { Class::Fault } else { Class::Plain };
+                self.with("execution", run, "RunTask fails", class, |state| state.enter(run, At::Conclude));
+            }
             return;
         }
         let ended =
@@ -243,9 +271,14 @@ impl World<'_> {
             if plan {
                 self.with("execution", run, "its task has ended", Class::Plain, |state| state.enter(run, At::Intake));
             }
-            self.with("execution", run, "its task has ended or failed", Class::Plain, |s| s.enter(run, At::Conclude));
+            self.with("execution", run, "its task has ended or failed", Class::Plain, |state| {
+                state.variables[r].can_continue = !plan;
+                state.enter(run, At::Conclude);
+            });
         }
-        self.with("execution", run, "its task takes too long", Class::Time, |state| state.enter(run, At::Conclude));
+        if !self.model.bounds.calm {
+            self.with("execution", run, "its task takes too long", Class::Time, |state| state.enter(run, At::Conclude));
+        }
     }
 
     fn breaks(&mut self, run: u8) {
@@ -264,7 +297,9 @@ impl World<'_> {
                     Class::Fault,
                     died.entered(run, execution.at),
                 );
-                self.push("execution", run, "its function dies for good", Class::Fault, died.given_up(run));
+                if !self.model.bounds.calm {
+                    self.push("execution", run, "its function dies for good", Class::Fault, died.given_up(run));
+                }
             }
             if left.zombies > 0 && self.state.zombie.is_none() {
                 self.with("execution", run, "gives its function up, and calls it again", Class::Fault, |state| {
@@ -287,10 +322,13 @@ impl World<'_> {
             });
         }
         if left.strays > 0 && self.state.objects[r].order && self.state.tasks[r].apply[1] == ApplyTask::None {
-            self.with("stranger", run, "starts an apply task", Class::Fault, |state| {
-                state.left.strays -= 1;
-                state.tasks[r].apply[1] = ApplyTask::Started;
-            });
+            for number in 0..=self.state.runs[r].claim + 1 {
+                self.with("stranger", run, "starts an apply task with any number", Class::Fault, |state| {
+                    state.left.strays -= 1;
+                    state.tasks[r].apply[1] = ApplyTask::Started;
+                    state.tasks[r].numbers[1] = number;
+                });
+            }
         }
     }
 
@@ -329,9 +367,23 @@ impl World<'_> {
         let mistake = self.model.mistake;
         let is_signaled = self.state.tasks[r].signals > 0 && mistake != Some(Mistake::RunnerSignalsAgain);
         let may_be_stopped = self.model.bounds.left.interrupts > 0;
+        let has_colleague = self.state.left.colleagues > 0;
+        let calm = self.model.bounds.calm;
+        let number = self.state.tasks[r].numbers[which];
+        let holder = objects.claims.holder(number);
+        // The claim can be recalled between this look and the receipt.
+        let is_silent = holder == Some(ClaimHolder::Nobody) && mistake != Some(Mistake::RecalledTaskReports);
+        let refuse = |reason| if is_silent { ApplyTask::Stopped } else { ApplyTask::Refusing(reason) };
         let mut on = |what: &'static str, class, next: ApplyTask, change: &dyn Fn(&mut State)| {
+            if class == Class::Fault && calm {
+                return;
+            }
             self.with("apply task", run, what, class, |state| {
                 state.tasks[r].apply[which] = next;
+                // Nobody reads the number any more, so it would only multiply the states.
+                if !matches!(next, ApplyTask::Checked { .. }) {
+                    state.tasks[r].numbers[which] = 0;
+                }
                 change(state);
             });
         };
@@ -340,20 +392,17 @@ impl World<'_> {
         match task {
             ApplyTask::None | ApplyTask::Stopped => {}
             ApplyTask::Started => {
-                let refuse = |reason| ApplyTask::Refusing(reason);
+                let has_ticket = objects.tickets & 1 << number != 0 || mistake == Some(Mistake::NoTicket);
+                let is_released = (has_ticket && objects.claims.are_recalled_before(number))
+                    || mistake == Some(Mistake::NumberIsTrusted);
                 if !objects.order {
                     on("finds no order", Class::Plain, ApplyTask::Stopped, &nothing);
                 } else if !objects.signature {
                     on("finds no signature", Class::Plain, refuse(FailureReason::OrderInvalid), &nothing);
+                } else if !is_released {
+                    on("finds its number not released", Class::Plain, refuse(FailureReason::OrderInvalid), &nothing);
                 } else if expired && !blind {
                     on("is too late", Class::Plain, refuse(FailureReason::PlanExpired), &nothing);
-                } else if objects.interruption && mistake != Some(Mistake::RunnerLooksTooLate) {
-                    on(
-                        "finds the request to interrupt",
-                        Class::Plain,
-                        refuse(FailureReason::ApplyNotStarted),
-                        &nothing,
-                    );
                 } else {
                     on("has checked all", Class::Plain, ApplyTask::Checked { late: expired }, &nothing);
                     let refused = refuse(FailureReason::StateIdentityMismatch);
@@ -361,9 +410,22 @@ impl World<'_> {
                 }
             }
             ApplyTask::Checked { late } => {
-                let claims = |state: &mut State| state.objects[r].claim = Some(ClaimHolder::Runner);
-                let own = mistake == Some(Mistake::ClaimOfTheSameRun) && objects.claim == Some(ClaimHolder::Runner);
-                let free = objects.claim.is_none() || own || mistake == Some(Mistake::ClaimIsOverwritten);
+                let claims = |state: &mut State| state.objects[r].claims.0[number as usize] = Some(ClaimHolder::Runner);
+                let own = mistake == Some(Mistake::ClaimOfTheSameRun) && holder == Some(ClaimHolder::Runner);
+                let free = holder.is_none() || own || mistake == Some(Mistake::ClaimIsOverwritten);
+                if free && has_colleague {
+                    on(
+                        "finds a colleague's lock, and recalls its claim",
+                        Class::Person,
+                        ApplyTask::Stopped,
+                        &|state| {
+                            state.left.colleagues -= 1;
+                            if mistake != Some(Mistake::LockedTaskOnlyEnds) {
+                                state.objects[r].claims.create(number, ClaimHolder::Nobody);
+                            }
+                        },
+                    );
+                }
                 if mistake == Some(Mistake::NoClaim) {
                     on("applies without a claim", Class::Plain, ApplyTask::Claimed { late }, &nothing);
                 } else if free {
@@ -371,8 +433,7 @@ impl World<'_> {
                     let unsure = ApplyTask::Refusing(FailureReason::ApplyNotStarted);
                     on("takes the claim, and gets no answer", Class::Fault, unsure, &claims);
                 } else {
-                    let taken = ApplyTask::Refusing(FailureReason::ClaimTaken);
-                    on("finds the claim taken", Class::Plain, taken, &nothing);
+                    on("finds the claim taken", Class::Plain, refuse(FailureReason::ClaimTaken), &nothing);
                 }
             }
             ApplyTask::Claimed { .. } => {
@@ -483,6 +544,11 @@ impl World<'_> {
                 (true, Scope::Workspace) => ("lifts the workspace's freeze", Step::Lift(scope)),
                 (true, Scope::Gate) => ("lifts the gate's freeze", Step::Lift(scope)),
             };
+            if frozen && !self.state.answered[scope as usize] {
+                self.with("person", 0, "got no answer, and freezes again", Class::Person, |state| {
+                    state.asked[place] = Some(Process::call(Step::Freeze(scope), 0, Token::None));
+                });
+            }
             if frozen || self.state.left.freezes > 0 {
                 self.with("person", 0, what, Class::Person, |state| {
                     state.left.freezes -= u8::from(!frozen);

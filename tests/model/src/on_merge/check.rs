@@ -29,13 +29,14 @@ impl Steps<'_> {
 }
 
 impl Change<'_> {
-    /// Whether the plan is too old to be applied, and no check of it has passed lately.
+    /// Whether the plan is from before its merge or too old, and no check of it has passed lately.
     pub(super) fn needs_check(&self, run: usize) -> bool {
         let Run { kind, plan, check, .. } = self.runs[run];
-        let is_spared = self.made(MergeMistake::OldPlanIsNotChecked)
-            || (kind == Kind::Ordinary && self.made(MergeMistake::FreshRunIsNotChecked));
-        let is_old = plan.is_some_and(|plan| plan.age != Age::New && !plan.has_other_mode);
-        is_old && check != Some(Check::Passed) && !is_spared
+        let is_spared = (kind == Kind::Ordinary && self.made(MergeMistake::FreshRunIsNotChecked))
+            || (self.workspace.has_other_mode && self.made(MergeMistake::OnlyThisModeIsChecked));
+        let is_old = plan.is_some_and(|plan| plan.age != Age::New);
+        let is_merged_plan = kind == Kind::MergedPlan && !self.made(MergeMistake::NewPlanIsNotChecked);
+        (is_old || is_merged_plan) && check != Some(Check::Passed) && !is_spared
     }
 
     pub(super) fn propose_check(&mut self, run: usize) {

@@ -18,6 +18,7 @@ pub enum StepError {
     NotApproved,
     NoApprover,
     NotReady,
+    Recalled,
 }
 
 /// Where the state machine goes after an error. Any other one leads to `Conclude`.
@@ -30,6 +31,7 @@ pub const CATCHES: &[(At, StepError, At)] = &[
     (At::Authorize, StepError::NotApproved, At::RequestApproval),
     (At::Authorize, StepError::Frozen, At::RequestApproval),
     (At::Authorize, StepError::NotAdmitted, At::Admit),
+    (At::Conclude, StepError::Recalled, At::Authorize),
 ];
 
 type Next = Result<At, StepError>;
@@ -45,7 +47,7 @@ impl Steps<'_> {
             At::RequestApproval => ("request-approval", |next, run| next.request_approval(run)),
             At::Authorize => ("authorize", |next, run| next.authorize(run)),
             At::Apply => ("the runner", |next, run| Ok(next.apply(run))),
-            At::Conclude => ("conclude", |next, run| Ok(next.conclude(run))),
+            At::Conclude => ("conclude", |next, run| next.conclude(run)),
             At::AdmitWaits => ("sweep", |next, run| Ok(next.wake_if_due(run, At::PreparePlan))),
             At::RequestApprovalWaits => ("sweep", |next, run| Ok(next.wake_if_due(run, At::Authorize))),
             At::Ended => return,
@@ -64,6 +66,12 @@ impl Steps<'_> {
             }
             At::Review => {
                 self.add((who, run), "asks a person", Class::Plain, |next| next.runs[run].at = At::RequestApproval)
+            }
+            At::Apply => {
+                self.event(Event::NoRoom, ("ECS", run), "refuses the task", |next| next.runs[run].at = At::Authorize);
+                self.event(Event::ColleaguesLock, (who, run), "finds a colleague's lock", |next| {
+                    (next.runs[run].is_recalled, next.runs[run].at) = (true, At::Conclude);
+                });
             }
             _ => {}
         }
@@ -122,7 +130,10 @@ impl Change<'_> {
 
     /// Whether an approved run waits for the reconciler, a check or the end of a freeze.
     fn must_wait(&self, run: usize) -> bool {
-        let awaits_check = self.needs_check(run) && !self.made(MergeMistake::AuthorizeOverlooksTheAge);
+        let is_repeated = self.runs[run].status == Status::Applying;
+        let is_overlooked = self.made(MergeMistake::AuthorizeOverlooksTheAge)
+            || (is_repeated && self.made(MergeMistake::RepeatedOrderIsNotChecked));
+        let awaits_check = self.needs_check(run) && !is_overlooked;
         !self.runs[run].is_verified || awaits_check || self.workspace.is_frozen
     }
 
@@ -158,8 +169,8 @@ impl Change<'_> {
             Status::Planning if kind == Kind::MergedPlan => Err(StepError::AlreadyPlanned),
             Status::Planning if self.workspace.is_frozen => Err(StepError::Frozen),
             Status::Planning => {
-                let Workspace { state, settings, has_other_mode, cloud, has_drift, .. } = self.workspace;
-                let plan = Plan { state, settings, has_other_mode, cloud, has_drift, ..Plan::default() };
+                let Workspace { state, settings, cloud, has_drift, .. } = self.workspace;
+                let plan = Plan { state, settings, cloud, has_drift, ..Plan::default() };
                 self.runs[run].plan = Some(plan);
                 self.runs[run].truth.settings = settings;
                 self.step(run, Status::Evaluating);
@@ -291,24 +302,30 @@ impl Change<'_> {
     fn authorize(&mut self, run: usize) -> Next {
         let one = self.runs[run];
         match one.status {
-            Status::AwaitingApproval | Status::Approved if one.has_age(Age::Expired) => {
+            Status::AwaitingApproval | Status::Approved | Status::Applying if one.has_age(Age::Expired) => {
                 self.expire(run);
                 Err(StepError::NotReady)
             }
             Status::AwaitingApproval => Err(StepError::NotApproved),
             Status::Approved if self.must_wait(run) => Err(StepError::Frozen),
-            Status::Approved if one.approvals.is_automatic && self.workspace.findings > 0 => {
+            Status::Applying if self.must_wait(run) => {
+                self.recall(run);
+                Err(StepError::Frozen)
+            }
+            Status::Approved | Status::Applying if one.approvals.is_automatic && self.workspace.findings > 0 => {
                 self.truth.is_given_up = true;
                 self.terminate(run, Status::Failed);
                 Err(StepError::NotReady)
             }
-            Status::Approved => {
-                self.runs[run].truth.misses_old_change =
-                    one.plan.is_some_and(|plan| plan.cloud < self.truth.old_cloud && !plan.has_other_mode);
-                self.step(run, Status::Applying);
+            Status::Approved | Status::Applying => {
+                let merged_cloud = if one.kind == Kind::MergedPlan { self.truth.merged_cloud } else { 0 };
+                let must_have = self.truth.old_cloud.max(merged_cloud);
+                self.runs[run].truth.misses_old_change = one.plan.is_some_and(|plan| plan.cloud < must_have);
+                if one.status == Status::Approved {
+                    self.step(run, Status::Applying);
+                }
                 Ok(At::Apply)
             }
-            Status::Applying => Ok(At::Apply),
             Status::Proposed | Status::Queued | Status::Planning => Err(StepError::NotAdmitted),
             _ => Err(StepError::NotReady),
         }
@@ -318,7 +335,7 @@ impl Change<'_> {
     fn expire(&mut self, run: usize) {
         let status = match self.runs[run].status {
             _ if self.runs[run].awaits_merge() => Status::Planned,
-            Status::Approved => Status::Failed,
+            Status::Approved | Status::Applying => Status::Failed,
             _ => Status::Expired,
         };
         self.truth.is_given_up |= status != Status::Planned;
@@ -326,6 +343,14 @@ impl Change<'_> {
     }
 
     fn apply(&mut self, run: usize) -> At {
+        if self.runs[run].is_recalled {
+            return At::Conclude;
+        }
+        if self.runs[run].has_age(Age::Expired) {
+            self.expire(run);
+            return At::Ended;
+        }
+
         let has_state =
             |plan: Plan| plan.state == self.workspace.state || self.made(MergeMistake::RunnerTrustsTheState);
         let is_genuine = |plan: Plan| !plan.is_forged || self.made(MergeMistake::RunnerTrustsThePlanFile);
@@ -342,13 +367,20 @@ impl Change<'_> {
         At::Ended
     }
 
-    fn conclude(&mut self, run: usize) -> At {
+    fn conclude(&mut self, run: usize) -> Next {
         let one = self.runs[run];
         match one.status {
             Status::AwaitingApproval | Status::Approved if one.has_age(Age::Expired) => self.expire(run),
+            Status::Applying if self.made(MergeMistake::RecallCostsTheApproval) => {
+                self.replace_by_fresh_run(run, Status::Canceled);
+            }
+            Status::Applying if one.is_recalled => {
+                self.recall(run);
+                return Err(StepError::Recalled);
+            }
             _ if one.cancel.is_some() => self.terminate(run, Status::Canceled),
             _ => self.terminate(run, Status::Failed),
         }
-        At::Ended
+        Ok(At::Ended)
     }
 }

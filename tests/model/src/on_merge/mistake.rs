@@ -41,8 +41,22 @@ pub enum MergeMistake {
     NoFreshRun,
     /// The approvals of an outdated run count for its fresh run.
     FreshRunInheritsApprovals,
-    /// A plan of any age is applied.
-    OldPlanIsNotChecked,
+    /// A plan from before its merge is checked only once it is ten minutes old.
+    NewPlanIsNotChecked,
+    /// Only a workspace with `on-merge` has checks.
+    OnlyThisModeIsChecked,
+    /// After a wait for a task, `authorize` does not look at the check.
+    RepeatedOrderIsNotChecked,
+    /// A freeze leaves the claim of an `applying` run alone.
+    FreezeLeavesTheClaim,
+    /// A recalled run is replaced by a fresh one.
+    RecallCostsTheApproval,
+    /// `/plangate cancel` gives up on an `applying` run.
+    CancelSparesAnOrderedApply,
+    /// A dismissed review has no effect on an `applying` run.
+    DismissalSparesAnOrderedApply,
+    /// The rejection of an approved run is recorded, and ends nothing.
+    LateRejectionIsOnlyRecorded,
     /// Only the pull request's own plan is checked.
     FreshRunIsNotChecked,
     /// `authorize` relies on the reconciler, which saw a new plan.

@@ -16,7 +16,7 @@ pub const ONE_APPLY: &str = "a merge has one apply at a time, and is applied onc
 /// So production does not block its workspace meanwhile.
 pub const AFTER_STAGING: &str = "a run gets the lock only after staging has succeeded";
 /// The approvals from before the merge decide nothing then.
-pub const NOT_FROZEN: &str = "no run is approved or gets an apply order during a freeze";
+pub const NOT_FROZEN: &str = "no run is approved, ordered or claimed during a freeze";
 /// `R9`, `R45`-`R51`.
 pub const APPROVED: &str =
     "an applied plan was approved by second people who saw all its findings, or auto-approved without any";
@@ -24,13 +24,15 @@ pub const APPROVED: &str =
 pub const MERGED_FILES: &str = "an applied plan file was made from the merged files";
 /// `R12`.
 pub const STILL_FITS: &str = "an applied plan has the present state and the settings under the lock";
-/// The ten minutes end at the work order. Whoever approved the plan has seen each change that it has.
+/// The ten minutes end when the task is ordered, so after every wait. Whoever approved the plan has seen each change that it has.
 pub const NOT_OVERWRITTEN: &str =
-    "no apply overwrites a change of the cloud that is older than ten minutes and not in its plan";
+    "no apply overwrites a change of the cloud that is older than its merge or than ten minutes, and not in its plan";
 /// Also after a push.
 pub const REJECTION_HOLDS: &str = "neither a review nor auto-approval covers a rejected change";
 /// What is withdrawn elsewhere than in the run itself counts from the next reconciliation on.
 pub const NOT_WITHDRAWN: &str = "no plan of a rejected or canceled commit is applied";
+/// A wait for a task is no reason.
+pub const CANCEL_WORKS: &str = "`/plangate cancel` is refused only after a runner's claim";
 /// It could be auto-approved.
 pub const NO_FRESH_RUN: &str = "no run follows a rejection or a cancel by itself";
 /// The purpose of the mode.
@@ -57,6 +59,7 @@ pub const MERGE_PROPERTIES: &[&str] = &[
     NOT_OVERWRITTEN,
     REJECTION_HOLDS,
     NOT_WITHDRAWN,
+    CANCEL_WORKS,
     NO_FRESH_RUN,
     ONE_DECISION,
     RUN_IS_KEPT,
@@ -79,6 +82,7 @@ pub(super) fn broken(bounds: &MergeBounds, from: &MergeState, to: &MergeState) -
         both.find(|(old, new)| old.status != status && new.status == status).map(|(old, _)| old)
     };
     let applied = reaching(Status::Applied);
+    let approved = reaching(Status::Approved).filter(|run| run.status != Status::Applying);
 
     let follows = to.runs().get(from.runs().len()).and_then(|new| new.truth.follows);
     let is_accepted = from.record.accepted.is_none() && to.record.accepted.is_some();
@@ -99,9 +103,10 @@ pub(super) fn broken(bounds: &MergeBounds, from: &MergeState, to: &MergeState) -
         ),
         (ONE_APPLY, applies().filter(|run| !run.status.is_terminal() || run.status == Status::Applied).count() > 1),
         (AFTER_STAGING, holders > 0 && !has_staging),
-        (NOT_FROZEN, from.workspace.is_frozen && reaching(Status::Approved).or(reaching(Status::Applying)).is_some()),
+        (NOT_FROZEN, from.workspace.is_frozen && approved.or(reaching(Status::Applying)).or(applied).is_some()),
         (NO_FRESH_RUN, follows_withdrawal),
         (NOT_WITHDRAWN, applied.is_some_and(|run| run.truth.is_withdrawn)),
+        (CANCEL_WORKS, to.truth.is_cancel_refused && !to.is_applied()),
         (MERGED_FILES, applied.is_some_and(|run| !has_merged_files(from, run))),
         (STILL_FITS, applied.is_some_and(|run| !still_fits(from, run))),
         (NOT_OVERWRITTEN, applied.is_some_and(|run| run.truth.misses_old_change)),

@@ -234,12 +234,14 @@ impl Change<'_> {
         let Run { status, approvals, .. } = self.runs[run];
         let is_reviewed = self.is_reviewed(record.shown, run);
         let has_lapsed = approvals.has_review && !is_reviewed && !self.made(MergeMistake::ReviewsAreFinalAtTheMerge);
+        let is_spared = status == Status::Applying && self.made(MergeMistake::DismissalSparesAnOrderedApply);
+        self.runs[run].truth.is_reviewed &= self.forge.review.is_some();
         if self.runs[run].collects_approvals() {
             self.runs[run].approvals.has_review = is_reviewed;
-        } else if has_lapsed && status == Status::Approved && approvals.uses_review {
+        } else if has_lapsed && self.runs[run].awaits_claim() && !is_spared && approvals.uses_review {
             self.replace_by_fresh_run(run, Status::Canceled);
             record.newest = Some(self.follow(place(run)));
-        } else if has_lapsed && status != Status::Applying {
+        } else if has_lapsed && !is_spared {
             self.runs[run].approvals.has_review = false;
             self.runs[run].approvals.uses_review = false;
         }
@@ -280,7 +282,9 @@ impl Change<'_> {
             record.newest = record.newest.map(|run| self.follow(run));
         }
         if let Some(run) = self.apply_of(record) {
-            if matches!(self.runs[run].status, Status::Applying | Status::Applied) {
+            let status = self.runs[run].status;
+            let is_spared = status == Status::Applying && self.made(MergeMistake::CancelSparesAnOrderedApply);
+            if status == Status::Applied || is_spared {
                 return false;
             }
             self.cancel_if_open(run, By::Person);
@@ -294,7 +298,7 @@ impl Change<'_> {
 
     /// `verify`.
     fn verify(&mut self, pass: &Pass) -> Phase {
-        let is_due = |run: &usize| self.runs[*run].status == Status::Approved && !self.runs[*run].is_verified;
+        let is_due = |run: &usize| self.runs[*run].awaits_claim() && !self.runs[*run].is_verified;
         let Some(run) = self.apply_of(&pass.record).filter(is_due).filter(|_| !self.workspace.is_frozen) else {
             return Phase::Accept;
         };

@@ -65,6 +65,10 @@ events! {
     FailedCheck,
     Expiry,
     Freeze,
+    /// ECS refuses the apply's task.
+    NoRoom,
+    /// The runner finds a colleague's state lock.
+    ColleaguesLock,
     OutdatedStaging,
     FailedStaging,
     /// The reads of one reconciliation are one write behind.
@@ -83,6 +87,7 @@ impl Event {
         match self {
             Self::MergeByReviewer => bounds.reviewer_may_merge,
             Self::NewPlan | Self::Drift | Self::TimePasses | Self::Freeze | Self::OutdatedStaging => true,
+            Self::NoRoom | Self::ColleaguesLock => true,
             Self::LateRead | Self::ReconcilerCrash | Self::StepCrash | Self::EarlyWakeUp => true,
             _ => false,
         }

@@ -17,7 +17,7 @@ pub(super) const MAX_FINDINGS: u8 = 2;
 /// Two more than jobs, for a chain of fresh runs, and so that a mistake can propose a second apply.
 const MAX_RUNS: usize = MAX_JOBS + 2;
 
-/// Where an execution is. `PreparePlan` includes the plan, and `Apply` the conclusion.
+/// Where an execution is. `PreparePlan` includes the plan, and `Apply` the runner's claim and the conclusion.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub enum At {
     Admit,
@@ -67,7 +67,6 @@ pub(super) enum Check {
 pub(super) struct Plan {
     pub(super) state: u8,
     pub(super) settings: u8,
-    pub(super) has_other_mode: bool,
     pub(super) cloud: u8,
     pub(super) has_drift: bool,
     /// It was not made from the run's bundle.
@@ -100,7 +99,7 @@ pub(super) struct RunTruth {
     pub(super) is_withdrawn: bool,
     /// At that question, a review stood whose author can have read only this plan.
     pub(super) is_reviewed: bool,
-    /// It lacked a change of the cloud that was more than ten minutes old when it got its work order.
+    /// It lacked a change of the cloud that was older than its merge or than ten minutes when its task was last ordered.
     pub(super) misses_old_change: bool,
     /// Its change had been rejected when it got the lock.
     pub(super) follows_rejection: bool,
@@ -121,6 +120,8 @@ pub(super) struct Run {
     pub(super) approvals: Approvals,
     pub(super) check: Option<Check>,
     pub(super) is_verified: bool,
+    /// Its present claim is held by `nobody`.
+    pub(super) is_recalled: bool,
     pub(super) cancel: Option<By>,
     pub(super) fresh_run: Option<u8>,
     /// The earlier run with the same changes, in favor of which it has ended.
@@ -143,6 +144,7 @@ impl Run {
             approvals: Approvals::default(),
             check: None,
             is_verified: false,
+            is_recalled: false,
             cancel: None,
             fresh_run: None,
             kept_run: None,
@@ -157,6 +159,11 @@ impl Run {
 
     pub(super) fn collects_approvals(&self) -> bool {
         self.awaits_merge() && self.status == Status::AwaitingApproval
+    }
+
+    /// In this model the claim and the apply are one step, so no runner has the claim of an `applying` run.
+    pub(super) fn awaits_claim(&self) -> bool {
+        matches!(self.status, Status::Approved | Status::Applying)
     }
 
     pub(super) fn has_preview(&self) -> bool {
@@ -357,6 +364,8 @@ pub(super) struct Truth {
     pub(super) texts: u16,
     /// The cloud as it was more than ten minutes ago.
     pub(super) old_cloud: u8,
+    /// The cloud as it was at the merge.
+    pub(super) merged_cloud: u8,
     pub(super) is_rejected: bool,
     /// One bit for each commit of which a person has rejected or canceled a run.
     pub(super) withdrawn_commits: u8,

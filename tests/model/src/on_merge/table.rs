@@ -83,8 +83,17 @@ impl Change<'_> {
         }
     }
 
+    /// Makes an `applying` run `approved`, with a new claim.
+    pub(super) fn recall(&mut self, run: usize) {
+        self.step(run, Status::Approved);
+        self.runs[run].is_recalled = false;
+    }
+
     /// `terminate`. It forgets what nobody reads of an ended run, which saves states.
     pub(super) fn terminate(&mut self, run: usize, status: Status) {
+        if (self.runs[run].status, status) == (Status::Applying, Status::Canceled) {
+            self.recall(run);
+        }
         self.step(run, status);
         let Run { kind, commit, plan, findings, cancel, is_listed, truth, .. } = self.runs[run];
         let is_shown = kind == Kind::AwaitsMerge;
@@ -132,7 +141,7 @@ impl Change<'_> {
     /// `cancel_if_open`.
     pub(super) fn cancel_if_open(&mut self, run: usize, by: By) {
         let Run { status, cancel, .. } = self.runs[run];
-        if status.is_terminal() || status == Status::Applying || cancel.is_some() {
+        if status.is_terminal() || cancel.is_some() {
             return;
         }
         self.runs[run].cancel = Some(by);

@@ -122,25 +122,29 @@ impl Steps<'_> {
                 self.event(Event::OwnApproval, ("ana", run), "approves", |next| next.approve(run, ANA));
             }
             self.event(Event::Rejection, ("bob", run), "rejects", |next| {
-                next.note_withdrawal(run);
-                next.truth.is_rejected = true;
-                if !next.made(MergeMistake::RejectionHoldsOnlyForItsCommit) {
-                    next.workspace.findings = MAX_FINDINGS.min(next.workspace.findings + 1);
-                }
+                next.note_rejection(run);
                 next.terminate(run, Status::Rejected);
+            });
+        }
+        if one.awaits_claim() {
+            self.event(Event::Rejection, ("bob", run), "rejects after the approval", |next| {
+                next.note_rejection(run);
+                if !next.made(MergeMistake::LateRejectionIsOnlyRecorded) {
+                    next.cancel_if_open(run, By::Person);
+                }
             });
         }
 
         let is_repeated =
             one.cancel == Some(By::Gate) && self.model.mistake == Some(MergeMistake::OutdatedRunCanBeCanceled);
-        if is_repeated || one.cancel.is_none() && !one.status.is_terminal() && one.status != Status::Applying {
+        if is_repeated || (one.cancel.is_none() && !one.status.is_terminal()) {
             self.event(Event::Cancel, ("bob", run), "cancels", |next| {
                 next.note_withdrawal(run);
                 next.cancel_if_open(run, By::Person);
             });
         }
 
-        if one.plan.is_none() || one.status >= Status::Applying {
+        if one.plan.is_none() || one.status.is_terminal() {
             return;
         }
         self.event(Event::Expiry, ("clock", run), "the plan expires", |next| {
@@ -197,7 +201,11 @@ impl Steps<'_> {
             next.workspace.settings += 1;
             next.workspace.has_other_mode = true;
         });
-        self.event(Event::Freeze, admin, "freezes", |next| next.workspace.is_frozen = true);
+        self.event(Event::Freeze, admin, "freezes", |next| {
+            next.workspace.is_frozen = true;
+            let recalls = !next.made(MergeMistake::FreezeLeavesTheClaim);
+            next.runs.iter_mut().for_each(|run| run.is_recalled |= recalls && run.status == Status::Applying);
+        });
         if now.findings < MAX_FINDINGS {
             self.event(Event::Finding, other, "is withdrawn", |next| next.workspace.findings += 1);
         }
@@ -219,7 +227,7 @@ impl Change<'_> {
     fn pass_time(&mut self) {
         self.truth.old_cloud = self.workspace.cloud;
         let runs_out = !self.made(MergeMistake::CheckLastsForever);
-        for run in self.runs.iter_mut().filter(|run| run.status < Status::Applying) {
+        for run in self.runs.iter_mut().filter(|run| !run.status.is_terminal()) {
             if let Some(plan) = run.plan.as_mut().filter(|plan| plan.age == Age::New) {
                 plan.age = Age::OlderThanTenMinutes;
             }
@@ -241,6 +249,7 @@ impl Change<'_> {
     fn merge(&mut self) {
         (self.forge.stage, self.forge.report, self.forge.unsent_report) = (Stage::Merged, None, None);
         self.forge.is_job_due = false;
+        self.truth.merged_cloud = self.workspace.cloud;
         // The merge does not wait for the comparison of a second plan.
         self.truth.is_disturbed |= self.runs().iter().skip(1).any(|run| run.status <= Status::Evaluating);
         self.truth.was_approved = self.are_enough(self.runs[0].approvers());
@@ -256,6 +265,14 @@ impl Change<'_> {
         let decides = !self.runs[run].awaits_merge() || self.made(MergeMistake::ApprovalDecidesAtOnce);
         if decides && self.are_enough(self.runs[run].approvers()) {
             self.step(run, Status::Approved);
+        }
+    }
+
+    fn note_rejection(&mut self, run: usize) {
+        self.note_withdrawal(run);
+        self.truth.is_rejected = true;
+        if !self.made(MergeMistake::RejectionHoldsOnlyForItsCommit) {
+            self.workspace.findings = MAX_FINDINGS.min(self.workspace.findings + 1);
         }
     }
 

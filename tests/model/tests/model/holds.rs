@@ -41,6 +41,13 @@ explored! {
     a_line_that_is_frozen: FROZEN_LINE;
     a_plan_only_run_that_is_frozen: FROZEN_BESIDE;
     one_run_and_the_hours: HOURS;
+    a_waiting_run_that_is_frozen_and_canceled: WAITING;
+    a_waiting_run_keeps_its_approval: WAITING_CALM;
+    a_waiting_run_of_a_pull_request: WAITING_TEAM;
+    a_waiting_run_and_a_stray_task: WAITING_STRAY;
+    a_waiting_run_and_a_given_up_function: WAITING_ZOMBIE;
+    a_waiting_run_that_is_redriven: WAITING_REDRIVEN;
+    a_waiting_run_that_is_frozen_beside_a_given_up_function: FROZEN_ZOMBIE;
     a_line_and_the_hours: HOURS_LINE;
     one_urgent_run: URGENT;
     urgent_runs_in_line: URGENT_LINE;
@@ -66,4 +73,10 @@ fn one_run_and_more() {
 #[ignore = "takes minutes and gigabytes: `make test-deep` runs it"]
 fn two_runs_and_more() {
     holds("two_runs_and_more", bounds::TWO_AND_MORE, 20_000_000);
+}
+
+#[test]
+#[ignore = "takes minutes and gigabytes: `make test-deep` runs it"]
+fn one_run_and_more_waits() {
+    holds("one_run_and_more_waits", bounds::WAITING_AND_MORE, 20_000_000);
 }

@@ -3,7 +3,8 @@
 use plangate_model::bounds::{
     CANCELING, CANCELING_FROZEN, CANCELING_LINE, CANCELING_URGENT, FROZEN, FROZEN_BESIDE, FROZEN_LINE, FUNCTIONS,
     HOURS_LINE, INTERRUPTED, ONE, PEOPLE, REDRIVEN, RENEWED_BESIDE, RENEWED_PEOPLE, RENEWED_TWICE, RENEWED_URGENT,
-    SURFACES, TASKS, TEAM, THREE_IN_LINE, TWO, TWO_IN_LINE, URGENT, URGENT_FROZEN, URGENT_LINE, URGENT_NIGHT,
+    SURFACES, TASKS, TEAM, THREE_IN_LINE, TWO, TWO_IN_LINE, URGENT, URGENT_FROZEN, URGENT_LINE, URGENT_NIGHT, WAITING,
+    WAITING_CALM, WAITING_STRAY, WAITING_TEAM, WAITING_ZOMBIE,
 };
 use plangate_model::{Bounds, Mistake, PROPERTIES, Protocols, check};
 
@@ -69,14 +70,13 @@ mistakes! {
     a_withdrawal_frees_the_lock: CancelDoesNotWait in FUNCTIONS
         breaks "no lock is freed while a plan's task may run";
     a_withdrawal_is_lost: IntakeIgnoresCancel in FUNCTIONS breaks "a run that was withdrawn is never applied";
-    an_apply_is_withdrawn: CancelWhileApplying in FUNCTIONS
-        breaks "no lock is freed while an engine may apply";
+    an_apply_is_withdrawn: CancelWhileApplying in WAITING breaks "no runner gets a claim after a cancel was answered";
     an_interruption_frees_the_lock: InterruptEndsTheRun in INTERRUPTED
         breaks "no lock is freed while an engine may apply";
     an_interruption_has_no_event: InterruptIsNotRecorded in INTERRUPTED
         breaks "the runner is asked to interrupt only after the request is recorded";
-    an_early_interruption_is_missed: RunnerLooksTooLate in INTERRUPTED
-        breaks "a task that begins after an interruption starts no engine";
+    an_early_interruption_cancels_nothing: InterruptSkipsTheClaim in INTERRUPTED
+        breaks "an interruption is recorded only if a runner has the claim";
     an_engine_is_interrupted_twice: RunnerSignalsAgain in INTERRUPTED breaks "an engine gets at most one signal";
     nobody_is_woken: SweeperWakesNobody in ONE
         breaks "an approval whose execution waits for it is never slept through";
@@ -140,4 +140,34 @@ mistakes! {
         breaks "a holder that is canceled for an urgent run passes its lock to an urgent run";
     an_urgent_run_cancels_in_vain: CancelWaitingIgnoresTheLine in CANCELING_FROZEN
         breaks "a holder that is canceled for an urgent run passes its lock to an urgent run";
+    a_canceled_run_comes_back: CancelOnlyRecalls in WAITING_CALM
+        breaks "no runner gets a claim after a cancel was answered";
+    a_started_task_passes_a_freeze: FreezeLeavesTheClaim in WAITING
+        breaks "once a freeze was answered, no runner gets a claim until it is lifted";
+    a_second_freeze_is_answered_too_early: SecondFreezeLeavesTheClaim in WAITING
+        breaks "once a freeze was answered, no runner gets a claim until it is lifted";
+    a_stray_task_passes_a_freeze: NoTicket in WAITING_STRAY
+        breaks "once a freeze was answered, no runner gets a claim until it is lifted";
+    a_stray_task_takes_a_second_claim: NumberIsTrusted in TASKS
+        breaks "at most one claim of a run is a runner's, and the run is applying until it has a result";
+    a_running_apply_is_recalled: RecallIgnoresTheRunner in WAITING_STRAY
+        breaks "at most one claim of a run is a runner's, and the run is applying until it has a result";
+    a_recalled_run_never_gets_a_claim: RecallKeepsTheNumber in WAITING_TEAM
+        breaks "a recalled run can still be applied";
+    a_recalled_task_fails_its_run: RecalledTaskReports in WAITING_CALM
+        breaks "a freeze, a colleague's lock or a wait for a task costs no approval";
+    a_colleague_fails_the_run: LockedTaskOnlyEnds in WAITING_CALM
+        breaks "a freeze, a colleague's lock or a wait for a task costs no approval";
+    a_recall_fails_the_run: ConcludeResumesNothing in WAITING_CALM
+        breaks "a freeze, a colleague's lock or a wait for a task costs no approval";
+    a_lost_answer_fails_a_recalled_run: ConcludeEndsARecalledRun in WAITING_CALM
+        breaks "a freeze, a colleague's lock or a wait for a task costs no approval";
+    an_old_conclusion_takes_the_next_claim: ConcludeTakesAnyClaim in WAITING_ZOMBIE
+        breaks "a freeze, a colleague's lock or a wait for a task costs no approval";
+    a_wait_outlives_the_answer_of_the_forge: RepeatedOrderAsksLess in WAITING_TEAM
+        breaks "an order is repeated only if the run need not wait, or a runner has the claim";
+    an_expired_run_waits_for_a_task: OnlyTheRunnerSeesTheExpiry in WAITING_TEAM
+        breaks "the expiry ends every wait";
+    an_expiry_overtakes_a_stray_task: AuthorizeEndsWithoutTheClaim in WAITING_STRAY
+        breaks "no lock is freed while an engine may apply";
 }

@@ -29,8 +29,8 @@ fn the_execution_is_in_the_states_of_the_state_machine() {
     }
     // Nobody waits for this review, and it changes no run.
     assert!(states.remove("ReviewInShadow"));
-    // A task that ECS refuses has not started. In the model, any time can pass before a task starts.
-    for waiting in ["AskForCapacity", "HasTurn", "WaitForCapacity"] {
+    // These are pauses, and in the model any time can pass between two steps.
+    for waiting in ["AskForCapacity", "HasTurn", "WaitForCapacity", "WaitAfterRecall"] {
         assert!(states.remove(waiting));
     }
     // These have a model of their own.
@@ -48,12 +48,15 @@ fn the_execution_is_in_the_states_of_the_state_machine() {
 fn the_plan_of_a_merge_follows_the_errors_that_the_state_machine_catches() {
     let machine: serde_json::Value = serde_json::from_str(&read("statemachine/run.asl.json")).unwrap();
     let mut caught = BTreeSet::new();
-    for at in [At::PreparePlan, At::Guard, At::RequestApproval, At::Authorize] {
+    for at in [At::PreparePlan, At::Guard, At::RequestApproval, At::Authorize, At::Conclude] {
         for catch in machine["States"][format!("{at:?}")]["Catch"].as_array().unwrap() {
             let errors = catch["ErrorEquals"].as_array().unwrap().iter().map(|error| error.as_str().unwrap());
             // A time-out is an early wake-up, and the task that is started ahead has a model of its own.
             let errors = errors.filter(|error| !["States.ALL", "States.Timeout", "TakenAhead"].contains(error));
-            caught.extend(errors.map(|error| format!("{at:?} {error} {}", catch["Next"].as_str().unwrap())));
+            let next = catch["Next"].as_str().unwrap();
+            let after_pause =
+                machine["States"][next]["Next"].as_str().filter(|_| machine["States"][next]["Type"] == "Wait");
+            caught.extend(errors.map(|error| format!("{at:?} {error} {}", after_pause.unwrap_or(next))));
         }
     }
     assert_eq!(caught, CATCHES.iter().map(|(at, error, next)| format!("{at:?} {error:?} {next:?}")).collect());
@@ -115,6 +118,8 @@ fn the_steps_are_functions_of_the_code() {
     assert_eq!(modelled, steps.iter().map(|(step, ..)| (*step).to_owned()).collect());
     let parts = [
         ("", "runs/terminate.rs", "terminate"),
+        ("", "runs/claims.rs", "hold_back"),
+        ("", "runs/claims.rs", "recall"),
         ("", "waiting/queue.rs", "grant_to_next"),
         ("", "waiting/queue.rs", "wake_holder"),
         ("", "waiting/freeze_state.rs", "active_freeze"),

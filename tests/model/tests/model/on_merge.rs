@@ -55,14 +55,22 @@ const MISTAKES: &[(MergeMistake, &str, MergeBounds)] = {
         (RunnerTrustsThePlanFile, MERGED_FILES, two(&[&[ForgedPlanFile]])),
         (NoFreshRun, MERGE_IS_APPLIED, two(&[&[OtherApply]])),
         (FreshRunInheritsApprovals, APPROVED, MergeBounds { events: &[&[NewSettings]], ..THREE }),
-        (OldPlanIsNotChecked, NOT_OVERWRITTEN, two(&[&[CloudChange], &[TimePasses]])),
+        (NewPlanIsNotChecked, NOT_OVERWRITTEN, two(&[&[CloudChange]])),
+        (OnlyThisModeIsChecked, NOT_OVERWRITTEN, two(&[&[OtherMode], &[CloudChange], &[TimePasses]])),
+        (RepeatedOrderIsNotChecked, NOT_OVERWRITTEN, two(&[&[NoRoom], &[CloudChange], &[TimePasses]])),
+        (FreezeLeavesTheClaim, NOT_FROZEN, two(&[&[Freeze]])),
+        (RecallCostsTheApproval, ONE_DECISION, two(&[&[Freeze]])),
+        (RecallCostsTheApproval, ONE_DECISION, two(&[&[ColleaguesLock]])),
+        (CancelSparesAnOrderedApply, CANCEL_WORKS, two(&[&[NoRoom], &[CancelComment]])),
+        (DismissalSparesAnOrderedApply, APPROVED, two(&[&[NoRoom], &[Dismissal]])),
+        (LateRejectionIsOnlyRecorded, NOT_WITHDRAWN, two(&[&[Rejection]])),
         (FreshRunIsNotChecked, NOT_OVERWRITTEN, two(&[&[CloudChange], &[TimePasses]])),
         (AuthorizeOverlooksTheAge, NOT_OVERWRITTEN, two(&[&[CloudChange], &[TimePasses]])),
         (CheckComparesOnlyTheState, NOT_OVERWRITTEN, two(&[&[CloudChange], &[TimePasses]])),
-        (CheckLastsForever, NOT_OVERWRITTEN, two(&[&[TimePasses], &[CloudChange], &[TimePasses]])),
-        (FailedCheckPasses, NOT_OVERWRITTEN, two(&[&[CloudChange], &[TimePasses], &[FailedCheck]])),
+        (CheckLastsForever, NOT_OVERWRITTEN, two(&[&[CloudChange], &[TimePasses]])),
+        (FailedCheckPasses, NOT_OVERWRITTEN, two(&[&[CloudChange], &[FailedCheck]])),
         (OnlyTheReconcilerChecks, RUNS_END, two(&[&[TimePasses]])),
-        (CheckComparesDrift, ONE_DECISION, two(&[&[Drift], &[TimePasses]])),
+        (CheckComparesDrift, ONE_DECISION, two(&[&[Drift]])),
         (SamePlanReplacesTheRun, RUN_IS_KEPT, two(&[&[NewPlan]])),
         (RunEndsBeforeTheComparison, RUN_IS_KEPT, two(&[&[NewPlan]])),
         (TimeIsReadAfterTheWrite, APPROVED, two(&[&[LateRead]])),
@@ -119,6 +127,17 @@ fn the_rule_holds_where_a_mistake_takes_several_events() {
 #[test]
 fn the_rule_holds_for_a_chain_of_fresh_runs() {
     holds(two(&[&[CloudChange], &[TimePasses], &[CloudChange], &[TimePasses]]));
+}
+
+#[test]
+fn the_rule_holds_with_each_event_during_a_wait() {
+    holds(two(&[&[NoRoom, ColleaguesLock], EVENTS]));
+    holds(two(&[
+        &[NoRoom, ColleaguesLock],
+        &[Freeze],
+        &[CloudChange, Dismissal, CancelComment],
+        &[TimePasses, Expiry],
+    ]));
 }
 
 #[test]

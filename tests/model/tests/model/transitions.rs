@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use plangate_base::types::Kind;
-use plangate_model::bounds::{BESIDE, ONE, SURFACES, TWO_IN_LINE};
+use plangate_model::bounds::{BESIDE, ONE, SURFACES, TWO_IN_LINE, WAITING_ZOMBIE};
 use plangate_model::on_merge::{Event, MergeBounds, OnMerge};
 use plangate_model::{Bounds, Left, Protocols, check};
 use plangate_records::run::lifecycle::{MERGE_TRANSITIONS, Status, TRANSITIONS, check_on_merge};
@@ -34,7 +34,7 @@ fn taken() -> BTreeSet<Transition> {
     let plan_only = Bounds { kinds: &[Kind::PlanOnly], left: everything, ..BESIDE };
     let deciding = Bounds { left: everything, surfaces: 1, ..SURFACES };
     let mut taken = BTreeSet::new();
-    for bounds in [plan_only, deciding, TWO_IN_LINE] {
+    for bounds in [plan_only, deciding, TWO_IN_LINE, WAITING_ZOMBIE] {
         let model = Protocols::new(bounds);
         let report = check(&model, 4_000_000);
         assert!(report.broken.is_none(), "{report:?}");
