@@ -1,5 +1,6 @@
-//! Models of the protocols of a run, of a task that is started ahead, of a merge that applies its plan, of the configuration and of signed
-//! approvals, and a checker that explores all of them. See `README.md` for what is modelled and what is left out.
+//! Models of the protocols of a run, of a task that is started ahead, of a merge that applies its plan, of a restored state, of the
+//! configuration and of signed approvals, and a checker that explores all of them.
+//! See `README.md` for what is modelled and what is left out.
 
 pub mod ahead;
 mod authorize;
@@ -14,6 +15,7 @@ mod people;
 mod properties;
 mod propose;
 mod protocols;
+pub mod recorded_state;
 pub mod settings;
 pub mod signing;
 mod state;

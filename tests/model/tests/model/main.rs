@@ -5,6 +5,7 @@ mod holds;
 mod mistakes;
 mod names;
 mod on_merge;
+mod recorded_state;
 mod settings;
 mod signing;
 mod transitions;
