@@ -1,14 +1,16 @@
-"""What `destroy` and `uninstall` do about migrated states, before they delete anything."""
+"""What `destroy` and `uninstall` do about states that have no other copy, before they delete anything."""
 
 import dataclasses
 from typing import Any
 
-from . import DeployError, changes, errors, migrated_states, onboard
+from . import DeployError, changes, errors, migrated_states, onboard, own_states
 from .account import Account, say
 from .journal import Journal
 from .migrated_states import GUIDE, Holder
 from .settings import Settings
 from .state_download import reading_steps
+
+OWN_GUIDE = "docs/operate/removal.md#remove-a-trial"
 
 
 @dataclasses.dataclass
@@ -23,6 +25,8 @@ class States:
     safe: list[str]
     # The name of each workspace that has a stack, with the parameters and outputs of that.
     stacks: dict[str, tuple[str, dict[str, str]]]
+    # Those at risk that began in plangate, so that they have no old location.
+    own: list[str]
 
     @classmethod
     def read(cls, account: Account, settings: Settings, gate: dict[str, Any] | None, without_stack: tuple[str, ...] = ()) -> States:
@@ -30,17 +34,20 @@ class States:
         found = onboard.stacks(account.client("cloudformation"), settings.stack)
         stacks = {tags[onboard.ID]: (tags.get(onboard.NAME, ""), changes.parameters(stack) | changes.outputs(stack))
                   for tags, stack in found if stack.get("Outputs") and stack["StackStatus"] != "DELETE_COMPLETE"}
-        holders = None
+        holders, caller = None, None
         if gate and gate.get("Outputs") and stacks:
             try:
-                holders = migrated_states.ask(migrated_states.caller_of(account, settings, gate))
+                caller = migrated_states.caller_of(account, settings, gate)
+                holders = migrated_states.ask(caller)
             except (DeployError, *errors.AWS) as error:
                 say(f"warning: the control plane does not respond, so its workspaces may still manage resources: {errors.message(error)}")
         migrated_states.refuse_only_copies(holders or {})
 
         journal, identities = Journal(account, settings.stack), list(dict.fromkeys([*stacks, *without_stack]))
         at_risk = migrated_states.not_given_back(account, journal, gate, [each for each in identities if each not in (holders or {})])
-        return cls(journal, holders, at_risk, [each for each in identities if each not in at_risk], stacks)
+        own = own_states.not_downloaded(account, journal, gate, None if holders is None else caller, [each for each in identities if each not in at_risk])
+        at_risk |= own
+        return cls(journal, holders, at_risk, [each for each in identities if each not in at_risk], stacks, list(own))
 
     def steps(self, identity: str) -> str:
         """The commands that download a state, if they are still known."""
@@ -61,16 +68,27 @@ class States:
             say(f"`plangate repo leave` cannot give it back any more. Save these commands, which download it afterwards ({GUIDE}):\n")
             say(self.steps(identity))
 
+    def give_up_own(self) -> None:
+        """For a trial whose states are only samples."""
+        self.safe += self.own
+        self.at_risk, self.own = {each: why for each, why in self.at_risk.items() if each not in self.own}, []
+
     def require_all_safe(self) -> None:
         """For `uninstall`."""
         if not self.at_risk:
             return
         lines = ["nothing was deleted, because plangate may hold the only current copy of a state:", *(f"  {self.describe(each)}" for each in self.at_risk)]
-        if any(each in self.stacks for each in self.at_risk):
+        migrated = [each for each in self.at_risk if each not in self.own]
+        if any(each in self.stacks for each in migrated):
             lines.append(f"{migrated_states.LEAVING}. If plangate is broken, `plangate-install destroy` keeps the states, and prints how to read them")
-        else:
+        elif migrated:
             lines.append(f"Download each state, and put it in its old location. If you keep it elsewhere, delete its bucket yourself ({GUIDE})")
-            lines += [f"\n{steps}" for steps in map(self.steps, self.at_risk) if steps]
+        if self.own:
+            lines += [f"`plangate propose DIRECTORY --workspace {self.holders[each].name} --destroy` destroys the resources of that workspace"
+                      for each in self.own if self.holders and each in self.holders]
+            how = "with the commands that `plangate-install destroy` prints" if any(each in self.stacks for each in self.own) else "as WORKSPACE-ID.tfstate"
+            lines.append(f"To keep the resources, download each state {how}. Then run `uninstall` in the directory with those files ({OWN_GUIDE})")
+        lines += [f"\n{steps}" for steps in (self.steps(each) for each in self.at_risk if each not in self.stacks) if steps]
         raise DeployError("\n".join(lines))
 
     def remember(self) -> None:

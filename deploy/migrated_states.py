@@ -89,8 +89,8 @@ def not_given_back(account: Account, journal: Journal, gate: dict[str, Any] | No
             entry = journal.entries.get(ENTRY + identity, {})
             if entry.get("released") and is_deleted:
                 continue
-            known = _item(account, journal.stack, identity, "KNOWN") or {}
-            migration = _item(account, journal.stack, identity, "MIGRATION")
+            known = workspace_item(account, journal.stack, identity, "KNOWN") or {}
+            migration = workspace_item(account, journal.stack, identity, "MIGRATION")
             if migration is None:
                 migration = entry.get("migration") or ({"status": "verified"} if known.get("adopted") else {})
             if unsaved := known.get("unsaved"):
@@ -105,7 +105,7 @@ def not_given_back(account: Account, journal: Journal, gate: dict[str, Any] | No
 def unsaved_key(account: Account, table: str, identity: str) -> str | None:
     """Where the workspace's own bucket has the state that an apply could not save in the team's backend."""
     try:
-        unsaved = (_item(account, table, identity, "KNOWN") or {}).get("unsaved")
+        unsaved = (workspace_item(account, table, identity, "KNOWN") or {}).get("unsaved")
     except (*errors.AWS, KeyError, ValueError):
         return None
     return f"sealed/{unsaved['run']}/errored.tfstate" if unsaved else None
@@ -118,9 +118,15 @@ def may_be_only_copy(migration: dict[str, Any]) -> bool:
     return status in ("adopted", "verified", "retired") or bool(status and (migration.get("awaits_export") or has_unexported_changes))
 
 
-def _item(account: Account, table: str, identity: str, key: str) -> dict[str, Any] | None:
-    answer = account.client("dynamodb").get_item(TableName=table, Key={"pk": {"S": f"WS#{identity}"}, "sk": {"S": key}}, ConsistentRead=True)
+def item(account: Account, table: str, partition: str, key: str) -> dict[str, Any] | None:
+    """The body of an item in the control plane's table."""
+    answer = account.client("dynamodb").get_item(TableName=table, Key={"pk": {"S": partition}, "sk": {"S": key}}, ConsistentRead=True)
     return dict(json.loads(answer["Item"]["body"]["S"])) if "Item" in answer else None
+
+
+def workspace_item(account: Account, table: str, identity: str, key: str) -> dict[str, Any] | None:
+    """The same for an item of a workspace."""
+    return item(account, table, f"WS#{identity}", key)
 
 
 def _is_back(account: Account, migration: dict[str, Any], known: dict[str, Any]) -> bool:

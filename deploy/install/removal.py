@@ -4,7 +4,7 @@ import argparse
 import contextlib
 from typing import Any
 
-from .. import DeployError, changes, destroy, errors, migrated_states, onboard
+from .. import DeployError, changes, destroy, errors
 from ..account import Account, agreed, say
 from ..journal import Journal
 from ..leaving import States
@@ -16,19 +16,18 @@ class StillLocked(DeployError):
     """Everything is deleted but the archive."""
 
 
-def uninstall(account: Account, settings: Settings, confirm: str | None) -> None:
+def uninstall(account: Account, settings: Settings, confirm: str | None, has_only_samples: bool = False) -> None:
     """Deletes the stacks and what they retain. Repeated after a day, it deletes the archive, which was locked until then."""
     gate = changes.describe(account.client("cloudformation"), settings.stack)
     if not settings.trial or (gate and changes.parameters(gate)["ArchiveDays"] != "1"):
         raise DeployError(f"`{settings.stack}` is not a trial installation. Use `plangate-install destroy`, which deletes its stacks and keeps the state, "
                           "audit log and KMS keys")
     states = States.read(account, settings, gate, _removed_workspaces(account, Journal(account, settings.stack)))
+    if has_only_samples:
+        states.give_up_own()
     states.require_all_safe()
-    lines = _still_managed(migrated_states.caller_of(account, settings, gate), states.holders) if gate and states.holders else []
     say(f"This permanently deletes the installation `{settings.stack}` in the account {account.number}, including its audit log, its secrets and every state "
         "in its own buckets.\nThe infrastructure that the workspaces manage is not deleted, nor are the states in your backends.")
-    for line in lines:
-        say(f"  {line}")
     if not (confirm == settings.stack if confirm else agreed("Delete everything?", settings.stack)):
         raise DeployError("nothing was deleted")
     if gate:
@@ -61,23 +60,6 @@ def _removed_workspaces(account: Account, journal: Journal) -> tuple[str, ...]:
 
 def _workspace_of(bucket: str) -> str:
     return bucket.removeprefix("plangate-").rpartition("-")[0]
-
-
-def _still_managed(caller: onboard.Administrator, holders: dict[str, migrated_states.Holder]) -> list[str]:
-    """A line for each workspace that has resources, or of which that is not known."""
-    # The resources of a workspace with a migration status, or with its state in the team's backend, belong to the previous tool.
-    own = {identity: holder.name for identity, holder in holders.items() if not holder.migration.get("status") and not holder.keeps_state}
-    return [line for identity, name in own.items() if (line := _resources(caller, identity, name))]
-
-
-def _resources(caller: onboard.Administrator, identity: str, name: str) -> str | None:
-    try:
-        # The administrator role may not read what a workspace has published.
-        addresses = caller.ask("state", "list", identity, as_deployer=True)
-    except onboard.CommandFailed as error:
-        return f"`{name}` may still manage resources: {error}"
-    destroying = f"plangate propose DIRECTORY --workspace {name} --destroy"
-    return f"`{name}` still manages {len(addresses)} resource(s), such as {addresses[0]!r}. `{destroying}` destroys them" if addresses else None
 
 
 def _remove(account: Account, kind: str, name: str) -> bool:

@@ -3,7 +3,7 @@
 import argparse
 from typing import Any
 
-from .. import DeployError, changes, destroy, dist, kept_states, onboard
+from .. import DeployError, changes, destroy, dist, kept_states, migrated_states, onboard
 from ..account import Account, agreed, say
 from ..journal import Journal
 from ..kept import kept
@@ -32,16 +32,20 @@ def remove_workspace(account: Account, settings: Settings, name: str, confirm: s
         "which costs 1 US dollar a month:")
     say("\n".join(f"  {kind} {physical}" for kind, physical in stays))
     # Before the deletion, so that an interruption cannot lose them.
+    steps = {}
     if kept_state := changes.parameters(stack).get(kept_states.STATE):
         say(f"\nThe workspace's live state stays at s3://{kept_state}.")
     elif values := changes.outputs(stack):
         say("\nAfterwards, no role can read the workspace's state. Save these commands, which you need to read it later:\n")
-        say(reading_steps(account, changes.parameters(stack) | values))
+        steps[tags[onboard.ID]] = reading_steps(account, changes.parameters(stack) | values)
+        say(steps[tags[onboard.ID]])
     if not (confirm == name if confirm else agreed("\nDelete this stack?", name)):
         raise DeployError("nothing was deleted")
 
     if settings.trial:  # for `uninstall`, which no longer finds the stack
-        Journal(account, settings.stack).write({destroy.KEPT + physical: kind for kind, physical in stays})
+        journal = Journal(account, settings.stack)
+        journal.write({destroy.KEPT + physical: kind for kind, physical in stays})
+        migrated_states.keep_reading_steps(journal, steps)
     destroy.delete(cloudformation, stack["StackName"], account.pause)
     say(f"deleted {stack['StackName']}")
     if changes.parameters(stack).get("EstateApplyRoleArn") or changes.parameters(stack).get("MappedApplyRoleArns"):

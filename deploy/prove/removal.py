@@ -23,7 +23,7 @@ def remove(trial: Trial) -> bool:
     _made_by_checks(trial)
     shutil.rmtree(trial.work, ignore_errors=True)
     try:
-        uninstall(trial.account, trial.settings, trial.name)
+        uninstall(trial.account, trial.settings, trial.name, has_only_samples=True)
     except StillLocked:
         return False
     return True

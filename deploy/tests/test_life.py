@@ -215,7 +215,11 @@ def test_a_gate_lives_through_a_release_with_a_run_in_flight_and_what_it_knew_ou
     said = life.types("destroy", "--confirm", STACK)
     stays = {gate["Table"], gate["AuditTable"], gate["ExchangeBucket"], gate["ArchiveBucket"], shop.bucket}
     keys = {gate[name].rsplit("/", 1)[-1] for name in ("GateKeyArn", "DocumentKeyArn", "OrderKeyArn")} | {shop.outputs["SealedKeyArn"].rsplit("/", 1)[-1]}
-    assert all(said.count(f" {physical}\n") >= 2 for physical in stays | keys), "told before, and after"
+    # The state still manages resources, so no command that deletes its bucket or its key is offered.
+    needed = {shop.bucket, shop.outputs["SealedKeyArn"].rsplit("/", 1)[-1]}
+    assert all(said.count(f" {physical}\n") >= 2 for physical in (stays | keys) - needed), "told before, and after"
+    before, after = said.split(f"deleted {STACK}\n")
+    assert all(physical in before and physical not in after for physical in needed)
     left = [each["StackName"] for each in cloudformation.describe_stacks()["Stacks"] if each["StackName"].startswith(STACK) and each["StackStatus"] != "DELETE_COMPLETE"]
     assert left == []
     assert not [each for each in stack.client("lambda").list_functions()["Functions"] if each["FunctionName"].startswith(STACK)]

@@ -89,8 +89,8 @@ def test_an_empty_folder_leads_to_a_change_approved_in_slack(clone):
     entry, = spec["environment"]
     assert json.loads((clone.folder / "deploy.json").read_text())["workspaces"]["shop"]["environment"] == [entry]
     assert stack.client("ssm").get_parameter(Name=entry["parameter"], WithDecryption=True)["Parameter"]["Value"] == "writes-42"
-    screen = clone.types(f"{program} uninstall", [("Delete everything?", "no")], expect=1)
-    assert "`shop` still manages" in screen and "--workspace shop --destroy" in screen and "try-out" not in screen
+    screen = clone.types(f"{program} uninstall", expect=1)
+    assert "still manages" in screen and "--workspace shop --destroy" in screen and "try-out" not in screen
     assert "the installation `plangatetrial`" in clone.types(f"{environment}; plangate audit verify")
     assert sorted(path.name for path in clone.folder.iterdir()) == ["deploy.json", "plangate.env"]
     assert re.search(r"changes to be made by .+\nnothing\n", clone.types(f"{install} --json > ../result.json"))
@@ -135,9 +135,12 @@ def test_an_empty_folder_leads_to_a_change_approved_in_slack(clone):
     assert "Do not use this file" in clone.types(install, expect=1)
 
     confirms = [("Delete everything?", "plangatetrial")]
+    assert "may still manage" in clone.types(f"{program} uninstall", expect=1), "Alice can no longer read that"
+    screen = clone.types(f"{program} destroy --pause 0.2 --confirm plangatetrial")
+    clone.variables["PATH"] += os.pathsep + os.path.dirname(clone.variables["PLANGATE_PYTHON"])
+    clone.types("sleep() { :; }\n" + re.search(r"(?s)  aws iam create-role .*?aws iam delete-role --role-name \S+", screen)[0])
     screen = clone.types(f"{program} uninstall --pause 0.2", confirms, expect=1)
     assert f"{gate['ArchiveBucket']} still contains objects" in screen
-    assert "`shop` may still manage" in screen, "Alice can no longer read that"
     (stack.directory / "days-later").write_text("1")
     clone.types(f"{program} uninstall --pause 0.2", confirms)
     kms = stack.client("kms")

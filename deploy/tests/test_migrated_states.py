@@ -1,4 +1,4 @@
-"""What `destroy` and `uninstall` do about a migrated state, with and without a control plane. AWS and the CLI are a few answers."""
+"""What `destroy` and `uninstall` do about a state that has no other copy, with and without a control plane. AWS and the CLI are a few answers."""
 
 import hashlib
 import io
@@ -34,6 +34,7 @@ class Trial:
     def __init__(self, monkeypatch, capsys):
         self.capsys, self.has_stacks, self.responds, self.only_copy = capsys, True, True, True
         self.items, self.old, self.journal, self.deleted = {"MIGRATION": RETIRED, "KNOWN": KNOWN}, b'{"version": 9999}', {}, []
+        self.resources = ["aws_vpc.main"]
 
         aws = mock.Mock(get_item=self.get_item, get_object=lambda **_: {"Body": io.BytesIO(self.old)})
         aws.get_paginator().paginate.side_effect = lambda: [{"Buckets": [] if BUCKET in self.deleted else [{"Name": BUCKET}]}]
@@ -67,7 +68,7 @@ class Trial:
             raise onboard.CommandFailed("no response", "")
         holder = {"migration": self.items.get("MIGRATION", {}), "only_copy": self.only_copy}
         listed = {"documents": [{"id": ID, "spec": {"name": "net"}}]}
-        return {("workspace", "list"): listed, ("state", "list"): ["aws_vpc.main"], ("state", "leave"): holder}[arguments[:2]]
+        return {("workspace", "list"): listed, ("state", "list"): self.resources, ("state", "leave"): holder}[arguments[:2]]
 
     def run(self, command):
         """Whether the command has gone through, and all that it has said."""
@@ -86,10 +87,10 @@ def trial(monkeypatch, capsys):
 @pytest.mark.parametrize("command", [destroy.destroy, removal.uninstall])
 @pytest.mark.parametrize(("status", "only_copy"), [("retired", True), ("left", True), ("left", False), ("adopted", False), (None, False)])
 def test_a_control_plane_that_responds_decides(trial, command, status, only_copy):
-    trial.items["MIGRATION"], trial.only_copy = {"status": status} if status else {}, only_copy
+    trial.items, trial.only_copy = {"MIGRATION": RETIRED | {"status": status}, "KNOWN": KNOWN} if status else {}, only_copy
     is_done, said = trial.run(command)
     assert (is_done, trial.has_stacks, "repo leave" in said) == (not only_copy, only_copy, only_copy)
-    assert ("--destroy" in said) == (command is removal.uninstall and not status), "migrated infrastructure is never to be destroyed"
+    assert "--destroy" not in said, "migrated infrastructure is never to be destroyed"
 
 
 def test_without_a_control_plane_destroy_goes_on_and_uninstall_waits_for_the_old_location(trial):
@@ -110,12 +111,46 @@ def test_without_a_control_plane_destroy_goes_on_and_uninstall_waits_for_the_old
 
 
 @pytest.mark.parametrize(("migration", "old", "is_removed"), [
-    ({}, b"", True), ({"status": "awaiting-state"}, b"", True), (RETIRED | {"status": "left", "replaceable": ["sha256:1"]}, b"", True),
+    ({}, b"", False), (RETIRED | {"status": "left", "replaceable": ["sha256:1"]}, b"", True),
     (RETIRED | {"status": "left", "awaits_export": True}, b"", False), (RETIRED | {"status": "verified"}, CURRENT, True),
     (RETIRED | {"status": "verified"}, CURRENT.replace(b"7", b"8"), False), (RETIRED | {"source": "consul:net"}, CURRENT, False)])
 def test_the_record_decides_in_place_of_the_control_plane(trial, migration, old, is_removed):
     trial.responds, trial.items["MIGRATION"], trial.old = False, migration, old
     assert trial.run(removal.uninstall)[0] == is_removed == bool(trial.deleted)
+
+
+APPLIED = {"status": "applied", "apply": {"state_after": KNOWN["seen"]["state"]}}
+OWN = {"KNOWN": KNOWN, "APPLIES": {"applies": [{"run": "run-1"}]}, "RUN": APPLIED}
+
+
+@pytest.mark.parametrize(("items", "resources", "is_removed"), [
+    (OWN, ["aws_vpc.main"], False), (OWN, [], True), ({}, None, True), (OWN, None, False),
+    (OWN | {"RUN": APPLIED | {"options": {"destroy": True}}}, None, True),
+    (OWN | {"RUN": APPLIED | {"options": {"destroy": True, "target": ["aws_vpc.main"]}}}, [], False),
+    (OWN | {"RUN": APPLIED | {"apply": {"state_after": {"serial": 6}}}}, [], False),
+    (OWN | {"RUN": APPLIED | {"status": "failed"}}, [], False),
+    ({"KNOWN": {"unsettled": "run-1"}}, [], False),
+    (OWN | {"DOC": {"spec": {"backend": {"bucket": "old"}}}}, ["aws_vpc.main"], True),
+    (OWN | {"MIGRATION": {"status": "left"}}, ["aws_vpc.main"], False),
+    (OWN | {"MIGRATION": {"status": "left", "replaceable": [KNOWN["seen"]["state"]["digest"]]}}, ["aws_vpc.main"], True)])
+def test_a_state_that_began_in_plangate_is_deleted_only_if_it_is_empty_or_elsewhere(trial, items, resources, is_removed):
+    """Without `resources`, the control plane does not respond."""
+    trial.items, trial.only_copy, trial.resources, trial.responds = items, False, resources, resources is not None
+    assert trial.run(removal.uninstall)[0] == is_removed == (BUCKET in trial.deleted)
+
+
+def test_such_a_state_is_deleted_once_it_is_downloaded(trial, tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    trial.items, trial.only_copy = OWN, False
+    assert "--workspace net --destroy" in trial.run(removal.uninstall)[1]
+    is_done, said = trial.run(destroy.destroy)
+    assert is_done and "aws s3api get-object" in said and "delete-bucket" not in said
+
+    (tmp_path / f"{ID}.tfstate").write_bytes(CURRENT.replace(b"7", b"6"))
+    is_done, said = trial.run(removal.uninstall)
+    assert not is_done and not trial.deleted and "aws s3api get-object" in said
+    (tmp_path / f"{ID}.tfstate").write_bytes(CURRENT)
+    assert trial.run(removal.uninstall)[0] and BUCKET in trial.deleted
 
 
 def test_a_record_that_cannot_be_read_keeps_the_state(trial):
