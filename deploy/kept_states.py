@@ -50,6 +50,7 @@ def statements(spec: dict[str, Any], identity: str, states: list[dict[str, Any]]
 
     bucket = s3 + backend["bucket"]
     allow(bucket, writers, ["s3:PutObject", *(["s3:PutObjectAcl"] if backend.get("acl") else [])], [s3 + own, f"{s3}{own}.tflock"])
+    allow(bucket, writers, ["s3:ListBucketVersions", "s3:GetObjectVersion"], [bucket, s3 + own])
     allow(bucket, writers, ["s3:DeleteObject"], [f"{s3}{own}.tflock"])
     if key := backend.get("kms_key_id"):
         allow(key, writers, ["kms:GenerateDataKey"], ["*"])

@@ -227,8 +227,8 @@ Resources:
         - Sid: ApplyReadsAndWrites
           Effect: Allow
           Principal: {AWS: !Sub "arn:${AWS::Partition}:iam::${GateAccountId}:role/plangate/apply/${GateName}/${GateName}-${WorkspaceId}-apply"}
-          Action: [s3:GetObject, s3:PutObject]
-          Resource: !Sub ${StateBucket.Arn}/state/*
+          Action: [s3:ListBucketVersions, s3:GetObject, s3:GetObjectVersion, s3:PutObject]
+          Resource: [!GetAtt StateBucket.Arn, !Sub "${StateBucket.Arn}/state/*"]
         - Sid: ApplyReleasesItsLock
           Effect: Allow
           Principal: {AWS: !Sub "arn:${AWS::Partition}:iam::${GateAccountId}:role/plangate/apply/${GateName}/${GateName}-${WorkspaceId}-apply"}

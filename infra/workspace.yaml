@@ -1019,9 +1019,9 @@ Resources:
       PolicyDocument:
         Version: "2012-10-17"
         Statement:
-        - Sid: FindLiveStates
+        - Sid: FindLiveStates # and the versions that others wrote during an apply
           Effect: Allow
-          Action: s3:ListBucket
+          Action: [s3:ListBucket, s3:ListBucketVersions]
           Resource: !Ref BesideBucketArns
         - Sid: ReadLiveStates
           Effect: Allow
@@ -1034,7 +1034,7 @@ Resources:
           Condition: {StringEquals: {kms:EncryptionContext:aws:s3:arn: !Ref BesideStateArns}}
         - Sid: KeepStateAndLockFile
           Effect: Allow
-          Action: [s3:GetObject, s3:PutObject]
+          Action: [s3:GetObject, s3:GetObjectVersion, s3:PutObject]
           Resource: [!Sub "arn:${AWS::Partition}:s3:::${BackendState}", !Sub "arn:${AWS::Partition}:s3:::${BackendState}.tflock"]
         - !If
           - HasBackendAcl
@@ -1121,11 +1121,11 @@ Resources:
         Statement:
         - Sid: FindStateInTheEstate
           Effect: Allow
-          Action: s3:ListBucket
+          Action: [s3:ListBucket, s3:ListBucketVersions]
           Resource: !Sub arn:${AWS::Partition}:s3:::${EstateStateBucket}
         - Sid: KeepStateInTheEstate
           Effect: Allow
-          Action: [s3:GetObject, s3:PutObject]
+          Action: [s3:GetObject, s3:GetObjectVersion, s3:PutObject]
           Resource: !Sub arn:${AWS::Partition}:s3:::${EstateStateBucket}/state/*
         - Sid: ReleaseOwnLockInTheEstate
           Effect: Allow
@@ -1222,13 +1222,13 @@ Resources:
       PolicyDocument:
         Version: "2012-10-17"
         Statement:
-        - Sid: FindState
+        - Sid: FindState # and the versions that others wrote during an apply
           Effect: Allow
-          Action: s3:ListBucket
+          Action: [s3:ListBucket, s3:ListBucketVersions]
           Resource: !Sub arn:${AWS::Partition}:s3:::plangate-${WorkspaceId}-${AWS::AccountId}
         - Sid: KeepState
           Effect: Allow
-          Action: [s3:GetObject, s3:PutObject]
+          Action: [s3:GetObject, s3:GetObjectVersion, s3:PutObject]
           Resource: !Sub arn:${AWS::Partition}:s3:::plangate-${WorkspaceId}-${AWS::AccountId}/state/*
         - Sid: ReleaseOwnLock
           Effect: Allow
@@ -1242,7 +1242,7 @@ Resources:
           Effect: Allow
           Action: s3:GetObject
           Resource: !Sub arn:${AWS::Partition}:s3:::plangate-${WorkspaceId}-${AWS::AccountId}/providers/*
-        - Sid: KeepErroredState
+        - Sid: KeepErroredState # and the copy of a state without versions
           Effect: Allow
           Action: s3:PutObject
           Resource: !Sub arn:${AWS::Partition}:s3:::plangate-${WorkspaceId}-${AWS::AccountId}/sealed/*

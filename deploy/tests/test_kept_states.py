@@ -37,7 +37,7 @@ def test_only_what_another_account_owns_needs_statements_and_the_plan_role_only_
     reading = {"s3:ListBucket", "s3:GetObject", "kms:Decrypt", "dynamodb:GetItem"}
     assert actions(ROLES["plan_role"]) == reading
     assert actions(ROLES["apply_role"]) - reading == {"s3:PutObject", "s3:PutObjectAcl", "s3:DeleteObject", "kms:GenerateDataKey", "dynamodb:PutItem",
-                                                      "dynamodb:DeleteItem"}
+                                                      "dynamodb:DeleteItem", "s3:ListBucketVersions", "s3:GetObjectVersion"}
     assert [each["Resource"] for each in found["arn:aws:s3:::states"] if "s3:DeleteObject" in each["Action"]] == [["arn:aws:s3:::states/shop.tfstate.tflock"]]
 
 

@@ -2,6 +2,7 @@
 
 mod large_objects;
 mod lock_table;
+mod versions;
 
 use std::collections::BTreeMap;
 use std::future::Future;
@@ -30,7 +31,7 @@ use plangate_records::protocol::order::Sealed;
 use plangate_records::protocol::receipt_keys::RECEIPT_SIGNATURE;
 use tokio::runtime::{Builder, Handle};
 
-use crate::cloud::{Cloud, Fetched, LockItem, Place, Protection, Put, Secret, Session, Token};
+use crate::cloud::{Cloud, Fetched, LockItem, ObjectVersion, Place, Protection, Put, Secret, Session, Token};
 use crate::config::Config;
 use crate::environment::Invocation;
 use crate::error::{Result, RunnerError};
@@ -219,18 +220,21 @@ impl Aws {
 
     /// An object with its ETag.
     async fn get(s3: &aws_sdk_s3::Client, place: Place<'_>, limit: u64) -> Result<Option<(Fetched, Option<String>)>> {
-        Self::get_unless(s3, place, limit, |error| error.as_service_error().is_some_and(GetObjectError::is_no_such_key))
-            .await
+        Self::get_unless(s3, place, None, limit, |error| {
+            error.as_service_error().is_some_and(GetObjectError::is_no_such_key)
+        })
+        .await
     }
 
     async fn get_unless(
         s3: &aws_sdk_s3::Client,
         place: Place<'_>,
+        version: Option<&str>,
         limit: u64,
         is_missing: fn(&SdkError<GetObjectError>) -> bool,
     ) -> Result<Option<(Fetched, Option<String>)>> {
         let too_large = || RunnerError::TooLarge { place: place.to_string(), limit };
-        let request = || s3.get_object().bucket(place.bucket).key(place.key);
+        let request = || s3.get_object().bucket(place.bucket).key(place.key).set_version_id(version.map(str::to_owned));
         let mut response = request().send().await;
         // The state of another tool can be in another region, and the SDK follows no redirect.
         if let Some(region) = response.as_ref().err().and_then(redirected_region) {
@@ -422,9 +426,18 @@ impl Cloud for Aws {
     }
 
     fn fetch_unlisted(&self, place: Place<'_>, limit: u64) -> Result<Option<Fetched>> {
-        let found = Self::get_unless(&self.s3, place, limit, |error| {
+        let found = Self::get_unless(&self.s3, place, None, limit, |error| {
             matches!(error.code(), Some("AccessDenied" | "NoSuchKey"))
         });
+        Ok(self.wait(found)?.map(|(found, _)| found))
+    }
+
+    fn versions_since(&self, place: Place<'_>, since: Option<&str>) -> Result<Option<Vec<ObjectVersion>>> {
+        self.wait(self.list_versions(place, since))
+    }
+
+    fn fetch_version(&self, place: Place<'_>, version: &str, limit: u64) -> Result<Option<Fetched>> {
+        let found = Self::get_unless(&self.s3, place, Some(version), limit, |error| status(error) == Some(404));
         Ok(self.wait(found)?.map(|(found, _)| found))
     }
 

@@ -133,6 +133,15 @@ pub struct Listed {
     pub written: i64,
 }
 
+/// One version of an object in a list.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct ObjectVersion {
+    /// Its id.
+    pub id: String,
+    /// Whether it is a delete marker.
+    pub is_deletion: bool,
+}
+
 /// A file to be stored, with the digest and the size that the service has to find.
 #[derive(Debug, Clone, Copy)]
 pub struct LocalFile<'f> {
@@ -205,6 +214,13 @@ pub trait Cloud: LargeObjects + Send + Sync {
     /// # Errors
     /// The same.
     fn fetch_as(&self, session: &Session, place: Place<'_>, limit: u64) -> Result<Option<Fetched>>;
+
+    /// The versions of an object that are newer than the version `since`, newest first. Without `since`, they are those after its last
+    /// deletion. None if the listing is denied.
+    fn versions_since(&self, place: Place<'_>, since: Option<&str>) -> Result<Option<Vec<ObjectVersion>>>;
+
+    /// Like [`Self::fetch`], for one version.
+    fn fetch_version(&self, place: Place<'_>, version: &str, limit: u64) -> Result<Option<Fetched>>;
 
     /// Tells the default key of the workspace's bucket, which only the order knows.
     fn use_sealed(&self, _sealed: &Sealed) {}

@@ -54,7 +54,7 @@ pub(crate) fn fetch_foreign(cloud: &dyn Cloud, place: Place<'_>, limit: u64) -> 
     })
 }
 
-fn identify(place: Place<'_>, found: Option<Fetched>) -> Result<(StateIdentity, Vec<u8>)> {
+pub(crate) fn identify(place: Place<'_>, found: Option<Fetched>) -> Result<(StateIdentity, Vec<u8>)> {
     let Some(found) = found else { return Ok((StateIdentity::None, Vec::new())) };
     let parsed = State::parse(&found.bytes);
     let (lineage, serial) = parsed.identity().ok_or_else(|| {

@@ -56,9 +56,9 @@ impl Proposal {
         background: &Background,
     ) -> Result<(ProposeRequest, Bundle), CliError> {
         let Self { source, workspace, .. } = self;
-        same_state::require(console, &source, &workspace)?;
+        let locks = same_state::require(console, &source, &workspace)?;
         let rendered = terragrunt::rendered(source.clone(), Some((api, &workspace, self.kind)), console)?;
-        let bundle = engine::build_bundle(rendered, Some(&workspace), console, |draft| {
+        let bundle = engine::build_bundle(rendered.with_backend_locks(locks), Some(&workspace), console, |draft| {
             Ok(announce(api, &workspace.id, draft)?.paths)
         })?;
         for program in bundle.obstacles().iter().filter(|one| one.code == "program" && api.is_sandbox()) {

@@ -26,7 +26,7 @@ use crate::output::console::Console;
 use crate::proposals::proposal::Proposal;
 use crate::proposals::proposed_values::{assignment, proposed_values};
 use crate::proposals::purpose::Background;
-use crate::proposals::{engine, proposal};
+use crate::proposals::{engine, proposal, same_state};
 use crate::repository::Repository;
 use crate::runs::find_run::{Candidates, find};
 use crate::runs::follow::{Until, follow};
@@ -92,9 +92,12 @@ struct Search<'a> {
 impl Search<'_> {
     /// Checks that the folder contains the configuration of the run. The findings of the run apply to no other configuration.
     fn check_configuration(&self, folder: &ChangedFolder<'_>) -> Result<(), CliError> {
-        let bundle = engine::build_bundle(folder.proposed()?, Some(self.workspace), &Console::silent(), |_| {
-            Ok(self.run.paths.clone())
-        })?;
+        let source = folder.proposed()?;
+        let locks = same_state::require(&Console::silent(), &source, self.workspace)?;
+        let bundle =
+            engine::build_bundle(source.with_backend_locks(locks), Some(self.workspace), &Console::silent(), |_| {
+                Ok(self.run.paths.clone())
+            })?;
         if bundle.digest() == self.run.bundle.digest || bundle.configuration_digest() == self.run.configuration_digest()
         {
             return Ok(());

@@ -1,7 +1,9 @@
-//! A workspace that shares a state with the team's own runs must agree with them on its location, its key and its locks.
+//! A workspace that shares a state with the team's own runs must agree with them on its location and its key. Its locks
+//! only have to overlap with theirs, and only for an apply, so the bundle notes them for the control plane.
 
 use plangate_api::ErrorCode;
 use plangate_bundle::{Backend, DEFAULT_WORKSPACE, Limits, RootModule, Source};
+use plangate_plan::setup::BackendLocks;
 use plangate_records::settings::backend::KeptBackend;
 use plangate_records::settings::workspace::StateLocation;
 use plangate_terragrunt::TerragruntUnit;
@@ -13,24 +15,32 @@ use crate::format::inert;
 use crate::output::console::Console;
 use crate::repository::{Repository, assigned_backend};
 
-/// Refuses a configuration whose backend differs from that of the workspace.
+/// In the details of a refusal: the URL of the workspace's state, which the configuration does not name.
+pub(crate) const LEFT_STATE: &str = "left_state";
+
+/// Refuses a configuration whose backend differs from that of the workspace. Returns its locks, if the workspace applies there.
 ///
 /// # Errors
 /// The refusal, with the difference.
-pub(super) fn require(console: &Console, source: &Source, workspace: &ProposedWorkspace) -> Result<(), CliError> {
-    let Some((name, beside)) = &workspace.shared_state else { return Ok(()) };
+pub(super) fn require(
+    console: &Console,
+    source: &Source,
+    workspace: &ProposedWorkspace,
+) -> Result<Option<BackendLocks>, CliError> {
+    let Some((name, beside)) = &workspace.shared_state else { return Ok(None) };
     let engine_workspace = workspace.engine_workspace.as_deref().unwrap_or(DEFAULT_WORKSPACE);
     // The bundle names what cannot be read.
-    let Some(backend) = backend(source, workspace, name, engine_workspace) else { return Ok(()) };
+    let Some(backend) = backend(source, workspace, name, engine_workspace) else { return Ok(None) };
     // A pipeline can add the block, so a configuration without one names no state.
     if backend.kind == "local" && backend.config.is_empty() {
         let url = inert(&beside.url());
         console
             .note(&format!("warning: the configuration has no backend. The plan assumes that your tool uses `{url}`"));
-        return Ok(());
+        return Ok(None);
     }
     let url = beside.url();
-    let difference = match (other_state(&backend, engine_workspace, beside), &workspace.backend) {
+    let other_state = other_state(&backend, engine_workspace, beside);
+    let difference = match (&other_state, &workspace.backend) {
         (Some(other), None) => format!(
             "the configuration names {other}, but the workspace reads `{url}`, so its plan would not show what your tool will do. If the \
              state has moved"
@@ -40,24 +50,48 @@ pub(super) fn require(console: &Console, source: &Source, workspace: &ProposedWo
         }
         (None, Some(kept)) => {
             let Some(setting) = other_setting(&backend, kept) else {
-                if kept.no_lock && !backend.is_on("use_lockfile") {
-                    console.note("warning: your own runs take no state lock. Add `use_lockfile = true` to the backend");
-                }
-                return Ok(());
+                let locks = locks(&backend);
+                warn_about_locks(console, kept, &locks);
+                return Ok(Some(locks));
             };
             format!("{setting}. If the configuration is right")
         }
-        (None, None) => return Ok(()),
+        (None, None) => return Ok(None),
     };
 
     let message = format!(
         "{difference}, run `plangate repo init DIRECTORY` and `plangate-install`. If your pipeline sets the backend, add its settings as \
          `backend_config` in `plangate.yaml`"
     );
-    Err(CliError::refused(ErrorCode::WrongMigrationStatus, inert(&message)))
+    let mut refusal = CliError::refused(ErrorCode::WrongMigrationStatus, inert(&message));
+    if let (CliError::Refused(body), Some(_), Some(_)) = (&mut refusal, other_state, &workspace.backend) {
+        body.details = serde_json::json!({ LEFT_STATE: url });
+    }
+    Err(refusal)
 }
 
-/// Describes the first known setting for the region, the key, the ACL or the locks in which `backend` differs from `kept`.
+/// The locks that the team's runs take with this backend.
+pub(crate) fn locks(backend: &Backend) -> BackendLocks {
+    BackendLocks {
+        use_lockfile: backend.is_on("use_lockfile"),
+        dynamodb_table: backend.text("dynamodb_table").map(str::to_owned),
+        lockfile_unknown: backend.unknown.contains("use_lockfile"),
+        table_unknown: backend.unknown.contains("dynamodb_table"),
+    }
+}
+
+fn warn_about_locks(console: &Console, kept: &KeptBackend, locks: &BackendLocks) {
+    if let Some(difference) = kept.lock_difference(locks) {
+        let effect = if kept.locks_overlap(locks) { "" } else { ", so this configuration cannot be applied" };
+        console.note(&format!(
+            "warning: {difference}{effect}. If the configuration is right, run `plangate repo init DIRECTORY` and `plangate-install`"
+        ));
+    } else if kept.no_lock && !locks.use_lockfile {
+        console.note("warning: your own runs take no state lock. Add `use_lockfile = true` to the backend");
+    }
+}
+
+/// Describes the first known setting for the region, the key or the ACL in which `backend` differs from `kept`.
 pub(crate) fn other_setting(backend: &Backend, kept: &KeptBackend) -> Option<String> {
     let key = backend.text("kms_key_id");
     let has_same_key = match backend.is_on("encrypt") {
@@ -69,9 +103,6 @@ pub(crate) fn other_setting(backend: &Backend, kept: &KeptBackend) -> Option<Str
         ("region", backend.text("region").is_none_or(|region| region == kept.region)),
         ("kms_key_id", has_same_key),
         ("acl", backend.text("acl") == kept.acl.as_deref()),
-        ("dynamodb_table", is_named(kept.dynamodb_table.as_deref(), backend.text("dynamodb_table"))),
-        // A team without a lock has been asked to add this one.
-        ("use_lockfile", kept.no_lock || backend.is_on("use_lockfile") == kept.use_lockfile),
     ];
     let (name, _) = same.into_iter().find(|(name, is_same)| !is_same && !backend.unknown.contains(*name))?;
 

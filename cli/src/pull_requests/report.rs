@@ -16,6 +16,7 @@ use crate::api::{Api, RetryPolicy};
 use crate::error::CliError;
 use crate::format::inert;
 use crate::output::console::Console;
+use crate::proposals::same_state::LEFT_STATE;
 
 /// The maximum length of a message, in characters.
 const MESSAGE_LIMIT: usize = 2000;
@@ -91,6 +92,12 @@ pub(super) fn send(
 pub(super) fn result(run: &Result<RunView, CliError>) -> ReportedResult {
     match run {
         Ok(view) => ReportedResult::Planned { run: view.run.id.clone() },
-        Err(error) => ReportedResult::Failed { message: error.to_string().chars().take(MESSAGE_LIMIT).collect() },
+        Err(error) => ReportedResult::Failed {
+            message: error.to_string().chars().take(MESSAGE_LIMIT).collect(),
+            left_state: error
+                .refusal()
+                .and_then(|refusal| refusal.details.get(LEFT_STATE)?.as_str())
+                .map(str::to_owned),
+        },
     }
 }

@@ -497,6 +497,10 @@ fn add_apply(sheet: &mut Sheet, apply: &ApplyRecord) {
     if let Some(state) = &apply.state_after {
         add_state(sheet, "state after", state);
     }
+    if let Some(write) = &apply.outside_write {
+        let text = sheet.tone(Tone::Bad, &inert(&write.to_string()));
+        sheet.row("other writers", &text);
+    }
     if let Some(object) = &apply.errored_state {
         let address = sheet.tone(Tone::Bad, &inert(&format!("s3://{}/{}", object.bucket, object.key)));
         let partial = if apply.errored_state_is_partial() { " (partial: never push it)" } else { "" };

@@ -19,6 +19,11 @@ fn kept(fields: &Value) -> Value {
 
 /// Whether a proposal of `net` with this file gets as far as its upload.
 fn is_planned(fields: &Value, file: &str, content: &str) -> bool {
+    propose(fields, file, content).0["reason"] != "wrong-migration-status"
+}
+
+/// The error that ends the proposal, and the notes before it.
+fn propose(fields: &Value, file: &str, content: &str) -> (Value, String) {
     let spec = json!({ "name": "net", "backend": kept(fields) });
     let document =
         json!({ "kind": "workspace", "id": workspace_id(), "namespace": "n", "owner": "o", "etag": "e", "spec": spec });
@@ -30,11 +35,11 @@ fn is_planned(fields: &Value, file: &str, content: &str) -> bool {
     let repository = repository(&[(&format!("net/{file}"), content)]);
     let folder = repository.folder.path().join("net");
     let said = gate.run(&["--json", "propose", folder.to_str().unwrap(), "--workspace", workspace_id().as_str()]);
-    said.json()["error"]["reason"] != "wrong-migration-status"
+    (said.json()["error"].clone(), said.err)
 }
 
 #[test]
-fn a_configuration_with_another_key_or_lock_is_refused() {
+fn a_configuration_is_refused_for_another_key_and_never_for_its_locks() {
     let table = json!({ "dynamodb_table": TABLE });
     let file = json!({ "use_lockfile": true });
     let unlocked = json!({ "no_lock": true });
@@ -44,15 +49,15 @@ fn a_configuration_with_another_key_or_lock_is_refused() {
     for (fields, settings, expected) in [
         (&table, r#"dynamodb_table = "locks""#.to_owned(), true),
         (&table, format!(r#"dynamodb_table = "{TABLE}"; use_lockfile = false"#), true),
-        (&table, r#"dynamodb_table = "other-locks""#.to_owned(), false),
-        (&table, r#"dynamodb_table = "locks"; use_lockfile = true"#.to_owned(), false),
-        (&table, String::new(), false),
+        (&table, r#"dynamodb_table = "other-locks""#.to_owned(), true),
+        (&table, r#"dynamodb_table = "locks"; use_lockfile = true"#.to_owned(), true),
+        (&table, String::new(), true),
         (&file, r#"use_lockfile = "true"; encrypt = true"#.to_owned(), true),
-        (&file, "use_lockfile = false".to_owned(), false),
+        (&file, "use_lockfile = false".to_owned(), true),
         (&file, r#"use_lockfile = true; acl = "bucket-owner-full-control""#.to_owned(), false),
         (&unlocked, String::new(), true),
         (&unlocked, "use_lockfile = true".to_owned(), true),
-        (&unlocked, r#"dynamodb_table = "locks""#.to_owned(), false),
+        (&unlocked, r#"dynamodb_table = "locks""#.to_owned(), true),
         (&unlocked, format!(r#"encrypt = true; kms_key_id = "{KEY}""#), false),
         (&named_key, format!(r#"encrypt = true; kms_key_id = "{KEY}""#), true),
         (&named_key, r#"encrypt = true; kms_key_id = "1234""#.to_owned(), true),
@@ -81,7 +86,8 @@ fn the_lock_of_a_unit_counts_under_either_name_unless_it_is_computed() {
     ] {
         let settings = format!("{LOCATION}; {setting}").replace("; ", "\n");
         let unit = format!("remote_state {{\n  backend = \"s3\"\n  config = {{\n{settings}\n  }}\n}}\n");
-        assert_eq!(is_planned(&json!({ "dynamodb_table": TABLE }), "terragrunt.hcl", &unit), expected, "{setting}");
+        let (_, notes) = propose(&json!({ "dynamodb_table": TABLE }), "terragrunt.hcl", &unit);
+        assert_eq!(!notes.contains("plangate repo init"), expected, "{setting}: {notes}");
     }
 }
 
@@ -102,7 +108,7 @@ fn only_sealing_or_its_directory_changes_a_kept_backend() {
     ]);
     for arguments in [&["--json"][..], &["--json", "--keep-state"], &["--json", "--end-beside"]] {
         let said = init(&repository, arguments);
-        assert!(said.code == 0 && said.json()["notes"].to_string().contains("`use_lockfile`"), "{said:?}");
+        assert!(said.code == 0 && said.json()["notes"].to_string().contains("lock file"), "{said:?}");
         assert_eq!(workspaces(&repository)["net"], workspace);
     }
 

@@ -29,7 +29,8 @@ impl<C> Notifier<'_, C> {
         // From `awaiting_approval` on, it has its own message. As long as it is `proposed`, it is not known whether it has to wait.
         let is_admitted = run.status != Status::Proposed || !run.after.is_empty();
         let is_urgent = run.urgent().is_some() && is_admitted && run.status < Status::AwaitingApproval;
-        if run.external_change().is_none() && !drift && !reminds && !is_urgent && run.remaining_state_lock().is_none() {
+        let is_outside = run.external_change().is_some() || run.change_during_apply().is_some();
+        if !is_outside && !drift && !reminds && !is_urgent && run.remaining_state_lock().is_none() {
             return Ok(());
         }
         let Some(workspace) = find_workspace(self.store, &run.workspace).await? else { return Ok(()) };

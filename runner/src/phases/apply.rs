@@ -30,9 +30,10 @@ use crate::phases::interruption::{INTERRUPTED, Interruption, release_own_lock};
 use crate::phases::prepare::{Prepared, variable_argument};
 use crate::phases::publish::{self, Publisher};
 use crate::phases::show::GivenPlan;
+use crate::phases::state_versions::Outline;
 use crate::phases::{
     approvers, claim, hidden_places, kept_backend, live_outputs, new_attributes, partial, progress, redaction,
-    revocation, secrets, sections, show, state_key, written_files,
+    revocation, secrets, sections, show, state_copy, state_key, state_versions, written_files,
 };
 use crate::schemas::Schemas;
 use crate::{order, state};
@@ -69,7 +70,7 @@ struct Ready {
     prepared: Prepared,
     plan: PathBuf,
     variables: Option<PathBuf>,
-    before: StateIdentity,
+    before: Outline,
     copies: Copies,
     publisher: Publisher,
     signers: Option<Approvers>,
@@ -168,17 +169,19 @@ fn give_variables(context: &mut PhaseContext<'_>, prepared: &mut Prepared, docum
     })
 }
 
-/// Returns the identity of the state.
+/// Returns the outline of the state.
 fn check_nothing_has_changed(
     context: &mut PhaseContext<'_>,
     prepared: &Prepared,
     approved: &ApprovedPlan,
     given_order: &WorkOrder,
-) -> Result<StateIdentity> {
+) -> Result<Outline> {
     // Before the state is compared, because the holder of a lock may write it.
     kept_backend::give_way_to_lock(context)?;
     order::check_expiry(context.order, (context.clock)())?;
-    let before = check_state(context, approved)?;
+    let (before, bytes) = check_state(context, approved)?;
+    state_copy::keep(context, &before, &bytes)?;
+    let before = Outline::new(before, &bytes);
     state_key::check_backend(context).map_err(|error| error.because(FailureReason::ApplyNotStarted))?;
 
     // The plan also depends on the outputs of other workspaces.
@@ -193,9 +196,9 @@ fn check_nothing_has_changed(
     Ok(before)
 }
 
-/// The identity of the state, if it is still that of the plan (`R12`).
-pub(super) fn check_state(context: &PhaseContext<'_>, approved: &ApprovedPlan) -> Result<StateIdentity> {
-    let now = state::identity(context.cloud, context.order, context.config.limits.document_bytes)?;
+/// The identity and the content of the state, if it is still that of the plan (`R12`).
+pub(super) fn check_state(context: &PhaseContext<'_>, approved: &ApprovedPlan) -> Result<(StateIdentity, Vec<u8>)> {
+    let (now, bytes) = state::read(context.cloud, context.order, context.config.limits.document_bytes)?;
     if now != approved.state {
         let detail = format!(
             "the state has changed since the plan: the plan was made from {}, and the current state is {now}",
@@ -203,7 +206,7 @@ pub(super) fn check_state(context: &PhaseContext<'_>, approved: &ApprovedPlan) -
         );
         return Err(RunnerError::failed(FailureReason::StateIdentityMismatch, detail));
     }
-    Ok(now)
+    Ok((now, bytes))
 }
 
 /// The artifact, if it is still the object that was recorded.
@@ -256,7 +259,7 @@ fn start(context: &mut PhaseContext<'_>, order_digest: Digest, ready: Ready) -> 
     }
     // After the claim: whoever revokes and then finds no claim knows that the apply will not start.
     if let Some(Err(error)) = signers.map(|signers| revocation::check(context, &signers)) {
-        return with_unchanged_state(context, order_digest, before, Some(error));
+        return with_unchanged_state(context, order_digest, before.identity, Some(error));
     }
 
     // Before the engine, because an apply that crashes has changed things too.
@@ -280,7 +283,7 @@ fn start(context: &mut PhaseContext<'_>, order_digest: Digest, ready: Ready) -> 
     if let Some(error) = ended.as_ref().ok().and_then(|ended| kept_backend::lost_race(context.order, ended)) {
         print_held(context.log, true);
         publish::restore_head(context, &prepared.folder, former_head);
-        return with_unchanged_state(context, order_digest, before, Some(error));
+        return with_unchanged_state(context, order_digest, before.identity, Some(error));
     }
 
     // First of all, because a state that the engine could not save exists only in this task.
@@ -290,8 +293,11 @@ fn start(context: &mut PhaseContext<'_>, order_digest: Digest, ready: Ready) -> 
     let limit = context.config.limits.document_bytes;
     let state_after =
         retry(context, "cannot read the state", |context| state::read(context.cloud, context.order, limit));
+    let outside_write;
     let state_after = match state_after {
         Ok((state_after, state)) => {
+            let after = Outline::new(state_after.clone(), &state);
+            outside_write = state_versions::check(context, &before, &after, &publisher.document);
             // An error can repeat a value that this apply has made.
             let is_readable = matches!(unsaved, UnsavedState::Nothing | UnsavedState::Kept { is_readable: true, .. })
                 && !ended.as_ref().is_ok_and(|ended| ended.state_dumped);
@@ -331,7 +337,7 @@ fn start(context: &mut PhaseContext<'_>, order_digest: Digest, ready: Ready) -> 
         UnsavedState::Nothing | UnsavedState::Lost(_) => None,
     };
     let exit_code = ended.as_ref().map_or(255, |ended| ended.code);
-    let applied = Applied { exit_code, state_before: before, state_after, errored_state };
+    let applied = Applied { exit_code, state_before: before.identity, state_after, errored_state, outside_write };
     let unknown = failure.as_ref().is_some_and(|failure| failure.is(FailureReason::ApplyOutcomeUnknown));
     if unknown && applied.outcome_is_known() {
         // The result alone would look like a known outcome. If the receipt is lost too, a missing result means unknown.
@@ -463,7 +469,13 @@ pub(super) fn with_unchanged_state(
     failure: Option<RunnerError>,
 ) -> Outcome {
     let exit_code = i32::from(failure.is_some());
-    let applied = Applied { exit_code, state_before: state.clone(), state_after: state, errored_state: None };
+    let applied = Applied {
+        exit_code,
+        state_before: state.clone(),
+        state_after: state,
+        errored_state: None,
+        outside_write: None,
+    };
     if let Err(error) = store_result(context, order, &applied) {
         context.log.text(&format!("plangate: the result of the apply was not stored: {error}"));
     }

@@ -40,7 +40,7 @@ use crate::phases::{
 use crate::providers::Package;
 use crate::providers::new_packages::NewPackages;
 use crate::schemas::{Recordings, Schemas};
-use crate::state::{self, NO_VERSION};
+use crate::state;
 
 /// Plans. The order has been checked.
 ///
@@ -80,13 +80,6 @@ fn plan_initialised(
     let limits = &context.config.limits;
     let (before, state) = state::read(context.cloud, context.order, limits.document_bytes)?;
     context.log.text(&format!("plangate: state: {before}"));
-    if context.order.backend.is_some()
-        && matches!(&before, StateIdentity::Present { version_id, .. } if version_id == NO_VERSION)
-    {
-        context.log.text(
-            "plangate: warning: the state's bucket keeps no versions, so an overwritten state cannot be restored",
-        );
-    }
     let unsaved = unsaved_state::check(context, prepared, &before, &state)?;
     let copies = Copies::of_state(context)?;
     let (mut former, stored, former_outputs, mut remote, stored_blocks) = {

@@ -7,10 +7,11 @@ use std::time::{Duration, Instant};
 
 use plangate_base::types::LockFile;
 use plangate_bundle::{Dialect, Limits, unpack_verified};
-use plangate_plan::setup::{EngineWarnings, RequestedEngine};
+use plangate_plan::setup::{BackendLocks, EngineWarnings, RequestedEngine};
 use plangate_plan::source_lines::SourceLines;
 use plangate_plan::state::State;
 use plangate_records::failure::FailureReason;
+use plangate_records::protocol::order::WorkOrder;
 use plangate_secrets::Configuration;
 use serde::Deserialize;
 
@@ -66,6 +67,8 @@ pub(crate) struct Prepared {
     pub(crate) directory: Option<String>,
     /// Present if a version file asks for another engine.
     pub(crate) requested_engine: Option<RequestedEngine>,
+    /// The locks that the team's own runs take.
+    pub(crate) backend_locks: Option<BackendLocks>,
     /// The AWS account of a Terragrunt unit's `iam_role`.
     pub(crate) role_account: Option<String>,
     /// The providers that the workspace's bucket had.
@@ -173,6 +176,7 @@ impl Prepared {
             parallelism: source.parallelism(order)?,
             role_account: source.role_account()?,
             requested_engine: source.unmet_engine_request(&order.engine),
+            backend_locks: source.backend_locks()?,
         };
         prepared.platform = prepared.check_version(context, &binary)?;
         let lock = prepared.pinned.lock();
@@ -220,7 +224,9 @@ impl Prepared {
     pub(crate) fn initialise(&mut self, context: &mut PhaseContext<'_>) -> Result<Vec<Installed>> {
         self.pinned.write(&self.folder)?;
         let mut arguments: Vec<OsString> = ["init", "-input=false", "-json", "-get=false"].map(OsString::from).into();
-        arguments.extend(backend::arguments(context.order).map(OsString::from));
+        let kept = context.order.backend.as_ref().map(|kept| kept.for_team(self.backend_locks.as_ref()));
+        let order = WorkOrder { backend: kept, ..context.order.clone() };
+        arguments.extend(backend::arguments(&order).map(OsString::from));
         if abilities::reads_variables_early(&context.order.engine) || self.configuration.computes_sources() {
             arguments.extend(self.variable_arguments());
         }
@@ -253,7 +259,7 @@ impl Prepared {
         }
         let record = read_plain(&self.folder.data().join("terraform.tfstate"), 1024 * 1024)
             .map_err(|error| error.because(FailureReason::BackendMismatch))?;
-        backend::check(record.as_deref(), context.order)?;
+        backend::check(record.as_deref(), &order)?;
         redaction::learn_state(context, &self.modules, &self.passed, &mut State::default());
         Ok(installed)
     }

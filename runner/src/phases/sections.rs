@@ -41,7 +41,7 @@ pub(crate) fn add(
     variables.iter_mut().filter(|one| !used.contains(one.name.as_str())).for_each(|one| one.value = None);
     // They can lead a provider or the state elsewhere, so approvers see and sign them.
     variables.extend(order.provider_settings());
-    variables.extend(order.shown_backend());
+    variables.extend(order.shown_backend(prepared.backend_locks.as_ref()));
     variables.sort_by(|one, other| one.name.cmp(&other.name));
     let mut sections = section(FORMER_SECTION, &former.secrets)?;
     sections.extend(section(NEW_ATTRIBUTES_SECTION, new_attributes)?);
@@ -60,6 +60,7 @@ pub(crate) fn add(
         source_lines,
         directory: prepared.directory.clone(),
         requested_engine: prepared.requested_engine.clone(),
+        backend_locks: prepared.backend_locks.clone(),
         ..setup
     };
     sections.extend(section(SETUP_SECTION, &setup)?);

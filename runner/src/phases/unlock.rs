@@ -106,7 +106,7 @@ fn check_and_claim(context: &mut PhaseContext<'_>, id: &str) -> Result<Claimed> 
         return Err(changed(format!("the state lock {id} has been rewritten since it was shown for approval")));
     }
     // A state that has changed under this lock shows that its holder is running.
-    let state = check_state(context, approved)?;
+    let (state, _) = check_state(context, approved)?;
     order::check_expiry(order, (context.clock)())?;
     context.check_stop()?;
     claim::take(context)?;
@@ -142,7 +142,7 @@ fn changed(detail: String) -> RunnerError {
 fn document(order: &WorkOrder) -> Vec<u8> {
     let origin = PlanOrigin {
         options: order.options.clone(),
-        variables: order.shown_backend().into_iter().collect(),
+        variables: order.shown_backend(None).into_iter().collect(),
         copies: Vec::new(),
     };
     let document = serde_json::json!({ "format_version": PLAN_FORMAT, ORIGIN_SECTION: origin, "resource_changes": [] });

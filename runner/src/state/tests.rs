@@ -34,6 +34,14 @@ impl LargeObjects for Bucket {
 }
 
 impl Cloud for Bucket {
+    fn versions_since(&self, _: Place<'_>, _: Option<&str>) -> Result<Option<Vec<crate::cloud::ObjectVersion>>> {
+        Err(RunnerError::gate("not here"))
+    }
+
+    fn fetch_version(&self, _: Place<'_>, _: &str, _: u64) -> Result<Option<Fetched>> {
+        Err(RunnerError::gate("not here"))
+    }
+
     fn caller(&self) -> Result<String> {
         Err(RunnerError::gate("not here"))
     }

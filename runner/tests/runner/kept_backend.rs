@@ -2,7 +2,7 @@
 
 use plangate_base::digest::Digest;
 use plangate_records::failure::FailureReason;
-use plangate_records::protocol::receipt::{Claim, ClaimHolder};
+use plangate_records::protocol::receipt::{Claim, ClaimHolder, OutsideWrite};
 use serde_json::{Value, json};
 
 use crate::stage::{EXCHANGE, RUN, SEALED, STATE, Stage, WS, projection};
@@ -179,4 +179,74 @@ fn a_missing_state_is_named_where_the_engine_would_only_miss_its_checksum() {
     stage.memory.delete(BUCKET, KEY);
     stage.memory.put(TABLE, &format!("{}-md5", LOCK_ITEM.1), b"", None);
     assert_eq!((stage.fails().0, stage.calls()), (FailureReason::StateMissing, String::new()));
+}
+
+/// A successor of [`STATE`] with one resource.
+fn state_with(serial: u64, name: &str) -> String {
+    let resource =
+        json!({ "mode": "managed", "type": "terraform_data", "name": name, "instances": [{ "attributes": {} }] });
+    json!({ "version": 4, "serial": serial, "lineage": "l-1", "resources": [resource] }).to_string()
+}
+
+/// Applies while these versions are written. The plan creates `a`.
+fn outside_write(stage: &Stage, versions: &[(u64, &str)]) -> Option<OutsideWrite> {
+    let versions: Vec<String> = versions.iter().map(|(serial, name)| state_with(*serial, name)).collect();
+    stage.memory.put_after_claim(BUCKET, KEY, &versions);
+    let receipt = stage.run();
+    assert_eq!(receipt.failure, None);
+    receipt.applied.unwrap().outside_write
+}
+
+#[test]
+fn a_version_that_the_engine_did_not_write_is_reported() {
+    for (versions, expected) in [
+        (&[(4, "a"), (5, "a")][..], None),
+        (&[(4, "a"), (4, "a")], None),
+        (&[(4, "hotfix"), (4, "a")], Some(4)),
+        (&[(4, "a"), (4, "hotfix"), (5, "a")], Some(4)),
+        (&[(4, "a"), (5, "hotfix")], Some(5)),
+    ] {
+        let found = outside_write(&approved(planning()), versions).map(|found| match found {
+            OutsideWrite::Found { version } => version.digest().unwrap(),
+            other => panic!("{other:?}"),
+        });
+        assert_eq!(found, expected.map(|serial| Digest::of(state_with(serial, "hotfix").as_bytes())), "{versions:?}");
+    }
+
+    let stage = approved(planning());
+    stage.memory.break_after("fetch_version", KEY, 0);
+    assert_eq!(outside_write(&stage, &[(4, "hotfix"), (4, "a")]), Some(OutsideWrite::Unidentified {}));
+}
+
+#[test]
+fn only_the_first_apply_says_that_the_listing_is_denied() {
+    let (first, second) = (approved(planning()), approved(planning()));
+    for stage in [&first, &second] {
+        stage.memory.break_after("versions", KEY, 0);
+    }
+    assert_eq!(outside_write(&first, &[(4, "a")]), Some(OutsideWrite::Unchecked {}));
+
+    for (bucket, key) in first.memory.keys().iter().filter(|(_, key)| key.starts_with("sealed/")) {
+        second.memory.put(bucket, key, b"", None);
+    }
+    assert_eq!(outside_write(&second, &[(4, "a")]), None);
+}
+
+#[test]
+fn a_state_without_versions_is_copied_or_not_applied() {
+    let copy = format!("sealed/{RUN}/before.tfstate");
+    let unversioned = || {
+        let stage = planning();
+        stage.memory.put_unversioned(BUCKET, KEY, STATE.as_bytes(), Some(KMS_KEY));
+        approved(stage)
+    };
+
+    for (stage, expected) in [(unversioned(), Some(STATE.as_bytes().to_vec())), (approved(planning()), None)] {
+        assert_eq!(stage.run().failure, None);
+        assert_eq!(stage.memory.get(SEALED, &copy).map(|version| version.bytes), expected);
+    }
+
+    let stage = unversioned();
+    stage.memory.break_after("put", &copy, 0);
+    assert_eq!(refusal(&stage), FailureReason::ApplyNotStarted);
 }

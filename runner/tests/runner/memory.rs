@@ -7,7 +7,8 @@ use std::time::{Duration, SystemTime};
 
 use plangate_base::digest::Digest;
 use plangate_runner::cloud::{
-    Cloud, Fetched, LISTED, LargeObjects, Listed, LocalFile, LockItem, Place, Protection, Put, Secret, Session, Token,
+    Cloud, Fetched, LISTED, LargeObjects, Listed, LocalFile, LockItem, ObjectVersion, Place, Protection, Put, Secret,
+    Session, Token,
 };
 use plangate_runner::error::{Result, RunnerError};
 use plangate_runner::stop::Stop;
@@ -31,6 +32,7 @@ struct Inside {
     moves: BTreeMap<String, Vec<u8>>,
     /// An object that appears just before the claim is written.
     before_claim: Option<(String, Vec<u8>)>,
+    after_claim: Vec<(String, String, String)>,
     broken: Vec<(&'static str, String, usize)>,
     lost: Vec<String>,
     recovering: Vec<(&'static str, String, usize)>,
@@ -84,6 +86,24 @@ impl Memory {
         let version = Version { id: id.clone(), bytes: bytes.to_vec(), key_arn, writer };
         inside.objects.entry((bucket.to_owned(), key.to_owned())).or_default().push(version);
         id
+    }
+
+    fn versions(&self, place: Place<'_>) -> Vec<Version> {
+        let inside = self.inside.lock().unwrap();
+        inside.objects.get(&(place.bucket.to_owned(), place.key.to_owned())).cloned().unwrap_or_default()
+    }
+
+    /// Writes an object as a bucket without versioning does.
+    pub(crate) fn put_unversioned(&self, bucket: &str, key: &str, bytes: &[u8], key_arn: Option<&str>) {
+        let version =
+            Version { id: "null".to_owned(), bytes: bytes.to_vec(), key_arn: key_arn.map(str::to_owned), writer: None };
+        self.inside.lock().unwrap().objects.insert((bucket.to_owned(), key.to_owned()), vec![version]);
+    }
+
+    /// These versions of an object are written once the apply is claimed.
+    pub(crate) fn put_after_claim(&self, bucket: &str, key: &str, versions: &[String]) {
+        let versions = versions.iter().map(|text| (bucket.to_owned(), key.to_owned(), text.clone()));
+        self.inside.lock().unwrap().after_claim = versions.collect();
     }
 
     pub(crate) fn delete(&self, bucket: &str, key: &str) {
@@ -232,6 +252,24 @@ impl Cloud for Memory {
         Ok(found.collect())
     }
 
+    fn versions_since(&self, place: Place<'_>, since: Option<&str>) -> Result<Option<Vec<ObjectVersion>>> {
+        if self.check("versions", place.key).is_err() {
+            return Ok(None);
+        }
+        let newer = self.versions(place).into_iter().rev().take_while(|version| Some(version.id.as_str()) != since);
+        Ok(Some(newer.map(|version| ObjectVersion { id: version.id, is_deletion: false }).collect()))
+    }
+
+    fn fetch_version(&self, place: Place<'_>, id: &str, _: u64) -> Result<Option<Fetched>> {
+        self.check("fetch_version", place.key)?;
+        let found = self.versions(place).into_iter().find(|version| version.id == id);
+        Ok(found.map(|version| Fetched {
+            bytes: version.bytes,
+            version_id: Some(version.id),
+            kms_key: version.key_arn,
+        }))
+    }
+
     fn fetch_as(&self, _: &Session, place: Place<'_>, limit: u64) -> Result<Option<Fetched>> {
         self.fetch(place, limit)
     }
@@ -304,6 +342,10 @@ impl Cloud for Memory {
         let earlier = self.inside.lock().unwrap().before_claim.take();
         if let Some((key, bytes)) = earlier {
             self.put(place.bucket, &key, &bytes, None);
+        }
+        let later = std::mem::take(&mut self.inside.lock().unwrap().after_claim);
+        for (bucket, key, text) in later {
+            self.put(&bucket, &key, text.as_bytes(), None);
         }
         self.put_new(place, bytes, Protection::Bucket)
     }

@@ -16,6 +16,7 @@ from deploy.onboard import Administrator
 from gate import gate_of_its_own, wait_until
 from in_place import LOCK, ONE, KeepingTeam, findings
 from local.stack import ACCOUNT, REGION
+from mischief import Post
 from present_tool import ADMINISTRATOR
 from test_break_glass import Engineer
 from test_side_by_side import APP, LEAK, NETWORK
@@ -126,7 +127,41 @@ def test_an_alias_a_prefix_and_an_acl_are_kept_and_a_missing_lock_is_confirmed_o
     assert "use_lockfile" not in team.types("plangate propose lax --plan-only", by="alice").err
 
 
-def test_the_buckets_own_key_stays_and_a_bucket_without_versions_works_with_a_warning(world, team):
+def test_a_write_without_a_lock_during_an_apply_is_named_and_the_next_run_needs_a_person(world, team):
+    before, post = team.backend("lost", "") + ONE, Post(world, "apply")
+    team.write({"lost/main.tf": before})
+    team.applies("lost")
+    workspace = team.keeps_states("--no-lock")["lost"]
+    ours = before + f'resource "terraform_data" "cluster" {{\n  provisioner "local-exec" {{ command = "{post.wait}" }}\n}}\n'
+    team.write({"lost/main.tf": ours})
+    run = team.proposes("lost")
+    assert "lock file" not in team.types(f"plangate --json show {run['id']}", by="bob").out
+
+    team.types(f"plangate approve {run['id']} --yes", by="bob")
+    post.reached()
+    team.write({"lost/main.tf": before + 'resource "terraform_data" "hotfix" {}\n'})
+    team.applies("lost")
+    overwritten = team.s3.head_object(Bucket=team.bucket, Key="lost.tfstate")["VersionId"]
+    post.open()
+    wait_until(lambda: team.record(run)["status"] == "applied", "its end")
+
+    event, = (each["what"] for each in world.chain(f"ws/{workspace}") if each["what"]["type"] == "changed-outside-gate")
+    assert event["after"]["state"]["version_id"] == overwritten and b"hotfix" not in team.object("lost.tfstate")[0]
+    team.write({"lost/main.tf": ours.replace("first", "second")})
+    following = team.plangate_applies("lost")
+    assert OUTSIDE in findings(following) and "outside_write" not in following["apply"]
+
+    denial = {"Effect": "Deny", "Principal": "*", "Action": "s3:ListBucketVersions", "Resource": f"arn:aws:s3:::{team.bucket}"}
+    team.s3.put_bucket_policy(Bucket=team.bucket, Policy=json.dumps({"Version": "2012-10-17", "Statement": [denial]}))
+    said = []
+    for value in ("third", "fourth"):
+        team.write({"lost/main.tf": ours.replace("first", value)})
+        said.append(team.plangate_applies("lost")["apply"].get("outside_write"))
+    team.s3.delete_bucket_policy(Bucket=team.bucket)
+    assert said == [{"word": "unchecked"}, None]
+
+
+def test_the_buckets_own_key_stays_and_a_state_without_versions_is_copied_before_each_apply(world, team):
     team.bucket += "-plain"
     team.s3.create_bucket(Bucket=team.bucket, CreateBucketConfiguration={"LocationConstraint": REGION})
     default = {"ApplyServerSideEncryptionByDefault": {"SSEAlgorithm": "aws:kms", "KMSMasterKeyID": team.key}}
@@ -135,9 +170,15 @@ def test_the_buckets_own_key_stays_and_a_bucket_without_versions_works_with_a_wa
     team.applies("plain")
 
     assert "keeps no versions" in team.init("--keep-state --dry-run").out
-    team.keeps_states()
+    workspace = team.keeps_states()["plain"]
     assert team.kept("plain")["kms_key_id"] == team.key
     team.takes_turns("plain", "plain.tfstate")
+
+    before = team.object("plain.tfstate")[0]
+    team.edit("plain/main.tf", "turn-3", "last")
+    run = team.plangate_applies("plain")
+    s3 = stolen(world, f"arn:aws:iam::{ACCOUNT}:role/plangate/break-glass/{workspace}-break-glass").client("s3")
+    assert s3.get_object(Bucket=f"plangate-{workspace}-{ACCOUNT}", Key=f"sealed/{run['id']}/before.tfstate")["Body"].read() == before
 
 
 def test_the_printed_statements_open_a_bucket_of_another_account(world, team):
@@ -153,7 +194,7 @@ def test_the_printed_statements_open_a_bucket_of_another_account(world, team):
     grant, = grants(Account.of(REGION), [(document, [document["spec"]["backend"]])])
     team.s3.put_bucket_policy(Bucket=team.bucket, Policy=f'{{"Version": "2012-10-17", "Statement": [{grant.commands[0]}]}}')
     team.edit("far/main.tf", "first", "second")
-    team.plangate_applies("far")
+    assert "outside_write" not in team.plangate_applies("far")["apply"]
     assert team.engine("far", "plan -detailed-exitcode", **credentials).returncode == 0
 
 
@@ -167,10 +208,17 @@ def test_nothing_is_assumed_about_the_state(world, team):
 
     other_key = world.stack.client("kms").create_key()["KeyMetadata"]["Arn"]
     table = f'dynamodb_table = "{team.table}"'
-    for old, new in (("strict.tfstate", "moved.tfstate"), (team.key, other_key), ("use_lockfile = true", table), ("use_lockfile = true", "#")):
+    for old, new in (("strict.tfstate", "moved.tfstate"), (team.key, other_key)):
         team.edit("strict/main.tf", old, new)
         assert "plangate repo init DIRECTORY" in team.types("plangate propose strict", by="alice", expect=3).err
         team.edit("strict/main.tf", new, old)
+
+    for lock in (table, "#"):
+        team.edit("strict/main.tf", "use_lockfile = true", lock)
+        team.edit("strict/main.tf", "first", "second")
+        assert "locks-changed" in findings(team.plans("strict"))
+        assert team.proposes("strict", expect=4)["failure"]["reason"] == "backend-changed"
+        team.write({"strict/main.tf": team.backend("strict") + ONE})
 
     # The advised commands take in a second lock.
     team.edit("strict/main.tf", "use_lockfile = true", f"use_lockfile = true\n{table}")

@@ -11,11 +11,14 @@ use crate::format::{inert, shell_word};
 use crate::migration::deployment::RecordedLocation;
 use crate::migration::kept_backend::{Resolved, resolve};
 use crate::migration::local_workspace::{LocalWorkspace, listed};
-use crate::proposals::same_state::other_setting;
+use crate::proposals::same_state::{locks, other_setting};
 use crate::repository::shown;
 
 const UNCONFIRMED: &str = "its backend has no lock. If your pipeline passes one, add it with `--backend-config`, or for an existing \
      workspace as `backend_config` in `plangate.yaml`. If your runs really take none, confirm that with `--no-lock`";
+
+const BOTH_LOCKS: &str = "the workspace keeps its former lock too, so that open pull requests can be applied. Once this change is merged, \
+     run the command and the installer again";
 
 impl Survey {
     /// Whether new workspaces keep their states: the command line says so, or the repository's others do.
@@ -67,7 +70,10 @@ impl Survey {
             match result {
                 Ok(resolved) => {
                     self.notes.extend(notes(inputs, workspace, &resolved).map(|note| (place.clone(), note)));
-                    workspace.kept = Some(resolved.backend);
+                    let former = inputs.deployment.backend(workspace.name()).unwrap_or(&resolved.backend);
+                    let kept = resolved.backend.clone().overlapping(former);
+                    self.notes.extend((kept != resolved.backend).then(|| (place.clone(), BOTH_LOCKS.to_owned())));
+                    workspace.kept = Some(kept);
                 }
                 Err(cause) => {
                     failed.insert(workspace.folder.clone());
@@ -98,6 +104,7 @@ impl Survey {
             let next = "run the command with this directory";
             match inputs.deployment.backend(one.name()) {
                 Some(kept) => other_setting(&one.root.backend, kept)
+                    .or_else(|| kept.lock_difference(&locks(&one.root.backend)))
                     .map(|other| format!("{other}. If the configuration is right, {next}")),
                 None => (inputs.args.keep_state && one.has_s3_backend()).then(|| {
                     format!("the workspace has or awaits a sealed state. To use this backend instead, {next}")
@@ -145,7 +152,8 @@ fn notes(inputs: &Inputs<'_>, workspace: &LocalWorkspace, resolved: &Resolved) -
         "if plangate has applied to its sealed state, give that back with `plangate repo leave` before the installer";
     let unlocked =
         "plangate's applies take a lock file. Add `use_lockfile = true` to the backend, so that your own runs see it";
-    let unversioned = "the bucket keeps no versions, so an overwritten state cannot be restored: turn on versioning";
+    let unversioned = "the bucket keeps no versions. plangate copies the state before each of its applies, but cannot notice or keep what \
+         others write during one: turn on versioning";
     [
         (!resolved.has_state).then_some(missing),
         leaves_sealed.then(|| sealed.to_owned()),

@@ -42,6 +42,7 @@ pub(crate) fn receipt(run: &Run, phase: Phase) -> Receipt {
         state_before: apply.state_before.unwrap(),
         state_after: apply.state_after.unwrap(),
         errored_state: None,
+        outside_write: None,
     };
     let is_plan = phase == Phase::Plan;
     Receipt {

@@ -7,6 +7,7 @@ pub(crate) mod dependency_order;
 pub mod dismissal;
 pub mod drift_results;
 pub mod inventory;
+pub mod kept_backend;
 pub mod last_applied;
 pub mod migration;
 pub mod news;

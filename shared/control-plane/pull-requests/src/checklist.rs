@@ -64,6 +64,9 @@ impl Lister<'_> {
             Outcome::Run(run) => run,
         };
 
+        if let Some(step) = situation.missing_lock(workspace) {
+            return only(step);
+        }
         match run.status {
             _ if run.forbidden_by().is_some() => Checklist::from_run(run, &[]),
             _ if is_open(run) && !run.collects_approvals() => only(Step::wait_for_plan()),

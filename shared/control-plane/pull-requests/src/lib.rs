@@ -48,6 +48,7 @@ mod git_hosts;
 mod held_back;
 mod inbox;
 mod known_commits;
+mod locks;
 mod merge_batch;
 mod merge_effect;
 mod next_steps;

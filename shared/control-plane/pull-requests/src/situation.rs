@@ -417,7 +417,7 @@ impl Situation {
             Some(ReportedResult::Unaffected {}) if self.holds(workspace) => Outcome::Expected,
             Some(ReportedResult::Unaffected {}) => Outcome::Unaffected,
             Some(ReportedResult::Waiting {}) => Outcome::Expected,
-            Some(ReportedResult::Failed { message }) => Outcome::NotPlanned(message),
+            Some(ReportedResult::Failed { message, .. }) => Outcome::NotPlanned(message),
             Some(ReportedResult::Planned { .. } | ReportedResult::Uploaded { .. }) => {
                 match self.survey.deferred.get(workspace) {
                     Some(sources) if run.is_some_and(Run::lacks_outputs) => Outcome::Deferred(sources),

@@ -27,6 +27,7 @@ impl Situation {
             state_of(outcome, rules.apply, if self.is_beside(workspace) { Stage::Closed } else { self.stage() });
         match (state, self.stage()) {
             _ if self.survey.mismatch.is_some() && matches!(outcome, Outcome::Expected) => State::Waiting,
+            (State::Passed, Stage::Open) if self.missing_lock(workspace).is_some() => State::Waiting,
             _ if !self.is_unapplied(workspace) => state,
             _ if self.survey.overtaken.contains(workspace) => State::Waiting,
             (State::Passed, Stage::Open) if self.blocks_merge(workspace) => State::Waiting,

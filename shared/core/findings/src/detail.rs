@@ -138,7 +138,7 @@ details! {
     OutsideOutputs(String) = "the outputs of " for StateWrittenOutside,
     /// What has happened, in words for people. No decision depends on it. Runs of old record formats have the last two codes in place of others.
     Cause(String) = "" for StateWrittenOutside | UpstreamChanged | MergeOutdated | CommitUnreviewed | MergedByBot
-        | PullRequestBypassed | WorkspacePaused | EngineChanged | DriftPresent | ProviderNotAllowed,
+        | PullRequestBypassed | WorkspacePaused | EngineChanged | LocksChanged | DriftPresent | ProviderNotAllowed,
 }
 
 impl Detail {

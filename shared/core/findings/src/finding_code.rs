@@ -113,6 +113,9 @@ coded_enum! {
         /// The run verifies a migrated state that Terraform wrote while the workspace uses OpenTofu, or the reverse. Its
         /// apply converts the state.
         EngineChanged = "engine-changed" => None,
+        /// The configuration's backend takes other state locks than the workspace. An apply needs one that both take. See
+        /// docs/guides/change-the-backend.md#change-the-locks.
+        LocksChanged = "locks-changed" => None,
         /// The first apply of a committed root module that has no backend. A pipeline may add one, and keep a state there. See
         /// docs/guides/start-empty.md.
         StateMayExist = "state-may-exist" => None,
@@ -300,6 +303,7 @@ impl FindingCode {
             | Self::ApplyMayFail
             | Self::ResourceNotFound
             | Self::NextPlanFails
+            | Self::LocksChanged
             | Self::CustomRuleDenied => true,
             Self::PlanUnparseable
             | Self::PlanFormatUnsupported

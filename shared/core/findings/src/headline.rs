@@ -124,7 +124,7 @@ fn from_detail(finding: &Finding, general: Headline) -> Option<Headline> {
             FindingCode::WorkspacePaused | FindingCode::EngineChanged | FindingCode::DriftPresent,
             Detail::Cause(cause),
         ) if finding.address.is_none() => general.saying(capital(&inert(cause))),
-        (reason, Detail::Cause(cause)) if reason.is_broken_condition() => {
+        (reason, Detail::Cause(cause)) if reason.is_broken_condition() || reason == FindingCode::LocksChanged => {
             Headline { cause: Some(inert(cause)), names_detail: true, ..general }
         }
         _ => return None,
@@ -185,6 +185,8 @@ fn from_reason(reason: FindingCode) -> Headline {
         FindingCode::MadeCurrent => medium("No resource changes. Drift checks and break-glass will use this configuration"),
         FindingCode::EngineChanged => medium("The migrated state was written by another engine than this workspace uses")
             .with_remedy("Unless you mean to switch, correct the workspace's `engine` before you approve"),
+        FindingCode::LocksChanged => medium("The backend takes other state locks than the workspace")
+            .with_remedy("Ask an administrator to run `plangate repo init DIRECTORY` and `plangate-install`"),
         FindingCode::StateMayExist => high("This creates everything, but the root module may have a state elsewhere")
             .with_remedy("It has no backend. If a pipeline adds one, migrate that state before you approve (docs/guides/start-empty.md)"),
         FindingCode::ReplacementRequested => medium("The proposer requested a replacement"),

@@ -384,6 +384,12 @@ impl<'a> PlanDocument<'a> {
         self.planned.outputs.iter().map(|output| output.name.as_ref())
     }
 
+    /// The blocks of the resources that the plan changes, moves or leaves alone, without instance keys.
+    pub fn resource_blocks(&self) -> BTreeSet<String> {
+        let rows = self.planned.rows.iter().chain(&self.additions.drift);
+        rows.map(|row| crate::address::block_of_address(&row.address)).collect()
+    }
+
     /// The options of the plan, if the runner recorded them.
     pub fn options(&self) -> Option<&PlanOptions> {
         self.origin.as_ref().map(|origin| &origin.options)

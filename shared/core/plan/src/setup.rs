@@ -44,6 +44,9 @@ pub struct PlanSetup {
     /// Present if a version file asks for another engine than the one that planned.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub requested_engine: Option<RequestedEngine>,
+    /// The locks of the configuration's own backend, if the workspace applies there.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub backend_locks: Option<BackendLocks>,
     /// Present if the configuration can read any file of its repository.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub repository_files: Option<RepositoryFiles>,
@@ -106,6 +109,32 @@ impl RequestedEngine {
     }
 }
 
+/// The state locks that the configuration's `s3` backend sets, and that your own runs therefore take. It is the proposer's claim.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields, default)]
+#[schemars(inline)]
+pub struct BackendLocks {
+    /// Whether it sets `use_lockfile`.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub use_lockfile: bool,
+    /// The name or the ARN in its `dynamodb_table`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub dynamodb_table: Option<String>,
+    /// Whether the files do not show the value of `use_lockfile`. The workspace's then counts.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub lockfile_unknown: bool,
+    /// Whether the files do not show the value of `dynamodb_table`. The workspace's then counts.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub table_unknown: bool,
+}
+
+impl BackendLocks {
+    /// Whether it is small enough for the record of a run.
+    pub fn is_valid(&self) -> bool {
+        self.dynamodb_table.as_ref().is_none_or(|table| table.len() <= 1024)
+    }
+}
+
 /// The version of a provider in a run.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
@@ -157,6 +186,7 @@ impl PlanSetup {
             && self.warnings.places.len() <= EngineWarnings::PLACES
             && texts.map(String::len).sum::<usize>() <= 16 * 1024
             && self.requested_engine.as_ref().is_none_or(RequestedEngine::is_valid)
+            && self.backend_locks.as_ref().is_none_or(BackendLocks::is_valid)
             && self.top_folder.as_deref().is_none_or(is_folder_name)
     }
 

@@ -80,6 +80,7 @@ const fn is_about_the_plan(reason: FindingCode) -> bool {
                 | FindingCode::StoppedChange
                 | FindingCode::MadeCurrent
                 | FindingCode::EngineChanged
+                | FindingCode::LocksChanged
                 | FindingCode::StateMayExist
                 | FindingCode::RefreshOnly
                 | FindingCode::RefreshSkipped

@@ -352,6 +352,7 @@ impl<'a> Adviser<'a> {
                 | Reason::LockFileInvalid
                 | Reason::ModuleNotCaptured
                 | Reason::BackendMismatch
+                | Reason::BackendChanged
                 | Reason::PolicyForbidden
                 | Reason::StateNotAdopted
                 | Reason::StateMissing

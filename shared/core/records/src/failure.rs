@@ -91,6 +91,10 @@ coded_enum! {
         EngineVersionMismatch = "engine-version-mismatch" => "set the workspace's `engine.version` to a version that the runner image has",
         /// The configuration initializes a different backend from the workspace's.
         BackendMismatch = "backend-mismatch" => "remove the backend override from the configuration",
+        /// The workspace's `backend` does not fit the configuration or the branch: they have no lock in common, or name different
+        /// states. Nothing was applied.
+        BackendChanged = "backend-changed" =>
+            "update the branch, or ask an administrator to run `plangate repo init DIRECTORY` and `plangate-install`; nothing was changed",
         /// The runner task was started with a different IAM identity from the workspace's role for that phase.
         IdentityMismatch = "identity-mismatch" => "check the workspace's roles, and whether a task was started by hand",
         /// The runner's instructions (its work order) are missing, expired, meant for another task, or not signed with

@@ -14,6 +14,7 @@ pub mod engine_log;
 mod engine_notice;
 pub mod freeze;
 pub mod instance_keys;
+mod kept_backend;
 pub mod lifecycle;
 mod lineage;
 pub mod lock;
@@ -51,7 +52,7 @@ use serde::{Deserialize, Serialize};
 use crate::automated_review::ReviewRecord;
 use crate::failure::FailureReason;
 use crate::protocol::approvers::ApproversSummary;
-use crate::protocol::receipt::{Isolation, PhaseFailure, StateLockEvidence};
+use crate::protocol::receipt::{Isolation, OutsideWrite, PhaseFailure, StateLockEvidence};
 use crate::run::apply_warnings::ApplyWarnings;
 use crate::run::configuration_notes::ConfigurationNotes;
 pub use crate::run::decision::{Actor, Agreement, Choice, DecisionRecord, Surface};
@@ -304,6 +305,9 @@ pub struct ApplyRecord {
     /// The stored copy of a state that OpenTofu or Terraform could not save.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub errored_state: Option<StoredObject>,
+    /// What the runner has found out about other writers of the state.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub outside_write: Option<Box<OutsideWrite>>,
     /// What the runner observed about the state lock.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub state_lock: Option<StateLockEvidence>,

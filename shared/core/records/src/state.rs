@@ -59,6 +59,14 @@ impl StateIdentity {
         }
     }
 
+    /// The S3 version of the state object, if there is one.
+    pub fn version_id(&self) -> Option<&str> {
+        match self {
+            Self::None => None,
+            Self::Present { version_id, .. } => Some(version_id),
+        }
+    }
+
     /// The digest of the state object, if there is one.
     pub const fn digest(&self) -> Option<Digest> {
         match self {

@@ -1,6 +1,7 @@
 //! Reads a configuration as the engines do.
 
 pub(crate) mod backend;
+pub(crate) mod backend_locks;
 pub(crate) mod check;
 pub(crate) mod config;
 mod dynamic_blocks;

@@ -118,6 +118,11 @@ pub enum ReportedResult {
         /// The reason, in at most 2,000 characters.
         #[schemars(length(max = 2000), pattern(schema::VISIBLE))]
         message: String,
+        /// The URL of the workspace's state, if the configuration's backend names another one. After a push, nothing is applied
+        /// there any more.
+        #[serde(skip_serializing_if = "Option::is_none", default)]
+        #[schemars(length(max = 1000), pattern(schema::LINE))]
+        left_state: Option<String>,
     },
 }
 

@@ -16,13 +16,14 @@ impl Message {
     /// Tells that the state was changed outside of the gate, if the run has noticed that.
     pub fn outside(subject: &Subject<'_>) -> Option<Self> {
         let run = subject.run;
-        let change = run.external_change()?;
+        let during_apply = run.change_during_apply();
+        let change = during_apply.as_ref().or(run.external_change())?;
         let (before, after) = (&change.before, &change.after);
         let fields = [
             workspace(subject),
             field("Detected by", run.id.as_str()),
             field("Previous state", &state(before)),
-            field("Current state", &state(after)),
+            field(if during_apply.is_some() { "Written during the apply" } else { "Current state" }, &state(after)),
             field("Previous state seen at", &format!("{}, by {}", before.from, before.run)),
             field("Current state seen at", &after.to.to_string()),
         ];

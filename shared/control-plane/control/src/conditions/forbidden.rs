@@ -11,6 +11,7 @@ use crate::documents::{stored_policy, workspace};
 use crate::error::Error;
 use crate::ports::store::Store;
 use crate::ports::trials::Trials;
+use crate::workspaces::kept_backend;
 
 const NOT_CHECKED: &str = "the policy has changed, and this plan could not be checked against its `forbid` rules";
 
@@ -32,10 +33,8 @@ pub(crate) async fn check(
             "the workspace has been switched to side-by-side mode (`beside`), so plangate cannot apply",
         )));
     }
-    // The plan file has the backend's settings, so its apply would take the former locks.
-    if spec.backend.as_ref() != run.kept_backend() {
-        let detail = "the workspace's `backend` has changed since this plan was made";
-        return Ok(Some(failure(FailureReason::ApplyNotStarted, detail)));
+    if let Some(failure) = kept_backend::refusal(store, run, spec.backend.as_ref()).await? {
+        return Ok(Some(failure));
     }
     let current = stored_policy(store, &spec.policy).await?;
     let shown = run.guardrails.as_ref().map_or(&[][..], |outcome| &outcome.forbid);

@@ -62,7 +62,8 @@ pub(crate) async fn outdated(
     if run.plan_expired(now) {
         return Ok(Some(Outdated::Expired));
     }
-    if *spec != *pinned.spec {
+    let with_former_backend = WorkspaceSpec { backend: pinned.spec.backend.clone(), ..spec.clone() };
+    if with_former_backend != *pinned.spec || !run.fits_backend(spec.backend.as_ref()) {
         return Ok(Some(Outdated::OtherSettings));
     }
     if stored_policy(store, &spec.policy).await?.digest() != pinned.policy {

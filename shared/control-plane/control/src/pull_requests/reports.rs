@@ -11,6 +11,7 @@ use plangate_base::purpose::Message;
 use plangate_records::pull_request::PullRequestId;
 use plangate_records::run::Run;
 use plangate_records::run::on_merge::OnMerge;
+use plangate_records::settings::backend::KeptBackend;
 use plangate_records::settings::grant::Action;
 use plangate_records::settings::plain;
 
@@ -26,7 +27,7 @@ use crate::table::retry::{Attempt, commit};
 use crate::table::rows::{self, RunRow};
 use crate::workspaces::apply_history::ApplyHistory;
 use crate::workspaces::ci_jobs;
-use crate::workspaces::dependency_order;
+use crate::workspaces::{dependency_order, kept_backend};
 use crate::written_text::{redact_message, redact_purpose};
 
 /// The most characters of the path of a folder.
@@ -47,7 +48,7 @@ const NAMED: usize = 10;
 pub async fn put_report(context: &StepContext<'_>, caller: &Caller, report: &PullRequestReport) -> Result<bool, Error> {
     let StepContext { store, now, .. } = *context;
     let mut report = checked(report)?;
-    require_workspaces(store, caller, &report).await?;
+    let backends = require_workspaces(store, caller, &report).await?;
     require_runs(store, caller, &report).await?;
     if report.workspaces.iter().any(|one| matches!(one.result, ReportedResult::Uploaded { .. })) {
         // Without a run, nothing records who has made the bundle, so that person could approve it.
@@ -65,6 +66,12 @@ pub async fn put_report(context: &StepContext<'_>, caller: &Caller, report: &Pul
         && let Err(error) = ci_jobs::note(store, &report).await
     {
         tracing::warn!(%error, "the CI job was not noted");
+    }
+    // Before the report is stored, which can release an apply.
+    for one in report.workspaces.iter().filter(|_| report.push.is_some()) {
+        if let Some(backend) = backends.get(one.workspace.as_str()) {
+            Box::pin(kept_backend::note_push(context, &one.workspace, backend, &one.result)).await?;
+        }
     }
     let mut bodies = BTreeMap::new();
     if let Some(Push { repository, branch, earlier }) = &report.push {
@@ -155,7 +162,10 @@ fn checked(report: &PullRequestReport) -> Result<PullRequestReport, Refusal> {
             let message = format!("`folder` of `{workspace}` must be one line of at most {FOLDER_LIMIT} characters");
             return Err(invalid(message));
         }
-        if let ReportedResult::Failed { message } = result {
+        if let ReportedResult::Failed { message, left_state } = result {
+            if left_state.as_ref().is_some_and(|url| !plain(url, FOLDER_LIMIT)) {
+                return Err(invalid(format!("`left_state` of `{workspace}` must be the URL of a state")));
+            }
             if message.chars().count() > MESSAGE_LIMIT {
                 let message = format!("`message` of `{workspace}` must have at most {MESSAGE_LIMIT} characters");
                 return Err(invalid(message));
@@ -171,8 +181,13 @@ fn checked(report: &PullRequestReport) -> Result<PullRequestReport, Refusal> {
     Ok(report)
 }
 
-/// Requires that the caller may make such a report about the workspaces, and that their documents name the repository.
-async fn require_workspaces(store: &dyn Store, caller: &Caller, report: &PullRequestReport) -> Result<(), Error> {
+/// Requires that the caller may make such a report about the workspaces, and that their documents name the repository. Returns the
+/// backends of those that keep one, by their ids.
+async fn require_workspaces(
+    store: &dyn Store,
+    caller: &Caller,
+    report: &PullRequestReport,
+) -> Result<BTreeMap<String, KeptBackend>, Error> {
     let ids: Vec<WorkspaceId> = report.workspaces.iter().map(|one| one.workspace.clone()).collect();
     let (action, subject) = match report.push {
         Some(_) => (Action::ReportPush, "a push (`report-push`)"),
@@ -192,8 +207,10 @@ async fn require_workspaces(store: &dyn Store, caller: &Caller, report: &PullReq
         report.repository().ok_or_else(|| invalid("a report must have either `pull_request` or `push`"))?;
     // The names of the workspaces that do not belong to the repository. One without a document has no other name than its id.
     let mut others: BTreeMap<&str, String> = ids.iter().map(|id| (id.as_str(), id.to_string())).collect();
+    let mut backends = BTreeMap::new();
     for document in of_workspaces(store, &ids).await? {
         let spec = workspace_spec(document.spec)?;
+        backends.extend(spec.backend.clone().map(|backend| (document.id.clone(), backend)));
         // A person could report any folder as the reviewed commit.
         if !caller.is_bot() && spec.pull_requests.as_ref().is_some_and(|rules| rules.only) {
             let message =
@@ -216,7 +233,7 @@ async fn require_workspaces(store: &dyn Store, caller: &Caller, report: &PullReq
         }
     }
     if others.is_empty() {
-        return Ok(());
+        return Ok(backends);
     }
     let names = in_words(others.values().map(String::as_str));
     let message = format!(
@@ -281,7 +298,7 @@ fn is_plan_for(run: &Run, report: &PullRequestReport) -> bool {
 fn fitted(report: &mut PullRequestReport) -> Result<String, Error> {
     for most in [MESSAGE_LIMIT, 500, 100, 40] {
         for one in &mut report.workspaces {
-            if let ReportedResult::Failed { message } = &mut one.result
+            if let ReportedResult::Failed { message, .. } = &mut one.result
                 && message.chars().count() > most
             {
                 *message = message.chars().take(most - 1).chain(['…']).collect();

@@ -8,6 +8,7 @@ use plangate_records::protocol::receipt::PhaseFailure;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::lock::LockState;
 use plangate_records::run::on_merge::Outdated;
+use plangate_records::run::state_tracker::ExternalChange;
 use plangate_records::run::{Actor, CancelRecord, Run};
 
 use crate::conditions::shown::ShownReasons;
@@ -161,6 +162,9 @@ pub(crate) async fn terminate(
     let pause_writes = Box::pin(pause_or_resume(step, &mut ledger, &row.run, &shown, &actor)).await?;
     if let (Status::Applied, Some(lock)) = (status, &row.run.options.unlock) {
         ledger.append(now, &actor, EventKind::StateUnlocked { run: id.clone(), lock: lock.clone() })?;
+    }
+    if let Some(ExternalChange { before, after }) = row.run.change_during_apply() {
+        ledger.append(now, &actor, EventKind::ChangedOutsideGate { run: id.clone(), before, after })?;
     }
     if let Some(head) = chain.head() {
         ledger.append(now, &actor, EventKind::RunClosed { run: id.clone(), status, chain: head.clone() })?;

@@ -31,6 +31,7 @@ use crate::settings::revision::RevisionRow;
 use crate::settings::{configure, defaults, pending_changes};
 use crate::settings::{grant_warnings, revocation, source_documents, too_few_approvers};
 use crate::table::rows;
+use crate::workspaces::kept_backend::BackendChange;
 
 use batch::Batch;
 use draft::Draft;
@@ -245,6 +246,12 @@ impl Folder<'_> {
         for change in changes.iter().filter(is_written).filter(|change| change.after.is_none()) {
             if Instant::now() < until {
                 configure::cancel_runs(self.context, &change.write, self.caller.actor()).await;
+            }
+        }
+        for DraftChange { write, before, after, .. } in changes.iter().filter(is_written) {
+            let (before, after) = (before.as_ref().map(|one| &one.spec), after.as_ref().map(|one| &one.spec));
+            if let Some(change) = BackendChange::between(before, after) {
+                Box::pin(change.end_runs(self.context, &write.id)).await;
             }
         }
         Ok(written)

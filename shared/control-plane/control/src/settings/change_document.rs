@@ -59,6 +59,7 @@ async fn write_or_hold(
     idempotent: &IdempotentRequest,
 ) -> Result<Outcome, Error> {
     let outcome = write(context, rules, Writer::Caller(caller), wanted, validate_only, Some(idempotent)).await?;
+    outcome.end_runs(context, &wanted.id).await;
     if outcome.waits && !validate_only {
         let Some((first, written)) = revocation::write_first(context, rules, caller, wanted).await? else {
             return hold_one(context, rules, caller, wanted.clone(), outcome).await;

@@ -34,6 +34,7 @@ use crate::table::requests::IdempotentRequest;
 use crate::table::retry::{Attempt, commit};
 use crate::table::rows;
 use crate::table::rows::ChainRow;
+use crate::workspaces::kept_backend::BackendChange;
 
 pub use spec::check_plan_expiry;
 pub use transfer::transfer;
@@ -53,6 +54,7 @@ pub async fn put(
     let (rules, wanted) = (ConfigurationRules::default(), DocumentWrite::put(kind, id, request));
     let by = Writer::Caller(caller);
     let outcome = write(context, &rules, by, &wanted, request.validate_only, Some(&idempotent)).await?;
+    outcome.end_runs(context, id).await;
     let document =
         outcome.document.ok_or_else(|| Refusal::new(ErrorCode::Internal, "the configuration document is missing"))?;
     Ok((document, outcome.committed))
@@ -60,7 +62,7 @@ pub async fn put(
 
 /// Writes or deletes a document. Every change of the configuration goes through this function, except [`transfer`].
 ///
-/// After a deletion was written, call [`cancel_runs`].
+/// After a deletion was written, call [`cancel_runs`], and after another change [`Outcome::end_runs`].
 ///
 /// The order of the checks is: rights, source, etag, validation, uniqueness and references, and whether a second person must accept the change.
 pub(crate) async fn write(
@@ -148,7 +150,7 @@ async fn attempt(
     writes.push(revision.raise()?);
     let (write, document) = change.write()?;
     writes.push(write);
-    let outcome = Outcome { document: Some(document.clone()), committed: false, waits, effects, change: None };
+    let outcome = Outcome { document: Some(document.clone()), committed: false, waits, effects, ..Outcome::default() };
     if validate_only || waits {
         return Ok(Attempt::Done(outcome));
     }
@@ -160,7 +162,9 @@ async fn attempt(
         writes.push(idempotent.write(&rows::write("a document", &document)?)?);
     }
     writes.extend(recorded(context, &change, &document, writer).await?);
-    Ok(Attempt::Write(writes, Outcome { committed: true, ..outcome }))
+    let backend =
+        BackendChange::between(change.before().map(|one| &one.spec), change.after.as_ref().map(|one| &one.spec));
+    Ok(Attempt::Write(writes, Outcome { committed: true, backend, ..outcome }))
 }
 
 /// Requires that a document makes nothing possible that was not accepted.

@@ -10,7 +10,9 @@ use plangate_records::settings::source::Source;
 use serde::{Deserialize, Serialize};
 
 use crate::access::Caller;
+use crate::context::StepContext;
 use crate::documents::StoredDocument;
+use crate::workspaces::kept_backend::BackendChange;
 
 /// The rules of this installation for changes of its configuration.
 #[derive(Debug, Clone, Copy, Default)]
@@ -144,4 +146,15 @@ pub struct Outcome {
     pub effects: Vec<Effect>,
     /// The change that waits, if the caller of [`write`](crate::configuration::configure) has held it.
     pub change: Option<ChangeId>,
+    /// How the write has changed a workspace's `backend`.
+    pub(crate) backend: Option<Box<BackendChange>>,
+}
+
+impl Outcome {
+    /// Ends the runs that the write of the document `id` has outdated.
+    pub(crate) async fn end_runs(&self, context: &StepContext<'_>, id: &str) {
+        if let Some(change) = &self.backend {
+            Box::pin(change.end_runs(context, id)).await;
+        }
+    }
 }

@@ -120,6 +120,7 @@ async fn order_apply(context: &StepContext<'_>, mut row: RunRow, passed: Passed)
         state_before: None,
         state_after: None,
         errored_state: None,
+        outside_write: None,
         state_lock: None,
         log: None,
         interruption: None,

@@ -302,6 +302,7 @@ fn record_applied(run: &mut Run, applied: Applied) {
         apply.state_before = Some(applied.state_before);
         apply.state_after = Some(applied.state_after);
         apply.errored_state = applied.errored_state;
+        apply.outside_write = applied.outside_write.map(Box::new);
     }
 }
 

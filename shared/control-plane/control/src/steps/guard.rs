@@ -103,7 +103,8 @@ pub async fn guard(
     // A preview only shows what would refuse it. A migration's failure wins, because no other plan would help.
     let mut refused = None;
     if !row.run.is_preview() {
-        refused = refusal(&store, &row.run, &history, &evaluation.outcome, now).await?;
+        let noted = Run { configuration_notes: Box::new(evaluation.notes.clone()), ..row.run.clone() };
+        refused = Box::pin(refusal(&store, &noted, &history, &evaluation.outcome, now)).await?;
     }
     let refused = migration.failure_of(&store, &row.run).await?.or(refused);
 

@@ -135,6 +135,7 @@ pub async fn project(context: &StepContext<'_>, run: &RunId) -> Result<Projected
                 // A rollback can return to this configuration.
                 row.run.provider_versions.clone_from(&setup.providers);
                 row.run.configuration_notes.requested_engine.clone_from(&setup.requested_engine);
+                row.run.configuration_notes.backend_locks.clone_from(&setup.backend_locks);
                 let termination = Termination::new(Status::NoChanges, actor.clone());
                 Ok(terminate(&store, row, termination, context).await?.map(|_| Some(Projected::NoChanges)))
             }

@@ -171,6 +171,11 @@ pub(crate) fn migration_key(workspace: &WorkspaceId) -> Key {
     Key::new(workspace_partition(workspace), "MIGRATION")
 }
 
+/// The key of what the newest push says about a workspace's own backend.
+pub(crate) fn branch_backend_key(workspace: &WorkspaceId) -> Key {
+    Key::new(workspace_partition(workspace), "BACKEND")
+}
+
 /// What the sort keys of news for Slack begin with. `notify` follows the table's stream and posts them.
 pub const NEWS: &str = "NEWS#";
 

@@ -453,7 +453,8 @@ async fn a_report_counts_only_plans_of_its_workspaces() {
         let refused = refusal(put_report(&context, &ana, &given).await);
         assert!(refused.message.contains(run.as_str()), "{}", refused.message);
     }
-    let failed = |message: &str| vec![(id.clone(), ReportedResult::Failed { message: message.to_owned() })];
+    let failed =
+        |message: &str| vec![(id.clone(), ReportedResult::Failed { message: message.to_owned(), left_state: None })];
     let twice = [failed("x"), failed("y")].concat();
     for (workspaces, field) in [
         (Vec::new(), "`workspaces`"),
@@ -482,7 +483,7 @@ async fn the_messages_of_a_large_report_are_shortened_until_it_can_be_stored() {
         if id != world.workspace {
             world.put(DocumentKind::Workspace, id.as_str(), spec).await;
         }
-        workspaces.push((id, ReportedResult::Failed { message: "é".repeat(2_000) }));
+        workspaces.push((id, ReportedResult::Failed { message: "é".repeat(2_000), left_state: None }));
     }
     let given = report(workspaces);
     let ana = world.caller("ana").await;
@@ -490,7 +491,7 @@ async fn the_messages_of_a_large_report_are_shortened_until_it_can_be_stored() {
     let found = find_report(&world, &pull_request(42), &given.commit).await.unwrap().unwrap();
     assert_eq!(found.workspaces.len(), 250);
     assert!(serde_json::to_string(&found).unwrap().len() < 400_000);
-    let ReportedResult::Failed { message } = &found.workspaces[0].result else { panic!("{found:?}") };
+    let ReportedResult::Failed { message, .. } = &found.workspaces[0].result else { panic!("{found:?}") };
     assert!(message.starts_with("éé") && message.ends_with('…'));
 }
 

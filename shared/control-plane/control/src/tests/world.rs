@@ -474,7 +474,7 @@ impl World {
     pub(crate) fn applied(exit_code: i32) -> Applied {
         let state_after =
             StateIdentity::Present { lineage: "l".into(), serial: 1, version_id: "1".into(), digest: Digest::of(b"s") };
-        Applied { exit_code, state_before: StateIdentity::None, state_after, errored_state: None }
+        Applied { exit_code, state_before: StateIdentity::None, state_after, errored_state: None, outside_write: None }
     }
 
     /// The engine applies, and saves the state.
@@ -482,7 +482,7 @@ impl World {
         let workspace = self.of(run);
         let state_before = self.state(&workspace);
         let state_after = self.write_state(&workspace, run.as_str());
-        Applied { exit_code, state_before, state_after, errored_state: None }
+        Applied { exit_code, state_before, state_after, errored_state: None, outside_write: None }
     }
 
     /// The runner's first word after the engine has ended.

@@ -193,6 +193,7 @@ pub(crate) fn recorded_findings(run: &Run) -> Vec<Finding> {
             reason,
             FindingCode::Rollback | FindingCode::MadeCurrent | FindingCode::StoppedChange | FindingCode::OutputRemoved
         ) || matches!(reason, FindingCode::EngineChanged | FindingCode::StateMayExist | FindingCode::RefreshSkipped)
+            || *reason == FindingCode::LocksChanged
             || matches!(detail, Some(Detail::StandsFor(FindingCode::StateMayExist, _)))
             || reason.is_broken_condition()
             || matches!(detail, Some(Detail::InOtherWorkspace | Detail::UsedElsewhere(_)))

@@ -171,6 +171,9 @@ pub(crate) async fn record_apply(
         }
         note_reported_copy(&mut row.tracker, run);
     }
+    if let Some(change) = run.change_during_apply() {
+        row.tracker.external_change = Some(change);
+    }
     if !run.options.refresh_only {
         let item = store.get(&apply_history_key(&run.workspace)).await?;
         let mut history = ApplyHistory::of(item.as_ref(), row.tracker.applied.clone())?;

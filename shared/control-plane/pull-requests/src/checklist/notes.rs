@@ -18,6 +18,9 @@ impl Lister<'_> {
         let Self { situation, workspace, .. } = *self;
         let (stage, outcome) = (situation.stage(), situation.outcome(workspace));
         let mut notes = Vec::new();
+        if let Outcome::Run(run) = outcome {
+            notes.extend(run.outside_write_notice().map(|notice| format!("{notice}.")));
+        }
         if stage != Stage::Closed && situation.holds(workspace) && matches!(outcome, Outcome::Expected) {
             let text = "An earlier commit of this pull request is applied in the workspace, so the job plans the workspace again. \
                 If the job has finished, rerun it or comment `/plangate unlock`.";

@@ -9,6 +9,7 @@ use plangate_control::Error;
 use plangate_control::pull_requests::records;
 use plangate_control::workspaces::apply_history::ApplyHistory;
 use plangate_control::workspaces::branch_facts::{Arrival, BranchChange, BranchFacts, BranchHead};
+use plangate_control::workspaces::kept_backend::BranchBackend;
 use plangate_control::workspaces::plan_comparison::keeps;
 use plangate_control::workspaces::stops::Stops;
 use plangate_records::pull_request::PullRequestId;
@@ -44,6 +45,7 @@ impl Surveyor<'_> {
             }
 
             let later = self.later_landings(situation, workspace, situation.commit()).await?;
+            Box::pin(self.record_backend(situation, workspace, &later)).await?;
             facts.later = self.changes(situation, workspace, &later).await?;
             facts.head = match later.list.first() {
                 _ if !later.is_complete => BranchHead::Unknown,
@@ -62,6 +64,32 @@ impl Surveyor<'_> {
         facts.oldest_review = Box::pin(self.oldest_review(situation, workspace, &included, &facts)).await?;
         Box::pin(self.record_upstream_changes(situation, workspace)).await?;
         Ok(facts.record(self.store, workspace, commit, situation.now).await?)
+    }
+
+    /// Records what the newest job that knows it has said about the workspace's own backend.
+    async fn record_backend(
+        &self,
+        situation: &Situation,
+        workspace: &WorkspaceId,
+        later: &Landings,
+    ) -> Result<(), Error> {
+        if !later.is_complete || situation.workspaces.get(workspace).is_none_or(|spec| spec.backend.is_none()) {
+            return Ok(());
+        }
+        for landing in &later.list {
+            let newest = match self.plan_of_landing(landing, workspace).await? {
+                Some(run) => Some(BranchBackend::Named(Some(run.id))),
+                None => landing.result.as_ref().and_then(BranchBackend::from_result),
+            };
+            if let Some(newest) = newest {
+                return newest.record(self.store, workspace).await;
+            }
+        }
+        let own = situation.reported(workspace).filter(|_| later.list.is_empty());
+        match own.and_then(|own| BranchBackend::from_result(&own.result)) {
+            Some(own) => own.record(self.store, workspace).await,
+            None => Ok(()),
+        }
     }
 
     /// The time of the oldest review on which an auto-approval would rest. Of one pull request, the newest review is enough.

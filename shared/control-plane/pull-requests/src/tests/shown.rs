@@ -50,7 +50,7 @@ async fn on_request_each_workspace_of_the_repository_has_a_status_whatever_the_r
     };
     let message = "no lock file".to_owned();
     let workspaces = vec![
-        reported(1, ReportedResult::Failed { message }),
+        reported(1, ReportedResult::Failed { message, left_state: None }),
         reported(2, ReportedResult::Waiting {}),
         reported(3, ReportedResult::Unaffected {}),
     ];

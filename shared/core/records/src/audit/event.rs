@@ -393,13 +393,13 @@ pub enum EventKind {
         remaining: u64,
     },
     /// Workspace audit log: a plan read a state that differs from the last recorded state, and that plangate did not
-    /// write.
+    /// write. Or an apply found a version that somebody else had written meanwhile.
     ChangedOutsideGate {
-        /// The run whose plan read the state.
+        /// The run that found the state.
         run: RunId,
         /// The last recorded state, and when a run last read it.
         before: ObservedState,
-        /// The state that the plan read.
+        /// The state that the plan read, or the version that the apply found.
         after: ObservedState,
     },
     /// Workspace audit log: the drift check found new or different changes.

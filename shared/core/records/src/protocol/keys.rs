@@ -198,6 +198,16 @@ pub fn errored_state_key(run: &RunId) -> String {
     format!("sealed/{run}/errored.tfstate")
 }
 
+/// The key of the state from before a run's apply, in the workspace's own bucket. Only a state without versions is copied there.
+pub fn state_copy_key(run: &RunId) -> String {
+    format!("sealed/{run}/before.tfstate")
+}
+
+/// The key of an empty object in the workspace's own bucket: an apply has said that it cannot list the versions in `bucket`.
+pub fn versions_denied_key(bucket: &str) -> String {
+    format!("sealed/versions-denied/{bucket}")
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

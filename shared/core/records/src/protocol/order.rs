@@ -12,6 +12,7 @@ use plangate_base::types::{
     Kind, LockFile, Phase, PlanOptions, PlanVariable, RedactionRule, StoredObject, VariableSource,
 };
 use plangate_base::untrusted::{self, UntrustedError};
+use plangate_plan::setup::BackendLocks;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
@@ -272,8 +273,8 @@ impl WorkOrder {
     }
 
     /// The team's backend, as a projection shows it among the variables. No variable has such a name.
-    pub fn shown_backend(&self) -> Option<PlanVariable> {
-        let value = Some(Value::from(self.backend.as_ref()?.summary()));
+    pub fn shown_backend(&self, team: Option<&BackendLocks>) -> Option<PlanVariable> {
+        let value = Some(Value::from(self.backend.as_ref()?.summary(team)));
         Some(PlanVariable { name: "backend.s3".to_owned(), source: VariableSource::Workspace, value })
     }
 

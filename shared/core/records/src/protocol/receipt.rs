@@ -243,6 +243,43 @@ pub struct Applied {
     /// The stored copy of a state that OpenTofu or Terraform could not save.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub errored_state: Option<StoredObject>,
+    /// What the runner has found out about other writers of the state.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub outside_write: Option<OutsideWrite>,
+}
+
+/// What an apply has found out about others who wrote the state meanwhile.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(tag = "word", rename_all = "kebab-case", deny_unknown_fields)]
+#[schemars(rename = "common.v1.outside_write")]
+pub enum OutsideWrite {
+    /// The state has a version that the apply did not write.
+    Found {
+        /// The newest such version, or no state if the state was deleted.
+        version: StateIdentity,
+    },
+    /// The state has more new versions than the apply can have written, and they cannot be read. The apply log lists them.
+    Unidentified {},
+    /// The versions could not be listed. Only the first apply that is denied this reports it.
+    Unchecked {},
+}
+
+impl std::fmt::Display for OutsideWrite {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        const GUIDE: &str = "docs/guides/recover-a-kept-state.md";
+        const WRITTEN: &str = "somebody else wrote the state during this apply, so changes may be missing from it";
+        match self {
+            Self::Found { version } => match version.version_id() {
+                Some(id) => write!(f, "{WRITTEN}. Compare the state with its version {id} ({GUIDE})"),
+                None => write!(f, "somebody deleted the state during this apply ({GUIDE})"),
+            },
+            Self::Unidentified {} => write!(f, "{WRITTEN}. The apply log lists the versions to compare ({GUIDE})"),
+            Self::Unchecked {} => f.write_str(
+                "plangate cannot list the state's versions, so a write during an apply can be lost unnoticed. Allow the apply role \
+                 `s3:ListBucketVersions` and `s3:GetObjectVersion` in the state's bucket",
+            ),
+        }
+    }
 }
 
 impl Applied {

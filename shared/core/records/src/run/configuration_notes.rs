@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use plangate_base::digest::Digest;
-use plangate_plan::setup::RequestedEngine;
+use plangate_plan::setup::{BackendLocks, RequestedEngine};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -15,6 +15,9 @@ pub struct ConfigurationNotes {
     /// Present if a version file asks for another engine than the one that planned.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub requested_engine: Option<RequestedEngine>,
+    /// The locks of the configuration's own backend, if the workspace applies there.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub backend_locks: Option<BackendLocks>,
     /// The first ten blocks that change in every plan, each with the function that causes that, such as `timestamp`.
     #[serde(skip_serializing_if = "BTreeMap::is_empty", default)]
     pub recurring_changes: BTreeMap<String, String>,

@@ -1,5 +1,7 @@
 //! A team's own `s3` backend, in which a workspace applies. The team's runs and plangate's share its state and its locks.
 
+mod locks;
+
 use std::collections::BTreeMap;
 
 use plangate_base::schema;
@@ -58,14 +60,6 @@ impl KeptBackend {
     /// Whether applies take the lock file beside the state.
     pub const fn takes_lock_file(&self) -> bool {
         self.use_lockfile || self.no_lock
-    }
-
-    /// The location and the locks, for approvers. A state keeps its key anyway.
-    pub(crate) fn summary(&self) -> String {
-        let file = self.takes_lock_file().then(|| ", lock file".to_owned());
-        let table = self.dynamodb_table.as_deref().and_then(|arn| arn.rsplit('/').next());
-        format!("s3://{}/{}", self.bucket, self.key)
-            + &String::from_iter(file.into_iter().chain(table.map(|name| format!(", lock table {name}"))))
     }
 
     /// The engine's settings for encryption, ACL and locks.

@@ -46,7 +46,7 @@ fn every_reason_has_a_case_that_gives_it() {
     for reason in FindingCode::ALL.iter().filter(|reason| {
         !reason.is_broken_condition()
             && !matches!(reason, FindingCode::Rollback | FindingCode::StoppedChange | FindingCode::MadeCurrent | FindingCode::OutputRemoved)
-            && !matches!(reason, FindingCode::EngineChanged | FindingCode::StateMayExist | FindingCode::RefreshSkipped)
+            && !matches!(reason, FindingCode::EngineChanged | FindingCode::LocksChanged | FindingCode::StateMayExist | FindingCode::RefreshSkipped)
             // A case has no price file.
             && **reason != FindingCode::CostExceeded
     }) {

@@ -24,7 +24,7 @@ use crate::configuration::lock::{LOCK_FILE_NAME, LockFile};
 use crate::configuration::manifest::{CAPTURED_MANIFEST, Captured, CapturedManifest, package};
 use crate::configuration::notes::{NOTES, Notes};
 use crate::configuration::unit::ROLE_ACCOUNT_FILE;
-use crate::configuration::{engine_request, values};
+use crate::configuration::{backend_locks, engine_request, values};
 use crate::content::names::{MODULES, PLANNED, TERRAGRUNT_FILES, UNIT_NOTES, check_path};
 use crate::content::placeholder::require_content_of;
 use crate::content::tree::{Node, Tree, is_above};
@@ -202,6 +202,7 @@ fn collect(
         tree.add(NOTES, &serde_json::to_vec(&notes).map_err(BundleError::damaged)?, limits)?;
     }
     engine_request::write(&mut tree, &source.requested_engines, limits)?;
+    backend_locks::write(&mut tree, source.backend_locks.as_ref(), limits)?;
     let is_bound = source.top_folder.is_none() && (reads_path || !placed.is_empty());
     let has_path = if is_bound { had_its_path(source, &analyses) } else { keeps_path };
 

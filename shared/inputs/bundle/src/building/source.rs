@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 use std::sync::{Arc, OnceLock};
 use std::{fs, io};
 
-use plangate_plan::setup::{RequestedEngine, is_folder_name};
+use plangate_plan::setup::{BackendLocks, RequestedEngine, is_folder_name};
 use plangate_records::settings::repository::RepositorySettings;
 use tempfile::TempDir;
 
@@ -46,6 +46,7 @@ pub struct Source {
     pub(super) top_folder: Option<String>,
     /// The engines that its version files ask for.
     pub(super) requested_engines: Vec<RequestedEngine>,
+    pub(super) backend_locks: Option<BackendLocks>,
     checkout: Arc<OnceLock<Checkout>>,
     settings: Arc<RepositorySettings>,
     environment: Environment,
@@ -94,6 +95,7 @@ impl Source {
             fixed: BTreeMap::new(),
             top_folder: None,
             requested_engines: Vec::new(),
+            backend_locks: None,
             checkout: Arc::default(),
             settings: Arc::default(),
             environment: Environment::default(),
@@ -204,6 +206,11 @@ impl Source {
     pub fn with_requested_engines(self, read: impl FnOnce(&Path, &str) -> Vec<RequestedEngine>) -> Self {
         let requested_engines = read(&self.unrendered().top, &self.unrendered().folder);
         Self { requested_engines, ..self }
+    }
+
+    /// The same folder, with the locks that its own backend takes.
+    pub fn with_backend_locks(self, backend_locks: Option<BackendLocks>) -> Self {
+        Self { backend_locks, ..self }
     }
 
     /// Another folder of the same repository.

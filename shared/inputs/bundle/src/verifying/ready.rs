@@ -7,10 +7,10 @@ use std::os::unix::ffi::OsStrExt as _;
 use std::os::unix::fs::{DirBuilderExt as _, OpenOptionsExt as _};
 use std::path::Path;
 
-use plangate_plan::setup::RequestedEngine;
+use plangate_plan::setup::{BackendLocks, RequestedEngine};
 use plangate_records::settings::workspace::Engine;
 
-use crate::configuration::engine_request;
+use crate::configuration::{backend_locks, engine_request};
 use crate::content::names::{UNIT_NOTES, printable};
 use crate::{BundleError, CheckedConfiguration, Dialect, VerifiedBundle};
 
@@ -40,6 +40,11 @@ impl VerifiedBundle {
         DirBuilder::new().mode(0o700).create(&modules).map_err(BundleError::io("create", &modules))?;
         write_new(&modules.join("modules.json"), configuration.module_manifest())?;
         Ok(configuration)
+    }
+
+    /// The locks that the configuration's own backend takes, if the proposer has noted them.
+    pub fn backend_locks(&self) -> Result<Option<BackendLocks>, BundleError> {
+        backend_locks::read(&self.tree, &self.limits)
     }
 
     /// What the version files of the repository ask for, unless `engine` is that.

@@ -176,7 +176,7 @@ async fn write_documents(
         let writer = Writer::Accepted { by: &change.by, effects };
         match write(context, rules, writer, wanted, false, Some(&idempotent)).await {
             Ok(_) if wanted.content.is_none() => cancel_runs(context, wanted, &change.by).await,
-            Ok(_) => {}
+            Ok(outcome) => outcome.end_runs(context, &wanted.id).await,
             Err(Error::Refused(refusal)) if refusal.reason != ErrorCode::Unavailable => {
                 let (kind, id, all) = (wanted.kind.as_str(), &wanted.id, documents.len());
                 let before =

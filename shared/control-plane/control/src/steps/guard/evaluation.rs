@@ -38,7 +38,7 @@ use crate::workspaces::owned_objects::Match;
 use crate::workspaces::pauses::WorkspacePause;
 use crate::workspaces::readers::Impact;
 use crate::workspaces::stops::Stops;
-use crate::workspaces::{owned_objects, pauses, readers, stops};
+use crate::workspaces::{kept_backend, owned_objects, pauses, readers, stops};
 
 /// What the step records.
 pub(super) struct Evaluation {
@@ -110,6 +110,7 @@ pub(super) async fn evaluate(
     let mut history_findings = history.findings(store, run).await?;
     history_findings.extend(migration.engine_finding(&pinned.spec));
     history_findings.extend(migration.first_apply_finding(run, &pinned.spec, &setup));
+    history_findings.extend(kept_backend::lock_finding(run, setup.backend_locks.as_ref()));
     let (mut shown, mut is_paused) = (ShownReasons::default(), false);
     if run.kind == Kind::Applicable {
         let mut stops = Stops::load(store, &run.workspace).await?;
@@ -193,6 +194,7 @@ fn configuration_notes(document: &PlanDocument<'_>, policy: &Policy) -> Configur
     let blocks = blocks.iter().take(MAX_RECURRING_CHANGES);
     ConfigurationNotes {
         requested_engine: document.setup().and_then(|setup| setup.requested_engine.clone()),
+        backend_locks: document.setup().and_then(|setup| setup.backend_locks.clone()),
         recurring_changes: blocks
             .map(|(block, function)| (truncate(block, MAX_NAME_CHARS), truncate(function, MAX_NAME_CHARS)))
             .collect(),
@@ -235,6 +237,9 @@ pub(super) async fn refusal(
     }
     if run.unlocks() {
         return Ok(None);
+    }
+    if let Some(failure) = kept_backend::refusal(store, run, run.kept_backend()).await? {
+        return Ok(Some(failure));
     }
     if let Some(pinned) = run.pinned.as_ref().filter(|pinned| pinned.spec.enforces_reservation())
         && let Some(holder) = history.reserved_for(&pinned.spec)

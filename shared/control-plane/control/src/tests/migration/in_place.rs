@@ -1,7 +1,9 @@
 //! A workspace that keeps its state in the team's own backend.
 
+use plangate_api::ReportedResult;
 use plangate_base::ids::WorkspaceId;
 use plangate_base::outputs::Offered;
+use plangate_records::protocol::receipt::{Applied, OutsideWrite};
 use plangate_records::state::StateIdentity;
 use serde_json::Value;
 
@@ -11,6 +13,7 @@ use crate::steps::guard::Route;
 use crate::table::rows::RunRow;
 use crate::tests::readers::publish;
 use crate::tests::reviews::review::automatic;
+use crate::workspaces::kept_backend::{BranchBackend, note_push};
 use crate::workspaces::outputs::offers;
 
 const OWN: u8 = 5;
@@ -151,13 +154,128 @@ async fn a_plan_is_not_applied_after_the_locks_have_changed_and_they_do_not_chan
     let run = world.propose(Kind::Applicable, 1).await;
     world.to_approval(&run).await;
     assert_eq!(world.sets(OWN, other.clone()).await, None);
-    world.decide("bob", &run, Choice::Approve, at(7)).await.unwrap();
-    world.authorize(&run, at(7)).await.unwrap_err();
-    assert_eq!(world.run(&run).await.failure.unwrap().reason, FailureReason::ApplyNotStarted);
+    assert_eq!(world.run(&run).await.status, Status::Canceled);
 
     let world = World::in_place().await;
     world.asks(1).await;
     assert_eq!(world.sets(OWN, other).await, Some(ErrorCode::InUse));
+}
+
+/// A plan of a configuration whose backend has these locks.
+fn plan_with(locks: &Value) -> String {
+    let mut document: Value = serde_json::from_str(CREATES).unwrap();
+    document["plangate_setup"] = json!({ "backend_locks": locks });
+    document.to_string()
+}
+
+#[tokio::test]
+async fn every_configuration_is_planned_and_only_one_with_a_common_lock_is_applied() {
+    for (locks, has_finding, is_applied) in [
+        (json!({ "use_lockfile": true }), false, true),
+        (json!({ "use_lockfile": true, "dynamodb_table": "locks" }), true, true),
+        (json!({ "dynamodb_table": "locks" }), true, false),
+        (json!({}), true, false),
+    ] {
+        let world = World::in_place().await;
+        let preview = world.propose(Kind::PlanOnly, 1).await;
+        assert_eq!(world.to_judgement(&preview, &plan_with(&locks)).await.route, Route::Planned);
+        let findings = world.run(&preview).await.findings().to_vec();
+        assert_eq!(findings.iter().any(|finding| finding.reason == "locks-changed"), has_finding, "{locks}");
+
+        let run = world.propose(Kind::Applicable, 2).await;
+        world.admit(&run).await.unwrap();
+        world.prepare(&run).await.unwrap();
+        world.runner_plans(&run, &plan_with(&locks), plangate_base::types::PlanExit::Changes);
+        world.intake(&run).await.unwrap();
+        world.project(&run).await.unwrap();
+        assert_eq!(world.guard(&run).await.is_ok(), is_applied, "{locks}");
+        let failure = world.run(&run).await.failure.map(|failure| failure.reason);
+        assert_eq!(failure, (!is_applied).then_some(FailureReason::BackendChanged));
+    }
+}
+
+#[tokio::test]
+async fn a_waiting_plan_outlives_a_further_lock_but_not_a_branch_that_has_left_its_own() {
+    let mut both = kept("payments.tfstate");
+    both["backend"]["dynamodb_table"] = json!("arn:aws:dynamodb:eu-central-1:111122223333:table/locks");
+
+    for (of_branch, is_applied) in
+        [(json!({ "use_lockfile": true }), true), (json!({ "dynamodb_table": "locks" }), false)]
+    {
+        let world = World::in_place().await;
+        let run = world.propose(Kind::Applicable, 1).await;
+        world.plans_to_approval(&run, &plan_with(&json!({ "use_lockfile": true }))).await;
+        assert_eq!(world.sets(OWN, both.clone()).await, None);
+        let pushed = world.propose(Kind::PlanOnly, 2).await;
+        world.to_judgement(&pushed, &plan_with(&of_branch)).await;
+        BranchBackend::Named(Some(pushed)).record(&world, &world.workspace).await.unwrap();
+
+        world.decide("bob", &run, Choice::Approve, at(7)).await.unwrap();
+        assert_eq!(world.authorize(&run, at(7)).await.is_ok(), is_applied);
+        let failure = world.run(&run).await.failure.map(|failure| failure.reason);
+        assert_eq!(failure, (!is_applied).then_some(FailureReason::BackendChanged));
+    }
+}
+
+#[tokio::test]
+async fn another_location_in_the_setting_or_on_the_branch_ends_the_waiting_runs() {
+    for is_on_branch in [false, true] {
+        let world = World::in_place().await;
+        let holder = world.propose(Kind::Applicable, 1).await;
+        world.to_approval(&holder).await;
+        let queued = world.propose(Kind::Applicable, 2).await;
+
+        if is_on_branch {
+            let result = ReportedResult::Failed { message: "moved".into(), left_state: Some(OLD_STATE.into()) };
+            let backend = serde_json::from_value(backend("payments.tfstate")).unwrap();
+            note_push(&world.context(at(6)), &world.workspace, &backend, &result).await.unwrap();
+        } else {
+            assert_eq!(world.sets(OWN, kept("moved.tfstate")).await, None);
+        }
+        for run in [holder, queued] {
+            assert_eq!(world.run(&run).await.status, Status::Canceled);
+        }
+    }
+}
+
+#[tokio::test]
+async fn nothing_is_applied_to_a_state_that_the_branch_has_left() {
+    for (left, is_applied) in [(OLD_STATE, false), ("s3://acme-states/earlier.tfstate", true)] {
+        let world = World::in_place().await;
+        let run = world.propose(Kind::Applicable, 1).await;
+        world.to_approval(&run).await;
+        world.decide("bob", &run, Choice::Approve, at(7)).await.unwrap();
+
+        BranchBackend::Left(left.to_owned()).record(&world, &world.workspace).await.unwrap();
+        assert_eq!(world.authorize(&run, at(7)).await.is_ok(), is_applied);
+    }
+}
+
+#[tokio::test]
+async fn a_write_during_an_apply_is_in_the_ledger_and_the_next_run_needs_a_person() {
+    for is_found in [true, false] {
+        let world = World::in_place().await;
+        let run = world.asks(1).await;
+        assert!(world.runner_claims(&run));
+        let version = StateIdentity::Present {
+            lineage: "l".into(),
+            serial: 3,
+            version_id: "lost".into(),
+            digest: Digest::of(b"lost"),
+        };
+        let write =
+            if is_found { OutsideWrite::Found { version: version.clone() } } else { OutsideWrite::Unchecked {} };
+        world.runner_tells(&run, Applied { outside_write: Some(write), ..world.engine(&run, 0) });
+        assert_eq!(world.conclude(&run, None).await.unwrap().status, Status::Applied);
+
+        let ledger = world.chain(Chain::Workspace(world.workspace.clone())).await;
+        let named = ledger.into_iter().find_map(|event| match event {
+            EventKind::ChangedOutsideGate { after, .. } => Some(after.state),
+            _ => None,
+        });
+        assert_eq!(named, is_found.then_some(version));
+        assert_eq!(world.route_of(2).await, if is_found { Route::Ask } else { Route::Review });
+    }
 }
 
 #[tokio::test]

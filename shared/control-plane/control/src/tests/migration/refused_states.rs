@@ -122,7 +122,13 @@ impl World {
             let errored_state = Some(copy);
             self.runner_tells(
                 &run,
-                Applied { exit_code, state_before: state.clone(), state_after: state, errored_state },
+                Applied {
+                    exit_code,
+                    state_before: state.clone(),
+                    state_after: state,
+                    errored_state,
+                    outside_write: None,
+                },
             );
         }
         self.conclude(&run, None).await.unwrap();

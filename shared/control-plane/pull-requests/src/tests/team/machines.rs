@@ -117,7 +117,7 @@ impl Team {
             let is_staging = place == workspace(STAGING);
             let is_affected = if is_staging { affects_staging } else { affects_production };
             if !is_affected || is_staging && self.cannot_plan_staging {
-                let failed = ReportedResult::Failed { message: "no lock file".to_owned() };
+                let failed = ReportedResult::Failed { message: "no lock file".to_owned(), left_state: None };
                 let result = if is_affected { failed } else { ReportedResult::Unaffected {} };
                 workspaces.push(ReportedWorkspace { workspace: place, folder: String::new(), result, after });
                 continue;
@@ -562,7 +562,13 @@ impl Team {
                 Some(Mishap::Fails) => (1, before.clone()),
                 Some(Mishap::KilledEarly | Mishap::KilledLate) => return,
             };
-            applied = Some(Applied { exit_code, state_before: before, state_after, errored_state: None });
+            applied = Some(Applied {
+                exit_code,
+                state_before: before,
+                state_after,
+                errored_state: None,
+                outside_write: None,
+            });
         }
         let receipt = Receipt {
             schema: ReceiptSchema::V1,

@@ -89,6 +89,7 @@ impl Class {
             | F::StateMovedDuringPlan
             | F::StateIdentityMismatch
             | F::StateLockChanged
+            | F::BackendChanged
             | F::PlanExpired
             | F::NoApprover
             | F::DestroyNotPermitted
