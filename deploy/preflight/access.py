@@ -26,7 +26,7 @@ RIGHTS = (
     ("Events", "events:{region}:{account}:rule/{gate}-sweep", "PutRule PutTargets"),
     ("Glue", "glue:{region}:{account}:catalog", "CreateDatabase"),
     ("IAM", "iam::{account}:role/plangate/control/{gate}-api", "CreateRole PutRolePolicy AttachRolePolicy PassRole"),
-    ("IAM", "iam::{account}:policy/plangate/control/{gate}-run-writer", "CreatePolicy"),
+    ("IAM", "iam::{account}:policy/plangate/control/{gate}-run-ender", "CreatePolicy"),
     ("KMS", "*", "CreateKey"),
     ("Lambda", "lambda:{region}:{account}:function:{gate}-api", "CreateFunction AddPermission"),
     ("Logs", "logs:{region}:{account}:log-group:/{gate}/functions", "CreateLogGroup PutRetentionPolicy"),

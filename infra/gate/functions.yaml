@@ -44,11 +44,14 @@ functions:
     variables: [PLANGATE_AUTOMATIC_APPROVALS]
     shared_policies: [MissingObjectsPolicy]
   request-approval:
-    description: records the task token of a run that waits for approval, and resumes the run if it was decided meanwhile.
+    description: >-
+      records the task token of a run that waits, and resumes the run if it was decided meanwhile. It proposes the check before an apply, and
+      the fresh run after a check that differs.
     step: true
     memory: 256
     timeout: 60
-    shared_policies: [RunWriterPolicy]
+    shared_policies: [RunEnderPolicy]
+    variables: [PLANGATE_MACHINE_PLAN_ONLY, PLANGATE_MACHINE_APPLICABLE]
   authorize:
     description: writes and signs the apply order. No other role can sign with its key.
     step: true

@@ -63,32 +63,6 @@ MissingObjectsPolicy:
 # AWS does not document whether LeadingKeys has the key of one item of a transaction or the keys of all. Condition checks work in both cases. For the
 # second one, ChecksWholeTransactions adds the checked keys to the written ones.
 
-# For steps that cannot end a run.
-RunWriterPolicy:
-  Type: AWS::IAM::ManagedPolicy
-  Properties:
-    ManagedPolicyName: !Sub ${GateName}-run-writer
-    Path: /plangate/control/
-    PolicyDocument:
-      Version: "2012-10-17"
-      Statement:
-      - Sid: WriteRuns
-        Effect: Allow
-        Action: dynamodb:PutItem
-        Resource: !GetAtt MainTable.Arn
-        Condition:
-          ForAnyValue:StringEquals: {dynamodb:EnclosingOperation: [TransactWriteItems]}
-          ForAllValues:StringLike: {dynamodb:LeadingKeys: ["RUN#*", "CHAIN#run/*"]}
-          "Null": {dynamodb:LeadingKeys: "false"}
-      - Sid: AppendAuditOfRuns
-        Effect: Allow
-        Action: dynamodb:PutItem
-        Resource: !GetAtt AuditTable.Arn
-        Condition:
-          ForAnyValue:StringEquals: {dynamodb:EnclosingOperation: [TransactWriteItems]}
-          ForAllValues:StringLike: {dynamodb:LeadingKeys: ["run/*"]}
-          "Null": {dynamodb:LeadingKeys: "false"}
-
 # For functions that can end a run. They pass the lock to the next run in the queue, and record that in the workspace's ledger.
 RunEnderPolicy:
   Type: AWS::IAM::ManagedPolicy

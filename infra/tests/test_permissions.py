@@ -46,18 +46,18 @@ CHATS = ["MAC#x", "ACT#x", "WORD#x", "NOTICE#x"]
 SESSIONS = ["SIGNIN#x", "SESSION#x", "USED#x"]
 PULL_REQUESTS = ["EVENT#x", "PULL#x", "REPORT#x"]
 MIGRATION = ["FORMAT", "PULL#x"]
-ITEMS = {"api": RUNS + LINE + CONFIGURATION + ["REPORT#x", "SIGNIN#x", "DRIFT#x"], "prepare": [*RUNS, "POLICY#x", "CAPACITY"], "review": [*RUNS, "AUTO#x"], "request-approval": RUNS,
+ITEMS = {"api": RUNS + LINE + CONFIGURATION + ["REPORT#x", "SIGNIN#x", "DRIFT#x"], "prepare": [*RUNS, "POLICY#x", "CAPACITY"], "review": [*RUNS, "AUTO#x"],
          "slack": [*RUNS, *LINE, "DEC#x", "CHAIN#strangers", "REVIEW#x", *CHATS[:3]], "notify": ["CHAIN#run/x", "NOTICE#x"], "drift": [*RUNS, "CHAIN#ws/x", "DRIFT#x", "OBJECT#x"],
          "purge": ["PURGED#x", "CHAIN#run/x", "CHAIN#strangers"], "test-reviewer": ["CHAIN#strangers"],
          "configure": RUNS + LINE + DOCUMENTS + MIGRATION, "webhook": ["EVENT#x"], "pull-requests": [*RUNS, *LINE, "REQ#x", "PULL#x", "DEC#x"],
          "console": [*RUNS, *LINE, "DEC#x", "REQ#x", "DRIFT#x", "EVENT#x", "CHAIN#strangers", *SESSIONS[1:]]}
 # Who may end a run; whose partitions of the table a function looks through, by one of each kind; who looks for objects that may not be there.
 ENDERS = ("admit", "intake", "project", "guard", "authorize", "conclude", "sweep")
-LOOKS = {"WS#x": (*ENDERS, "api", "configure", "slack", "pull-requests", "notify", "page", "console"), "GRANTED#x": ("review", "api", "console", "configure", "slack", "purge", "notify", "test-reviewer", "pull-requests", "guard", "authorize", "sweep"),
+LOOKS = {"WS#x": (*ENDERS, "request-approval", "api", "configure", "slack", "pull-requests", "notify", "page", "console"), "GRANTED#x": ("review", "api", "console", "configure", "slack", "purge", "notify", "test-reviewer", "pull-requests", "guard", "authorize", "sweep"),
          "WORKSPACES": ("api", "console", "configure", "drift", "pull-requests"), "CHANGES": ("api", "console", "configure"), "ADMINISTRATORS": ("api", "configure"), "RUN#x": (), "DOC#policy#x": (), "REQ#x": (), "EVENT#x": ("pull-requests",), "PULL#x": (), "REPORT#x": ()}
 MISSES = (*ENDERS, "api", "console", "prepare", "review", "drift", "notify", "pull-requests")
 # Which of them it may remove, where that is not all or nothing.
-REMOVES = {"prepare": [], "review": [], "request-approval": [], "slack": ["WS#x"], "notify": [], "drift": [], "purge": [], "test-reviewer": [],
+REMOVES = {"prepare": [], "review": [], "slack": ["WS#x"], "notify": [], "drift": [], "purge": [], "test-reviewer": [],
            "configure": RUNS + LINE + DOCUMENTS, "webhook": [], "pull-requests": ["WS#x"], "console": ["WS#x", "SESSION#x"]}
 
 
@@ -253,7 +253,7 @@ def test_a_function_writes_its_own_kinds_of_items_inside_a_transaction_alone(gat
     removes = REMOVES.get(name, mine)
     assert [pk for pk in kinds if not together({"Delete": {"TableName": table, "Key": item(pk)}})] == [pk for pk in kinds if pk in removes]
     checks = {"api": mine, "configure": removes, "prepare": [*mine, "WS#x"], "review": [*mine, "WS#x"], "slack": [pk for pk in mine if pk != "REVIEW#x"],
-              "request-approval": [], "notify": [], "drift": [], "purge": [], "test-reviewer": [], "webhook": []}.get(name, mine)
+              "notify": [], "drift": [], "purge": [], "test-reviewer": [], "webhook": []}.get(name, mine)
     check = lambda pk: {"ConditionCheck": {"TableName": table, "Key": item(pk), "ConditionExpression": "attribute_not_exists(nothing)"}}  # noqa: E731
     assert [pk for pk in kinds if not together(check(pk))] == [pk for pk in kinds if pk in checks]
     assert together(check("DOC#workspace#x")) == (name not in ("api", "console", "configure", "slack", "review", "pull-requests"))
@@ -630,7 +630,8 @@ def test_tasks_are_found_by_api_too_and_stopped_by_conclude_and_sweep_alone(gate
 @pytest.mark.parametrize("name", CONTROL)
 def test_runs_are_started_by_those_who_propose_them_and_by_sweep_and_by_drift_where_nothing_can_be_applied(gate, name):
     states = gate.client(f"plangate-{name}", "stepfunctions")
-    for machine, starts in (("Applicable", ("api", "console", "sweep", "pull-requests", "slack")), ("PlanOnly", ("api", "console", "sweep", "pull-requests", "drift"))):
+    both = ("api", "console", "sweep", "pull-requests", "request-approval")
+    for machine, starts in (("Applicable", (*both, "slack")), ("PlanOnly", (*both, "drift"))):
         arn = gate.outputs[f"Machine{machine}Arn"]
         if name not in starts:
             assert refused(states.start_execution, stateMachineArn=arn, name=RUN, input="{}")

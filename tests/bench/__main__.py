@@ -190,6 +190,8 @@ def main():
             further, ratios = with_real_provider(programs, arguments.mirror.resolve(), arguments.resources)
             held += further
     ratios.append(goals.Ratio("plans from the merge to the question", merge.plans(RUNS), 1, 1))
+    whole, check = merge.seconds_to_apply(LAPS)
+    print(f"\nfrom a merge to the end of its apply, without Fargate's startup: {whole:.0f} s, {check:.0f} s of them until the check has passed")
     if arguments.speeds:
         ratios += goals.speeds(arguments.speeds.read_text(), SPEED_GOALS)
     print("\n".join([f"\n{'':75}{'measured':>10}{'bound':>8}", *(f"{what:75}{figure:10.2f}{bound:8}" for what, figure, bound in held)]))

@@ -8,7 +8,7 @@ use plangate_records::run::{Run, listed_proposer};
 
 use crate::format::{self, inert, moment, span};
 
-/// One line for each cause: freezes, the hours of applies, a quarantine, the run that holds the lock, the position in the queue.
+/// One line for each cause: freezes, the hours of applies, a check, a quarantine, the run that holds the lock, the position in the queue.
 pub(crate) fn causes(view: &RunView, now: Timestamp) -> Vec<String> {
     let freeze = |freeze| format!("frozen: {}", format::freeze(freeze));
     let mut lines: Vec<String> = view.frozen.iter().map(freeze).collect();
@@ -17,6 +17,7 @@ pub(crate) fn causes(view: &RunView, now: Timestamp) -> Vec<String> {
     lines.extend(earlier.map(|one| format!("will {next} after {} in {} succeeds", one.run, inert(&one.name))));
     lines.extend(hours(view));
     lines.extend(missing_task(view));
+    lines.extend(view.run.pending_check().map(|check| format!("{check} checks whether the plan still holds")));
     let Some(queue) = &view.queue else { return lines };
     if let Some(quarantine) = &queue.quarantine {
         lines.push(format!(

@@ -7,7 +7,7 @@ use crate::runtime::{Clients, Done, FunctionError, WaitingInput, run_step};
 
 #[tokio::main(flavor = "current_thread")]
 pub async fn main() -> Result<(), lambda_runtime::Error> {
-    run_step(&[], handle).await
+    run_step(&["PLANGATE_MACHINE_PLAN_ONLY", "PLANGATE_MACHINE_APPLICABLE"], handle).await
 }
 
 async fn handle(clients: &'static Clients, input: WaitingInput, now: Timestamp) -> Result<Done, FunctionError> {

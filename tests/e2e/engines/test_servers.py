@@ -18,7 +18,7 @@ from local.search import Search
 from local.stack import ACCOUNT, REGION
 from local.tools import CATALOG_MIRROR
 from test_job_roles import BRANCH
-from test_on_merge import ages, approves, opens, reviews
+from test_on_merge import approves, opens, reviews
 from test_pull_requests import APPROVER, AUTHOR
 from test_real_provider import with_real_providers
 from tests.real import conftest as real
@@ -108,7 +108,6 @@ def forgets(shop, file, address):
     assert "refresh-skipped" in reasons(run) and run.record["plan"]["refresh_skipped"]
     reviews(shop, change)
     approves(run)
-    ages(run)
     merges(shop, change, run)
     assert shared.check_of(run).record["plan"]["refresh_skipped"]
     assert address.partition(".")[0].encode() not in run.workspace.state()[0]

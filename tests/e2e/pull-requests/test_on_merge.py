@@ -84,13 +84,14 @@ def ages(run: Run) -> None:
 def check_of(run: Run) -> Run:
     """The one plan-only run that has checked its plan."""
     opened = (run.workspace.run(event["what"]["run"]) for event in run.workspace.ledger() if event["what"]["type"] == "run-opened")
-    check, = (one for one in opened if (one.record["kind"], one.record.get("derived_from")) == ("plan-only", run.id))
+    derived = (one for one in opened if (one.record["kind"], one.record.get("derived_from")) == ("plan-only", run.id))
+    check, = (one for one in derived if one.record["origin"] != "drift")
     assert check.end() == "planned", check.story()
     return check
 
 
 def merges_the_reviewed_plan(shop: TeamRepository, change: Any, run: Run, approver: str) -> None:
-    """Merges, and requires that the runner applies the very plan file, and that nothing is planned again."""
+    """Merges, and requires that the runner applies the very plan file, after one check and no further plan."""
     reviewed, runs = run.record["plan"]["artifact"], [one.id for one in shop.runs("test")]
     assert [one["run"] for one in shop.merges_and_plans_once(AUTHOR, change, role=BRANCH)] == [run.id]
     wait_until(lambda: run.record["on_merge"].get("evaluated_at") or run.record.get("ended_at"), "the evaluation after the merge")
@@ -100,17 +101,18 @@ def merges_the_reviewed_plan(shop: TeamRepository, change: Any, run: Run, approv
     assert json.loads(run.world.object(order_key(run)))["approved"]["artifact"] == reviewed
     assert digest_of(run.world.object(reviewed["key"], reviewed["bucket"])) == reviewed["digest"]
     # A signed apply is followed by a check for drift.
-    assert [one.id for one in shop.runs("test") if one.record["origin"] != "drift"] == runs
+    assert [one.id for one in shop.runs("test") if one.record["origin"] != "drift"] == [*runs, check_of(run).id]
     assert len(run.tasks("plan", desired="STOPPED")) == 1
 
 
 def needs_a_fresh_run(shop: TeamRepository, change: Any, run: Run, cause: str) -> None:
     """Merges, and requires that nothing is applied until a person has approved a new plan."""
     with untouched(run.workspace):
-        runs = len(shop.runs("test"))
+        runs = {one.id for one in shop.runs("test")}
         shop.merges_and_plans_once(AUTHOR, change, role=BRANCH)
         run.end()
-        fresh = shop.newest("test", runs + 1).wait("awaiting_approval")
+        fresh, = wait_until(lambda: [one for one in shop.runs("test") if one.id not in runs and one.record["kind"] == "applicable"], "the fresh run")
+        fresh.wait("awaiting_approval")
     nothing_applied(run)
     source = fresh.record["provenance"]["pull_request"]
     assert (source["reviewed"], source["outdated"]) == (run.id, cause)
@@ -157,19 +159,34 @@ def test_a_signature_from_before_the_merge_is_enough(world: Any, tmp_path: pathl
 
 
 def test_an_old_plan_that_the_cli_has_proposed_is_checked_and_then_applied(world: Any, tmp_path: pathlib.Path) -> None:
-    shop = TeamRepository(world, world.github, f"shop-{secrets.token_hex(4)}", tmp_path / "team", JOB_GRANTS, RULES, ("test",))
-    run = shop.workspaces["test"].waiting(by=AUTHOR)
+    run = world.workspace(tmp_path / "shop").waiting()
     approved = run.record["plan"]["artifact"]
     ages(run)
     with task_held(world, "plan") as post:
         with untouched(run.workspace):
-            run.approve(APPROVER)
+            run.approve()
             post.reached()
             assert (run.status, world.keys(order_key(run))) == ("approved", []), "the apply waits for the check"
         post.open()
         run.ended_well("applied")
-    assert [one.id for one in shop.runs("test")] == [run.id, check_of(run).id]
+    assert run.record["recheck"] == check_of(run).id
     assert json.loads(world.object(order_key(run)))["approved"]["artifact"] == approved
+
+
+def test_a_check_that_does_not_finish_gives_a_fresh_run_without_the_schedule(world: Any, tmp_path: pathlib.Path) -> None:
+    run = world.workspace(tmp_path / "shop").waiting()
+    ages(run)
+    with untouched(run.workspace):
+        with task_held(world, "plan") as post:
+            run.approve()
+            post.reached()
+            run.workspace.run(run.record["recheck"]).cancel()
+            post.open()
+        assert run.end() == "canceled", run.story()
+        fresh = run.workspace.run(run.record["renewed_as"]).wait("awaiting_approval")
+    assert {event["actor"].get("function") for event in run.events() if event["what"]["type"] == "run-ended"} == {"request-approval"}
+    fresh.approve()
+    fresh.ended_well("applied")
 
 
 def test_a_rotated_secret_gives_a_fresh_run(shop: TeamRepository) -> None:

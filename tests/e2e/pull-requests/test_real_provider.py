@@ -19,7 +19,7 @@ from local.stack import ACCOUNT, REGION
 from mischief import nothing_applied, untouched
 from pull_requests import TeamRepository
 from test_job_roles import BRANCH
-from test_on_merge import ages, approves, check_of, merges_the_reviewed_plan, opens, repository, reviews
+from test_on_merge import approves, check_of, merges_the_reviewed_plan, opens, repository, reviews
 from test_pull_requests import APPROVER, AUTHOR, REVIEWER
 from tests.real import conftest as real
 from tests.real.newcomer import engine
@@ -112,7 +112,7 @@ def with_real_providers(world: Any, mirror: pathlib.Path, folder: pathlib.Path, 
         yield shop, {"environments/test/.terraform.lock.hcl": (locked / ".terraform.lock.hcl").read_text()}
 
 
-def reviewed_long_ago(shop: TeamRepository, branch: str, files: dict[str, str]) -> tuple[Any, Run]:
+def reviewed(shop: TeamRepository, branch: str, files: dict[str, str]) -> tuple[Any, Run]:
     """A pull request whose review approves its plan, although a changed value is redacted."""
     change, run = opens(shop, branch, files)
     assert run.workspace.secret[:24].encode() in run.world.object(run.record["plan"]["document"]["key"]), "or the search for it would prove nothing"
@@ -120,7 +120,6 @@ def reviewed_long_ago(shop: TeamRepository, branch: str, files: dict[str, str]) 
     reviews(shop, change)
     wait_until(lambda: run.record["on_merge"].get("reviews"), "the review in the run")
     shop.comment(change, f"Approved by {REVIEWER}")
-    ages(run)
     return change, run
 
 
@@ -159,7 +158,7 @@ def test_a_merge_undoes_no_change_of_the_cloud_that_nobody_has_seen(world: Any, 
         merges_the_reviewed_plan(shop, change, run, APPROVER)
 
         # After the review, the on-call changes the policy's present value, and a deploy job changes the task's planned value.
-        change, run = reviewed_long_ago(shop, "larger", service(READ_VERSIONS, 1024))
+        change, run = reviewed(shop, "larger", service(READ_VERSIONS, 1024))
         fixed = [*statements(), HAND_FIX]
         s3.put_bucket_policy(Bucket="acme-exports", Policy=json.dumps({"Version": "2012-10-17", "Statement": fixed}))
         ssm.put_parameter(Name="/web/image", Type="String", Value="acme/web:1.0.1", Overwrite=True)
@@ -181,7 +180,7 @@ def test_a_merge_undoes_no_change_of_the_cloud_that_nobody_has_seen(world: Any, 
         assert ([one["Sid"] for one in statements()], newest_task()) == (["Team"], (2, "acme/web:1.0.1", 1024))
 
         # The approved plan leaves the log group alone, so its drift needs no second decision.
-        change, run = reviewed_long_ago(shop, "largest", service(READ_VERSIONS, 2048))
+        change, run = reviewed(shop, "largest", service(READ_VERSIONS, 2048))
         logs.put_retention_policy(logGroupName="/acme/web", retentionInDays=14)
         shop.merges_and_plans_once(AUTHOR, change, role=BRANCH)
         record, check = run.ended_well("applied").record, check_of(run)

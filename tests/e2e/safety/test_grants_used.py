@@ -36,6 +36,7 @@ NOT_SEEN = {
     ("*", "ReadOutcomes", "s3:GetObject"): "the same; a runner that is asked to stop may still leave its receipt, and then nobody has to look further",
     ("*", "StopTasksAndSeeThem", "ecs:*"): "the same",
     ("authorize", "CheckNewForbidRules", "lambda:InvokeFunction"): "test_own_rules.py",
+    ("request-approval", "StartChecksAndFreshRuns", "states:StartExecution"): "test_on_merge.py",
     ("slack", "StartRenewals", "states:StartExecution"): "test_ways_out.py",
     ("slack", "DecideBatchesLater", "lambda:InvokeFunction"): "of several runs of a pull request: test_pull_requests.py",
     ("console", "StartRenewalsAndRetries", "states:StartExecution"): "test_ways_out.py, test_buttons.py",

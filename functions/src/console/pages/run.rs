@@ -180,7 +180,7 @@ fn related(view: &RunView) -> Vec<Link> {
     let later =
         if run.fresh_run().is_some() { "The run that plans this change again" } else { "The run that renews this one" };
     let outdated = run.pull_request().filter(|source| source.outdated.is_some()).and_then(|one| one.reviewed.as_ref());
-    let recheck = run.on_merge.as_ref().and_then(|on_merge| on_merge.recheck.as_ref());
+    let recheck = run.recheck.as_ref().or_else(|| run.on_merge.as_ref()?.recheck.as_ref());
 
     let mut related = Vec::from_iter(run.renewed_as.as_ref().map(|renewal| link(renewal, later)));
     related.extend(outdated.map(|earlier| link(earlier, "The outdated plan of the pull request")));

@@ -4,7 +4,7 @@
 pub mod acknowledge;
 pub mod adopt;
 pub mod annotate;
-pub mod apply_check;
+pub(crate) mod apply_check;
 pub mod callbacks;
 pub mod cancel;
 pub mod check_drift;

@@ -4,11 +4,10 @@ use std::time::Instant;
 
 use plangate_base::purpose::RepositoryName;
 use plangate_base::time::Timestamp;
-use plangate_control::actions::apply_check;
+use plangate_control::Error;
 use plangate_control::pull_requests::records::{concerns_approved_run, due, find};
 use plangate_control::table::keys::REPORTS;
 use plangate_control::table::metered::emit;
-use plangate_control::{Error, StepContext};
 use plangate_git_hosts::CallError;
 use plangate_records::audit::measure::Measurement;
 use plangate_records::pull_request::PullRequestId;
@@ -100,16 +99,7 @@ impl Worker<'_> {
             self.workspaces.forget();
         }
 
-        let Concerned { pull_requests, progressed, checks } =
-            wakes::concerned(self.store, now, changed.iter().copied()).await?;
-        // A run from the command line has no pull request that would see to its check. The sweeper does, but minutes later.
-        let context = StepContext { store: self.store, objects: self.objects, workflow: self.workflow, now };
-        for run in &checks {
-            if let Err(error) = Box::pin(apply_check::follow(&context, run, "pull-requests")).await {
-                tracing::warn!(run = %run.id, %error, "the check before an apply was left to the sweeper");
-            }
-        }
-
+        let Concerned { pull_requests, progressed } = wakes::concerned(self.store, changed.iter().copied()).await?;
         let (urgent, others) = self.split_urgent(pull_requests, now).await;
         let mut left = Vec::new();
         for (position, id) in urgent.into_iter().chain(others) {

@@ -240,16 +240,10 @@ async fn a_batch_leads_to_each_pull_request_once_and_runs_without_one_to_none() 
     let items = world.store.table.items();
     let mut keys: Vec<&str> = items.iter().map(|item| item.key.pk.as_str()).collect();
     keys.push("RUN#run-01kbv0h6y80123456789abcdef");
-    let found = concerned(&world.store, world.now(), keys.iter().copied().enumerate()).await.unwrap();
+    let found = concerned(&world.store, keys.iter().copied().enumerate()).await.unwrap();
     let first = keys.iter().position(|pk| pk.starts_with("EVENT#") || pk.starts_with("REPORT#")).unwrap();
     assert_eq!(found.pull_requests, [(first, id())]);
-    assert!(
-        concerned(&world.store, world.now(), [(0, "DOC#workspace#x")].into_iter())
-            .await
-            .unwrap()
-            .pull_requests
-            .is_empty()
-    );
+    assert!(concerned(&world.store, [(0, "DOC#workspace#x")].into_iter()).await.unwrap().pull_requests.is_empty());
 }
 
 #[tokio::test]

@@ -3,7 +3,6 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use plangate_base::ids::{RunId, WorkspaceId};
-use plangate_base::time::Timestamp;
 use plangate_control::Error;
 use plangate_control::documents::known_workspace;
 use plangate_control::ports::store::{Key, MOST_KEYS, Store};
@@ -15,8 +14,8 @@ use plangate_control::table::keys::{
 use plangate_control::table::rows::RunRow;
 use plangate_control::workspaces::pauses::merges_to_reconcile;
 use plangate_records::pull_request::PullRequestId;
+use plangate_records::run::Origin;
 use plangate_records::run::lifecycle::Status;
-use plangate_records::run::{Origin, Run};
 use plangate_records::settings::pull_requests::ApplyTime;
 
 /// What a batch asks for.
@@ -25,15 +24,12 @@ pub(crate) struct Concerned {
     pub(crate) pull_requests: Vec<(usize, PullRequestId)>,
     /// Those of them whose own runs have changed, without news from the forge.
     pub(crate) progressed: BTreeSet<PullRequestId>,
-    /// The runs that need a check before their apply, and the checks that have ended.
-    pub(crate) checks: Vec<Run>,
 }
 
 /// Runs lead to pull requests by their purpose. The end of an apply concerns the pull requests that can be applied in its workspace, and
 /// the job of a push those that were merged with it.
 pub(crate) async fn concerned<'a>(
     store: &dyn Store,
-    now: Timestamp,
     written: impl Iterator<Item = (usize, &'a str)>,
 ) -> Result<Concerned, Error> {
     let mut found: BTreeMap<PullRequestId, usize> = BTreeMap::new();
@@ -60,7 +56,6 @@ pub(crate) async fn concerned<'a>(
     let mut planned_commits = BTreeSet::new();
     let mut planned_workspaces = BTreeSet::new();
     let mut may_resume = BTreeMap::new();
-    let mut checks = Vec::new();
     let mut changed_states = BTreeSet::new();
     for runs in runs.chunks(MOST_KEYS) {
         let keys: Vec<Key> = runs.iter().map(|(run, _)| run_key(run)).collect();
@@ -87,10 +82,6 @@ pub(crate) async fn concerned<'a>(
                         progressed.extend((has_only_runs && !with_events.contains(&id)).then(|| id.clone()));
                         let first = found.entry(id).or_insert(*position);
                         *first = (*first).min(*position);
-                    }
-                    let is_ended_check = run.checked_run().is_some() && run.status.is_terminal();
-                    if is_ended_check || (run.status == Status::Approved && run.needs_check(now)) {
-                        checks.push(run);
                     }
                 }
                 Err(error) => tracing::error!(%run, %error, "a run cannot be read"),
@@ -146,7 +137,7 @@ pub(crate) async fn concerned<'a>(
     }
     let mut found: Vec<_> = found.into_iter().map(|(id, position)| (position, id)).collect();
     found.sort();
-    Ok(Concerned { pull_requests: found, progressed, checks })
+    Ok(Concerned { pull_requests: found, progressed })
 }
 
 /// Whether a reviewer could spend a review on a plan in one of `workspaces`. Each plan is told once, which spares the forge's requests.

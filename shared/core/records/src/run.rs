@@ -471,6 +471,9 @@ pub struct Run {
     /// Why changed values are redacted, for the first ten of them.
     #[serde(skip_serializing_if = "Vec::is_empty", default)]
     pub redactions: Vec<RedactionNote>,
+    /// The newest plan-only run that has to show the same changes before the apply. Absent before release 0.9.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub recheck: Option<RunId>,
     /// Whether this run's apply can be interrupted.
     #[serde(skip_serializing_if = "std::ops::Not::not", default)]
     pub interruptible: bool,

@@ -183,6 +183,9 @@ fn provenance(run: &Run, overview: Option<&Overview>) -> Vec<Fact> {
         };
         let aim = if run.undoes_drift() { "; this run undoes drift" } else { "" };
         facts.push(Fact::new("repeats", format!("{}: {end}{aim}", first.run), weight));
+        if let Some(cause) = first.outdated {
+            facts.push(on_merge::fact("planned again", format!("because {}", cause.clause()), Weight::Notice));
+        }
     }
     facts.extend(run.returns_to_unreviewed().then(|| Fact::new("unreviewed", UNREVIEWED, Weight::Notice)));
     if let Some(renewal) = run.renewal() {

@@ -1,7 +1,6 @@
 //! The facts of a run whose plan the merge of its pull request applies.
 
 use plangate_base::display::inert;
-use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{Agreement, Run};
 
 use crate::fact::{Fact, FactKind, Weight};
@@ -22,6 +21,10 @@ pub(crate) fn facts(run: &Run) -> Vec<Fact> {
     if let Some(approved) = run.checked_run() {
         return vec![fact("checks", format!("whether the plan of {approved} still holds"), Weight::Plain)];
     }
+    if let Some(check) = run.pending_check() {
+        let text = format!("the cloud can have changed since the plan, so {check} has to show the same changes first");
+        return vec![fact("apply waits", text, Weight::Notice)];
+    }
     let Some(on_merge) = &run.on_merge else { return Vec::new() };
     let number = on_merge.pull_request.number;
 
@@ -32,10 +35,6 @@ pub(crate) fn facts(run: &Run) -> Vec<Fact> {
             "applies nothing now. It counts for the merge of #{number}, which applies this plan"
         )));
     }
-    facts.extend(on_merge.recheck.as_ref().filter(|_| run.status == Status::Approved).map(|check| {
-        let text = format!("the plan is older than ten minutes, so {check} has to show the same changes first");
-        fact("apply waits", text, Weight::Notice)
-    }));
     facts
 }
 

@@ -1,5 +1,5 @@
-//! A plan misses whatever has changed in the cloud since it was made. So before an older one is applied, a plan-only run has to show
-//! the same changes.
+//! A plan misses whatever has changed in the cloud since it was made. So before an older one, or one from before its merge, is applied, a
+//! plan-only run has to show the same changes. Only an approved run gets a check, so that begins after the merge and under the lock.
 //!
 //! That run can only prevent the apply. What is applied is still the plan file that people approved (`R9`).
 
@@ -17,7 +17,7 @@ use crate::runs::open::{Proposal, id_after};
 use crate::runs::terminate::{Termination, terminate};
 use crate::table::retry::{Attempt, commit};
 use crate::table::rows::RunRow;
-use crate::waiting::apply_check::{ApplyCheck, CheckResult};
+use crate::waiting::apply_check::{ApplyCheck, CheckResult, awaits_check};
 use crate::waiting::apply_hours::run_must_wait;
 use crate::waiting::queue::wake;
 
@@ -60,18 +60,15 @@ pub(crate) async fn advance(context: &StepContext<'_>, run: &Run, function: &str
     Ok(false)
 }
 
-/// Advances the check that `changed` needs or is, and resumes the approved run once it has passed. A run that waits for GitHub or
-/// GitLab is left to the reconciler, so that no check runs out while its CI is still busy. `function` names the caller in the audit.
-pub async fn follow(context: &StepContext<'_>, changed: &Run, function: &str) -> Result<(), Error> {
+/// Advances the check that a run waits for, unless it waits for something else too. A run that waits for GitHub or GitLab is left to
+/// the reconciler, so that no check runs out while its CI is still busy. `function` names the caller in the audit.
+pub(crate) async fn follow(context: &StepContext<'_>, approved: &RunId, function: &str) -> Result<(), Error> {
     let StepContext { store, workflow, now, .. } = *context;
-    let approved = match changed.checked_run() {
-        Some(approved) if changed.status.is_terminal() => approved,
-        None if changed.status == Status::Approved && changed.needs_check(now) => &changed.id,
-        _ => return Ok(()),
-    };
-
     let RunRow { run, token, .. } = RunRow::load(store, approved).await?;
-    let is_due = run.status == Status::Approved && !run.awaits_forge(now) && !run_must_wait(store, &run, now).await?;
+    let is_due = run.status == Status::Approved
+        && !run.awaits_forge(now)
+        && awaits_check(store, &run, now).await?
+        && !run_must_wait(store, &run, now).await?;
     if is_due
         && advance(context, &run, function).await?
         && let Some(token) = token
@@ -136,6 +133,7 @@ async fn propose(
     actor: &Actor,
 ) -> Result<Attempt<Progress>, Error> {
     let id = id_after(last.map_or(&row.run.id, |last| &last.run), "recheck", context.now);
+    row.run.recheck = Some(id.clone());
     if let Some(on_merge) = &mut row.run.on_merge {
         on_merge.recheck = Some(id.clone());
     }

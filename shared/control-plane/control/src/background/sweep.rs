@@ -267,7 +267,7 @@ async fn sweep_run(
                 };
             }
             if status == Status::Approved && !run.plan_expired(now) && awaits_check(store, run, now).await? {
-                Box::pin(apply_check::follow(context, run, "sweep")).await?;
+                Box::pin(apply_check::follow(context, &run.id, "sweep")).await?;
                 return Ok(SweptRun::Unchanged);
             }
             // The run was granted the lock or approved, or a freeze was lifted, or its plan has expired. A wake-up call for a

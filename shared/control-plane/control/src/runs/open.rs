@@ -131,6 +131,7 @@ impl<'a> Proposal<'a> {
             verdicts: None,
             kept_replacements: None,
             repository_files: None,
+            recheck: None,
             interruptible: false,
             apply: None,
             drift: None,
@@ -164,7 +165,10 @@ pub(crate) fn fresh_run(outdated: &Run, cause: Outdated, actor: &Actor, now: Tim
         }
     } else if !outdated.is_preview() && !outdated.unlocks() {
         // Without a branch, only the age of the proposal tells whether it undoes a later apply.
-        provenance.repeats.get_or_insert_with(|| RepeatedRun::of(outdated));
+        let repeats = provenance.repeats.get_or_insert_with(|| RepeatedRun::of(outdated));
+        if has_plan_to_apply {
+            repeats.outdated = Some(cause);
+        }
     }
 
     let unmerged = outdated.on_merge.as_deref().filter(|_| outdated.awaits_merge());

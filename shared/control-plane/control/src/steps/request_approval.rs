@@ -6,6 +6,7 @@ use plangate_records::audit::EventKind;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{Actor, Run};
 
+use crate::actions::apply_check;
 use crate::approvals::candidates::can_be_approved;
 use crate::context::StepContext;
 use crate::error::Error;
@@ -16,14 +17,16 @@ use crate::table::rows::LockRow;
 use crate::waiting::approved_run::apply_must_wait;
 
 /// Lets the run wait for a decision with `token`. Called again, it only replaces the token. An approved run that a freeze,
-/// the hours, its forge or a check keep from being applied waits here too, until its plan expires.
+/// the hours, its forge or a check keep from being applied waits here too, until its plan expires. This also advances that check.
 ///
 /// # Errors
 /// `NoApprover` if nobody can approve the run, so that `conclude` ends it. Otherwise the run has another status, or AWS does not answer.
 pub async fn request_approval(context: &StepContext<'_>, run: &RunId, token: &str) -> Result<(), Error> {
     let StepContext { store, workflow, now, .. } = *context;
+    let mut is_approved = false;
     let waits = commit(store, run.as_str(), async || {
         let (store, mut row) = PrefetchedStore::load_run(store, run).await?;
+        is_approved = row.run.status == Status::Approved;
         let event = match row.run.status {
             Status::Evaluating | Status::Reviewing => {
                 let (Some(projection), Some(plan)) = (&row.run.projection, &row.run.plan) else {
@@ -61,6 +64,12 @@ pub async fn request_approval(context: &StepContext<'_>, run: &RunId, token: &st
     .await?;
     if !waits {
         workflow.wake(token).await?;
+        return Ok(());
+    }
+
+    // After the token is stored, so either this sees the end of the check, or that end finds the token. An error would fail the run.
+    if is_approved && let Err(error) = Box::pin(apply_check::follow(context, run, "request-approval")).await {
+        tracing::warn!(%run, %error, "the check before an apply was left to the sweeper");
     }
     Ok(())
 }

@@ -93,8 +93,11 @@ async fn an_approved_run_is_applied_within_the_hours_alone() {
     request_approval(&world.context(at(HOUR)), &run, "waits again").await.unwrap();
     woken(&world);
     assert_eq!((swept(&world, 23 * HOUR - 1).await.woken, woken(&world).len()), (0, 0));
-    assert_eq!(swept(&world, 23 * HOUR).await.woken, 1);
-    assert_eq!(woken(&world), ["waits again"]);
+    assert_eq!(world.run(&run).await.recheck, None, "a check would be old by the morning");
+    swept(&world, 23 * HOUR).await;
+    assert!(matches!(world.authorize(&run, at(23 * HOUR)).await, Err(Error::Frozen)));
+    world.finishes_check(&run, at(23 * HOUR)).await;
+    assert!(woken(&world).contains(&"waits again".to_owned()));
     world.authorize(&run, at(23 * HOUR)).await.unwrap();
     world.authorize(&run, at(26 * HOUR)).await.expect("called again, it orders the same");
 }

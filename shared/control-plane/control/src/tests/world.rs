@@ -575,6 +575,18 @@ impl World {
         self.ask(run).await.unwrap();
     }
 
+    /// Lets the check that was proposed for a run of [`Self::to_approval`] show the same changes.
+    pub(crate) async fn finishes_check(&self, run: &RunId, now: Timestamp) {
+        let check = self.run(run).await.recheck.unwrap();
+        self.admit(&check).await.unwrap();
+        self.prepare(&check).await.unwrap();
+        self.runner_plans(&check, CREATES, PlanExit::Changes);
+        self.intake(&check).await.unwrap();
+        self.project(&check).await.unwrap();
+        self.guard(&check).await.unwrap();
+        conclude(&self.context(now), &self.tasks, &check, None, "conclude").await.unwrap();
+    }
+
     /// Takes a fresh run to where its apply is ordered.
     pub(crate) async fn to_applying(&self, run: &RunId) {
         self.to_approval(run).await;

@@ -4,13 +4,19 @@
 use plangate_base::ids::RunId;
 use plangate_base::time::Timestamp;
 use plangate_records::run::Run;
+use plangate_records::run::lifecycle::Status;
 use plangate_records::run::on_merge::MAX_UNCHECKED_AGE_SECONDS;
 use serde::{Deserialize, Serialize};
 
 use crate::error::Error;
 use crate::ports::store::{Item, Store, Write};
+use crate::ports::workflow::Workflow;
 use crate::table::keys::apply_check_key;
-use crate::table::rows;
+use crate::table::rows::{self, RunRow};
+use crate::waiting::queue::wake;
+
+/// For how long a check counts after its end, however long it took. Otherwise a slow plan would be checked again and again.
+const MIN_VALIDITY_SECONDS: u32 = 5 * 60;
 
 /// The newest check of an approved run. It is stored beside the run.
 #[derive(Debug, Clone, Serialize, Deserialize)]
@@ -55,10 +61,25 @@ impl ApplyCheck {
         Ok(Write::Put(Item { version: self.version, ..item }))
     }
 
-    /// Whether it has passed, and that still counts.
+    /// Whether it has passed, and that still counts. It can have read the cloud at any time since its proposal.
     pub(crate) fn is_valid(&self, now: Timestamp) -> bool {
-        matches!(self.result, Some(CheckResult::Passed { at }) if at.seconds_until(now) <= MAX_UNCHECKED_AGE_SECONDS)
+        let Some(CheckResult::Passed { at }) = self.result else { return false };
+        let is_recent =
+            self.run.proposed_at().is_some_and(|began| began.seconds_until(now) <= MAX_UNCHECKED_AGE_SECONDS);
+        is_recent || at.seconds_until(now) <= MIN_VALIDITY_SECONDS
     }
+}
+
+/// Resumes the run that `check` was made for. Its execution orders the apply, or `request-approval` replaces it by a fresh run.
+pub(crate) async fn wake_checked(store: &dyn Store, workflow: &dyn Workflow, check: &Run) -> Result<(), Error> {
+    let Some(approved) = check.checked_run() else { return Ok(()) };
+    let Some(RunRow { run, token: Some(token), .. }) = RunRow::find(store, approved).await? else { return Ok(()) };
+    // The reconciler asks GitHub or GitLab first, and then resumes the run.
+    let awaits_forge = run.awaits_forge(check.updated_at);
+    if run.status == Status::Approved && run.recheck.as_ref() == Some(&check.id) && !awaits_forge {
+        wake(workflow, &run.id, &token).await;
+    }
+    Ok(())
 }
 
 /// Whether the apply of `run` has to wait for a check.

@@ -23,6 +23,7 @@ use crate::ports::store::{Item, MOST_KEYS, Store, Write};
 use crate::ports::workflow::Workflow;
 use crate::table::keys::{later_runs_key, run_key};
 use crate::table::rows::{RunRow, read, write};
+use crate::waiting::apply_check::wake_checked;
 use crate::waiting::queue::wake;
 
 /// The most runs beside which a run is noted at a time. The sweeper sees the failure of a further one.
@@ -134,8 +135,11 @@ pub(crate) async fn notes(store: &dyn Store, open: &[RunId], later: &RunId) -> R
 
 /// Resumes the runs that wait for `ended`. Each finds out for itself whether it may begin.
 pub(crate) async fn wake_later(store: &dyn Store, workflow: &dyn Workflow, ended: &Run) -> Result<(), Error> {
-    if ended.is_preview() || !ended.status.is_terminal() {
+    if !ended.status.is_terminal() {
         return Ok(());
+    }
+    if ended.is_preview() {
+        return wake_checked(store, workflow, ended).await;
     }
     let (later, _) = later_runs(store, &ended.id).await?;
     for row in rows(store, later.iter()).await?.into_iter().flatten() {

@@ -22,7 +22,8 @@ impl RepeatedRun {
         let rejection = run.decision.as_ref().filter(|_| run.status == Status::Rejected);
         let by = rejection.and_then(|decision| decision.by.person());
         let rejected_by = by.or_else(|| run.repeats()?.rejected_by.as_ref()).cloned();
-        Self { run: run.id.clone(), status: run.status, rejected_by, reviewed: false, since: run.first_proposed_at() }
+        let since = run.first_proposed_at();
+        Self { run: run.id.clone(), status: run.status, rejected_by, reviewed: false, outdated: None, since }
     }
 }
 

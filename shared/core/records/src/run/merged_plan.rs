@@ -100,13 +100,17 @@ impl Run {
         (earlier.comparison == Some(PlanComparison::Same)).then_some(&earlier.run)
     }
 
-    /// Whether the plan is too old to be applied without a check. An urgent run does not wait for one.
+    /// Whether the plan is applied only after a check: it was made before its merge, or is too old. An urgent run does not wait for one.
     pub fn needs_check(&self, now: Timestamp) -> bool {
-        let is_checked = self.pinned.as_ref().is_some_and(|pinned| pinned.spec.applies_on_merge());
         let is_old =
             self.plan.as_ref().is_some_and(|one| one.received_at.seconds_until(now) > MAX_UNCHECKED_AGE_SECONDS);
         let has_changes = !self.unlocks() && !self.makes_current();
-        is_checked && is_old && has_changes && self.urgent().is_none()
+        (self.has_merged_plan() || is_old) && has_changes && self.urgent().is_none()
+    }
+
+    /// The newest check, while the run is approved and has not come as far as the state lock.
+    pub fn pending_check(&self) -> Option<&RunId> {
+        self.recheck.as_ref().filter(|_| self.status == Status::Approved && self.state_lock_wait().is_none())
     }
 
     /// The approved run, if this one is the check before its apply.

@@ -1,7 +1,7 @@
 //! A run that plans an open pull request, and that only its merge can apply (`pull_requests.apply: on-merge`).
 //!
 //! ```text
-//! job ─ plan without the lock ─ awaiting_approval ─ merge ─ proposed ─ lock ─ one decision ─ apply of the same plan file
+//! job ─ plan without the lock ─ awaiting_approval ─ merge ─ proposed ─ lock ─ one decision ─ check ─ apply of the same plan file
 //!                                      │ approvals are collected          │ outdated
 //!                                      └ push, close, expiry: planned     └ canceled, and a fresh run follows
 //! ```
@@ -19,7 +19,7 @@ use crate::run::merges::IncludedMerge;
 
 /// How long a run waits with the lock in such a workspace, in seconds. Its plans live for days so that pull requests can stay open.
 pub const MAX_LOCKED_SECONDS: u32 = 24 * 3600;
-/// An older plan is applied only if a check that is no older has shown the same changes, in seconds.
+/// For how long a plan that was made under the lock, or a check, is taken to show the cloud as it is, in seconds.
 pub const MAX_UNCHECKED_AGE_SECONDS: u32 = 10 * 60;
 
 /// What a run of an open pull request records for its merge.
@@ -46,7 +46,7 @@ pub struct OnMerge {
     /// When the run was evaluated again, after the merge and under the workspace lock.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub evaluated_at: Option<Timestamp>,
-    /// The plan-only run that has to show the same changes, because the plan was older than ten minutes when its apply was due.
+    /// The plan-only run that has to show the same changes after the merge. Since release 0.9, the run's own `recheck` has it too.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub recheck: Option<RunId>,
     /// The run that planned the same commit before. Absent before record format 8.

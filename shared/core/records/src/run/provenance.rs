@@ -116,6 +116,9 @@ pub struct RepeatedRun {
     /// rollback records this.
     #[serde(skip_serializing_if = "std::ops::Not::not", default)]
     pub reviewed: bool,
+    /// Why plangate did not apply the earlier plan, if it has proposed the repetition itself.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub outdated: Option<Outdated>,
     /// When the original run was proposed.
     pub since: Timestamp,
 }

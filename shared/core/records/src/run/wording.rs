@@ -109,9 +109,7 @@ impl Run {
             Status::Planned if self.drift.is_some() && self.configuration_notes.only_recurring_changes => {
                 "no drift".to_owned()
             }
-            Status::Approved if self.on_merge.as_ref().is_some_and(|on_merge| on_merge.recheck.is_some()) => {
-                "approved, being checked".to_owned()
-            }
+            _ if self.pending_check().is_some() => "approved, being checked".to_owned(),
             _ if self.is_ready_for_merge() => "approved, waiting for the merge".to_owned(),
             _ if self.collects_approvals() => "awaiting approval and merge".to_owned(),
             _ if self.outdated().is_some() => "outdated".to_owned(),

@@ -84,7 +84,7 @@ fn each_stage_says_what_an_approval_does_or_why_a_person_is_asked_again() {
         }),
         ("old", |run| {
             merge(run);
-            (run.status, on_merge(run).recheck) = (Status::Approved, Some(run.id.clone()));
+            (run.status, run.recheck) = (Status::Approved, Some(run.id.clone()));
         }),
         ("outdated", |run| {
             merge(run);

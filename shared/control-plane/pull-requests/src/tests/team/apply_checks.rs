@@ -1,23 +1,41 @@
-//! A plan that is older than ten minutes is applied only if a new one has the same changes.
+//! A plan from before its merge, or one that is older than ten minutes, is applied only if a new one has the same changes.
 
 use plangate_api::ErrorCode;
-use plangate_base::types::Kind;
+use plangate_base::types::{Kind, PlanOptions};
 use plangate_control::Error;
+use plangate_control::memory::MemoryTasks;
+use plangate_control::steps::conclude::conclude;
+use plangate_control::steps::request_approval::request_approval;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::on_merge::Outdated;
 use plangate_records::run::{Choice, Run};
 use plangate_records::settings::DocumentKind;
 use serde_json::{Value, json};
 
-use super::gate::{STAGING, Team};
+use super::cases::shows;
+use super::gate::{STAGING, Team, told};
 use super::on_merge::on_merge_team;
-use super::repository::Resources;
+use super::repository::{Method, Resources};
 use super::variations::update;
-use crate::tests::world::{ANA, BOB, CLEO, DAN, workspace};
+use crate::tests::world::{ANA, BOB, DAN, workspace};
 
 impl Team {
-    pub(super) fn checks_before_applies(&self) -> Vec<Run> {
-        self.world.runs().into_iter().filter(|run| run.checked_run().is_some()).collect()
+    pub(super) fn checks_of(&self, run: &Run) -> Vec<Run> {
+        self.world.runs().into_iter().filter(|check| check.checked_run() == Some(&run.id)).collect()
+    }
+
+    /// A workspace without pull requests, in which Ana's run waits for approval. No reconciler has a part in its check.
+    async fn with_proposal(options: PlanOptions) -> (Self, Run) {
+        let mut team = Self::new(json!({})).await;
+        team.configures(1, json!({ "pull_requests": null, "plan_expiry_seconds": 7200 })).await;
+        (team.has_service, team.longest_expiry) = (true, 7200);
+        let actions = ["read", "propose", "destroy", "target"];
+        team.put(DocumentKind::Grant, "ana", json!({ "person": "ana", "workspaces": ["*"], "actions": actions })).await;
+
+        let wanted = Resources::from([(ANA, 900)]);
+        let id = team.proposes(ANA, (&workspace(1), &wanted), |request| request.options = options).await.unwrap();
+        let run = team.run(&id).await;
+        (team, run)
     }
 
     /// Bob approves the run that waits, an hour after its plan.
@@ -39,12 +57,12 @@ fn resource(kind: &str, actions: &[&str], before: Value, after: Value) -> Value 
 async fn a_fix_by_hand_or_another_planned_value_stops_an_old_plan() {
     let changes =
         [update("old, with a Deny", "new", false), update("old", "newer", false), update("old", "newer", true)];
-    for change in &changes {
+    for (change, minutes) in changes.iter().flat_map(|change| [(change, 0), (change, 11)]) {
         let mut team = on_merge_team(false, false).await;
         let is_secret = change["after_sensitive"]["input"] == true;
         team.service_change = Some(update("old", "new", is_secret));
         let number = team.approved_pull_request().await;
-        team.waits(11).await;
+        team.waits(minutes).await;
         team.service_change = Some(change.clone());
         team.squashes(number).await;
 
@@ -62,18 +80,90 @@ async fn a_fix_by_hand_or_another_planned_value_stops_an_old_plan() {
 }
 
 #[tokio::test]
-async fn a_recent_plan_has_no_check_and_an_old_one_is_applied_after_it() {
-    for (minutes, checks) in [(9, 0), (11, 1)] {
+async fn a_plan_from_before_its_merge_is_applied_after_a_check_whatever_its_age() {
+    for minutes in [0, 11] {
         let mut team = on_merge_team(false, false).await;
         let number = team.approved_pull_request().await;
-        let approved = team.plan_of(number).plan.unwrap().artifact;
         team.waits(minutes).await;
+        let approved = team.plan_of(number);
+        assert_eq!(team.checks_of(&approved), []);
         team.squashes(number).await;
 
         let applied = team.plan_of(number);
-        assert_eq!((applied.status, applied.plan.unwrap().artifact), (Status::Applied, approved));
-        assert_eq!(team.checks_before_applies().len(), checks);
-        assert!(team.checks_before_applies().iter().all(|check| check.kind == Kind::PlanOnly));
+        let [check] = &team.checks_of(&applied)[..] else { panic!("not one check") };
+        assert_eq!((check.kind, applied.recheck.as_ref()), (Kind::PlanOnly, Some(&check.id)));
+        assert!(check.plan_ordered_at >= applied.on_merge.unwrap().evaluated_at);
+        assert_eq!(
+            (applied.status, applied.plan.unwrap().artifact),
+            (Status::Applied, approved.plan.unwrap().artifact)
+        );
+    }
+}
+
+#[tokio::test]
+async fn a_recent_plan_has_no_check_and_an_old_one_is_applied_after_it() {
+    for (minutes, checks) in [(9, 0), (11, 1)] {
+        let (mut team, run) = Team::with_proposal(PlanOptions::default()).await;
+        team.waits(minutes).await;
+        assert!(team.approves(BOB).await);
+
+        let applied = team.run(&run.id).await;
+        assert_eq!(
+            (applied.status, applied.plan.unwrap().artifact),
+            (Status::Applied, run.plan.clone().unwrap().artifact)
+        );
+        assert_eq!(team.checks_of(&run).len(), checks);
+    }
+}
+
+#[tokio::test]
+async fn a_check_and_a_fresh_run_have_the_options_of_the_plan() {
+    let addresses = vec!["terraform_data.service".to_owned()];
+    let all = [
+        PlanOptions { destroy: true, ..PlanOptions::default() },
+        PlanOptions { refresh_only: true, ..PlanOptions::default() },
+        PlanOptions { replace: addresses.clone(), ..PlanOptions::default() },
+        PlanOptions { target: addresses.clone(), ..PlanOptions::default() },
+        PlanOptions { exclude: addresses, ..PlanOptions::default() },
+    ];
+    for (options, has_changed) in all.iter().flat_map(|options| [(options, false), (options, true)]) {
+        let (mut team, _) = Team::with_proposal(options.clone()).await;
+        let mut run = team.approves_late(has_changed.then(|| update("by hand", "wanted", false))).await;
+        assert_eq!(&team.checks_of(&run)[0].options, options);
+
+        if has_changed {
+            let fresh = team.waiting().await.unwrap();
+            assert_eq!((run.fresh_run(), &fresh.options, team.applies.len()), (Some(&fresh.id), options, 0));
+            assert!(told(&fresh).contains(Outdated::OtherChanges.clause()));
+            assert!(team.world.workflow.executions.lock().unwrap().contains_key(&fresh.id));
+            assert!(team.approves(BOB).await);
+            run = team.run(&fresh.id).await;
+        }
+        assert_eq!(run.status, Status::Applied, "{options:?}");
+    }
+}
+
+#[tokio::test]
+async fn the_end_of_a_check_resumes_its_run_without_a_schedule() {
+    for is_canceled in [false, true] {
+        let (mut team, _) = Team::with_proposal(PlanOptions::default()).await;
+        team.holds_checks = true;
+        let run = team.approves_late(None).await;
+        let check = team.checks_of(&run).remove(0);
+        assert_eq!(run.pending_check(), Some(&check.id));
+        assert!(team.world.workflow.executions.lock().unwrap().contains_key(&check.id));
+
+        let resumed = |team: &Team| team.world.workflow.woken.lock().unwrap().iter().any(|token| token == "waits");
+        request_approval(&team.world.context(), &run.id, "waits").await.unwrap();
+        assert!(!resumed(&team));
+        if is_canceled {
+            team.cancels_run(&check).await.unwrap();
+        } else {
+            (team.holds_checks, team.is_stepping) = (false, true);
+            team.settle().await;
+            conclude(&team.world.context(), &MemoryTasks::default(), &check.id, None, "conclude").await.unwrap();
+        }
+        assert!(resumed(&team));
     }
 }
 
@@ -113,29 +203,34 @@ async fn a_check_that_does_not_finish_applies_nothing() {
     team.holds_checks = true;
     team.squashes(number).await;
     team.waits(30).await;
-    assert_eq!((team.plan_of(number).status, team.checks_before_applies().len()), (Status::Approved, 1));
+    let run = team.plan_of(number);
+    assert_eq!((run.status, team.checks_of(&run).len()), (Status::Approved, 1));
 
-    team.cancels_run(&team.checks_before_applies()[0]).await.unwrap();
+    team.cancels_run(&team.checks_of(&run)[0]).await.unwrap();
     team.settle().await;
     assert_eq!((team.cause_of_fresh_run(number).await, team.applies.len()), (Outdated::OtherChanges, 1));
 }
 
 #[tokio::test]
-async fn a_passed_check_lasts_ten_minutes_from_its_end() {
-    for (minutes, checks) in [(9, 1), (11, 2)] {
+async fn a_passed_check_lasts_ten_minutes_from_its_start_and_a_slow_one_five_from_its_end() {
+    for (duration, delay, checks) in [(2, 7, 1), (2, 9, 2), (30, 4, 1), (30, 6, 2)] {
         let mut team = on_merge_team(false, false).await;
         let number = team.approved_pull_request().await;
-        team.waits(60).await;
         team.holds_checks = true;
         team.squashes(number).await;
-        team.waits(30).await;
+        team.waits(duration).await;
 
         (team.holds_checks, team.host.get().is_down) = (false, true);
         team.settle().await;
-        team.world.wait((minutes - 1) * 60);
+        team.world.wait((delay - 1) * 60);
         team.host.get().is_down = false;
         team.waits(1).await;
-        assert_eq!((team.plan_of(number).status, team.checks_before_applies().len()), (Status::Applied, checks));
+        let run = team.plan_of(number);
+        assert_eq!(
+            (run.status, team.checks_of(&run).len()),
+            (Status::Applied, checks),
+            "{duration} and {delay} minutes"
+        );
     }
 }
 
@@ -180,7 +275,7 @@ async fn a_run_from_the_command_line_is_checked_too_unless_it_is_urgent() {
         team.proposes(ANA, (&workspace(1), &wanted), |request| request.urgent = urgent).await.unwrap();
 
         let run = team.approves_late(has_changed.then(|| update("by hand", "wanted", false))).await;
-        assert_eq!(team.checks_before_applies().len(), usize::from(!is_urgent));
+        assert_eq!(team.checks_of(&run).len(), usize::from(!is_urgent));
         assert_eq!(run.status == Status::Applied, is_urgent || !has_changed);
         if run.status != Status::Applied {
             assert_eq!(run.fresh_run(), Some(&team.waiting().await.unwrap().id));
@@ -191,10 +286,28 @@ async fn a_run_from_the_command_line_is_checked_too_unless_it_is_urgent() {
 }
 
 #[tokio::test]
-async fn a_workspace_that_plans_after_the_merge_has_no_check() {
-    let mut team = Team::new(json!({ "propose_on_merge": true })).await;
-    team.lands(CLEO, DAN).await;
-    team.waits(30).await;
-    assert!(team.decides(BOB, Choice::Approve).await && team.has_applied_main());
-    assert_eq!(team.checks_before_applies(), []);
+async fn the_apply_of_a_comment_is_checked_before_and_after_the_merge() {
+    for (apply, has_changed) in ["before-merge", "after-merge"].into_iter().flat_map(|one| [(one, false), (one, true)])
+    {
+        let mut team = Team::new(json!({ "apply": apply })).await;
+        team.has_service = true;
+        let number = team.opens(ANA).await;
+        team.reviews(number, DAN).await;
+        if apply == "after-merge" {
+            team.merges(&[number], ANA, Method::Squash).await;
+        }
+        team.says(number, ANA, "apply").await;
+        let run = team.waiting().await.unwrap();
+        team.waits(30).await;
+        team.service_change = has_changed.then(|| update("by hand", "wanted", false));
+        assert!(team.decides(BOB, Choice::Approve).await);
+        assert_eq!((team.checks_of(&run).len(), team.applies.len()), (1, usize::from(!has_changed)), "{apply}");
+
+        if has_changed {
+            shows(&team, number, team.waiting().await.unwrap().id.as_str());
+            assert!(team.approves(BOB).await);
+        }
+        assert_eq!(team.applies.len(), 1, "{apply}");
+        shows(&team, number, "Applied");
+    }
 }

@@ -336,7 +336,11 @@ impl Team {
                 if self.holds_applies { Ok(()) } else { Box::pin(self.apply(run.clone())).await }
             }
             _ => {
-                authorize::authorize(&context, &OrderKey, &LocalTrials(context), id).await?;
+                let ordered = authorize::authorize(&context, &OrderKey, &LocalTrials(context), id).await;
+                if matches!(ordered, Err(Error::Frozen)) {
+                    Box::pin(request_approval::request_approval(&context, id, "ask")).await?;
+                }
+                ordered?;
                 let (before, after) = (self.estate_of(&run.workspace).clone(), self.resources_of(run).await);
                 // The runner refuses any other.
                 if run.plan.as_ref().unwrap().state == self.state_of(&run.workspace) {

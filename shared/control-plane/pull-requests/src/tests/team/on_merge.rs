@@ -134,7 +134,11 @@ async fn the_merge_applies_the_approved_plan_without_another_plan_or_decision() 
         assert_eq!(applied.plan.as_ref().unwrap().artifact, approved.plan.unwrap().artifact);
         assert_eq!((applied.decision.unwrap().by.name(), applied.proposer.person.as_str()), ("bob", "ana"));
         assert!(team.has_applied_main());
-        assert_eq!(team.world.runs().len() - before, if plans_once { 1 } else { 2 }, "{method:?}");
+        assert_eq!(
+            team.world.runs().len() - before - team.checks_of(&team.plan_of(number)).len(),
+            if plans_once { 1 } else { 2 },
+            "{method:?}"
+        );
         let listed = unmerged::find(&team.world.store, &PullRequestId { number, ..id() }, &[&workspace(1)]).await;
         assert!(listed.unwrap().is_empty());
     }
@@ -380,11 +384,24 @@ async fn a_plan_that_no_longer_fits_gives_way_to_a_fresh_run_that_says_why() {
 }
 
 #[tokio::test]
-async fn a_state_that_only_the_runner_finds_changed_gives_a_fresh_run_too() {
+async fn a_state_that_the_check_finds_changed_gives_a_fresh_run() {
     let mut team = on_merge_team(false, false).await;
     let number = team.approved_pull_request().await;
     team.breaks_glass(CLEO);
     team.squashes(number).await;
+    assert_eq!(team.plan_of(number).apply, None);
+    assert_eq!((team.cause_of_fresh_run(number).await, team.applies.len()), (Outdated::OtherState, 1));
+}
+
+#[tokio::test]
+async fn a_state_that_only_the_runner_finds_changed_gives_a_fresh_run_too() {
+    let mut team = on_merge_team(false, false).await;
+    let number = team.approved_pull_request().await;
+    team.lacks_capacity = true;
+    team.squashes(number).await;
+    team.breaks_glass(CLEO);
+    team.lacks_capacity = false;
+    team.settle().await;
     assert_eq!(team.plan_of(number).failure.unwrap().reason, FailureReason::StateIdentityMismatch);
     assert_eq!((team.cause_of_fresh_run(number).await, team.applies.len()), (Outdated::OtherState, 1));
 }
@@ -658,9 +675,9 @@ async fn a_crash_during_the_merge_loses_nothing_and_proposes_nothing_twice() {
 
         assert_eq!(team.approves(BOB).await, is_outdated, "call {call}");
         assert_eq!(team.plan_of(number).status, Status::Applied, "call {call}");
-        // Meanwhile, the plan of each of the two workspaces can have become old.
-        let checks = team.checks_before_applies().len();
-        assert!(checks <= 2, "call {call}: {checks} checks");
+        // Meanwhile, the check in one of the two workspaces can have become old.
+        let checks = team.world.runs()[before..].iter().filter(|run| run.checked_run().is_some()).count();
+        assert!(checks <= 3, "call {call}: {checks} checks");
         assert_eq!(team.world.runs().len() - before - checks, usize::from(is_outdated), "call {call}");
         if !has_died {
             assert!(call > 40, "{call} calls are too few for a merge");

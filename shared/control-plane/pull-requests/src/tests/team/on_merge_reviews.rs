@@ -37,7 +37,8 @@ async fn one_review_approves_staging_and_production_whoever_merges() {
 
         let decision = team.plan_of(number).decision.unwrap();
         assert_eq!((decision.by.name(), decision.surface), ("bob", Surface::PullRequest));
-        assert!(team.has_applied_main() && team.world.runs().len() == before + 2);
+        // A plan and a check in each workspace.
+        assert!(team.has_applied_main() && team.world.runs().len() == before + 4);
     }
 }
 

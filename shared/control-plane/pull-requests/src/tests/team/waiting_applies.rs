@@ -39,10 +39,10 @@ impl Team {
 async fn the_wait_costs_no_approval() {
     for minutes in [1, 3, 30] {
         let (mut team, number) = merged(&[]).await;
-        let checks = team.checks_before_applies().len();
+        let checks = team.checks_of(&team.plan_of(number)).len();
         assert!(team.gets_room_after(minutes).await);
         assert_eq!(team.plan_of(number).status, Status::Applied);
-        assert_eq!(team.checks_before_applies().len() - checks, usize::from(minutes > 10));
+        assert_eq!(team.checks_of(&team.plan_of(number)).len() - checks, usize::from(minutes > 10));
     }
 }
 

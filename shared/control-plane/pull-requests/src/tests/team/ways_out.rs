@@ -190,7 +190,7 @@ async fn a_merge_that_waits_hears_of_a_plan_that_names_another_pull_request() {
     team.opens(BOB).await;
     let is_of_second = |run: &Run| run.pull_request_id().is_some_and(|id| id.number == 2);
     let key = run_key(&team.world.runs().into_iter().find(is_of_second).unwrap().id);
-    let woken = concerned(&team.world.store, team.world.now(), [(0, key.pk.as_str())].into_iter()).await.unwrap();
+    let woken = concerned(&team.world.store, [(0, key.pk.as_str())].into_iter()).await.unwrap();
     assert_eq!(Vec::from_iter(woken.pull_requests.iter().map(|(_, id)| id.number)), [1, 2]);
 }
 
@@ -338,6 +338,6 @@ async fn an_apply_wakes_an_open_pull_request_only_until_its_plan_is_shown_as_out
 
     let key = run_key(&team.plan_of(landed).id);
     let written = [(0, key.pk.as_str())].into_iter();
-    let woken = concerned(&team.world.store, team.world.now(), written).await.unwrap();
+    let woken = concerned(&team.world.store, written).await.unwrap();
     assert!(woken.pull_requests.iter().all(|(_, id)| id.number != open));
 }

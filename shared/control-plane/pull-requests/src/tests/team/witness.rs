@@ -19,7 +19,7 @@ use crate::tests::world::{ANA, BOB, CLEO, DAN, workspace};
 /// The approvers. The last one writes no code.
 pub(super) const PEOPLE: [(u64, &str); 4] = [(ANA, "ana"), (BOB, "bob"), (CLEO, "cleo"), (DAN, "dan")];
 
-/// An apply may undo a change of the cloud that is so recent.
+/// An apply may undo a change of the cloud that is so recent, unless it came between the plan and the merge.
 const MAX_MISSED_SECONDS: u32 = 10 * 60;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -175,7 +175,10 @@ impl Team {
         judged.extend(after);
 
         let planned_at = run.plan.as_ref().unwrap().received_at;
-        let is_missed = |at: &Timestamp| *at > planned_at && at.seconds_until(self.world.now()) > MAX_MISSED_SECONDS;
+        let precedes_merge = |at: &Timestamp| run.has_merged_plan() && *at < run.proposed_at;
+        let is_missed = |at: &Timestamp| {
+            *at > planned_at && (precedes_merge(at) || at.seconds_until(self.world.now()) > MAX_MISSED_SECONDS)
+        };
         let writes_service = self.has_service && run.workspace == workspace(1) && before != after;
         let breaches = [
             (Breach::NotMerged, is_of_pull_request(run) && !self.has_merged_files(run, after)),
