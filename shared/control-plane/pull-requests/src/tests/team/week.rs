@@ -4,6 +4,7 @@
 //! overtaken, two are a bot's, and one apply fails. A seed chooses their order and which they are. No pull request is more than one of
 //! critical, overtaken, a bot's and failing, because that would hide a second decision behind another. Every third has a redacted
 //! change, one job is run again after its review, and a resource that no plan changes drifts before two merges.
+//! Two pull requests tag a resource that an autoscaler or a deployment changes between the review and the merge.
 
 use std::collections::BTreeMap;
 
@@ -33,14 +34,15 @@ enum Finding {
     Move,
 }
 
+fn row(kind: &str, actions: &[&str], before: Value, after: Value) -> Value {
+    let change = json!({ "actions": actions, "before": before, "after": after, "after_unknown": {}, "before_sensitive": {}, "after_sensitive": {} });
+    json!({ "address": format!("{kind}.shop"), "mode": "managed", "type": kind, "name": "shop",
+        "provider_name": "registry.opentofu.org/hashicorp/aws", "change": change })
+}
+
 impl Finding {
     /// The reason code, and the entry of `resource_changes` that causes it.
     fn change(self) -> (&'static str, Value) {
-        let row = |kind: &str, actions: &[&str], before: Value, after: Value| {
-            let change = json!({ "actions": actions, "before": before, "after": after, "after_unknown": {}, "before_sensitive": {}, "after_sensitive": {} });
-            json!({ "address": format!("{kind}.shop"), "mode": "managed", "type": kind, "name": "shop",
-                "provider_name": "registry.opentofu.org/hashicorp/aws", "change": change })
-        };
         match self {
             Self::OpenPort => {
                 let rule = json!({ "cidr_ipv4": "0.0.0.0/0", "ip_protocol": "tcp", "from_port": 22, "to_port": 22 });
@@ -93,12 +95,40 @@ enum Fate {
     Fails,
 }
 
+/// What changes a resource in the cloud while a pull request that updates it is open.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum Automation {
+    Autoscaler,
+    Deployment,
+}
+
+impl Automation {
+    /// The entry of `resource_changes` for a new tag. The configuration ignores the attribute that the automation sets.
+    fn change(self, has_acted: bool) -> Value {
+        let (kind, mut before) = match self {
+            Self::Autoscaler => {
+                let capacity = if has_acted { 12 } else { 5 };
+                ("aws_dynamodb_table", json!({ "name": "carts", "read_capacity": capacity, "write_capacity": 5 }))
+            }
+            Self::Deployment => {
+                let image = format!("111122223333.dkr.ecr.eu-central-1.amazonaws.com/shop:{}", 1 + u8::from(has_acted));
+                ("aws_lambda_function", json!({ "function_name": "shop", "package_type": "Image", "image_uri": image }))
+            }
+        };
+        before["tags"] = json!({ "Team": "shop" });
+        let mut after = before.clone();
+        after["tags"]["Team"] = json!("checkout");
+        row(kind, &["update"], before, after)
+    }
+}
+
 #[derive(Debug, Clone, Copy)]
 struct Change {
     content: Content,
     fate: Fate,
     passes_staging: bool,
     has_secret: bool,
+    automation: Option<Automation>,
 }
 
 /// What a pull request has cost.
@@ -125,6 +155,7 @@ fn changes(seed: u64) -> Vec<Change> {
         fate: Fate::Ordinary,
         passes_staging: false,
         has_secret: false,
+        automation: None,
     }));
 
     random.shuffle(&mut changes);
@@ -136,9 +167,20 @@ fn changes(seed: u64) -> Vec<Change> {
     changes.iter_mut().take(5).for_each(|change| change.passes_staging = true);
     random.shuffle(&mut changes);
     changes.iter_mut().take(7).for_each(|change| change.has_secret = true);
+    let plain =
+        changes.iter_mut().filter(|one| one.fate == Fate::Ordinary && !matches!(one.content, Content::Finding(_)));
+    for (change, automation) in plain.zip([Automation::Autoscaler, Automation::Deployment]) {
+        change.automation = Some(automation);
+    }
 
     changes.extend(
-        [Change { content: Content::NoChanges, fate: Fate::Ordinary, passes_staging: false, has_secret: false }; 2],
+        [Change {
+            content: Content::NoChanges,
+            fate: Fate::Ordinary,
+            passes_staging: false,
+            has_secret: false,
+            automation: None,
+        }; 2],
     );
     // Something has to follow the ones that are overtaken.
     while !changes.last().is_some_and(overtakes) {
@@ -209,13 +251,13 @@ async fn play(seed: u64, apply: &str) -> Vec<Cost> {
 
 impl Week {
     /// Makes the fake runner plan this change.
-    fn turn_to(&mut self, change: Change) {
+    fn turn_to(&mut self, change: Change, is_reviewed: bool) {
         self.team.is_routine = if change.content == Content::Routine { |_| true } else { |_| false };
         self.team.has_service = change.has_secret;
         self.team.service_change = Some(update("old secret", "new secret", true));
         self.team.further_change = match change.content {
             Content::Finding(finding) => Some(finding.change().1),
-            _ => None,
+            _ => change.automation.map(|automation| automation.change(is_reviewed)),
         };
     }
 
@@ -229,7 +271,7 @@ impl Week {
             self.team.host.get().pull(unused).facts.is_open = false;
         }
 
-        self.turn_to(change);
+        self.turn_to(change, false);
         let number = if change.content == Content::NoChanges {
             let number = self.team.host.get().open_with(author, Resources::new());
             self.team.reruns_job(number).await;
@@ -252,7 +294,7 @@ impl Week {
 
     /// The pull request is merged, and its reviewer approves whatever waits.
     async fn merge(&mut self, OpenChange { change, number, author, reviewer, repeated_plans }: OpenChange) {
-        self.turn_to(change);
+        self.turn_to(change, true);
         if change.fate == Fate::Fails {
             self.team.mishaps.insert(workspace(1), Mishap::Fails);
         }
@@ -319,6 +361,8 @@ async fn sixteen_of_twenty_pull_requests_take_one_decision() {
     for seed in 0..if std::env::var_os("PLANGATE_DEEP").is_some() { 30 } else { 1 } {
         let costs = Box::pin(play(seed, "on-merge")).await;
         assert!(summarize(seed, &costs) >= 16, "{costs:#?}");
+        let automated = costs.iter().filter(|cost| cost.change.automation.is_some());
+        assert_eq!(automated.map(|cost| cost.decisions).collect::<Vec<_>>(), [1, 1]);
 
         for cost in &costs {
             let Change { content, fate, passes_staging, .. } = cost.change;
