@@ -63,6 +63,7 @@ def paths_of_entry(entry: Json) -> Iterator[tuple[Word, str]]:
     yield from from_top([word for attribute, others in entry.get("unset_with", {}).items() for word in (attribute, *others)])
     yield from from_top([word for word in (entry.get("id_repeats"), deletion.get("skipped_by")) if word])
     yield from from_top([*entry.get("results", {}), *entry.get("results_if", {}), *([deletion["revision_of"]] if "revision_of" in deletion else [])])
+    yield from from_top([*entry.get("readings", []), *(word for group in entry.get("unsent", []) for words in group.values() for word in words)])
     kept = entry.get("routine_replacement", {}).get("keeps")
     yield from from_top([*entry.get("sends", {}).get("to", []), *([kept] if kept else [])])
     for template in entry.get("results", {}).values():

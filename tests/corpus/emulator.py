@@ -38,8 +38,8 @@ def account(folder: pathlib.Path) -> Iterator[dict[str, str]]:
 if __name__ == "__main__":
     from ministack.app import main
 
-    from local.launcher import proxy, security_groups
+    from local.launcher import indexes, node_groups, proxy, security_groups, services
 
-    proxy.install()
-    security_groups.install()
+    for supplement in (indexes, node_groups, proxy, security_groups, services):
+        supplement.install()
     main()

@@ -7,6 +7,7 @@ import re
 from collections.abc import Iterator
 
 import pytest
+import yaml
 
 from local.tools import CATALOG_MIRROR, CATALOG_PROVIDERS, PROVIDERS, source_of
 from tests import catalog, catalog_costs, catalog_secrets
@@ -120,3 +121,18 @@ def test_the_catalog_has_each_argument_that_a_provider_keeps_secret(providers: l
     if os.environ.get("PLANGATE_RECORD") == "1":
         catalog_secrets.FILE.write_text(wanted)
     assert catalog_secrets.FILE.read_text() == wanted, "write it with `PLANGATE_RECORD=1 make test-catalog`"
+
+
+def test_readings_and_derived_attributes_are_computed(schemas: Schemas, known: Catalog) -> None:
+    for kind, entry in known.types.items():
+        derived = [name for group in entry.get("unsent", []) for name in group.get("derived", [])]
+        for name in {*entry.get("readings", []), *derived} - set(entry.get("former_attributes", [])):
+            attribute = schemas[kind]["block"]["attributes"][name]
+            assert attribute.get("computed") and not (name in derived and attribute.get("optional")), f"{name.place}: {name}"
+
+
+def test_every_volatile_attribute_of_a_data_source_exists(providers: list[Json], judge: Judge) -> None:
+    sources = {kind: schema for provider in providers for kind, schema in provider.get("data_source_schemas", {}).items()}
+    for entry in yaml.safe_load((catalog.DIRECTORY.parent / "plan_needs.yaml").read_text())["volatile"]:
+        for kind in (kind for kind in entry["types"] if kind.partition("_")[0] in judge.providers):
+            assert set(entry["names"]) <= sources[kind]["block"]["attributes"].keys(), kind

@@ -3,9 +3,9 @@
 use plangate_base::types::Phase;
 use plangate_bundle::{Dialect, FlowGraph};
 use plangate_plan::document::{
-    FLOWS_SECTION, FORMER_SECTION, NEW_ATTRIBUTES_SECTION, NewAttributes, ORIGIN_SECTION, PERMISSIONS_SECTION,
-    PREDICTIONS_SECTION, PROGRAMS_SECTION, PROOFS_SECTION, PROVIDERS_SECTION, PlanDocument, PlanOrigin,
-    TEXT_ORIGINS_SECTION, is_aws_provider,
+    FLOWS_SECTION, FORMER_SECTION, INPUTS_SECTION, NEW_ATTRIBUTES_SECTION, NewAttributes, ORIGIN_SECTION,
+    PERMISSIONS_SECTION, PREDICTIONS_SECTION, PROGRAMS_SECTION, PROOFS_SECTION, PROVIDERS_SECTION, PlanDocument,
+    PlanOrigin, TEXT_ORIGINS_SECTION, is_aws_provider,
 };
 use plangate_plan::setup::{PlanSetup, SETUP_SECTION};
 use plangate_policy_checks::predictions::is_judged;
@@ -122,7 +122,9 @@ pub(crate) fn add(
         let sources = Sources { plan: &plan, modules, files, secrets: &secrets, declared: &declared };
         of_plan.extend(section(PREDICTIONS_SECTION, &predict(sources, is_judged))?);
         let is_file = |word: &str| !word.starts_with('/') && prepared.engine.directory.join(word).is_file();
-        of_plan.extend(section(FLOWS_SECTION, &FlowGraph::from_files(&files.modules).to_flows(&is_file))?);
+        let graph = FlowGraph::from_files(&files.modules);
+        of_plan.extend(section(FLOWS_SECTION, &graph.to_flows(&is_file))?);
+        of_plan.extend(section(INPUTS_SECTION, &graph.to_inputs(&plan))?);
     }
     // While plangate only observes, its apply role is denied everything.
     if order.phase == Phase::Plan && order.beside.is_none() {

@@ -129,6 +129,19 @@ frozen:
     into: [access_token, token]
     instead: use an `exec` block or an ephemeral resource, or give each phase its own credential in `environment`
 
+# The check before an apply ignores these attributes of data sources.
+volatile:
+  - {types: [aws_caller_identity], names: [arn, user_id]}
+  - {types: [aws_iam_session_context], names: [arn, id, session_name]}
+  - {types: [aws_eks_cluster_auth], names: [token]}
+  - {types: [aws_ecr_authorization_token, aws_ecrpublic_authorization_token], names: [authorization_token, expires_at, password]}
+  - {types: [aws_codeartifact_authorization_token], names: [authorization_token, expiration]}
+  - {types: [aws_redshift_cluster_credentials, aws_redshiftserverless_credentials], names: [db_password, expiration]}
+  - {types: [aws_secretsmanager_random_password], names: [id, random_password]}
+  - {types: [google_client_config, google_service_account_access_token], names: [access_token]}
+  - {types: [google_service_account_id_token], names: [id_token]}
+  - {types: [github_app_token], names: [token]}
+
 # Tokens that do not state their end. The apply has to start a minute before it.
 token_lifetimes:
   - {prefix: k8s-aws-v1., seconds: 840}

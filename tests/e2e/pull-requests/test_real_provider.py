@@ -5,6 +5,7 @@ import contextlib
 import json
 import os
 import pathlib
+import re
 from collections.abc import Iterator
 from typing import Any
 
@@ -89,6 +90,38 @@ resource "terraform_data" "login" {
   input = "${var.database_password} for ${data.aws_ssm_parameter.image.insecure_value} with MEMORY MB"
 }
 """.replace("REGION", REGION).replace("ACCOUNT", ACCOUNT)
+# An autoscaler and a deploy job own the ignored values. The tag has the name of each plan's session.
+SCALED = """
+provider "aws" {
+  region = "REGION"
+}
+
+data "aws_caller_identity" "current" {}
+
+resource "aws_dynamodb_table" "carts" {
+  name           = "carts"
+  hash_key       = "id"
+  read_capacity  = 5
+  write_capacity = 5
+  tags           = { Team = "TEAM", By = data.aws_caller_identity.current.arn }
+
+  attribute {
+    name = "id"
+    type = "S"
+  }
+
+  lifecycle { ignore_changes = [read_capacity, write_capacity] }
+}
+
+resource "aws_ssm_parameter" "release" {
+  name        = "/carts/release"
+  type        = "String"
+  value       = "first"
+  description = "DESCRIPTION"
+
+  lifecycle { ignore_changes = [value] }
+}
+""".replace("REGION", REGION)
 READ, READ_VERSIONS = ["s3:GetObject"], ["s3:GetObject", "s3:GetObjectVersion"]
 HAND_FIX = {"Sid": "Incident", "Effect": "Deny", "Principal": "*", "Action": "s3:GetObject", "Resource": "arn:aws:s3:::acme-exports/leaked/*"}
 
@@ -211,3 +244,42 @@ def test_a_refresh_from_a_comment_shows_its_free_text_only_to_people_who_have_si
         assert "quince" not in comment + cards
         refresh.approve(APPROVER)
         refresh.ended_well("applied")
+
+
+def test_an_autoscaler_costs_no_approval_but_a_value_that_the_apply_would_write_back_does(world: Any, mirror: pathlib.Path, tmp_path: pathlib.Path) -> None:
+    dynamodb, ssm = map(world.stack.client, ("dynamodb", "ssm"))
+
+    def files(team: str, description: str) -> dict[str, str]:
+        return {"environments/test/carts.tf": SCALED.replace("TEAM", team).replace("DESCRIPTION", description)}
+
+    def reviewed(branch: str, changed: dict[str, str]) -> tuple[Any, Run]:
+        change, run = opens(shop, branch, changed, is_reviewed=True)
+        approves(run)
+        ages(run)
+        return change, run
+
+    with with_real_providers(world, mirror, tmp_path, 'provider "aws" {}\n') as (shop, lock_file):
+        change, run = reviewed("carts", files("shop", "old") | lock_file)
+        shop.merges_and_plans_once(AUTHOR, change, role=BRANCH)
+        run.ended_well("applied")
+
+        change, run = reviewed("checkout", files("checkout", "old"))
+        dynamodb.update_table(TableName="carts", ProvisionedThroughput={"ReadCapacityUnits": 12, "WriteCapacityUnits": 5})
+        shop.merges_and_plans_once(AUTHOR, change, role=BRANCH)
+        run.ended_well("applied")
+        assert shop.runs("test")[-1].id == check_of(run).id
+        table = dynamodb.describe_table(TableName="carts")["Table"]
+        assert table["ProvisionedThroughput"]["ReadCapacityUnits"] == 12
+        assert {"Key": "Team", "Value": "checkout"} in dynamodb.list_tags_of_resource(ResourceArn=table["TableArn"])["Tags"]
+
+        change, run = reviewed("described", files("checkout", "new"))
+        ssm.put_parameter(Name="/carts/release", Value="quince-41x7", Overwrite=True)
+        shop.merges_and_plans_once(AUTHOR, change, role=BRANCH)
+        assert run.end() == "canceled", run.story()
+        fresh = run.workspace.run(wait_until(lambda: run.record.get("renewed_as"), "the fresh run")).wait("awaiting_approval")
+        nothing_applied(run)
+        for text in (run.record["cancel"]["reason"], shop.comment(change, fresh.id, "changed in the cloud")):
+            assert re.search(r"aws_ssm_parameter\.release[^(\n]*\([^)]*\bvalue\b", text) and "quince" not in text, text
+        fresh.approve(APPROVER)
+        fresh.ended_well("applied")
+    assert ssm.get_parameter(Name="/carts/release")["Parameter"]["Value"] == "quince-41x7"

@@ -13,6 +13,7 @@ use crate::harm::{HarmRule, SettingOf};
 use crate::name::{NameRule, Owner};
 use crate::need::{Need, ResourcePolicy};
 use crate::summary::SummaryRule;
+use crate::unsent::UnsentGroup;
 
 /// Everything that is known about one resource type. Each field is optional.
 #[derive(Debug, Default, PartialEq, Deserialize)]
@@ -68,6 +69,10 @@ pub struct ResourceType {
     pub harms: Vec<HarmRule>,
     /// A type whose harmful changes apply instead.
     pub same_harms_as: Option<String>,
+    /// Attributes that nobody can set: AWS measures them, or derives them from others that are compared. Their changes are no drift.
+    pub readings: Vec<String>,
+    /// What an update in place does not send while it stays.
+    pub unsent: Vec<UnsentGroup>,
     /// What its deletion does.
     pub deletion: Deletion,
     /// The replacement that a policy can treat as an update.

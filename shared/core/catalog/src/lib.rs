@@ -24,6 +24,7 @@ mod secret_arguments;
 pub mod summary;
 pub mod terms;
 pub mod texts;
+pub mod unsent;
 
 pub use entry::{ResourceType, SharedRules};
 pub use index::{canonical, common, costs, digest, find, plan_needs, price_keys, provider_of, texts, types};
@@ -71,6 +72,11 @@ pub fn block_keys() -> &'static [String] {
 /// Whether the `arn` of a type is that of another object.
 pub fn has_foreign_arn(kind: &str) -> bool {
     find(kind).is_some_and(|entry| entry.arn_is_argument)
+}
+
+/// Whether nobody can set `attribute`, so that its change is neither drift nor written by an apply.
+pub fn is_reading(kind: &str, attribute: &str) -> bool {
+    find(kind).is_some_and(|entry| entry.readings.iter().any(|name| name == attribute))
 }
 
 /// Whether a type holds no data, serves no traffic and grants nothing, so that the configuration can create it again.

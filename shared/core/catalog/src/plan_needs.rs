@@ -5,6 +5,8 @@
 use plangate_base::pattern::Pattern;
 use serde::Deserialize;
 
+use crate::texts::{NamesOfTypes, has_type};
+
 /// The whole file.
 #[derive(Debug, Default, PartialEq, Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -17,6 +19,8 @@ pub struct PlanNeeds {
     pub public_registries: Vec<String>,
     pub needs: Vec<PlanNeed>,
     pub frozen: Vec<FrozenValue>,
+    /// The attributes of data sources that differ in every plan, although nothing has changed: names of sessions, tokens and times.
+    pub volatile: Vec<NamesOfTypes>,
     pub token_lifetimes: Vec<TokenLifetime>,
 }
 
@@ -117,6 +121,13 @@ impl PlanNeeds {
     /// The entries for a data source of this type.
     pub fn frozen_by<'n>(&'n self, kind: &str) -> impl Iterator<Item = &'n FrozenValue> {
         self.frozen.iter().filter(move |entry| entry.types.iter().any(|pattern| pattern.matches(kind)))
+    }
+
+    /// Whether this attribute of a data source is [volatile](Self::volatile).
+    pub fn is_volatile(&self, kind: &str, attribute: &str) -> bool {
+        self.volatile
+            .iter()
+            .any(|entry| has_type(&entry.types, kind) && entry.names.iter().any(|name| name == attribute))
     }
 
     /// Whether an object of this type that a plan does not find can still exist.

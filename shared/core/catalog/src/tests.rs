@@ -108,6 +108,7 @@ fn rules_of_entry(entry: &ResourceType) -> Vec<(bool, &'static str)> {
         (entry.access.is_some() || entry.access_rules.is_none() && !entry.keeps_manual_approval, "it needs `access`"),
         (BTreeSet::from_iter(&listed).len() == listed.len(), "`access_rules` has an attribute twice"),
         (entry.setting_of.is_some() || !entry.harms.iter().any(is_creation), "`created` needs `setting_of`"),
+        (entry.unsent.iter().all(|group| !group.attributes.is_empty()), "a group in `unsent` needs `attributes`"),
         (entry.deletion.fails.iter().all(|one| !one.conditions.0.is_empty()), "a failure needs a condition"),
         (
             entry.deletion.remains.iter().all(|case| case.text.is_empty() == (case.data == Fate::Unknown)),

@@ -60,7 +60,7 @@ impl Texts {
     }
 }
 
-fn has_type(types: &[Pattern], kind: &str) -> bool {
+pub(crate) fn has_type(types: &[Pattern], kind: &str) -> bool {
     types.iter().any(|pattern| pattern.matches(kind))
 }
 

@@ -13,6 +13,7 @@ mod facts;
 mod flows;
 pub mod forgetting;
 mod former_secrets;
+mod inputs;
 mod marking;
 mod new_attributes;
 mod origin;
@@ -40,11 +41,13 @@ use crate::setup::PlanSetup;
 use added_marks::AddedMarks;
 pub use added_marks::MarkedSides;
 pub use additions::{Additions, Invocation};
+pub(crate) use details::is_keyword;
 pub use details::{Import, RowDetails};
 pub(crate) use facts::GuardFacts;
 pub use facts::PROGRAMS_SECTION;
 pub use flows::{FLOWS_SECTION, Flows, ProviderInput, VolatileArgument};
 pub use former_secrets::{FORMER_SECTION, FormerSecrets, RemoteOutputs};
+pub use inputs::{INPUTS_SECTION, Input, InputGraph, InputStep, PROVISIONER_ARGUMENT};
 pub use new_attributes::{NEW_ATTRIBUTES_SECTION, NewAttributes};
 pub use origin::{ORIGIN_SECTION, PlanOrigin};
 pub use origin::{ReadOrigin, Variable};
@@ -214,6 +217,7 @@ impl<'a> PlanDocument<'a> {
                     proofs = Some(r.typed("a list of reference proofs in an unknown format")?);
                     Ok(())
                 }
+                INPUTS_SECTION => r.source_of(Reader::skip).map(|text| sources.inputs = text),
                 PREDICTIONS_SECTION => {
                     predictions = serde_json::from_str(r.source_of(Reader::skip)?).unwrap_or_default();
                     Ok(())

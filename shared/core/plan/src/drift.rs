@@ -10,6 +10,8 @@ mod upgrades;
 use std::cell::LazyCell;
 use std::collections::BTreeSet;
 
+use plangate_catalog::is_reading;
+
 use crate::actions::Actions;
 use crate::document::{PlanDocument, Row, is_missing_file};
 use crate::drift::notation::normalized;
@@ -19,18 +21,6 @@ use crate::value::Value;
 
 pub use crate::document::{is_local_file, vanished};
 pub use upgrades::StoredAttributes;
-
-/// Attributes that nobody can set: AWS measures them, or derives them from others that are compared.
-const READINGS: [(&str, &str); 8] = [
-    ("aws_backup_vault", "recovery_points"),
-    ("aws_db_instance", "latest_restorable_time"),
-    ("aws_ec2_managed_prefix_list", "version"),
-    ("aws_efs_file_system", "size_in_bytes"),
-    ("aws_eip", "private_dns"),
-    ("aws_iam_role", "role_last_used"),
-    ("aws_instance", "public_dns"),
-    ("aws_kinesis_firehose_delivery_stream", "version_id"),
-];
 
 /// An object that was changed outside the configuration.
 pub struct Drifted<'m, 'd> {
@@ -74,10 +64,6 @@ pub fn of<'m, 'd>(document: &'m PlanDocument<'d>) -> Vec<Drifted<'m, 'd>> {
     };
     let rows = document.additions().drift.iter();
     rows.filter(|row| !row.actions.is_no_op() && !is_missing_file(row)).filter_map(drifted).collect()
-}
-
-pub(crate) fn is_reading(kind: &str, attribute: &str) -> bool {
-    READINGS.contains(&(kind, attribute))
 }
 
 /// The AWS provider reads `tags_all`, and takes away the `default_tags` of today's configuration to get `tags`.

@@ -54,7 +54,7 @@ impl PlanDifference {
                 _ if destroys => (0, format!("also destroys {address}")),
                 (true, _) => (1, format!("also changes {address}")),
                 (_, true) => (3, format!("no longer changes {address}")),
-                _ => (2, format!("changes {address} in another way")),
+                _ => (2, other_change(address)),
             });
         }
 
@@ -73,6 +73,31 @@ impl PlanDifference {
             .collect();
         Self { total: found.len() as u64, named }
     }
+
+    /// Adds what a comparison of the real values has found: the first of `total` addresses, and the `causes` of some, in brackets.
+    pub fn with_check(mut self, addresses: &[String], total: u64, causes: &BTreeMap<String, String>) -> Self {
+        let is_only_redacted = self.total == 0;
+        for address in addresses {
+            let cause = causes.get(address).map(|cause| format!(" ({cause})")).unwrap_or_default();
+            let visible = other_change(address);
+            let is_complete = self.named.len() as u64 == self.total && self.named.len() < MAX_NAMED_DIFFERENCES;
+            let is_named = self.named.iter().any(|text| text.contains(address.as_str()));
+            if let Some(text) = self.named.iter_mut().find(|text| **text == visible) {
+                text.push_str(&cause);
+            } else if is_only_redacted || (is_complete && !is_named && !cause.is_empty()) {
+                self.named.push(format!("may change {address} in another way{cause}"));
+                self.total += 1;
+            }
+        }
+        if is_only_redacted {
+            self.total = total;
+        }
+        self
+    }
+}
+
+fn other_change(address: &str) -> String {
+    format!("changes {address} in another way")
 }
 
 type Resource<'a> = ResourceChange<'a, Value<'a>>;

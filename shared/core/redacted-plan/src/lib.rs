@@ -54,7 +54,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use plangate_base::digest::Digest;
 use plangate_base::parallel;
 use plangate_base::types::Counts;
-use plangate_plan::comparison;
+use plangate_plan::comparison::{self, UnmatchedChange};
 use plangate_plan::document::{PlanDocument, Row};
 use plangate_plan::value::Value;
 use plangate_secrets::free_text::NOT_SHOWN;
@@ -274,16 +274,19 @@ impl RedactedPlan {
         &self.addresses
     }
 
-    /// The displayed addresses of the changes that `other` does not make in the same way. `plan` is the one that this was made of.
+    /// The changes that `other` does not make in the same way, with their displayed addresses. `plan` is the one that this was made of.
     /// See [`comparison::unmatched_changes`].
     pub fn unmatched_changes(
         &self,
         plan: &PlanDocument<'_>,
         other: &PlanDocument<'_>,
         earlier: Option<&PlanDocument<'_>>,
-    ) -> Vec<String> {
-        let addresses = comparison::unmatched_changes(plan, other, earlier);
-        addresses.iter().map(|address| self.addresses().displayed(address).to_owned()).collect()
+    ) -> Vec<UnmatchedChange> {
+        let displayed = |change: UnmatchedChange| UnmatchedChange {
+            address: self.addresses().displayed(&change.address).to_owned(),
+            ..change
+        };
+        comparison::unmatched_changes(plan, other, earlier).into_iter().map(displayed).collect()
     }
 
     /// Whether an address of the plan contains a redacted instance key.

@@ -3,7 +3,7 @@
 //!
 //! That run can only prevent the apply. What is applied is still the plan file that people approved (`R9`).
 
-use plangate_base::display::list_some;
+use plangate_base::display::{list_some, truncate};
 use plangate_base::ids::RunId;
 use plangate_base::types::Kind;
 use plangate_records::run::lifecycle::Status;
@@ -17,12 +17,13 @@ use crate::runs::open::{Proposal, id_after};
 use crate::runs::terminate::{Termination, terminate};
 use crate::table::retry::{Attempt, commit};
 use crate::table::rows::RunRow;
-use crate::waiting::apply_check::{ApplyCheck, CheckResult, awaits_check};
+use crate::waiting::apply_check::{ApplyCheck, CheckResult, awaits_check, causes};
 use crate::waiting::apply_hours::run_must_wait;
 use crate::waiting::queue::wake;
 
 /// The reason of a cancel has at most 1000 characters.
 const MAX_NAMED_ADDRESSES: usize = 3;
+const MAX_NAMED_CHANGE_CHARS: usize = 280;
 
 /// What has become of an approved run.
 enum Progress {
@@ -112,8 +113,12 @@ fn why_outdated(run: &Run, check: &Run, result: Option<&CheckResult>) -> (Outdat
         return (Outdated::OtherState, Outdated::OtherState.clause().to_owned());
     }
     let what = match result {
-        Some(CheckResult::OtherChanges { addresses, total }) if !addresses.is_empty() => {
-            let named = addresses.iter().take(MAX_NAMED_ADDRESSES);
+        Some(CheckResult::OtherChanges { addresses, total, changed_in_cloud }) if !addresses.is_empty() => {
+            let causes = causes(changed_in_cloud);
+            let named = addresses.iter().take(MAX_NAMED_ADDRESSES).map(|address| match causes.get(address) {
+                Some(cause) => truncate(&format!("{address} ({cause})"), MAX_NAMED_CHANGE_CHARS),
+                None => address.clone(),
+            });
             let more = total.saturating_sub(MAX_NAMED_ADDRESSES as u64);
             let more = if more > 0 { format!(", and for {more} more") } else { String::new() };
             format!("has another change for {}{more}", list_some(named, MAX_NAMED_ADDRESSES))

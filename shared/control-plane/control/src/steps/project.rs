@@ -29,7 +29,7 @@ use crate::runs::terminate::{Termination, terminate};
 use crate::table::prefetch::PrefetchedStore;
 use crate::table::retry::{Attempt, commit};
 use crate::table::rows::{self, RunRow};
-use crate::waiting::apply_check::{ApplyCheck, CheckResult};
+use crate::waiting::apply_check::{ApplyCheck, CheckResult, causes};
 use crate::workspaces::apply_history::ApplyHistory;
 use crate::workspaces::outputs;
 
@@ -197,12 +197,11 @@ async fn compare(
 
     // A check has compared the redacted values too.
     if earlier.fresh_run().is_some()
-        && found.as_ref().is_some_and(|found| found.total == 0)
-        && let Some(ApplyCheck { result: Some(CheckResult::OtherChanges { addresses, total }), .. }) =
-            ApplyCheck::find(store, &earlier.id).await?
+        && let Some(ApplyCheck {
+            result: Some(CheckResult::OtherChanges { addresses, total, changed_in_cloud }), ..
+        }) = ApplyCheck::find(store, &earlier.id).await?
     {
-        let named = addresses.iter().map(|address| format!("may change {address} in another way")).collect();
-        return Ok(Some(PlanDifference { total, named }));
+        return Ok(found.map(|found| found.with_check(&addresses, total, &causes(&changed_in_cloud))));
     }
     Ok(found)
 }

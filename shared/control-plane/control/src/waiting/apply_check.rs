@@ -1,6 +1,9 @@
 //! Whether an approved plan is recent, or a new plan has just shown that it still holds. `actions::apply_check` starts that check,
 //! and `guard` records its result.
 
+use std::collections::BTreeMap;
+
+use plangate_base::display::{list_some, truncate};
 use plangate_base::ids::RunId;
 use plangate_base::time::Timestamp;
 use plangate_records::run::Run;
@@ -41,8 +44,22 @@ pub(crate) enum CheckResult {
     OtherChanges {
         addresses: Vec<String>,
         total: u64,
+        /// For some of those addresses, the names of the attributes that have changed in the cloud.
+        #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+        changed_in_cloud: BTreeMap<String, Vec<String>>,
     },
     NewFinding,
+}
+
+/// For each address of [`CheckResult::OtherChanges`], a short clause that says what has changed in the cloud.
+pub(crate) fn causes(changed_in_cloud: &BTreeMap<String, Vec<String>>) -> BTreeMap<String, String> {
+    const MAX_NAMED_ATTRIBUTES: usize = 3;
+    const MAX_NAMES_CHARS: usize = 120;
+    let clause = |names: &Vec<String>| {
+        let verb = if names.len() == 1 { "has" } else { "have" };
+        format!("{} {verb} changed in the cloud", truncate(&list_some(names, MAX_NAMED_ATTRIBUTES), MAX_NAMES_CHARS))
+    };
+    changed_in_cloud.iter().map(|(address, names)| (address.clone(), clause(names))).collect()
 }
 
 impl ApplyCheck {

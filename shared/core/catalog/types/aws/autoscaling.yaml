@@ -23,6 +23,11 @@ aws_autoscaling_group:
     - {reason: service-disrupted, subject: "{} will match different requests", change: {loses: []}, paths: [.target_group_arns]}
   constraints:
     - {id: size-range, if: {min_size: {above: max_size}}, text: "`min_size` cannot exceed `max_size`"}
+  unsent:
+    # After a change of these, the provider waits until the group has exactly the planned capacity.
+    - {attributes: [desired_capacity], sent_with: [desired_capacity_type, min_size], derived: [predicted_capacity, warm_pool_size]}
+    - {attributes: [min_size]}
+    - {attributes: [max_size]}
 
 aws_autoscaling_group_tag:
   access: none

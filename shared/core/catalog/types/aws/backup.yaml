@@ -62,6 +62,7 @@ aws_backup_vault:
     remains:
       - {if: {force_destroy: true}, data: lost, text: its recovery points go with it}
       - {if: {force_destroy: unset}, data: recoverable, text: "its recovery points, because only an empty vault is deleted"}
+  readings: [recovery_points]
 
 aws_backup_vault_lock_configuration:
   name: {scope: region, attributes: [backup_vault_name], second_creation: either}

@@ -64,6 +64,9 @@ aws_dynamodb_table:
     - {id: index-name, each: global_secondary_index, reason: index-rebuilt, was: {name: set}, if: {name: changed},
       text: "{block} takes the place of an index that is deleted, so queries on that fail"}
     - {id: tag-value, if: {tags_all.*: {matches: '[,;&()''"!?#%<>*]'}}, text: "the value of a tag can have only letters, digits, spaces and _.:/=+-@"}
+  unsent:
+    - {attributes: [read_capacity, write_capacity], sent_with: [billing_mode]}
+    - {attributes: [global_secondary_index]}
 
 aws_dynamodb_table_export: {access: exposes}
 aws_dynamodb_table_item: {access: none}

@@ -146,6 +146,7 @@ aws_ec2_managed_prefix_list:
   unset: [entry]
   harms:
     - {reason: access-lost, subject: "{} loses a network", change: {loses: [cidr]}, paths: [.entry]}
+  readings: [version]
 
 aws_ec2_managed_prefix_list_entry:
   name: {scope: global, attributes: [prefix_list_id, cidr], second_creation: either}
@@ -235,6 +236,7 @@ aws_eip:
   constraints:
     - {id: public-address, reason: made-public, severity: medium, was: {instance: unset, network_interface: unset}, if: {instance: set},
       text: '`instance` gives an instance a public address'}
+  readings: [private_dns]
 
 aws_eip_association:
   access: grant
@@ -263,6 +265,7 @@ aws_instance:
   constraints:
     - {id: disk-shrinks, was: {id: set}, if: {id: set, root_block_device.volume_size: {below: was(root_block_device.volume_size)}},
       text: "the `volume_size` of the root volume cannot shrink"}
+  readings: [public_dns]
 
 aws_key_pair:
   name: {scope: region, attributes: [key_name], second_creation: fails}

@@ -58,6 +58,9 @@ aws_ecs_service:
     - {id: tag-value, if: {tags_all.*: {matches: '[,;&()''"!?#%<>*]'}}, text: "the value of a tag can have only letters, digits, spaces and _.:/=+-@"}
     - {id: public-address-on-ec2, if: {launch_type: EC2, network_configuration.assign_public_ip: true}, text: "only Fargate takes `assign_public_ip`"}
   is_entry_point: true
+  unsent:
+    - {attributes: [desired_count]}
+    - {attributes: [task_definition]}
 
 aws_ecs_tag:
   name: {scope: global, attributes: [resource_arn, key], second_creation: overwrites}

@@ -17,6 +17,7 @@ aws_efs_file_system:
   deletion:
     remains:
       - {data: unknown}
+  readings: [size_in_bytes]
 
 aws_efs_file_system_policy:
   name: {scope: global, attributes: [file_system_id], second_creation: overwrites}

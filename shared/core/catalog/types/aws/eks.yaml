@@ -56,6 +56,8 @@ aws_eks_node_group:
       text: "`desired_size` must lie between `min_size` and `max_size`"}
     - {id: architecture, if: {ami_type: {matches: x86}, instance_types: {matches: '^[cmrt]\dg'}},
       text: "`instance_types` with Graviton need an `ami_type` for ARM"}
+  unsent:
+    - {attributes: [scaling_config]}
 
 aws_eks_pod_identity_association:
   name: {scope: region, attributes: [cluster_name, namespace, service_account], second_creation: fails}

@@ -146,6 +146,7 @@ aws_iam_role:
       Action: {none: {matches: 'With|\*|TagSession|SetSourceIdentity'}}},
       text: "a federated principal needs the `Action` sts:AssumeRoleWithWebIdentity or sts:AssumeRoleWithSAML"}
     - {id: tag-value, if: {tags_all.*: {matches: '[,;&()''"!?#%<>*]'}}, text: "the value of a tag can have only letters, digits, spaces and _.:/=+-@"}
+  readings: [role_last_used]
 
 aws_iam_role_policies_exclusive:
   name: {scope: account, attributes: [role_name], ignore_case: [role_name], second_creation: overwrites}

@@ -12,6 +12,7 @@ aws_kinesis_firehose_delivery_stream:
     - {id: bucket, role: extended_s3_configuration.role_arn, to: extended_s3_configuration.bucket_arn, type: aws_s3_bucket, below: /*, actions: [s3:PutObject],
       verb: write to}
   sends: {what: the stream, to: [http_endpoint_configuration, opensearch_configuration, snowflake_configuration, splunk_configuration]}
+  readings: [version_id]
 
 aws_kinesis_resource_policy:
   name: {scope: global, attributes: [resource_arn], second_creation: overwrites}

@@ -74,6 +74,11 @@ aws_lambda_function:
     - {id: name-length, if: {function_name: {matches: '^[^:]{65,}$'}}, text: "`function_name` can have at most 64 characters"}
     - {id: environment-size, if: {length(environment.variables): {above: 4096}}, text: "all `variables` together can have at most 4 KB"}
   sends: {what: failed events, to: [dead_letter_config], only_with_account: true}
+  unsent:
+    - attributes: [code_sha256, image_uri]
+      sent_with: [architectures, filename, s3_bucket, s3_key, s3_object_version, source_code_hash, source_kms_key_arn]
+      derived: [last_modified, qualified_arn, qualified_invoke_arn, signing_job_arn, signing_profile_version_arn, source_code_size, version]
+    - {attributes: [reserved_concurrent_executions]}
 
 aws_lambda_function_event_invoke_config:
   name: {scope: region, attributes: [function_name, qualifier], defaults: {qualifier: ""}, second_creation: overwrites}

@@ -72,6 +72,7 @@ aws_db_instance:
       text: "`monitoring_interval` needs a `monitoring_role_arn`"}
   needs:
     - {id: role, service: monitoring.rds.amazonaws.com, to: monitoring_role_arn, type: aws_iam_role, actions: [sts:AssumeRole], verb: assume}
+  readings: [latest_restorable_time]
 
 aws_db_instance_automated_backups_replication:
   access: none

@@ -108,7 +108,7 @@ impl<'a> RowDetails<'a> {
 }
 
 /// Whether `text` is a keyword of the engine, such as `replace_because_tainted`, and not a text of the proposer.
-pub(super) fn is_keyword(text: &str) -> bool {
+pub(crate) fn is_keyword(text: &str) -> bool {
     let fits = |byte: u8| byte == b'_' || byte.is_ascii_lowercase() || byte.is_ascii_digit();
     (1..=MAX_KEYWORD_BYTES).contains(&text.len()) && text.bytes().all(fits)
 }

@@ -20,6 +20,8 @@ pub struct Sources<'a> {
     /// The part of it that declares the variables of the root module.
     pub(super) declared_variables: &'a str,
     pub(super) state: &'a str,
+    /// The runner's [`InputGraph`](super::InputGraph).
+    pub(super) inputs: &'a str,
     /// The objects in the state before the plan. Only there is what data sources have read.
     pub stored: Vec<StoredObject<'a>>,
     /// Where `configuration` has the expressions of each block.

@@ -2,12 +2,15 @@
 //!
 //! It follows references, and evaluates nothing. It selects a field only in an object that is written out, and so may find too much.
 
+mod inputs;
+mod instances;
+
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::IpAddr;
 
 use plangate_base::digest::Digest;
 use plangate_hcl::{Block, Body, Expression};
-use plangate_plan::document::{Flows, ProviderInput, VolatileArgument};
+use plangate_plan::document::{Flows, InputGraph, PlanDocument, ProviderInput, VolatileArgument};
 use plangate_secrets::ModuleFiles;
 
 /// The functions that have another result in each plan.
@@ -63,6 +66,11 @@ impl<'c> FlowGraph<'c> {
             volatile_arguments: self.volatile_arguments(),
             exec_blocks: self.exec_digest(is_file),
         }
+    }
+
+    /// What the arguments of each change in `plan` are made of.
+    pub fn to_inputs(&self, plan: &PlanDocument<'_>) -> InputGraph {
+        inputs::trace(self, plan)
     }
 
     /// The addresses in `removed` blocks.

@@ -163,7 +163,7 @@ const fn remedy(cause: Outdated) -> &'static str {
         }
         Outdated::OtherState => "Update the branch. If it is up to date, plan again once the other change is applied.",
         Outdated::OtherChanges => {
-            "Put manual changes into the code. Keep values such as `timestamp()` out of what a plan knows."
+            "Put manual changes into the code, and merge before the next deployment changes what the plan has read."
         }
     }
 }

@@ -2,7 +2,7 @@
 
 use plangate_base::display::truncate;
 use plangate_findings::{FindingCode, ForbidMatch, PolicyChecksRecord, Severity};
-use plangate_plan::comparison::has_changes_of;
+use plangate_plan::comparison::{UnmatchedChange, confirms};
 use plangate_plan::document::PlanDocument;
 use plangate_policy::Policy;
 use plangate_records::audit::{ShownFinding, ShownFindings};
@@ -19,6 +19,7 @@ use crate::table::rows::RunRow;
 use crate::waiting::apply_check::{ApplyCheck, CheckResult};
 
 const MAX_STORED_ADDRESSES: usize = 10;
+const MAX_STORED_ATTRIBUTES: usize = 20;
 const MAX_ADDRESS_CHARS: usize = 200;
 
 /// The write that records the result, if `check` is the newest check of a run. Without a result, nothing is applied.
@@ -46,9 +47,7 @@ pub(super) async fn record(
     let is_blind = check.has_skipped_refresh() && !approved.has_skipped_refresh();
 
     stored.result = Some(if !unmatched.is_empty() {
-        let total = unmatched.len() as u64;
-        let addresses = unmatched.iter().take(MAX_STORED_ADDRESSES).map(|one| truncate(one, MAX_ADDRESS_CHARS));
-        CheckResult::OtherChanges { addresses: addresses.collect(), total }
+        other_changes(&unmatched)
     } else if is_forbidden || is_blind || findings.findings.iter().any(|finding| is_new_and_severe(finding, &known)) {
         CheckResult::NewFinding
     } else {
@@ -57,12 +56,24 @@ pub(super) async fn record(
     stored.put(&approved.id).map(Some)
 }
 
-/// The addresses of the approved changes that the check does not repeat. `None` if the two cannot be compared.
+fn other_changes(unmatched: &[UnmatchedChange]) -> CheckResult {
+    let shorten = |text: &String| truncate(text, MAX_ADDRESS_CHARS);
+    let stored = || unmatched.iter().take(MAX_STORED_ADDRESSES);
+    let names = |one: &UnmatchedChange| one.changed_in_cloud.iter().take(MAX_STORED_ATTRIBUTES).map(shorten).collect();
+    let with_cause = stored().filter(|one| !one.changed_in_cloud.is_empty());
+    CheckResult::OtherChanges {
+        addresses: stored().map(|one| shorten(&one.address)).collect(),
+        total: unmatched.len() as u64,
+        changed_in_cloud: with_cause.map(|one| (shorten(&one.address), names(one))).collect(),
+    }
+}
+
+/// The approved changes that the check does not repeat. `None` if the two cannot be compared.
 async fn unmatched_changes(
     context: &StepContext<'_>,
     approved: &Run,
     check: &Run,
-) -> Result<Option<Vec<String>>, Error> {
+) -> Result<Option<Vec<UnmatchedChange>>, Error> {
     let StepContext { store, objects, .. } = *context;
     let (Some(plan), Some(pinned), Some(recorded)) = (&approved.plan, &approved.pinned, &approved.projection) else {
         return Ok(None);
@@ -77,7 +88,7 @@ async fn unmatched_changes(
     let (Ok(old), Ok(new)) = (PlanDocument::parse_untrusted(&old), PlanDocument::parse_untrusted(&new)) else {
         return Ok(None);
     };
-    if has_changes_of(&new, &old) {
+    if confirms(&new, &old) {
         return Ok(Some(Vec::new()));
     }
 

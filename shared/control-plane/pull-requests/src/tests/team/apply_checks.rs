@@ -71,8 +71,12 @@ async fn a_fix_by_hand_or_another_planned_value_stops_an_old_plan() {
             (Outdated::OtherChanges, 1),
             "{change}"
         );
-        assert!(team.plan_of(number).why_outdated().unwrap().ends_with("terraform_data.service"));
+        let why = team.plan_of(number).why_outdated().unwrap().to_owned();
         let fresh = team.waiting().await.unwrap();
+        for text in [&why, &fresh.pull_request().unwrap().difference.as_ref().unwrap().named[0]] {
+            let (_, cause) = text.split_once("terraform_data.service").unwrap();
+            assert_eq!(cause.contains("input"), change["before"]["input"] != "old", "{text}");
+        }
         assert_eq!(fresh.pull_request().unwrap().difference.as_ref().unwrap().total, 1, "also for a redacted value");
         assert!(!is_secret || team.world.store.table.items().iter().all(|item| !item.body.contains("newer")));
         assert!(team.approves(BOB).await && team.has_applied_main());
