@@ -7,6 +7,7 @@ use plangate_base::digest::Digest;
 use plangate_base::ids::RunId;
 use plangate_base::types::{Kind, Phase, PlanExit};
 use plangate_records::audit::{Chain, EventKind};
+use plangate_records::failure::FailureReason;
 use plangate_records::run::Choice;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::state_tracker::{ObservedState, StateComparison, StateTracker};
@@ -14,7 +15,7 @@ use plangate_records::state::StateIdentity;
 
 use super::busy::Busy;
 use super::schedule::{Schedule, draw, pause, slice_of};
-use super::world::{Faults, NOTHING, World, at, futures};
+use super::world::{CREATES, Faults, NOTHING, World, at, futures};
 use crate::actions::acknowledge::acknowledge;
 use crate::actions::adopt::adopt;
 use crate::error::Error;
@@ -312,4 +313,26 @@ fn however_plans_applies_and_hands_cross_only_what_a_hand_has_written_is_told_an
         assert_eq!(futures(known(world)).seen.unwrap().state, last);
     }
     assert!(all as u64 >= slice_of(40), "the hands are hardly ever noticed: {all}");
+}
+
+#[tokio::test]
+async fn a_slow_plan_of_a_state_that_was_restored_meanwhile_is_not_applied() {
+    let world = World::new().await;
+    world.applied_run(1).await;
+    let restored = world.state(&world.workspace);
+    let slow = world.propose(Kind::Applicable, 2).await;
+    world.admit(&slow).await.unwrap();
+    world.prepare(&slow).await.unwrap();
+
+    world.write_state(&world.workspace, "the team's apply");
+    world.looks(&world.looking(3).await, None).await;
+    world.runner_has_planned(&slow, CREATES, PlanExit::Changes, restored);
+    world.intake(&slow).await.unwrap();
+    world.project(&slow).await.unwrap();
+    world.guard(&slow).await.unwrap();
+    world.ask(&slow).await.unwrap();
+    world.decide("bob", &slow, Choice::Approve, at(7)).await.unwrap();
+
+    assert!(world.authorize(&slow, at(7)).await.is_err());
+    assert_eq!(world.check_ended(&slow).await.failure.unwrap().reason, FailureReason::StateIdentityMismatch);
 }

@@ -11,6 +11,7 @@ use plangate_records::protocol::receipt::PhaseFailure;
 use plangate_records::run::approvers::has_enough_people;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{Actor, DecisionRecord, Run, Surface, failure};
+use plangate_records::state::StateRelation;
 
 use super::work_order::invalid;
 use crate::approvals::{agreements, signed_approvals};
@@ -35,6 +36,7 @@ use crate::waiting::apply_hours;
 use crate::waiting::approved_run::apply_must_wait;
 use crate::workspaces::migration::MigrationRow;
 use crate::workspaces::pauses::WorkspacePause;
+use crate::workspaces::state_tracker::StateTrackerRow;
 use crate::workspaces::stops::{Compared, Stops};
 use crate::workspaces::{pauses, stops};
 
@@ -89,6 +91,9 @@ pub(super) async fn check(
     }
     let migration = MigrationRow::load(store, &run.workspace).await?;
     if let Some(failure) = migration.failure_of(store, run).await? {
+        return fails(failure);
+    }
+    if let Some(failure) = behind_recorded_state(store, run).await? {
         return fails(failure);
     }
 
@@ -187,6 +192,23 @@ async fn check_decision(store: &dyn Store, run: &Run) -> Result<(), Error> {
         return Err(invalid("it does not meet the conditions for auto-approval"));
     }
     Ok(())
+}
+
+/// The failure of a run whose plan lacks a state that another plan has recorded since. The runner would not notice that if the
+/// newer state has been replaced by the older one again.
+async fn behind_recorded_state(store: &dyn Store, run: &Run) -> Result<Option<PhaseFailure>, Error> {
+    let tracker = StateTrackerRow::load(store, &run.workspace).await?.tracker;
+    let Some((plan, recorded)) = run.plan.as_ref().filter(|_| !run.unlocks()).zip(tracker.expected()) else {
+        return Ok(None);
+    };
+    if matches!(plan.state.relation_to(&recorded.state), StateRelation::Same | StateRelation::Successor) {
+        return Ok(None);
+    }
+    let detail = format!(
+        "the state has changed since the plan: the plan was made from {}, and {} has found {}",
+        plan.state, recorded.run, recorded.state
+    );
+    Ok(Some(failure(FailureReason::StateIdentityMismatch, detail)))
 }
 
 /// Why the approvals of an approved run are not enough any more, if so.
