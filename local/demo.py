@@ -369,8 +369,10 @@ class Story:
         return self.bob.asks("show", identity, "--no-projection")["run"]
 
     def last_run(self):
-        """The newest run's record."""
-        return self.run(self.bob.asks("runs", "--workspace", self.workspace, "--limit", "1")["runs"][0]["id"])
+        """The record of the newest run, apart from the check before its apply."""
+        runs = self.bob.asks("runs", "--workspace", self.workspace, "--limit", "2")["runs"]
+        is_check = runs[-1].get("recheck") == runs[0]["id"]
+        return self.run(runs[-1 if is_check else 0]["id"])
 
     def state(self):
         """The state's bytes and version, read as the stack's root."""

@@ -189,7 +189,8 @@ def approve_by_a_review(team):
     team.merges(pull)
     team.comment(pull, "✅ Applied")
 
-    applied, *others = team.runs("app")
+    check, applied, *others = team.runs("app")
+    assert (check["id"], check["status"]) == (applied["recheck"], "planned")
     assert (applied["id"], applied["plan"]["artifact"], len(others)) == (reviewed["id"], reviewed["plan"]["artifact"], len(earlier))
     assert applied["decision"]["by"].items() >= {"kind": "forge", "person": "bob"}.items()
 

@@ -255,7 +255,6 @@ def test_an_autoscaler_costs_no_approval_but_a_value_that_the_apply_would_write_
     def reviewed(branch: str, changed: dict[str, str]) -> tuple[Any, Run]:
         change, run = opens(shop, branch, changed, is_reviewed=True)
         approves(run)
-        ages(run)
         return change, run
 
     with with_real_providers(world, mirror, tmp_path, 'provider "aws" {}\n') as (shop, lock_file):

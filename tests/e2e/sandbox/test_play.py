@@ -137,7 +137,7 @@ def test_a_workspace_of_the_settings_gets_a_secret_is_approved_from_slack_and_ke
 def test_the_sample_data_has_runs_to_decide_and_leaves_own_plans_alone(stack: None) -> None:
     play.up(with_sample=True)
     runs = json.loads(shell("bob", "plangate --json runs").stdout)["runs"]
-    assert sorted(run["status"] for run in runs) == [*["applied"] * 5, *["awaiting_approval"] * 3, "failed", "rejected"]
+    assert sorted(run["status"] for run in runs) == [*["applied"] * 5, *["awaiting_approval"] * 3, "failed", *["planned"] * 2, "rejected"]
     assert runs[0]["on_merge"]["pull_request"]["number"] == 3 and "provenance" not in runs[0], "the newest one awaits its merge"
     assert "aws_dynamodb_table.ledger" in "".join(
         shell("bob", f"plangate show {run['id']}").stdout for run in runs if run["status"] == "awaiting_approval")

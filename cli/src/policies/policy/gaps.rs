@@ -59,7 +59,8 @@ pub(super) fn gaps(api: &Api<'_>, console: &Console, args: &PolicyGaps) -> Resul
         let page = run_list::list(api, &filter, PAGE)?;
         read += PAGE;
         let reached_end = page.cursor.is_none() || page.runs.iter().any(|run| run.run.proposed_at < since);
-        for run in page.runs.iter().filter(|run| run.run.proposed_at >= since && !run.run.looks_for_drift()) {
+        let changes = page.runs.iter().filter(|view| !view.run.looks_for_drift() && view.run.checked_run().is_none());
+        for run in changes.filter(|run| run.run.proposed_at >= since) {
             add(&mut found, run, &rules);
         }
         if reached_end {

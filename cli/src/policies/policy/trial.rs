@@ -130,7 +130,8 @@ fn runs(api: &Api<'_>, args: &TryPolicy, id: Option<&str>) -> Result<Vec<RunView
         found.extend(page.runs.into_iter().filter(|view| {
             let run = &view.run;
             let has_policy = |id: &str| run.pinned.as_ref().is_some_and(|pinned| pinned.spec.policy.as_str() == id);
-            is_recent(view) && run.guardrails.is_some() && !run.looks_for_drift() && policy.is_none_or(has_policy)
+            let is_check = run.looks_for_drift() || run.checked_run().is_some();
+            is_recent(view) && run.guardrails.is_some() && !is_check && policy.is_none_or(has_policy)
         }));
         if reached_end {
             break;

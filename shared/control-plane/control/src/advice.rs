@@ -59,7 +59,7 @@ pub async fn next_steps(
         };
         return spared(store, adviser, &current, adviser.drift_found(run, &current), now).await;
     }
-    if !run.has_ended_unwanted() || run.looks_for_drift() {
+    if !run.has_ended_unwanted() || run.looks_for_drift() || run.checked_run().is_some() {
         return Ok(Vec::new());
     }
     if run.is_preview() {

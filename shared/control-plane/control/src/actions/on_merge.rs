@@ -63,7 +63,7 @@ async fn end_if(
     Ok(run)
 }
 
-/// Starts the execution of a fresh run. The steps that propose one are not allowed to, and the sweeper would come minutes later.
+/// Starts the execution of a fresh run. `guard` and `conclude` are not allowed to, and the sweeper would come minutes later.
 pub async fn start_fresh_run(context: &StepContext<'_>, run: &Run) {
     start(context.workflow, run).await;
 }

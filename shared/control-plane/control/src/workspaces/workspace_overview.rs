@@ -46,12 +46,12 @@ pub(crate) fn last_applicable(ledger: &mut ChainRow) -> Option<RunId> {
     ledger.attributes().get(LAST_APPLICABLE)?.parse().ok()
 }
 
-/// Notes a new run in the ledger of its workspace. Drift checks do not count.
+/// Notes a new run in the ledger of its workspace. Checks for drift and before an apply do not count.
 pub(crate) fn note_run(ledger: &mut ChainRow, run: &Run) {
     if !run.is_preview() && !run.unlocks() {
         ledger.attributes().insert(LAST_APPLICABLE.to_owned(), run.id.to_string());
     }
-    if !run.looks_for_drift() {
+    if !run.looks_for_drift() && run.checked_run().is_none() {
         ledger.attributes().insert(LAST_RUN.to_owned(), run.id.to_string());
     }
 }

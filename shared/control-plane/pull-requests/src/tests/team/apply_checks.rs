@@ -117,6 +117,8 @@ async fn a_recent_plan_has_no_check_and_an_old_one_is_applied_after_it() {
             (Status::Applied, run.plan.clone().unwrap().artifact)
         );
         assert_eq!(team.checks_of(&run).len(), checks);
+        let last_run = team.world.store.table.items().iter().find_map(|item| item.attributes.get("last_run").cloned());
+        assert_eq!(last_run, Some(run.id.to_string()), "a check would hide the result of the apply");
     }
 }
 
