@@ -1334,32 +1334,6 @@ Resources:
   # AWS does not document whether LeadingKeys has the key of one item of a transaction or the keys of all. Condition checks work in both cases. For the
   # second one, ChecksWholeTransactions adds the checked keys to the written ones.
 
-  # For steps that cannot end a run.
-  RunWriterPolicy:
-    Type: AWS::IAM::ManagedPolicy
-    Properties:
-      ManagedPolicyName: !Sub ${GateName}-run-writer
-      Path: /plangate/control/
-      PolicyDocument:
-        Version: "2012-10-17"
-        Statement:
-        - Sid: WriteRuns
-          Effect: Allow
-          Action: dynamodb:PutItem
-          Resource: !GetAtt MainTable.Arn
-          Condition:
-            ForAnyValue:StringEquals: {dynamodb:EnclosingOperation: [TransactWriteItems]}
-            ForAllValues:StringLike: {dynamodb:LeadingKeys: ["RUN#*", "CHAIN#run/*"]}
-            "Null": {dynamodb:LeadingKeys: "false"}
-        - Sid: AppendAuditOfRuns
-          Effect: Allow
-          Action: dynamodb:PutItem
-          Resource: !GetAtt AuditTable.Arn
-          Condition:
-            ForAnyValue:StringEquals: {dynamodb:EnclosingOperation: [TransactWriteItems]}
-            ForAllValues:StringLike: {dynamodb:LeadingKeys: ["run/*"]}
-            "Null": {dynamodb:LeadingKeys: "false"}
-
   # For functions that can end a run. They pass the lock to the next run in the queue, and record that in the workspace's ledger.
   RunEnderPolicy:
     Type: AWS::IAM::ManagedPolicy
@@ -1834,7 +1808,8 @@ Resources:
           PLANGATE_LOG_LEVEL: !Ref LogLevel
           PLANGATE_AUTOMATIC_APPROVALS: !Ref AutomaticApprovalsPerDay
 
-  # request-approval: records the task token of a run that waits for approval, and resumes the run if it was decided meanwhile.
+  # request-approval: records the task token of a run that waits, and resumes the run if it was decided meanwhile. It proposes the check
+  # before an apply, and the fresh run after a check that differs.
   RequestApprovalRole:
     Type: AWS::IAM::Role
     Properties:
@@ -1843,7 +1818,7 @@ Resources:
       Path: /plangate/control/
       PermissionsBoundary: !If [HasBoundary, !Ref PermissionsBoundaryArn, !Ref AWS::NoValue]
       AssumeRolePolicyDocument: {Version: "2012-10-17", Statement: {Effect: Allow, Principal: {Service: lambda.amazonaws.com}, Action: sts:AssumeRole}}
-      ManagedPolicyArns: [!Ref FunctionBasePolicy, !Ref RunWriterPolicy]
+      ManagedPolicyArns: [!Ref FunctionBasePolicy, !Ref RunEnderPolicy]
       Policies:
       - PolicyName: request-approval
         PolicyDocument:
@@ -1858,6 +1833,12 @@ Resources:
             - ForAllValues:StringEquals: {dynamodb:LeadingKeys: ["DOCS#grant", "DOCS#principal"]}
               "Null": {dynamodb:LeadingKeys: "false"}
             - !Ref AWS::NoValue
+          - Sid: StartChecksAndFreshRuns
+            Effect: Allow
+            Action: states:StartExecution
+            Resource:
+            - !Sub arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:stateMachine:${GateName}-plan-only
+            - !Sub arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:stateMachine:${GateName}-applicable
           - Sid: AnyTaskToken
             Effect: Allow
             Action: states:SendTaskSuccess
@@ -1883,6 +1864,8 @@ Resources:
           PLANGATE_BUCKET: !Ref ExchangeBucket
           PLANGATE_GATE_KEY: !If [MakesGateKey, !GetAtt GateKey.Arn, !Ref ExistingGateKeyArn]
           PLANGATE_LOG_LEVEL: !Ref LogLevel
+          PLANGATE_MACHINE_PLAN_ONLY: !Sub arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:stateMachine:${GateName}-plan-only
+          PLANGATE_MACHINE_APPLICABLE: !Sub arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:stateMachine:${GateName}-applicable
 
   # authorize: writes and signs the apply order. No other role can sign with its key.
   AuthorizeRole:
