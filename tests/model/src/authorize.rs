@@ -86,6 +86,12 @@ impl Turn<'_> {
             return self.goes("authorize reads an applying run that must wait", recalling(loaded));
         }
 
+        if loaded.row.claim == self.model.bounds.claims {
+            if self.state.expired[self.run()] {
+                self.goes("authorize is called again", Process { late: None, ..self.process });
+            }
+            return;
+        }
         if self.model.bounds.team {
             self.ends_the_run("authorize: an approver has left", loaded, failed(FailureReason::ApprovalsLapsed));
         }

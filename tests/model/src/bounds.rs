@@ -34,6 +34,7 @@ pub const ONE: Bounds = Bounds {
     people: 1,
     team: false,
     calm: false,
+    claims: 1,
 };
 
 /// One run of a pull request, which a change in that can cancel, while the hours end and begin.
@@ -179,35 +180,39 @@ pub const RENEWED_PEOPLE: Bounds = Bounds {
     ..TWO
 };
 
+/// One run for whose task ECS has no room.
+pub const NO_ROOM: Bounds =
+    Bounds { left: Left { decisions: 1, shortages: 1, ..NOTHING }, calm: true, claims: 3, ..ONE };
+
 /// One run that waits for a task and for a colleague's lock, and is frozen and canceled at any moment.
 pub const WAITING: Bounds =
-    Bounds { left: Left { decisions: 1, shortages: 1, colleagues: 1, freezes: 1, cancels: 1, ..NOTHING }, ..ONE };
+    Bounds { left: Left { colleagues: 1, freezes: 1, cancels: 1, ..NO_ROOM.left }, claims: 2, ..ONE };
 
 /// The same while nothing fails for good, although a function dies and is called again.
-pub const WAITING_CALM: Bounds = Bounds { left: Left { crashes: 1, ..WAITING.left }, calm: true, ..ONE };
+pub const WAITING_CALM: Bounds = Bounds { left: Left { crashes: 1, ..WAITING.left }, ..NO_ROOM };
 
 /// One run of a pull request that waits for a task, while its forge's answer gets old and the hours end and begin.
-pub const WAITING_TEAM: Bounds =
-    Bounds { left: Left { decisions: 1, shortages: 1, hours: 2, ..NOTHING }, team: true, calm: true, ..ONE };
+pub const WAITING_TEAM: Bounds = Bounds { left: Left { hours: 2, ..NO_ROOM.left }, team: true, ..NO_ROOM };
 
-/// One run that is frozen and waits for a task, while somebody starts a task by hand.
-pub const WAITING_STRAY: Bounds =
-    Bounds { left: Left { decisions: 1, shortages: 1, freezes: 1, strays: 1, ..NOTHING }, ..ONE };
+/// One run that waits for a task, while somebody starts one by hand.
+pub const WAITING_STRAY: Bounds = Bounds { left: Left { strays: 1, ..NO_ROOM.left }, ..ONE };
 
 /// One run that finds a colleague's lock twice, while a function is given up and goes on.
 pub const WAITING_ZOMBIE: Bounds =
-    Bounds { left: Left { decisions: 1, colleagues: 2, zombies: 1, ..NOTHING }, calm: true, ..ONE };
+    Bounds { left: Left { decisions: 1, colleagues: 2, zombies: 1, ..NOTHING }, ..NO_ROOM };
 
-/// One run that finds a colleague's lock and is interrupted, while its execution dies and is redriven.
-pub const WAITING_REDRIVEN: Bounds =
-    Bounds { left: Left { decisions: 1, colleagues: 1, interrupts: 1, aborts: 1, redrives: 1, ..NOTHING }, ..ONE };
+/// One run that finds a colleague's lock, while its execution dies and is redriven.
+pub const WAITING_REDRIVEN: Bounds = Bounds { left: Left { colleagues: 1, ..REDRIVEN.left }, claims: 2, ..ONE };
+
+/// One run that is frozen, while somebody starts a task by hand.
+pub const FROZEN_STRAY: Bounds =
+    Bounds { left: Left { decisions: 1, freezes: 1, strays: 1, ..NOTHING }, claims: 2, ..ONE };
 
 /// One run that is frozen and waits for a task, while a function is given up and goes on.
-pub const FROZEN_ZOMBIE: Bounds =
-    Bounds { left: Left { decisions: 1, shortages: 1, freezes: 1, zombies: 1, ..NOTHING }, calm: true, ..ONE };
+pub const FROZEN_ZOMBIE: Bounds = Bounds { left: Left { freezes: 1, zombies: 1, ..NO_ROOM.left }, ..NO_ROOM };
 
-/// One run that waits in every way and is canceled, with a function that is given up and a task that is started by hand.
-pub const WAITING_AND_MORE: Bounds = Bounds { left: Left { zombies: 1, strays: 1, ..WAITING.left }, ..ONE };
+/// One run that waits in every way and is canceled, while somebody starts a task by hand.
+pub const WAITING_AND_MORE: Bounds = Bounds { left: Left { strays: 1, ..WAITING.left }, ..WAITING };
 
 /// One run whose functions are given up while its execution dies, is redriven and is withdrawn.
 pub const ONE_AND_MORE: Bounds =

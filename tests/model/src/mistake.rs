@@ -147,6 +147,8 @@ pub enum Mistake {
     ConcludeEndsARecalledRun,
     /// `conclude` acts on the run's present claim, whichever its task had.
     ConcludeTakesAnyClaim,
+    /// `request-approval` fails if a call of `authorize` that was given up has ordered the apply.
+    OrderSurprisesTheWait,
     /// After a wait for a task, `authorize` skips the conditions that make a run wait.
     RepeatedOrderAsksLess,
     /// After a wait for a task, `authorize` does not look at the expiry.

@@ -411,7 +411,7 @@ impl Model for Protocols {
                 asked: |state| {
                     let (row, claims) = (&state.runs[0], state.objects[0].claims);
                     let is_wanted = state.asked.iter().flatten().all(|process| process.step != Step::Cancel);
-                    let is_recalled = claims.holder(0) == Some(ClaimHolder::Nobody);
+                    let is_recalled = claims.holder(0) == Some(ClaimHolder::Nobody) && row.claim <= 1;
                     is_recalled && row.status == Status::Approved && is_wanted && !state.expired[0]
                 },
                 reached: |state| state.runs[0].status == Status::Applied,

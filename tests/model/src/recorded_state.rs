@@ -95,10 +95,12 @@ struct Run {
     number: u8,
     revision: u64,
     recorded: Option<StateIdentity>,
-    /// Only the properties read these two.
+    /// Only the properties read these three.
     known_at_order: Object,
-    /// An apply has ended since its order, or a state was accepted.
-    is_overtaken: bool,
+    /// An apply has ended since its order.
+    has_overlapped: bool,
+    /// A state was accepted since its order.
+    precedes_acceptance: bool,
 }
 
 impl Run {
@@ -171,7 +173,8 @@ impl Workspace {
             revision: self.tracker.revision,
             recorded: self.tracker.expected().map(|expected| expected.state.clone()),
             known_at_order: self.known,
-            is_overtaken: false,
+            has_overlapped: false,
+            precedes_acceptance: false,
         });
     }
 
@@ -179,11 +182,6 @@ impl Workspace {
     fn may_be_applied(&self, planned: Object) -> bool {
         let relation = self.tracker.expected().map(|expected| identity(planned).relation_to(&expected.state));
         matches!(relation, None | Some(StateRelation::Same | StateRelation::Successor))
-    }
-
-    fn set_known(&mut self, known: Object) {
-        self.known = known;
-        self.runs.iter_mut().flatten().for_each(|run| run.is_overtaken = true);
     }
 }
 
@@ -235,7 +233,8 @@ impl Steps<'_> {
             Stage::Wrote(object) => self.add(who, "is concluded", |next| {
                 next.tracker.record_apply(run.observed(object, Phase::Apply));
                 next.runs[place] = None;
-                next.set_known(object);
+                next.known = object;
+                next.runs.iter_mut().flatten().for_each(|run| run.has_overlapped = true);
             }),
         }
     }
@@ -273,7 +272,8 @@ impl Steps<'_> {
             let named = if model.made(StateMistake::AnyDigestIsAccepted) { refused } else { Some(identity(shown)) };
             next.shown = None;
             if named.is_some_and(|named| next.tracker.accept(digest_to_accept(&named)).is_some()) {
-                next.set_known(shown);
+                next.known = shown;
+                next.runs.iter_mut().flatten().for_each(|run| run.precedes_acceptance = true);
             }
             if model.made(StateMistake::AcceptanceIsLost) {
                 next.tracker = state.tracker.clone();
@@ -300,15 +300,25 @@ impl RecordedState {
         let verdict = next.tracker.check_plan(reading);
 
         if verdict.refusal.is_none() || self.made(StateMistake::RefusalIsIgnored) {
-            let is_alone = !run.is_overtaken && !next.is_applying();
+            let is_compared = !run.has_overlapped && !next.is_applying();
+            let is_alone = is_compared && !run.precedes_acceptance;
             next.broken = (is_alone && is_behind(object, run.known_at_order)).then_some(BEHIND_FAILS);
-            if is_alone && !is_behind(object, next.known) {
+            // The known exception: a slow plan brings back the higher serial that an acceptance has given up.
+            let is_newer = is_compared && next.known.is_some() && is_behind(next.known, object);
+            if (is_alone || is_newer) && !is_behind(object, next.known) {
                 next.known = object;
             }
             // Nobody reads the rest any more, so it would only multiply the states.
             let stage = Stage::Planned(object);
-            next.runs[place] =
-                Some(Run { stage, revision: 0, recorded: None, known_at_order: None, is_overtaken: true, ..*run });
+            next.runs[place] = Some(Run {
+                stage,
+                revision: 0,
+                recorded: None,
+                known_at_order: None,
+                has_overlapped: true,
+                precedes_acceptance: true,
+                ..*run
+            });
             return;
         }
 
@@ -333,7 +343,8 @@ impl Model for RecordedState {
             revision: 0,
             recorded: None,
             known_at_order: None,
-            is_overtaken: false,
+            has_overlapped: false,
+            precedes_acceptance: false,
         };
         tracker.record_apply(applied.observed(object, Phase::Apply));
         let runs = [None, None];

@@ -367,7 +367,7 @@ impl Execution {
 pub struct Variables {
     /// The number with which `Apply` starts its task.
     pub number: u8,
-    /// Whether `Conclude` was reached by the end of that task, and not by an error.
+    /// Whether `Conclude` was reached by the end of that task after its recall, and not by an error.
     pub can_continue: bool,
 }
 
@@ -773,4 +773,6 @@ pub struct Bounds {
     pub team: bool,
     /// Whether nothing fails for good: no task dies, and no function or wait is given up. Then no approved run may fail.
     pub calm: bool,
+    /// For how many claims an apply is ordered. A run whose last one is recalled only waits for its expiry.
+    pub claims: u8,
 }

@@ -144,8 +144,8 @@ impl World<'_> {
     /// `verify`, and the time after which its answer is too old.
     fn forge(&mut self, run: u8) {
         let (model, row) = (self.model, self.state.runs[run as usize]);
-        // Only a wait for a task makes a second look at the answer. One such wait is enough, or the claims would have no end.
-        let waits = row.status == Status::Applying && self.state.no_room && row.claim == 0;
+        // Only after a wait for a task does anybody look at the answer again.
+        let waits = row.status == Status::Applying && self.state.no_room;
         if !model.bounds.team || !(row.status == Status::Approved || waits) {
             return;
         }
@@ -259,6 +259,10 @@ impl World<'_> {
                     state.enter(run, At::Authorize);
                 });
             }
+            // Only here does a run need that limit: once a stray task has the claim, the expiry no longer counts.
+            if is_refused && self.state.objects[r].claims.held_by_runners() > 0 {
+                self.with("execution", run, "has waited too long", Class::Time, |state| state.enter(run, At::Conclude));
+            }
             if place.is_none() || !self.model.bounds.calm {
                 let class = if place.is_some() { Class::Fault } else { Class::Plain };
                 self.with("execution", run, "RunTask fails", class, |state| state.enter(run, At::Conclude));
@@ -272,7 +276,9 @@ impl World<'_> {
                 self.with("execution", run, "its task has ended", Class::Plain, |state| state.enter(run, At::Intake));
             }
             self.with("execution", run, "its task has ended or failed", Class::Plain, |state| {
-                state.variables[r].can_continue = !plan;
+                // A recall after this moment has the same effect as one just before it, so it would only multiply the states.
+                let holder = state.objects[r].claims.holder(state.variables[r].number);
+                state.variables[r].can_continue = !plan && holder == Some(ClaimHolder::Nobody);
                 state.enter(run, At::Conclude);
             });
         }

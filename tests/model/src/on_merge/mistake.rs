@@ -117,8 +117,6 @@ pub enum MergeMistake {
     ListIsReadOnlyInThisMode,
     /// A rejection that the reconciliation has not read does not keep the merge from proposing a fresh run.
     MergeOverlooksTheRejection,
-    /// The cancel of a commit leaves an apply alone that its merge has proposed already.
-    HeldCancelSparesAProposedApply,
     /// `/plangate cancel` cancels a run that has just got a fresh one.
     CancelMissesTheFreshRun,
     /// The cancel of a run that plangate has canceled is answered with success.

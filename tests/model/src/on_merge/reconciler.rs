@@ -251,8 +251,7 @@ impl Change<'_> {
     /// `carry_out_held_cancels`, and `/plangate cancel`.
     fn carry_out_cancels(&mut self, record: &mut Record) -> Phase {
         let is_pending = self.apply_of(record).is_some_and(|run| !self.runs[run].status.is_terminal());
-        let is_spared =
-            is_pending && (self.workspace.has_other_mode || self.made(MergeMistake::HeldCancelSparesAProposedApply));
+        let is_spared = is_pending && self.workspace.has_other_mode;
         if self.is_merged() && self.is_canceled(record) && !is_spared {
             self.withdraw_merge(record);
         }

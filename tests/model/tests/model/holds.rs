@@ -47,7 +47,8 @@ explored! {
     a_waiting_run_and_a_stray_task: WAITING_STRAY;
     a_waiting_run_and_a_given_up_function: WAITING_ZOMBIE;
     a_waiting_run_that_is_redriven: WAITING_REDRIVEN;
-    a_waiting_run_that_is_frozen_beside_a_given_up_function: FROZEN_ZOMBIE;
+    a_frozen_run_and_a_given_up_function: FROZEN_ZOMBIE;
+    a_frozen_run_and_a_stray_task: FROZEN_STRAY;
     a_line_and_the_hours: HOURS_LINE;
     one_urgent_run: URGENT;
     urgent_runs_in_line: URGENT_LINE;

@@ -1,10 +1,10 @@
 //! Every property can fail: each is broken by a mistake that somebody could make.
 
 use plangate_model::bounds::{
-    CANCELING, CANCELING_FROZEN, CANCELING_LINE, CANCELING_URGENT, FROZEN, FROZEN_BESIDE, FROZEN_LINE, FUNCTIONS,
-    HOURS_LINE, INTERRUPTED, ONE, PEOPLE, REDRIVEN, RENEWED_BESIDE, RENEWED_PEOPLE, RENEWED_TWICE, RENEWED_URGENT,
-    SURFACES, TASKS, TEAM, THREE_IN_LINE, TWO, TWO_IN_LINE, URGENT, URGENT_FROZEN, URGENT_LINE, URGENT_NIGHT, WAITING,
-    WAITING_CALM, WAITING_STRAY, WAITING_TEAM, WAITING_ZOMBIE,
+    CANCELING, CANCELING_FROZEN, CANCELING_LINE, CANCELING_URGENT, FROZEN, FROZEN_BESIDE, FROZEN_LINE, FROZEN_STRAY,
+    FROZEN_ZOMBIE, FUNCTIONS, HOURS, HOURS_LINE, INTERRUPTED, NO_ROOM, ONE, PEOPLE, REDRIVEN, RENEWED_BESIDE,
+    RENEWED_PEOPLE, RENEWED_TWICE, RENEWED_URGENT, SURFACES, TASKS, TEAM, THREE_IN_LINE, TWO, TWO_IN_LINE, URGENT,
+    URGENT_FROZEN, URGENT_LINE, URGENT_NIGHT, WAITING, WAITING_CALM, WAITING_STRAY, WAITING_TEAM, WAITING_ZOMBIE,
 };
 use plangate_model::{Bounds, Mistake, PROPERTIES, Protocols, check};
 
@@ -70,7 +70,7 @@ mistakes! {
     a_withdrawal_frees_the_lock: CancelDoesNotWait in FUNCTIONS
         breaks "no lock is freed while a plan's task may run";
     a_withdrawal_is_lost: IntakeIgnoresCancel in FUNCTIONS breaks "a run that was withdrawn is never applied";
-    an_apply_is_withdrawn: CancelWhileApplying in WAITING breaks "no runner gets a claim after a cancel was answered";
+    an_apply_is_withdrawn: CancelWhileApplying in WAITING breaks "no lock is freed while an engine may apply";
     an_interruption_frees_the_lock: InterruptEndsTheRun in INTERRUPTED
         breaks "no lock is freed while an engine may apply";
     an_interruption_has_no_event: InterruptIsNotRecorded in INTERRUPTED
@@ -80,7 +80,7 @@ mistakes! {
     an_engine_is_interrupted_twice: RunnerSignalsAgain in INTERRUPTED breaks "an engine gets at most one signal";
     nobody_is_woken: SweeperWakesNobody in ONE
         breaks "an approval whose execution waits for it is never slept through";
-    nobody_concludes: SweeperConcludesNothing in FUNCTIONS
+    nobody_concludes: SweeperConcludesNothing in HOURS
         breaks "every open run can end, or waits for a person who is told";
     nobody_starts: SweeperStartsNothing in ONE breaks "every open run can end, or waits for a person who is told";
     the_sweeper_guesses: SweeperGuesses in ONE breaks "no lock is freed while a plan's task may run";
@@ -101,7 +101,7 @@ mistakes! {
     a_redriven_apply_applies_again: ClaimOfTheSameRun in REDRIVEN breaks "an engine applies at most once per run";
     a_withdrawn_review_is_applied: NobodyAsksTheForge in TEAM
         breaks "the apply of a pull request is ordered only if its forge has confirmed it after the approval";
-    an_old_token_wins: OldTokenWins in FUNCTIONS
+    an_old_token_wins: OldTokenWins in WAITING_ZOMBIE
         breaks "an approval whose execution waits for it is never slept through";
     an_urgent_run_goes_last: UrgentQueuesLast in URGENT_NIGHT
         breaks "no routine run gets the lock while an urgent one is queued";
@@ -146,12 +146,12 @@ mistakes! {
         breaks "once a freeze was answered, no runner gets a claim until it is lifted";
     a_second_freeze_is_answered_too_early: SecondFreezeLeavesTheClaim in WAITING
         breaks "once a freeze was answered, no runner gets a claim until it is lifted";
-    a_stray_task_passes_a_freeze: NoTicket in WAITING_STRAY
+    a_stray_task_passes_a_freeze: NoTicket in FROZEN_STRAY
         breaks "once a freeze was answered, no runner gets a claim until it is lifted";
     a_stray_task_takes_a_second_claim: NumberIsTrusted in TASKS
         breaks "at most one claim of a run is a runner's, and the run is applying until it has a result";
     a_running_apply_is_recalled: RecallIgnoresTheRunner in WAITING_STRAY
-        breaks "at most one claim of a run is a runner's, and the run is applying until it has a result";
+        breaks "no lock is freed while an engine may apply";
     a_recalled_run_never_gets_a_claim: RecallKeepsTheNumber in WAITING_TEAM
         breaks "a recalled run can still be applied";
     a_recalled_task_fails_its_run: RecalledTaskReports in WAITING_CALM
@@ -164,9 +164,11 @@ mistakes! {
         breaks "a freeze, a colleague's lock or a wait for a task costs no approval";
     an_old_conclusion_takes_the_next_claim: ConcludeTakesAnyClaim in WAITING_ZOMBIE
         breaks "a freeze, a colleague's lock or a wait for a task costs no approval";
+    a_late_order_fails_a_frozen_run: OrderSurprisesTheWait in FROZEN_ZOMBIE
+        breaks "a freeze, a colleague's lock or a wait for a task costs no approval";
     a_wait_outlives_the_answer_of_the_forge: RepeatedOrderAsksLess in WAITING_TEAM
         breaks "an order is repeated only if the run need not wait, or a runner has the claim";
-    an_expired_run_waits_for_a_task: OnlyTheRunnerSeesTheExpiry in WAITING_TEAM
+    an_expired_run_waits_for_a_task: OnlyTheRunnerSeesTheExpiry in NO_ROOM
         breaks "the expiry ends every wait";
     an_expiry_overtakes_a_stray_task: AuthorizeEndsWithoutTheClaim in WAITING_STRAY
         breaks "no lock is freed while an engine may apply";

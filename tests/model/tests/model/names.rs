@@ -136,7 +136,7 @@ fn the_steps_are_functions_of_the_code() {
 }
 
 /// The files that change the status of a run, each of which a model knows.
-const MODELLED: [&str; 19] = [
+const MODELLED: [&str; 20] = [
     "actions/acknowledge.rs",
     "actions/apply_check.rs",
     "actions/cancel.rs",
@@ -145,6 +145,7 @@ const MODELLED: [&str; 19] = [
     "actions/on_merge.rs",
     "actions/on_merge/merge.rs",
     "background/sweep.rs",
+    "runs/claims.rs",
     "runs/terminate.rs",
     "steps/admit.rs",
     "steps/authorize.rs",
@@ -174,7 +175,7 @@ fn every_file_that_changes_the_status_of_a_run_is_modelled() {
                 continue;
             }
             let text = std::fs::read_to_string(&path).unwrap();
-            let calls = ["run.step(", "terminate(", "grant_to_next(", "approve_automatically("];
+            let calls = ["run.step(", "terminate(", "_unless_begun(", "grant_to_next(", "approve_automatically("];
             if calls.iter().any(|call| text.contains(call)) {
                 found.insert(path.strip_prefix(&root).unwrap().to_string_lossy().into_owned());
             }

@@ -95,7 +95,6 @@ const MISTAKES: &[(MergeMistake, &str, MergeBounds)] = {
         (HeldCancelIsNotKept, NO_FRESH_RUN, two(&[&[Rejection], &[ReconcilerCrash]])),
         (ListIsReadOnlyInThisMode, NO_FRESH_RUN, two(&[&[OtherMode], &[Rejection]])),
         (MergeOverlooksTheRejection, NO_FRESH_RUN, two(&[&[Rejection]])),
-        (HeldCancelSparesAProposedApply, NOT_WITHDRAWN, two(&[&[OutsideApply], &[NewPlan], &[Cancel]])),
         (CancelMissesTheFreshRun, NOT_WITHDRAWN, two(&[&[NewSettings], &[CancelComment]])),
         (OutdatedRunCanBeCanceled, NO_FRESH_RUN, two(&[&[Cancel]])),
         (ReplayTakesALaterRun, ONE_APPLY, two(&[&[ReconcilerCrash], &[NewPlan]])),
@@ -127,6 +126,11 @@ fn the_rule_holds_where_a_mistake_takes_several_events() {
 #[test]
 fn the_rule_holds_for_a_chain_of_fresh_runs() {
     holds(two(&[&[CloudChange], &[TimePasses], &[CloudChange], &[TimePasses]]));
+}
+
+#[test]
+fn the_rule_holds_when_a_second_plan_is_canceled_after_the_merge() {
+    holds(two(&[&[OutsideApply], &[NewPlan], &[Cancel]]));
 }
 
 #[test]
