@@ -45,6 +45,8 @@ pub async fn request_approval(context: &StepContext<'_>, run: &RunId, token: &st
             Status::Approved if still_waits(&store, &row.run, now).await? => None,
             // The run is decided or has ended, so it waits for nothing. The next step reads its status.
             status if status == Status::Approved || status.is_terminal() => return Ok(Attempt::Done(false)),
+            // A call of `authorize` that was given up has ordered the apply. The next one recalls it, if it must wait.
+            Status::Applying => return Ok(Attempt::Done(false)),
             // The merge has come in between, so the run needs the lock first.
             Status::Proposed | Status::Queued | Status::Planning if row.run.has_merged_plan() => {
                 return Ok(Attempt::Done(false));

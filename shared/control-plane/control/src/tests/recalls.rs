@@ -167,6 +167,17 @@ async fn a_freeze_holds_an_ordered_apply_with_its_approval() {
 }
 
 #[tokio::test]
+async fn an_order_that_overtakes_the_wait_for_a_freeze_costs_no_approval() {
+    let world = World::new().await;
+    let run = ordered(&world).await;
+    frozen(&world).await;
+    world.ask(&run).await.unwrap();
+    assert!(matches!(world.authorize(&run, at(9)).await, Err(Error::Frozen)));
+    lifted(&world).await;
+    is_applied(&world, &run, 10).await;
+}
+
+#[tokio::test]
 async fn a_freeze_lets_a_claimed_apply_finish() {
     let world = World::new().await;
     let run = ordered(&world).await;
