@@ -13,7 +13,7 @@ fn cancel(case: &'static str) -> (String, Vec<String>) {
     let home = Home::new();
     let signers = list(&[("ben", &home.key("id", "")), ("ana", &Home::new().key("id", ""))]);
     let name = |target: &str| {
-        let names = ["plan.json", "revocation", "claims", "cancel", "interrupt", "runs"];
+        let names = ["plan.json", "revocation", "claims", "holder", "cancel", "interrupt", "runs"];
         names.into_iter().find(|name| target.contains(name)).unwrap_or("identity")
     };
     let gate = Gate::answering(move |request, _| match (name(&request.target), case) {
@@ -27,9 +27,13 @@ fn cancel(case: &'static str) -> (String, Vec<String>) {
             ok(&json!({"planned": {"approvers": signers}})).with("x-amz-meta-plangate-checks-revocations", "true")
         }
         ("revocation", _) => Reply::new(200, ""),
-        ("claims", "claimed") => {
-            Reply::new(200, "<ListBucketResult><Contents><Key>claim</Key></Contents></ListBucketResult>")
+        ("claims", "claimed" | "recalled" | "holder") => {
+            Reply::new(200, "<ListBucketResult><Contents><Key>holder</Key></Contents></ListBucketResult>")
         }
+        ("holder", _) => ok(&json!({
+            "schema": "plangate.claim.v1", "run": run_id(), "workspace": "ws-0000000000000001", "fence": 1,
+            "holder": if case == "recalled" { "nobody" } else { "runner" }, "at": "2026-11-30T05:00:00Z",
+        })),
         ("claims", _) => Reply::new(200, "<ListBucketResult></ListBucketResult>"),
         ("cancel", "ordered") => refuse(ErrorCode::AlreadyApplying, "the run is being applied"),
         _ => {
@@ -51,7 +55,9 @@ fn it_is_confirmed_only_without_a_claim_and_with_a_runner_that_looks_and_the_run
     for (case, status, requests) in [
         ("waiting", "confirmed", "revocation claims cancel"),
         ("ordered", "confirmed", "revocation claims cancel interrupt"),
-        ("claimed", "claimed", "revocation claims cancel"),
+        ("claimed", "claimed", "revocation claims holder cancel"),
+        ("recalled", "confirmed", "revocation claims holder cancel"),
+        ("holder", "claimed", "revocation claims holder cancel"),
         ("old runner", "runner-too-old", "revocation claims cancel"),
         ("revocation", "failed", "revocation cancel"),
         ("claims", "failed", "revocation claims cancel"),

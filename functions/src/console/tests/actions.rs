@@ -2,7 +2,7 @@
 
 use plangate_control::ports::objects::Objects as _;
 use plangate_records::audit::Chain;
-use plangate_records::protocol::keys::interruption_key;
+use plangate_records::protocol::keys::{claim_key, interruption_key};
 
 use super::*;
 
@@ -31,6 +31,12 @@ impl World {
                 _ => {}
             })
             .await;
+
+        if name == "interrupt" {
+            let claim = json!({ "schema": "plangate.claim.v1", "run": run, "workspace": workspace(), "holder": "runner", "fence": 1,
+                                "at": "2026-11-30T05:00:00Z" });
+            world.objects.put_new(&claim_key(&workspace(), &run, 1), claim.to_string().into_bytes()).await.unwrap();
+        }
 
         let mut place = format!("/runs/{run}");
         if name == "dismiss" {

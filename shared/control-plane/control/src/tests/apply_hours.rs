@@ -99,7 +99,9 @@ async fn an_approved_run_is_applied_within_the_hours_alone() {
     world.finishes_check(&run, at(23 * HOUR)).await;
     assert!(woken(&world).contains(&"waits again".to_owned()));
     world.authorize(&run, at(23 * HOUR)).await.unwrap();
-    world.authorize(&run, at(26 * HOUR)).await.expect("called again, it orders the same");
+    world.authorize(&run, at(23 * HOUR + 60)).await.expect("called again, it orders the same");
+    assert!(matches!(world.authorize(&run, at(26 * HOUR)).await, Err(Error::Frozen)), "it got no task in time");
+    assert!(!world.runner_claims(&run));
 }
 
 #[tokio::test]

@@ -161,6 +161,7 @@ async fn an_apply_whose_task_could_not_start_keeps_its_approval_twice() {
             assert!(asks(&world, &run, now, Some(TaskRefusal { error, cause })).await > Some(0));
             assert_eq!(world.run(&run).await.waits_for_capacity.as_deref(), Some(reason));
             assert_eq!(asks(&world, &run, now + 30, None).await, Some(0));
+            world.passes_check(&run, at(now + 30)).await;
             assert!(world.authorize(&run, at(now + 30)).await.is_ok());
         }
     }

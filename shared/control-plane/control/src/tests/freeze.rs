@@ -124,16 +124,17 @@ async fn what_runs_ends_and_nobody_comes_after_it() {
 }
 
 #[tokio::test]
-async fn an_apply_that_was_ordered_ends_as_it_would() {
+async fn an_apply_that_was_claimed_ends_as_it_would() {
     let world = World::new().await;
     let (first, second) = (world.propose(Kind::Applicable, 1).await, world.propose(Kind::Applicable, 2).await);
     world.to_approval(&first).await;
     world.admit(&second).await.unwrap();
     world.decide("bob", &first, Choice::Approve, at(7)).await.unwrap();
     world.authorize(&first, at(7)).await.unwrap();
+    assert!(world.runner_claims(&first));
     frozen(&world).await;
     world.authorize(&first, at(7)).await.expect("called again, it orders the same");
-    world.runner_applies(&first, 0);
+    world.runner_results(&first, 0);
     world.conclude(&first, None).await.unwrap();
     assert_eq!(world.check_ended(&first).await.status, Status::Applied);
     assert_eq!(world.run(&second).await.status, Status::Queued);

@@ -371,6 +371,7 @@ async fn a_replaced_run_frees_the_lock_and_one_that_is_applied_stays() {
 
     let applying = world.propose(Kind::Applicable, 2).await;
     world.to_applying(&applying).await;
+    assert!(world.runner_claims(&applying));
     end_replaced(&world.context(at(9)), &applying, "closed").await.unwrap();
     assert_eq!(world.run(&applying).await.status, Status::Applying);
 

@@ -178,17 +178,6 @@ async fn an_order_that_overtakes_the_wait_for_a_freeze_costs_no_approval() {
 }
 
 #[tokio::test]
-async fn a_freeze_lets_a_claimed_apply_finish() {
-    let world = World::new().await;
-    let run = ordered(&world).await;
-    assert!(world.runner_claims(&run));
-    frozen(&world).await;
-    assert!(world.authorize(&run, at(9)).await.is_ok(), "a repeated call");
-    world.runner_results(&run, 0);
-    assert_eq!(task_ends(&world, &run, 10).await.unwrap().status, Status::Applied);
-}
-
-#[tokio::test]
 async fn a_task_that_has_taken_the_order_ahead_ends_before_the_next_one_starts() {
     let world = World::with(|spec| spec["apply_ahead_minutes"] = 15.into()).await;
     let run = world.propose(Kind::Applicable, 1).await;

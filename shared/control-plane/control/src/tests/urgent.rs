@@ -198,7 +198,8 @@ async fn the_option_cancels_no_apply_no_urgent_run_and_nothing_during_a_freeze()
         let world = World::new().await;
         let holder = if holds == "urgent" { urgent(&world, 1).await } else { routine(&world, 1).await };
         if holds == "applying" {
-            world.to_applying(&holder).await
+            world.to_applying(&holder).await;
+            assert!(world.runner_claims(&holder));
         } else {
             world.to_approval(&holder).await
         }

@@ -473,7 +473,7 @@ async fn an_automatic_approval_is_not_believed_without_all_that_it_rests_on() {
     let mut spec = crate::documents::get(&world, DocumentKind::Workspace, &id).await.unwrap().unwrap().spec;
     spec["automatic_approval"] = false.into();
     world.put(DocumentKind::Workspace, &id, spec).await;
-    assert!(matches!(world.authorize(&run, at(7)).await, Err(Error::RecordInvalid { .. })));
+    assert!(matches!(world.authorize(&run, at(7)).await, Err(Error::Ended { status: Status::Failed })));
 }
 
 /// The items of decisions are apart: who may write the gate's own cannot make one of a person's.
