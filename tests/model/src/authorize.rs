@@ -20,9 +20,8 @@ impl Turn<'_> {
                 None => self.orders("authorize finds a runner's claim", self.state.clone(), row.claim),
             },
             (Pc::Commit, Some(_)) => self.finishes("authorize ends the run", Pc::Load),
-            (Pc::Commit, None) if row.status == Status::Applying => {
-                self.ends("authorize: approved again", self.recalled(), Outcome::Frozen);
-            }
+            (Pc::Commit, None) if row.status == Status::Applying => self.recall("authorize: approved again"),
+            (Pc::Answer, _) => self.returns("authorize: the run waits", Outcome::Frozen),
             (Pc::Commit, None) => {
                 let mut state = self.state.clone();
                 let applying = RunRow { status: Status::Applying, token: Token::None, ..row };

@@ -46,12 +46,12 @@ impl Turn<'_> {
         self.did(what, state, if self.model.conflicts(&process) { process.again() } else { process });
     }
 
-    /// `recall`: the transaction that makes an `applying` run `approved`.
-    pub(crate) fn recalled(&self) -> State {
+    /// `recall`: the transaction that makes an `applying` run `approved`. The process can still crash before it answers.
+    pub(crate) fn recall(&mut self, what: &'static str) {
         let row = self.process.row;
         let claim = row.claim + u8::from(!self.made(Mistake::RecallKeepsTheNumber));
         let mut state = self.state.clone();
         state.put_run(self.model, self.process.run, RunRow { status: Status::Approved, claim, ..row });
-        state
+        self.did(what, state, Process { pc: Pc::Answer, ..self.process.again() });
     }
 }

@@ -66,9 +66,8 @@ impl Turn<'_> {
                 state.put_lock(self.model, lock);
                 self.ends("conclude releases the lock again", state, Outcome::Next(At::Ended));
             }
-            _ if self.process.ending.is_none() => {
-                self.ends("conclude: approved again", self.recalled(), Outcome::Recalled);
-            }
+            Pc::Answer => self.returns("conclude: recalled", Outcome::Recalled),
+            _ if self.process.ending.is_none() => self.recall("conclude: approved again"),
             _ => self.finishes_and_returns("conclude: ended"),
         }
     }

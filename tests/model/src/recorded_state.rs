@@ -95,7 +95,7 @@ struct Run {
     number: u8,
     revision: u64,
     recorded: Option<StateIdentity>,
-    /// Only the properties read these three.
+    /// What was known at its last work order, of the plan or of the apply. Only the properties read this and the next two.
     known_at_order: Object,
     /// An apply has ended since its order.
     has_overlapped: bool,
@@ -216,7 +216,10 @@ impl Steps<'_> {
                 self.add(who, "ends", |next| next.runs[place] = None);
                 if place == HOLDER {
                     if state.may_be_applied(object) || model.made(StateMistake::AuthorizeTrustsIntake) {
-                        self.add(who, "is authorized", |next| next.set_stage(place, Stage::Applying(object)));
+                        self.add(who, "is authorized", |next| {
+                            next.runs[place] =
+                                Some(Run { stage: Stage::Applying(object), known_at_order: next.known, ..run.clone() });
+                        });
                     }
                 } else if state.runs[HOLDER].is_none() && state.tracker.is_current(&identity(object)) {
                     self.add(who, "is merged, and gets the lock", |next| next.runs.swap(HOLDER, PREVIEW));
@@ -224,7 +227,7 @@ impl Steps<'_> {
             }
             Stage::Applying(object) if object == state.object || model.made(StateMistake::RunnerTrustsTheState) => {
                 self.add(who, "applies", |next| {
-                    next.broken = is_behind(next.object, next.known).then_some(NOT_BEHIND);
+                    next.broken = is_behind(next.object, run.known_at_order).then_some(NOT_BEHIND);
                     next.write(Some(next.successor()));
                     next.set_stage(place, Stage::Wrote(next.object));
                 });

@@ -436,6 +436,8 @@ pub enum Pc {
     Sign,
     /// Writes the claim as `nobody`.
     Recall,
+    /// Answers, after the transaction that has recalled the run.
+    Answer,
     /// Reads the run whose claim a runner has, to interrupt it.
     TooLate,
     /// Writes the request to interrupt.

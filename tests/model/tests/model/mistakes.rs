@@ -2,9 +2,9 @@
 
 use plangate_model::bounds::{
     CANCELING, CANCELING_FROZEN, CANCELING_LINE, CANCELING_URGENT, FROZEN, FROZEN_BESIDE, FROZEN_LINE, FROZEN_STRAY,
-    FROZEN_ZOMBIE, FUNCTIONS, HOURS, HOURS_LINE, INTERRUPTED, NO_ROOM, ONE, PEOPLE, REDRIVEN, RENEWED_BESIDE,
-    RENEWED_PEOPLE, RENEWED_TWICE, RENEWED_URGENT, SURFACES, TASKS, TEAM, THREE_IN_LINE, TWO, TWO_IN_LINE, URGENT,
-    URGENT_FROZEN, URGENT_LINE, URGENT_NIGHT, WAITING, WAITING_CALM, WAITING_STRAY, WAITING_TEAM, WAITING_ZOMBIE,
+    FROZEN_ZOMBIE, FUNCTIONS, HOURS_LINE, INTERRUPTED, NO_ROOM, ONE, PEOPLE, REDRIVEN, RENEWED_BESIDE, RENEWED_PEOPLE,
+    RENEWED_TWICE, RENEWED_URGENT, SURFACES, TASKS, TEAM, THREE_IN_LINE, TWO, TWO_IN_LINE, URGENT, URGENT_FROZEN,
+    URGENT_LINE, URGENT_NIGHT, WAITING, WAITING_CALM, WAITING_STRAY, WAITING_TEAM, WAITING_ZOMBIE,
 };
 use plangate_model::{Bounds, Mistake, PROPERTIES, Protocols, check};
 
@@ -80,7 +80,7 @@ mistakes! {
     an_engine_is_interrupted_twice: RunnerSignalsAgain in INTERRUPTED breaks "an engine gets at most one signal";
     nobody_is_woken: SweeperWakesNobody in ONE
         breaks "an approval whose execution waits for it is never slept through";
-    nobody_concludes: SweeperConcludesNothing in HOURS
+    nobody_concludes: SweeperConcludesNothing in REDRIVEN
         breaks "every open run can end, or waits for a person who is told";
     nobody_starts: SweeperStartsNothing in ONE breaks "every open run can end, or waits for a person who is told";
     the_sweeper_guesses: SweeperGuesses in ONE breaks "no lock is freed while a plan's task may run";
