@@ -559,14 +559,12 @@ Resources:
             - !Sub arn:${AWS::Partition}:s3:::plangate-${WorkspaceId}-${AWS::AccountId}/state/*
             - !Sub arn:${AWS::Partition}:s3:::plangate-${WorkspaceId}-${AWS::AccountId}/schemas/*
             - !Sub arn:${AWS::Partition}:s3:::plangate-${WorkspaceId}-${AWS::AccountId}/sealed/*/errored.tfstate # to tell whether it was pushed
-          - Sid: KeepArtifact
-            Effect: Allow
-            Action: s3:PutObject
-            Resource: !Sub arn:${AWS::Partition}:s3:::plangate-${WorkspaceId}-${AWS::AccountId}/artifacts/*
-          - Sid: KeepProviders # the runner compares each with the lock file before it is used
+          - Sid: KeepArtifactAndProviders # the runner compares each provider with the lock file before it is used
             Effect: Allow
             Action: [s3:GetObject, s3:PutObject]
-            Resource: !Sub arn:${AWS::Partition}:s3:::plangate-${WorkspaceId}-${AWS::AccountId}/providers/*
+            Resource:
+            - !Sub arn:${AWS::Partition}:s3:::plangate-${WorkspaceId}-${AWS::AccountId}/artifacts/*
+            - !Sub arn:${AWS::Partition}:s3:::plangate-${WorkspaceId}-${AWS::AccountId}/providers/*
           - Sid: UseSealedKey
             Effect: Allow
             Action: [kms:Decrypt, kms:GenerateDataKey]
@@ -596,7 +594,6 @@ Resources:
             Effect: Allow
             Action: s3:GetObject
             Resource:
-            - !Sub arn:${AWS::Partition}:s3:::plangate-${WorkspaceId}-${AWS::AccountId}/artifacts/*
             - !Sub arn:${AWS::Partition}:s3:::${ExchangeBucket}/receipts/${WorkspaceId}/*/plan.json
             - !Sub arn:${AWS::Partition}:s3:::${ExchangeBucket}/logs/${WorkspaceId}/*/plan.log
           - Sid: LockDocument # and not open it again

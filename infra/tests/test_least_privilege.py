@@ -50,7 +50,7 @@ WILDCARDS = {
     r"\$\{ExchangeBucket\.Arn\}/projections/\*\.uses\.json": "the lists of what plans use, without the redacted plans beside them",
     r"\$\{ExchangeBucket\.Arn\}/projections/\*\.judgement\.json": "the judgements of all runs, without the redacted plans beside them",
     r"\$\{ArchiveBucket\.Arn\}/\*": "the auditor reads the whole archive",
-    r"arn:aws:s3:::\S+/\*(\.tflock|/[a-z*]+\.(json|log))?": "objects of one folder of a workspace: keys hold ids of runs",
+    r"arn:aws:s3:::\S+/\*(\.tflock|/[a-z*]+\.(json|log|tfstate))?": "objects of one folder of a workspace: keys hold ids of runs",
     r"arn:aws:logs:\S+:log-group:[^*]+:\*": "the streams of one log group: Lambda and ECS name them",
     r"arn:aws:ecs:\S+:task/\$\{Cluster\}/\*": "tasks of the one cluster: ECS names them",
     r"arn:aws:states:\S+:execution:\$\{GateName\}-(plan-only|applicable):\*": "executions of one machine: named by runs",

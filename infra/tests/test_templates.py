@@ -101,7 +101,7 @@ def items_have_their_writers(found):
     """
     runs, line = {"RUN#*", "CHAIN#run/*"}, {"CHAIN#ws/*", "WS#*"}
     configuration = {"CHAIN#gate", "CHAIN#strangers", "DOC#*", "GRANTED#*", "IDENTITY#*", "UNIQUE#*", "REQ#*", "DEC#*", "FREEZE#gate", "WORKSPACES", "REPORT#*", "CHANGES", "CHANGE#*", "ADMINISTRATORS"}
-    kinds = {"Api": runs | line | configuration | {"SIGNIN#*", "DRIFT#*"}, "Prepare": runs | {"POLICY#*", "CAPACITY"}, "Review": runs | {"AUTO#*"}, "RequestApproval": runs, "Archive": set(), "Announce": set(), "Witness": set(), "Page": set(),
+    kinds = {"Api": runs | line | configuration | {"SIGNIN#*", "DRIFT#*"}, "Prepare": runs | {"POLICY#*", "CAPACITY"}, "Review": runs | {"AUTO#*"}, "Archive": set(), "Announce": set(), "Witness": set(), "Page": set(),
              "Drift": runs | {"CHAIN#ws/*", "DRIFT#*", "OBJECT#*"}, "Slack": runs | line | {"DEC#*", "MAC#*", "ACT#*", "WORD#*", "CHAIN#strangers"}, "Notify": {"CHAIN#run/*", "NOTICE#*"},
              "Purge": {"PURGED#*", "CHAIN#run/*", "CHAIN#strangers"}, "TestReviewer": {"CHAIN#strangers"},
              "Configure": runs | line | configuration - {"CHAIN#strangers", "REQ#*", "DEC#*", "FREEZE#gate", "REPORT#*"} | {"FORMAT", "PULL#*"},
