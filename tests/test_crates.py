@@ -13,7 +13,7 @@ from local.lint.sources import SEPARATE_PACKAGES
 ROOT = pathlib.Path(__file__).resolve().parents[1]
 # Each may import those before it.
 LAYERS = ["support", "core", "clients", "deciding", "interfaces", "inputs", "control-plane"]
-CORE = ["base", "plan", "hcl", "findings", "catalog", "secrets", "predictions", "redacted-plan", "policy", "records", "policy-checks", "auto-approval"]
+CORE = ["base", "hcl", "findings", "catalog", "plan", "secrets", "predictions", "redacted-plan", "policy", "records", "policy-checks", "auto-approval"]
 ARCHITECTURE = ROOT / "docs/develop/architecture.md"
 
 

@@ -388,6 +388,8 @@ def slack_is_off_unless_it_is_configured(found):
             yield f"{name} is there or not whatever Slack is"
         # The name of the token's parameter tells a function that people can approve in Slack. Only its role could let it read the token.
         told = json.dumps(resource).replace('"PLANGATE_SLACK_BOT_TOKEN": {"Ref": "SlackBotTokenParameter"}', "")
+        if name == "ExchangeBucketPolicy":  # it lets the function recall an apply
+            told = told.replace('{"Fn::If": ["HasSlack", ', "")
         if name not in slack | shared and name not in ("ApiStage", "Dashboard") and re.search(r"Slack", told):
             yield f"{name} knows of Slack"
     if "ReservedConcurrentExecutions" not in of_type(found, "AWS::Lambda::Function")["SlackFunction"]:

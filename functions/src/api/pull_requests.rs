@@ -3,8 +3,8 @@
 use plangate_api::{PullRequestAnswer, PullRequestReport, ReportedResult};
 use plangate_control::Error;
 use plangate_control::access::Caller;
+use plangate_control::actions::report::{applied_before, put_report};
 use plangate_control::credentials::{Service, find_refused};
-use plangate_control::pull_requests::reports::{applied_before, put_report};
 use plangate_control::pull_requests::uploads::{Uploads, planned_on_merge, uploads};
 
 use crate::api::context::RequestContext;

@@ -15,8 +15,9 @@ use plangate_control::workspaces::state_tracker::StateTrackerRow;
 use plangate_records::protocol::keys::errored_state_key;
 use plangate_records::run::Run;
 use plangate_records::run::lock::LockState;
-use plangate_records::run::state_tracker::{StateTracker, UnsavedState, accept_command};
+use plangate_records::run::state_tracker::{StateTracker, accept_command};
 use plangate_records::settings::workspace::WorkspaceSpec;
+use plangate_records::state::UnsavedState;
 
 use crate::api::context::RequestContext;
 use crate::api::trail;

@@ -6,10 +6,9 @@ pub mod events;
 pub mod memos;
 pub mod merge_status;
 pub mod records;
-pub mod reports;
 pub mod retries;
 pub mod shown_plans;
 pub mod uploads;
 
 /// How long reports, and records without a run, are kept after their last change, in seconds. Some pull requests stay open for a year.
-const KEPT_SECONDS: i64 = 400 * 24 * 3600;
+pub(crate) const KEPT_SECONDS: i64 = 400 * 24 * 3600;

@@ -4,6 +4,7 @@
 //! unless the provider does not send them.
 
 mod inputs;
+mod planned;
 
 use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};
@@ -12,8 +13,8 @@ use plangate_catalog::is_reading;
 
 use crate::actions::Actions;
 use crate::comparison::inputs::Inputs;
+use crate::comparison::planned::is_same_planned;
 use crate::document::{Invocation, OutputRow, PROVISIONER_ARGUMENT, PlanDocument, Row, RowChange, is_keyword};
-use crate::drift::notation::normalized;
 use crate::drift::siblings::Siblings;
 use crate::drift::{is_same_value, vanished};
 use crate::mask::Mask;
@@ -256,32 +257,6 @@ fn relocation(row: &Row<'_>) -> Option<(Option<String>, Option<[String; 2]>)> {
     let details = row.details.as_ref().filter(|_| row.is_relocated())?;
     let import = details.import.as_ref().map(|import| [&import.id, &import.identity].map(|id| side(id).to_json()));
     Some((details.previous.as_deref().map(str::to_owned), import))
-}
-
-/// Ignores only the smallest parts that differ between `earlier` and `value`, also inside JSON texts. So a build time in a container
-/// definition does not hide another image.
-fn is_same_planned(value: &Value<'_>, other: &Value<'_>, earlier: Option<&Value<'_>>) -> bool {
-    let text = normalized(value);
-    if text == normalized(other) {
-        return true;
-    }
-    let Some(earlier) = earlier.filter(|earlier| normalized(earlier) != text) else { return false };
-
-    match (value, earlier) {
-        (Value::Object(_), Value::Object(_)) => {
-            let is_same = |key| is_same_planned(value.get(key), other.get(key), Some(earlier.get(key)));
-            value.differing(other).into_iter().all(is_same)
-        }
-        (Value::Array(items), Value::Array(earlier_items)) if items.len() == earlier_items.len() => {
-            let mut triples = items.iter().zip(other.elements()).zip(earlier_items);
-            items.len() == other.elements().len()
-                && triples.all(|((item, other), earlier)| is_same_planned(item, other, Some(earlier)))
-        }
-        _ => match [value, other, earlier].map(|one| one.text().and_then(Value::of_document)) {
-            [Some(value), other, Some(earlier)] => is_same_planned(&value, side(&other), Some(&earlier)),
-            _ => true,
-        },
-    }
 }
 
 #[cfg(test)]

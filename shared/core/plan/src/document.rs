@@ -9,6 +9,7 @@ mod additions;
 mod completing;
 mod configuration;
 mod details;
+mod evaluated;
 mod facts;
 mod flows;
 pub mod forgetting;

@@ -537,7 +537,7 @@ fn a_changed_table_changes_the_digest_of_the_rule_set() {
     let in_code = PolicyChecks::rules_in_code();
     assert_eq!(
         Digest::of(in_code.as_bytes()).to_string(),
-        "sha256:aa219c77acb9d61473ff2312a6e90e28c2d0073968e59dff2af9218d6c2b951a"
+        "sha256:bff9c0ab1dbfa60bb2b666bfc64a7c47280913ee3fac1c89db51d7b1ccb2d16a"
     );
 
     let rules = PolicyChecks::rule_set();

@@ -23,6 +23,7 @@ pub mod merges;
 pub mod on_merge;
 pub mod provenance;
 pub mod recall;
+mod recalled_apply;
 pub mod rollback;
 pub mod shadow_review;
 pub mod state_lock;
@@ -62,10 +63,10 @@ use crate::run::on_merge::OnMerge;
 pub use crate::run::provenance::EarlierRun;
 use crate::run::provenance::Provenance;
 use crate::run::recall::Recalls;
-use crate::run::state_tracker::{ExternalChange, ObservedState, StateComparison, UnsavedState};
+use crate::run::state_tracker::{ExternalChange, ObservedState, StateComparison};
 use crate::settings::history::RecordedSpec;
 use crate::settings::workspace::Engine;
-use crate::state::StateIdentity;
+use crate::state::{StateIdentity, UnsavedState};
 
 /// What proposed a run: a person, a CI pipeline, the drift schedule, or the search for a variant.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize, JsonSchema)]

@@ -16,6 +16,7 @@ use plangate_records::settings::grant::Action;
 use plangate_records::settings::plain;
 
 use crate::access::{Caller, person_may};
+use crate::actions::backend_change;
 use crate::context::StepContext;
 use crate::documents::{of_workspaces, workspace_spec};
 use crate::error::{Error, Refusal};
@@ -27,7 +28,7 @@ use crate::table::retry::{Attempt, commit};
 use crate::table::rows::{self, RunRow};
 use crate::workspaces::apply_history::ApplyHistory;
 use crate::workspaces::ci_jobs;
-use crate::workspaces::{dependency_order, kept_backend};
+use crate::workspaces::dependency_order;
 use crate::written_text::{redact_message, redact_purpose};
 
 /// The most characters of the path of a folder.
@@ -70,7 +71,7 @@ pub async fn put_report(context: &StepContext<'_>, caller: &Caller, report: &Pul
     // Before the report is stored, which can release an apply.
     for one in report.workspaces.iter().filter(|_| report.push.is_some()) {
         if let Some(backend) = backends.get(one.workspace.as_str()) {
-            Box::pin(kept_backend::note_push(context, &one.workspace, backend, &one.result)).await?;
+            Box::pin(backend_change::note_push(context, &one.workspace, backend, &one.result)).await?;
         }
     }
     let mut bodies = BTreeMap::new();

@@ -20,6 +20,7 @@ use plangate_records::settings::folder_plan::{DocumentName, in_order};
 use tokio::time::Instant;
 
 use crate::access::{Caller, not_permitted};
+use crate::actions::backend_change::BackendChange;
 use crate::context::StepContext;
 use crate::documents::StoredDocument;
 use crate::error::{Error, Refusal};
@@ -31,7 +32,6 @@ use crate::settings::revision::RevisionRow;
 use crate::settings::{configure, defaults, pending_changes};
 use crate::settings::{grant_warnings, revocation, source_documents, too_few_approvers};
 use crate::table::rows;
-use crate::workspaces::kept_backend::BackendChange;
 
 use batch::Batch;
 use draft::Draft;

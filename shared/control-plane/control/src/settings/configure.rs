@@ -18,6 +18,7 @@ use plangate_records::settings::DocumentKind;
 use plangate_records::settings::effect::Effect;
 
 use crate::access::namespaces;
+use crate::actions::backend_change::BackendChange;
 use crate::context::StepContext;
 use crate::documents::{StoredDocument, live_workspaces};
 use crate::error::{Error, Refusal};
@@ -34,7 +35,6 @@ use crate::table::requests::IdempotentRequest;
 use crate::table::retry::{Attempt, commit};
 use crate::table::rows;
 use crate::table::rows::ChainRow;
-use crate::workspaces::kept_backend::BackendChange;
 
 pub use spec::check_plan_expiry;
 pub use transfer::transfer;

@@ -10,9 +10,9 @@ use plangate_records::settings::source::Source;
 use serde::{Deserialize, Serialize};
 
 use crate::access::Caller;
+use crate::actions::backend_change::BackendChange;
 use crate::context::StepContext;
 use crate::documents::StoredDocument;
-use crate::workspaces::kept_backend::BackendChange;
 
 /// The rules of this installation for changes of its configuration.
 #[derive(Debug, Clone, Copy, Default)]

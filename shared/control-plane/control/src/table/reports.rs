@@ -1,4 +1,4 @@
-//! Reads what the CI jobs have reported about a commit. `pull_requests::reports` checks and stores it.
+//! Reads what the CI jobs have reported about a commit. `actions::report` checks and stores it.
 
 use std::collections::BTreeMap;
 

@@ -10,10 +10,8 @@ use plangate_records::protocol::receipt::{PhaseFailure, UnsavedStateCheck};
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::lock::LockState;
-use plangate_records::run::state_tracker::{
-    ObservedState, PlanReading, StateComparison, StateTracker, StateVerdict, UnsavedState,
-};
-use plangate_records::state::StateIdentity;
+use plangate_records::run::state_tracker::{ObservedState, PlanReading, StateComparison, StateTracker, StateVerdict};
+use plangate_records::state::{StateIdentity, UnsavedState};
 
 use crate::documents::live_workspaces::mark_destroyed;
 use crate::error::Error;

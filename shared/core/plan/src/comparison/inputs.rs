@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, HashMap};
 
 use plangate_catalog::{is_reading, plan_needs};
 
-use super::is_same_planned;
+use super::planned::is_same_planned;
 use crate::address::{block_of_address, is_data_source};
 use crate::document::{Input, InputGraph, InputStep, PlanDocument, Row, is_keyword};
 use crate::value::Value;

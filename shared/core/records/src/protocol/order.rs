@@ -17,7 +17,6 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-use crate::run::state_tracker::UnsavedState;
 use crate::settings::aws_roles::{self, AwsRole, DEFAULT_PROFILE, GATE_PROFILE};
 use crate::settings::backend::KeptBackend;
 use crate::settings::environment::{self, EnvironmentVariable};
@@ -25,6 +24,7 @@ use crate::settings::providers::ProviderSources;
 use crate::settings::reads::RemoteState;
 use crate::settings::workspace::{Engine, Estate, NO_REGION, SecretReference, StateLocation, is_default_region};
 use crate::state::StateIdentity;
+use crate::state::UnsavedState;
 
 /// The maximum size of an order, in bytes.
 pub const ORDER_LIMIT: usize = SOURCES_LIMIT + 1024 * 1024;

@@ -17,8 +17,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 pub use self::acceptance::{PlanReading, StateRefusal, StateVerdict, accept_command, digest_to_accept};
-pub use self::unsaved::UnsavedState;
-use crate::state::{StateIdentity, StateRelation};
+use crate::state::{StateIdentity, StateRelation, UnsavedState};
 
 schema_tag!(pub KnownSchema = "plangate.known.v1");
 

@@ -8,12 +8,13 @@ use plangate_records::state::StateIdentity;
 use serde_json::Value;
 
 use super::*;
+use crate::actions::backend_change::note_push;
 use crate::documents::find_workspace;
 use crate::steps::guard::Route;
 use crate::table::rows::RunRow;
 use crate::tests::readers::publish;
 use crate::tests::reviews::review::automatic;
-use crate::workspaces::kept_backend::{BranchBackend, note_push};
+use crate::workspaces::kept_backend::BranchBackend;
 use crate::workspaces::outputs::offers;
 
 const OWN: u8 = 5;

@@ -1,7 +1,7 @@
 //! Single stories of a team.
 
 use plangate_base::ids::RunId;
-use plangate_control::pull_requests::reports::applied_before;
+use plangate_control::actions::report::applied_before;
 use plangate_control::table::rows::LockRow;
 use plangate_records::failure::FailureReason;
 use plangate_records::run::Choice;

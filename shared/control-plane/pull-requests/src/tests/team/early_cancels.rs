@@ -1,6 +1,6 @@
 //! `/plangate cancel` before the merge holds for that commit and its merge.
 
-use plangate_control::pull_requests::reports::put_report;
+use plangate_control::actions::report::put_report;
 use plangate_records::pull_request::PullRequestId;
 use serde_json::json;
 

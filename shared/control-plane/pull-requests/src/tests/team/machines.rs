@@ -14,6 +14,7 @@ use plangate_base::purpose::{CommitId, Purpose};
 use plangate_base::time::Timestamp;
 use plangate_base::types::{Kind, LockFile, Phase, PlanExit, StoredObject};
 use plangate_control::actions::propose::propose;
+use plangate_control::actions::report::put_report;
 use plangate_control::memory::MemoryTasks;
 use plangate_control::memory::trials::LocalTrials;
 use plangate_control::ports::objects::{Objects, artifact_key, document_key, order_key, receipt_key};
@@ -21,7 +22,6 @@ use plangate_control::ports::reviewers::Reviewers;
 use plangate_control::ports::signer::Signer;
 use plangate_control::ports::store::{Store, Write};
 use plangate_control::ports::workflow::WorkflowError;
-use plangate_control::pull_requests::reports::put_report;
 use plangate_control::pull_requests::uploads::{planned_on_merge, uploads};
 use plangate_control::steps::{
     admit, ask_reviewer, authorize, conclude, guard, intake, prepare, project, request_approval,

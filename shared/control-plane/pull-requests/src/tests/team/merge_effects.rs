@@ -1,6 +1,6 @@
 //! The comment and the statuses say truly what a merge starts.
 
-use plangate_control::pull_requests::reports::put_report;
+use plangate_control::actions::report::put_report;
 use plangate_records::pull_request::PullRequestId;
 use serde_json::json;
 

@@ -1,7 +1,7 @@
 //! The comment begins with the reasons why a preview can differ from the merge.
 
 use plangate_api::{Caveat, CaveatCause, MAX_CAVEATS, PullRequestReport, ReportedResult};
-use plangate_control::pull_requests::reports::put_report;
+use plangate_control::actions::report::put_report;
 use plangate_control::table::reports::find_report;
 use plangate_records::pull_request::PullRequestId;
 use serde_json::json;

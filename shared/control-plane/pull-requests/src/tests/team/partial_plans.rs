@@ -2,7 +2,7 @@
 
 use plangate_api::{PullRequestReport, ReportedResult, ReportedWorkspace};
 use plangate_base::types::Kind;
-use plangate_control::pull_requests::reports::put_report;
+use plangate_control::actions::report::put_report;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::settings::DocumentKind;
 use serde_json::{Value, json};

@@ -4,34 +4,10 @@
 //! An apply can store the copy and fail to report it. So every plan after an unknown result looks for one.
 
 use plangate_base::digest::Digest;
-use plangate_base::ids::{RunId, WorkspaceId};
-use schemars::JsonSchema;
-use serde::{Deserialize, Serialize};
+use plangate_base::ids::RunId;
 
 use super::StateTracker;
-use crate::state::StateIdentity;
-
-/// A state that an apply may have failed to save. Only the workspace's sealed bucket has it.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[serde(deny_unknown_fields)]
-#[schemars(rename = "common.v1.unsaved_state")]
-pub struct UnsavedState {
-    /// The run of that apply.
-    pub run: RunId,
-    /// The outdated state that the backend had afterwards. Absent if the apply has not reported a state to recover.
-    #[serde(skip_serializing_if = "Option::is_none", default)]
-    pub outdated: Option<StateIdentity>,
-    /// The digest of the stored copy. Absent while none is known.
-    #[serde(skip_serializing_if = "Option::is_none", default)]
-    pub digest: Option<Digest>,
-}
-
-impl UnsavedState {
-    /// The command that gives up the copy, if there is one.
-    pub fn discard_command(&self, workspace: &WorkspaceId) -> Option<String> {
-        Some(format!("plangate workspace acknowledge {workspace} --discard-state {} --note TEXT", self.digest?))
-    }
-}
+use crate::state::{StateIdentity, UnsavedState};
 
 impl StateTracker {
     /// The unsaved state that the next plan looks for.
