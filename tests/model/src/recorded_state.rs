@@ -7,9 +7,7 @@ use plangate_base::digest::Digest;
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::time::Timestamp;
 use plangate_base::types::Phase;
-use plangate_records::run::state_tracker::{
-    ObservedState, PlanReading, StateComparison, StateTracker, digest_to_accept,
-};
+use plangate_records::run::state_tracker::{ObservedState, PlanReading, StateTracker, digest_to_accept};
 use plangate_records::state::{StateIdentity, StateRelation};
 
 use crate::checker::{Action, Class, Model, Possibility};
@@ -302,18 +300,15 @@ impl RecordedState {
             is_applying: next.is_applying() && !self.made(StateMistake::OverlapIsCompared),
             unsaved: None,
         };
-        let is_overtaken = run.revision != next.tracker.revision;
         let verdict = next.tracker.check_plan(reading);
-        // A known exception: if a faster plan has recorded something else, it can be unclear which of the two is newer.
-        let is_recorded = !is_overtaken || verdict.comparison != StateComparison::Unclear;
 
         if verdict.refusal.is_none() || self.made(StateMistake::RefusalIsIgnored) {
             let is_compared = !run.has_overlapped && !next.is_applying();
             let is_alone = is_compared && !run.precedes_acceptance;
             next.broken = (is_alone && is_behind(object, run.known_at_order)).then_some(BEHIND_FAILS);
-            // A known exception: a slow plan brings back the higher serial that an acceptance has given up.
+            // The known exception: a slow plan brings back the higher serial that an acceptance has given up.
             let is_newer = is_compared && next.known.is_some() && is_behind(next.known, object);
-            if (is_alone || is_newer) && is_recorded && !is_behind(object, next.known) {
+            if (is_alone || is_newer) && !is_behind(object, next.known) {
                 next.known = object;
             }
             // Nobody reads the rest any more, so it would only multiply the states.

@@ -224,7 +224,7 @@ impl StateTracker {
         let is_same = self.has_seen(&observed.state);
         // If another plan has recorded a state since the order, only the serial can tell which of the two is newer.
         let is_newer =
-            self.seen.as_ref().is_some_and(|seen| seen.state.relation_to(&observed.state) == StateRelation::Older);
+            self.expected().is_some_and(|known| known.state.relation_to(&observed.state) == StateRelation::Older);
         if revision != self.revision && !is_same && !is_newer {
             return StateComparison::Unclear;
         }
