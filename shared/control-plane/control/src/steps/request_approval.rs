@@ -14,6 +14,7 @@ use crate::ports::store::Store;
 use crate::table::prefetch::PrefetchedStore;
 use crate::table::retry::{Attempt, commit};
 use crate::table::rows::LockRow;
+use crate::waiting::apply_check::awaits_check;
 use crate::waiting::approved_run::apply_must_wait;
 
 /// Lets the run wait for a decision with `token`. Called again, it only replaces the token. An approved run that a freeze,
@@ -42,7 +43,12 @@ pub async fn request_approval(context: &StepContext<'_>, run: &RunId, token: &st
                 Some(EventKind::ApprovalRequested { projection, expires_at })
             }
             Status::AwaitingApproval => None,
-            Status::Approved if still_waits(&store, &row.run, now).await? => None,
+            Status::Approved if still_waits(&store, &row.run, now).await? => {
+                if !awaits_check(&store, &row.run, now).await? {
+                    row.run.recheck = None;
+                }
+                None
+            }
             // The run is decided or has ended, so it waits for nothing. The next step reads its status.
             status if status == Status::Approved || status.is_terminal() => return Ok(Attempt::Done(false)),
             // A call of `authorize` that was given up has ordered the apply. The next one recalls it, if it must wait.

@@ -174,6 +174,27 @@ async fn the_end_of_a_check_resumes_its_run_without_a_schedule() {
 }
 
 #[tokio::test]
+async fn a_run_that_is_frozen_after_its_check_waits_only_for_the_freeze() {
+    let (mut team, _) = Team::with_proposal(PlanOptions::default()).await;
+    team.holds_checks = true;
+    let run = team.approves_late(None).await;
+    request_approval(&team.world.context(), &run.id, "first").await.unwrap();
+    assert!(team.run(&run.id).await.pending_check().is_some());
+
+    // The check passes, and the freeze comes before the run's next step.
+    (team.holds_checks, team.is_stepping) = (false, true);
+    team.settle().await;
+    team.freezes(true).await;
+    team.is_stepping = false;
+    request_approval(&team.world.context(), &run.id, "second").await.unwrap();
+    let run = team.run(&run.id).await;
+    assert_eq!((run.status, run.pending_check()), (Status::Approved, None));
+
+    team.freezes(false).await;
+    assert_eq!((team.run(&run.id).await.status, team.checks_of(&run).len()), (Status::Applied, 1));
+}
+
+#[tokio::test]
 async fn drift_of_other_resources_stops_the_apply_only_with_a_new_severe_or_forbidden_finding() {
     let ssh = json!({ "cidr_ipv4": "0.0.0.0/0", "from_port": 22, "to_port": 22, "ip_protocol": "tcp" });
     let severe = resource("aws_vpc_security_group_ingress_rule", &["create"], Value::Null, ssh);
