@@ -6,7 +6,7 @@ use std::io::{Cursor, Read};
 
 use plangate_base::digest::Digest;
 use plangate_plan::state::State;
-use plangate_records::failure::FailureReason;
+use plangate_records::failure::{FailureCause, FailureReason};
 use plangate_records::protocol::order::WorkOrder;
 use plangate_records::state::StateIdentity;
 
@@ -59,6 +59,7 @@ pub(crate) fn identify(place: Place<'_>, found: Option<Fetched>) -> Result<(Stat
     let parsed = State::parse(&found.bytes);
     let (lineage, serial) = parsed.identity().ok_or_else(|| {
         RunnerError::gate(format!("`{place}` is not a valid state file: it has no lineage and serial"))
+            .caused_by(Some(FailureCause::StateInvalid))
     })?;
     let version_id = found
         .version_id

@@ -142,7 +142,8 @@ fn a_states_identity_is_lineage_serial_version_and_bytes() {
 fn what_cannot_be_identified_is_not_taken_for_no_state() {
     let at = reference();
     for (bytes, version) in [("", Some("v1")), ("{}", Some("v1")), ("{\"serial\":1}", Some("v1")), (STATE, None)] {
-        assert!(identity(&Bucket::with(&at.state.key, bytes, version), &at, 1000).is_err(), "`{bytes}`");
+        let failure = identity(&Bucket::with(&at.state.key, bytes, version), &at, 1000).unwrap_err().for_receipt();
+        assert_eq!(failure.cause, version.map(|_| FailureCause::StateInvalid), "`{bytes}`");
     }
     assert!(identity(&Bucket::with(&at.state.key, STATE, Some("v1")), &at, 10).is_err(), "too large");
 }

@@ -50,6 +50,10 @@ coded_enum! {
         StateChecksum = "state-checksum" =>
             "restore the newest state, or delete its checksum from the lock table. No change of the files helps \
              (docs/guides/change-the-backend.md#if-the-state-is-missing)",
+        /// The object in the state's place is no state, for example because it was truncated.
+        StateInvalid = "state-invalid" =>
+            "restore the state from the bucket's versions. No change of the files helps \
+             (docs/guides/change-the-backend.md#if-the-state-is-missing)",
         /// The runner refused the plan, or the plan exceeds one of its limits.
         Refused = "refused" => "plangate's runner refused this plan: change what the message names, and propose the result",
     }
