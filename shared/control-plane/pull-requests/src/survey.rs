@@ -130,10 +130,11 @@ impl<'a> Surveyor<'a> {
             self.compare(situation, workspace).await?;
             self.find_earlier_inclusion(situation, workspace).await?;
             let Some(run) = situation.newest_run(workspace) else { continue };
-            if run.status == Status::Queued {
-                let lock = LockRow::load(self.store, workspace).await?;
+            if matches!(run.status, Status::Queued | Status::Approved) {
+                let (own, lock) = (run.id.clone(), LockRow::load(self.store, workspace).await?);
                 situation.survey.frozen.extend(active_freeze(self.store, &lock).await?.map(|_| workspace.clone()));
                 match lock.lock.lock {
+                    LockState::Held { run } if run == own => {}
                     LockState::Held { run } => {
                         situation.survey.ahead.insert(workspace.clone(), RunRow::load(self.store, &run).await?.run);
                     }

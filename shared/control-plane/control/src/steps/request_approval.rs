@@ -15,6 +15,7 @@ use crate::table::prefetch::PrefetchedStore;
 use crate::table::retry::{Attempt, commit};
 use crate::table::rows::LockRow;
 use crate::waiting::apply_check::awaits_check;
+use crate::waiting::apply_hours::run_must_wait;
 use crate::waiting::approved_run::apply_must_wait;
 
 /// Lets the run wait for a decision with `token`. Called again, it only replaces the token. An approved run that a freeze,
@@ -44,9 +45,7 @@ pub async fn request_approval(context: &StepContext<'_>, run: &RunId, token: &st
             }
             Status::AwaitingApproval => None,
             Status::Approved if still_waits(&store, &row.run, now).await? => {
-                if !awaits_check(&store, &row.run, now).await? {
-                    row.run.recheck = None;
-                }
+                forget_former_waits(&store, &mut row.run, now).await?;
                 None
             }
             // The run is decided or has ended, so it waits for nothing. The next step reads its status.
@@ -85,4 +84,15 @@ pub async fn request_approval(context: &StepContext<'_>, run: &RunId, token: &st
 async fn still_waits(store: &dyn Store, approved: &Run, now: Timestamp) -> Result<bool, Error> {
     let lock = LockRow::load(store, &approved.workspace).await?;
     Ok(!approved.plan_expired(now) && apply_must_wait(store, &lock, approved, now).await?)
+}
+
+/// Leaves only what the run waits for now in its record. A freeze must not use up the time that a state lock may take.
+async fn forget_former_waits(store: &dyn Store, approved: &mut Run, now: Timestamp) -> Result<(), Error> {
+    if approved.recheck.is_some() && !awaits_check(store, approved, now).await? {
+        approved.recheck = None;
+    }
+    if approved.state_lock_wait().is_some() && run_must_wait(store, approved, now).await? {
+        approved.end_state_lock_wait();
+    }
+    Ok(())
 }

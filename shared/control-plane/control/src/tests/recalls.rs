@@ -24,6 +24,7 @@ use crate::ports::store::Store as _;
 use crate::ports::tasks::AwaitedTask;
 use crate::ports::workflow::Execution;
 use crate::steps::conclude::conclude_apply;
+use crate::steps::request_approval::request_approval;
 use crate::waiting::apply_check::{ApplyCheck, CheckResult};
 
 impl World {
@@ -236,6 +237,29 @@ async fn an_apply_waits_fifteen_minutes_for_a_colleagues_lock() {
             assert!(failure.reason == FailureReason::ApplyNotStarted && failure.detail.contains("carol@laptop"));
         }
         assert_eq!(world.lock().await, LockState::Free);
+    }
+}
+
+#[tokio::test]
+async fn only_a_freeze_begins_the_wait_for_a_lock_again() {
+    for is_frozen in [false, true] {
+        let world = World::new().await;
+        let run = ordered(&world).await;
+        meets_lock(&world, &run);
+        assert!(matches!(task_ends(&world, &run, 10).await, Err(Error::Recalled)));
+        if is_frozen {
+            frozen(&world).await;
+        }
+        request_approval(&world.context(at(800)), &run, "waits").await.unwrap();
+        assert_eq!(world.run(&run).await.state_lock_wait().is_none(), is_frozen);
+
+        if is_frozen {
+            lifted(&world).await;
+        }
+        world.passes_check(&run, at(900)).await;
+        world.authorize(&run, at(900)).await.unwrap();
+        meets_lock(&world, &run);
+        assert_eq!(matches!(task_ends(&world, &run, 920).await, Err(Error::Recalled)), is_frozen);
     }
 }
 

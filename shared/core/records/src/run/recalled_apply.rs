@@ -30,6 +30,13 @@ impl Run {
         self.recalls.as_ref().filter(|_| !self.status.is_terminal())?.state_lock.as_ref()
     }
 
+    /// Ends the wait for a state lock, because no task looks at it for now. A later task begins a new wait.
+    pub fn end_state_lock_wait(&mut self) {
+        if let Some(recalls) = &mut self.recalls {
+            recalls.state_lock = None;
+        }
+    }
+
     /// The end of the wait for `lock`, which a task has found at `now`.
     pub fn waits_for_lock_until(&self, lock: &OrphanedLock, now: Timestamp) -> Timestamp {
         let known = self.state_lock_wait().filter(|wait| wait.lock == *lock);

@@ -1,5 +1,6 @@
 //! A merge whose apply is ordered, and waits for a task.
 
+use plangate_api::StepCode;
 use plangate_records::failure::FailureReason;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::on_merge::Outdated;
@@ -100,6 +101,7 @@ async fn a_freeze_holds_it_and_the_plan_is_checked_afterwards() {
         team.freezes(true).await;
         assert!(!team.gets_room_after(11).await);
         assert_eq!(team.plan_of(number).status, Status::Approved);
+        assert_eq!(team.open_steps(number).await, [StepCode::LiftFreeze]);
 
         team.service_change = Some(update("web:0", if has_changed { "web:2" } else { "web:1" }, false));
         team.freezes(false).await;
