@@ -183,7 +183,7 @@ async fn look_closer(
         let Some(RunRow { run, .. }) = RunRow::find(store, &id).await? else { continue };
         for merge in status.unapplied.iter_mut().filter(|merge| merge.run == id) {
             merge.was_rolled_back = run.was_fully_applied();
-            merge.was_rejected = run.status == Status::Rejected;
+            merge.was_rejected = run.rejected_by().is_some();
             merge.checklist = Checklists::load(store, &merge.pull_request).await?.of(&run).cloned();
         }
         if status.renewable.is_none() && renewals::is_possible(store, &run, now).await? {

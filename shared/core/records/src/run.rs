@@ -517,6 +517,17 @@ pub struct CancelRecord {
     pub reason: Option<String>,
     /// The time.
     pub at: Timestamp,
+    /// Whether the request is a rejection that came after the run's approval.
+    #[serde(skip_serializing_if = "std::ops::Not::not", default)]
+    #[schemars(extend("const" = true))]
+    pub rejects: bool,
+}
+
+impl CancelRecord {
+    /// A request that is no rejection.
+    pub const fn new(by: Actor, reason: Option<String>, at: Timestamp) -> Self {
+        Self { by, reason, at, rejects: false }
+    }
 }
 
 /// The deletion of an uploaded configuration because it contained a secret.
@@ -567,6 +578,14 @@ impl Run {
     /// Whether the run is a drift check that the schedule proposed (`R55`).
     pub fn looks_for_drift(&self) -> bool {
         self.origin == Origin::Drift && self.proposer == Proposer::drift()
+    }
+
+    /// Who has ended the run with a rejection, before or after its approval.
+    pub fn rejected_by(&self) -> Option<&Actor> {
+        match self.status {
+            Status::Rejected => self.decision.as_ref().map(|decision| &decision.by),
+            _ => self.cancel.as_ref().filter(|cancel| cancel.rejects).map(|cancel| &cancel.by),
+        }
     }
 
     /// The request to interrupt the apply, if a person has made one.

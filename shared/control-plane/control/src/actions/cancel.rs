@@ -110,7 +110,7 @@ pub(crate) async fn cancel_as(
         let message = "`reason` must have at most 1000 characters, without control characters";
         return Err(Refusal::new(ErrorCode::InvalidRequest, message).into());
     }
-    let cancel = CancelRecord { by: actor.clone(), reason: request.reason.as_deref().map(redact_words), at: now };
+    let cancel = CancelRecord::new(actor.clone(), request.reason.as_deref().map(redact_words), now);
     let (kind, token) = commit(store, actor.name(), async || {
         let mut row = RunRow::load(store, run).await?;
         permit(&row.run)?;
@@ -188,7 +188,7 @@ pub(crate) async fn make_way(context: &StepContext<'_>, urgent: &Run) -> Result<
             return Ok(Attempt::Done(None));
         };
         let token = row.token.clone();
-        let cancel = CancelRecord { by: Actor::queue(), reason: Some(reason), at: now };
+        let cancel = CancelRecord::new(Actor::queue(), Some(reason), now);
         let ended = cancel_unless_begun(&StepContext { store, ..*context }, row, cancel).await?;
         Ok(ended.map_or(Attempt::Done(None), |ended| ended.map(|_| Some((holder, token)))))
     })

@@ -192,7 +192,8 @@ async fn cancel_approved(
     row: &RunRow,
     rejection: &DecisionRecord,
 ) -> Result<Option<Attempt<Run>>, Error> {
-    let cancel = CancelRecord { by: rejection.by.clone(), reason: rejection.reason.clone(), at: rejection.at };
+    let cancel =
+        CancelRecord { by: rejection.by.clone(), reason: rejection.reason.clone(), at: rejection.at, rejects: true };
     // An earlier attempt was committed, and its answer was lost.
     if row.run.decision.is_some() && row.run.cancel.as_ref() == Some(&cancel) {
         return Ok(Some(Attempt::Done(row.run.clone())));

@@ -53,7 +53,7 @@ async fn record(context: &StepContext<'_>, actor: &Actor, run: &RunId, reason: &
             return Ok(Attempt::Done(row.run));
         }
         let note = Some(reason.to_owned());
-        apply.interruption = Some(CancelRecord { by: actor.clone(), reason: note.clone(), at: now });
+        apply.interruption = Some(CancelRecord::new(actor.clone(), note.clone(), now));
         let writes = row.put_with_event(store, now, actor, EventKind::CancelRequested { note }).await?;
         Ok(Attempt::Write(writes, row.run))
     })

@@ -252,7 +252,7 @@ fn note_outdated(
         on_merge.outdated = Some(cause);
     }
     if run.status == Status::Canceled {
-        run.cancel = Some(CancelRecord { by: actor.clone(), reason: note.map(str::to_owned), at: now });
+        run.cancel = Some(CancelRecord::new(actor.clone(), note.map(str::to_owned), now));
     }
     if !is_still_wanted {
         return None;

@@ -99,6 +99,7 @@ impl Shop {
 async fn each_kind_of_stop_is_shown_by_the_runs_that_change_its_resources() {
     for (kind, words) in [
         ("rejected", "a change by ana, which bob rejected"),
+        ("rejected late", "a change by ana, which cleo rejected"),
         ("canceled", "a change by ana, which cleo canceled"),
         ("interrupted", "a change by ana, which was interrupted"),
         ("rollback", "a change by ana, which ana rolled back"),
@@ -107,6 +108,13 @@ async fn each_kind_of_stop_is_shown_by_the_runs_that_change_its_resources() {
         let mut shop = Shop::new().await;
         let stop = match kind {
             "rejected" => shop.rejected("app").await,
+            "rejected late" => {
+                let run = shop.waiting("app", json!({})).await;
+                for (person, choice) in [("bob", Choice::Approve), ("cleo", Choice::Reject)] {
+                    shop.world.decide(person, &run, choice, at(7)).await.unwrap();
+                }
+                run
+            }
             "canceled" => {
                 let run = shop.waiting("app", json!({})).await;
                 shop.canceled_by("cleo", &run).await;

@@ -69,15 +69,15 @@ impl Lister<'_> {
         let Self { situation, workspace, .. } = *self;
         let run = situation.newest_run(workspace);
         let is_merged = situation.stage() == Stage::Merged;
-        let rejection = run.filter(|run| run.status == Status::Rejected).and_then(|run| run.decision.as_ref());
-        let was_rejected = situation.runs_for_merge(workspace).any(|run| run.status == Status::Rejected);
+        let rejection = run.and_then(Run::rejected_by);
+        let was_rejected = situation.runs_for_merge(workspace).any(|run| run.rejected_by().is_some());
         let canceled_run =
             run.filter(|run| !run.is_preview() && !run.has_made_way()).and_then(|run| run.cancel.as_ref()?.by.person());
         let canceled_commit = situation.canceled_by(workspace).filter(|_| situation.awaits_merge(workspace));
         let canceler = situation.withdrawn_by(workspace).or(canceled_commit.map(|by| by.name()));
 
         let (state, what) = match (rejection, canceler.or(canceled_run.filter(|_| is_merged).map(|by| by.as_str()))) {
-            (Some(rejection), _) => (ChangeState::Rejected, format!("It was rejected by {}", rejection.by.name())),
+            (Some(by), _) => (ChangeState::Rejected, format!("It was rejected by {}", by.name())),
             (None, Some(by)) if was_rejected => (ChangeState::Rejected, format!("It was rejected by {by}")),
             (None, Some(by)) => (ChangeState::Canceled, format!("It was stopped by {by}")),
             _ if is_merged && situation.survey.undone_by.contains_key(workspace) => {

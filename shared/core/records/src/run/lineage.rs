@@ -19,8 +19,7 @@ const VERIFIED_SECONDS: u32 = 120;
 impl RepeatedRun {
     /// What a repetition records of `run`.
     pub fn of(run: &Run) -> Self {
-        let rejection = run.decision.as_ref().filter(|_| run.status == Status::Rejected);
-        let by = rejection.and_then(|decision| decision.by.person());
+        let by = run.rejected_by().and_then(Actor::person);
         let rejected_by = by.or_else(|| run.repeats()?.rejected_by.as_ref()).cloned();
         let since = run.first_proposed_at();
         Self { run: run.id.clone(), status: run.status, rejected_by, reviewed: false, outdated: None, since }

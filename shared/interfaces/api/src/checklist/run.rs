@@ -24,7 +24,7 @@ impl Checklist {
             _ if run.outdated().is_some() => ended(ChangeState::OutOfDate, Vec::new()),
             _ if run.forbidden_by().is_some() => ended(ChangeState::Blocked, vec![Step::remove_forbidden()]),
             Status::Failed => ended(failed_state(run), Vec::from_iter(Step::from_failure(run, commands.as_deref()))),
-            Status::Rejected => ended(
+            _ if run.rejected_by().is_some() => ended(
                 ChangeState::Rejected,
                 vec![Step::correct(run.pull_request().is_some_and(|source| source.merged))],
             ),

@@ -32,7 +32,7 @@ pub(crate) async fn event_of_ended_run(
         (_, Some(person)) => (PauseKind::Canceled, person),
         (Status::Failed, _) if has_engine_started => (PauseKind::ApplyFailed, by),
         (Status::Failed, _) if reason == Some(FailureReason::ApprovalRevoked) => (PauseKind::Canceled, by),
-        (Status::Rejected, _) => (PauseKind::Rejected, by),
+        _ if run.rejected_by().is_some() => (PauseKind::Rejected, by),
         // plangate itself cancels the runs that a push or a revert has replaced.
         (Status::Canceled, _) if by.person().is_some() => (PauseKind::Canceled, by),
         (Status::Applied, _) => return event_of_ordered_apply(context, run, by).await,

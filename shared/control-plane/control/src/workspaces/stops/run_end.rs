@@ -25,7 +25,7 @@ pub(crate) async fn record_end(
     rolled_back_in: Option<&str>,
 ) -> Result<Option<Write>, Error> {
     let StepContext { store, now, .. } = *context;
-    let is_rejected = run.status == Status::Rejected;
+    let is_rejected = run.rejected_by().is_some();
     if (run.is_preview() && !is_rejected) || run.unlocks() {
         return Ok(None);
     }

@@ -44,7 +44,7 @@ impl Cause {
     pub(super) fn of(run: &Run, by: &Actor) -> Option<Self> {
         let has_changed_something = run.applied_state().is_some();
         match (run.status, run.failure.as_ref().map(|failure| failure.reason)) {
-            (Status::Rejected, _) => Some(Self::Rejected),
+            _ if run.rejected_by().is_some() => Some(Self::Rejected),
             // plangate itself cancels the runs that a push has replaced.
             (Status::Canceled, _) => by.person().map(|_| Self::Canceled),
             (_, Some(FailureReason::EarlierRunFailed)) => Some(Self::EarlierRunFailed),
