@@ -52,6 +52,7 @@ def test_a_root_that_got_its_region_from_the_pipeline_creates_nothing_in_another
     def findings(run):
         return [each.get("attribute") or each.get("path") for each in newcomer.record(run)["guardrails"]["findings"] if each["reason"] == "provider-changed"]
 
+    change_workspace("logs", default_region="none")  # as in an installation: only the sandbox has a default
     assert "`default_region`" in newcomer.record(newcomer.propose(folder, "--plan-only", expect=FAILED))["failure"]["detail"]
     change_workspace("logs", default_region=REGION)
     assert findings(newcomer.propose(folder, "--plan-only", expect=0)) == [f"default region {REGION}"]
