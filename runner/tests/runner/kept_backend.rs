@@ -3,6 +3,7 @@
 use plangate_base::digest::Digest;
 use plangate_records::failure::FailureReason;
 use plangate_records::protocol::receipt::{Claim, ClaimHolder, OutsideWrite};
+use plangate_records::state::StateIdentity;
 use serde_json::{Value, json};
 
 use crate::stage::{EXCHANGE, RUN, SEALED, STATE, Stage, WS, projection};
@@ -216,6 +217,14 @@ fn a_version_that_the_engine_did_not_write_is_reported() {
     let stage = approved(planning());
     stage.memory.break_after("fetch_version", KEY, 0);
     assert_eq!(outside_write(&stage, &[(4, "hotfix"), (4, "a")]), Some(OutsideWrite::Unidentified {}));
+}
+
+#[test]
+fn a_deletion_during_the_apply_is_reported() {
+    let stage = approved(planning());
+    stage.memory.put_after_claim(BUCKET, KEY, &[String::new(), state_with(4, "a")]);
+    let found = stage.run().applied.unwrap().outside_write;
+    assert_eq!(found, Some(OutsideWrite::Found { version: StateIdentity::None }));
 }
 
 #[test]

@@ -100,7 +100,7 @@ impl Memory {
         self.inside.lock().unwrap().objects.insert((bucket.to_owned(), key.to_owned()), vec![version]);
     }
 
-    /// These versions of an object are written once the apply is claimed.
+    /// These versions of an object are written once the apply is claimed. An empty one is listed as a delete marker.
     pub(crate) fn put_after_claim(&self, bucket: &str, key: &str, versions: &[String]) {
         let versions = versions.iter().map(|text| (bucket.to_owned(), key.to_owned(), text.clone()));
         self.inside.lock().unwrap().after_claim = versions.collect();
@@ -257,7 +257,7 @@ impl Cloud for Memory {
             return Ok(None);
         }
         let newer = self.versions(place).into_iter().rev().take_while(|version| Some(version.id.as_str()) != since);
-        Ok(Some(newer.map(|version| ObjectVersion { id: version.id, is_deletion: false }).collect()))
+        Ok(Some(newer.map(|version| ObjectVersion { id: version.id, is_deletion: version.bytes.is_empty() }).collect()))
     }
 
     fn fetch_version(&self, place: Place<'_>, id: &str, _: u64) -> Result<Option<Fetched>> {
