@@ -1,6 +1,5 @@
 """The sealed states that began in plangate. While one manages resources and has not been downloaded, no command deletes its bucket or key."""
 
-import hashlib
 import pathlib
 from typing import Any
 
@@ -8,6 +7,7 @@ from . import errors, onboard
 from .account import Account
 from .journal import Journal
 from .migrated_states import ENTRY, item, workspace_item
+from .release import digest
 
 MIGRATED = ("adopted", "verified", "retired")
 
@@ -67,6 +67,6 @@ def _resources(account: Account, table: str, caller: onboard.Administrator | Non
 
 def _digest(file: pathlib.Path) -> str | None:
     try:
-        return f"sha256:{hashlib.sha256(file.read_bytes()).hexdigest()}"
+        return f"sha256:{digest(file)}"
     except OSError:
         return None
