@@ -65,3 +65,39 @@ fn newest_first(page: &ListObjectVersionsOutput, key: &str) -> Vec<ObjectVersion
         .filter_map(|(_, id, _, _, is_deletion)| Some(ObjectVersion { id: id?.to_owned(), is_deletion }))
         .collect()
 }
+
+#[cfg(test)]
+mod tests {
+    use aws_sdk_s3::primitives::DateTime;
+    use aws_sdk_s3::types;
+
+    use super::*;
+
+    /// Each entry has its key, its id and the second of its write. The id `latest` is the current version.
+    fn ids(versions: &[(&str, &str, i64)], markers: &[(&str, &str, i64)]) -> Vec<String> {
+        let mut page = ListObjectVersionsOutput::builder();
+        for &(key, id, second) in versions {
+            let version = types::ObjectVersion::builder().key(key).version_id(id).is_latest(id == "latest");
+            page = page.versions(version.last_modified(DateTime::from_secs(second)).build());
+        }
+        for &(key, id, second) in markers {
+            let marker = types::DeleteMarkerEntry::builder().key(key).version_id(id).is_latest(id == "latest");
+            page = page.delete_markers(marker.last_modified(DateTime::from_secs(second)).build());
+        }
+        newest_first(&page.build(), "state").into_iter().map(|version| version.id).collect()
+    }
+
+    #[test]
+    fn a_delete_marker_takes_its_place_among_the_versions() {
+        let versions = [("state", "latest", 30), ("state", "first", 10)];
+        assert_eq!(ids(&versions, &[("state", "deleted", 20)]), ["latest", "deleted", "first"]);
+        assert_eq!(ids(&versions, &[("state", "deleted", 10)]), ["latest", "first", "deleted"]);
+        assert_eq!(ids(&[("state", "first", 10)], &[("state", "latest", 10)]), ["latest", "first"]);
+    }
+
+    #[test]
+    fn the_versions_of_the_lock_file_are_left_out() {
+        let versions = [("state", "latest", 10), ("state.tflock", "lock", 20)];
+        assert_eq!(ids(&versions, &[("state.tflock", "unlock", 21)]), ["latest"]);
+    }
+}
