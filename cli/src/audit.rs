@@ -183,9 +183,9 @@ fn description(event: &EventKind, moment: fn(Timestamp) -> String) -> String {
             format!("{} without effect: {}", past_tense(decision.choice), inert(reason))
         }
         EventKind::ApplyOrdered { artifact, .. } => format!("apply requested, plan file {artifact}"),
-        EventKind::ApplyRecalled { state_lock: None, .. } => "apply recalled before it began".to_owned(),
+        EventKind::ApplyRecalled { state_lock: None, .. } => "apply stopped before it changed anything".to_owned(),
         EventKind::ApplyRecalled { state_lock: Some(lock), .. } => {
-            format!("apply recalled, because the state is locked: {}", inert(&lock.holder()))
+            format!("apply postponed, because the state is locked: {}", inert(&lock.holder()))
         }
         EventKind::ApplyResumed { .. } => "apply requested again".to_owned(),
         EventKind::ApplyReceived { apply } => apply

@@ -112,7 +112,7 @@ pub fn run(task: Task<'_>) -> Result<Option<Receipt>> {
             log.text(&format!("plangate: {error}"));
         }
         return Err(RunnerError::unusable(
-            "the apply was recalled before it began, so this task ends without a result",
+            "the apply was stopped before it changed anything, so this task ends without a result",
         ));
     }
     // Those of an engine that could not be watched until its end.

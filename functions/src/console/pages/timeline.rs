@@ -86,7 +86,7 @@ fn words<'e>(event: &'e AuditEvent, run: &Run, is_merged: bool) -> Option<(Strin
             (format!("Approval by {} revoked by {by}", names(approvals)), None)
         }
         EventKind::ApplyOrdered { .. } | EventKind::ApplyResumed { .. } => plain("Apply started"),
-        EventKind::ApplyRecalled { state_lock: None, .. } => plain("Apply recalled before it changed anything"),
+        EventKind::ApplyRecalled { state_lock: None, .. } => plain("Apply stopped before it changed anything"),
         EventKind::ApplyRecalled { state_lock: Some(lock), .. } => {
             (format!("Apply waits for the state lock: {}", lock.holder()), None)
         }

@@ -96,13 +96,13 @@ pub enum Error {
     #[error("too few people are allowed to approve the run")]
     NoApprover,
     /// The task of the apply has ended without the claim, and the run is approved again.
-    #[error("the apply was recalled before it began")]
+    #[error("the apply was stopped before it changed anything")]
     Recalled,
     /// The task that was started ahead has taken the apply order, so no other one is started.
     #[error("the runner task that was started in advance has already taken the work order")]
     TakenAhead,
-    /// A freeze is active, or it is outside of the hours of applies, so the run is not started.
-    #[error("the run must wait for a freeze to end, or for the hours in which applies are allowed")]
+    /// The run is approved, and its apply may not begin yet. The state machine knows this by its first cause, a freeze.
+    #[error("the apply must wait for a freeze, the hours of applies, the check before it, or GitHub or GitLab")]
     Frozen,
     /// The run's status does not allow the new one.
     #[error(transparent)]

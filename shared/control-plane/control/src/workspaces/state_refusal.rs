@@ -30,7 +30,12 @@ pub(super) fn failure_of(
             format!("the state ({found}) has another lineage than the recorded one ({recorded})")
         }
         StateRefusal::Missing => "the state is gone, so this plan would create everything again".to_owned(),
-        StateRefusal::Outdated => "the state is outdated: it lacks what an apply could not save".to_owned(),
+        StateRefusal::Outdated => match tracker.unsaved_states().next() {
+            Some(unsaved) => {
+                format!("the state is outdated: it lacks what the apply of {} could not save", unsaved.run)
+            }
+            None => "the state is outdated: it lacks what an apply could not save".to_owned(),
+        },
     };
     let cause = cause.filter(|cause| *cause == FailureCause::StateChecksum);
     let checksum = if cause.is_some() { ", and the lock table's checksum does not match it" } else { "" };

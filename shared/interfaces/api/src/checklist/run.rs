@@ -98,7 +98,7 @@ impl Step {
         }
         match run.status {
             Status::Applying => Self::new(StepCode::WaitForApply, "wait for the apply."),
-            Status::Approved if run.recheck.is_some() => wait("the check before the apply"),
+            Status::Approved if run.pending_check().is_some() => wait("the check before the apply"),
             Status::Approved => wait("the apply to begin"),
             Status::Queued => wait("the workspace's lock"),
             _ if run.kind == Kind::Applicable && !run.awaited().is_empty() => wait(&inert(&run.earlier_names())),
