@@ -9,13 +9,15 @@ import contextvars
 import json
 import os
 import uuid
+from collections.abc import Callable
+from typing import Any
 
 from ministack.core import iam_actions, iam_evaluator
 
-from . import assume_role, conditions, decisions, encryption, organization, pass_role, request
+from . import assume_role, conditions, decisions, encryption, keys, organization, pass_role, request
 
 _enforce, _access_denied_response = iam_evaluator.enforce, iam_actions.access_denied_response
-# The further permission that was missing, and its resource: what the refusal has to name.
+# The further permission that was missing, its resource, and the message that says so.
 _missing = contextvars.ContextVar("missing_permission", default=None)
 
 
@@ -43,21 +45,34 @@ def enforce(access_key, action, service, region, resource_arn="*", service_conte
     denied = _enforce(access_key, action, service, region, resource_arn=resource_arn, service_context=context)
     caller = decisions.of_key(access_key)
     if not denied and (denied := organization.denial(caller, action, resource_arn, region, context)):
-        _missing.set((action, f"{resource_arn} with an explicit deny in a service control policy"))
+        _note_missing(action, f"{resource_arn} with an explicit deny in a service control policy", denied, _refusal)
     decisions.note(caller, action, resource_arn, denied is None)
     if denied is not None:
         return denied
-    for further, resource, keys in (
+    for further, resource, further_context in (
             *pass_role.permissions(action, current), *encryption.permissions(action, resource_arn, current),
             *conditions.permissions(action, resource_arn, current), *assume_role.permissions(action, resource_arn, current)):
-        denied = _enforce(access_key, further, further.split(":")[0], region, resource_arn=resource, service_context=keys)
-        if resource.endswith(encryption.MANAGED) and getattr(denied, "decision", None) != "Deny":
-            continue
-        decisions.note(caller, further, resource, denied is None)
-        if denied is not None:
-            _missing.set((further, resource))
+        if denied := further_denial(access_key, further, resource, region, further_context):
+            _note_missing(further, resource, denied, keys.refusal if further.startswith("kms:") else _refusal)
             return denied
     return None
+
+
+def further_denial(access_key: str, action: str, resource: str, region: str, context: dict[str, Any]) -> iam_evaluator.EvalResult | None:
+    """The result that denies a further permission of the current request, if there is one."""
+    denied = _enforce(access_key, action, action.split(":")[0], region, resource_arn=resource, service_context=context)
+    if resource.endswith(encryption.MANAGED) and getattr(denied, "decision", None) != "Deny":
+        return None
+    decisions.note(decisions.of_key(access_key), action, resource, denied is None)
+    return denied
+
+
+def _note_missing(action: str, resource: str, denied: iam_evaluator.EvalResult, wording: Callable[[str, str, Any], str]) -> None:
+    _missing.set((action, resource, wording(action, resource, denied)))
+
+
+def _refusal(action: str, resource: str, denied: iam_evaluator.EvalResult) -> str:
+    return f"User: {denied.principal_arn} is not authorized to perform: {action} on resource: {resource}"
 
 
 def access_denied_response(service, action, *rest, **named):
@@ -65,7 +80,11 @@ def access_denied_response(service, action, *rest, **named):
     if action.startswith("execute-api:"):
         return 403, {"Content-Type": "application/json"}, json.dumps({"message": "Forbidden"}).encode()
     if (missing := _missing.get()) is not None and not named.get("error_code"):
-        action, named = missing[0], {**named, "resource_arn": missing[1]}
-        named["message"] = f"User: {rest[0]} is not authorized to perform: {missing[0]} on resource: {missing[1]}"
+        action, named["resource_arn"], named["message"] = missing
+    is_table_key = service == "dynamodb" and action.startswith("kms:")
+    if is_table_key:
+        named["message"] = (f"KMS key access denied error: com.amazonaws.services.kms.model.AWSKMSException: {named['message']} (Service: AWSKMS; "
+                            f"Status Code: 400; Error Code: AccessDeniedException; Request ID: {uuid.uuid4()}; Proxy: null)")
     status, headers, body = _access_denied_response(service, action, *rest, **named)
+    status = 400 if is_table_key else status
     return status, {**headers, "x-amz-request-id" if service == "s3" else "x-amzn-RequestId": str(uuid.uuid4())}, body  # AWS names every request

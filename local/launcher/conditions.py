@@ -12,9 +12,9 @@ import pathlib
 import re
 
 from ministack.core import iam_evaluator
-from ministack.services import dynamodb, iam, s3
+from ministack.services import iam, s3
 
-from . import assume_role, identity_tokens, resources
+from . import assume_role, foreign_tables, identity_tokens, resources
 
 _ITEM_ACTIONS = {
     "dynamodb:PutItem": "Put", "dynamodb:UpdateItem": "Update", "dynamodb:DeleteItem": "Delete", "dynamodb:GetItem": "Get",
@@ -92,7 +92,7 @@ def permissions(action, resource, request):
 def leading_keys(action, resource, data):
     """The partition keys that the request names in this table, those of each of its items that needs this action."""
     name = resource.partition(":table/")[2].split("/")[0]
-    table = dynamodb._tables.get(name)
+    table = foreign_tables.find(resource)
     if table is None:
         return []
     if action == "dynamodb:Query":
