@@ -104,8 +104,6 @@ pub struct Ended {
     pub lock_error: bool,
     /// Whether the lock file has a version that the configuration does not allow.
     pub lock_inconsistent: bool,
-    /// Whether the checksum in a lock table does not match its state.
-    pub wrong_checksum: bool,
     /// Why it has not begun to apply, if another run is the cause.
     pub refusal: Option<Refusal>,
     /// Whether the configuration may not read the state of another one.
@@ -120,8 +118,8 @@ pub struct Ended {
     pub denied_action: Option<String>,
     /// Whether it could save its state nowhere, and printed it.
     pub state_dumped: bool,
-    /// Where its first error is, if it said so.
-    pub(crate) first_error: Option<ErrorPlace>,
+    /// Where its errors are, as far as it said so.
+    pub(crate) errors: Vec<ErrorPlace>,
     /// Its warnings.
     pub warnings: EngineWarnings,
 }
@@ -129,7 +127,7 @@ pub struct Ended {
 impl Ended {
     /// The file of its first error.
     pub(crate) fn error_file(&self) -> Option<&str> {
-        self.first_error.as_ref()?.file.as_deref()
+        self.errors.first()?.file.as_deref()
     }
 
     /// Why it failed, if that is not an error in the configuration.
@@ -145,7 +143,7 @@ impl Ended {
 
     /// How it ended, for the detail of a failure.
     pub(crate) fn describe(&self) -> String {
-        let place = self.first_error.as_ref().map_or(String::new(), |place| format!(": error in {}", place.text));
+        let place = self.errors.first().map_or(String::new(), |place| format!(": error in {}", place.text));
         let was_killed = self.code == KILLED && self.stopped.is_none();
         let remedy = if was_killed {
             Some(missing::OUT_OF_MEMORY)
@@ -289,7 +287,6 @@ impl Engine {
             kept: heard.kept,
             lock_error: heard.renderer.saw_lock_error(),
             lock_inconsistent: heard.renderer.lock_inconsistent,
-            wrong_checksum: heard.renderer.wrong_checksum,
             refusal: heard.renderer.refusal.filter(|_| code == 1 && !heard.renderer.has_begun),
             remote_state_denied: heard.renderer.saw_remote_state_denied(),
             missing: heard.renderer.missing.clone(),
@@ -297,7 +294,7 @@ impl Engine {
             provider_denied: heard.renderer.saw_provider_denied(),
             denied_action: heard.renderer.denied_action().map(str::to_owned),
             state_dumped: heard.renderer.saw_state_dump(),
-            first_error: heard.renderer.first_error().cloned(),
+            errors: heard.renderer.errors.clone(),
             warnings: heard.renderer.warnings.clone(),
         })
     }

@@ -18,6 +18,8 @@ const NO_REGION: &str =
 const UNSET_VARIABLE: &str = "set that variable in a variable file. If it is a secret, an administrator stores it with \
                               `plangate-install secret WORKSPACE VARIABLE`";
 
+const PROVIDER_REMOVED: &str = "Provider configuration not present";
+
 /// Texts in errors, with their remedies.
 const REMEDIES: [(&str, &str); 7] = [
     ("Plugin did not respond", OUT_OF_MEMORY),
@@ -33,12 +35,14 @@ const REMEDIES: [(&str, &str); 7] = [
 ];
 
 /// Texts in errors that do not come from a mistake in the configuration.
-const CAUSES: [(&str, FailureCause); 5] = [
+const CAUSES: [(&str, FailureCause); 7] = [
     ("Plugin did not respond", FailureCause::OutOfMemory),
     ("signal: killed", FailureCause::OutOfMemory),
     ("api error ExpiredToken", FailureCause::CredentialsExpired),
     ("api error RequestExpired", FailureCause::CredentialsExpired),
     ("Resource instance managed by newer provider version", FailureCause::ProviderTooOld),
+    (PROVIDER_REMOVED, FailureCause::ProviderRemoved),
+    ("state data in S3 does not have the expected", FailureCause::StateChecksum),
 ];
 
 /// What errors have missed.
@@ -52,6 +56,8 @@ pub struct Missing {
     pub instances: bool,
     /// What `required_version` asks for, if that excludes the engine.
     pub engine: Option<String>,
+    /// The provider block that the state needs, and the configuration lacks.
+    pub provider: Option<String>,
     /// The types of the resources that errors name.
     pub kinds: BTreeSet<String>,
     /// The texts in errors that a need of the catalog explains.
@@ -73,14 +79,15 @@ impl std::fmt::Debug for Missing {
 impl Missing {
     /// Reads a line with an error.
     pub(super) fn learn(&mut self, line: &str) {
+        // An error about the backend can be plain text.
+        self.cause =
+            self.cause.or_else(|| CAUSES.iter().find(|(text, _)| line.contains(text)).map(|(_, cause)| *cause));
         let Ok(message) = serde_json::from_str::<Value>(line) else { return };
         let part = |pointer: &str| message.pointer(pointer).and_then(Value::as_str).unwrap_or_default();
         self.identity |=
             ["failed to get shared config profile", "Cannot assume IAM Role"].iter().any(|text| line.contains(text));
         self.remedy =
             self.remedy.or_else(|| REMEDIES.iter().find(|(text, _)| line.contains(text)).map(|(_, remedy)| *remedy));
-        self.cause =
-            self.cause.or_else(|| CAUSES.iter().find(|(text, _)| line.contains(text)).map(|(_, cause)| *cause));
         let signs = plan_needs().needs.iter().flat_map(|need| &need.explains);
         self.signs.extend(signs.filter(|sign| line.contains(sign.as_str())));
         self.kinds.extend(
@@ -89,6 +96,10 @@ impl Missing {
         let named = match part("/diagnostic/summary") {
             "Unsupported OpenTofu Core version" | "Unsupported Terraform Core version" | "Incompatible module" => {
                 self.engine.get_or_insert_with(|| required_version(part("/diagnostic/snippet/code")));
+                return;
+            }
+            PROVIDER_REMOVED => {
+                self.provider = self.provider.take().or_else(|| provider_block(part("/diagnostic/detail")));
                 return;
             }
             "Unable to find remote state" => {
@@ -122,4 +133,36 @@ fn required_version(code: &str) -> String {
         text.len() <= 64 && text.contains('.') && text.chars().all(|c| c.is_ascii_digit() || " .,<>=!~".contains(c))
     };
     code.split('"').find(is_constraint).map_or_else(|| "another version".to_owned(), |text| format!("`{text}`"))
+}
+
+/// The address of the provider block that an error names. It has no instance key, which could be a value.
+fn provider_block(detail: &str) -> Option<String> {
+    let address = detail.rsplit_once("provider configuration at ")?.1.split(' ').next()?;
+    let (module, rest) = address.split_once("provider[\"")?;
+    let (source, alias) = rest.split_once("\"]")?;
+    let block = format!("{module}provider.{}{}", source.rsplit('/').next()?, alias.split('[').next()?);
+    let is_plain = block.len() <= 200 && block.chars().all(|c| c.is_alphanumeric() || "._-".contains(c));
+    is_plain.then_some(block)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_removed_provider_block_is_named_without_any_key() {
+        for (address, expected) in [
+            (r#"module.old.provider["registry.opentofu.org/hashicorp/aws"]"#, Some("module.old.provider.aws")),
+            (r#"provider["registry.terraform.io/hashicorp/aws"].west"#, Some("provider.aws.west")),
+            (r#"provider["registry.opentofu.org/hashicorp/aws"].each["hunter2"]"#, Some("provider.aws.each")),
+            (r#"module.a["hunter2"].provider["x/y/aws"]"#, None),
+        ] {
+            let detail =
+                format!("To work with a.b (orphan) its original provider configuration at {address} is required");
+            let line = serde_json::json!({ "diagnostic": { "summary": PROVIDER_REMOVED, "detail": detail } });
+            let mut missing = Missing::default();
+            missing.learn(&line.to_string());
+            assert_eq!((missing.cause, missing.provider.as_deref()), (Some(FailureCause::ProviderRemoved), expected));
+        }
+    }
 }

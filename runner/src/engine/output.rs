@@ -15,8 +15,11 @@ const LOCK_FILE: &str = "lock file";
 /// The error of `plan` for a locked version outside the constraints.
 const LOCK_INCONSISTENT: &str = r#""summary":"Inconsistent dependency lock file""#;
 
-/// The error for a state whose checksum in the lock table is another.
-const WRONG_CHECKSUM: &str = "state data in S3 does not have the expected";
+/// How providers and AWS say that a name is taken, in lower case.
+const NAME_TAKEN: [&str; 3] = ["already exists", "alreadyexists", "alreadyownedbyyou"];
+
+/// The most errors whose places are kept.
+const MAX_ERRORS: usize = 100;
 
 /// The errors of an apply that has not begun, because of another run.
 const REFUSALS: [(&str, Refusal); 3] = [
@@ -61,7 +64,6 @@ pub(crate) struct Renderer {
     scripts: ScriptOutput,
     lock_error: bool,
     pub(super) lock_inconsistent: bool,
-    pub(super) wrong_checksum: bool,
     state_dumped: bool,
     pub(super) refusal: Option<Refusal>,
     /// Whether the engine has begun to work on a resource.
@@ -69,7 +71,8 @@ pub(crate) struct Renderer {
     remote_state_denied: bool,
     provider_denied: bool,
     denied_action: Option<String>,
-    first_error: Option<ErrorPlace>,
+    /// The places of the errors that name one, in their order.
+    pub(super) errors: Vec<ErrorPlace>,
     pub(super) warnings: EngineWarnings,
     pub(super) missing: Missing,
     pub(super) refreshes: OpenRefreshes,
@@ -81,6 +84,8 @@ pub(crate) struct ErrorPlace {
     /// The file, line and resource, for people.
     pub(crate) text: String,
     pub(crate) file: Option<String>,
+    /// Whether AWS has denied a call there.
+    pub(crate) is_denial: bool,
 }
 
 /// A line of a stream that comes in parts.
@@ -97,11 +102,6 @@ struct PartialLine {
 const PRINTED_LINE: usize = 8 * 1024;
 
 impl Renderer {
-    /// The file, line and resource of the first error, if it names any.
-    pub(crate) const fn first_error(&self) -> Option<&ErrorPlace> {
-        self.first_error.as_ref()
-    }
-
     /// Whether an error was about the lock file.
     pub(crate) const fn saw_lock_error(&self) -> bool {
         self.lock_error
@@ -138,7 +138,6 @@ impl Renderer {
                 let text = String::from_utf8_lossy(&line);
                 self.lock_error |= text.contains(LOCK_FILE) && is_error(&text);
                 self.lock_inconsistent |= text.contains(LOCK_INCONSISTENT);
-                self.wrong_checksum |= text.contains(WRONG_CHECKSUM);
                 self.state_dumped |= text.contains(STATE_DUMP);
                 self.has_begun |= text.contains(HOOK);
                 self.refreshes.learn(&text);
@@ -149,14 +148,18 @@ impl Renderer {
                     self.provider_denied = true;
                     self.denied_action = denied_action(&render(&text, log.masker()));
                 }
-                if text.contains("\"diagnostic\"") && is_error(&text) {
+                if is_error(&text) {
                     self.missing.learn(&text);
                 }
                 count_warning(&text, log.masker(), &mut self.warnings);
                 let Some(shown) = log.filter.apply(&text, log.masker()) else { return };
-                if self.first_error.is_none() && is_error(&text) {
-                    self.first_error = place_of_error(&shown, log.masker())
-                        .map(|place| ErrorPlace { text: place.text + &cause_of_error(&shown), ..place });
+                if self.errors.len() < MAX_ERRORS
+                    && is_error(&text)
+                    && let Some(place) = place_of_error(&shown, log.masker())
+                {
+                    let is_denial = is_provider_denied(&text);
+                    let place = ErrorPlace { text: place.text + &cause_of_error(&shown), is_denial, ..place };
+                    self.errors.extend((!self.errors.contains(&place)).then_some(place));
                 }
                 if log.holds_diagnostics() && is_diagnostic(&text) {
                     log.hold(text.into_owned());
@@ -294,11 +297,13 @@ fn count_warning(line: &str, masker: &Masker, warnings: &mut EngineWarnings) {
     }
 }
 
-/// The headline of an error in brackets, if it is a fixed text of the engines.
+/// The cause of an error in brackets: its headline, if that is a fixed text of the engines, or that a name is taken.
 fn cause_of_error(line: &str) -> String {
     let message: Value = serde_json::from_str(line).unwrap_or_default();
     let summary = message.pointer("/diagnostic/summary").and_then(Value::as_str);
-    summary.filter(|summary| is_fixed_headline(summary)).map_or_else(String::new, |summary| format!(" ({summary})"))
+    let is_taken = summary.map(str::to_lowercase).is_some_and(|text| NAME_TAKEN.iter().any(|sign| text.contains(sign)));
+    let cause = summary.filter(|summary| is_fixed_headline(summary)).or(is_taken.then_some("already exists"));
+    cause.map_or_else(String::new, |cause| format!(" ({cause})"))
 }
 
 fn place_of_error(line: &str, masker: &Masker) -> Option<ErrorPlace> {
@@ -316,7 +321,7 @@ fn place_of_error(line: &str, masker: &Masker) -> Option<ErrorPlace> {
     let shown: String = places.join(", ").replace('\n', " ").chars().take(SHOWN).collect();
     // A name that the text cuts or alters is not recorded either.
     let file = file.filter(|file| shown.starts_with(file));
-    (!places.is_empty()).then_some(ErrorPlace { text: shown, file })
+    (!places.is_empty()).then_some(ErrorPlace { text: shown, file, is_denial: false })
 }
 
 /// One line of the engine as people read it. Secrets are hidden before anything is laid out anew, since that could
@@ -459,18 +464,24 @@ mod tests {
     }
 
     #[test]
-    fn the_place_of_the_first_error_is_kept_without_its_text() {
+    fn the_places_of_errors_are_kept_without_their_texts() {
         let mut log = Log::new(Box::new(std::io::sink()), 1024);
         let mut renderer = Renderer::default();
         for line in [
             r#"{"@level":"warn","diagnostic":{"severity":"warning","range":{"filename":"a.tf","start":{"line":1}}}}"#,
             r#"{"@level":"error","diagnostic":{"summary":"Bad","detail":"x","address":"a.b","range":{"filename":"main.tf","start":{"line":3}}}}"#,
-            r#"{"@level":"error","diagnostic":{"summary":"Worse","address":"c.d"}}"#,
+            r#"{"@level":"error","diagnostic":{"summary":"creating Table (t): Table already exists: t","address":"c.d"}}"#,
+            r#"{"@level":"error","diagnostic":{"summary":"api error AccessDenied","address":"e.f"}}"#,
         ] {
             renderer.piece(Stream::Out, Piece::Line(line.as_bytes().to_vec()), &mut log);
         }
-        let expected = ErrorPlace { text: "main.tf line 3, a.b".into(), file: Some("main.tf".into()) };
-        assert_eq!(renderer.first_error(), Some(&expected));
+        let places = renderer.errors.iter().map(|one| (one.text.as_str(), one.file.as_deref(), one.is_denial));
+        let expected = [
+            ("main.tf line 3, a.b", Some("main.tf"), false),
+            ("c.d (already exists)", None, false),
+            ("e.f", None, true),
+        ];
+        assert_eq!(Vec::from_iter(places), expected);
         let condition = r#"{"diagnostic":{"range":{"filename":"main.tf","start":{"line":3}},"snippet":{"context":"resource \"a\" \"b\""}}}"#;
         let place = place_of_error(condition, log.masker()).unwrap();
         assert_eq!(place.text, r#"main.tf line 3, resource "a" "b""#);

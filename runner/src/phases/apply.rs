@@ -5,10 +5,11 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use plangate_base::digest::Digest;
+use plangate_base::display::{list_some, truncate};
 use plangate_base::types::StoredObject;
 use plangate_plan::document::PlanDocument;
 use plangate_plan::state::State;
-use plangate_records::failure::{APPLY_TIME_LIMIT, FailureReason, TASK_STOPPED};
+use plangate_records::failure::{APPLY_TIME_LIMIT, FailureCause, FailureReason, TASK_STOPPED};
 use plangate_records::protocol::keys::{artifact_key, errored_state_key, result_key};
 use plangate_records::protocol::order::{ApprovedPlan, WorkOrder};
 use plangate_records::protocol::receipt::{Applied, ApplyResult, ResultSchema};
@@ -43,6 +44,10 @@ const LOCK_TIMEOUT: &str = "-lock-timeout=60s";
 
 /// How often a step after an apply is tried, because a missing result quarantines the workspace.
 const ATTEMPTS: u32 = 5;
+
+/// How many errors a failure names after the first, and with how many characters. Its detail has room for 500.
+const MAX_FURTHER_ERRORS: usize = 2;
+const MAX_PLACE_CHARS: usize = 100;
 
 /// What came of an apply: what was done, if the engine was started, and why it failed, if it did.
 #[derive(Debug, Default)]
@@ -288,7 +293,7 @@ fn start(context: &mut PhaseContext<'_>, order_digest: Digest, ready: Ready) -> 
 
     // First of all, because a state that the engine could not save exists only in this task.
     let unsaved = keep_errored_state(context, prepared);
-    let cause = ended.as_ref().ok().and_then(Ended::cause);
+    let cause = ended.as_ref().ok().and_then(cause_of_apply);
     let failure = failure(&ended, &unsaved, &context.describe_time_limit()).map(|failure| failure.caused_by(cause));
     let limit = context.config.limits.document_bytes;
     let state_after =
@@ -499,6 +504,12 @@ fn store_result(context: &PhaseContext<'_>, order: Digest, applied: &Applied) ->
     store_verified(context.cloud, place, &bytes)
 }
 
+/// A permission and a retry would mend only a part of an apply that has other errors too.
+fn cause_of_apply(ended: &Ended) -> Option<FailureCause> {
+    let has_other_error = ended.errors.iter().any(|error| !error.is_denial);
+    ended.cause().filter(|cause| *cause != FailureCause::PermissionDenied || !has_other_error)
+}
+
 /// Why the apply failed, if it did. Its outcome is known only if the engine ended by itself, as it does when it has
 /// saved what it did, and could save that.
 fn failure(ended: &Result<Ended>, unsaved: &UnsavedState, time_limit: &str) -> Option<RunnerError> {
@@ -551,6 +562,12 @@ fn failure(ended: &Result<Ended>, unsaved: &UnsavedState, time_limit: &str) -> O
                 _ => "`apply` failed",
             };
             let mut detail = format!("{why}; {}", ended.describe());
+            if let [_, others @ ..] = ended.errors.as_slice()
+                && !others.is_empty()
+            {
+                let places = others.iter().map(|place| truncate(&place.text, MAX_PLACE_CHARS));
+                detail += &format!("; also in {}", list_some(places, MAX_FURTHER_ERRORS));
+            }
             if ended.provider_denied {
                 let action = ended.denied_action.as_deref().unwrap_or("a request");
                 detail += &format!(

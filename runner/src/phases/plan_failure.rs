@@ -27,7 +27,7 @@ const MAX_NAMED_BLOCKS: usize = 3;
 
 /// The failure of `init`.
 pub(super) fn of_init(context: &PhaseContext<'_>, ended: &Ended) -> RunnerError {
-    if ended.wrong_checksum {
+    if ended.missing.cause == Some(FailureCause::StateChecksum) {
         let item = context.order.planned_state().lock_item();
         let detail = format!("the lock table's checksum does not match the state: it is in the item `{item}-md5`");
         return RunnerError::failed(FailureReason::InitFailed, detail).caused_by(Some(FailureCause::StateChecksum));
@@ -51,6 +51,11 @@ pub(super) fn of_plan(context: &PhaseContext<'_>, ended: &Ended, unrefreshed: &[
     let mut parts = vec![format!("`plan` ended with {}", ended.describe())];
     let cause = ended.cause().or((!unrefreshed.is_empty()).then_some(FailureCause::RefreshFailed));
     parts.extend(name_blocks(context, unrefreshed));
+    if cause == Some(FailureCause::ProviderRemoved) {
+        let block = ended.missing.provider.as_deref().map(|block| format!("`{}`", context.log.masker().mask(block)));
+        let block = block.as_deref().unwrap_or("a provider block that is gone");
+        parts = vec![format!("Provider configuration not present: the state still has resources of {block}")];
+    }
     parts.extend(hint(context, ended, unrefreshed));
 
     if !unrefreshed.is_empty() && !refresh::suits(&context.order.options) {

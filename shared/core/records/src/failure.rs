@@ -38,6 +38,10 @@ coded_enum! {
         ProviderTooOld = "provider-too-old" =>
             "use the newer provider version in the configuration and its lock file. To roll back, revert the commit but \
              keep the newer provider, and propose that",
+        /// The state has resources of a provider block that the configuration no longer has.
+        ProviderRemoved = "provider-removed" =>
+            "put that provider block back, with its module, until its resources are destroyed or forgotten \
+             (docs/guides/forget-resources.md#forget-a-module-that-has-its-own-provider-block)",
         /// A resource could not be refreshed.
         RefreshFailed = "refresh-failed" =>
             "let plans reach the resource again, or forget it if it is gone for good. To forget it, replace its block with a \
@@ -68,7 +72,7 @@ impl FailureCause {
     /// Whether proposing the same files again can help. After the time limit, it would destroy what was half created.
     #[must_use]
     pub const fn allows_repeating(self) -> bool {
-        !matches!(self, Self::TimeLimit | Self::ProviderTooOld | Self::Refused)
+        !matches!(self, Self::TimeLimit | Self::ProviderTooOld | Self::ProviderRemoved | Self::Refused)
     }
 
     /// Whether a provider was cut off while it may have waited for AWS, which then goes on without it.

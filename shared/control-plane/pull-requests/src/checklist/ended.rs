@@ -36,7 +36,9 @@ impl Lister<'_> {
                 FailureReason::InitFailed | FailureReason::PlanErrored | FailureReason::ApplyErrored
             );
         let fix = if self.situation.stage() == Stage::Merged { "merge a fix" } else { "push a fix" };
-        let retry = retry.map(|words| format!("{words} to retry"));
+        let needs_other_files =
+            run.is_preview() && failure.known_cause().is_some_and(|cause| !cause.allows_repeating());
+        let retry = retry.filter(|_| !needs_other_files).map(|words| format!("{words} to retry"));
 
         step.places.extend(see_why.as_ref().map(|_| self.log_place()));
         match (see_why, retry) {
