@@ -256,13 +256,10 @@ fn missing_workspace() -> Error {
     Error::RecordInvalid { what: "a workspace", error: "it is missing".to_owned() }
 }
 
-/// Reads a workspace's spec and its etag, with the condition that it does not change before the transaction.
-pub(crate) async fn workspace_and_check(
-    store: &dyn Store,
-    id: &WorkspaceId,
-) -> Result<(String, WorkspaceSpec, Write), Error> {
+/// Reads a workspace's spec, with the condition that it does not change before the transaction.
+pub(crate) async fn workspace_and_check(store: &dyn Store, id: &WorkspaceId) -> Result<(WorkspaceSpec, Write), Error> {
     let (item, spec) = read_workspace(store, id).await?.ok_or_else(missing_workspace)?;
-    Ok((etag(&item), spec, Write::Check(item.key, item.version)))
+    Ok((spec, Write::Check(item.key, item.version)))
 }
 
 /// Reads the spec of a workspace that an authorized caller names.

@@ -142,7 +142,7 @@ async fn try_decision(
     let workspace = row.run.workspace.clone();
     let settings = config_key(DocumentKind::Workspace, workspace.as_str());
     store.prefetch(&[lock_key(&workspace), settings, shown_findings_key(run)]).await?;
-    let (_, spec, unchanged) = workspace_and_check(&store, &workspace).await?;
+    let (spec, unchanged) = workspace_and_check(&store, &workspace).await?;
     let rights = ApprovalRights::of(&row.run, Some(&spec));
 
     // The decision must name this plan with all its findings, and come from somebody who can make it.

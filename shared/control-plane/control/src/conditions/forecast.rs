@@ -63,7 +63,7 @@ pub(crate) async fn outdated(
         return Ok(Some(Outdated::Expired));
     }
     let with_former_backend = WorkspaceSpec { backend: pinned.spec.backend.clone(), ..spec.clone() };
-    if with_former_backend != *pinned.spec || !run.fits_backend(spec.backend.as_ref()) {
+    if !pinned.spec.plans_like(&with_former_backend) || !run.fits_backend(spec.backend.as_ref()) {
         return Ok(Some(Outdated::OtherSettings));
     }
     if stored_policy(store, &spec.policy).await?.digest() != pinned.policy {

@@ -198,7 +198,7 @@ async fn ground(
     if run.plan_expired(now) {
         return Ok(Ground::AskPerson(Cause::PlanExpired));
     }
-    let (etag, workspace, unchanged) = workspace_and_check(store, &run.workspace).await?;
+    let (workspace, unchanged) = workspace_and_check(store, &run.workspace).await?;
     let Some(proof) = AutomaticApproval::of(eligible, verdict, workspace.approves_automatically()) else {
         return Ok(Ground::AskPerson(Cause::AutomaticApprovalOff));
     };
@@ -208,7 +208,7 @@ async fn ground(
         return Ok(Ground::AskPerson(Cause::Frozen));
     }
     // The plan, the guardrails and the review used the pinned configuration.
-    if run.pinned.as_ref().is_none_or(|pinned| pinned.etag != etag) {
+    if run.pinned.as_ref().is_none_or(|pinned| !pinned.spec.plans_like(&workspace)) {
         return Ok(Ground::AskPerson(Cause::ConfigurationChanged));
     }
     let pause = WorkspacePause::load(store, &run.workspace).await?;

@@ -487,6 +487,28 @@ impl KeptBackend {
 }
 
 impl WorkspaceSpec {
+    /// Whether a plan would be made and judged with `other` as with these settings. A field counts unless it is named here.
+    pub fn plans_like(&self, other: &Self) -> bool {
+        let pull_requests = other.pull_requests.clone().map(|mut rules| {
+            rules.always_status = self.pull_requests.as_ref().and_then(|own| own.always_status);
+            rules
+        });
+        *self
+            == Self {
+                apply_ahead_minutes: self.apply_ahead_minutes,
+                automatic_approval_budget: self.automatic_approval_budget,
+                confirm_applies: self.confirm_applies,
+                drift_hours: self.drift_hours,
+                plan_minutes: self.plan_minutes,
+                pull_requests,
+                shadow_review: self.shadow_review,
+                slack: self.slack.clone(),
+                task_size: self.task_size,
+                variants: self.variants,
+                ..other.clone()
+            }
+    }
+
     /// Whether runs of this workspace may be approved automatically (`R34`, `R35`).
     pub const fn approves_automatically(&self) -> bool {
         self.automatic_approval && !self.manages_gate

@@ -351,6 +351,20 @@ async fn a_push_after_a_rejection_can_be_approved_and_applied() {
 }
 
 #[tokio::test]
+async fn a_setting_that_no_plan_depends_on_leaves_the_approved_plan_to_be_applied() {
+    let budget = json!({ "automatic_approval_budget": { "runs": 3 }, "task_size": { "cpu": 2048, "memory": 8192 } });
+    for setting in [json!({ "drift_hours": 6 }), json!({ "plan_minutes": 20, "variants": "suggest" }), budget] {
+        let mut team = on_merge_team(false, false).await;
+        let number = team.approved_pull_request().await;
+        team.configures(1, setting.clone()).await;
+        team.webhook(number).await;
+        assert!(!team.is_outdated(number), "{setting}");
+        team.squashes(number).await;
+        assert_eq!(team.plan_of(number).status, Status::Applied, "{setting}");
+    }
+}
+
+#[tokio::test]
 async fn a_plan_that_no_longer_fits_gives_way_to_a_fresh_run_that_says_why() {
     use Outdated::{Expired, OtherFiles, OtherPolicy, OtherSettings, OtherState, SameUploader};
     for cause in [OtherFiles, SameUploader, OtherSettings, OtherPolicy, OtherState, Expired] {
