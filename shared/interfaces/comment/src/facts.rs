@@ -21,7 +21,12 @@ pub(crate) fn summarize<'a>(
     directory: Option<&str>,
 ) -> RunSummary<'a> {
     let upstream = Vec::from_iter(view.upstream.iter().filter(|comparison| comparison.from_same_repository).cloned());
-    RunSummary::new(&view.run, plan, RunContext { upstream: &upstream, directory, ..view.context() })
+    let mut summary = RunSummary::new(&view.run, plan, RunContext { upstream: &upstream, directory, ..view.context() });
+    // A plan lists them whether or not they have changed, and the diff has their effect.
+    if let Some(overview) = &mut summary.overview {
+        overview.variables.clear();
+    }
+    summary
 }
 
 /// Writes as many of the first `facts` as fit into `room`, and then what is missing. Also returns whether nothing is.

@@ -196,7 +196,7 @@ fn provenance(run: &Run, overview: Option<&Overview>) -> Vec<Fact> {
                 let (text, weight) = no_difference("the same plan as before", overview);
                 (format!(", with {text}"), weight)
             }
-            Some(difference) => (format!(", with another plan than before: it {}", named(difference)), Weight::Danger),
+            Some(difference) => (format!(", and the plan has changed: it {}", named(difference)), Weight::Danger),
         };
         facts.extend(
             renewal.was_urgent.as_ref().map(|why| Fact::new("was urgent", inert(why.subject()), Weight::Notice)),
@@ -222,10 +222,14 @@ fn provenance(run: &Run, overview: Option<&Overview>) -> Vec<Fact> {
             }
             Some(difference) => {
                 let reviewed = source.reviewed.as_ref().map(|run| format!("; compare {run}")).unwrap_or_default();
-                (format!("another plan than in {place}: it {}{reviewed}", named(difference)), Weight::Danger)
+                let place = format!("#{} (target branch: {})", source.id.number, inert(&source.branch));
+                (
+                    format!("this plan differs from the one in {place}. It {}{reviewed}", named(difference)),
+                    Weight::Danger,
+                )
             }
         };
-        facts.push(Fact::new("reviewed", text, weight));
+        facts.push(Fact::new(if weight == Weight::Danger { "not reviewed" } else { "reviewed" }, text, weight));
         facts.extend(run.review.as_ref().and_then(pull_request_review));
     } else if has_pull_requests && !run.is_preview() && !run.is_from_forge() && !confirms_migration(run) {
         facts.push(Fact::new(

@@ -104,7 +104,7 @@ async fn a_renewal_is_not_approved_automatically_and_shows_how_its_plan_differs(
     let run = world.run(&renewal).await;
     assert!(run.guardrails.as_ref().unwrap().eligible);
     let text = told(&run, "renewed");
-    assert!(text.contains("another plan than before") && text.contains("terraform_data.b"), "{text}");
+    assert!(text.contains("and the plan has changed") && text.contains("terraform_data.b"), "{text}");
 }
 
 #[tokio::test]

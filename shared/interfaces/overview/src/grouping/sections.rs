@@ -90,7 +90,9 @@ fn section(shared: &[&SharedItem], outliers: &[usize], names: &WorkspaceNames<'_
     let same = match tables.iter().map(|table| table.has_new_values).max() {
         Some(true) => "Similar change",
         // From another old value, the same new one can have another effect.
-        Some(false) if runs.iter().any(|run| outliers.binary_search(run).is_ok()) => "Same new values",
+        Some(false) if runs.iter().any(|run| outliers.binary_search(run).is_ok()) => {
+            "Same result from different old values"
+        }
         _ => "Same change",
     };
     let (title, workspaces) = match runs.as_slice() {
@@ -99,7 +101,8 @@ fn section(shared: &[&SharedItem], outliers: &[usize], names: &WorkspaceNames<'_
         _ => (format!("{same} in {} workspaces", runs.len()), names.list(&runs, usize::MAX)),
     };
     // The summary of a single plan has said what changes.
-    let gist = if names.len() == 1 { count(changed_resources(&overview), "resource") } else { gist(&overview) };
+    let is_counted = names.len() == 1 && !overview.groups.is_empty();
+    let gist = if is_counted { count(changed_resources(&overview), "resource") } else { gist(&overview) };
     Some(DiffSection { title: format!("{title}: {gist}"), runs, workspaces, overview, tables })
 }
 
@@ -140,7 +143,7 @@ fn gist(overview: &Overview) -> String {
     let named = overview.main_changes(&in_place).or_else(|| overview.main_changes(&[Effect::Replace]));
 
     let text = match (overview.groups.as_slice(), named) {
-        ([], _) => "no resources".to_owned(),
+        ([], _) => without_resources(overview),
         ([group], Some(changes)) if in_place.contains(&group.effect) => changes,
         ([group], _) => group.title(),
         ([first, ..], changes) => {
@@ -152,6 +155,18 @@ fn gist(overview: &Overview) -> String {
         }
     };
     truncate(&text, MAX_GIST_CHARS)
+}
+
+/// Names what a diff has if no resource changes.
+fn without_resources(overview: &Overview) -> String {
+    let parts = [
+        (overview.outputs.len(), "output"),
+        (overview.invocations.len(), "action"),
+        (overview.drift.len(), "outside change"),
+        (overview.variables.len(), "variable"),
+    ];
+    let parts = parts.into_iter().filter(|(number, _)| *number > 0).map(|(number, noun)| count(number as u64, noun));
+    parts.reduce(|first, next| format!("{first}, {next}")).unwrap_or_else(|| "notes only".to_owned())
 }
 
 /// A data source is no resource in any other count.

@@ -45,7 +45,10 @@ async fn an_older_merge_is_applied_with_the_newer_one_whose_approver_wrote_neith
         team.merges(&[2], BOB, method).await;
         team.says(2, BOB, "apply").await;
         let run = team.waiting().await.unwrap();
-        has(&told(&run), "another plan than in #2 into main: it also changes terraform_data.r1");
+        has(
+            &told(&run),
+            "this plan differs from the one in #2 (target branch: main). It also changes terraform_data.r1",
+        );
         assert!(!team.approves(ANA).await && team.approves(CLEO).await);
         assert_eq!(team.host.get().status(1), "Applied: included in the apply of #2");
         team.says(1, ANA, "apply").await;

@@ -34,7 +34,7 @@ fn runs_of_tip(team: &Team) -> (usize, usize) {
 
 #[tokio::test]
 async fn the_approver_gets_the_only_plan_of_a_merge_and_its_difference_from_the_reviewed_one() {
-    for (has_drift, told_of) in [(false, "the same plan as in #1"), (true, "another plan than in #1")] {
+    for (has_drift, told_of) in [(false, "the same plan as in #1"), (true, "this plan differs from the one in #1")] {
         let mut team = reviewed(false).await;
         team.estate.extend(has_drift.then_some((BOB, 1_000)));
         team.merges(&[1], ANA, Method::Squash).await;
