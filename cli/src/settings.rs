@@ -4,6 +4,7 @@ pub(crate) mod automatic_approval_view;
 pub(crate) mod changed_document_view;
 pub(crate) mod commands;
 pub(crate) mod config_folder;
+mod deletion_view;
 pub(crate) mod document_diff;
 pub(crate) mod document_view;
 pub(crate) mod document_write;

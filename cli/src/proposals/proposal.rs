@@ -78,6 +78,11 @@ impl Proposal {
         upload(api, console, &workspace.id, &bundle)?;
         let rollback =
             self.kind == Kind::Applicable && workspace.commit.is_some_and(|current| background.precedes(&current));
+        let mut purpose = background.purpose(&source.planned(), bundle.sources(), self.message.clone());
+        // The last commit and its pull request have not asked for this.
+        if let Some(purpose) = purpose.as_mut().filter(|_| self.options.destroy) {
+            (purpose.message, purpose.pull_request) = (self.message, None);
+        }
         let request = ProposeRequest {
             // All attempts have the same id, so that they create one run.
             request_id: random_ids::request_id()?,
@@ -95,7 +100,7 @@ impl Proposal {
             cancel_waiting: false,
             on_merge: None,
             after: Vec::new(),
-            purpose: background.purpose(&source.planned(), bundle.sources(), self.message),
+            purpose: purpose.filter(|purpose| !purpose.is_empty()),
         };
         Ok((request, bundle))
     }

@@ -271,6 +271,7 @@ fn the_variable_files_of_the_workspace_are_uploaded() {
     let gate = Gate::answering(|request, base| match (request.method.as_str(), request.path()) {
         ("GET", _) => ok(&DocumentAnswer {
             console: None,
+            deletion: None,
             change: None,
             document: serde_json::from_value(json!({
                 "kind": "workspace", "id": workspace_id(), "namespace": "n", "owner": "o", "etag": "e",

@@ -78,6 +78,7 @@ fn a_workspace_with_a_profile_is_shown_as_people_write_it() {
     let document = Document { profile, ..workspace() };
     let answer = DocumentAnswer {
         console: None,
+        deletion: None,
         effective: Some(document.spec.clone()),
         document,
         change: None,
@@ -106,6 +107,7 @@ fn holding(there: bool) -> Gate {
         ("GET", _) if !there => refuse(ErrorCode::NotFound, "there is no such workspace"),
         ("GET", _) => ok(&DocumentAnswer {
             console: None,
+            deletion: None,
             change: None,
             document: workspace(),
             committed: false,
@@ -117,6 +119,7 @@ fn holding(there: bool) -> Gate {
         ("POST", _) => ok(&json!({})),
         _ => ok(&DocumentAnswer {
             console: None,
+            deletion: None,
             change: None,
             document: workspace(),
             committed: request.json()["validate_only"] == false,
@@ -337,8 +340,34 @@ fn a_deletion_needs_a_confirmation_and_names_the_version_that_was_read() {
     assert!(code == Some(7) && screen.contains("\"committed\":false}\nnothing was deleted\n"), "{screen}");
     let said = gate.run(&["workspace", "delete", id.as_str(), "--yes"]);
     assert_eq!((said.code, said.err), (0, format!("workspace payments ({id}) deleted\n")));
-    let sent = gate.seen_at("DELETE", &format!("/v1/workspaces/{id}")).remove(0);
+    let mut previews = gate.seen_at("DELETE", &format!("/v1/workspaces/{id}"));
+    let sent = previews.pop().unwrap();
+    assert!(previews.iter().all(|one| one.target.contains("validate_only=true")) && !sent.target.contains("validate"));
     assert!(sent.target.contains("?etag=e-7&request_id=") && sent.body.is_empty(), "{sent:?}");
+}
+
+#[test]
+fn a_deletion_names_its_runs_and_resources_before_the_question_and_in_its_result() {
+    let run = json!({"run": crate::runs::run_id(), "status": "awaiting_approval", "destroys": true});
+    let deletion = json!({"canceled_runs": [run], "remaining_resources": 2});
+    let expected = deletion.clone();
+    let gate = Gate::answering(move |request, _| match request.method.as_str() {
+        "GET" => ok(&json!({"document": workspace(), "committed": false})),
+        _ => ok(
+            &json!({"document": workspace(), "committed": !request.target.contains("validate"), "deletion": deletion}),
+        ),
+    });
+    let id = workspace_id();
+    let is_told = |text: &str| text.contains(crate::runs::run_id().as_str()) && text.contains("2 resources remain");
+
+    let mut terminal = Terminal::start(&gate, &["workspace", "delete", id.as_str()]);
+    terminal.wait_for("delete the workspace payments");
+    terminal.enter("");
+    let (screen, _) = terminal.end();
+    assert!(is_told(screen.split_once("delete the workspace payments").unwrap().0), "{screen}");
+
+    assert!(is_told(&gate.run(&["workspace", "delete", id.as_str(), "--yes"]).err));
+    assert_eq!(gate.run(&["--json", "workspace", "delete", id.as_str(), "--yes"]).json()["deletion"], expected);
 }
 
 #[test]
@@ -455,6 +484,7 @@ fn a_freeze_names_a_workspace_or_the_whole_gate_and_says_why() {
             let lock = serde_json::from_value(shown.clone()).unwrap();
             ok(&DocumentAnswer {
                 console: None,
+                deletion: None,
                 change: None,
                 document: Document { lock: Some(lock), ..workspace() },
                 committed: false,

@@ -16,7 +16,7 @@ use plangate_control::settings::change_document;
 use plangate_control::settings::configure;
 use plangate_control::settings::document_write::Outcome;
 use plangate_control::settings::revocation;
-use plangate_control::settings::{configure_rights, grant_warnings, too_few_approvers};
+use plangate_control::settings::{configure_rights, deletion_effects, grant_warnings, too_few_approvers};
 use plangate_control::waiting::apply_hours;
 use plangate_control::workspaces::apply_history::ApplyHistory;
 use plangate_control::workspaces::last_applied::last_applied;
@@ -159,6 +159,11 @@ pub(crate) async fn delete(
     id: &str,
 ) -> Result<HttpAnswer, Error> {
     let request = deletion(event)?;
+    // Afterwards, its runs have ended. A caller who may not delete it gets only the refusal.
+    let effects = match id.parse::<WorkspaceId>().ok().filter(|_| kind == DocumentKind::Workspace) {
+        Some(workspace) => deletion_effects::of_workspace(&context.step(), caller, &workspace).await?,
+        None => None,
+    };
     let outcome = change_document::delete(&context.step(), &context.rules, caller, kind, id, &request).await?;
     let document =
         outcome.document.ok_or_else(|| Refusal::new(ErrorCode::Internal, "the configuration document is missing"))?;
@@ -170,6 +175,7 @@ pub(crate) async fn delete(
         committed: outcome.committed,
         change: outcome.change,
         warnings,
+        deletion: effects,
         ..DocumentAnswer::of(document)
     };
     Ok(HttpAnswer::of(200, &answer)?)

@@ -15,6 +15,7 @@ use crate::error::CliError;
 use crate::exit::Exit;
 use crate::output::console::Console;
 use crate::settings::changed_document_view::name;
+use crate::settings::deletion_view;
 use crate::settings::document_view;
 use crate::settings::document_write::{report, write};
 use crate::settings::workspace_names::WorkspaceNames;
@@ -92,17 +93,29 @@ pub(crate) fn delete(
     yes: bool,
 ) -> Result<Exit, CliError> {
     let current = document(api, kind, id)?;
-    if !yes && !is_confirmed(console, &current.document)? {
-        if console.json {
-            console.out_json(&current)?;
+    let send = |validate_only: bool| -> Result<DocumentAnswer, CliError> {
+        let request_id = random_ids::request_id()?;
+        let mut query = vec![("etag", current.document.etag.as_str()), ("request_id", request_id.as_str())];
+        query.extend(validate_only.then_some(("validate_only", "true")));
+        api.delete(&["v1", kind.plural(), id], &query)
+    };
+
+    if !yes {
+        let preview = if kind == DocumentKind::Workspace { send(true)?.deletion } else { None };
+        deletion_view::print(console, preview.as_ref(), false);
+        if !is_confirmed(console, &current.document)? {
+            if console.json {
+                console.out_json(&DocumentAnswer { deletion: preview, ..current })?;
+            }
+            console.note("nothing was deleted");
+            return Ok(Exit::Canceled);
         }
-        console.note("nothing was deleted");
-        return Ok(Exit::Canceled);
     }
-    let request_id = random_ids::request_id()?;
-    let query = [("etag", current.document.etag.as_str()), ("request_id", request_id.as_str())];
-    let answer: DocumentAnswer = api.delete(&["v1", kind.plural(), id], &query)?;
-    report(console, &answer, if answer.committed { "deleted" } else { "not deleted" })
+
+    let answer = send(false)?;
+    let exit = report(console, &answer, if answer.committed { "deleted" } else { "not deleted" })?;
+    deletion_view::print(console, answer.deletion.as_ref(), answer.committed);
+    Ok(exit)
 }
 
 fn is_confirmed(console: &Console, document: &Document) -> Result<bool, CliError> {

@@ -6,6 +6,7 @@ pub mod change_document;
 pub mod configure;
 pub mod configure_rights;
 pub(crate) mod defaults;
+pub mod deletion_effects;
 pub mod document_pages;
 pub mod document_write;
 pub mod grant_warnings;

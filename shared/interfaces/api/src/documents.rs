@@ -1,9 +1,10 @@
 //! Reading and writing one configuration document.
 
-use plangate_base::ids::{ChangeId, RequestId};
+use plangate_base::ids::{ChangeId, RequestId, RunId};
 use plangate_base::schema;
 use plangate_policy::ReassemblyRules;
 use plangate_records::migration::MigrationStatus;
+use plangate_records::run::lifecycle::Status;
 use plangate_records::run::shadow_review::ShadowComparison;
 use plangate_records::settings::DocumentKind;
 use plangate_records::settings::approval_budget::SpentBudget;
@@ -135,6 +136,38 @@ pub struct DocumentAnswer {
     #[serde(skip_serializing_if = "Option::is_none", default)]
     #[schemars(extend("format" = "uri"))]
     pub console: Option<String>,
+    /// When a workspace is deleted, also with `validate_only`: what that ends, and what it leaves.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub deletion: Option<WorkspaceDeletion>,
+}
+
+/// The effects of deleting a workspace. It destroys nothing.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[schemars(rename = "api.WorkspaceDeletion")]
+pub struct WorkspaceDeletion {
+    /// The open runs, which the deletion cancels.
+    pub canceled_runs: Vec<CanceledRun>,
+    /// The number of resources in the state, without data sources. Absent if plangate has not counted them.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub remaining_resources: Option<u64>,
+    /// Whether the state has changed since they were counted.
+    #[serde(skip_serializing_if = "std::ops::Not::not", default)]
+    pub is_count_outdated: bool,
+}
+
+/// A run that the deletion of its workspace cancels.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[schemars(rename = "api.CanceledRun")]
+pub struct CanceledRun {
+    /// The run.
+    pub run: RunId,
+    /// Its status before the deletion.
+    pub status: Status,
+    /// Whether it would have destroyed every resource.
+    pub destroys: bool,
+    /// Its title, if the caller may read the run.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub title: Option<String>,
 }
 
 impl DocumentAnswer {
@@ -149,6 +182,7 @@ impl DocumentAnswer {
             reassembly: None,
             effective: None,
             console: None,
+            deletion: None,
         }
     }
 }

@@ -187,7 +187,11 @@ async fn propose_bundle_of(
         derived_from: basis.derived_from.clone(),
         on_behalf_of: None,
         options: basis.options.clone(),
-        purpose: basis.purpose.clone(),
+        // The pull request's title does not say that everything is destroyed.
+        purpose: basis.purpose.clone().map(|purpose| match basis.options.destroy {
+            true => Purpose { message: None, ..purpose },
+            false => purpose,
+        }),
         make_current: provenance.makes_current,
         rollback: false,
         undo_drift: false,

@@ -22,7 +22,7 @@ use crate::documents::{get, page, workspace_named, workspaces};
 use crate::error::{Error, Refusal};
 use crate::ports::store::{Item, Key, Store, StoreError, Write};
 use crate::settings::document_write::ConfigurationRules;
-use crate::settings::{change_document, configure};
+use crate::settings::{change_document, configure, deletion_effects};
 use crate::tests::layer::StoreLayer;
 use crate::tests::schedule::{Schedule, slice_of, turn};
 use crate::tests::world::{ADMINISTRATOR, World, at, futures};
@@ -171,6 +171,11 @@ async fn a_deleted_workspace_ends_its_runs_frees_its_name_and_keeps_its_record()
     world.to_approval(&waiting).await;
     world.admit(&queued).await.unwrap();
     let planning = world.looking(3).await;
+
+    let administrator = world.caller("administrator").await;
+    let effects = deletion_effects::of_workspace(&world.context(at(20)), &administrator, &world.workspace).await;
+    let announced = Vec::from_iter(effects.unwrap().unwrap().canceled_runs.into_iter().map(|one| one.run));
+    assert!(announced.len() == 3 && [&waiting, &queued, &planning].iter().all(|run| announced.contains(run)));
 
     delete(&world, DocumentKind::Workspace, &id).await.unwrap();
     for run in [&waiting, &queued] {
