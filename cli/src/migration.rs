@@ -22,6 +22,7 @@ mod location;
 mod manual_steps;
 pub(crate) mod mapped_reads;
 mod marker;
+pub(crate) mod new_root;
 mod old_state;
 mod outcome;
 mod own_state;

@@ -16,5 +16,6 @@ mod remote_modules;
 mod report;
 mod repository_workspace;
 mod results;
+mod root_modules;
 mod uploads;
 mod workspaces;

@@ -1,32 +1,48 @@
-//! Finds the root modules that a change adds without a workspace. Nothing would plan them, and nobody would notice.
+//! Finds the directories with configuration that a change adds, and the root modules among them that no settings mention.
 
 use std::collections::BTreeSet;
 use std::path::Path;
 
-use plangate_api::{Caveat, CaveatCause};
 use plangate_bundle::{Git, Limits, Outline, Source, UsageReader, configuration_folders};
 use plangate_records::settings::repository::RepositorySettings;
 use plangate_terragrunt::read_usage;
 
 use super::change::Changeset;
-use super::workspaces::{folder_of, is_configuration};
 use crate::error::CliError;
 use crate::repository::roots::{Role, Roles};
 use crate::repository::shown;
 
-/// Names the new root modules of the checkout at `top` that none of the `settings` mention.
-pub(super) fn find(
+/// Whether a file makes its directory a module or a unit.
+pub(super) fn is_configuration(path: &str) -> bool {
+    [".tf", ".tf.json", ".tofu", ".tofu.json", "terragrunt.hcl"].iter().any(|end| path.ends_with(end))
+}
+
+pub(super) fn folder_of(path: &str) -> &str {
+    path.rsplit_once('/').map_or("", |(folder, _)| folder)
+}
+
+/// Whether the change gives `folder` of the checkout at `top` its first configuration, or its first backend.
+pub(super) fn is_added(top: &Path, change: &Changeset, folder: &str) -> bool {
+    changed_folders(top, change).contains(folder) && is_new(top, folder, &change.base, &Limits::default())
+}
+
+fn changed_folders<'a>(top: &Path, change: &'a Changeset) -> BTreeSet<&'a str> {
+    let changed = change.paths.iter().filter(|path| is_configuration(path) && top.join(path).exists());
+    changed.map(|path| folder_of(path)).collect()
+}
+
+/// The new root modules of the checkout at `top` that none of the `settings` mention.
+pub(super) fn unassigned(
     top: &Path,
     change: &Changeset,
     settings: &[&RepositorySettings],
-) -> Result<Option<Caveat>, CliError> {
+) -> Result<Vec<String>, CliError> {
     let limits = Limits::default();
-    let changed = change.paths.iter().filter(|path| is_configuration(path) && top.join(path).exists());
-    let mut candidates = BTreeSet::from_iter(changed.map(|path| folder_of(path)));
+    let mut candidates = changed_folders(top, change);
     candidates.retain(|folder| settings.iter().all(|settings| matches!(settings.rule(folder), Ok(None))));
     candidates.retain(|folder| is_new(top, folder, &change.base, &limits));
     if candidates.is_empty() {
-        return Ok(None);
+        return Ok(Vec::new());
     }
 
     // Only its callers show that a directory is a module.
@@ -37,7 +53,7 @@ pub(super) fn find(
         roles.add(&source, &read_usage(&mut reader, &source).unwrap_or_default(), &limits);
     }
     let roots = folders.iter().filter(|folder| candidates.contains(folder.as_str()) && roles.of(folder) == Role::Root);
-    Ok(Caveat::about(CaveatCause::NoWorkspace, roots.map(|folder| shown(folder))))
+    Ok(roots.cloned().collect())
 }
 
 /// Whether the commit `base` has no configuration in `folder`, or none with the backend that it has now.

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
-use plangate_api::{Caveat, CaveatCause, ProposeRequest, PullRequestCommit, ReportedResult, RunView};
+use plangate_api::{Caveat, CaveatCause, ProposeRequest, PullRequestCommit, ReportedResult, RootModules, RunView};
 use plangate_base::types::{Kind, PlanOptions};
 use plangate_bundle::{Limits, SETTINGS_FILE_NAMES, STACK_FOLDER, Source, configuration_folders};
 use plangate_records::pull_request::status::observing_notice;
@@ -23,6 +23,7 @@ use super::remote_modules;
 use super::report;
 use super::repository_workspace::{RepositoryWorkspace, Upload};
 use super::results::{self, PlannedWorkspace, Results};
+use super::root_modules;
 use super::uploads::{self, Progress};
 use super::workspaces;
 use crate::api::Api;
@@ -51,6 +52,8 @@ struct Checkout {
     /// Its own settings.
     settings: Option<SettingsFile>,
     workspaces: Vec<RepositoryWorkspace>,
+    /// The new root modules that no settings mention.
+    unassigned: Vec<String>,
     caveats: Vec<Caveat>,
 }
 
@@ -85,20 +88,26 @@ impl Checkout {
         generate_stacks(&stack_units(&top, &assigning)?, console)?;
         let mut workspaces = workspaces::find(api, &top, &assigning, &change, &mut ignored)?;
         // These take a download and a request for each workspace, which a change of modules alone is spared.
-        if !change.paths.iter().all(|path| workspaces::is_configuration(path)) {
+        if !change.paths.iter().all(|path| new_roots::is_configuration(path)) {
             remote_modules::mark_readers(console, &change, &mut workspaces);
             built_inputs::doubt_earlier_builds(api, &top, &mut workspaces);
         }
 
         // The pull request that adds the settings has no previews at all, and says so.
+        let mut unassigned = Vec::new();
         if change.settings.is_some() {
             let all = Vec::from_iter(settings.iter().map(|file| &file.settings).chain([&assigning]));
             caveats.extend(Caveat::about(CaveatCause::WithheldSettings, &ignored.entries));
             caveats.extend(Caveat::about(CaveatCause::Reassigned, ignored.folders.iter().map(|folder| shown(folder))));
-            caveats.extend(new_roots::find(&top, &change, &all)?);
+            unassigned = new_roots::unassigned(&top, &change, &all)?;
+            caveats.extend(Caveat::about(CaveatCause::NoWorkspace, unassigned.iter().map(|folder| shown(folder))));
         }
         let background = Background::of_copy(&original, &top);
-        Ok(Self { top, merge, background, kind, change, settings, workspaces, caveats })
+        Ok(Self { top, merge, background, kind, change, settings, workspaces, unassigned, caveats })
+    }
+
+    fn root_modules(&self) -> Result<RootModules, CliError> {
+        root_modules::describe(&self.top, &self.change, &self.workspaces, &self.unassigned)
     }
 
     /// Leaves out the workspaces whose built inputs prove to be unchanged, and completes the caveats for those that remain.
@@ -178,9 +187,8 @@ impl Checkout {
         let id = workspace.id.as_ref().map_err(|reason| CliError::Usage(reason.clone()))?;
         if workspace.is_deleted {
             return Err(CliError::Usage(
-                "the workspace's directory was deleted, but its resources still exist. If the directory was renamed, assign the new one to \
-                 the workspace in `plangate.yaml`. Otherwise delete the workspace, after `plangate repo leave` to keep its resources, or \
-                 after destroying them".to_owned(),
+                "the change deletes its directory, and a merge destroys nothing. If the directory was renamed, assign the new one to \
+                 the workspace in `plangate.yaml`".to_owned(),
             ));
         }
         let include = self.settings.iter().flat_map(|file| included(&file.settings));
@@ -255,11 +263,19 @@ pub(crate) fn plan(api: &Api<'_>, console: &Console, args: &RepoPlan) -> Result<
         (None, Some(first)) if !checkout.change.is_merged => workspaces::upcoming(api, &checkout.top, &first.settings)?,
         _ => Vec::new(),
     };
+    let root_modules = checkout.root_modules()?;
     let report = |checkout: &Checkout, caveats: &[Caveat], results: &[ReportedResult]| {
         let ((affected, mut unaffected), order) = (checkout.partition(), Order::of(&checkout.workspaces)?);
         unaffected.extend(&upcoming);
         order.of_change()?;
-        report::send(api, console, (&checkout.change, caveats), &order, (&affected, &unaffected), results)
+        report::send(
+            api,
+            console,
+            (&checkout.change, caveats, &root_modules),
+            &order,
+            (&affected, &unaffected),
+            results,
+        )
     };
     // The pull request shows at once what will be planned.
     let mut answer = report(&checkout, &checkout.caveats, &[])?;
@@ -331,6 +347,7 @@ pub(crate) fn plan(api: &Api<'_>, console: &Console, args: &RepoPlan) -> Result<
         unaffected,
         notices,
         caveats: &caveats,
+        root_modules,
         is_awaited: !args.no_wait,
     }
     .print(console)
@@ -360,6 +377,7 @@ pub(crate) fn propose(api: &Api<'_>, console: &Console, args: &RepoPlan) -> Resu
         unaffected,
         notices,
         caveats: &checkout.caveats,
+        root_modules: checkout.root_modules()?,
         is_awaited: !args.no_wait,
     }
     .print(console)
@@ -407,8 +425,8 @@ fn notices(
         let doubt = if workspace.id.is_ok() { "" } else { ", if it still exists" };
         format!(
             "The directory `{folder}` does not exist, and its workspace `{name}` keeps its resources{doubt}. If the directory was \
-             renamed, add `NEW-DIRECTORY: {name}` under `folders` in `plangate.yaml`. Otherwise check out a commit with the directory: \
-             `plangate repo leave` gives a migrated state back, and `plangate propose --destroy` destroys the resources."
+             renamed, add `NEW-DIRECTORY: {name}` under `folders` in `plangate.yaml`. Otherwise see \
+             docs/guides/root-modules.md#remove-a-root-module."
         )
     }));
     notices

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use http::Method;
 use plangate_api::{
     Caveat, MOST_LISTED, MOST_WORKSPACES, PullRequestAnswer, PullRequestReport, ReportedResult, ReportedWorkspace,
-    RunView,
+    RootModules, RunView,
 };
 use plangate_base::purpose::Label;
 
@@ -29,7 +29,7 @@ const MESSAGE_LIMIT: usize = 2000;
 pub(super) fn send(
     api: &Api<'_>,
     console: &Console,
-    (change, caveats): (&Changeset, &[Caveat]),
+    (change, caveats, root_modules): (&Changeset, &[Caveat], &RootModules),
     order: &Order<'_>,
     (affected, unaffected): (&[&RepositoryWorkspace], &[&RepositoryWorkspace]),
     results: &[ReportedResult],
@@ -70,6 +70,7 @@ pub(super) fn send(
             .collect(),
         base: change.tip.parse().ok().filter(|_| !change.is_merged && !change.is_behind()),
         caveats: caveats.to_vec(),
+        root_modules: root_modules.clone(),
     };
     match api.send::<PullRequestAnswer>(&Method::PUT, &["v1", "pull-requests"], &report, RetryPolicy::Idempotent) {
         Ok(answer) => {

@@ -68,7 +68,7 @@ impl RepositoryWorkspace {
         !self.is_beside() && self.rules().is_some_and(|rules| rules.apply == ApplyTime::OnMerge)
     }
 
-    fn rules(&self) -> Option<PullRequestRules> {
+    pub(super) fn rules(&self) -> Option<PullRequestRules> {
         serde_json::from_value(self.document.as_ref()?.spec.get("pull_requests")?.clone()).ok()
     }
 

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-use plangate_api::{Caveat, ChangeState, Checklist, RunView, Step};
+use plangate_api::{Caveat, ChangeState, Checklist, Procedure, RootModules, RunView, Step};
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::types::Kind;
 use plangate_comment::{PullRequestComment, Section, SectionContent, of_pull_request};
@@ -230,6 +230,7 @@ pub(super) struct Results<'a> {
     pub(super) unaffected: Vec<&'a RepositoryWorkspace>,
     pub(super) notices: Vec<String>,
     pub(super) caveats: &'a [Caveat],
+    pub(super) root_modules: RootModules,
     /// Whether the command has waited for the results.
     pub(super) is_awaited: bool,
 }
@@ -245,6 +246,9 @@ struct Output<'a> {
     workspaces: Vec<WorkspaceOutput<'a>>,
     /// Why the plans can differ from what the merge does.
     caveats: &'a [Caveat],
+    /// The root modules that the change adds without a workspace, and those that it removes.
+    #[serde(skip_serializing_if = "RootModules::is_empty")]
+    root_modules: RootModules,
     comment: Option<String>,
 }
 
@@ -288,6 +292,7 @@ impl Results<'_> {
     pub(super) fn print(&self, console: &Console) -> Result<Exit, CliError> {
         let changes = self.planned.iter().map(PlannedWorkspace::change).collect::<Result<Vec<_>, _>>()?;
         if console.json {
+            self.procedures().iter().for_each(|procedure| console.note(procedure.to_string().trim_end()));
             console.out_json(&self.output(&changes))?;
         } else {
             console.out(&self.text(&changes, console))?;
@@ -303,6 +308,22 @@ impl Results<'_> {
             Ok(_) => Exit::Success,
         });
         Ok(exits.find(|exit| *exit != Exit::Success).unwrap_or(Exit::Success))
+    }
+
+    fn has_workspace(&self, name: &str) -> bool {
+        let mut all = self.planned.iter().map(|planned| planned.workspace).chain(self.unaffected.iter().copied());
+        all.any(|workspace| workspace.id.is_ok() && workspace.name() == name)
+    }
+
+    fn warnings(&self) -> Vec<String> {
+        let unmanaged = self.root_modules.warning(|name| self.has_workspace(name));
+        unmanaged.into_iter().chain(self.caveats.iter().map(Caveat::explain)).collect()
+    }
+
+    fn procedures(&self) -> Vec<Procedure> {
+        let pushed = self.change.push.as_ref().map(|push| &push.repository);
+        let repository = pushed.or(self.change.pull_request.as_ref().map(|id| &id.repository));
+        repository.map(|name| self.root_modules.procedures(name, |name| self.has_workspace(name))).unwrap_or_default()
     }
 
     fn output(&self, changes: &[Option<RedactedPlanView<'_>>]) -> Output<'_> {
@@ -326,14 +347,15 @@ impl Results<'_> {
             published: self.is_published,
             workspaces: planned.chain(unaffected).collect(),
             caveats: self.caveats,
+            root_modules: self.root_modules.clone(),
             comment: self.comment(changes),
         }
     }
 
     fn text(&self, changes: &[Option<RedactedPlanView<'_>>], console: &Console) -> String {
         let paint = console.paint;
-        let mut text =
-            String::from_iter(self.caveats.iter().map(|caveat| format!("Warning: {}\n\n", caveat.explain())));
+        let mut text = String::from_iter(self.warnings().iter().map(|warning| format!("Warning: {warning}\n\n")));
+        text.extend(self.procedures().iter().map(|procedure| format!("{procedure}\n")));
         let errors =
             self.planned.iter().filter_map(|planned| Some((planned.workspace.name(), planned.engine_error.as_ref()?)));
         text.extend(errors.map(|(name, error)| format!("{}\n{error}\n", paint.tone(Tone::Strong, &inert(name)))));
@@ -390,6 +412,9 @@ impl Results<'_> {
         let checklists = Vec::from_iter(self.planned.iter().map(|planned| match &planned.run {
             Ok(_) if planned.is_deferred() => Checklist::from_steps(Vec::new(), ChangeState::PlanOnly),
             Ok(view) => Checklist::from_run(&view.run, &[]),
+            Err(_) if planned.workspace.is_deleted => {
+                Checklist::from_steps(vec![Step::remove_root()], ChangeState::Blocked)
+            }
             Err(_) => Checklist::from_steps(vec![Step::fix_pipeline()], ChangeState::PlanFailed),
         }));
         let all = self.planned.iter().zip(changes).zip(errors.iter().zip(&checklists));
@@ -409,20 +434,27 @@ impl Results<'_> {
         let mut sections: Vec<Section<'_>> = sections.collect();
         sections.sort_by_key(|section| section.name);
         let notice = self.notices.join(" ");
+        let exists = |name: &str| self.has_workspace(name);
+        let mut checklist =
+            Checklist::combine(self.planned.iter().map(|planned| planned.workspace.name()).zip(&checklists));
+        if let Some(step) = self.root_modules.step_of_added(exists) {
+            checklist = Checklist::from_steps(vec![step], ChangeState::Blocked);
+        } else if checklist.state == ChangeState::NoChanges && self.root_modules.unmanaged(exists).is_some() {
+            checklist = Checklist::of_unmanaged(!self.change.is_merged);
+        }
         Some(of_pull_request(&PullRequestComment {
             console: None,
             help: None,
             some_lack_credentials: false,
             commit: &self.change.commit,
-            checklist: &Checklist::combine(
-                self.planned.iter().map(|planned| planned.workspace.name()).zip(&checklists),
-            ),
+            checklist: &checklist,
             workspaces: &sections,
             answers: &[],
             shows_last_answer: false,
             takes_commands: false,
             notice: Some(notice.as_str()).filter(|notice| !notice.is_empty()),
-            warnings: &Vec::from_iter(self.caveats.iter().map(Caveat::explain)),
+            warnings: &self.warnings(),
+            procedures: &self.procedures(),
         }))
     }
 }

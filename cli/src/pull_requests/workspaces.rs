@@ -7,12 +7,14 @@ use plangate_api::Document;
 use plangate_bundle::{
     EnvironmentValues, Limits, STACK_FILE, STACK_FOLDER, Source, UsageReader, configuration_folders,
 };
+use plangate_records::migration::MigrationStatus;
 use plangate_records::settings::DocumentKind;
 use plangate_records::settings::repository::{Assignment, RepositorySettings, plain};
 use plangate_terragrunt::read_usage;
 use relative_path::RelativePath;
 
 use super::change::Changeset;
+use super::new_roots::{folder_of, is_added, is_configuration};
 use super::own_settings::Ignored;
 use super::repository_workspace::RepositoryWorkspace;
 use crate::api::Api;
@@ -22,15 +24,6 @@ use crate::format::inert;
 use crate::repository::settings::SettingsFile;
 use crate::repository::version_files::requested_engines;
 use crate::repository::{assigned_values, included};
-
-/// Whether a file makes its directory a module or a unit.
-pub(super) fn is_configuration(path: &str) -> bool {
-    [".tf", ".tf.json", ".tofu", ".tofu.json", "terragrunt.hcl"].iter().any(|end| path.ends_with(end))
-}
-
-pub(super) fn folder_of(path: &str) -> &str {
-    path.rsplit_once('/').map_or("", |(folder, _)| folder)
-}
 
 /// Finds the workspaces of the checkout at `top`, in the order of their folders. `ignored` gets what they lack of its own settings.
 ///
@@ -57,6 +50,9 @@ pub(super) fn find(
     let mut assigned = Vec::new();
     for folder in folders {
         let rule = settings.rule(&folder).map_err(|error| CliError::Usage(error.to_string()))?;
+        // A merge can take the entry away with the directory, and leave the workspace with its resources.
+        let former = change.former.as_ref().filter(|_| change.is_merged && deleted.contains(&folder));
+        let rule = rule.or_else(|| former?.settings.rule(&folder).ok()?);
         let assignments = rule.into_iter().flat_map(|rule| rule.assignments);
         assigned.extend(assignments.map(|assignment| (folder.clone(), assignment)));
     }
@@ -67,6 +63,9 @@ pub(super) fn find(
         found.extend(without_units(&documents, settings, &found));
     }
     let next = SettingsFile::read(top)?.map(|file| file.settings).unwrap_or_default();
+    if !change.is_merged && change.settings.is_some() {
+        follow_new_entries(api, (top, change), &mut found, &assigned_to(&documents, &present, &next));
+    }
     let after_merge = existing(&documents, &present, &next);
     if next.folders != settings.folders {
         // A pattern of the target branch can give a new folder a name that the change corrects.
@@ -86,6 +85,47 @@ pub(super) fn find(
         (workspace.is_affected, workspace.is_deleted) = (workspace.id.is_ok(), true);
     }
     Ok(found)
+}
+
+/// Gives the directories that a pull request adds the workspaces of its `own` settings, if none of those has anything to lose: each
+/// has no other directory, and no state. The values of such an entry count as far as those of any other.
+fn follow_new_entries(
+    api: &Api<'_>,
+    (top, change): (&Path, &Changeset),
+    found: &mut Vec<RepositoryWorkspace>,
+    own: &[RepositoryWorkspace],
+) {
+    for entry in own.chunk_by(|one, next| one.folder == next.folder) {
+        let Some(RepositoryWorkspace { folder, .. }) = entry.first() else { continue };
+        if entry.iter().all(|one| one.among(found).is_some()) || !is_added(top, change, folder) {
+            continue;
+        }
+        let is_free = |one: &RepositoryWorkspace| {
+            found.iter().all(|other| other.id != one.id || other.folder == *folder) && is_empty(api, change, one)
+        };
+        if !entry.iter().all(is_free) {
+            continue;
+        }
+
+        found.retain(|one| one.folder != *folder);
+        found.extend(entry.iter().map(|one| {
+            let Assignment { workspace, backend_config, .. } = one.assignment.clone();
+            let assignment = Assignment { workspace, backend_config, ..Assignment::default() };
+            named(one.document.as_slice(), folder.clone(), assignment)
+        }));
+    }
+}
+
+/// Whether a workspace does not exist yet, or has no state but what this pull request has applied.
+fn is_empty(api: &Api<'_>, change: &Changeset, workspace: &RepositoryWorkspace) -> bool {
+    let Ok(id) = &workspace.id else { return true };
+    settings::document(api, DocumentKind::Workspace, id.as_str()).is_ok_and(|answer| {
+        let Document { known, lock, migration, .. } = answer.document;
+        let has_state = known.and_then(|known| known.seen?.state.digest()).is_some();
+        let holder = lock.and_then(|lock| lock.reserved_for);
+        let is_own = holder.zip(change.open_pull_request()).is_some_and(|(holder, own)| holder.is_same(own));
+        is_own || (!has_state && matches!(migration, None | Some(MigrationStatus::Beside)))
+    })
 }
 
 /// The workspaces that the first `settings` of a repository name. They have no folder before the merge.

@@ -263,7 +263,52 @@ fn a_new_root_module_without_a_workspace_is_named() {
     });
     for preview in [Preview::of_branch(&repository), Preview::after_merge(&repository)] {
         assert_eq!(preview.caveats(), &json!([{"cause": "no-workspace", "names": ["draft", "search", "unit"]}]));
-        assert!(preview.said.code == 0 && preview.said.out.contains("plangate repo init"), "{:?}", preview.said);
+        let added = preview.report["root_modules"]["added"].as_array().unwrap();
+        let named = added.iter().map(|root| (root["workspace"].as_str().unwrap(), root["lacks_entry"] == true));
+        assert_eq!(Vec::from_iter(named), [("draft", true), ("search", true), ("unit", true)]);
+        assert_eq!(preview.said.code, 0, "{:?}", preview.said);
+    }
+}
+
+#[test]
+fn a_new_root_module_reports_only_where_its_state_will_be() {
+    let backend = |kind: &str, settings: &str| format!("terraform {{\n  backend \"{kind}\" {{\n{settings}\n}}\n}}\n");
+    let located = "bucket = \"states\"\nregion = \"eu-west-1\"\nuse_lockfile = true\naccess_key = \"hunter2\"";
+    let repository = shop();
+    branch(&repository, |top| {
+        write(top, "environments/it's new/main.tf", "");
+        write(top, "google/main.tf", &backend("gcs", "bucket = \"states\""));
+        write(top, "partial/main.tf", &backend("s3", located));
+        write(top, "search/main.tf", &backend("s3", located));
+        let entries =
+            "  google: google\n  partial: partial\n  search: {workspace: finder, backend_config: [key=a b]}\n";
+        write(top, "plangate.yaml", &format!("{SETTINGS}{entries}"));
+    });
+
+    let preview = Preview::of_branch(&repository);
+    let added = preview.report["root_modules"]["added"].as_array().unwrap();
+    assert_eq!(added[0], json!({"folder": "environments/it's new", "workspace": "shop-it's new"}));
+    assert!(added[1]["problem"].is_string() && added[2]["problem"].is_string(), "{added:?}");
+    let settings = json!({"bucket": "states", "key": "a b", "region": "eu-west-1", "use_lockfile": "true"});
+    assert_eq!(added[3], json!({"folder": "search", "workspace": "finder", "backend": settings}));
+    assert!(
+        preview.planned().is_empty() && preview.said.out.contains("--new-root directory=search"),
+        "{:?}",
+        preview.said
+    );
+}
+
+#[test]
+fn a_removed_root_module_is_reported_also_if_its_entry_goes_with_it() {
+    let repository = shop();
+    branch(&repository, |top| {
+        std::fs::remove_dir_all(top.join("environments/production")).unwrap();
+        write(top, "plangate.yaml", "folders:\n  environments/test: shop-test\n");
+    });
+    for (preview, is_merged) in [(Preview::of_branch(&repository), false), (Preview::after_merge(&repository), true)] {
+        let roots = &preview.report["root_modules"];
+        let removed = json!([{"folder": "environments/production", "workspace": "production", "state": "stays"}]);
+        assert_eq!((&roots["removed"], roots["before_merge"].is_string()), (&removed, is_merged), "{:?}", preview.said);
     }
 }
 

@@ -177,6 +177,7 @@ fn comment(runs: &[(&str, &Waiting)]) -> String {
         takes_commands: true,
         notice: None,
         warnings: &[],
+        procedures: &[],
         shows_last_answer: false,
     })
 }

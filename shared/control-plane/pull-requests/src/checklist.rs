@@ -57,6 +57,7 @@ impl Lister<'_> {
             outcome if situation.stage() == Stage::Closed => return self.of_closed(outcome),
             Outcome::Unaffected | Outcome::Unassigned => return without_steps(ChangeState::NoChanges),
             Outcome::Expected => return only(Step::new(StepCode::WaitForPlan, "wait for the pipeline.")),
+            Outcome::NotPlanned(_) if situation.removes(workspace) => return only(Step::remove_root()),
             Outcome::NotPlanned(_) => return only(Step::fix_pipeline()),
             Outcome::AppliedWith(_) => return without_steps(ChangeState::Applied),
             Outcome::Reverted(_) => return without_steps(ChangeState::Dropped),

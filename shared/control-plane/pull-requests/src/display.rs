@@ -1,6 +1,6 @@
 //! What a pull request shows: a status for each workspace, one for all together, and the content of the comment. It only computes.
 
-use plangate_api::{Caveat, ChangeState, Checklist, Step};
+use plangate_api::{Caveat, ChangeState, Checklist, Procedure, Step};
 use plangate_base::digest::Digest;
 use plangate_base::ids::WorkspaceId;
 use plangate_base::purpose::CommitId;
@@ -104,6 +104,8 @@ pub(crate) struct PullRequestView<'a> {
     pub(crate) notice: Option<String>,
     /// Why the plans can differ from what the merge does.
     pub(crate) warnings: Vec<String>,
+    /// The commands that add or remove root modules.
+    pub(crate) procedures: Vec<Procedure>,
     pub(crate) answers: &'a [CommandAnswer],
     /// Whether the last of them is a refusal or the help, and still concerns the pull request.
     pub(crate) shows_last_answer: bool,
@@ -177,8 +179,15 @@ impl<'a> PullRequestView<'a> {
         rows.sort_by_key(|row| row.name);
 
         let affected = || rows.iter().filter(|row| row.is_affected());
-        let checklist =
+        let mut checklist =
             whole.clone().unwrap_or_else(|| Checklist::combine(affected().map(|row| (row.name, &row.checklist))));
+        let roots = situation.root_modules();
+        let exists = |name: &str| situation.has_workspace(name);
+        let unmanaged = roots.and_then(|roots| roots.unmanaged(exists));
+        let unmanaged = unmanaged.filter(|_| whole.is_none() && checklist.state == ChangeState::NoChanges);
+        if unmanaged.is_some() {
+            checklist = Checklist::of_unmanaged(stage == Stage::Open);
+        }
         let only_observes = !rows.is_empty() && rows.iter().all(|row| row.is_beside);
         let state = overall_state(situation, &rows, has_waited);
         let leading = affected().filter(|row| whole.is_none() && is_reported && row.checklist.state == checklist.state);
@@ -187,6 +196,7 @@ impl<'a> PullRequestView<'a> {
             _ if only_observes && !situation.survey.adds_settings => {
                 Summary::new(State::Passed, "Side-by-side mode: plangate only plans, and never blocks a merge")
             }
+            _ if let Some(effect) = &unmanaged => line(state, &checklist, effect),
             None if whole.is_none() => line(state, &checklist, "no workspace is affected"),
             _ => line(state, &checklist, &subject_of_all(checklist.state, &leading)),
         };
@@ -224,6 +234,7 @@ impl<'a> PullRequestView<'a> {
             overall,
             notice,
             warnings: warnings(situation),
+            procedures: roots.map(|roots| roots.procedures(&record.id.repository, exists)).unwrap_or_default(),
             answers,
             shows_last_answer,
             takes_commands,
@@ -297,14 +308,21 @@ impl<'a> PullRequestView<'a> {
         let has_plans = self.has_rows
             && (self.rows.iter().any(Row::is_affected)
                 || self.overall.state == State::Failed
-                || !self.warnings.is_empty())
+                || !self.warnings.is_empty()
+                || !self.procedures.is_empty())
             && (is_settled || self.has_waited);
         has_plans || (self.is_from_fork && self.stage == Stage::Open) || !self.answers.is_empty()
     }
 
-    /// The warnings and the notice, for digests.
+    /// The warnings, the procedures and the notice, for digests.
     fn remarks(&self) -> Option<String> {
-        self.warnings.iter().chain(&self.notice).cloned().reduce(|first, second| first + " " + &second)
+        let procedures = self.procedures.iter().map(ToString::to_string);
+        self.warnings
+            .iter()
+            .chain(&self.notice)
+            .cloned()
+            .chain(procedures)
+            .reduce(|first, second| first + " " + &second)
     }
 
     /// In a condensed pull request, a digest of what has to be shown at once: whatever allows or blocks a merge, answers, and the end
@@ -364,12 +382,14 @@ impl<'a> PullRequestView<'a> {
 
 fn warnings(situation: &Situation) -> Vec<String> {
     let reported = situation.report.iter().filter(|_| situation.stage() != Stage::Closed);
-    reported.flat_map(|report| &report.caveats).map(Caveat::explain).collect()
+    let unmanaged = situation.root_modules().and_then(|roots| roots.warning(|name| situation.has_workspace(name)));
+    unmanaged.into_iter().chain(reported.flat_map(|report| &report.caveats).map(Caveat::explain)).collect()
 }
 
 /// The state of the status for all workspaces, which can be the only one.
 fn overall_state(situation: &Situation, rows: &[Row<'_>], has_waited: bool) -> State {
-    let has_unknown = situation.report.as_ref().is_some_and(|report| !report.unknown_folders.is_empty());
+    let has_unknown = situation.report.as_ref().is_some_and(|report| !report.unknown_folders.is_empty())
+        || situation.root_modules().is_some_and(|roots| !roots.added.is_empty());
     match &situation.report {
         _ if situation.survey.adds_settings && !has_unknown => State::Passed,
         _ if situation.is_from_fork() && situation.is_reviewed() => State::Passed,

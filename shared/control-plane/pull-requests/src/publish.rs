@@ -135,6 +135,7 @@ impl Publisher<'_> {
             takes_commands: display.takes_commands,
             notice: display.notice.as_deref(),
             warnings: &display.warnings,
+            procedures: &display.procedures,
             console: self.console_url(display).as_deref(),
             help: self.console.map(ConsoleUrls::help).as_deref(),
             some_lack_credentials: self.some_lack_credentials,

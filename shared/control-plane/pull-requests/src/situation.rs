@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use plangate_api::{PullRequestReport, ReportedResult, ReportedWorkspace};
+use plangate_api::{PullRequestReport, ReportedResult, ReportedWorkspace, RootModules};
 use plangate_base::ids::{Person, RunId, WorkspaceId};
 use plangate_base::purpose::CommitId;
 use plangate_base::time::Timestamp;
@@ -153,6 +153,22 @@ impl Situation {
     /// Whether another tool applies the workspace.
     pub(crate) fn is_beside(&self, workspace: &WorkspaceId) -> bool {
         self.workspaces.get(workspace).is_some_and(|spec| spec.beside.is_some())
+    }
+
+    /// The root modules that the newest commit adds or removes. Those of a closed pull request need nothing.
+    pub(crate) fn root_modules(&self) -> Option<&RootModules> {
+        self.report.as_ref().filter(|_| self.stage() != Stage::Closed).map(|report| &report.root_modules)
+    }
+
+    /// Whether the repository has a workspace that `plangate.yaml` can name so.
+    pub(crate) fn has_workspace(&self, name: &str) -> bool {
+        self.workspaces.iter().any(|(id, spec)| spec.name == name || id.as_str() == name)
+    }
+
+    /// Whether the newest commit deletes the directory of a workspace.
+    pub(crate) fn removes(&self, workspace: &WorkspaceId) -> bool {
+        let mut removed = self.root_modules().into_iter().flat_map(|roots| &roots.removed);
+        self.workspaces.get(workspace).is_some_and(|spec| removed.any(|root| root.workspace == spec.name))
     }
 
     pub(crate) fn stage(&self) -> Stage {

@@ -84,9 +84,8 @@ impl Caveat {
                  its workspace. Read the plan after the merge."
             ),
             CaveatCause::NoWorkspace => format!(
-                "Nothing plans or applies {names}, because a new root module needs a workspace. To add one, run \
-                 `plangate repo init DIRECTORY` and `plangate-install`. To leave a directory out, add `DIRECTORY: []` under `folders` \
-                 in `plangate.yaml`."
+                "Nothing plans or applies {names}, because a new root module needs a workspace and an entry in `plangate.yaml`. To \
+                 leave a directory out, add `DIRECTORY: []` under `folders` there."
             ),
             CaveatCause::RebuiltArchives => format!(
                 "The merge probably {AGAIN}, because each build writes its own time into {names}. Build archives with fixed \

@@ -11,6 +11,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::caveats::{Caveat, MAX_CAVEATS, MOST_LISTED};
+use crate::root_modules::RootModules;
 
 /// The most workspaces of a report.
 pub const MOST_WORKSPACES: usize = 1000;
@@ -52,6 +53,9 @@ pub struct PullRequestReport {
     #[serde(skip_serializing_if = "Vec::is_empty", default)]
     #[schemars(length(max = MAX_CAVEATS))]
     pub caveats: Vec<Caveat>,
+    /// The root modules that the change adds without a workspace, and those that it removes.
+    #[serde(skip_serializing_if = "RootModules::is_empty", default)]
+    pub root_modules: RootModules,
 }
 
 impl PullRequestReport {

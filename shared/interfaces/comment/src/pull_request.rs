@@ -2,6 +2,7 @@
 
 mod commands;
 mod model;
+mod procedures;
 mod results;
 mod steps;
 mod table;
@@ -79,7 +80,9 @@ pub fn with_whole_plans(comment: &PullRequestComment<'_>) -> (String, Vec<RunId>
     let context = take_fitting(context.into_iter().map(fact_row), LIMIT / 16).0
         + &settings_line(&findings)
         + &commands::general(comment);
-    let next = commands::current_answer(comment) + &steps::write(comment, LIMIT / 16);
+    let next = commands::current_answer(comment)
+        + &steps::write(comment, LIMIT / 16)
+        + &procedures::write(comment.procedures, LIMIT / 8);
     let end = footer(comment);
 
     let fixed = [&top, &details, &comparisons, &coverage, &context, &next, &end]

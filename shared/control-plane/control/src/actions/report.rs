@@ -151,6 +151,9 @@ fn checked(report: &PullRequestReport) -> Result<PullRequestReport, Refusal> {
             "`caveats` must have at most {MAX_CAVEATS} entries, each with at most {MOST_LISTED} names"
         )));
     }
+    if report.root_modules.added.len().max(report.root_modules.removed.len()) > MOST_LISTED {
+        return Err(invalid(format!("each list of `root_modules` must have at most {MOST_LISTED} entries")));
+    }
     if report.target.as_ref().is_some_and(|target| !plain(target, BRANCH_LIMIT)) {
         return Err(invalid(format!("`target` must be one line of 1 to {BRANCH_LIMIT} characters")));
     }

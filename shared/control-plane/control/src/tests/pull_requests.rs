@@ -408,6 +408,7 @@ fn report(workspaces: Vec<(WorkspaceId, ReportedResult)>) -> PullRequestReport {
         unknown_folders: Vec::new(),
         base: None,
         caveats: Vec::new(),
+        root_modules: plangate_api::RootModules::default(),
         commit: COMMIT.parse().unwrap(),
         workspaces,
     }

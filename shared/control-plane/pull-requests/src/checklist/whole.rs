@@ -22,6 +22,9 @@ impl Situation {
             return Some(Checklist::from_steps(review.into_iter().chain([merge]).collect(), ChangeState::ReadyToMerge));
         }
 
+        if let Some(step) = self.root_modules().and_then(|roots| roots.step_of_added(|name| self.has_workspace(name))) {
+            return Some(only(step));
+        }
         let unknown =
             Vec::from_iter(self.report.iter().flat_map(|report| &report.unknown_folders).map(|one| one.as_str()));
         if !unknown.is_empty() {

@@ -45,6 +45,7 @@ fn situation(newest: Run, rules: &Value) -> Situation {
             unknown_folders: Vec::new(),
             base: None,
             caveats: Vec::new(),
+            root_modules: plangate_api::RootModules::default(),
             commit: commit('a'),
             workspaces: vec![reported],
         }),

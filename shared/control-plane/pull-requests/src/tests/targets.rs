@@ -31,6 +31,7 @@ fn report(commit: CommitId, target: Option<&str>, result: ReportedResult) -> Pul
         unknown_folders: Vec::new(),
         base: None,
         caveats: Vec::new(),
+        root_modules: plangate_api::RootModules::default(),
     }
 }
 

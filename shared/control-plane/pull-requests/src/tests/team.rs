@@ -37,6 +37,7 @@ mod rejections;
 mod repeated_plans;
 mod repository;
 mod rollbacks;
+mod root_modules;
 mod simulation;
 mod stacks;
 mod stops;

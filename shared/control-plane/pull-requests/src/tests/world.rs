@@ -158,6 +158,7 @@ impl World {
             unknown_folders: Vec::new(),
             base: None,
             caveats: Vec::new(),
+            root_modules: plangate_api::RootModules::default(),
             commit: commit.clone(),
             workspaces,
         };

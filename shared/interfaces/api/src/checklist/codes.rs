@@ -127,7 +127,7 @@ coded_enum! {
         MergeOther = "merge-other" => (State::Blocked, Author),
         /// Too few people are allowed to approve, or none of them has a way to sign in.
         AddApprover = "add-approver" => (State::Blocked, Administrator),
-        /// A workspace is missing, a setting prevents the apply, or plangate cannot read the reviews.
+        /// A workspace is missing or has lost its directory, a setting prevents the apply, or plangate cannot read the reviews.
         Configure = "configure" => (State::Blocked, Administrator),
         /// The workspace is quarantined, because the result of an apply is unknown.
         LiftQuarantine = "lift-quarantine" => (State::Blocked, Administrator),

@@ -1,6 +1,6 @@
 //! What the comment on a pull request is made from.
 
-use plangate_api::{ApproversAnswer, ChangeState, Checklist, RunView};
+use plangate_api::{ApproversAnswer, ChangeState, Checklist, Procedure, RunView};
 use plangate_base::purpose::CommitId;
 use plangate_overview::RunSummary;
 use plangate_records::pull_request::CommandAnswer;
@@ -28,6 +28,8 @@ pub struct PullRequestComment<'a> {
     pub notice: Option<&'a str>,
     /// Why the plans can differ from what the merge does, in sentences. Names in them stand in backticks.
     pub warnings: &'a [String],
+    /// The commands that add or remove root modules.
+    pub procedures: &'a [Procedure],
     /// The URL of the pull request in the console.
     pub console: Option<&'a str>,
     /// The URL of "Why is my change waiting?", which everybody can open.

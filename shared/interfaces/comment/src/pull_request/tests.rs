@@ -128,6 +128,7 @@ fn comment_for(workspaces: &[Section<'_>], some_lack_credentials: bool) -> (Stri
         takes_commands: true,
         notice: None,
         warnings: &[],
+        procedures: &[],
         console: None,
         help: None,
         some_lack_credentials,
@@ -245,6 +246,7 @@ proptest! {
                 takes_commands,
                 notice: Some(&notice),
                 warnings: std::slice::from_ref(&notice),
+                procedures: &[],
                 shows_last_answer: takes_commands,
             }))?;
         }

@@ -85,6 +85,7 @@ impl Team {
             unknown_folders: Vec::new(),
             base: None,
             caveats: Vec::new(),
+            root_modules: plangate_api::RootModules::default(),
         };
         put_report(&self.world.context(), &self.world.pipeline().await, &report).await.unwrap();
         self.settle().await;

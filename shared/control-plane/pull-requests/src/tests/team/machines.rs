@@ -156,6 +156,7 @@ impl Team {
             unknown_folders: Vec::new(),
             base: (self.reports_base && number.is_some()).then(|| self.host.get().tip()),
             caveats: Vec::new(),
+            root_modules: plangate_api::RootModules::default(),
         };
         if self.has_job_roles {
             self.planner = if number.is_some() { PULL_REQUEST_JOB } else { BRANCH_JOB };

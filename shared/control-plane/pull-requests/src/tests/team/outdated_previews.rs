@@ -11,7 +11,7 @@ use crate::tests::world::{ANA, BOB, CLEO, id};
 
 impl Team {
     /// Repeats the report of a pull request with a change.
-    async fn amends_report(&mut self, number: u64, change: impl FnOnce(&mut PullRequestReport)) -> bool {
+    pub(super) async fn amends_report(&mut self, number: u64, change: impl FnOnce(&mut PullRequestReport)) -> bool {
         let head = self.host.get().pull(number).facts.head.clone();
         let id = PullRequestId { number, ..id() };
         let mut report = find_report(&self.world.store, &id, &head).await.unwrap().unwrap();

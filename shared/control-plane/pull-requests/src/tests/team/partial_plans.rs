@@ -149,6 +149,7 @@ async fn a_pipeline_cannot_report_a_partial_plan() {
         unknown_folders: Vec::new(),
         base: None,
         caveats: Vec::new(),
+        root_modules: plangate_api::RootModules::default(),
     };
     let refusal = put_report(&team.world.context(), &team.world.pipeline().await, &report).await.unwrap_err();
     has(&refusal.to_string(), "has options");
