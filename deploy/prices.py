@@ -10,7 +10,7 @@ from collections.abc import Iterable
 from typing import Any
 
 from . import DeployError, calls, errors
-from .account import Account
+from .account import Account, say
 from .settings import Settings
 
 KEY = "prices/current.json"
@@ -55,7 +55,9 @@ def refresh(account: Account, bucket: str, program: pathlib.Path | str, regions:
     try:
         stored_regions, age = _stored(s3, bucket)
         if age >= FRESH_SECONDS or not regions <= stored_regions:
-            s3.put_object(Bucket=bucket, Key=KEY, Body=download(program, regions | stored_regions)[0], ContentType="application/json")
+            regions = regions | stored_regions
+            say(f"downloading AWS's prices for {', '.join(sorted(regions))}, which takes about a minute for each region")
+            s3.put_object(Bucket=bucket, Key=KEY, Body=download(program, regions)[0], ContentType="application/json")
     except DeployError as error:
         return str(error)
     except errors.AWS as error:

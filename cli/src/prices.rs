@@ -67,32 +67,33 @@ pub(crate) fn prices(console: &Console, args: &PricesArguments) -> Result<Exit, 
 
 /// Returns the prices of a region by key, and the keys that match no price or several.
 async fn download(api: &PriceList, region: &str) -> Result<(BTreeMap<String, String>, Vec<String>), CallError> {
-    let (mut prices, mut missing) = (BTreeMap::new(), Vec::new());
-    // Neighboring keys can share a long query.
-    let mut last_query = None;
-    let mut products = Vec::new();
+    // Keys can share a long query.
+    let mut queries: BTreeMap<_, Vec<_>> = BTreeMap::new();
     for (name, key) in plangate_catalog::price_keys() {
         let mut filters: Vec<_> = key.filters.iter().map(|(field, value)| (field.as_str(), value.as_str())).collect();
         if !key.global {
             filters.push(("regionCode", region));
         }
-        let query = (&key.service, filters);
-        if last_query.as_ref() != Some(&query) {
-            products = query_products(api, query.0, &query.1).await?;
-            last_query = Some(query);
-        }
+        queries.entry((&key.service, filters)).or_default().push((name, key));
+    }
 
-        let found = products::prices_by_key(name, key, &products);
-        if found.is_empty() {
-            missing.push(name.clone());
-        }
-        for (key, price) in found {
-            match price {
-                Some(usd) => drop(prices.insert(key, usd)),
-                None => missing.push(key),
+    let (mut prices, mut missing) = (BTreeMap::new(), Vec::new());
+    for ((service, filters), keys) in queries {
+        let products = query_products(api, service, &filters).await?;
+        for (name, key) in keys {
+            let found = products::prices_by_key(name, key, &products);
+            if found.is_empty() {
+                missing.push(name.clone());
+            }
+            for (key, price) in found {
+                match price {
+                    Some(usd) => drop(prices.insert(key, usd)),
+                    None => missing.push(key),
+                }
             }
         }
     }
+    missing.sort();
     Ok((prices, missing))
 }
 

@@ -64,6 +64,11 @@ def test_a_review_uses_the_file_for_the_default_region(api, tmp_path):
     assert cost["prices"] == f"sha256:{hashlib.sha256((tmp_path / 'prices.json').read_bytes()).hexdigest()}"
 
 
+def test_no_query_is_sent_twice(api):
+    prices.download(PLANGATE, [REGION])
+    assert len({json.dumps(each, sort_keys=True) for each in api.requests}) == len(api.requests)
+
+
 def test_a_throttled_request_is_repeated(api):
     api.errors = ["ThrottlingException"] * 2
     assert "ec2/x229.large" in json.loads(prices.download(PLANGATE, [REGION])[0])["regions"][REGION]
@@ -95,14 +100,15 @@ class Bucket:
         return prices.refresh(types.SimpleNamespace(partition="aws", client=lambda _: self), "exchange", PLANGATE, set(regions))
 
 
-def test_the_installer_downloads_only_what_is_missing_or_old_and_keeps_added_regions(api):
+def test_the_installer_downloads_only_what_is_missing_or_old_and_keeps_added_regions(api, capsys):
     bucket = Bucket({"downloaded_at": "2020-01-01T00:00:00Z", "regions": {"us-west-2": {}}})
     assert bucket.refresh(REGION) is None
     assert json.loads(bucket.body)["regions"]["us-west-2"]["ec2/x1.large"] == "0.7"
+    assert f"{REGION}, us-west-2" in capsys.readouterr().out
 
     api.requests.clear()
     assert bucket.refresh(REGION) is None
-    assert not api.requests
+    assert not api.requests and not capsys.readouterr().out
 
 
 def test_the_installer_goes_on_without_prices(api):
