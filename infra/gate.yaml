@@ -402,14 +402,14 @@ Parameters:
     Description: >-
       Which partition keys plangate's IAM policies expect AWS to check for a write in a DynamoDB transaction: only the key of the item being written (ITEM), or
       the keys of all the transaction's items in that table (TABLE). Use TABLE only if plangate's functions fail with AccessDenied, because it allows some
-      functions to write more (docs/operate/network.md).
+      functions to write more (docs/operate/refused-permissions.md).
   IndexKeys:
     Type: String
     Default: CHECKED
     AllowedValues: [CHECKED, UNCHECKED]
     Description: >-
       Whether plangate's IAM policies restrict queries on a DynamoDB index to specific partition keys. Use UNCHECKED only if plangate's functions fail with
-      AccessDenied (docs/operate/network.md).
+      AccessDenied (docs/operate/refused-permissions.md).
   PermissionsBoundaryArn:
     Type: String
     Default: ""

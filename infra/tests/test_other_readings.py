@@ -1,5 +1,5 @@
 """The parameters for the case that AWS reads the keys of a DynamoDB request in another way than the policies assume
-(docs/operate/network.md).
+(docs/operate/refused-permissions.md).
 
 The emulator can be told to read them in that way. A control plane with the parameters then works, and one without them is refused.
 """
