@@ -16,17 +16,21 @@ import sys
 import tempfile
 import time
 import urllib.parse
+from collections.abc import Iterator
+
+import yaml
 
 from . import deploy, forge_jobs, github_page, profiles, shop
 from .forge_server import Answer, ForgeServer, Refused, Request
-from .git_repository import MAIN, MergeConflict
+from .git_repository import ENVIRONMENT, MAIN, MergeConflict
 from .github import GitHub, NotAllowed
 from .github_data import PullRequest
 from .stack import Stack, StackError
 
 HOST, REPOSITORY = "github.example.com", "acme/infrastructure"
 PIPELINE, BRANCH_PIPELINE, PUSHER = "pipeline", "pipeline-main", shop.PEOPLE[0]
-FILES = {"plangate.yaml": '# Each folder has the workspace of its name.\nfolders:\n  "*": "*"\n'}
+# Without a `plangate.yaml`, as a team's repository is before `plangate repo init`.
+FILES = {"README.md": "The repository of plangate's local sandbox.\n"}
 # What a job has of the environment of `make up`: its programs, and its way to providers and modules.
 PASSED_ON = ("PATH", "PLANGATE_TERRAGRUNT", "PLANGATE_PROVIDER_MIRROR", "HTTPS_PROXY", "https_proxy", "NO_PROXY", "no_proxy")
 # Git gives this hook the refs of a push, and shows its output to the pusher.
@@ -40,6 +44,30 @@ print(connection.getresponse().read().decode(), end="")
 def remote(stack: Stack) -> pathlib.Path:
     """What people clone."""
     return pathlib.Path(stack.directory, "github", f"{REPOSITORY.replace('/', '+')}.git")
+
+
+@contextlib.contextmanager
+def pushing(stack: Stack, branch: str, message: str) -> Iterator[pathlib.Path]:
+    """Gives a clone of the main branch. Afterwards, alice pushes what has changed in it to this branch."""
+    with tempfile.TemporaryDirectory() as clone:
+        def git(*arguments: str) -> None:
+            identity = ("-c", f"user.name={PUSHER}", "-c", f"user.email={PUSHER}@example.com")
+            subprocess.run(["git", *identity, *arguments], cwd=clone, env=ENVIRONMENT, capture_output=True, check=True)
+
+        git("clone", str(remote(stack)), ".")
+        yield pathlib.Path(clone)
+        git("add", "--all")
+        git("commit", "--allow-empty", "--message", message)
+        git("push", "origin", f"HEAD:refs/heads/{branch}")
+
+
+def assign(stack: Stack, name: str) -> None:
+    """Gives the directory of this name to the workspace of this name, in the `plangate.yaml` of the main branch."""
+    with pushing(stack, MAIN, f"Add the workspace {name}") as clone:
+        path = clone / "plangate.yaml"
+        settings = (yaml.safe_load(path.read_text()) if path.exists() else None) or {}
+        settings.setdefault("folders", {}).setdefault(name, name)
+        path.write_text(yaml.safe_dump(settings, sort_keys=False))
 
 
 class Site:

@@ -190,6 +190,7 @@ def add_workspace(name: str, pull_requests: bool = False, plan_secrets: tuple[st
         elif kind == "grant":
             put(gate, kind, f"{spec['person']}-in-{workspace}", spec)
     if pull_requests:
+        github_beside.assign(gate.stack, name)
         print(f"\nThe workspace `{name}` is ready. Push a branch with the directory `{name}` to {github_beside.remote(gate.stack).relative_to(ROOT)}")
         return
     print(f"""
@@ -239,6 +240,7 @@ def speak_as(person):
     else:
         gate.stack.client("iam").attach_role_policy(RoleName=person, PolicyArn=gate.outputs["SignerPolicyArn"])
     print(profiles.exports(variables))
+    print(profiles.aws_cli(gate.stack, variables))
     print(f'export PATH="{deploy.binary("plangate", "dev").parent}:$PATH"')
     print(f'export PATH="{profiles.installer(gate.stack)}:$PATH"')
     # The engine that the set-up has installed: `propose` needs one for remote modules and lock files.

@@ -6,7 +6,9 @@ long as its stack runs.
 
 import contextlib
 import json
+import os
 import pathlib
+import re
 import shlex
 import sys
 
@@ -14,8 +16,10 @@ from ci.install import write_program
 
 from .stack import ACCOUNT, MAY_ASSUME_ROLES, PEOPLE, REGION, ROOT, Stack
 
-# Credentials in the environment would come before the profile.
-UNSET = ("AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY", "AWS_SESSION_TOKEN", "AWS_ENDPOINT_URL")
+# These would come before the profile, or lead past the emulator.
+UNSET = ("AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY", "AWS_SESSION_TOKEN", "AWS_ENDPOINT_URL", "AWS_DEFAULT_PROFILE", "AWS_IGNORE_CONFIGURED_ENDPOINT_URLS",
+         "AWS_USE_DUALSTACK_ENDPOINT", "AWS_USE_FIPS_ENDPOINT")
+PLUGIN = ROOT / "local/aws_plugin/plangate_sandbox.py"
 # The name of a permission set, and of the profile that has it.
 BREAK_GLASS = "break-glass"
 
@@ -66,6 +70,17 @@ def installer(stack: Stack) -> pathlib.Path:
     return write_program(stack.directory / "bin/plangate-install", script.encode()).parent
 
 
+def aws_cli(stack: Stack, variables: dict[str, str]) -> str:
+    """Gives the profile of these variables the AWS CLI's plugin, and puts the checkout's `aws` beside the installer. Returns a command for `eval`."""
+    with open(variables["AWS_CONFIG_FILE"], "a") as file:
+        file.write(f"\n[plugins]\nsandbox = {PLUGIN.stem}\n")
+    # An older CLI on the PATH would ignore AWS_ENDPOINT_URL.
+    script = f'#!/bin/sh\nPYTHONPATH={shlex.quote(str(PLUGIN.parent))} exec {shlex.join([sys.executable, "-P", "-m", "awscli"])} "$@"\n'
+    write_program(stack.directory / "bin/aws", script.encode())
+    return f'export PYTHONPATH={shlex.quote(str(PLUGIN.parent))}"${{PYTHONPATH:+:$PYTHONPATH}}"'
+
+
 def exports(variables: dict[str, str]) -> str:
     """Shell commands that select a profile, for `eval`."""
-    return "\n".join([f"unset {' '.join(UNSET)}", *(f"export {key}={value}" for key, value in variables.items())])
+    of_services = sorted(name for name in os.environ if re.fullmatch(r"AWS_ENDPOINT_URL_\w+", name))
+    return "\n".join([f"unset {' '.join((*UNSET, *of_services))}", *(f"export {key}={value}" for key, value in variables.items())])

@@ -10,7 +10,7 @@ import urllib.request
 from collections.abc import Callable
 from typing import Any
 
-from . import deploy, git_repository, github_beside, recorded
+from . import deploy, github_beside, recorded
 from .stack import PATIENCE, StackError, wait_for
 
 SERVICE = 'resource "terraform_data" "service" {\n  input = { image = "app:%s", replicas = 3 }\n}\n\noutput "url" {\n  value = "https://app.example.com"\n}\n'
@@ -77,18 +77,10 @@ def fill(gate: deploy.Gate, add_workspace: Callable[[str, bool], None], github_p
 
 def _push(gate: deploy.Gate, branch: str, message: str, texts: dict[str, str]) -> None:
     """Opens a pull request on the fake GitHub. `texts` has the new `main.tf` of each directory."""
-    with tempfile.TemporaryDirectory() as clone:
-        def git(*arguments: str) -> None:
-            identity = ("-c", "user.name=alice", "-c", "user.email=alice@example.com")
-            subprocess.run(["git", *identity, *arguments], cwd=clone, env=git_repository.ENVIRONMENT, capture_output=True, check=True)
-
-        git("clone", str(github_beside.remote(gate.stack)), ".")
+    with github_beside.pushing(gate.stack, branch, message) as clone:
         for name, text in texts.items():
-            pathlib.Path(clone, name).mkdir(exist_ok=True)
-            pathlib.Path(clone, name, "main.tf").write_text(text)
-        git("add", "--all")
-        git("commit", "--message", message)
-        git("push", "origin", f"HEAD:refs/heads/{branch}")
+            (clone / name).mkdir(exist_ok=True)
+            (clone / name / "main.tf").write_text(text)
 
 
 def _press(page: str, action: str, person: str) -> None:

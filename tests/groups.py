@@ -33,7 +33,7 @@ GROUPS: dict[str, list[str]] = {
     "repositories": ["tests/test_private_modules.py"],
     "review": ["tests/review/", "tests/real/test_review_"],
     "runs": ["infra/tests/test_run.py", "infra/tests/test_state_machine.py"],
-    "sandbox": ["local/tests/"],
+    "sandbox": ["local/tests/", "tests/manual/test_sandbox_shell.py"],
     "terragrunt": ["tests/manual/test_terragrunt_guide.py"],
     "tooling": ["tests/test_"],
 }

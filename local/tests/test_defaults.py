@@ -94,6 +94,7 @@ def sandbox(tmp_path, monkeypatch):
     monkeypatch.setattr(play, "plangate", lambda _, *arguments, **more: cli(*arguments, **more))
     monkeypatch.setattr(play, "running", lambda: deploy.Gate(stack, "plangate", Outputs(), ENGINE, "role"))
     monkeypatch.setattr(play.github_beside, "remote", lambda _: ROOT)
+    monkeypatch.setattr(play.github_beside, "assign", mock.Mock())
     monkeypatch.setattr(demo.Person, "asks", lambda _, *arguments: cli(*arguments))
     monkeypatch.setattr(demo.recorded, "replaying", lambda _, engine: engine)
     monkeypatch.setattr(demo, "Search", mock.Mock())
