@@ -6,6 +6,7 @@ import functools
 import hashlib
 import sys
 import time
+from typing import Any
 
 from . import DeployError, citations, errors, release_bucket
 
@@ -14,7 +15,7 @@ from . import DeployError, citations, errors, release_bucket
 class Account:
     """A session in one account and region, with whatever credentials the AWS SDK finds."""
 
-    session: object
+    session: Any
     pause: float = 5
     clients: dict = dataclasses.field(default_factory=dict)
     # The buckets of releases whose settings this session has checked.

@@ -13,9 +13,9 @@ import tempfile
 from collections.abc import Iterator
 from typing import Any
 
-from deploy import DeployError, dist, errors, secret, settings, template, workspace_fields
+from deploy import DeployError, beside, dist, errors, secret, settings, template, workspace_fields
 from deploy.account import Account
-from deploy.install import in_place, renames, to_do, workspaces
+from deploy.install import backend_grants, renames, to_do, workspaces
 from deploy.install.installation import Installation
 from deploy.journal import Journal
 from deploy.release import Release
@@ -48,12 +48,14 @@ def install(told: settings.Settings, path: pathlib.Path, asks: bool = False) -> 
         workspaces.report_skipped([each for each in skipped if each.name in told.workspaces])
 
         one.workspaces = [each for each in one.workspaces if each.name in told.workspaces]
+        if problems := dict.fromkeys(problem for each in one.workspaces for problem in backend_grants.unusable_keys(account, each)):
+            raise DeployError("\n".join(problems))
         for each in (each for each in one.workspaces if each.is_being_renamed):
             print(f"renaming `{each.told['renamed_from']}` to `{each.name}`. Use the new name in plangate.yaml too")
         one.all_workspaces()
         renames.remember(told, one.journal)
-        kept = [(each.document, workspaces.live_states(each, one.workspaces)) for each in one.workspaces if each.document.get("spec", {}).get("backend")]
-        for line in to_do.show(list(in_place.grants(account, kept))):
+        shared = [each for each in one.workspaces if each.document and beside.shared_state(each.spec)]
+        for line in to_do.show(list(backend_grants.to_do(account, shared, one.workspaces))):
             print(line)
     return {each.name: each.identity for each in one.workspaces}
 

@@ -1,13 +1,9 @@
 """What the installer says about workspaces that keep their states in the team's own backend."""
 
-import json
-from collections.abc import Iterator
 from typing import Any
 
 from .. import kept_states
-from ..account import Account
 from ..kept_states import GUIDE
-from .to_do import ToDo
 
 
 def preview(backend: dict[str, Any] | None, is_new: bool) -> list[str]:
@@ -28,23 +24,3 @@ def preview(backend: dict[str, Any] | None, is_new: bool) -> list[str]:
 def reader_note(names: list[str]) -> str:
     """The line for a workspace whose roles get to read the states of these others."""
     return f"  its plans and applies can read the whole state of {', '.join(names)}, to get the outputs after a write from outside"
-
-
-def grants(account: Account, workspaces: list[tuple[dict[str, Any], list[dict[str, Any]]]]) -> Iterator[ToDo]:
-    """The statements for the buckets, keys and tables of other accounts. Each workspace's document comes with the states that it reads."""
-    if not workspaces:
-        return
-    own_buckets = {each["Name"] for page in account.client("s3").get_paginator("list_buckets").paginate() for each in page["Buckets"]}
-    needed: dict[str, list[kept_states.Statement]] = {}
-    for document, states in workspaces:
-        for arn, statements in kept_states.statements(document["spec"], document["id"], states).items():
-            needed.setdefault(arn, []).extend(statements)
-
-    for arn, statements in needed.items():
-        _, _, service, _, owner, name = arn.split(":", 5)
-        if name in own_buckets if service == "s3" else owner == account.number:
-            continue
-        ownership = ". The bucket must own the objects that others write: disable its ACLs, or set `acl = \"bucket-owner-full-control\"`" * (service == "s3")
-        yield ToDo("grant-backend", f"{arn} is in another account{ownership}. Add these statements to its policy "
-                   "(docs/guides/change-the-backend.md#a-backend-in-another-account)",
-                   (",\n     ".join(map(json.dumps, statements)),))

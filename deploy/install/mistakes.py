@@ -7,7 +7,7 @@ from .. import errors, workspace_access
 from ..account import Account
 from ..journal import Journal
 from ..settings import Settings
-from . import forges, people, repositories, roles
+from . import backend_grants, forges, people, repositories, roles
 from .workspaces import Workspace, new_fields
 
 
@@ -61,6 +61,7 @@ def find(account: Account, settings: Settings, journal: Journal, workspaces: lis
             if each.document and each.told.get(field, each.document[field]) != each.document[field]:
                 yield (f"{each.name}: the workspace's {field} stays `{each.document[field]}`, because the settings file sets it only at creation: see "
                        "`plangate workspace`"), False
+        yield from ((problem, True) for problem in backend_grants.unusable_keys(account, each))
         yield from ((f"{each.name}: {warning}", False) for warning in workspace_access.warnings(parameters))
         if not settings.trial and workspace_access.reads_all_secrets(parameters):
             yield (f"{each.name}: the workspace's plans can read every secret in Secrets Manager before any review: list only the secrets that it manages in "

@@ -12,7 +12,7 @@ from ..new_installation import REVIEW_LINKS
 from ..places import ENVIRONMENT
 from ..prove.results import NOT_TRIED
 from ..try_out.steps import NAME as SAMPLE_WORKSPACE
-from . import administrator, checkout, in_place, missing_settings, missing_values, people, repositories, to_do, workspaces
+from . import administrator, backend_grants, checkout, missing_settings, missing_values, people, repositories, to_do, workspaces
 from .approval_places import Access, Survey
 from .checkout import Checkout
 from .installation import Installation
@@ -151,9 +151,9 @@ class Summary:
             yield ToDo("fix-configuration", "Fix the problems that keep root modules from being planned. This command lists them", ("plangate repo check",))
 
     def _grants(self) -> Iterator[ToDo]:
-        """What other accounts have to allow. Only an apply shows that they have."""
-        kept = [each for each in self.workspaces if each.spec.get("backend") and (each.name in self.unproven or each.name in self.one.with_new_roles)]
-        return in_place.grants(self.one.account, [(each.document, workspaces.live_states(each, self.workspaces)) for each in kept])
+        """What the owners of buckets, keys and tables have to allow. Only an apply shows that they have."""
+        due = [each for each in self.workspaces if beside.shared_state(each.spec) and (each.name in self.unproven or each.name in self.one.with_new_roles)]
+        return backend_grants.to_do(self.one.account, due, self.workspaces)
 
     def _migration(self) -> Iterator[ToDo]:
         """The next step of the workspaces that await a state, or have copied one."""

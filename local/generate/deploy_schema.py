@@ -138,7 +138,10 @@ def schema(schemas: dict[str, Schema]) -> Schema:
     fields = _workspace_fields(workspace["properties"])
     renamed = about("The workspace's previous name in this file. The workspace keeps its ID and its state.", STRING)
     empty = about("Whether the workspace's root module is new, although it has no backend. The installer then starts it empty.", {"type": "boolean"})
-    own_fields = {"renamed_from": renamed, "starts_empty": empty}
+    key = {"arn": text("arn:[a-z-]+:kms:[a-z0-9-]+:[0-9]{12}:key/[A-Za-z0-9-]+", "must be the ARN of a KMS key"), "aws_managed": {"type": "boolean"}}
+    keys = about("The KMS keys of the workspace's `backend`. `plangate repo init` writes them, and the installer says what their policies must allow.",
+                 record({"state": record(key | {"bucket_key": {"type": "boolean"}}, "arn"), "table": record(key, "arn")}))
+    own_fields = {"backend_keys": keys, "renamed_from": renamed, "starts_empty": empty}
     underived = {"not": {"enum": list(workspace_fields.DERIVED)}, "errorMessage": "is set by the installer, so leave it out"}
     own_parameters = {**underived, "not": {"enum": OWN_PARAMETERS}}
     tags = text("(?!plangate).*", "is reserved, because plangate's IAM policies rely on tags that start with `plangate`")

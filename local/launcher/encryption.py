@@ -45,8 +45,10 @@ def resolve_sse_write_headers(headers: dict[str, str], bucket: str) -> tuple[Any
 
 
 def sse_description_from_spec(spec: dict[str, Any] | None) -> Any:
-    """The encryption of a table."""
-    if spec and spec.get("Enabled"):
+    """The encryption of a table. The AWS owned key has no description."""
+    if not spec or spec.get("Enabled") is False:
+        return None
+    if spec.get("Enabled"):
         spec = {**spec, "KMSMasterKeyId": keys.chosen(spec.get("KMSMasterKeyId"), "dynamodb")}
     return _sse_description_from_spec(spec)
 

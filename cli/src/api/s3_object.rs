@@ -23,6 +23,7 @@ pub(crate) struct S3Object {
     pub(crate) bytes: Vec<u8>,
     pub(crate) etag: String,
     pub(crate) encryption: Encryption,
+    pub(crate) has_bucket_key: bool,
 }
 
 /// Server-side encryption. The default is that of the bucket.
@@ -64,6 +65,7 @@ impl Bucket {
                 bytes: found.body.collect().await.map_err(|_| failed("the download is corrupt".to_owned()))?.to_vec(),
                 etag: found.e_tag.ok_or_else(|| failed("it has no ETag".to_owned()))?,
                 encryption: Encryption { algorithm: found.server_side_encryption, kms_key: found.ssekms_key_id },
+                has_bucket_key: found.bucket_key_enabled == Some(true),
             }))
         })
     }

@@ -11,6 +11,7 @@ use plangate_records::settings::workspace::{Engine, EngineName, NO_REGION, State
 use serde::Deserialize;
 use serde_json::json;
 
+use super::backend_keys::{BackendKey, BackendKeys};
 use super::json_file::JsonFile;
 use super::local_workspace::LocalWorkspace;
 use super::readers::Readers;
@@ -60,6 +61,7 @@ struct KnownWorkspace {
     engine_workspace: Option<String>,
     beside: Option<serde_json::Value>,
     backend: Option<KeptBackend>,
+    backend_keys: BackendKeys,
     old_state: Option<String>,
     estate: Option<serde_json::Value>,
     var_files: Option<Vec<String>>,
@@ -134,6 +136,11 @@ impl<'p> Deployment<'p> {
     /// The backend in which a workspace keeps its state.
     pub(super) fn backend(&self, name: &str) -> Option<&KeptBackend> {
         self.known.workspaces.get(name)?.backend.as_ref()
+    }
+
+    /// The key of the lock table of a workspace's backend.
+    pub(super) fn table_key(&self, name: &str) -> Option<&BackendKey> {
+        self.known.workspaces.get(name)?.backend_keys.table.as_ref()
     }
 
     /// The account of a workspace's `estate`.
@@ -274,6 +281,9 @@ fn set_state(file: &JsonFile, workspace: &LocalWorkspace, common: &Common<'_>) -
         // Setting the same value again would lose its layout.
         if file.field(&settings, "backend") != Some(json!(backend)) {
             file.set(&settings, "backend", json!(backend))?;
+        }
+        if file.field(&settings, "backend_keys").unwrap_or_else(|| json!({})) != json!(workspace.keys) {
+            file.set(&settings, "backend_keys", json!(workspace.keys))?;
         }
         file.replace(&settings, "beside", json!(null))?;
         return file.replace(&settings, "old_state", json!(null));

@@ -6,6 +6,8 @@ use aws_sdk_s3::types::{BucketVersioningStatus, ServerSideEncryption};
 use plangate_aws::{KMS, Service, key_arn};
 use plangate_records::settings::backend::{KeptBackend, key_change};
 
+use super::backend_keys::BackendKeys;
+use super::key_lookup::look_up_keys;
 use super::local_workspace::LocalWorkspace;
 use super::marker::RetirementMarker;
 use super::s3_backend::S3Backend;
@@ -18,6 +20,7 @@ const KEY_OF_S3: &str = "alias/aws/s3";
 #[derive(Debug)]
 pub(super) struct Resolved {
     pub(super) backend: KeptBackend,
+    pub(super) keys: BackendKeys,
     pub(super) has_state: bool,
     /// `None` if the caller may not read that.
     pub(super) has_versions: Option<bool>,
@@ -56,7 +59,8 @@ pub(super) fn resolve(workspace: &LocalWorkspace) -> Result<Resolved, String> {
         no_lock: table.is_none() && !settings.is_on("use_lockfile"),
         dynamodb_table: table,
     };
-    Ok(Resolved { backend, has_state: state.is_some(), has_versions: has_versions(&s3) })
+    let keys = look_up_keys(&s3, &backend, state.as_ref());
+    Ok(Resolved { backend, keys, has_state: state.is_some(), has_versions: has_versions(&s3) })
 }
 
 /// Runs use the S3 of AWS, where the same bucket name can belong to anybody. An emulator on this machine stands for AWS.

@@ -10,6 +10,7 @@ use plangate_records::settings::repository::Assignment;
 use plangate_records::settings::workspace::{StateLocation, WorkspaceSpec};
 use plangate_terragrunt::TerragruntUnit;
 
+use super::backend_keys::BackendKeys;
 use super::location::location;
 use crate::error::CliError;
 use crate::repository::{assigned_backend, assigned_values};
@@ -65,6 +66,8 @@ pub(super) struct LocalWorkspace {
     pub(super) location_defaults: BTreeSet<String>,
     /// The setting `backend` that `repo init` gives it.
     pub(super) kept: Option<KeptBackend>,
+    /// The keys of `kept`.
+    pub(super) keys: BackendKeys,
     /// Whether the old tool can have a backend that the files do not show.
     may_hide_backend: bool,
 }
@@ -102,6 +105,7 @@ impl LocalWorkspace {
         let location_defaults = defaults.filter(|(_, setting)| !is_assigned(setting)).map(|(name, _)| name).collect();
         Ok(Self {
             kept: None,
+            keys: BackendKeys::default(),
             location_defaults,
             may_hide_backend,
             folder: folder.to_owned(),

@@ -60,7 +60,7 @@ pub(super) struct S3Backend {
     /// What the backend's settings ask for.
     configured_encryption: Encryption,
     uses_lock_file: bool,
-    table: Option<(aws_sdk_dynamodb::Client, String)>,
+    pub(super) table: Option<(aws_sdk_dynamodb::Client, String)>,
 }
 
 impl S3Backend {

@@ -10,7 +10,8 @@ from botocore.exceptions import ClientError
 from attackers import stolen
 from deploy import DeployError, migrated_states
 from deploy.account import Account
-from deploy.install.in_place import grants
+from deploy.install import backend_grants
+from deploy.install.workspaces import Workspace
 from deploy.journal import Journal
 from deploy.onboard import Administrator
 from gate import gate_of_its_own, wait_until
@@ -191,7 +192,8 @@ def test_the_printed_statements_open_a_bucket_of_another_account(world, team):
     document = world.admin.cli("workspace", "get", team.install_workspaces()["far"]).json["document"]
     assert team.plans("far", expect=4)["failure"]["reason"] == "init-failed"
 
-    grant, = grants(Account.of(REGION), [(document, [document["spec"]["backend"]])])
+    far = [Workspace("far", {}, document["id"], document)]
+    grant, = backend_grants.to_do(Account.of(REGION), far, far)
     team.s3.put_bucket_policy(Bucket=team.bucket, Policy=f'{{"Version": "2012-10-17", "Statement": [{grant.commands[0]}]}}')
     team.edit("far/main.tf", "first", "second")
     assert "outside_write" not in team.plangate_applies("far")["apply"]

@@ -73,6 +73,12 @@ impl Survey {
                     let former = inputs.deployment.backend(workspace.name()).unwrap_or(&resolved.backend);
                     let kept = resolved.backend.clone().overlapping(former);
                     self.notes.extend((kept != resolved.backend).then(|| (place.clone(), BOTH_LOCKS.to_owned())));
+                    let bucket = format!("s3://{}", kept.bucket);
+                    self.notes.extend(resolved.keys.bucket_key_note().map(|note| (bucket, note)));
+                    workspace.keys = resolved.keys;
+                    if kept.dynamodb_table != resolved.backend.dynamodb_table {
+                        workspace.keys.table = inputs.deployment.table_key(workspace.name()).cloned();
+                    }
                     workspace.kept = Some(kept);
                 }
                 Err(cause) => {
