@@ -6,6 +6,10 @@ from . import DeployError
 
 # The ARNs are twice in a managed policy, which has at most 6,144 characters.
 MAX_ARNS_CHARACTERS = 2000
+# What the policy BackendApplyPolicy has left for the values of its parameters.
+BACKEND_POLICY_CHARACTERS = 4400
+# How often that policy has each of them.
+BACKEND_POLICY_USES = {"BesideStateArns": 3, "BesideBucketArns": 1, "BackendState": 10, "BackendTableArn": 2, "BackendKeyArn": 1, "BackendAcl": 1}
 
 
 def shared_state(spec: dict[str, Any]) -> dict[str, Any] | None:
@@ -24,11 +28,16 @@ def live_states(aliases: set[str], spec: dict[str, Any], others: dict[str, dict[
     return [state for each in (spec, *(others[name] for name in live_sources(aliases, spec, others))) if (state := shared_state(each))]
 
 
-def parameters(partition: str, states: list[dict[str, str]], taken: int = 0) -> dict[str, str]:
-    """The parameters that let the plan role read these states. `taken` characters of the limit are needed for other statements."""
+def parameters(partition: str, states: list[dict[str, str]], kept: dict[str, str] | None = None) -> dict[str, str]:
+    """The parameters that let the plan role read these states. `kept` are those of a kept backend, which share a policy with them."""
     objects = ",".join(sorted({f"arn:{partition}:s3:::{state['bucket']}/{state['key']}" for state in states}))
     buckets = ",".join(sorted({f"arn:{partition}:s3:::{state['bucket']}{suffix}" for state in states for suffix in ("", "/*")}))
-    if len(objects) + len(buckets) > MAX_ARNS_CHARACTERS - taken:
-        raise DeployError(f"the workspace's plan role would read {len(states)} state files, whose ARNs exceed the {MAX_ARNS_CHARACTERS - taken} characters "
-                          "available in its IAM policy. Give this workspace a sealed state (docs/guides/migrating.md)")
-    return {"BesideStateArns": objects, "BesideBucketArns": buckets}
+    found = {"BesideStateArns": objects, "BesideBucketArns": buckets}
+
+    values = found | (kept or {})
+    # Each entry of a list gets its quotes.
+    used = sum(uses * len(values.get(name, "").replace(",", '","')) for name, uses in BACKEND_POLICY_USES.items()) if values.get("BackendState") else 0
+    if len(objects) + len(buckets) > MAX_ARNS_CHARACTERS or used > BACKEND_POLICY_CHARACTERS:
+        raise DeployError(f"the workspace's roles would read {len(states)} state files, whose ARNs do not fit into an IAM policy. Give this workspace a "
+                          "sealed state (docs/guides/migrating.md)")
+    return found

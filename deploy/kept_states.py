@@ -24,11 +24,6 @@ def parameters(spec: dict[str, Any]) -> dict[str, str]:
     return {STATE: path(backend) if backend else "", **{name: backend.get(field) or "" for name, field in FIELDS.items()}}
 
 
-def taken_characters(kept: dict[str, str]) -> int:
-    """How much less room these `parameters` leave for the ARNs of states. The policy has those three times, and the own state ten times."""
-    return 700 + (10 * len(kept[STATE]) + len(kept["BackendTableArn"])) // 3 if kept[STATE] else 0
-
-
 def statements(spec: dict[str, Any], identity: str, states: list[dict[str, Any]], keys: Mapping[str, Key | None] | None = None) -> dict[str, list[Statement]]:
     """What the policies of its buckets, keys and table have to allow if IAM alone cannot, by their ARNs.
 

@@ -25,6 +25,12 @@ Parameters:
     Description: >-
       ARNs of the Secrets Manager secrets whose values the plan role can read, which ReadOnlyAccess does not allow. An ARN can contain `*` and `?`. Plans run
       before any review, so anyone who can start a plan can get these values. See docs/guides/permissions.md.
+  PlanReadArns:
+    Type: CommaDelimitedList
+    Default: ""
+    Description: >-
+      ARNs of the objects, tables, queues, streams and log groups whose data the plan role is not denied: the entries of the workspace setting `plan_reads`.
+      See docs/guides/permissions.md.
   ApplyPolicyArns: {Type: CommaDelimitedList, Default: "", Description: Managed policies of this account that allow the apply role and the break-glass role to change the managed infrastructure.}
   PermissionsBoundaryArn:
     Type: String
@@ -42,6 +48,7 @@ Parameters:
 Conditions:
   HasPlanPolicies: !Not [!Equals [!Join ["", !Ref PlanPolicyArns], ""]]
   HasPlanSecrets: !Not [!Equals [!Join ["", !Ref PlanSecretArns], ""]]
+  HasPlanReads: !Not [!Equals [!Join ["", !Ref PlanReadArns], ""]]
   HasApplyPolicies: !Not [!Equals [!Join ["", !Ref ApplyPolicyArns], ""]]
   HasBoundary: !Not [!Equals [!Ref PermissionsBoundaryArn, ""]]
   KeepsState: !Not [!Equals [!Ref SealedKeyArn, ""]]
@@ -73,6 +80,23 @@ Resources:
           Action: sts:SetSourceIdentity
           Condition: {StringLike: {sts:SourceIdentity: "run-??????????????????????????"}}
       ManagedPolicyArns: !If [HasPlanPolicies, !Ref PlanPolicyArns, !Ref AWS::NoValue]
+      Policies:
+      - PolicyName: plan-reads
+        PolicyDocument:
+          Version: "2012-10-17"
+          Statement:
+          - Sid: NeverOtherData # IAM takes no empty list, so it then has a bucket whose policy keeps this role out
+            Effect: Deny
+            Action: [athena:GetQueryResults*, cloudwatch:GenerateQueryResultsSummary, cloudwatch:GetRecords, cloudwatch:GetTelemetryQueryResults,
+              dax:*GetItem, dax:Query, dax:Scan, dynamodb:*GetItem, dynamodb:GetRecords, dynamodb:GetShardIterator, dynamodb:PartiQLSelect, dynamodb:Query,
+              dynamodb:ReadDataForReplication, dynamodb:Scan, dynamodb:SearchVectors, glacier:GetJobOutput, kinesis:GetRecords, kinesis:GetShardIterator,
+              kinesis:SubscribeToShard, logs:FilterLogEvents, logs:GetLogEvents, logs:GetLogRecord, logs:GetQueryResults, logs:StartLiveTail, logs:StartQuery,
+              mediastore:GetObject, rds:Download*, s3:GetObject*, s3-object-lambda:GetObject*, s3-outposts:GetObject*, s3express:CreateSession,
+              s3tables:GetTableData, s3vectors:GetVectors, s3vectors:ListVectors, s3vectors:QueryVectors, sdb:GetAttributes, sdb:Select, sqs:ReceiveMessage]
+            NotResource: !If
+            - HasPlanReads
+            - !Ref PlanReadArns
+            - !Sub arn:${AWS::Partition}:s3:::plangate-${WorkspaceId}-${AWS::AccountId}/*
 
   PlanSecretsPolicy:
     Type: AWS::IAM::ManagedPolicy

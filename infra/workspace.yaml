@@ -33,6 +33,12 @@ Parameters:
     Description: >-
       ARNs of the Secrets Manager secrets whose values the plan role can read, which ReadOnlyAccess does not allow. An ARN can contain `*` and `?`. Plans run
       before any review, so anyone who can start a plan can get these values. See docs/guides/permissions.md.
+  PlanReadArns:
+    Type: CommaDelimitedList
+    Default: ""
+    Description: >-
+      ARNs of the objects, tables, queues, streams and log groups whose data the plan role is not denied. `plangate-install` sets this from the workspace
+      setting `plan_reads`. See docs/guides/permissions.md.
   ApplyPolicyArns: {Type: CommaDelimitedList, Default: "", Description: "Managed IAM policies that allow the apply role, and the break-glass role for emergencies, to change the infrastructure that the workspace manages."}
   PermissionsBoundaryArn: {Type: String, Default: "", Description: "Permissions boundary for the workspace's IAM roles. It must allow everything that the roles' own policies allow."}
   GateSecretArns:
@@ -177,6 +183,7 @@ Parameters:
 Conditions:
   HasPlanPolicies: !Not [!Equals [!Join ["", !Ref PlanPolicyArns], ""]]
   HasPlanSecrets: !Not [!Equals [!Join ["", !Ref PlanSecretArns], ""]]
+  HasPlanReads: !Not [!Equals [!Join ["", !Ref PlanReadArns], ""]]
   HasApplyPolicies: !Not [!Equals [!Join ["", !Ref ApplyPolicyArns], ""]]
   HasGateSecrets: !Not [!Equals [!Ref GateSecretArns, ""]]
   HasGateResources: !Not [!Equals [!Ref GateResourceArns, ""]]
@@ -786,7 +793,53 @@ Resources:
             - !Sub arn:${AWS::Partition}:iam::${AWS::AccountId}:role/plangate/*/*
             - !Sub arn:${AWS::Partition}:iam::${AWS::AccountId}:policy/plangate/*/*
 
-  # Managed, because the inline policies of the plan role are near IAM's limit. plangate keeps no secret of its own in Secrets Manager.
+  # A plan refreshes buckets, tables, queues and log groups, and needs none of their data. This allows nothing, so an exception opens only what another policy
+  # does. The policies of plangate's own buckets decide who reads there. Managed, because the inline policies of the plan role are near IAM's limit.
+  PlanReadsPolicy:
+    Type: AWS::IAM::ManagedPolicy
+    Properties:
+      ManagedPolicyName: !Sub ${WorkspaceId}-plan-reads
+      Path: /plangate/plan/
+      Roles: [!Ref PlanRole]
+      PolicyDocument:
+        Version: "2012-10-17"
+        Statement:
+        - Sid: NeverOtherData
+          Effect: Deny
+          Action: [athena:GetQueryResults*, cloudwatch:GenerateQueryResultsSummary, cloudwatch:GetRecords, cloudwatch:GetTelemetryQueryResults, dax:*GetItem,
+            dax:Query, dax:Scan, dynamodb:*GetItem, dynamodb:GetRecords, dynamodb:GetShardIterator, dynamodb:PartiQLSelect, dynamodb:Query,
+            dynamodb:ReadDataForReplication, dynamodb:Scan, dynamodb:SearchVectors, glacier:GetJobOutput, kinesis:GetRecords, kinesis:GetShardIterator,
+            kinesis:SubscribeToShard, logs:FilterLogEvents, logs:GetLogEvents, logs:GetLogRecord, logs:GetQueryResults, logs:StartLiveTail, logs:StartQuery,
+            mediastore:GetObject, rds:Download*, s3:GetObject*, s3-object-lambda:GetObject*, s3-outposts:GetObject*, s3express:CreateSession,
+            s3tables:GetTableData, s3vectors:GetVectors, s3vectors:ListVectors, s3vectors:QueryVectors, sdb:GetAttributes, sdb:Select, sqs:ReceiveMessage]
+          NotResource: !Split
+          - ","
+          - !Join
+            - ","
+            - - !Sub arn:${AWS::Partition}:s3:::plangate-ws-????????????????-????????????/*
+              - !Sub arn:${AWS::Partition}:s3:::${ExchangeBucket}/*
+              - !If [ReadsLiveStates, !Join [",", !Ref BesideStateArns], !Ref AWS::NoValue]
+              - !If [KeepsBackend, !Sub "arn:${AWS::Partition}:s3:::${BackendState}.tflock", !Ref AWS::NoValue]
+              - !If [HasBackendTable, !Ref BackendTableArn, !Ref AWS::NoValue]
+              - !If [HasPlanReads, !Join [",", !Ref PlanReadArns], !Ref AWS::NoValue]
+        - !If
+          - HasBackendTable
+          - Sid: NeverOtherLocks
+            Effect: Deny
+            Action: dynamodb:GetItem
+            Resource: !Ref BackendTableArn
+            Condition:
+              ForAnyValue:StringNotEquals: {dynamodb:LeadingKeys: [!Ref BackendState, !Sub "${BackendState}-md5"]}
+          - !Ref AWS::NoValue
+        - !If
+          - HasBackendTable
+          - Sid: NeverAllLocks
+            Effect: Deny
+            Action: [dynamodb:BatchGetItem, dynamodb:PartiQLSelect, dynamodb:Query, dynamodb:ReadDataForReplication, dynamodb:Scan, dynamodb:SearchVectors]
+            Resource: !Ref BackendTableArn
+          - !Ref AWS::NoValue
+
+  # plangate keeps no secret of its own in Secrets Manager.
   PlanSecretsPolicy:
     Type: AWS::IAM::ManagedPolicy
     Condition: HasPlanSecrets

@@ -3,7 +3,7 @@
 import contextlib
 from collections.abc import Iterator
 
-from .. import errors, workspace_access
+from .. import errors, plan_reads, workspace_access
 from ..account import Account
 from ..journal import Journal
 from ..settings import Settings
@@ -66,5 +66,13 @@ def find(account: Account, settings: Settings, journal: Journal, workspaces: lis
         if not settings.trial and workspace_access.reads_all_secrets(parameters):
             yield (f"{each.name}: the workspace's plans can read every secret in Secrets Manager before any review: list only the secrets that it manages in "
                    "`PlanSecretArns`"), False
+        entries = each.told.get(plan_reads.FIELD) or []
+        if why := plan_reads.problem(entries):
+            yield f"{each.name}: {why}", True
+        if plan_reads.PARAMETER in parameters and "engine" in each.told:
+            yield f"{each.name}: the parameter {plan_reads.PARAMETER} follows from the setting `{plan_reads.FIELD}`: move its entries there", True
+        others = {other.name: other.spec for other in workspaces if other is not each}
+        if opened := list(plan_reads.opened_states(account.partition, entries, others)):
+            yield f"{each.name}: with a `*` in `{plan_reads.FIELD}`, every plan can read the whole state of {', '.join(opened)} ({plan_reads.GUIDE})", False
         attached |= {arn.strip() for name in ("PlanPolicyArns", "ApplyPolicyArns") for arn in parameters.get(name, "").split(",")}
     yield from ((f"the IAM policy {arn} does not exist", False) for arn in sorted(attached) if arn and _is_missing(account, "get_policy", PolicyArn=arn))

@@ -15,7 +15,7 @@ from . import in_place
 
 AT_A_TIME = 8
 # The fields of a document from which parameters of its stack follow.
-STACK_FIELDS = ("aws_roles", "backend", "environment", "estate", "manages_gate", "reviewer")
+STACK_FIELDS = ("aws_roles", "backend", "environment", "estate", "manages_gate", "plan_reads", "reviewer")
 
 
 @dataclasses.dataclass

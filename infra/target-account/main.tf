@@ -39,6 +39,12 @@ variable "plan_secret_arns" {
   default     = []
 }
 
+variable "plan_reads" {
+  description = "ARNs of the objects, tables, queues, streams and log groups whose data plans can read: the workspace's setting of this name."
+  type        = list(string)
+  default     = []
+}
+
 variable "apply_policy_arns" {
   description = "Managed policies for applies and for the break-glass role."
   type        = list(string)
@@ -76,6 +82,7 @@ resource "aws_cloudformation_stack" "this" {
     GateName               = var.plangate_name
     PlanPolicyArns         = join(",", var.plan_policy_arns)
     PlanSecretArns         = join(",", var.plan_secret_arns)
+    PlanReadArns           = join(",", var.plan_reads)
     ApplyPolicyArns        = join(",", var.apply_policy_arns)
     PermissionsBoundaryArn = var.permissions_boundary_arn
     SealedKeyArn           = var.state_key_arn

@@ -167,6 +167,8 @@ class Evaluated:
                 return self._value(values)[index]
             case {"Fn::Split": [separator, text]}:
                 return self._value(text).split(separator)
+            case {"Fn::Join": [separator, values]}:
+                return separator.join(self._value(values))
             case {"Fn::Sub": [text, variables]}:
                 return re.sub(r"\$\{([^}]+)\}", lambda found: self._variable(found[1], variables), text)
             case {"Fn::Sub": text}:

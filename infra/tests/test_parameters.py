@@ -102,7 +102,7 @@ def choices(found):
         {"EstatePlanRoleArn": f"{ELSEWHERE}/plan/p", "EstateApplyRoleArn": f"{ELSEWHERE}/apply/a", "BreakGlassPermissionSet": "Emergency"}, {"SignReceipts": "ENABLED"},
         {"ManagesGate": "ENABLED", "GateSecretArns": "arn:aws:ssm:eu-central-1:111122223333:parameter/s", "GateResourceArns": "arn:aws:s3:::b"},
         {"MappedPlanRoleArns": f"{ELSEWHERE}/plan/p", "MappedApplyRoleArns": f"{ELSEWHERE}/apply/a", "IdentityTokenAudiences": "vault"},
-        {"PlanSecretArns": "arn:aws:secretsmanager:*:111122223333:secret:shop/*"},
+        {"PlanSecretArns": "arn:aws:secretsmanager:*:111122223333:secret:shop/*"}, {"PlanReadArns": "arn:aws:s3:::site/*"},
         {"BesideStateArns": "arn:aws:s3:::states/shop", "BesideBucketArns": "arn:aws:s3:::states,arn:aws:s3:::states/*"},
         {"BesideStateArns": "arn:aws:s3:::states/shop", "BesideBucketArns": "arn:aws:s3:::states,arn:aws:s3:::states/*", "BackendState": "states/shop"},
         {"BesideStateArns": "arn:aws:s3:::states/shop", "BesideBucketArns": "arn:aws:s3:::states,arn:aws:s3:::states/*", "BackendState": "states/shop", "BackendKeyArn": KEY,
@@ -111,7 +111,7 @@ def choices(found):
     estate = [
         {}, {"PlanPolicyArns": "arn:aws:iam::aws:policy/ReadOnlyAccess"}, {"ApplyPolicyArns": "arn:aws:iam::aws:policy/PowerUserAccess"},
         {"PermissionsBoundaryArn": "arn:aws:iam::444455556666:policy/boundary"}, {"SealedKeyArn": KEY},
-        {"PlanSecretArns": "arn:aws:secretsmanager:*:444455556666:secret:shop/*"},
+        {"PlanSecretArns": "arn:aws:secretsmanager:*:444455556666:secret:shop/*"}, {"PlanReadArns": "arn:aws:s3:::site/*"},
     ]
     copies = [{}, {"AuditorArns": "arn:aws:iam::111122223333:role/auditor"}]
     agent = [{}, {"PermissionsBoundaryArn": "arn:aws:iam::111122223333:policy/boundary"}]

@@ -12,7 +12,7 @@ import types
 
 import pytest
 
-from deploy import DeployError, beside, control_planes, kept_states, release_bucket, workspace_access
+from deploy import DeployError, beside, control_planes, kept_states, plan_reads, release_bucket, workspace_access
 from evaluated import ACCOUNT, REGION, Evaluated, Resource, Role, arn
 from tests import npm
 
@@ -218,7 +218,17 @@ def test_the_fullest_lists_fit_into_the_inline_policies_of_each_role():
         assert len(json.dumps(inline, separators=(",", ":")).replace("arn:aws:", "arn:aws-us-gov:")) <= 10_240
 
 
-@pytest.mark.parametrize(("length", "fewest"), [(12, 18), (200, 6)])
+FULLEST_READS = plan_reads.parameters({"plan_reads": [f"arn:aws:s3:::b/{number}".ljust(plan_reads.MAX_CHARACTERS // plan_reads.MAX_ENTRIES, "k")
+                                                      for number in range(plan_reads.MAX_ENTRIES)]})
+
+
+def size(stack, policy):
+    """The ARNs that the template itself writes are longer in other partitions."""
+    written = json.dumps(stack.property(policy, "PolicyDocument"), separators=(",", ":"))
+    return len(written) + len("-us-gov") * json.dumps(stack.source["Resources"][policy]).count("AWS::Partition")
+
+
+@pytest.mark.parametrize(("length", "fewest"), [(12, 19), (70, 11), (200, 6)])
 def test_the_most_live_states_that_the_installer_accepts_fit_into_the_managed_policies(length, fewest):
     name = "arn:aws-us-gov:%s:us-gov-west-1:111122223333:%s"
     backend = {"bucket": "acme-states", "key": "k" * length, "acl": "private", "kms_key_id": name % ("kms", f"key/{'0' * 36}"),
@@ -226,14 +236,22 @@ def test_the_most_live_states_that_the_installer_accepts_fit_into_the_managed_po
     kept, states, accepted = kept_states.parameters({"backend": backend}), [backend], {}
     with pytest.raises(DeployError):
         while True:
-            accepted = beside.parameters("aws", states, kept_states.taken_characters(kept))
+            accepted = beside.parameters("aws", states, kept)
             states.append(backend | {"key": f"source-{len(states)}/terraform.tfstate"})
     assert len(states) > fewest
 
-    stack = workspace("ws-aaaaaaaaaaaaaaaa", gate("a" * 16), [], **kept, **accepted)
-    for policy in ("BesidePlanPolicy", "BackendApplyPolicy"):
-        written = json.dumps(stack.property(policy, "PolicyDocument"), separators=(",", ":"))
-        assert "source-1/" in written and len(written) <= 6144
+    stack = workspace("ws-aaaaaaaaaaaaaaaa", gate("a" * 16), [], **kept, **accepted, **FULLEST_READS)
+    sizes = {policy: size(stack, policy) for policy in ("BesidePlanPolicy", "BackendApplyPolicy", "PlanReadsPolicy")}
+    assert max(sizes.values()) <= 6144 < sizes["BackendApplyPolicy"] + 400, sizes
+
+
+def test_the_fullest_plan_reads_fits_beside_the_most_states_of_side_by_side_mode():
+    states, accepted = [], {}
+    with pytest.raises(DeployError):
+        while True:
+            states.append({"bucket": "abc", "key": str(len(states))})
+            accepted = beside.parameters("aws", states)
+    assert size(workspace("ws-aaaaaaaaaaaaaaaa", gate("a" * 16), [], **accepted, **FULLEST_READS), "PlanReadsPolicy") <= 6144
 
 
 def test_control_planes_that_do_not_fit_are_named_in_a_warning_and_trials_yield_first(monkeypatch, capsys):

@@ -80,6 +80,8 @@ def _workspace_fields(described: dict[str, Schema]) -> dict[str, Schema]:
         "environment": several(by_name(STRING)),
         "estate": record({"plan_role": STRING, "apply_role": STRING}, "plan_role", "apply_role"),
         "output_readers": several(STRING),
+        "plan_reads": several(text(described["plan_reads"]["items"]["pattern"].strip("^$"),
+                                   "must be an ARN such as `arn:aws:s3:::BUCKET/PREFIX/*`, with `?` for a space, `,`, `$` or a character outside ASCII")),
         "reads": several(record({"workspace": STRING, "remote_state": {"type": "object"}}, "workspace")),
         "reviewer": {"properties": {"binding": STRING, "sets": several(ref("rule_set"))}, "required": ["binding"]},
         "secrets": several(record({"variable": STRING, "parameter": STRING}, "variable", "parameter")),

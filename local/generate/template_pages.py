@@ -107,6 +107,8 @@ def text(value: Any) -> str:
             return "`GATE`"
         case {"Fn::Split": [",", joined]}:
             return text(joined)
+        case {"Fn::Join": [",", joined]}:
+            return ", ".join(texts(joined))
         case {"Fn::Sub": [pattern, {"Gate": _}]}:
             return text({"Fn::Sub": pattern.replace("${Gate}", "GATE")})
         case {"Fn::Sub": [pattern, variables]}:

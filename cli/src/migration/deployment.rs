@@ -5,8 +5,10 @@ use std::collections::BTreeMap;
 use std::path::Path;
 
 use plangate_base::purpose::RepositoryName;
+use plangate_plan::provider_target::partition_of;
 use plangate_records::migration::UNKNOWN_LOCATION;
 use plangate_records::settings::backend::KeptBackend;
+use plangate_records::settings::reads::RemoteState;
 use plangate_records::settings::workspace::{Engine, EngineName, NO_REGION, StateLocation};
 use serde::Deserialize;
 use serde_json::json;
@@ -67,6 +69,13 @@ struct KnownWorkspace {
     var_files: Option<Vec<String>>,
     pull_requests: Option<serde_json::Value>,
     parameters: BTreeMap<String, serde_json::Value>,
+    reads: Option<Vec<KnownRead>>,
+    plan_reads: Option<Vec<String>>,
+}
+
+#[derive(Debug, Deserialize)]
+struct KnownRead {
+    remote_state: Option<RemoteState>,
 }
 
 /// Where the settings have the old state of a workspace.
@@ -100,6 +109,8 @@ pub(super) struct Common<'a> {
     pub(super) selection: &'a Selection,
     /// The engines of the workspaces that the settings lack, by their names.
     pub(super) engines: &'a BTreeMap<String, Engine>,
+    /// The settings `plan_reads` that change, by the names of their workspaces.
+    pub(super) plan_reads: &'a BTreeMap<String, Vec<String>>,
     pub(super) args: &'a RepoInit,
 }
 
@@ -164,6 +175,23 @@ impl<'p> Deployment<'p> {
     pub(super) fn var_files(&self, name: &str) -> &[String] {
         let own = self.known.workspaces.get(name).and_then(|workspace| workspace.var_files.as_deref());
         own.or(self.known.workspace_defaults.var_files.as_deref()).unwrap_or_default()
+    }
+
+    /// The setting `plan_reads` of a workspace.
+    pub(super) fn plan_reads(&self, name: &str) -> &[String] {
+        let own = self.known.workspaces.get(name).and_then(|workspace| workspace.plan_reads.as_deref());
+        own.or(self.known.workspace_defaults.plan_reads.as_deref()).unwrap_or_default()
+    }
+
+    /// The locations that the `reads` of a workspace map.
+    pub(super) fn mapped_states(&self, name: &str) -> Vec<&RemoteState> {
+        let reads = self.known.workspaces.get(name).and_then(|workspace| workspace.reads.as_deref());
+        reads.unwrap_or_default().iter().filter_map(|read| read.remote_state.as_ref()).collect()
+    }
+
+    /// The region of the installation.
+    pub(super) fn region(&self) -> Option<&str> {
+        self.known.region.as_deref()
     }
 
     /// Whether a workspace has another value for a parameter, which it keeps.
@@ -259,9 +287,7 @@ impl<'p> Deployment<'p> {
 
     /// The policy that `plangate-install` gives to the plans of its first workspace. Without a region, it adds this itself.
     fn plan_policy(&self) -> Option<String> {
-        let region = self.known.region.as_deref()?;
-        let partitions = [("cn-", "aws-cn"), ("us-gov-", "aws-us-gov"), ("eusc-", "aws-eusc")];
-        let partition = partitions.iter().find(|(start, _)| region.starts_with(start)).map_or("aws", |(_, name)| name);
+        let partition = partition_of(self.region()?);
         Some(format!("arn:{partition}:iam::aws:policy/ReadOnlyAccess"))
     }
 
@@ -308,7 +334,7 @@ fn set_state(file: &JsonFile, workspace: &LocalWorkspace, common: &Common<'_>) -
     Ok(())
 }
 
-/// Adds the parameters of the command line, and the fields `reads` and `output_readers`.
+/// Adds the parameters of the command line, and the fields `plan_reads`, `reads` and `output_readers`.
 fn add_missing(
     file: &JsonFile,
     workspace: &LocalWorkspace,
@@ -328,6 +354,9 @@ fn add_missing(
         for (parameter, value) in &common.parameters {
             file.add(&["workspaces", name, "parameters"], parameter, json!(value))?;
         }
+    }
+    if let Some(entries) = common.plan_reads.get(name) {
+        file.set(&["workspaces", name], "plan_reads", json!(entries))?;
     }
     let reads = readers.reads.get(name).into_iter().flatten().map(|read| json!(read)).collect();
     // A person can have led a block to another workspace.

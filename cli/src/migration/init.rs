@@ -4,6 +4,7 @@ mod accounts;
 mod in_place;
 mod locations;
 mod new_roots;
+mod plan_reads;
 mod report;
 mod survey;
 mod unused;
@@ -108,7 +109,9 @@ pub(crate) fn init(console: &Console, args: &RepoInit) -> Result<Exit, CliError>
         readers.notes.insert((shown(&root.folder).to_owned(), new_roots::note(are_new).to_owned()));
     }
 
+    let plan_reads = plan_reads::fill(&inputs, &by_name, &mut readers);
     let common = Common {
+        plan_reads: &plan_reads,
         are_new,
         top: &top,
         corrections: &survey.corrections,
@@ -123,7 +126,11 @@ pub(crate) fn init(console: &Console, args: &RepoInit) -> Result<Exit, CliError>
         [(top.join(&file.name), assignments_text(&top, &file, &survey.new)?), (args.settings.clone(), settings)];
     let changed = files.into_iter().filter_map(|(path, text)| Some((path, text?)));
     let written = if args.dry_run { Vec::new() } else { write_all(changed)? };
-    report::Report::new(&top, &survey, &readers, &unused, &written).print(console, args, deployment.is_complete())?;
+    report::Report::new(&top, &survey, &readers, &plan_reads, &unused, &written).print(
+        console,
+        args,
+        deployment.is_complete(),
+    )?;
     Ok(if is_complete { Exit::Success } else { Exit::Refused })
 }
 

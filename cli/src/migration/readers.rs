@@ -15,7 +15,7 @@ pub(super) struct Read {
     /// By name or id.
     pub(super) workspace: String,
     #[serde(skip_serializing_if = "Option::is_none")]
-    remote_state: Option<RemoteState>,
+    pub(super) remote_state: Option<RemoteState>,
 }
 
 /// What became of the `terraform_remote_state` blocks. A block counts for each workspace that has it.

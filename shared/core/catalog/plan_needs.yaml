@@ -4,8 +4,45 @@
 self_sufficient: [archive, aws, awscc, cloudinit, dns, external, http, local, "null", random, template, terraform, time, tls]
 reports_denials: [archive, aws, awscc, azurerm, cloudinit, kubernetes, local, "null", random, terraform, time, tls]
 public_registries: [registry.opentofu.org, registry.terraform.io, terraform.io]
+data_actions: [athena:GetQueryResults*, cloudwatch:GenerateQueryResultsSummary, cloudwatch:GetRecords, cloudwatch:GetTelemetryQueryResults,
+  dax:*GetItem, dax:Query, dax:Scan, dynamodb:*GetItem, dynamodb:GetRecords, dynamodb:GetShardIterator, dynamodb:PartiQLSelect,
+  dynamodb:Query, dynamodb:ReadDataForReplication, dynamodb:Scan, dynamodb:SearchVectors, glacier:GetJobOutput, kinesis:GetRecords,
+  kinesis:GetShardIterator, kinesis:SubscribeToShard, logs:FilterLogEvents, logs:GetLogEvents, logs:GetLogRecord, logs:GetQueryResults,
+  logs:StartLiveTail, logs:StartQuery, mediastore:GetObject, rds:Download*, s3:GetObject*, s3-object-lambda:GetObject*,
+  s3-outposts:GetObject*, s3express:CreateSession, s3tables:GetTableData, s3vectors:GetVectors, s3vectors:ListVectors,
+  s3vectors:QueryVectors, sdb:GetAttributes, sdb:Select, sqs:ReceiveMessage]
 
 needs:
+  # The account's data. Of the AWS provider's resources and data sources, only these read it.
+  - code: plan-reads
+    types: [aws_s3_object, aws_s3_bucket_object, aws_s3_object_copy]
+    reads: object
+    action: s3:GetObject
+    setting: plan_reads
+    advice: "plans read this object: `plangate repo init` adds it to the workspace's `plan_reads`. Every proposer can then read it
+      (docs/guides/permissions.md#let-plans-read-data)"
+  - code: plan-reads
+    types: [aws_dynamodb_table_item]
+    reads: table
+    action: dynamodb:GetItem
+    setting: plan_reads
+    advice: "plans read this item: `plangate repo init` adds its table to the workspace's `plan_reads`. Every proposer can then read all
+      items of it (docs/guides/permissions.md#let-plans-read-data)"
+  - code: plan-reads
+    types: [aws_s3_directory_bucket]
+    reads: directory-bucket
+    action: s3express:CreateSession
+    setting: plan_reads
+    advice: "plans open a session for this bucket: `plangate repo init` adds it to the workspace's `plan_reads`. Every proposer can then
+      read its objects (docs/guides/permissions.md#let-plans-read-data)"
+  - code: plan-reads
+    types: [terraform_remote_state]
+    reads: state
+    action: s3:GetObject
+    setting: plan_reads
+    advice: "plans read this state: list its workspace under `reads`, or else the state under `plan_reads`
+      (docs/guides/layers.md#read-another-workspaces-whole-state)"
+
   # Secrets and permissions.
   - code: plan-secrets
     types: [aws_secretsmanager_secret_version]

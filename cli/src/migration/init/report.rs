@@ -50,6 +50,9 @@ struct Workspace<'a> {
     /// Whether the command has given it the setting `backend`.
     keeps_state: bool,
     reads: BTreeSet<&'a str>,
+    /// Its setting `plan_reads`, if the command has added to that.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    plan_reads: Option<&'a Vec<String>>,
     /// Absent for a workspace that is assigned by its id.
     engine: Option<&'a Engine>,
     engine_reason: Option<&'a str>,
@@ -66,6 +69,7 @@ impl<'a> Report<'a> {
         top: &Path,
         survey: &'a Survey,
         readers: &'a Readers,
+        plan_reads: &'a BTreeMap<String, Vec<String>>,
         unused: &'a [Unused],
         written: &'a [PathBuf],
     ) -> Self {
@@ -79,6 +83,7 @@ impl<'a> Report<'a> {
             state: local.old_state(top).and(local.location().ok()),
             without_state: local.old_state(top).is_none(),
             keeps_state: local.kept.is_some(),
+            plan_reads: plan_reads.get(local.name()),
             reads: readers.reads.get(local.name()).into_iter().flatten().map(|read| read.workspace.as_str()).collect(),
         };
         let assigned = survey.assigned.iter().map(|local| workspace(local, false));
@@ -110,6 +115,7 @@ impl<'a> Report<'a> {
         let (cell, heading) = (|_, _, cell: &str| cell.to_owned(), |name: &str| console.paint.tone(Tone::Dim, name));
         let mut text = table(&["DIRECTORY", "WORKSPACE", "STATE", "READS"], &rows, cell, heading);
         text += &self.engines();
+        text += &self.plan_reads();
         if !self.modules.is_empty() {
             let modules = inert(&listed(self.modules.iter().map(|folder| shown(folder))));
             text += &format!(
@@ -138,6 +144,17 @@ impl<'a> Report<'a> {
             (!self.workspaces.is_empty() && !args.dry_run).then(|| next_steps(args, is_installed, keeps_states)),
         );
         console.out(&text)
+    }
+
+    /// The data that unreviewed plans get to read.
+    fn plan_reads(&self) -> String {
+        let mut text = String::new();
+        for workspace in &self.workspaces {
+            let Some(entries) = workspace.plan_reads else { continue };
+            text += &format!("\nEvery plan of `{}` can read this data (`plan_reads`):\n", inert(workspace.name));
+            text.extend(entries.iter().map(|entry| format!("  {}\n", inert(entry))));
+        }
+        text
     }
 
     /// One line for each engine and reason.

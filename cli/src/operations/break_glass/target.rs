@@ -4,6 +4,7 @@
 use std::path::Path;
 
 use plangate_base::ids::{RunId, WorkspaceId};
+use plangate_plan::provider_target::partition_of;
 use plangate_records::settings::DocumentKind;
 use serde::Deserialize;
 
@@ -86,7 +87,7 @@ impl Target {
         let saved_role = saved.role.as_deref().map(Arn::parse).transpose()?;
         let account = only_value("account", args.account.as_deref(), saved_role.as_ref().map(|arn| arn.account))?;
         check("--account", "the 12 digits of an AWS account", account, is_account)?;
-        let partition = saved_role.as_ref().map_or_else(|| partition(region), |arn| arn.partition);
+        let partition = saved_role.as_ref().map_or_else(|| partition_of(region), |arn| arn.partition);
         check("--gate", "2 to 16 characters of a-z 0-9, beginning with a letter", &args.gate, |text| {
             (2..=16).contains(&text.len())
                 && text.bytes().all(|b| b.is_ascii_lowercase() || b.is_ascii_digit())
@@ -223,18 +224,6 @@ fn is_region(text: &str) -> bool {
     text.len() <= 32 && parts.len() >= 3 && number && parts.iter().rev().skip(1).all(letters)
 }
 
-/// The partition that a region belongs to.
-fn partition(region: &str) -> &'static str {
-    const OTHERS: [(&str, &str); 5] = [
-        ("cn-", "aws-cn"),
-        ("us-gov-", "aws-us-gov"),
-        ("us-isob-", "aws-iso-b"),
-        ("us-iso-", "aws-iso"),
-        ("eusc-", "aws-eusc"),
-    ];
-    OTHERS.iter().find(|(prefix, _)| region.starts_with(prefix)).map_or("aws", |(_, partition)| partition)
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -243,7 +232,7 @@ mod tests {
     fn regions_have_a_partition_and_other_texts_are_rejected() {
         for (region, its) in [("eu-central-1", "aws"), ("us-gov-west-1", "aws-us-gov"), ("cn-north-1", "aws-cn")] {
             assert!(is_region(region));
-            assert_eq!(partition(region), its);
+            assert_eq!(partition_of(region), its);
         }
         for bad in ["", "eu", "eu-central", "eu-central-1;rm", "EU-central-1", "eu--1", "eu-central-$(id)-1"] {
             assert!(!is_region(bad), "`{bad}`");

@@ -12,6 +12,7 @@ pub mod access;
 pub mod conditions;
 pub mod constraint;
 pub mod cost;
+pub mod data_reads;
 pub mod deletion;
 mod entry;
 pub mod harm;

@@ -5,6 +5,7 @@
 use plangate_base::pattern::Pattern;
 use serde::Deserialize;
 
+use crate::data_reads::DataKind;
 use crate::texts::{NamesOfTypes, has_type};
 
 /// The whole file.
@@ -17,6 +18,8 @@ pub struct PlanNeeds {
     pub reports_denials: Vec<String>,
     /// The hosts from which the runner installs providers without a token.
     pub public_registries: Vec<String>,
+    /// The actions that the plan role is denied outside `plan_reads`, as the templates have them.
+    pub data_actions: Vec<Pattern>,
     pub needs: Vec<PlanNeed>,
     pub frozen: Vec<FrozenValue>,
     /// The attributes of data sources that differ in every plan, although nothing has changed: names of sessions, tokens and times.
@@ -39,6 +42,8 @@ pub struct PlanNeed {
     pub with: Vec<String>,
     /// The IAM action that the plan role needs.
     pub action: Option<String>,
+    /// What its types read of the account's data, if `plan_reads` has to list that.
+    pub reads: Option<DataKind>,
     /// The setting that provides it.
     pub setting: Option<String>,
     /// Whether the configuration has to change.
@@ -109,6 +114,16 @@ impl PlanNeeds {
             (need.blocks.is_empty() || has(&need.blocks, kind))
                 && (has(&need.types, label) || has(&need.providers, provider_name(label)))
         })
+    }
+
+    /// What a resource or a data source of this type reads of the account's data.
+    pub fn data_kind(&self, kind: &str) -> Option<DataKind> {
+        self.needs.iter().find_map(|need| need.reads.filter(|_| need.types.iter().any(|one| one == kind)))
+    }
+
+    /// Whether `plan_reads` decides on this action.
+    pub fn is_data_action(&self, action: &str) -> bool {
+        self.data_actions.iter().any(|pattern| pattern.matches(action))
     }
 
     /// What is frozen if a data source of this type reaches that argument of a provider.

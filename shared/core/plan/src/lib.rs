@@ -7,6 +7,7 @@ pub mod actions;
 pub mod address;
 pub mod canonical;
 pub mod comparison;
+pub mod data_reads;
 pub mod display;
 pub mod document;
 pub mod drift;

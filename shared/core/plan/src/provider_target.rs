@@ -60,6 +60,18 @@ pub fn is_region(text: &str) -> bool {
     is_name && number.len() <= 2 && number.parse::<u8>().is_ok()
 }
 
+/// The partition that a region belongs to.
+pub fn partition_of(region: &str) -> &'static str {
+    const OTHERS: [(&str, &str); 5] = [
+        ("cn-", "aws-cn"),
+        ("us-gov-", "aws-us-gov"),
+        ("us-isob-", "aws-iso-b"),
+        ("us-iso-", "aws-iso"),
+        ("eusc-", "aws-eusc"),
+    ];
+    OTHERS.iter().find(|(prefix, _)| region.starts_with(prefix)).map_or("aws", |(_, partition)| partition)
+}
+
 /// Whether a text has the form of a role's ARN.
 pub fn is_role(text: &str) -> bool {
     let is_plain =

@@ -64,6 +64,7 @@ fn describe_within<'f>(
     let origins = index.map(|index| Origins::of(index, account, budget));
     let objects = index.map(Sentences::of);
     let losses = LazyCell::new(|| index.map(|index| Losses::from_index(index, budget)).unwrap_or_default());
+    let later_reads = permissions::LaterReads::new(findings, index);
     let mut tables = harm::Tables::default();
     let mut last = None;
     let mut description = |finding: &'f FindingRecord| {
@@ -162,7 +163,8 @@ fn describe_within<'f>(
             let text = say!("new-revision", "A new revision of {OBJECT} requires manual approval", OBJECT);
             Some(Description::graded(text, []).with_severity(Severity::Low))
         } else {
-            permissions::describe(finding).or_else(|| frozen_values::describe(finding)).or_else(|| description(finding))
+            let of_permissions = later_reads.describe(finding).or_else(|| permissions::describe(finding));
+            of_permissions.or_else(|| frozen_values::describe(finding)).or_else(|| description(finding))
         };
 
         let is_about_itself = FindingCode::of_code(&finding.reason).is_some_and(FindingCode::is_about_objects)

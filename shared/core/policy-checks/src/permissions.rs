@@ -3,6 +3,7 @@
 //! The plan phase records the policies of the roles in the plan document, so this needs no network (`R30`).
 
 mod later_plans;
+mod later_reads;
 mod needs;
 mod roles;
 #[cfg(test)]
@@ -18,13 +19,18 @@ use crate::access::StepBudget;
 use crate::description::Description;
 use crate::sentence::{Sentence, say};
 
-pub use later_plans::plan_roles_to_check;
+pub(crate) use later_reads::LaterReads;
 pub(crate) use needs::digest_lines;
 
 /// Lists the roles whose policies the preflight needs: ARNs, `WORKSPACE_ROLE`, and `None` if a change has an unknown role.
 pub fn roles_to_check<'d>(document: &'d PlanDocument<'_>) -> BTreeSet<Option<&'d str>> {
     let changes = document.planned().rows.iter().filter(|row| !needs::of_row(document, row).is_empty());
     changes.map(|row| role_of(document, row)).collect()
+}
+
+/// Lists the keys of the plan roles whose policies the checks of later plans need.
+pub fn plan_roles_to_check(document: &PlanDocument<'_>) -> BTreeSet<String> {
+    &later_plans::plan_roles_to_check(document) | &later_reads::plan_roles_to_check(document)
 }
 
 /// Whether a change needs a role whose policies are unknown. That is no finding.
@@ -40,6 +46,7 @@ pub(crate) fn check(document: &PlanDocument<'_>, budget: &StepBudget, findings: 
         return;
     }
     later_plans::check(document, budget, findings);
+    later_reads::check(document, budget, findings);
 
     let mut obstacles = BTreeMap::new();
     for row in &document.planned().rows {

@@ -13,6 +13,7 @@ pub mod grant;
 pub mod group;
 pub mod history;
 pub mod loosening;
+pub mod plan_reads;
 pub mod principal;
 pub mod profile;
 pub mod providers;

@@ -15,8 +15,7 @@ use crate::access::StepBudget;
 use crate::description::Description;
 use crate::sentence::{Sentence, say};
 
-/// Lists the keys of the plan roles whose policies this check needs.
-pub fn plan_roles_to_check(document: &PlanDocument<'_>) -> BTreeSet<String> {
+pub(super) fn plan_roles_to_check(document: &PlanDocument<'_>) -> BTreeSet<String> {
     creations(document).map(|(_, role, _)| role).collect()
 }
 
@@ -50,7 +49,7 @@ fn creations<'p, 'd>(document: &'p PlanDocument<'d>) -> impl Iterator<Item = (&'
 
 /// Only a need that holds for every resource of an AWS type is certain.
 fn need_of(kind: &str) -> Option<&'static PlanNeed> {
-    let mut needs = plan_needs().of_block("resource", kind);
+    let mut needs = plan_needs().of_block("resource", kind).filter(|need| need.reads.is_none());
     needs.find(|need| need.action.is_some() && need.with.is_empty() && need.providers.is_empty())
 }
 

@@ -192,3 +192,38 @@ fn a_role_is_unchecked_only_if_a_change_needs_it_and_its_policies_are_missing() 
     assert!(is_unchecked(&unread(new_role(&json!([])))));
     assert!(!is_unchecked(&unread(plan("terraform_data", &json!({ "actions": ["create"], "after": {} }), &json!([])))));
 }
+
+/// A plan that creates these resources, whose plan role is denied all data but `listed`.
+fn with_readers(listed: &[&str], resources: &[(&str, Value)]) -> Value {
+    let change = |(number, (kind, after)): (usize, &(&str, Value))| json!({ "address": format!("{kind}.n{number}"), "type": kind, "change": { "actions": ["create"], "after": after } });
+    let excepted = [&["arn:aws:s3:::plangate-ws-????????????????-????????????/*"], listed].concat();
+    let denial = json!({ "Effect": "Deny", "Action": ["s3:GetObject*", "dynamodb:*GetItem"], "NotResource": excepted });
+    json!({
+        "format_version": "1.2",
+        "resource_changes": resources.iter().enumerate().map(change).collect::<Vec<_>>(),
+        "plangate_permissions": {
+            "workspace": { "policies": [policy(&allow(&["*"]))] },
+            "plan:workspace": { "policies": [policy(&json!([allow(&["*"]), denial]))] },
+        },
+    })
+}
+
+#[test]
+fn a_new_object_or_item_that_plans_are_denied_is_found_and_a_listed_one_is_not() {
+    let object = [("aws_s3_object", json!({ "bucket": "site", "key": "/assets/a.css" }))];
+    for listed in ["arn:aws:s3:::site/assets/*", "arn:aws:s3:::site/assets/a.css", "arn:aws:s3:::*", "*"] {
+        assert_eq!(paths(&with_readers(&[listed], &object)), "", "{listed}");
+    }
+    for listed in ["arn:aws:s3:::site", "arn:aws:s3:::site/other/*", "arn:aws:dynamodb:*:*:*"] {
+        assert_eq!(paths(&with_readers(&[listed], &object)), "plans lack s3:GetObject", "{listed}");
+    }
+
+    let item = [("aws_dynamodb_table_item", json!({ "table_name": "flags", "region": "eu-west-1" }))];
+    let with_table = |listed| paths(&with_readers(&[listed], &item));
+    assert_eq!(with_table("arn:aws:dynamodb:eu-west-1:111122223333:table/flags"), "");
+    assert_eq!(with_table("arn:aws:dynamodb:us-east-1:*:table/flags"), "plans lack dynamodb:GetItem");
+
+    let unknown_bucket = [("aws_s3_object", json!({ "key": "a" }))];
+    assert_eq!(paths(&with_readers(&["arn:aws:s3:::site/*"], &unknown_bucket)), "plans lack s3:GetObject");
+    assert_eq!(paths(&with_readers(&[], &[("aws_s3_bucket", json!({ "bucket": "site" }))])), "");
+}

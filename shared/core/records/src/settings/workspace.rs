@@ -15,6 +15,7 @@ use crate::settings::approval_budget::ApprovalBudget;
 use crate::settings::aws_roles::{self, AwsRole, MOST_ROLES};
 use crate::settings::backend::{KeptBackend, is_literal};
 use crate::settings::environment::{self, EnvironmentVariable, MOST_VARIABLES};
+use crate::settings::plan_reads;
 use crate::settings::providers::ProviderSources;
 use crate::settings::pull_requests::{ApplyTime, PullRequestRules};
 use crate::settings::reads::{self, MOST_READERS, MOST_READS, Read};
@@ -317,6 +318,13 @@ pub struct WorkspaceSpec {
     #[serde(skip_serializing_if = "Vec::is_empty", default)]
     #[schemars(length(max = MOST_READERS))]
     pub output_readers: Vec<WorkspaceId>,
+    /// The ARNs of the objects, tables, queues, streams and log groups whose data plans can read, and so everyone who
+    /// can propose. An ARN can contain `*` and `?`. Together they can have 2400 characters. `plangate-install` passes
+    /// them to the plan role. See docs/guides/permissions.md#let-plans-read-data.
+    #[serde(skip_serializing_if = "Vec::is_empty", default)]
+    #[schemars(length(max = plan_reads::MAX_ENTRIES))]
+    #[schemars(inner(length(max = plan_reads::MAX_ENTRY_CHARACTERS), pattern(plan_reads::ENTRY_PATTERN)))]
+    pub plan_reads: Vec<String>,
     /// The id of the policy that every plan in this workspace is checked against.
     pub policy: DocumentId,
     /// The time limit for a plan, in minutes. If omitted, the runner image's limit of 50 minutes applies.
@@ -700,6 +708,7 @@ impl WorkspaceSpec {
             providers.validate(id)?;
         }
         reads::validate(&self.reads, id)?;
+        plan_reads::validate(&self.plan_reads)?;
         require("output_readers", self.output_readers.len() <= MOST_READERS, "must have at most 1000 entries")?;
         let expiry = (60..=LONGEST_PLAN_EXPIRY).contains(&self.plan_expiry_seconds);
         require("plan_expiry_seconds", expiry, "must be between 60 and 604800")?;

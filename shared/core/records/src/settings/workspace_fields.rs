@@ -67,6 +67,7 @@ const FIELDS: &[(&str, Choice)] = &[
     ("reads[].remote_state.config", Settable),
     ("reads[].remote_state.workspace", Settable),
     ("output_readers", Settable),
+    ("plan_reads", Fixed),
     ("policy", Fixed),
     ("plan_minutes", Settable),
     ("apply_minutes", Settable),

@@ -43,6 +43,15 @@ fn between(before: &Value, after: &Value) -> Vec<Effect> {
     weaker_workspace(&id(1), Some(governed(&before)), governed(&after))
 }
 
+#[test]
+fn only_a_wider_plan_reads_loosens() {
+    let reads = |entry: &str| json!({ "plan_reads": [format!("arn:aws:s3:::site/{entry}")] });
+    assert_eq!(between(&json!({}), &reads("a/*")).len(), 1);
+    assert_eq!(between(&reads("a/*"), &reads("*")).len(), 1);
+    assert!(between(&reads("*"), &reads("a/*")).is_empty());
+    assert!(between(&reads("*"), &json!({})).is_empty());
+}
+
 /// Changes of a workspace that loosen control, and what they are called.
 fn looser_workspaces() -> Vec<(Value, Value, EffectKind)> {
     use EffectKind::*;

@@ -88,7 +88,7 @@ fn output_uses(module: &Definition, is_root: bool) -> ModuleUses {
 }
 
 /// A scope for each instance of a block. Otherwise the bucket of one instance would be combined with the key of another.
-fn instances<'m>(modules: &'m Modules<'m>, number: usize, address: &'m str) -> Vec<EvalScope<InModule<'m>>> {
+pub(super) fn instances<'m>(modules: &'m Modules<'m>, number: usize, address: &'m str) -> Vec<EvalScope<InModule<'m>>> {
     let caller = |(number, _): &(usize, &str)| {
         modules.instances.get(*number)?.caller.as_ref().map(|(caller, call)| (*caller, call.as_str()))
     };

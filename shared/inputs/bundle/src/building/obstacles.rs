@@ -138,7 +138,7 @@ const WEB_IDENTITY: Kind = edit(
 const REMOTE_STATE: Kind = setting(
     "remote-state",
     "this `terraform_remote_state` gets only the published outputs of a workspace if `reads` maps its state \
-     location to that workspace. Otherwise it reads the whole state (docs/guides/layers.md)",
+     location to that workspace. Otherwise it reads the whole state, which `plan_reads` must list (docs/guides/layers.md)",
 );
 const PROGRAM: Kind = setting(
     "program",

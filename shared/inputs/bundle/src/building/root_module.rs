@@ -6,6 +6,7 @@ use std::fs;
 use plangate_hcl::{Attribute, Block, Body, Expression};
 use plangate_records::settings::workspace::EngineName;
 
+use crate::analysis::data_reads::{DataBlock, data_blocks};
 use crate::analysis::definitions::{Definition, Definitions, Files, configuration_files};
 use crate::analysis::modules::{ENGINE_WORKSPACE, Modules};
 use crate::analysis::reads::Analysis;
@@ -23,6 +24,10 @@ pub struct RootModule {
     pub backend: Backend,
     /// Its `terraform_remote_state` blocks.
     pub remote_states: Vec<RemoteStateBlock>,
+    /// Its blocks that read objects or items.
+    pub data_blocks: Vec<DataBlock>,
+    /// Whether it calls a remote module, which was not read.
+    pub has_absent_module: bool,
     /// The names of its sensitive outputs.
     pub sensitive_outputs: BTreeSet<String>,
     /// Whether it has an `encryption` block.
@@ -86,6 +91,8 @@ impl RootModule {
         Ok(Self {
             backend: backend.unwrap_or_else(|| Backend::new("local")),
             remote_states: states::remote_states(&modules),
+            data_blocks: data_blocks(&modules),
+            has_absent_module: analysis.has_absent_module,
             sensitive_outputs,
             has_encryption,
             reads_workspace,

@@ -9,6 +9,8 @@ use crate::access::step_budget::StepBudget;
 /// An action that starts with another word counts as a write.
 const READ_VERBS: [&str; 9] = ["batchget", "describe", "get", "list", "lookup", "query", "scan", "search", "view"];
 
+const ARN_PARTS: usize = 6;
+
 /// The actions of policies that apply together.
 #[derive(Default)]
 pub(crate) struct AllowedActions {
@@ -19,6 +21,8 @@ pub(crate) struct AllowedActions {
     writes: Vec<(Glob, Glob)>,
     /// What is denied on every resource and without a condition.
     denied: Vec<NameSet<Glob>>,
+    /// What is denied without a condition, except on the patterns under `NotResource`.
+    denied_elsewhere: Vec<(NameSet<Glob>, Vec<Glob>)>,
 }
 
 fn glob(action: &str) -> Glob {
@@ -67,6 +71,10 @@ impl AllowedActions {
                     }
                 }
             }
+            "Deny" if statement.get("Condition").is_empty() && !statement.get("NotResource").is_empty() => {
+                let excepted = statement.get("NotResource").texts().map(|arn| Glob::pattern(arn, true));
+                self.denied_elsewhere.push((actions, excepted.collect()));
+            }
             "Deny" => self.denied.extend(is_unconditional.then_some(actions)),
             _ => return None,
         }
@@ -78,9 +86,26 @@ impl AllowedActions {
         any_covers(&self.denied, &glob(action), budget)
     }
 
+    /// Whether `action` is denied on a resource that matches the pattern `arn`. Its partition, region and account can be `*`, and then
+    /// count as those of any exception.
+    pub(crate) fn denies_on(&self, action: &str, arn: &str, budget: &StepBudget) -> bool {
+        let (action, arn) = (glob(action), Glob::pattern(arn, false));
+        let wanted = arn.split_parts(ARN_PARTS);
+        let excepts = |resource: &Glob| match (resource.split_parts(ARN_PARTS).as_slice(), wanted.as_slice()) {
+            ([place @ .., name], [wanted_place @ .., wanted_name]) if place.len() == wanted_place.len() => {
+                name.covers(wanted_name, budget)
+                    && place.iter().zip(wanted_place).all(|(one, other)| one.overlaps(other, budget))
+            }
+            _ => resource.overlaps(&arn, budget),
+        };
+        let denies = self.denied_elsewhere.iter().any(|(actions, excepted)| {
+            any_covers(std::slice::from_ref(actions), &action, budget) && !excepted.iter().any(excepts)
+        });
+        denies && !budget.is_spent()
+    }
+
     /// Whether a statement may allow `action` on a resource that matches the pattern `arn`.
     pub(crate) fn may_allow_on(&self, action: &str, arn: &str, budget: &StepBudget) -> bool {
-        const ARN_PARTS: usize = 6;
         let (action, arn) = (glob(action), Glob::pattern(arn, false));
         // Part by part, or a `*` for the region could stand for the name of another resource.
         let wanted = arn.split_parts(ARN_PARTS);

@@ -10,8 +10,8 @@ use crate::settings::loosening::workspace::{strictest, weaker_spec};
 use crate::settings::workspace::WorkspaceSpec;
 
 /// These effects change what a workspace is or manages, and not how its runs are approved. Nothing would ever restore them.
-const NOT_CONTROLS: [&str; 6] =
-    ["name", "replaced-settings", "output-readers", "reads", "ends-side-by-side", "repository"];
+const NOT_CONTROLS: [&str; 7] =
+    ["name", "replaced-settings", "output-readers", "reads", "plan-reads", "ends-side-by-side", "repository"];
 
 /// What decides how the runs of a workspace are approved.
 #[derive(Debug, Clone, Copy)]

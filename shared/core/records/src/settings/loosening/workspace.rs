@@ -8,6 +8,7 @@ use crate::settings::approval_budget::ApprovalBudget;
 use crate::settings::effect::{Effect, EffectKind};
 use crate::settings::loosening::policy::weaker_policy;
 use crate::settings::loosening::{in_code, listed};
+use crate::settings::plan_reads::added as added_reads;
 use crate::settings::pull_requests::{ApplyTime, PullRequestRules};
 use crate::settings::reviewer::ReviewerBinding;
 use crate::settings::workspace::WorkspaceSpec;
@@ -101,6 +102,7 @@ pub(super) fn weaker_spec(before: &WorkspaceSpec, after: &WorkspaceSpec) -> Vec<
         providers,
         reads,
         output_readers,
+        plan_reads,
         plan_expiry_seconds,
         automatic_approval,
         automatic_approval_budget,
@@ -187,6 +189,14 @@ pub(super) fn weaker_spec(before: &WorkspaceSpec, after: &WorkspaceSpec) -> Vec<
             Effect::new(EffectKind::NewRight, format!("{} can read its outputs", in_code(&readers)))
                 .coded("output-readers", &[])
                 .with_parameters(readers),
+        );
+    }
+    let data = added_reads(plan_reads, &after.plan_reads);
+    if !data.is_empty() {
+        effects.push(
+            Effect::new(EffectKind::NewRight, format!("its unreviewed plans can read {}", in_code(&data)))
+                .coded("plan-reads", &[])
+                .with_parameters(data),
         );
     }
     // Their values reach plans that may be approved automatically.

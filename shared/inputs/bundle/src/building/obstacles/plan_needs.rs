@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use plangate_catalog::data_reads::DataKind;
 use plangate_catalog::plan_needs;
 use plangate_catalog::plan_needs::{FrozenKind, FrozenValue, PlanNeed};
 use plangate_hcl::{Block, Body, Expression};
@@ -58,7 +59,8 @@ fn of_block(file: &str, block: &Block) -> Vec<Obstacle> {
 
     let mut found = Vec::new();
     let mut needs_credentials = !plan_needs().self_sufficient.iter().any(|name| name == provider);
-    for need in plan_needs().of_block(&block.kind, label) {
+    // A remote state has a note of its own, because `reads` usually maps it.
+    for need in plan_needs().of_block(&block.kind, label).filter(|need| need.reads != Some(DataKind::State)) {
         let subject = if need.types.is_empty() { provider } else { label };
         let line = if need.with.is_empty() { Some(block.line) } else { line_of_any(&block.body, &need.with) };
         found.extend(line.map(|line| to_obstacle(need, subject, &place(line))));

@@ -1,0 +1,82 @@
+//! `repo init` fills `plan_reads`. `tests/e2e/safety/test_plan_reads.py` shows what the setting allows.
+
+use serde_json::{Value, json};
+
+use crate::gate::write;
+use crate::migration::{init, reads, repository, state, text, workspaces};
+
+fn object(name: &str, arguments: &str) -> String {
+    format!("resource \"aws_s3_object\" \"{name}\" {{\n{}\n}}\n", arguments.replace("; ", "\n"))
+}
+
+fn local_state(objects: impl Iterator<Item = (&'static str, String)>) -> String {
+    let instance =
+        |(bucket, key): (&str, String)| json!({"index_key": key, "attributes": {"bucket": bucket, "key": key}});
+    let instances: Vec<Value> = objects.map(instance).collect();
+    let resource = json!({"mode": "managed", "type": "aws_s3_object", "name": "all", "instances": instances});
+    json!({"version": 4, "serial": 1, "lineage": "one", "resources": [resource]}).to_string()
+}
+
+#[test]
+fn the_files_give_objects_tables_and_foreign_states_but_no_state_of_a_workspace() {
+    let staging = [
+        state("staging"),
+        "resource \"aws_s3_bucket\" \"site\" {\n  bucket = \"acme-site\"\n}\nvariable \"unset\" {}\n".to_owned(),
+        "data \"aws_dynamodb_table_item\" \"flag\" {\n  table_name = \"flags\"\n  key = \"{}\"\n}\n".to_owned(),
+        object(
+            "pages",
+            "for_each = fileset(path.module, \"www/**\"); bucket = aws_s3_bucket.site.id; key = each.value",
+        ),
+        object("off", "count = 0; bucket = \"payroll\"; key = \"all\""),
+        object("anywhere", "bucket = \"payroll\"; key = var.unset"),
+        object("among_states", "for_each = fileset(path.module, \"**\"); bucket = \"old\"; key = each.value"),
+        reads("mapped", "config = { bucket = \"old\", key = \"production\" }"),
+        reads("foreign", "workspace = \"live\"; config = { bucket = \"theirs\", key = \"dns\" }"),
+    ];
+    let repository = repository(&[
+        ("staging/main.tf", &staging.concat()),
+        ("staging/www/index.html", ""),
+        ("production/main.tf", &state("production")),
+    ]);
+
+    let said = init(&repository, &[]);
+    assert_eq!(said.code, 0, "{said:?}");
+    let expected =
+        ["arn:aws:dynamodb:*:*:table/flags", "arn:aws:s3:::acme-site/www/*", "arn:aws:s3:::theirs/env:/live/dns"];
+    let all = workspaces(&repository);
+    assert_eq!((&all["staging"]["plan_reads"], &all["production"]["plan_reads"]), (&json!(expected), &Value::Null));
+    assert!(expected.iter().all(|entry| said.out.contains(entry)), "{said:?}");
+    assert!(said.out.contains("add it to `plan_reads`"), "{said:?}");
+
+    let before = text(&repository, "deploy.json");
+    assert_eq!(init(&repository, &[]).code, 0);
+    assert_eq!(text(&repository, "deploy.json"), before);
+}
+
+#[test]
+fn the_state_gives_few_entries_for_hundreds_of_objects_and_those_of_a_person_stay() {
+    let configuration = "variable \"bucket\" {}\n".to_owned() + &object("all", "bucket = var.bucket; key = \"any\"");
+    let pages = || (0..400).map(|number| ("acme-site", format!("docs/{number}/index.html")));
+    let repository = repository(&[("site/main.tf", &configuration), ("site/terraform.tfstate", &local_state(pages()))]);
+    assert_eq!(init(&repository, &[]).code, 0);
+    assert_eq!(workspaces(&repository)["site"]["plan_reads"], json!(["arn:aws:s3:::acme-site/docs/*"]));
+
+    let folder = repository.folder.path();
+    write(folder, "deploy.json", &text(&repository, "deploy.json").replace("acme-site/docs/*", "acme-*"));
+    write(folder, "site/terraform.tfstate", &local_state(pages().chain([("logs", "readme".to_owned())])));
+    assert_eq!(init(&repository, &[]).code, 0);
+    assert_eq!(
+        workspaces(&repository)["site"]["plan_reads"],
+        json!(["arn:aws:s3:::acme-*", "arn:aws:s3:::logs/readme"])
+    );
+}
+
+#[test]
+fn a_setting_that_would_not_fit_is_named_and_not_written() {
+    let objects =
+        (0..70).map(|number| object(&format!("o{number}"), &format!("bucket = \"bucket-{number}\"; key = \"k\"")));
+    let repository = repository(&[("site/main.tf", &(state("site") + &objects.collect::<String>()))]);
+    let said = init(&repository, &[]);
+    assert!(said.out.contains("`plan_reads` has 70 entries"), "{said:?}");
+    assert_eq!(workspaces(&repository)["site"]["plan_reads"], Value::Null);
+}

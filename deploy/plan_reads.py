@@ -1,0 +1,61 @@
+"""The workspace setting `plan_reads`: the exceptions to the plan role's denial of the account's data."""
+
+import fnmatch
+import re
+from collections.abc import Iterable, Iterator
+from typing import Any
+
+from . import DeployError, beside
+
+FIELD, PARAMETER = "plan_reads", "PlanReadArns"
+GUIDE = "docs/guides/permissions.md#let-plans-read-data"
+# What fits into a managed policy beside the workspace's own states. The control plane has the same limits.
+MAX_ENTRIES, MAX_CHARACTERS = 60, 2400
+# What the statement NeverOtherData of the templates denies.
+ACTIONS = (
+    "athena:GetQueryResults*", "cloudwatch:GenerateQueryResultsSummary", "cloudwatch:GetRecords", "cloudwatch:GetTelemetryQueryResults", "dax:*GetItem",
+    "dax:Query", "dax:Scan", "dynamodb:*GetItem", "dynamodb:GetRecords", "dynamodb:GetShardIterator", "dynamodb:PartiQLSelect", "dynamodb:Query",
+    "dynamodb:ReadDataForReplication", "dynamodb:Scan", "dynamodb:SearchVectors", "glacier:GetJobOutput", "kinesis:GetRecords", "kinesis:GetShardIterator",
+    "kinesis:SubscribeToShard", "logs:FilterLogEvents", "logs:GetLogEvents", "logs:GetLogRecord", "logs:GetQueryResults", "logs:StartLiveTail",
+    "logs:StartQuery", "mediastore:GetObject", "rds:Download*", "s3:GetObject*", "s3-object-lambda:GetObject*", "s3-outposts:GetObject*",
+    "s3express:CreateSession", "s3tables:GetTableData", "s3vectors:GetVectors", "s3vectors:ListVectors", "s3vectors:QueryVectors", "sdb:GetAttributes",
+    "sdb:Select", "sqs:ReceiveMessage",
+)
+
+
+def cures(action: str) -> bool:
+    """Whether the setting decides on this action."""
+    return any(fnmatch.fnmatchcase(action, pattern) for pattern in ACTIONS)
+
+
+def includes(entries: Iterable[str], arn: str) -> bool:
+    """Whether an entry allows all that `arn` names, which can be a pattern too."""
+    def expression(entry: str) -> str:
+        return "".join({"*": ".*", "?": "[^*]"}.get(character) or re.escape(character) for character in entry)
+
+    return any(re.fullmatch(expression(entry), arn) for entry in entries)
+
+
+def problem(entries: list[str]) -> str | None:
+    """Why the entries do not fit into the policy."""
+    characters = sum(map(len, entries))
+    if len(entries) <= MAX_ENTRIES and characters <= MAX_CHARACTERS:
+        return None
+    return (f"`{FIELD}` has {len(entries)} entries with {characters} characters, but an IAM policy has room for {MAX_ENTRIES} with {MAX_CHARACTERS}: "
+            f"combine entries with `*` ({GUIDE})")
+
+
+def parameters(spec: dict[str, Any]) -> dict[str, str]:
+    """The parameter of the workspace's stack."""
+    entries = spec.get(FIELD) or []
+    if why := problem(entries):
+        raise DeployError(why)
+    return {PARAMETER: ",".join(entries)}
+
+
+def opened_states(partition: str, entries: list[str], others: dict[str, dict[str, Any]]) -> Iterator[str]:
+    """The names of the `others` whose states in the team's buckets a wildcard opens. An exact entry is meant."""
+    patterns = [entry for entry in entries if "*" in entry]
+    for name, spec in others.items():
+        if (state := beside.shared_state(spec)) and includes(patterns, f"arn:{partition}:s3:::{state['bucket']}/{state['key']}"):
+            yield name
