@@ -7,7 +7,7 @@ from . import DeployError
 # The ARNs are twice in a managed policy, which has at most 6,144 characters.
 MAX_ARNS_CHARACTERS = 2000
 # What the policy BackendApplyPolicy has left for the values of its parameters.
-BACKEND_POLICY_CHARACTERS = 4400
+BACKEND_POLICY_CHARACTERS = 4200
 # How often that policy has each of them.
 BACKEND_POLICY_USES = {"BesideStateArns": 3, "BesideBucketArns": 1, "BackendState": 10, "BackendTableArn": 2, "BackendKeyArn": 1, "BackendAcl": 1}
 
