@@ -77,8 +77,8 @@ up: $(SANDBOX) ## start the local sandbox, and print the commands to use it; wit
 	@$(if $(call on,REVIEW),$(PYTHON) -m local.play review)
 
 .PHONY: workspace
-workspace: setup ## add the workspace NAME to the local sandbox, for your own configuration; with PULL_REQUESTS=1, it is changed through pull requests; SECRETS=a,b sets its PlanSecretArns, also later
-	@$(PYTHON) -m local.play workspace "$(NAME)" $(if $(call on,PULL_REQUESTS),--pull-requests) --secrets "$(SECRETS)"
+workspace: setup ## add the workspace NAME to the local sandbox, for your own configuration; with PULL_REQUESTS=1, it is changed through pull requests; SECRETS=a,b sets its PlanSecretArns, and READS=ARN,ARN its PlanReadArns, also later
+	@$(PYTHON) -m local.play workspace "$(NAME)" $(if $(call on,PULL_REQUESTS),--pull-requests) --secrets "$(SECRETS)" --reads "$(READS)"
 
 .PHONY: workspaces
 workspaces: setup ## create or update the workspaces of SETTINGS (deploy.json) in the local sandbox, as the installer does in an AWS account

@@ -167,15 +167,18 @@ def running() -> deploy.Gate:
     return deploy.Gate(stack, "plangate", known["outputs"], deploy.Engine(**known["engine"]), known["administrator"])
 
 
-def add_workspace(name: str, pull_requests: bool = False, plan_secrets: tuple[str, ...] = ()) -> None:
+def add_workspace(name: str, pull_requests: bool = False, plan_secrets: tuple[str, ...] = (), plan_reads: tuple[str, ...] = ()) -> None:
     """Adds a workspace without secrets, in which alice and bob may do the same as in `shop`. It may manage everything in the emulator."""
     gate = running()
     documents = plangate(gate, "workspace", "list")["documents"]
     existing = next((document["id"] for document in documents if document["spec"]["name"] == name), None)
     parameters = workspace_access.role_parameters("aws", ACCOUNT, ADMINISTRATOR, list(plan_secrets)) | {"AdoptPrincipalArns": gate.administrator}
-    if existing and plan_secrets:
-        gate.workspace(existing, **parameters)
-        print(f"The plans of `{name}` can now read these secrets: {', '.join(plan_secrets)}")
+    parameters |= {"PlanReadArns": ",".join(plan_reads)} if plan_reads else {}
+    if existing and (plan_secrets or plan_reads):
+        deployed = gate.stack.client("cloudformation").describe_stacks(StackName=f"{gate.name}-{existing}")["Stacks"][0]["Parameters"]
+        kept = {each["ParameterKey"]: each["ParameterValue"] for each in deployed if each["ParameterKey"] in ("PlanSecretArns", "PlanReadArns")}
+        gate.workspace(existing, **kept | parameters)
+        print(f"The plans of `{name}` can now read: {', '.join(plan_secrets + plan_reads)}")
         return
     if existing:
         raise StackError(f"a workspace `{name}` already exists; choose another NAME")
@@ -253,6 +256,7 @@ def main():
     parser.add_argument("command", choices=("up", "workspace", "review", "as", "down"))
     parser.add_argument("name", nargs="?", help="a person, or the name of the new workspace")
     parser.add_argument("--secrets", default="", help="the names in Secrets Manager that the plans of the workspace can read, separated by commas")
+    parser.add_argument("--reads", default="", help="the ARNs of the objects and tables that the plans of the workspace can read, separated by commas")
     parser.add_argument("--pull-requests", action="store_true", help="change the new workspace through pull requests on the fake GitHub")
     parser.add_argument("--sample", action="store_true", help="start with further workspaces and runs")
     arguments = parser.parse_args()
@@ -262,7 +266,7 @@ def main():
         elif arguments.command == "workspace":
             if not arguments.name:
                 raise StackError("specify the workspace's name, for example: make workspace NAME=network")
-            add_workspace(arguments.name, arguments.pull_requests, tuple(arguments.secrets.replace(",", " ").split()))
+            add_workspace(arguments.name, arguments.pull_requests, *(tuple(each.replace(",", " ").split()) for each in (arguments.secrets, arguments.reads)))
         elif arguments.command == "review":
             require_review()
         elif arguments.command == "as":

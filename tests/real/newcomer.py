@@ -42,9 +42,9 @@ class Newcomer:
         assert done.returncode == expect, f"exit code {done.returncode}\n{done.stdout}{done.stderr}"
         return done.stdout
 
-    def add(self, folder, *secrets):
-        """Adds a workspace with the name of the folder. Its plans can read these secrets."""
-        play.add_workspace(folder.name, plan_secrets=secrets)
+    def add(self, folder, *secrets, reads=()):
+        """Adds a workspace with the name of the folder. Its plans can read these secrets, and the data in `reads`."""
+        play.add_workspace(folder.name, plan_secrets=secrets, plan_reads=reads)
 
     def propose(self, folder, *options, expect=WAITS):
         """Gives the id of the run."""

@@ -37,7 +37,7 @@ def test_a_private_policy_is_medium_and_a_public_one_is_critical(newcomer, tmp_p
     folder = tmp_path / "exports"
     folder.mkdir()
     (folder / "policy.tftpl").write_text(TEMPLATE)
-    newcomer.add(folder)
+    newcomer.add(folder, reads=("arn:aws:s3:::*",))
 
     def propose(principal):
         (folder / "main.tf").write_text(FILES.replace("PRINCIPAL", principal))

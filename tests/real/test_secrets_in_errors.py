@@ -68,7 +68,7 @@ def search(newcomer):
 def add_workspace(newcomer, directory, blocks):
     directory.mkdir()
     (directory / "main.tf").write_text(PROVIDER + blocks)
-    newcomer.add(directory, "tickets/settings")
+    newcomer.add(directory, "tickets/settings", reads=("arn:aws:s3:::*",))
     return directory
 
 

@@ -40,7 +40,7 @@ class Story:
         self.reviews = {}
         shutil.copytree(pathlib.Path(__file__).with_name("secrets"), folder)
         self.literal = "LITERAL"
-        newcomer.add(folder)
+        newcomer.add(folder, reads=("arn:aws:s3:::*",))
         self.workspace = self.document()
         self.agent_key = f"/plangate/{self.workspace['id']}/agent_key"
         self.renew_secrets()

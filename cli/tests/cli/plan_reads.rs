@@ -1,4 +1,4 @@
-//! `repo init` fills `plan_reads`. `tests/e2e/safety/test_plan_reads.py` shows what the setting allows.
+//! `repo init` fills `plan_reads`. `tests/e2e/safety/test_other_states.py` shows what the setting allows.
 
 use serde_json::{Value, json};
 

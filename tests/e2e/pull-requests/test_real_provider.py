@@ -138,7 +138,7 @@ def with_real_providers(world: Any, mirror: pathlib.Path, folder: pathlib.Path, 
     (locked / "main.tf").write_text(configuration)
     engine(locked, "providers", "lock", f"-fs-mirror={mirror}")
     shop = repository(world, world.github, folder)
-    world.gate.workspace(shop.workspaces["test"].id, **play.ROLES)
+    world.gate.workspace(shop.workspaces["test"].id, **play.ROLES, PlanReadArns="arn:aws:s3:::acme-reviewed-site/site.zip")
     own_tmp.provide(world.stack.directory, [os.environ["PLANGATE_PROVIDER_MIRROR"]])
 
     with world.runner(engines=[confined_engine(world.stack)], provider_mirror=mirror):

@@ -63,7 +63,7 @@ def foreign_state(world, outputs, sensitive):
 
 def test_sensitive_outputs_of_another_state_are_redacted_when_they_come_change_fail_and_go(world, workspace):
     policies = dict.fromkeys(("PlanPolicyArns", "ApplyPolicyArns"), "arn:aws:iam::aws:policy/ReadOnlyAccess")
-    app = workspace(template=policies, spec={"slack": {"channel": CHANNEL}})
+    app = workspace(template=policies | {"PlanReadArns": "arn:aws:s3:::acme-platform-states/env:/live/platform.tfstate"}, spec={"slack": {"channel": CHANNEL}})
     first, second = (f"Cobalt-Asp-{secrets.token_hex(4)}" for _ in range(2))
     bucket = foreign_state(world, {"redis_auth": first, "cluster": "cluster-blue"}, {"redis_auth"})
     app.configure(f"""data "terraform_remote_state" "platform" {{
