@@ -23,9 +23,10 @@ use aws_sdk_s3::primitives::ByteStream;
 use aws_sdk_s3::types::ServerSideEncryption;
 use aws_smithy_http_client::tls;
 use base64::Engine as _;
-use plangate_aws::{CallError, Iam, KMS, PARAMETERS_AT_ONCE, Service, get_parameters};
+use plangate_aws::{CallError, FunctionVariables, Iam, KMS, LAMBDA, PARAMETERS_AT_ONCE, Service, get_parameters};
 use plangate_base::digest::Digest;
 use plangate_plan::document::RolePolicies;
+use plangate_plan::provider_target::partition_of;
 use plangate_records::protocol::keys::{CHECKS_REVOCATIONS, NO_TASK_TOKEN, TASK_TOKEN};
 use plangate_records::protocol::order::Sealed;
 use plangate_records::protocol::receipt_keys::RECEIPT_SIGNATURE;
@@ -244,7 +245,11 @@ impl Aws {
         let mut found = match response {
             Ok(found) => found,
             Err(error) if is_missing(&error) => return Ok(None),
-            Err(error) => return Err(failed("GetObject", &place, &error)),
+            Err(error) => {
+                let partition = s3.config().region().map_or("aws", |region| partition_of(region.as_ref()));
+                let arn = format!("arn:{partition}:s3:::{}/{}", place.bucket, place.key);
+                return Err(failed_on("GetObject", &place, Some(arn), &error));
+            }
         };
         let announced = found.content_length.and_then(|length| u64::try_from(length).ok()).unwrap_or(0);
         if announced > limit {
@@ -308,17 +313,36 @@ fn may_have_been_done<E: ProvideErrorMetadata>(error: &SdkError<E>) -> bool {
     }
 }
 
-/// A failed call by its name, its object, and the service's own code: never a message, which may repeat input. Everybody who can
-/// read the run sees that, so the cause goes only to the log.
+/// A failed call by its name, its object, and the service's own code: never a message, which may repeat input.
 fn failed<E: ProvideErrorMetadata>(call: &str, of: &dyn std::fmt::Display, error: &SdkError<E>) -> RunnerError {
-    plangate_aws::failed_call(error).iter().for_each(failed_calls::note);
+    failed_on(call, of, None, error)
+}
+
+/// The same for a call about `resource`. A denial from another account does not name it.
+fn failed_on<E: ProvideErrorMetadata>(
+    call: &str,
+    of: &dyn std::fmt::Display,
+    resource: Option<String>,
+    error: &SdkError<E>,
+) -> RunnerError {
+    let attempt = plangate_aws::failed_call(error);
+    attempt.iter().for_each(failed_calls::note);
+    let denial = attempt.and_then(|attempt| {
+        let mut denial = attempt.denial?;
+        if denial.action == attempt.operation {
+            denial.resource = denial.resource.or(resource);
+        }
+        Some(denial)
+    });
+
     let code = error.as_service_error().and_then(ProvideErrorMetadata::code).unwrap_or(match error {
         SdkError::TimeoutError(_) => "timeout",
         SdkError::DispatchFailure(_) => "no connection or no credentials",
         _ => "no usable response",
     });
     let status = status(error).map(|status| format!(" ({status})")).unwrap_or_default();
-    RunnerError::gate(format!("{call} of `{of}`: {code}{status}"))
+    let action = denial.as_ref().map(|denial| format!("; AWS denied {}", denial.action)).unwrap_or_default();
+    RunnerError::gate(format!("{call} of `{of}`: {code}{status}{action}")).with_denials(denial)
 }
 
 fn session_credentials(session: &Session) -> SharedCredentialsProvider {
@@ -375,6 +399,18 @@ impl Cloud for Aws {
             Ok(result) => result.map_err(|error: CallError| failed("reading the policies", &name, &error)),
             Err(_) => Err(RunnerError::gate("IAM did not respond in time")),
         }
+    }
+
+    fn function_variables(&self, arn: &str, session: Option<&Session>) -> Result<FunctionVariables> {
+        let region = arn.split(':').nth(3).unwrap_or_default();
+        let brief = TimeoutConfig::builder().connect_timeout(SIGN_TIMEOUT).operation_attempt_timeout(STS_TIMEOUT);
+        let mut config = self.shared.to_builder().region(Region::new(region.to_owned())).timeout_config(brief.build());
+        if let Some(session) = session {
+            config = config.credentials_provider(session_credentials(session));
+        }
+        let lambda = Service::new(&config.build(), LAMBDA);
+        self.wait(plangate_aws::function_variables(&lambda, arn))
+            .map_err(|error| failed("GetFunction", &"a function", &error))
     }
 
     fn identity_token(&self, audience: &str) -> Result<Token> {

@@ -8,6 +8,7 @@ use std::os::unix::fs::OpenOptionsExt as _;
 use std::path::Path;
 use std::time::{Duration, SystemTime};
 
+pub use plangate_aws::FunctionVariables;
 use plangate_base::digest::Digest;
 use plangate_base::types::StoredObject;
 use plangate_plan::document::RolePolicies;
@@ -188,6 +189,9 @@ pub trait Cloud: LargeObjects + Send + Sync {
     /// # Errors
     /// The service refuses, or does not respond within `timeout`.
     fn role_policies(&self, role: &str, session: Option<&Session>, timeout: Duration) -> Result<RolePolicies>;
+
+    /// What Lambda tells the task, or a `session` in the function's account, about its variables (`lambda:GetFunction`).
+    fn function_variables(&self, arn: &str, session: Option<&Session>) -> Result<FunctionVariables>;
 
     /// A token for `audience` that lasts as long as possible (`sts:GetWebIdentityToken`).
     fn identity_token(&self, audience: &str) -> Result<Token>;

@@ -2,6 +2,7 @@
 //! bounded in time and output, and stopped the way that lets it save its state.
 
 pub(crate) mod abilities;
+pub(crate) mod denials;
 pub(crate) mod leftovers;
 pub(crate) mod lines;
 mod missing;
@@ -112,7 +113,7 @@ pub struct Ended {
     pub missing: Missing,
     /// The blocks whose refresh has begun and not ended.
     pub unrefreshed: BTreeSet<String>,
-    /// Whether AWS refused a provider for want of a permission.
+    /// Whether AWS refused a call for want of a permission.
     pub provider_denied: bool,
     /// The action that AWS denied, if it named one.
     pub denied_action: Option<String>,

@@ -2,10 +2,14 @@
 
 use std::fmt::Display;
 
+use plangate_base::outside_call::Denial;
 use plangate_base::untrusted::UntrustedError;
 use plangate_bundle::BundleError;
 use plangate_records::failure::{FailureCause, FailureReason};
 use plangate_records::protocol::receipt::PhaseFailure;
+
+/// The most denied calls that a failure names.
+pub(crate) const MAX_DENIALS: usize = 10;
 
 /// The runner's one error.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -21,6 +25,8 @@ pub enum RunnerError {
         file: Option<String>,
         /// The cause, if it is not an error in the configuration.
         cause: Option<FailureCause>,
+        /// The denied calls behind it.
+        denied: Vec<Denial>,
     },
     /// An object has more bytes than it may.
     #[error("`{place}` exceeds the size limit of {limit} bytes")]
@@ -41,12 +47,18 @@ pub enum RunnerError {
 impl RunnerError {
     /// A phase's failure for `reason`.
     pub fn failed(reason: FailureReason, detail: impl Display) -> Self {
-        Self::Failed { reason, detail: detail.to_string(), file: None, cause: None }
+        Self::failed_in(None, reason, detail)
     }
 
     /// Like [`Self::failed`], if the engine has reported an error in `file`.
     pub fn failed_in(file: Option<&str>, reason: FailureReason, detail: impl Display) -> Self {
-        Self::Failed { reason, detail: detail.to_string(), file: file.map(str::to_owned), cause: None }
+        Self::Failed {
+            reason,
+            detail: detail.to_string(),
+            file: file.map(str::to_owned),
+            cause: None,
+            denied: Vec::new(),
+        }
     }
 
     /// The runner's own refusal of a plan, which would only happen again with the same files.
@@ -61,6 +73,28 @@ impl RunnerError {
             *cause = known;
         }
         self
+    }
+
+    /// The same with these denied calls. They are its cause, unless it has one.
+    #[must_use]
+    pub fn with_denials(mut self, denials: impl IntoIterator<Item = Denial>) -> Self {
+        if let Self::Failed { cause, denied, .. } = &mut self {
+            for denial in denials {
+                cause.get_or_insert(FailureCause::PermissionDenied);
+                if denied.len() < MAX_DENIALS && !denied.contains(&denial) {
+                    denied.push(denial);
+                }
+            }
+        }
+        self
+    }
+
+    /// The denied calls behind it.
+    pub fn denials(&self) -> Vec<Denial> {
+        match self {
+            Self::Failed { denied, .. } => denied.clone(),
+            Self::TooLarge { .. } | Self::Unusable { .. } => Vec::new(),
+        }
     }
 
     /// A failure of something that should not fail: the platform, a file of our own, a service.
@@ -82,7 +116,7 @@ impl RunnerError {
     #[must_use]
     pub fn because(self, reason: FailureReason) -> Self {
         match self {
-            Self::Failed { detail, file, cause, .. } => Self::Failed { reason, detail, file, cause },
+            Self::Failed { detail, file, cause, denied, .. } => Self::Failed { reason, detail, file, cause, denied },
             large @ Self::TooLarge { .. } => Self::failed(reason, large)
                 .caused_by((reason == FailureReason::PlanErrored).then_some(FailureCause::Refused)),
             other @ Self::Unusable { .. } => other,
@@ -93,12 +127,12 @@ impl RunnerError {
     #[must_use]
     pub fn for_receipt(&self) -> PhaseFailure {
         let (reason, detail, file, cause) = match self {
-            Self::Failed { reason, detail, file, cause } => (*reason, detail.clone(), file.clone(), *cause),
+            Self::Failed { reason, detail, file, cause, .. } => (*reason, detail.clone(), file.clone(), *cause),
             Self::TooLarge { .. } => (FailureReason::GateError, self.to_string(), None, Some(FailureCause::Refused)),
             Self::Unusable { .. } => (FailureReason::GateError, self.to_string(), None, None),
         };
         let detail = detail.chars().map(|c| if c.is_control() { ' ' } else { c }).take(500).collect();
-        PhaseFailure { reason, detail, file, cause, progress: None }
+        PhaseFailure { reason, detail, file, cause, progress: None, denied: self.denials() }
     }
 }
 

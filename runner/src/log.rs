@@ -7,12 +7,13 @@ use std::collections::BTreeSet;
 use std::io::Write;
 use std::path::Path;
 
+use plangate_base::outside_call::Denial;
 use plangate_records::protocol::log_parts::MAX_PARTS;
 use plangate_secrets::SensitiveText;
 use plangate_secrets::log::{Masker, MessageFilter};
 
 use crate::cloud::Secret;
-use crate::error::Result;
+use crate::error::{MAX_DENIALS, Result};
 use crate::log::overflow::Overflow;
 
 /// What the last line of a part takes at most.
@@ -33,6 +34,8 @@ pub struct Log {
     lost: u64,
     masker: Masker,
     held: Option<Diagnostics>,
+    /// Those in the errors that were printed.
+    denials: Vec<Denial>,
     /// Removes the engine's texts that can repeat a value which is computed from a secret.
     pub(crate) filter: MessageFilter,
 }
@@ -56,7 +59,7 @@ impl Log {
     pub fn new(out: Box<dyn Write + Send>, limit: u64) -> Self {
         let limit = usize::try_from(limit).unwrap_or(usize::MAX);
         let (masker, filter) = Default::default();
-        Self { out, kept: Vec::new(), overflow: None, limit, lost: 0, masker, held: None, filter }
+        Self { out, kept: Vec::new(), overflow: None, limit, lost: 0, masker, held: None, denials: Vec::new(), filter }
     }
 
     /// The same log with room for more parts, in a file below `folder` that has no name.
@@ -93,6 +96,17 @@ impl Log {
 
     pub(crate) const fn holds_diagnostics(&self) -> bool {
         self.held.is_some()
+    }
+
+    pub(crate) fn note_denial(&mut self, denial: Denial) {
+        if self.denials.len() < MAX_DENIALS && !self.denials.contains(&denial) {
+            self.denials.push(denial);
+        }
+    }
+
+    /// The denied calls in the errors that were printed since the last call.
+    pub(crate) fn take_denials(&mut self) -> Vec<Denial> {
+        std::mem::take(&mut self.denials)
     }
 
     /// Holds back a line.

@@ -9,6 +9,7 @@ mod comparison;
 mod copies;
 mod ephemeral;
 mod former_outputs;
+mod function_variables;
 mod hidden_places;
 mod inputs;
 mod interruption;

@@ -50,7 +50,7 @@ pub(crate) fn fetch_foreign(cloud: &dyn Cloud, place: Place<'_>, limit: u64) -> 
         let detail = format!(
             "the workspace's role cannot read a state ({cause}); see docs/guides/side-by-side.md#what-plans-can-access"
         );
-        RunnerError::failed(FailureReason::InitFailed, detail)
+        RunnerError::failed(FailureReason::InitFailed, detail).with_denials(error.denials())
     })
 }
 

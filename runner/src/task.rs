@@ -22,6 +22,7 @@ use plangate_records::settings::workspace::{Engine, EngineName};
 
 use crate::cloud::{Cloud, Place, Protection, store, store_receipt};
 use crate::config::{Config, EngineUser};
+use crate::engine::denials;
 use crate::engine::output::print_held;
 use crate::environment::Invocation;
 use crate::error::{Result, RunnerError};
@@ -126,6 +127,7 @@ pub fn run(task: Task<'_>) -> Result<Option<Receipt>> {
     let failure = result.failure.as_ref().map(|error| {
         let mut failure = error.for_receipt();
         failure.detail = log.masker().mask(&failure.detail).chars().take(500).collect();
+        denials::redact(&mut failure.denied, log.masker());
         failure
     });
     let key = receipt_signature::find_key(task.cloud, invocation, evidence.receipt_keys, &mut log);

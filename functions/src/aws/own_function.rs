@@ -5,7 +5,7 @@ use std::time::Duration;
 use async_trait::async_trait;
 use aws_config::SdkConfig;
 use plangate_api::{NotJudged, TrialAnswer};
-use plangate_aws::{Post, Service};
+use plangate_aws::{LAMBDA, Post, Service};
 use plangate_base::ids::RunId;
 use plangate_control::Refusal;
 use plangate_control::ports::change_worker::ChangeWorker;
@@ -16,7 +16,6 @@ use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
 
 use crate::aws::error::kind;
-use crate::aws::review_function::LAMBDA;
 use crate::review_decisions::{ReviewDecider, ReviewDecision};
 
 /// The time for all attempts of a call. API Gateway gives the caller no answer after 30 seconds.

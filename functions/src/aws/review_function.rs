@@ -6,7 +6,7 @@ use async_trait::async_trait;
 use aws_smithy_runtime_api::client::result::SdkError;
 use plangate_automated_reviewer::function::{RequestSchema, ReviewAnswer, ReviewRequest, function_name};
 use plangate_automated_reviewer::{Report, Reviewer, Submission};
-use plangate_aws::{Names, Post, Service};
+use plangate_aws::{Post, Service};
 use plangate_base::digest::Digest;
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_policy_checks::Eligible;
@@ -14,8 +14,6 @@ use plangate_records::automated_review::Cause;
 use plangate_records::settings::reviewer::ReviewerBinding;
 
 use crate::aws::error::kind;
-
-pub(crate) const LAMBDA: Names = Names { id: "Lambda", host: "lambda", target: "" };
 
 /// What the function may take beyond the budget of its model: its start, the projection and the key.
 const BESIDE_THE_MODEL: Duration = Duration::from_secs(15);

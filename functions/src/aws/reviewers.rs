@@ -5,14 +5,14 @@ use aws_config::SdkConfig;
 use aws_config::retry::RetryConfig;
 use plangate_auto_approval::rules::AcceptanceEngine;
 use plangate_automated_reviewer::{AlwaysEscalate, Live, Modelled, Reviewer, Rules};
-use plangate_aws::Service;
+use plangate_aws::{LAMBDA, Service};
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_control::ports::reviewers::Reviewers;
 use plangate_records::rule_sets::ReviewRules;
 use plangate_records::settings::reviewer::ReviewerBinding;
 
 use crate::aws::bedrock::Bedrock;
-use crate::aws::review_function::{InFunction, LAMBDA};
+use crate::aws::review_function::InFunction;
 
 /// The reviewers of all bindings.
 #[derive(Debug)]

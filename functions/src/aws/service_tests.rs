@@ -19,7 +19,7 @@ use plangate_records::settings::reviewer::ReviewerBinding;
 use plangate_test_support::{Reply, Server};
 use serde_json::{Value, json};
 
-use super::review_function::{InFunction, LAMBDA};
+use super::review_function::InFunction;
 use super::{CloudWatchLogs, EcsTasks, KmsSigner, SsmParameters};
 
 fn config(address: &str) -> SdkConfig {
@@ -182,7 +182,7 @@ async fn a_function_is_called_once_and_its_own_failure_is_recognized() {
     for (says, expected) in cases {
         let server = Server::scripted(&[says]);
         let once = config(&server.address()).into_builder().retry_config(RetryConfig::disabled()).build();
-        let lambda = Service::new(&once, LAMBDA);
+        let lambda = Service::new(&once, plangate_aws::LAMBDA);
         let function = InFunction::new(&lambda, &workspace, &run(), &ReviewerBinding::AlwaysEscalate);
         assert_eq!(function.call(b"{}".to_vec(), Duration::from_millis(500)).await, expected);
         let [request] = server.seen().try_into().unwrap();

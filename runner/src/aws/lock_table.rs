@@ -4,7 +4,7 @@ use aws_config::Region;
 use aws_sdk_dynamodb::Client;
 use aws_sdk_dynamodb::types::AttributeValue;
 
-use super::{Aws, failed};
+use super::{Aws, failed, failed_on};
 use crate::cloud::LockItem;
 use crate::error::Result;
 
@@ -20,7 +20,7 @@ impl Aws {
     pub(super) fn get_lock(&self, item: LockItem<'_>) -> Result<Option<String>> {
         let request = self.dynamodb(item).get_item().table_name(item.table).key(ID, AttributeValue::S(item.id.into()));
         let found = self.wait(request.consistent_read(true).send());
-        let found = found.map_err(|error| failed("GetItem", &item.table, &error))?;
+        let found = found.map_err(|error| failed_on("GetItem", &item.table, Some(item.table.to_owned()), &error))?;
 
         // The item alone is the lock, whatever it says about its holder.
         Ok(found.item.map(|lock| lock.get(INFO).and_then(|info| info.as_s().ok()).cloned().unwrap_or_default()))

@@ -5,6 +5,7 @@ use plangate_plan::setup::EngineWarnings;
 use plangate_secrets::log::{Masker, ScriptOutput, StreamMasker, is_fixed_headline, redact_new_id};
 use serde_json::Value;
 
+use crate::engine::denials;
 use crate::engine::lines::Piece;
 use crate::engine::missing::Missing;
 use crate::engine::refreshes::OpenRefreshes;
@@ -112,7 +113,7 @@ impl Renderer {
         self.remote_state_denied
     }
 
-    /// Whether AWS refused a provider for want of a permission.
+    /// Whether AWS refused a call for want of a permission.
     pub(crate) const fn saw_provider_denied(&self) -> bool {
         self.provider_denied
     }
@@ -144,9 +145,9 @@ impl Renderer {
                 let refusal = REFUSALS.iter().find(|(summary, _)| text.contains(summary) && is_error(&text));
                 self.refusal = self.refusal.or(refusal.map(|(_, refusal)| *refusal));
                 self.remote_state_denied |= is_remote_state_denied(&text);
-                if self.denied_action.is_none() && is_provider_denied(&text) {
+                if self.denied_action.is_none() && denials::is_reported(&text) {
                     self.provider_denied = true;
-                    self.denied_action = denied_action(&render(&text, log.masker()));
+                    self.denied_action = denials::read(&text, "", log.masker()).map(|denial| denial.action);
                 }
                 if is_error(&text) {
                     self.missing.learn(&text);
@@ -164,12 +165,10 @@ impl Renderer {
                 if log.holds_diagnostics() && is_diagnostic(&text) {
                     log.hold(text.into_owned());
                 } else {
-                    let text = shown;
-                    let (lines, is_taken) = self.scripts.take(&text, log.masker());
+                    let (lines, is_taken) = self.scripts.take(&shown, log.masker());
                     print_lines(lines, log);
                     if !is_taken {
-                        let shown = render(&text, log.masker());
-                        log.text(&shown);
+                        print(&text, &render(&shown, log.masker()), log);
                     }
                 }
             }
@@ -215,8 +214,8 @@ fn print_lines(lines: Vec<String>, log: &mut Log) {
 /// Prints the errors and warnings that `log` holds back, and holds back none from now on. Only their places are printed if they can
 /// repeat sensitive values that `log` does not know.
 pub(crate) fn print_held(log: &mut Log, knows_values: bool) {
-    for line in log.take_held() {
-        let Some(line) = log.filter.apply(&line, log.masker()) else { continue };
+    for held in log.take_held() {
+        let Some(line) = log.filter.apply(&held, log.masker()) else { continue };
         let shown = if knows_values {
             render(&line, log.masker())
         } else {
@@ -225,7 +224,15 @@ pub(crate) fn print_held(log: &mut Log, knows_values: bool) {
                 "Error or warning in {place} (its text was omitted, because it may repeat a sensitive value from the state)"
             )
         };
-        log.text(&shown);
+        print(&held, &shown, log);
+    }
+}
+
+/// Prints what is `shown` of a line, and keeps the denial that it reports.
+fn print(line: &str, shown: &str, log: &mut Log) {
+    log.text(shown);
+    if let Some(denial) = denials::read(line, shown, log.masker()) {
+        log.note_denial(denial);
     }
 }
 
@@ -264,25 +271,6 @@ fn is_remote_state_denied(line: &str) -> bool {
     line.contains(S3_ERROR)
         && line.contains(DENIED)
         && serde_json::from_str::<Value>(line).is_ok_and(|message| message.pointer("/diagnostic/address").is_none())
-        && is_error(line)
-}
-
-/// The action in a refusal of AWS, or else the operation that the provider's SDK names.
-fn denied_action(error: &str) -> Option<String> {
-    let named =
-        error.split_once("not authorized to perform: ").and_then(|(_, rest)| rest.split([' ', '.', '\n']).next());
-    let action = named.or_else(|| Some(error.split_once("operation error ")?.1.split_once(',')?.0))?;
-    let (service, name) = action.split_once(':')?;
-    let is_name = |text: &str| text.len() <= 64 && text.chars().all(|c| c.is_ascii_alphanumeric() || " -".contains(c));
-    (is_name(service) && is_name(name)).then(|| action.to_owned())
-}
-
-/// Whether the error of a resource or data source has one of the codes with which AWS services refuse a role.
-fn is_provider_denied(line: &str) -> bool {
-    ["AccessDenied", "UnauthorizedOperation", "AuthorizationError", "api error Forbidden"]
-        .iter()
-        .any(|code| line.contains(code))
-        && serde_json::from_str::<Value>(line).is_ok_and(|message| message.pointer("/diagnostic/address").is_some())
         && is_error(line)
 }
 
@@ -511,31 +499,6 @@ mod tests {
             let mut renderer = Renderer::default();
             renderer.piece(Stream::Out, Piece::Line(line.as_bytes().to_vec()), &mut log);
             assert_eq!(renderer.saw_remote_state_denied(), expected, "{line}");
-        }
-    }
-
-    #[test]
-    fn a_missing_permission_is_told_from_other_errors() {
-        for (level, summary, expected) in [
-            ("error", "StatusCode: 400, api error AccessDeniedException: User is not authorized", true),
-            ("error", "StatusCode: 403, api error UnauthorizedOperation", true),
-            ("error", "StatusCode: 400, ResourceNotFoundException", false),
-            ("warn", "api error AccessDenied", false),
-        ] {
-            let line = serde_json::json!({"@level": level, "diagnostic": {"summary": summary, "address": "aws_vpc.x"}});
-            assert_eq!(is_provider_denied(&line.to_string()), expected, "{line}");
-        }
-    }
-
-    #[test]
-    fn a_refusal_of_aws_names_its_action() {
-        for (error, action) in [
-            ("User: x is not authorized to perform: kms:Decrypt on resource: y", Some("kms:Decrypt")),
-            ("operation error S3: HeadObject, api error Forbidden", Some("S3: HeadObject")),
-            ("not authorized to perform: a:b=c", None),
-            ("AccessDenied", None),
-        ] {
-            assert_eq!(denied_action(error).as_deref(), action);
         }
     }
 

@@ -354,7 +354,7 @@ fn start(context: &mut PhaseContext<'_>, order_digest: Digest, ready: Ready) -> 
     if failure.as_ref().is_some_and(|failure| failure.is(FailureReason::ApplyErrored)) {
         context.evidence.progress = progress::count(context.log, &publisher);
     }
-    Outcome { applied: Some(applied), failure }
+    Outcome { applied: Some(applied), failure: failure.map(|error| error.with_denials(context.log.take_denials())) }
 }
 
 fn engine_arguments(order: &WorkOrder, prepared: &Prepared, variables: Option<&Path>, plan: PathBuf) -> Vec<OsString> {

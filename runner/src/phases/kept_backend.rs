@@ -16,8 +16,8 @@ use crate::folder::Folder;
 use crate::phase_context::PhaseContext;
 use crate::phases::claim;
 use crate::plan_file;
-use crate::state::fetch_foreign;
 use crate::state::locks::{self, HeldLock};
+use crate::state::{self, fetch_foreign};
 
 /// The name of the backend and the live outputs in a plan file.
 const MEMBER: &str = "plangate/backend.json";
@@ -78,6 +78,25 @@ pub(super) fn check_missing_state(context: &PhaseContext<'_>) -> Result<()> {
         Some(name) => missing(format!("Only `tofu workspace new {name}` can start this workspace empty")),
         None => Ok(()),
     }
+}
+
+/// Reads the locks as the apply will, so that one which it cannot use shows before anybody approves. A plan takes no lock, and so
+/// does not wait for its holder.
+pub(super) fn check_locks_are_readable(context: &PhaseContext<'_>) -> Result<()> {
+    if context.order.backend.is_none() {
+        return Ok(());
+    }
+    let Err(error @ RunnerError::Failed { .. }) = locks::held(context.cloud, context.order) else { return Ok(()) };
+
+    // The state often lacks the same grant.
+    let of_state = state::identity(context.cloud, context.order, context.config.limits.document_bytes).err();
+    let denials = error.denials().into_iter().chain(of_state.iter().flat_map(RunnerError::denials));
+    let detail = format!(
+        "the workspace's role cannot read the state's lock, which every apply needs ({}); run `plangate-install`, and add the statements \
+         that it prints",
+        error.for_receipt().detail
+    );
+    Err(RunnerError::failed(FailureReason::InitFailed, detail).with_denials(denials))
 }
 
 /// Ends the task without the claim if the team's run holds the state. The run then waits, and can still be stopped.

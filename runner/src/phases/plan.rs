@@ -34,8 +34,8 @@ use crate::phases::remote_states::RemoteStates;
 use crate::phases::show::GivenPlan;
 use crate::phases::written_files::Snapshots;
 use crate::phases::{
-    approvers, hidden_places, kept_backend, live_outputs, local_exec, new_attributes, partial, plan_failure, redaction,
-    refresh, revocation, secrets, sections, show, state_key, tokens, unsaved_state,
+    approvers, function_variables, hidden_places, kept_backend, live_outputs, local_exec, new_attributes, partial,
+    plan_failure, redaction, refresh, revocation, secrets, sections, show, state_key, tokens, unsaved_state,
 };
 use crate::providers::Package;
 use crate::providers::new_packages::NewPackages;
@@ -54,14 +54,20 @@ pub(crate) fn plan(context: &mut PhaseContext<'_>) -> Result<Planned> {
 fn plan_with_outputs(context: &mut PhaseContext<'_>) -> Result<Planned> {
     let approvers = approvers::read(context)?;
     check_lock_file(context.order)?;
+    kept_backend::check_locks_are_readable(context)?;
     kept_backend::check_missing_state(context)?;
     check_engine_workspace(context)?;
     let secrets = secrets::resolve(context.cloud, &context.order.secrets, context.log)?;
     let mut prepared = Prepared::unpack(context, &secrets)?;
-    let installed = prepared.initialise(context).inspect_err(|_| {
+    let installed = prepared.initialise(context).map_err(|error| {
         // A replaced state fails `init` through the lock table's checksum, or through the providers that it needs.
-        context.evidence.state =
-            state::identity(context.cloud, context.order, context.config.limits.document_bytes).ok();
+        match state::identity(context.cloud, context.order, context.config.limits.document_bytes) {
+            Ok(identity) => context.evidence.state = Some(identity),
+            // The engine asks with `HeadObject`, whose denial names neither the object nor the policy.
+            Err(own) if !own.denials().is_empty() => return own,
+            Err(_) => {}
+        }
+        error
     })?;
     let packages = prepared.packages(&installed);
     let new = NewPackages::open(context, installed, &prepared.kept, &prepared.platform, &prepared.folder);
@@ -123,6 +129,8 @@ fn plan_initialised(
     check_replaced(&document, &context.order.options)?;
     if refresh_skipped {
         refresh::check_only_forgets(&document)?;
+    } else {
+        function_variables::check(context, &prepared.modules.modules, &document)?;
     }
     local_exec::check(prepared.configuration.local_execs(), &document)?;
     local_exec::check_providers(prepared.configuration.provider_commands(), &document)?;
@@ -259,6 +267,7 @@ fn run(
         context
             .log
             .text("plangate: only the refreshes of removed resources failed, so planning again without a refresh");
+        context.log.take_denials();
         refresh_skipped = true;
     }
 }

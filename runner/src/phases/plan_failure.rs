@@ -23,10 +23,12 @@ const PROVIDER_DENIED: &str = "if plans should be able to make this call, add an
 const INSTANCES_UNKNOWN: &str = "a `count` or `for_each` is known only after an apply: first propose what it depends on, alone or with \
     `--target` (docs/guides/partial-plans.md)";
 
+pub(super) const PERMISSIONS: &str = "docs/guides/permissions.md#give-plans-more-permissions";
+
 const MAX_NAMED_BLOCKS: usize = 3;
 
 /// The failure of `init`.
-pub(super) fn of_init(context: &PhaseContext<'_>, ended: &Ended) -> RunnerError {
+pub(super) fn of_init(context: &mut PhaseContext<'_>, ended: &Ended) -> RunnerError {
     if ended.missing.cause == Some(FailureCause::StateChecksum) {
         let item = context.order.planned_state().lock_item();
         let detail = format!("the lock table's checksum does not match the state: it is in the item `{item}-md5`");
@@ -43,11 +45,15 @@ pub(super) fn of_init(context: &PhaseContext<'_>, ended: &Ended) -> RunnerError 
         );
         cause = Some(FailureCause::EngineExcluded);
     }
-    RunnerError::failed_in(ended.error_file(), FailureReason::InitFailed, detail).caused_by(cause)
+    if let Some(action) = &ended.denied_action {
+        detail += &format!("; AWS denied {action} ({PERMISSIONS})");
+    }
+    let error = RunnerError::failed_in(ended.error_file(), FailureReason::InitFailed, detail);
+    error.caused_by(cause).with_denials(context.log.take_denials())
 }
 
 /// The failure of `plan`. `unrefreshed` are the blocks in the state whose refresh has failed.
-pub(super) fn of_plan(context: &PhaseContext<'_>, ended: &Ended, unrefreshed: &[&str]) -> RunnerError {
+pub(super) fn of_plan(context: &mut PhaseContext<'_>, ended: &Ended, unrefreshed: &[&str]) -> RunnerError {
     let mut parts = vec![format!("`plan` ended with {}", ended.describe())];
     let cause = ended.cause().or((!unrefreshed.is_empty()).then_some(FailureCause::RefreshFailed));
     parts.extend(name_blocks(context, unrefreshed));
@@ -65,7 +71,8 @@ pub(super) fn of_plan(context: &PhaseContext<'_>, ended: &Ended, unrefreshed: &[
     if !unrefreshed.is_empty() && cause != Some(FailureCause::RefreshFailed) {
         parts.push(format!("if it is gone for good, see {RECIPE}"));
     }
-    RunnerError::failed_in(ended.error_file(), FailureReason::PlanErrored, parts.join("; ")).caused_by(cause)
+    let error = RunnerError::failed_in(ended.error_file(), FailureReason::PlanErrored, parts.join("; "));
+    error.caused_by(cause).with_denials(context.log.take_denials())
 }
 
 /// Adds to the failure of a plan that ran out of time which refreshes it was waiting for.
@@ -92,7 +99,8 @@ fn hint(context: &PhaseContext<'_>, ended: &Ended, unrefreshed: &[&str]) -> Opti
         Some(IDENTITY_MISSING.to_owned())
     } else if ended.provider_denied {
         let action = ended.denied_action.as_deref().unwrap_or("a request");
-        let remedy = need_of_action(ended, unrefreshed, action).map_or(PROVIDER_DENIED, |need| &need.advice);
+        let remedy = need_of_action(ended, unrefreshed, action)
+            .map_or_else(|| PROVIDER_DENIED.to_owned(), |need| need.advice_on(None));
         // The secrets of the state are known only now.
         Some(format!("AWS denied {}: {remedy}", context.log.masker().mask(action)))
     } else if ended.missing.instances {
@@ -105,10 +113,8 @@ fn hint(context: &PhaseContext<'_>, ended: &Ended, unrefreshed: &[&str]) -> Opti
     }
 }
 
-/// The SDK of a provider can name an action as `Secrets Manager: GetSecretValue`.
 fn need_of_action(ended: &Ended, unrefreshed: &[&str], action: &str) -> Option<&'static PlanNeed> {
-    let name = |action: &str| action.rsplit([':', ' ']).next().unwrap_or_default().to_owned();
-    needs_of_failed(ended, unrefreshed).into_iter().find(|need| need.action.as_deref().map(name) == Some(name(action)))
+    needs_of_failed(ended, unrefreshed).into_iter().find(|need| need.action.as_deref() == Some(action))
 }
 
 /// The needs of the types that the errors or the failed refreshes name.

@@ -5,69 +5,28 @@ use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use plangate_base::time::Timestamp;
 use plangate_catalog::plan_needs;
 use plangate_records::protocol::receipt::ShortLivedToken;
-use serde::Deserialize;
 use serde_json::Value;
 
 use crate::error::Result;
 use crate::phases::plan_document;
-
-#[derive(Deserialize)]
-struct Document {
-    #[serde(default)]
-    prior_state: PriorState,
-}
-
-#[derive(Default, Deserialize)]
-struct PriorState {
-    #[serde(default)]
-    values: Values,
-}
-
-#[derive(Default, Deserialize)]
-struct Values {
-    #[serde(default)]
-    root_module: Module,
-}
-
-#[derive(Default, Deserialize)]
-struct Module {
-    #[serde(default)]
-    resources: Vec<Resource>,
-    #[serde(default)]
-    child_modules: Vec<Module>,
-}
-
-#[derive(Deserialize)]
-struct Resource {
-    mode: String,
-    #[serde(rename = "type")]
-    kind: String,
-    /// It is only parsed for data sources.
-    values: Option<Box<serde_json::value::RawValue>>,
-}
 
 /// The token that ends first. The plan has `started` before any data source was read.
 ///
 /// # Errors
 /// `plan-unparseable`.
 pub(crate) fn first_to_expire(document: &[u8], started: Timestamp) -> Result<Option<ShortLivedToken>> {
-    let document: Document = plan_document::read(document)?;
     let mut tokens = Vec::new();
-    let mut modules = vec![document.prior_state.values.root_module];
-    while let Some(module) = modules.pop() {
-        modules.extend(module.child_modules);
-        for resource in module.resources.into_iter().filter(|resource| resource.mode == "data") {
-            let values = resource.values.and_then(|values| serde_json::from_str(values.get()).ok()).unwrap_or_default();
-            let mut ends = Vec::new();
-            ends_by_form(&values, started, &mut ends);
-            // The expiry of another data source, such as a certificate, does not count.
-            if plan_needs().frozen_by(&resource.kind).next().is_some() {
-                ends.extend(stated_ends(&values, started));
-            }
-            // A token that had ended before, such as an old one in a parameter, does not work by hand either.
-            let expires_at = ends.into_iter().filter(|end| *end > started).min();
-            tokens.extend(expires_at.map(|expires_at| ShortLivedToken::new(&resource.kind, expires_at)));
+    for source in plan_document::refreshed_objects(document)?.iter().filter(|object| object.mode == "data") {
+        let values = source.values();
+        let mut ends = Vec::new();
+        ends_by_form(&values, started, &mut ends);
+        // The expiry of another data source, such as a certificate, does not count.
+        if plan_needs().frozen_by(&source.kind).next().is_some() {
+            ends.extend(stated_ends(&values, started));
         }
+        // A token that had ended before, such as an old one in a parameter, does not work by hand either.
+        let expires_at = ends.into_iter().filter(|end| *end > started).min();
+        tokens.extend(expires_at.map(|expires_at| ShortLivedToken::new(&source.kind, expires_at)));
     }
     Ok(tokens.into_iter().min_by_key(|token| token.expires_at))
 }

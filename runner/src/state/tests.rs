@@ -42,6 +42,10 @@ impl Cloud for Bucket {
         Err(RunnerError::gate("not here"))
     }
 
+    fn function_variables(&self, _: &str, _: Option<&Session>) -> Result<crate::cloud::FunctionVariables> {
+        Err(RunnerError::gate("not here"))
+    }
+
     fn caller(&self) -> Result<String> {
         Err(RunnerError::gate("not here"))
     }

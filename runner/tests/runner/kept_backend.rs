@@ -113,6 +113,21 @@ fn an_unreadable_state_fails_the_plan() {
 }
 
 #[test]
+fn a_plan_fails_with_the_denial_of_either_lock_and_does_not_wait_for_its_holder() {
+    for (place, key) in [LOCK_FILE, LOCK_ITEM] {
+        let stage = planning();
+        stage.memory.break_after("fetch", key, 0);
+        let failure = stage.run().failure.unwrap();
+        let denied = Vec::from_iter(failure.denied.iter().filter_map(|denial| denial.resource.as_deref()));
+        assert_eq!((failure.reason, denied), (FailureReason::InitFailed, vec![key]));
+
+        let stage = planning();
+        stage.memory.put(place, key, LOCK.as_bytes(), None);
+        assert_eq!(stage.run().failure, None);
+    }
+}
+
+#[test]
 fn a_write_from_outside_fails_the_waiting_plan() {
     let stage = approved(planning());
     stage.memory.put(BUCKET, KEY, STATE.replace('3', "4").as_bytes(), Some(KMS_KEY));

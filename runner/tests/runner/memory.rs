@@ -6,9 +6,10 @@ use std::sync::Mutex;
 use std::time::{Duration, SystemTime};
 
 use plangate_base::digest::Digest;
+use plangate_base::outside_call::Denial;
 use plangate_runner::cloud::{
-    Cloud, Fetched, LISTED, LargeObjects, Listed, LocalFile, LockItem, ObjectVersion, Place, Protection, Put, Secret,
-    Session, Token,
+    Cloud, Fetched, FunctionVariables, LISTED, LargeObjects, Listed, LocalFile, LockItem, ObjectVersion, Place,
+    Protection, Put, Secret, Session, Token,
 };
 use plangate_runner::error::{Result, RunnerError};
 use plangate_runner::stop::Stop;
@@ -58,6 +59,8 @@ pub(crate) struct Memory {
     pub(crate) signatures: Mutex<BTreeMap<String, String>>,
     /// The keys of the objects that were renewed.
     pub(crate) renewed: Mutex<Vec<String>>,
+    /// What Lambda says about every function. Without it, Lambda cannot be reached.
+    pub(crate) function_variables: Mutex<Option<FunctionVariables>>,
 }
 
 impl Memory {
@@ -163,7 +166,10 @@ impl Memory {
         for (broken, prefix, good) in &mut inside.broken {
             if *broken == call && key.starts_with(prefix.as_str()) {
                 if *good == 0 {
-                    return Err(RunnerError::gate(format!("{call} of `{key}`: AccessDenied (403)")));
+                    let denial = Denial { resource: Some(key.to_owned()), ..Denial::new(call) };
+                    return Err(
+                        RunnerError::gate(format!("{call} of `{key}`: AccessDenied (403)")).with_denials([denial])
+                    );
                 }
                 *good -= 1;
             }
@@ -218,6 +224,10 @@ impl Cloud for Memory {
         _: Duration,
     ) -> Result<plangate_plan::document::RolePolicies> {
         Err(RunnerError::gate("not here"))
+    }
+
+    fn function_variables(&self, _: &str, _: Option<&Session>) -> Result<FunctionVariables> {
+        self.function_variables.lock().unwrap().clone().ok_or_else(|| RunnerError::gate("not here"))
     }
 
     fn assume(&self, role: &str, external_id: &str, run: &str) -> Result<Session> {

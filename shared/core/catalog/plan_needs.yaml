@@ -85,6 +85,46 @@ needs:
     setting: PlanPolicyArns
     advice: "plans fetch this token: allow `sts:GetServiceBearerToken` by a policy in `PlanPolicyArns`
       (docs/guides/permissions.md#give-plans-more-permissions)"
+  - code: plan-permissions
+    blocks: [resource]
+    types: [aws_lambda_function]
+    with: [kms_key_arn]
+    action: kms:Decrypt
+    "on": kms_key_arn
+    setting: PlanPolicyArns
+    advice: "plans decrypt the function's variables: allow `kms:Decrypt` on {on}, by a policy in `PlanPolicyArns`. Every proposer can then
+      read them (docs/guides/permissions.md#give-plans-more-permissions)"
+  - code: plan-permissions
+    blocks: [key_provider]
+    types: [aws_kms]
+    action: kms:GenerateDataKey
+    "on": kms_key_id
+    setting: PlanPolicyArns
+    advice: "the state is encrypted with {on}: both roles need `kms:GenerateDataKey` and `kms:Decrypt` on it, also for plans. Allow
+      them by a policy in `PlanPolicyArns` and in `ApplyPolicyArns` (docs/guides/permissions.md#give-plans-more-permissions)"
+
+  # What ReadOnlyAccess lacks.
+  - code: plan-permissions
+    blocks: [resource, data]
+    types: [aws_glue_connection]
+    action: glue:GetConnection
+    setting: PlanPolicyArns
+    advice: "plans read this connection: allow `glue:GetConnection` by a policy in `PlanPolicyArns`. Every proposer can then read its password
+      (docs/guides/permissions.md#give-plans-more-permissions)"
+  - code: plan-permissions
+    blocks: [resource, data]
+    types: [aws_mwaa_environment]
+    action: airflow:GetEnvironment
+    setting: PlanPolicyArns
+    advice: "plans read this environment: allow `airflow:GetEnvironment` by a policy in `PlanPolicyArns`
+      (docs/guides/permissions.md#give-plans-more-permissions)"
+  - code: plan-permissions
+    blocks: [resource, data]
+    types: [aws_codeconnections_connection]
+    action: codeconnections:GetConnection
+    setting: PlanPolicyArns
+    advice: "plans read this connection: allow `codeconnections:GetConnection` by a policy in `PlanPolicyArns`
+      (docs/guides/permissions.md#give-plans-more-permissions)"
 
   # Clusters.
   - code: kubeconfig
@@ -102,7 +142,6 @@ needs:
   - code: cluster-secrets
     blocks: [resource]
     types: [helm_release]
-    if_denied: Helm keeps releases in Secrets, and finds none if plans cannot list those
     advice: "plans must be able to list Secrets, or they take a release for deleted. On EKS, give the plan role `AmazonEKSAdminViewPolicy`.
       Every proposer can then read those Secrets (docs/guides/clusters.md#connect-a-cluster)"
   - code: cluster-secrets
@@ -130,6 +169,37 @@ needs:
     edit: true
     advice: "this would keep reading HCP Terraform, where the outputs are not updated after a migration: use `terraform_remote_state`,
       which `plangate repo init` maps to the new workspace"
+
+# From the source of the AWS provider 6.75: the reads that drop an error, or take a denial for "not found".
+hidden_denials:
+  - {types: [aws_lambda_function], attributes: [environment], leaves_block: true, action: "kms:Decrypt", key: kms_key_arn}
+  - {types: [aws_lambda_function], attributes: [image_config], action: "kms:Decrypt", key: kms_key_arn}
+  - {types: [aws_lambda_function], attributes: [tags_all, tags], action: "lambda:ListTags"}
+  - {types: [aws_alb, aws_lb], attributes: [minimum_load_balancer_capacity], action: "elasticloadbalancing:DescribeCapacityReservation"}
+  - {types: [aws_dx_gateway_association], attributes: [transit_gateway_attachment_id], action: "ec2:DescribeTransitGatewayAttachments"}
+  - {types: [aws_msk_serverless_cluster], attributes: [bootstrap_brokers_sasl_iam], action: "kafka:GetBootstrapBrokers"}
+  - {types: [aws_backup_logically_air_gapped_vault, aws_backup_vault], action: "backup:DescribeBackupVault"}
+  - {types: [aws_backup_vault_lock_configuration], action: "backup:DescribeBackupVault"}
+  - {types: [aws_backup_vault_notifications], action: "backup:GetBackupVaultNotifications"}
+  - {types: [aws_backup_vault_policy], action: "backup:GetBackupVaultAccessPolicy"}
+  - {types: [aws_cleanrooms_collaboration], action: "cleanrooms:GetCollaboration"}
+  - {types: [aws_cloudwatch_log_anomaly_detector], action: "logs:GetLogAnomalyDetector"}
+  - {types: [aws_codecatalyst_dev_environment, aws_codecatalyst_project, aws_codecatalyst_source_repository],
+    because: The provider takes a denial by CodeCatalyst for a missing object}
+  - {types: [aws_datazone_domain], action: "datazone:GetDomain"}
+  - {types: [aws_datazone_environment], action: "datazone:GetEnvironment"}
+  - {types: [aws_datazone_environment_blueprint_configuration], action: "datazone:GetEnvironmentBlueprintConfiguration"}
+  - {types: [aws_datazone_form_type], action: "datazone:GetFormType"}
+  - {types: [aws_datazone_glossary], action: "datazone:GetGlossary"}
+  - {types: [aws_datazone_glossary_term], action: "datazone:GetGlossaryTerm"}
+  - {types: [aws_datazone_policy_grant], action: "datazone:ListPolicyGrants"}
+  - {types: [aws_datazone_project], action: "datazone:GetProject"}
+  - {types: [aws_datazone_user_profile], action: "datazone:GetUserProfile"}
+  - {types: [aws_glue_catalog], because: The provider finds no catalog on which Lake Formation gives the plan role no permission}
+  - {types: [aws_mq_broker], action: "mq:DescribeBroker"}
+  - {types: [aws_resourceexplorer2_view], action: "resource-explorer-2:GetView"}
+  - {types: [aws_securitylake_subscriber, aws_securitylake_subscriber_notification], action: "securitylake:GetSubscriber"}
+  - {types: [helm_release], because: "Helm keeps releases in Secrets, and finds none if plans cannot list those"}
 
 # The first entry that fits a data source and the argument that it reaches decides.
 frozen:

@@ -153,6 +153,7 @@ fn receipts_are_verified_with_the_keys_of_their_phases_and_compared_with_the_eve
         file: None,
         cause: None,
         progress: None,
+        denied: Vec::new(),
     });
     write(&folder, "receipts.jsonl", &[&good[..3], &[line(&refused, Some(&apply_key))]].concat());
     assert!(verify(&folder, &[]).out.contains("receipt for the apply and the audit events disagree on the result"));

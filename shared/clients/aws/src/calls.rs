@@ -127,6 +127,7 @@ fn operation(request: &HttpRequest) -> String {
         ("s3", "HEAD") => "HeadObject",
         ("s3", "PUT") => "PutObject",
         ("s3", "DELETE") => "DeleteObject",
+        ("lambda", "GET") => "GetFunction",
         ("lambda", _) => "Invoke",
         ("bedrock", _) => "Converse",
         (_, method) => method,

@@ -51,7 +51,7 @@ pub struct Names {
     pub target: &'static str,
 }
 
-/// A request before it is signed. Every operation that is called this way is a `POST`.
+/// A request before it is signed.
 #[derive(Debug)]
 pub struct Post {
     /// The path.
@@ -99,6 +99,20 @@ impl Service {
     where
         A: Debug + Send + Sync + 'static,
     {
+        self.send_as("POST", operation, request, read).await
+    }
+
+    /// The same with another HTTP method than `POST`.
+    pub(crate) async fn send_as<A>(
+        &self,
+        method: &'static str,
+        operation: &'static str,
+        request: Post,
+        read: fn(&HttpResponse) -> Option<A>,
+    ) -> Result<A, CallError>
+    where
+        A: Debug + Send + Sync + 'static,
+    {
         let read = move |answer: &HttpResponse| {
             let read = if answer.status().is_success() {
                 read(answer).ok_or_else(ErrorMetadata::default)
@@ -111,7 +125,7 @@ impl Service {
             .service_name(self.names.host)
             .operation_name(operation)
             .runtime_plugin(self.settings.clone())
-            .serializer(unsigned)
+            .serializer(move |request: Post| unsigned(method, request))
             .deserializer(read)
             .build()
             .invoke(request)
@@ -169,9 +183,9 @@ fn settings(config: &SdkConfig, names: Names) -> StaticRuntimePlugin {
     StaticRuntimePlugin::new().with_config(layer.freeze()).with_runtime_components(components)
 }
 
-fn unsigned(request: Post) -> Result<HttpRequest, BoxError> {
+fn unsigned(method: &str, request: Post) -> Result<HttpRequest, BoxError> {
     let mut http = HttpRequest::new(SdkBody::from(request.body));
-    http.set_method("POST")?;
+    http.set_method(method)?;
     http.set_uri(request.path)?;
     for (name, value) in request.headers {
         http.headers_mut().try_insert(name, value)?;

@@ -9,7 +9,7 @@ pub fn log_call(call: &OutsideCall) {
     let milliseconds = u64::try_from(time.as_millis()).unwrap_or(u64::MAX);
     if call.is_trouble() {
         let resource = denial.as_ref().and_then(|denial| denial.resource.as_deref());
-        let policy = denial.as_ref().and_then(|denial| denial.policy);
+        let policy = denial.as_ref().and_then(|denial| denial.policy.as_deref());
         tracing::warn!(target: LOG_TARGET, operation, code, action, resource, policy, outside_request = id, milliseconds, "{call}");
     } else {
         tracing::debug!(target: LOG_TARGET, operation, code, outside_request = id, milliseconds, "call");

@@ -3,6 +3,9 @@
 use std::fmt;
 use std::time::Duration;
 
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
 /// The target of log events about calls.
 pub const LOG_TARGET: &str = "plangate::calls";
 
@@ -27,6 +30,9 @@ const POLICIES: [(&str, &str); 8] = [
     ("resource-based policy", "allow it in the policy of that resource"),
     ("identity-based policy", ""),
 ];
+
+/// What KMS says without an action if it does not decrypt, and what DynamoDB puts in front of that.
+const KEY_DENIALS: [&str; 2] = ["The ciphertext refers to a customer master key", "KMS key access denied"];
 
 /// What AWS says of a signature, where its code is missing or does not tell these apart: the words, our code, and what to do.
 const SIGNATURE_FAULTS: [(&str, &str, &str); 5] = [
@@ -55,14 +61,24 @@ pub struct OutsideCall {
 }
 
 /// What AWS says that it has denied.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+#[schemars(rename = "common.v1.denial")]
 pub struct Denial {
-    /// It can be another one than the operation, such as `kms:Decrypt`.
+    /// The IAM action. It can be another one than the call's, such as `kms:Decrypt` for reading an object.
     pub action: String,
-    /// An ARN.
+    /// The ARN of the resource, if it is known and contains no secret.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub resource: Option<String>,
-    /// The kind of policy.
-    pub policy: Option<&'static str>,
+    /// The role that was denied, as `arn:aws:sts::ACCOUNT:assumed-role/NAME`, if AWS named it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub role: Option<String>,
+    /// The kind of policy that AWS named, such as `identity-based policy` or `service control policy`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub policy: Option<String>,
+    /// Whether a statement denies it, so that allowing it does not help.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub explicit: bool,
 }
 
 /// Why a request got no response.
@@ -126,8 +142,7 @@ impl OutsideCall {
         }
         // Only then, because the message of any other error can quote what looks like a denial.
         if ["AccessDenied", "AuthorizationError", "Unauthorized", "403"].iter().any(|one| self.code.contains(one)) {
-            let of_operation = || Denial { action: self.operation.clone(), resource: None, policy: None };
-            self.denial = Some(Denial::parse(message).unwrap_or_else(of_operation));
+            self.denial = Some(Denial::parse(message).unwrap_or_else(|| Denial::new(&self.operation)));
         }
         self
     }
@@ -139,7 +154,7 @@ impl OutsideCall {
 
     /// What to do, if the cause tells.
     pub fn advice(&self) -> Option<&'static str> {
-        let policy = self.denial.as_ref().and_then(|denial| denial.policy);
+        let policy = self.denial.as_ref().and_then(|denial| denial.policy.as_deref());
         let of_policy = POLICIES.iter().find(|(name, advice)| Some(*name) == policy && !advice.is_empty());
         let of_signature = SIGNATURE_FAULTS.iter().find(|(_, code, _)| *code == self.code).map(|(.., advice)| *advice);
         of_policy.map(|(_, advice)| *advice).or(of_signature).or(self.fault.map(ConnectionFault::advice))
@@ -162,9 +177,9 @@ impl OutsideCall {
 impl fmt::Display for OutsideCall {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{} failed with {}", self.operation, self.code)?;
-        if let Some(Denial { action, resource, policy }) = &self.denial {
+        if let Some(Denial { action, resource, policy, .. }) = &self.denial {
             let place = resource.as_ref().map(|arn| format!(" on {arn}")).unwrap_or_default();
-            let by = policy.map(|policy| format!(" by the {policy}")).unwrap_or_default();
+            let by = policy.as_ref().map(|policy| format!(" by the {policy}")).unwrap_or_default();
             write!(f, "; {action}{place} is denied{by}")?;
         }
         self.request.iter().try_for_each(|id| write!(f, "; request {id}"))
@@ -172,16 +187,34 @@ impl fmt::Display for OutsideCall {
 }
 
 impl Denial {
-    /// Reads `User: ARN is not authorized to perform: ACTION on resource: ARN with an explicit deny in a KIND`, and its other forms.
-    fn parse(message: &str) -> Option<Self> {
-        let (_, rest) = message.split_once("not authorized to perform: ")?;
-        let action = rest.split(' ').next().filter(|action| action.contains(':') && is_name(action, ":-", 100))?;
-        let resource = rest.split_once(" on resource: ").and_then(|(_, rest)| rest.split(' ').next());
-        let resource = resource.map(|arn| arn.trim_matches('"'));
-        let resource = resource.filter(|arn| arn.starts_with("arn:") && is_name(arn, ":/-_.+=,@*$", 400));
-        let policy = POLICIES.iter().map(|(name, _)| *name).find(|name| rest.contains(name));
-        Some(Self { action: action.to_owned(), resource: resource.map(str::to_owned), policy })
+    /// A denial of which only the action is known.
+    pub fn new(action: &str) -> Self {
+        Self { action: action.to_owned(), ..Self::default() }
     }
+
+    /// Reads `User: ARN is not authorized to perform: ACTION on resource: ARN with an explicit deny in a KIND`, and its other forms.
+    pub fn parse(message: &str) -> Option<Self> {
+        let Some((before, rest)) = message.split_once("not authorized to perform: ") else {
+            return KEY_DENIALS.iter().any(|words| message.contains(words)).then(|| Self::new("kms:Decrypt"));
+        };
+        let action = first_word(rest).filter(|action| action.contains(':') && is_name(action, ":-", 100))?;
+        let is_arn = |arn: &&str| arn.starts_with("arn:") && is_name(arn, ":/-_.+=,@*$!", 400);
+        let resource = rest.split_once(" on resource: ").and_then(|(_, rest)| first_word(rest)).filter(is_arn);
+        let session = before.rsplit_once("User: ").and_then(|(_, rest)| first_word(rest)).filter(is_arn);
+        let role = session.and_then(|arn| arn.rsplit_once('/')).filter(|(role, _)| role.contains(":assumed-role/"));
+        Some(Self {
+            action: action.to_owned(),
+            resource: resource.map(str::to_owned),
+            role: role.map(|(role, _)| role.to_owned()),
+            policy: POLICIES.iter().map(|(name, _)| *name).find(|name| rest.contains(name)).map(str::to_owned),
+            explicit: rest.contains("with an explicit deny"),
+        })
+    }
+}
+
+/// Without quotes, and the punctuation after it.
+fn first_word(text: &str) -> Option<&str> {
+    Some(text.split_whitespace().next()?.trim_end_matches(['.', ',']).trim_matches('"'))
 }
 
 impl ConnectionFault {
@@ -233,19 +266,24 @@ mod tests {
         for (kind, _) in POLICIES {
             for why in [format!("with an explicit deny in a {kind}"), format!("because no {kind} allows the action")] {
                 let message = format!(
-                    r#"User: u is not authorized to perform: kms:Decrypt on resource: "arn:aws:kms:::key/1" {why}"#
+                    r#"User: arn:aws:sts::1:assumed-role/r/s is not authorized to perform: kms:Decrypt on resource: "arn:aws:kms:::key/1" {why}"#
                 );
                 let call = failed("AccessDeniedException", &message);
-                let resource = Some("arn:aws:kms:::key/1".to_owned());
-                assert_eq!(
-                    call.denial,
-                    Some(Denial { action: "kms:Decrypt".to_owned(), resource, policy: Some(kind) })
-                );
+                let expected = Denial {
+                    action: "kms:Decrypt".to_owned(),
+                    resource: Some("arn:aws:kms:::key/1".to_owned()),
+                    role: Some("arn:aws:sts::1:assumed-role/r".to_owned()),
+                    policy: Some(kind.to_owned()),
+                    explicit: why.starts_with("with"),
+                };
+                assert_eq!(call.denial, Some(expected));
                 assert_eq!(call.advice().is_none(), kind == "identity-based policy");
                 assert!(call.to_string().contains("request R1") && !call.to_verbose_line().contains("arn:"));
             }
         }
         assert_eq!(failed("AccessDenied", "Access Denied").denial.unwrap().action, "dynamodb:GetItem");
+        let of_key = failed("AccessDeniedException", "KMS key access denied error: hunter2");
+        assert_eq!(of_key.denial, Some(Denial::new("kms:Decrypt")));
     }
 
     #[test]

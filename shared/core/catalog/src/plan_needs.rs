@@ -14,13 +14,14 @@ use crate::texts::{NamesOfTypes, has_type};
 pub struct PlanNeeds {
     /// The providers that need no credentials but those of AWS.
     pub self_sufficient: Vec<String>,
-    /// The providers that fail if they may not read an object. Any other one can take it for deleted.
+    /// The providers that fail if they may not read an object, apart from the `hidden_denials`. Any other one can take it for deleted.
     pub reports_denials: Vec<String>,
     /// The hosts from which the runner installs providers without a token.
     pub public_registries: Vec<String>,
     /// The actions that the plan role is denied outside `plan_reads`, as the templates have them.
     pub data_actions: Vec<Pattern>,
     pub needs: Vec<PlanNeed>,
+    pub hidden_denials: Vec<HiddenDenial>,
     pub frozen: Vec<FrozenValue>,
     /// The attributes of data sources that differ in every plan, although nothing has changed: names of sessions, tokens and times.
     pub volatile: Vec<NamesOfTypes>,
@@ -52,10 +53,51 @@ pub struct PlanNeed {
     pub replaces_credentials: bool,
     /// Texts in the errors of its types that it explains. An `action` explains a denial by itself.
     pub explains: Vec<String>,
-    /// Why the provider finds nothing without it, as a sentence.
-    pub if_denied: Option<String>,
-    /// What to do, as a clause.
+    /// The argument that names the key on which the `action` is needed.
+    pub on: Option<String>,
+    /// What to do, as a clause. `{on}` stands for that key.
     pub advice: String,
+}
+
+impl PlanNeed {
+    /// What to do, as a clause. `key` is the value of the argument [`Self::on`], if it is known.
+    pub fn advice_on(&self, key: Option<&str>) -> String {
+        let key = match key {
+            Some(key) => format!("the key `{key}`"),
+            None => format!("the key in `{}`", self.on.as_deref().unwrap_or_default()),
+        };
+        self.advice.replace("{on}", &key)
+    }
+}
+
+/// A read whose denial the provider does not report. The object or its attributes then look as if somebody had removed them.
+#[derive(Debug, Default, PartialEq, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+pub struct HiddenDenial {
+    pub types: Vec<String>,
+    /// The attributes that are empty after a denial. Without any, the whole object is not found.
+    pub attributes: Vec<String>,
+    /// Whether a denial leaves a block without content, where a removal leaves none. The runner then asks the service.
+    pub leaves_block: bool,
+    /// The IAM action that the read needs.
+    pub action: Option<String>,
+    /// The attribute with the key on which it is needed.
+    pub key: Option<String>,
+    /// Why the provider finds nothing, as a sentence, if no `action` tells.
+    pub because: Option<String>,
+}
+
+impl HiddenDenial {
+    /// What to do, as a clause.
+    pub fn advice(&self, needs: &PlanNeeds) -> String {
+        let Some(action) = &self.action else {
+            let mut of_types =
+                needs.needs.iter().filter(|need| need.types.iter().any(|kind| self.types.contains(kind)));
+            return of_types.next().map_or("check that the plan role can read it", |need| &need.advice).to_owned();
+        };
+        let key = self.key.as_ref().map(|name| format!(" on the key in `{name}`")).unwrap_or_default();
+        format!("check that plans can call `{action}`{key}, or allow it by a policy in `PlanPolicyArns`")
+    }
 }
 
 /// What a data source hands to a provider. The apply does not read it again.
@@ -148,11 +190,16 @@ impl PlanNeeds {
     /// Whether an object of this type that a plan does not find can still exist.
     #[must_use]
     pub fn may_hide_denial(&self, kind: &str) -> bool {
-        !self.reports_denials.iter().any(|name| name == provider_name(kind))
+        !self.reports_denials.iter().any(|name| name == provider_name(kind)) || self.to_find(kind).is_some()
     }
 
-    /// The need without which a plan is known not to find objects of this type.
-    pub fn to_find(&self, kind: &str) -> Option<&PlanNeed> {
-        self.of_block("resource", kind).find(|need| need.if_denied.is_some())
+    /// The reads of this type whose denial its provider is known to hide.
+    pub fn hidden_denials_of<'n>(&'n self, kind: &str) -> impl Iterator<Item = &'n HiddenDenial> {
+        self.hidden_denials.iter().filter(move |entry| entry.types.iter().any(|one| one == kind))
+    }
+
+    /// The read without which a plan is known not to find objects of this type.
+    pub fn to_find(&self, kind: &str) -> Option<&HiddenDenial> {
+        self.hidden_denials_of(kind).find(|entry| entry.attributes.is_empty())
     }
 }

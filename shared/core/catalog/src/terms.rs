@@ -76,6 +76,7 @@ pub enum Relation {
 #[serde(rename_all = "kebab-case")]
 pub enum Fault {
     Cron,
+    CronOptionalYear,
     KeyLockout,
 }
 

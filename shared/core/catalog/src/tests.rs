@@ -208,8 +208,13 @@ fn the_needs_of_plans_are_valid_and_agree_with_the_index() {
     for need in &needs.needs {
         assert!(is_id(&need.code) && !need.advice.is_empty(), "{need:?}");
         assert_ne!(need.types.is_empty(), need.providers.is_empty(), "{need:?}");
+        assert_eq!(need.on.is_some(), need.advice.contains("{on}"), "{need:?}");
         assert!(need.action.is_none() || need.setting.is_some(), "{need:?}");
         assert!(need.setting.iter().all(|setting| need.advice.contains(setting)), "{need:?}");
+    }
+    for entry in &needs.hidden_denials {
+        assert_ne!(entry.action.is_some(), entry.because.is_some(), "{entry:?}");
+        assert!(entry.types.iter().all(|kind| find(kind).is_some()), "{entry:?}");
     }
     for entry in &needs.frozen {
         assert_eq!(entry.instead.is_empty(), entry.kind == plan_needs::FrozenKind::Harmless, "{entry:?}");

@@ -130,6 +130,9 @@ coded_enum! {
         /// The refresh did not find a resource, which can also mean that the plan role may not read it. See
         /// docs/guides/drift.md#when-a-resource-is-not-found.
         ResourceNotFound = "resource-not-found" => None,
+        /// The refresh found attributes empty, as it does if the plan role may not read them. See
+        /// docs/guides/drift.md#when-a-resource-is-not-found.
+        ReadDenied = "read-denied" => None,
         /// The plan role cannot read a resource that this apply creates, so later plans will fail. See
         /// docs/guides/permissions.md#give-plans-more-permissions.
         NextPlanFails = "next-plan-fails" => None,
@@ -302,6 +305,7 @@ impl FindingCode {
             | Self::SameObject
             | Self::ApplyMayFail
             | Self::ResourceNotFound
+            | Self::ReadDenied
             | Self::NextPlanFails
             | Self::LocksChanged
             | Self::CustomRuleDenied => true,

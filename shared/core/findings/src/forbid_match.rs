@@ -11,7 +11,7 @@ use serde::{Deserialize, Serialize};
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "run.v1.forbid_match")]
 pub struct ForbidMatch {
-    /// The name of the `forbid` entry.
+    /// The name of the `forbid` entry, or `plan-role-granted` for the built-in rule about `aws_caller_identity`.
     pub name: String,
     /// The entry's `message`: why the change is forbidden, and what to do instead.
     pub message: String,

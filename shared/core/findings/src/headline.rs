@@ -194,6 +194,7 @@ fn from_reason(reason: FindingCode) -> Headline {
         FindingCode::RefreshSkipped => medium("Nothing was refreshed, because this plan only forgets what cannot be read")
             .with_remedy("Check that those objects are gone, or managed elsewhere"),
         FindingCode::ResourceNotFound => medium("The plan did not find a resource that the state has"),
+        FindingCode::ReadDenied => high("The plan may not be allowed to read a part of a resource"),
         FindingCode::NextPlanFails => high("Plans cannot read a resource that this apply creates, so the next one will fail"),
         FindingCode::PartialPlan => medium("This partial plan applies only a part of the configuration"),
         FindingCode::UnlockRequested => high("The state lock will be removed"),

@@ -6,6 +6,7 @@
 
 mod added_marks;
 mod additions;
+mod callers;
 mod completing;
 mod configuration;
 mod details;
@@ -42,6 +43,7 @@ use crate::setup::PlanSetup;
 use added_marks::AddedMarks;
 pub use added_marks::MarkedSides;
 pub use additions::{Additions, Invocation};
+pub use callers::{CALLER_SOURCE, CallerRoles};
 pub(crate) use details::is_keyword;
 pub use details::{Import, RowDetails};
 pub(crate) use facts::GuardFacts;
@@ -359,9 +361,8 @@ impl<'a> PlanDocument<'a> {
 
     /// The ARNs under which the plan was made, as far as the configuration has asked for them.
     pub fn callers(&self) -> Vec<String> {
-        const SOURCE: &str = "aws_caller_identity";
-        let callers = self.sources.stored.iter().filter(|object| object.kind == SOURCE);
-        callers.filter(|_| self.facts.sources.contains_key(SOURCE)).filter_map(StoredObject::arn).collect()
+        let callers = self.sources.stored.iter().filter(|object| object.kind == CALLER_SOURCE);
+        callers.filter(|_| self.facts.sources.contains_key(CALLER_SOURCE)).filter_map(StoredObject::arn).collect()
     }
 
     /// The one account of the callers and the existing resources, for commands that know no workspace.

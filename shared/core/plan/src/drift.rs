@@ -3,6 +3,7 @@
 //! Engines list every difference between the state and a new reading. Most are none: a provider writes an unset value in
 //! another way, or repeats in one resource what another one manages.
 
+mod denials;
 pub(crate) mod notation;
 pub(crate) mod siblings;
 mod upgrades;
@@ -20,6 +21,7 @@ use crate::drift::upgrades::Upgrades;
 use crate::value::Value;
 
 pub use crate::document::{is_local_file, vanished};
+pub use denials::hidden_denials;
 pub use upgrades::StoredAttributes;
 
 /// An object that was changed outside the configuration.
@@ -44,6 +46,12 @@ pub fn is_same_policy(one: &str, other: &str) -> bool {
 pub fn of<'m, 'd>(document: &'m PlanDocument<'d>) -> Vec<Drifted<'m, 'd>> {
     let upgrades = Upgrades::of(document);
     let siblings = LazyCell::new(|| Siblings::of(&document.planned().rows));
+    let denials = hidden_denials(document);
+    let is_unread = |row: &Row<'_>, name: &str| {
+        denials
+            .iter()
+            .any(|(one, entry)| one.object() == row.object() && entry.attributes.iter().any(|own| own == name))
+    };
     let drifted = |row: &'m Row<'d>| {
         let change = row.change();
         let (Actions::Update, Some(before @ Value::Object(_)), Some(after @ Value::Object(_))) =
@@ -54,6 +62,7 @@ pub fn of<'m, 'd>(document: &'m PlanDocument<'d>) -> Vec<Drifted<'m, 'd>> {
         let is_explained = |name: &&str| {
             normalized(before.get(name)) == normalized(after.get(name))
                 || is_reading(&row.kind, name)
+                || is_unread(row, name)
                 || *name == "tags" && only_default_tags_differ(before, after)
                 || siblings.explain(&row.kind, name, before, after)
                 || upgrades.explain(row, name, before, after)

@@ -4,6 +4,7 @@
 //! If an unknown attribute or type seems to affect access, the change is reported as not understood. In both cases the
 //! run is not eligible.
 
+mod caller_grants;
 mod containers;
 pub(crate) mod contents;
 pub(crate) mod definitions;
@@ -32,11 +33,12 @@ use std::cell::LazyCell;
 
 use plangate_findings::{Finding, FindingCode, Severity, code};
 use plangate_plan::actions::Actions;
-use plangate_plan::document::{PlanDocument, RowChange};
+use plangate_plan::document::{PlanDocument, Row, RowChange};
 use plangate_plan::mask::CLEAR;
 use plangate_plan::value::Value;
 use plangate_policy::{AccessWidening, Policy};
 
+use crate::access::caller_grants::CallerGrants;
 use crate::access::diff::{AttributeDiff, ResourceDiff};
 use crate::access::evaluate::AccessFinding;
 use crate::access::plan_role::PlanRoles;
@@ -87,19 +89,22 @@ pub(super) fn digest_lines() -> Vec<String> {
     words.chain(losses::digest_lines()).map(str::to_owned).chain([contents::digest_line()]).collect()
 }
 
-/// Adds a finding for each change that widens access or may widen it, and for each right of the plan role.
-pub(super) fn check<'d>(
-    document: &PlanDocument<'d>,
+/// Adds a finding for each change that widens access or may widen it, and for each right of the plan role. Returns the rows that newly
+/// grant one through `aws_caller_identity`.
+pub(super) fn check<'m, 'd>(
+    document: &'m PlanDocument<'d>,
     policies: &ResolvedPolicies<'_, 'd>,
     policy: &Policy,
     context: &GuardContext,
     budget: &StepBudget,
     findings: &mut Vec<Finding>,
-) {
+) -> Vec<&'m Row<'d>> {
     let is_denied = policy.access_widening == AccessWidening::Deny;
     let budget = budget.another();
     let unset = Unset::of(document, context.is_run);
     let plan_roles = PlanRoles::of(document, context.plan_role.as_deref());
+    let caller_grants = CallerGrants::of(document);
+    let mut to_caller = Vec::new();
     let deciding_tags = LazyCell::new(|| tags::deciding(document));
     // These actions grant nothing. Unknown actions are checked like changes.
     let rows = document.planned().rows.iter();
@@ -118,6 +123,9 @@ pub(super) fn check<'d>(
         }
         let granted =
             if names_plan_role { plan_roles.granted(row, diff, !found.is_empty(), &budget) } else { Vec::new() };
+        if granted.iter().any(|name| caller_grants.is_one(row, diff, name, &budget)) {
+            to_caller.push(row);
+        }
         found.retain(|_| is_denied);
         found.extend(granted.into_iter().map(|name| (FindingCode::PlanRoleGranted, Some(name))));
         findings.extend(found.into_iter().map(|(reason, attribute)| {
@@ -125,6 +133,7 @@ pub(super) fn check<'d>(
             attribute.map_or(finding.clone(), |name| finding.attribute(name))
         }));
     }
+    to_caller
 }
 
 fn evaluate_type<'c>(kind: &str, diff: ResourceDiff<'c, '_>, budget: &StepBudget) -> Vec<AccessFinding<'c>> {

@@ -13,7 +13,7 @@ use crate::object_name::ObjectName;
 use crate::objects::Sentences;
 use crate::revisions::reads_as_revision;
 use crate::sentence::{Sentence, say};
-use crate::{access, breakage, frozen_values, harm, permissions, sides};
+use crate::{access, breakage, frozen_values, harm, hidden_denials, permissions, sides};
 
 const PLAN_ROLE_REMEDY: &str = "Name the apply role or your administrators instead of `aws_caller_identity`";
 const EKS: &str = " (EKS module: `enable_cluster_creator_admin_permissions = false`, `access_entries`, \
@@ -164,7 +164,8 @@ fn describe_within<'f>(
             Some(Description::graded(text, []).with_severity(Severity::Low))
         } else {
             let of_permissions = later_reads.describe(finding).or_else(|| permissions::describe(finding));
-            of_permissions.or_else(|| frozen_values::describe(finding)).or_else(|| description(finding))
+            let of_reads = || frozen_values::describe(finding).or_else(|| hidden_denials::describe(finding));
+            of_permissions.or_else(of_reads).or_else(|| description(finding))
         };
 
         let is_about_itself = FindingCode::of_code(&finding.reason).is_some_and(FindingCode::is_about_objects)

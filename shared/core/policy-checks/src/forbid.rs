@@ -8,12 +8,19 @@ use std::collections::{BTreeMap, BTreeSet};
 use plangate_base::display::truncate;
 use plangate_findings::{Certainty, FindingCode, FindingRecord, ForbidEffect, ForbidMatch};
 use plangate_plan::document::Row;
+use plangate_plan::restrictions::matches_address;
 use plangate_policy::{ForbidEntry, ForbidMode, Policy, Selector};
 use plangate_redacted_plan::RedactedPlan;
 
 use crate::selection::Found;
 
 const MAX_ADDRESS_CHARS: usize = 200;
+
+const CALLER_GRANT: &str = "`aws_caller_identity` returns the plan role, which unreviewed code can use.";
+const EDIT: &str = "Replace its `arn` with the ARN of the apply role or of your administrators.";
+const EDIT_OF_EKS: &str = "In the EKS module, set `enable_cluster_creator_admin_permissions = false`, and list the apply role in \
+    `access_entries` and `kms_key_administrators`.";
+const EXCEPTION: &str = "If plans need the grant, list it in the policy's `plan_role_grants`.";
 
 /// Returns one match for each entry that has any, the gravest first. Addresses are shown as `projection` shows them.
 pub(super) fn matches(
@@ -49,6 +56,26 @@ pub(super) fn matches(
     let mut matches = Vec::from_iter(policy.forbid.iter().filter_map(of_entry));
     matches.sort_by_key(|one| (one.effect, one.certainty));
     matches
+}
+
+/// The built-in rule against new grants to the ARN from `aws_caller_identity`, for those among `grants` that the policy does not list.
+pub(super) fn of_caller_grants(
+    policy: &Policy,
+    grants: &[&Row<'_>],
+    projection: Option<&RedactedPlan>,
+) -> Option<ForbidMatch> {
+    let is_listed = |row: &Row<'_>| policy.plan_role_grants.iter().any(|one| matches_address(one, &row.address));
+    let rows = Vec::from_iter(grants.iter().filter(|row| !is_listed(row)));
+    let first = &rows.first()?.address;
+    let is_of_eks = rows.iter().any(|row| row.kind.starts_with("aws_eks_") && row.address.starts_with("module."));
+    Some(ForbidMatch {
+        name: FindingCode::PlanRoleGranted.code().to_owned(),
+        message: [CALLER_GRANT, if is_of_eks { EDIT_OF_EKS } else { EDIT }, EXCEPTION].join(" "),
+        effect: ForbidEffect::Forbidden,
+        certainty: Certainty::Definite,
+        address: projection.map(|plan| truncate(plan.addresses().displayed(first), MAX_ADDRESS_CHARS)),
+        resources: rows.len() as u64,
+    })
 }
 
 /// Matches findings that were added after the evaluation. Findings whose match depends on the plan are skipped.

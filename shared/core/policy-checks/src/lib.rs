@@ -20,6 +20,7 @@ mod empty_blocks;
 pub mod forbid;
 mod frozen_values;
 mod harm;
+mod hidden_denials;
 mod hidden_values;
 pub mod index;
 mod metric_writers;
@@ -221,10 +222,12 @@ impl PolicyChecks {
         if context.manages_gate {
             findings.push(Finding::plan(FindingCode::ManagesGate));
         }
+        let mut caller_grants = Vec::new();
         match document {
             Ok(document) => {
                 let checked = StepBudget::run(|budget| {
-                    check_document(checks, document, projection, policy, context, budget, &mut findings);
+                    caller_grants =
+                        check_document(checks, document, projection, policy, context, budget, &mut findings);
                 });
                 findings.extend(checked.is_over_budget.then(over_budget));
             }
@@ -257,33 +260,39 @@ impl PolicyChecks {
             let warnings = forbid::matches(policy, rows(document.ok()), &[], projection);
             return Outcome::Eligible(Eligible { policy: policy.digest(), warnings, rule_warnings });
         }
-        ineligible(checks, &findings, rule_warnings, document.ok(), projection, policy, context)
+        let mut outcome = ineligible(checks, &findings, rule_warnings, document.ok(), projection, policy, context);
+        // Without an installation, the caller is whoever applies.
+        if let (Outcome::Ineligible { forbid, .. }, false) = (&mut outcome, context.is_standalone) {
+            forbid.splice(..0, forbid::of_caller_grants(policy, &caller_grants, projection));
+        }
+        outcome
     }
 }
 
-/// Adds the findings of the built-in checks that read the plan.
-fn check_document(
+/// Adds the findings of the built-in checks that read the plan. Returns the rows that newly grant access to its caller.
+fn check_document<'m, 'd>(
     checks: Checks<'_>,
-    document: &PlanDocument<'_>,
+    document: &'m PlanDocument<'d>,
     projection: Option<&RedactedPlan>,
     policy: &Policy,
     context: &GuardContext,
     budget: &StepBudget,
     findings: &mut Vec<Finding>,
-) {
+) -> Vec<&'m Row<'d>> {
     plan_rules::check(document, policy, context.applied_exec_blocks, findings);
     plangate_resources::check(document, policy, context, findings);
     let mut policies = ResolvedPolicies::of(document, projection);
     if policy.allow_release_replacements {
         policies.follow_next_versions(document);
     }
-    access::check(document, &policies, policy, context, budget, findings);
+    let caller_grants = access::check(document, &policies, policy, context, budget, findings);
     access::contents::check(document, policy, context.account.as_deref(), findings);
     let disabled = harm::check(document, &policies, policy, budget, findings);
     default_region::check(document, findings);
     terragrunt_role::check(document, context.workspace_account.as_deref(), findings);
     permissions::check(document, budget, findings);
     frozen_values::check(document, findings);
+    hidden_denials::check(document, findings);
 
     let redactions = policy.withhold().unwrap_or_default();
     if let Some(projection) = projection {
@@ -302,6 +311,7 @@ fn check_document(
         }
     }
     findings.extend(plain_credentials(document, &redactions).into_iter().map(hidden_values::to_finding));
+    caller_grants
 }
 
 /// Whether a finding makes no sense without an installation.

@@ -1,5 +1,7 @@
 //! Each reason, with a plan that results in it and a plan that does not.
 
+mod caller_grants;
+mod hidden_denials;
 mod module_idioms;
 
 use plangate_policy::{AccessWidening, MaxChanges};

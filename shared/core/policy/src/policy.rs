@@ -250,6 +250,11 @@ pub struct Policy {
     /// approval.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub gate_resources: Vec<Pattern>,
+    /// Patterns for the addresses of the resources that can newly grant access to the ARN from `aws_caller_identity`,
+    /// which is the plan role's. Any other such grant fails the run. A listed one still raises the finding
+    /// `plan-role-granted`. See docs/reference/access-findings.md#permissions-granted-to-the-plan-role.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub plan_role_grants: Vec<Pattern>,
     /// Custom rules in Rego, at most 32768 bytes in total. Each denial raises a finding that requires manual approval.
     /// See docs/guides/custom-rules.md.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -315,6 +320,7 @@ impl Default for Policy {
             withhold: Vec::new(),
             public_values: Vec::new(),
             gate_resources: Vec::new(),
+            plan_role_grants: Vec::new(),
             own_rules: None,
             apply_hours: None,
             approvals: Vec::new(),

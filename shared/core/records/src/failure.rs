@@ -28,7 +28,7 @@ coded_enum! {
         /// A process of the runner crashed or was killed, often for lack of memory.
         OutOfMemory = "out-of-memory" =>
             "the runner's task has probably run out of memory: raise `task_size` in the workspace settings, then propose again",
-        /// AWS denied a call to the role that plangate gave the provider.
+        /// AWS denied a call to one of the workspace's roles. The failure's `denied` has the action.
         PermissionDenied = "permission-denied" =>
             "if the call is intended, give the role the permission (docs/guides/permissions.md), then propose again",
         /// AWS credentials expired during the run.

@@ -737,7 +737,7 @@ impl Run {
 pub fn failure(reason: FailureReason, detail: impl Into<String>) -> PhaseFailure {
     let detail: String = detail.into();
     let detail = detail.chars().map(|c| if c.is_control() { ' ' } else { c }).take(500).collect();
-    PhaseFailure { reason, detail, file: None, cause: None, progress: None }
+    PhaseFailure { reason, detail, file: None, cause: None, progress: None, denied: Vec::new() }
 }
 
 #[cfg(test)]

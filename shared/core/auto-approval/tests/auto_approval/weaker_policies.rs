@@ -70,6 +70,7 @@ fn policy_fields() -> Vec<(&'static str, Vec<Value>)> {
         ("deny_moves_and_imports", vec![json!(true), json!(false)]),
         ("deny_program_execution", vec![json!(true), json!(false)]),
         ("access_widening", vec![json!("deny"), json!("allow")]),
+        ("plan_role_grants", vec![json!([]), json!(["aws_kms_key.a"]), json!(["aws_*"])]),
         ("public_values", vec![json!([]), json!(["acme-corp"])]),
         ("withhold", vec![json!([]), json!([{"types": ["*"], "paths": ["*"]}])]),
         ("gate_resources", vec![json!(["*"]), json!(["*plangate*", "arn:*"]), json!(["arn:aws:iam*"]), json!([])]),

@@ -103,7 +103,7 @@ aws_iam_policy:
       policy.Statement.Resource: {none: {matches: '^[^/]*$|^arn:[^:]+:s3:[^:]'}}}, severity: medium,
       text: "`s3:ListBucket` needs the bucket itself as a `Resource`"}
     - {id: action-without-resource, if: {policy.Statement.Action: ["cloudwatch:PutMetricData", "ec2:DescribeInstances", "ec2:DescribeNetworkInterfaces",
-      "ecr:GetAuthorizationToken", "s3:ListAllMyBuckets", "secretsmanager:ListSecrets", "sns:ListTopics", "ssm:DescribeParameters",
+      "ecr:GetAuthorizationToken", "s3:ListAllMyBuckets", "secretsmanager:ListSecrets", "ssm:DescribeParameters",
       "xray:PutTraceSegments"], count(policy.Statement.Resource): {above: 0}, policy.Statement.Resource: {none: {matches: '^(arn:[^:]+:[^:]+:)?[*:]+$'}}},
       severity: medium, text: "an action that names no resource, such as ecr:GetAuthorizationToken, needs the `Resource` *"}
     - {id: key-alias, each: policy.Statement, if: {Action: {matches: '^kms:(Decrypt|Encrypt|GenerateDataKey|Sign)'}, count(Resource): {above: 0},
@@ -176,7 +176,7 @@ aws_iam_role_policy:
       policy.Statement.Resource: {none: {matches: '^[^/]*$|^arn:[^:]+:s3:[^:]'}}}, severity: medium,
       text: "`s3:ListBucket` needs the bucket itself as a `Resource`"}
     - {id: action-without-resource, if: {policy.Statement.Action: ["cloudwatch:PutMetricData", "ec2:DescribeInstances", "ec2:DescribeNetworkInterfaces",
-      "ecr:GetAuthorizationToken", "s3:ListAllMyBuckets", "secretsmanager:ListSecrets", "sns:ListTopics", "ssm:DescribeParameters",
+      "ecr:GetAuthorizationToken", "s3:ListAllMyBuckets", "secretsmanager:ListSecrets", "ssm:DescribeParameters",
       "xray:PutTraceSegments"], count(policy.Statement.Resource): {above: 0}, policy.Statement.Resource: {none: {matches: '^(arn:[^:]+:[^:]+:)?[*:]+$'}}},
       severity: medium, text: "an action that names no resource, such as ecr:GetAuthorizationToken, needs the `Resource` *"}
     - {id: key-alias, each: policy.Statement, if: {Action: {matches: '^kms:(Decrypt|Encrypt|GenerateDataKey|Sign)'}, count(Resource): {above: 0},

@@ -14,7 +14,8 @@ aws_scheduler_schedule:
       verb: start}
     - {id: task, unless: {state: DISABLED}, role: target.role_arn, to: target.ecs_parameters.task_definition_arn, actions: [ecs:RunTask], verb: run its task}
   constraints:
-    - {id: schedule, if: {schedule_expression: {any: [{all: [{matches: ^cron}, {fault: cron}]}, {not: {matches: '^\s*(cron|at|rate)'}},
+    - {id: schedule, if: {schedule_expression: {any: [{all: [{matches: ^cron}, {fault: cron-optional-year}]},
+      {not: {matches: '^\s*(cron|at|rate)'}},
       {matches: '^rate.*(second|week|month)'}]}}, text: "`schedule_expression` is no valid cron(), rate() or at()"}
   sends: {what: events, to: [target]}
 

@@ -72,6 +72,7 @@ impl Inputs {
                 Input::Attribute { address, path, arguments } => {
                     readers.entry(address.as_str()).or_default().push((node, path, *arguments, difference));
                 }
+                Input::CallerName => {}
                 Input::Clock => difference.has_volatile = true,
                 Input::Unresolved => {
                     difference.has_unresolved = true;

@@ -21,7 +21,7 @@ impl PlanDocument<'_> {
     }
 
     /// The graph that the runner has recorded. Without one, it is empty.
-    pub(crate) fn input_graph(&self) -> InputGraph {
+    pub fn input_graph(&self) -> InputGraph {
         serde_json::from_str(self.sources.inputs).unwrap_or_default()
     }
 

@@ -1,7 +1,7 @@
 //! The section in which the runner records what the arguments of each change are made of. Plan JSON has no local values and no
-//! `dynamic` blocks, so only the files can tell. Only the comparison of two plans reads it.
+//! `dynamic` blocks, so only the files can tell. The comparison of two plans reads it, and the check of grants to the plan role.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use serde::{Deserialize, Serialize};
 
@@ -20,6 +20,32 @@ pub struct InputGraph {
     pub nodes: Vec<Input>,
 }
 
+impl InputGraph {
+    /// The nodes that `start` is made of, also through the arguments of data sources and of changed resources.
+    pub fn sources_of(&self, start: usize) -> Vec<&Input> {
+        let mut seen = BTreeSet::from([start]);
+        let mut open = vec![start];
+        let mut found = Vec::new();
+        while let Some(position) = open.pop() {
+            let Some(input) = self.nodes.get(position) else { continue };
+            let parts = match input {
+                Input::All(parts) => parts.clone(),
+                Input::Attribute { address, path, arguments } => {
+                    let of_change = self.arguments.get(address).zip(path.first()).and_then(|(all, step)| match step {
+                        InputStep::Key(name) => all.get(name).copied(),
+                        _ => None,
+                    });
+                    arguments.iter().copied().chain(of_change).collect()
+                }
+                Input::Clock | Input::CallerName | Input::Unresolved => Vec::new(),
+            };
+            open.extend(parts.into_iter().filter(|part| seen.insert(*part)));
+            found.push(input);
+        }
+        found
+    }
+}
+
 /// What a value is made of.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
@@ -35,6 +61,8 @@ pub enum Input {
     },
     /// The time of the plan.
     Clock,
+    /// A constant or a variable with the name of a role that has made the plan.
+    CallerName,
     /// A reference that the files do not explain.
     Unresolved,
 }

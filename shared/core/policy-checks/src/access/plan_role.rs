@@ -2,7 +2,7 @@
 
 use plangate_base::ids::WorkspaceId;
 use plangate_plan::actions::Actions;
-use plangate_plan::document::{PlanDocument, Row};
+use plangate_plan::document::{CallerRoles, PlanDocument, Row};
 use plangate_plan::value::Value;
 
 use crate::access::diff::ResourceDiff;
@@ -16,9 +16,9 @@ pub(super) struct PlanRoles(Vec<String>);
 impl PlanRoles {
     /// `own` is the ARN of the workspace's plan role.
     pub(super) fn of(document: &PlanDocument<'_>, own: Option<&str>) -> Self {
-        let callers = document.callers();
-        let assumed = callers.iter().filter_map(|arn| arn.split_once(":assumed-role/")?.1.split('/').next());
-        Self(assumed.chain(own.and_then(|arn| arn.rsplit('/').next())).map(str::to_owned).collect())
+        let CallerRoles(mut names) = CallerRoles::from_plan(document);
+        names.extend(own.and_then(|arn| arn.rsplit('/').next()).map(str::to_owned));
+        Self(names)
     }
 
     /// A quick test before the values of a row are read.

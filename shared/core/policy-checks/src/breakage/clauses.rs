@@ -167,6 +167,7 @@ impl Scope<'_, '_, '_, '_> {
                 any(others.iter().map(relates)).filter(|_| !others.is_empty() || term.paths().iter().all(is_there))
             }
             Test::Fault(Fault::Cron) => Some(schedules::is_refused(&text()?)),
+            Test::Fault(Fault::CronOptionalYear) => Some(schedules::is_refused(&schedules::with_year(&text()?))),
             Test::Fault(Fault::KeyLockout) => {
                 Some(IamPolicy::of_attribute(&Value::String(value.as_str()?.into()))?.locks_key())
             }

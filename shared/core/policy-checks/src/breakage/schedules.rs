@@ -11,6 +11,13 @@ pub(super) fn is_refused(schedule: &str) -> bool {
     argument("cron(").is_some_and(|fields| !is_cron(&fields)) || argument("rate(").is_some_and(|words| !is_rate(&words))
 }
 
+/// The same schedule with six fields, for a service in which the year is optional.
+pub(super) fn with_year(schedule: &str) -> String {
+    let fields = schedule.strip_prefix("cron(").and_then(|rest| rest.strip_suffix(')'));
+    let short = fields.filter(|fields| fields.split_whitespace().count() == 5);
+    short.map_or_else(|| schedule.to_owned(), |fields| format!("cron({fields} *)"))
+}
+
 fn is_cron(fields: &[&str]) -> bool {
     let [_, _, day, _, weekday, _] = fields else { return false };
     let fits = |(field, (lowest, highest)): (&&str, (u32, u32))| {

@@ -36,10 +36,9 @@ pub(super) fn describe(kind: &str, is_created: bool) -> Description {
     let general = say!("may-be-denied", "It was deleted, or plans are not allowed to read it");
     let description = Description { details: vec![general, effect], ..Description::graded(text, []) };
 
-    let Some((need, cause)) = plan_needs().to_find(kind).and_then(|need| Some((need, need.if_denied.as_ref()?))) else {
-        return description.with_severity(Severity::Medium);
-    };
+    let Some(entry) = plan_needs().to_find(kind) else { return description.with_severity(Severity::Medium) };
     let mut description = description.with_severity(Severity::High);
-    description.details.insert(1, Sentence::new("denied-because", &[&kind], cause));
-    description.with_remedy(Sentence::new("let-plans-read", &[&kind], capital(&need.advice)))
+    let because = entry.because.as_deref().unwrap_or("The provider takes a denial for a missing object");
+    description.details.insert(1, Sentence::new("denied-because", &[&kind], because));
+    description.with_remedy(Sentence::new("let-plans-read", &[&kind], capital(&entry.advice(plan_needs()))))
 }

@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 
 use plangate_base::digest::Digest;
 use plangate_base::ids::{RunId, WorkspaceId};
+use plangate_base::outside_call::Denial;
 use plangate_base::schema_tag;
 use plangate_base::time::Timestamp;
 use plangate_base::types::{Kind, LockFile, Phase, PlanExit, StoredObject};
@@ -89,6 +90,9 @@ pub struct PhaseFailure {
     /// How far the apply has come. Absent before record format 8.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub progress: Option<ProgressCounts>,
+    /// The first ten calls that AWS denied, if they have ended the phase.
+    #[serde(skip_serializing_if = "Vec::is_empty", default)]
+    pub denied: Vec<Denial>,
 }
 
 /// Turns `resource "terraform_data" "a"` into `terraform_data.a`. The engine names a block where it has no address.

@@ -1,5 +1,6 @@
 //! What in a configuration works otherwise in plangate than in a checkout, and what to do about it.
 
+mod caller_grants;
 mod plan_needs;
 
 use plangate_catalog::plan_needs::provider_name;
@@ -236,7 +237,13 @@ pub(super) fn with_downloaded(known: Vec<Obstacle>, analysis: &Analysis) -> Vec<
     for (name, (file, line)) in &analysis.programs {
         found.add_program(name.as_deref(), file, *line);
     }
-    plan_needs::find(Some(analysis), &[]).into_iter().for_each(|obstacle| found.push(obstacle));
+    for mut obstacle in plan_needs::find(Some(analysis), &[]) {
+        // The arguments of the module may well prevent it.
+        if obstacle.code == caller_grants::CODE {
+            obstacle.remedy = Remedy::Setting;
+        }
+        found.push(obstacle);
+    }
     found.0
 }
 

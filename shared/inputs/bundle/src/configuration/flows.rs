@@ -2,6 +2,7 @@
 //!
 //! It follows references, and evaluates nothing. It selects a field only in an object that is written out, and so may find too much.
 
+mod data_sources;
 mod inputs;
 mod instances;
 
@@ -173,6 +174,28 @@ impl<'c> FlowGraph<'c> {
         arguments
     }
 
+    /// The text that an expression is written as, or the address of the resource that it refers to. It is empty if a module's caller
+    /// leaves it unset.
+    pub(crate) fn constant(&self, prefix: &str, value: &Expression) -> Option<String> {
+        let (prefix, value) = self.resolve((prefix, value));
+        match (value, value.reference()) {
+            (Expression::Null, _) => Some(String::new()),
+            // Pipelines set the variables of the root module.
+            (_, Some(("var", name))) if !prefix.is_empty() && self.referred((prefix, value)).is_none() => {
+                let mut blocks = self.modules.get(prefix)?.blocks.iter();
+                let variable = blocks.find(|block| block.kind == "variable" && block.label() == Some(name))?;
+                match variable.body.value("default")? {
+                    Expression::Null => Some(String::new()),
+                    default => default.as_str().map(str::to_owned),
+                }
+            }
+            (_, Some((root, _))) if root.starts_with("aws_") || root == "data" => {
+                Some(format!("{prefix}{}", value.address()))
+            }
+            _ => value.as_str().map(str::to_owned),
+        }
+    }
+
     /// Follows an expression as long as it only names another one.
     fn resolve<'g>(&'g self, start: Origin<'g>) -> Origin<'g> {
         const MAX_STEPS: usize = 100;
@@ -251,7 +274,7 @@ fn is_loopback(text: &str) -> bool {
     host == "localhost" || host.parse::<IpAddr>().is_ok_and(|address| address.is_loopback())
 }
 
-fn values_of(body: &Body) -> Vec<&Expression> {
+pub(crate) fn values_of(body: &Body) -> Vec<&Expression> {
     let nested = body.blocks.iter().flat_map(|block| values_of(&block.body));
     body.attributes.iter().map(|attribute| &attribute.value).chain(nested).collect()
 }

@@ -254,7 +254,12 @@ impl<'a> Effects<'a> {
         let path = attribute.or(record.path.clone());
         let cause = match actions {
             // What will break must not end as a detail of what changes.
-            _ if reason.is_some_and(|reason| reason.is_breakage() || reason == FindingCode::NextPlanFails) => None,
+            _ if reason.is_some_and(|reason| {
+                reason.is_breakage() || matches!(reason, FindingCode::NextPlanFails | FindingCode::ReadDenied)
+            }) =>
+            {
+                None
+            }
             _ if is_part_of_removal => Some((self.owner(subject), None)),
             None => is_described_drift.then_some((subject, None)),
             Some(Actions::Update) => Some((subject, path)),

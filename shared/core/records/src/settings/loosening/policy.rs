@@ -56,6 +56,7 @@ pub(super) fn weaker_policy(before: &Policy, after: &Policy) -> Vec<&'static str
         withhold,
         public_values,
         gate_resources,
+        plan_role_grants,
         own_rules,
         apply_hours,
         approvals,
@@ -91,6 +92,7 @@ pub(super) fn weaker_policy(before: &Policy, after: &Policy) -> Vec<&'static str
         ("withhold", after.withhold == *withhold),
         ("public_values", after.public_values.iter().all(|value| public_values.contains(value))),
         ("gate_resources", gate_resources.iter().all(|pattern| is_included(pattern, &after.gate_resources))),
+        ("plan_role_grants", after.plan_role_grants.iter().all(|pattern| is_included(pattern, plan_role_grants))),
         // Modules can change each other's results, so only the first ones are certain to add denials.
         ("own_rules", own_rules.is_none() || after.own_rules == *own_rules),
         ("apply_hours", apply_hours.as_ref().is_none_or(|hours| opens_no_longer(hours, after.apply_hours.as_ref()))),

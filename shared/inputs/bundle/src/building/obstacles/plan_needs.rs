@@ -9,8 +9,9 @@ use plangate_hcl::{Block, Body, Expression};
 use plangate_plan::address::type_of_address;
 
 use crate::analysis::reads::Analysis;
-use crate::building::obstacles::{Obstacle, provider_of};
+use crate::building::obstacles::{Obstacle, caller_grants, provider_of};
 use crate::configuration::flows::FlowGraph;
+use crate::content::names::printable;
 
 const CREDENTIALS: &str = "if this provider needs credentials, set them in the workspace's `environment` \
     (docs/guides/provider-variables.md)";
@@ -27,13 +28,16 @@ pub(super) fn find(analysis: Option<&Analysis>, further: &[(String, Body)]) -> V
     let mut found = Vec::new();
     let mut graph = FlowGraph::default();
     let mut data_sources = BTreeMap::new();
-    for (prefix, file, block) in blocks {
-        found.extend(of_block(file, block));
+    for (prefix, _, block) in &blocks {
+        graph.add(prefix.clone(), [*block].into_iter());
+    }
+    for (prefix, file, block) in &blocks {
+        found.extend(of_block(&graph, prefix, file, block));
         if block.kind == "data" {
             data_sources.insert(format!("{prefix}data.{}", block.labels.join(".")), format!("{file}:{}", block.line));
         }
-        graph.add(prefix, [block].into_iter());
     }
+    found.extend(caller_grants::find(&graph, &blocks));
 
     // The code of its own is for a source that is a mistake wherever it leads, also into a module that was not read.
     for (address, place) in &data_sources {
@@ -50,12 +54,19 @@ pub(super) fn find(analysis: Option<&Analysis>, further: &[(String, Body)]) -> V
     found
 }
 
-fn of_block(file: &str, block: &Block) -> Vec<Obstacle> {
+fn of_block(graph: &FlowGraph<'_>, prefix: &str, file: &str, block: &Block) -> Vec<Obstacle> {
+    let place = |line| format!("{file}:{line}");
+    let key_of = |need: &PlanNeed, block: &Block| graph.constant(prefix, block.body.value(need.on.as_deref()?)?);
     if block.kind == "terraform" {
-        return private_registries(file, block);
+        let mut found = private_registries(file, block);
+        for provider in block.body.blocks_of("encryption").flat_map(|inner| inner.body.blocks_of("key_provider")) {
+            let label = provider.label().unwrap_or_default();
+            let needs = plan_needs().of_block(&provider.kind, label).filter(|need| !need.blocks.is_empty());
+            found.extend(needs.map(|need| to_obstacle(need, label, key_of(need, provider), &place(provider.line))));
+        }
+        return found;
     }
     let (Some(provider), Some(label)) = (provider_of(block), block.label()) else { return Vec::new() };
-    let place = |line| format!("{file}:{line}");
 
     let mut found = Vec::new();
     let mut needs_credentials = !plan_needs().self_sufficient.iter().any(|name| name == provider);
@@ -63,7 +74,11 @@ fn of_block(file: &str, block: &Block) -> Vec<Obstacle> {
     for need in plan_needs().of_block(&block.kind, label).filter(|need| need.reads != Some(DataKind::State)) {
         let subject = if need.types.is_empty() { provider } else { label };
         let line = if need.with.is_empty() { Some(block.line) } else { line_of_any(&block.body, &need.with) };
-        found.extend(line.map(|line| to_obstacle(need, subject, &place(line))));
+        // Modules pass on a variable that is mostly unset.
+        let key = key_of(need, block);
+        if key.as_deref() != Some("") {
+            found.extend(line.map(|line| to_obstacle(need, subject, key, &place(line))));
+        }
         needs_credentials &= !need.replaces_credentials;
     }
     if needs_credentials {
@@ -72,9 +87,11 @@ fn of_block(file: &str, block: &Block) -> Vec<Obstacle> {
     found
 }
 
-fn to_obstacle(need: &'static PlanNeed, subject: &str, place: &str) -> Obstacle {
+fn to_obstacle(need: &'static PlanNeed, subject: &str, key: Option<String>, place: &str) -> Obstacle {
     let new = if need.edit { Obstacle::edit } else { Obstacle::note };
-    new(&need.code, place, format!("`{subject}`: {}", need.advice)).with_setting(need.setting.as_deref())
+    let key = key.map(|key| printable(key.as_bytes()));
+    new(&need.code, place, format!("`{subject}`: {}", need.advice_on(key.as_deref())))
+        .with_setting(need.setting.as_deref())
 }
 
 fn frozen(entry: &'static FrozenValue, kind: &str, place: &str) -> Obstacle {

@@ -10,7 +10,7 @@ use std::collections::{BTreeMap, HashMap};
 
 use plangate_hcl::{Block, Body, Expression};
 use plangate_plan::address::steps_of_address;
-use plangate_plan::document::{Input, InputGraph, InputStep, PROVISIONER_ARGUMENT, PlanDocument};
+use plangate_plan::document::{CallerRoles, Input, InputGraph, InputStep, PROVISIONER_ARGUMENT, PlanDocument};
 
 use super::instances::{Instances, decode_key};
 use super::{FlowGraph, Module};
@@ -24,6 +24,8 @@ const META_ARGUMENTS: [&str; 5] = ["count", "depends_on", "for_each", "lifecycle
 #[allow(clippy::disallowed_methods, reason = "the addresses go into the plan JSON that they come from")]
 pub(super) fn trace(graph: &FlowGraph<'_>, plan: &PlanDocument<'_>) -> InputGraph {
     let mut tracer = Tracer::new(graph, Instances::from_addresses(plan.instance_addresses()));
+    tracer.callers = CallerRoles::from_plan(plan);
+    tracer.caller_variables = tracer.callers.naming_variables(plan);
     let mut arguments = BTreeMap::new();
     for address in plan.evaluated_addresses() {
         if let Some(nodes) = tracer.trace_change(&address) {
@@ -100,6 +102,9 @@ enum Task<'c> {
 struct Tracer<'c, 'p> {
     graph: &'c FlowGraph<'c>,
     instances: Instances<'p>,
+    callers: CallerRoles,
+    /// The variables of the root module that name one of the `callers`.
+    caller_variables: Vec<String>,
     /// A block and its overrides, by its address without keys.
     blocks: HashMap<String, Vec<&'c Block>>,
     /// The `provider` blocks, by the prefix of their module.
@@ -134,6 +139,8 @@ impl<'c, 'p> Tracer<'c, 'p> {
         Self {
             graph,
             instances,
+            callers: CallerRoles::default(),
+            caller_variables: Vec::new(),
             blocks,
             providers,
             modules: vec![ModuleInstance::default()],

@@ -22,6 +22,7 @@ impl<'c> Tracer<'c, '_> {
         found: &mut Vec<usize>,
     ) {
         match expression {
+            Expression::String(text) if self.callers.are_named_in(text) => found.push(self.add(Input::CallerName)),
             Expression::Null | Expression::Bool(_) | Expression::Number(_) | Expression::String(_) => {}
             Expression::Variable(name) => self.walk_name(scope, name, path, found),
             Expression::Traversal(start, keys, _) => {
@@ -192,6 +193,11 @@ impl<'c> Tracer<'c, '_> {
             ("local", [InputStep::Key(name), rest @ ..]) => {
                 let value = self.files(module).and_then(|files| files.values.get(&format!("local.{name}")));
                 value.map(|value| self.node(Scope::of_module(module), value, rest))
+            }
+            ("var", [InputStep::Key(name), ..])
+                if scope.module == Scope::ROOT.module && self.caller_variables.contains(name) =>
+            {
+                Some(self.add(Input::CallerName))
             }
             ("var", [InputStep::Key(name), rest @ ..]) => {
                 // The variables of the root module, and defaults, read nothing from the cloud.

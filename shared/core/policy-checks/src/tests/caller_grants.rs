@@ -1,0 +1,97 @@
+//! Grants to the ARN from `aws_caller_identity`, in plans without their files. The runner's tests have those with them.
+
+use serde_json::{Value, json};
+
+use super::*;
+
+const ROLE: &str = "arn:aws:iam::111122223333:role/viewer";
+const SESSION: &str = "arn:aws:sts::111122223333:assumed-role/viewer/now";
+const FORMER_SESSION: &str = "arn:aws:sts::111122223333:assumed-role/viewer/then";
+const ACCOUNT: &str = "arn:aws:iam::111122223333:root";
+
+fn change(kind: &str, action: &[&str], before: &Value, after: &Value) -> Value {
+    json!({ "address": format!("{kind}.x"), "type": kind, "provider_name": "p/aws",
+        "change": { "actions": action, "before": before, "after": after } })
+}
+
+fn document(rows: &[Value], variables: &Value) -> String {
+    let source = |kind: &str, values: Value| json!({ "address": format!("data.{kind}.me"), "mode": "data", "type": kind, "name": "me", "values": values });
+    let sources = [
+        source("aws_caller_identity", json!({ "arn": SESSION })),
+        source("aws_iam_session_context", json!({ "arn": SESSION, "issuer_arn": ROLE })),
+    ];
+    let block = json!({ "address": "data.aws_caller_identity.me", "mode": "data", "type": "aws_caller_identity", "name": "me" });
+    json!({ "format_version": "1.2", "resource_changes": rows, "variables": variables,
+        "prior_state": { "values": { "root_module": { "resources": sources } } },
+        "configuration": { "root_module": { "resources": [block] } } })
+    .to_string()
+}
+
+fn fails(rows: &[Value]) -> bool {
+    evaluate(&document(rows, &json!({})), &lenient()).forbid().iter().any(ForbidMatch::is_blocking)
+}
+
+fn key(principals: &[&str], action: &str) -> Value {
+    let statement = json!({ "Effect": "Allow", "Principal": { "AWS": principals }, "Action": action, "Resource": "*" });
+    json!({ "policy": json!({ "Version": "2012-10-17", "Statement": [statement] }).to_string() })
+}
+
+#[test]
+fn only_what_a_policy_newly_allows_the_caller_fails() {
+    let (sign, all) = ("kms:Sign", "kms:*");
+    for (before, after, expected) in [
+        (key(&[ACCOUNT], all), key(&[ACCOUNT, SESSION], all), true),
+        (key(&[ACCOUNT], all), key(&[ROLE], all), true),
+        (key(&[FORMER_SESSION], sign), key(&[SESSION], all), true),
+        (key(&[FORMER_SESSION], all), key(&[SESSION], all), false),
+        (key(&[FORMER_SESSION], all), key(&[SESSION], sign), false),
+        (key(&[ROLE], all), key(&[ROLE, ACCOUNT], all), false),
+        (key(&[ROLE], all), key(&[ACCOUNT], all), false),
+    ] {
+        for action in [&["update"][..], &["delete", "create"]] {
+            assert_eq!(fails(&[change("aws_kms_key", action, &before, &after)]), expected, "{before} {after}");
+        }
+    }
+    assert!(!fails(&[change("aws_kms_key", &["delete"], &key(&[ROLE], all), &Value::Null)]));
+}
+
+#[test]
+fn a_resource_that_is_a_grant_fails_if_it_is_new_or_grants_something_else() {
+    let kind = "aws_eks_access_policy_association";
+    let grant = |policy: &str| json!({ "principal_arn": ROLE, "policy_arn": format!("arn:aws:eks::aws:cluster-access-policy/{policy}") });
+    let (view, admin) = (grant("AmazonEKSViewPolicy"), grant("AmazonEKSClusterAdminPolicy"));
+    assert!(fails(&[change(kind, &["create"], &Value::Null, &admin)]));
+    assert!(fails(&[change(kind, &["delete", "create"], &view, &admin)]));
+    assert!(!fails(&[change(kind, &["delete", "create"], &admin, &admin)]));
+}
+
+#[test]
+fn a_document_that_waits_for_the_apply_fails_unless_its_policy_had_the_role() {
+    let statement = json!({ "effect": "Allow", "actions": ["kms:*"], "principals": [{ "type": "AWS", "identifiers": [ROLE] }], "resources": [null] });
+    let mut read = change("aws_iam_policy_document", &["read"], &Value::Null, &json!({ "statement": [statement] }));
+    read["address"] = json!("data.aws_iam_policy_document.x");
+    read["mode"] = json!("data");
+    read["change"]["after_unknown"] = json!({ "json": true, "statement": [{ "resources": [true] }] });
+    for (principal, expected) in [(ACCOUNT, true), (ROLE, false)] {
+        let mut update = change("aws_kms_key", &["update"], &key(&[principal], "kms:*"), &json!({}));
+        update["change"]["after_unknown"] = json!({ "policy": true });
+        assert_eq!(fails(&[read.clone(), update]), expected, "{principal}");
+    }
+}
+
+#[test]
+fn a_listed_or_literal_grant_is_only_a_finding_and_a_review_without_an_installation_has_neither() {
+    let rows = [change("aws_kms_key", &["create"], &Value::Null, &key(&[ROLE], "kms:*"))];
+    let of_caller = document(&rows, &json!({}));
+    let literal = document(&rows, &json!({ "reader": { "value": ROLE } }));
+    let listing = |pattern: &str| policy(&format!(r#""plan_role_grants":["{pattern}"]"#));
+    let result = |outcome: Outcome| {
+        (outcome.findings().iter().any(|one| one.reason == FindingCode::PlanRoleGranted), outcome.forbid().len())
+    };
+
+    assert_eq!(result(evaluate(&of_caller, &listing("aws_kms_key.other"))), (true, 1));
+    assert_eq!(result(evaluate(&of_caller, &listing("aws_kms_key.x"))), (true, 0));
+    assert_eq!(result(evaluate(&literal, &lenient())), (true, 0));
+    let standalone = GuardContext { is_standalone: true, ..GuardContext::default() };
+    assert_eq!(result(evaluate_in(&of_caller, &lenient(), &standalone)), (false, 0));
+}
