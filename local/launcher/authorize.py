@@ -14,7 +14,7 @@ from typing import Any
 
 from ministack.core import iam_actions, iam_evaluator
 
-from . import assume_role, conditions, decisions, encryption, keys, organization, pass_role, request
+from . import assume_role, conditions, decisions, encryption, keys, organization, pass_role, request, resources
 
 _enforce, _access_denied_response = iam_evaluator.enforce, iam_actions.access_denied_response
 # The further permission that was missing, its resource, and the message that says so.
@@ -39,6 +39,8 @@ def enforce(access_key, action, service, region, resource_arn="*", service_conte
     if not access_key and action.split(":")[-1] in iam_actions.unsigned_operations(service):
         return None  # a token is shown instead, and the role's trust says whose
     current = request.current.get()
+    if action == "dynamodb:ExecuteStatement" and (table := resources.selected_table(current.json())):
+        action, resource_arn = "dynamodb:PartiQLSelect", table
     context = {**(service_context or {}), **conditions.keys(action, resource_arn, current)}
     if isinstance(operation := context.get("dynamodb:EnclosingOperation"), list):
         context["dynamodb:EnclosingOperation"] = operation[0]  # AWS: one string

@@ -3,10 +3,11 @@
 AWS: RunTask is authorized on the revision of the task definition, StopTask and DescribeTasks on each task, ListTasks on none; the cluster is a
 condition. GetParameters and DeleteParameters are authorized on each parameter. A request for log events is authorized on the stream, or on
 `GROUP:*`. The emulator takes the cluster, `*`, and the group. GetParametersByPath is authorized on its path, where the emulator takes `*`, and a role's
-ARN has the role's path.
+ARN has the role's path. A PartiQL SELECT is authorized as dynamodb:PartiQLSelect on its table, where the emulator takes the name of the call.
 """
 
 import json
+import re
 
 from ministack.core import iam_actions
 from ministack.core.responses import get_account_id, get_region
@@ -68,6 +69,12 @@ def log_resource(action, data):
     """The stream that a request reads or writes; a search goes over a whole group."""
     group = f"arn:aws:logs:{get_region()}:{get_account_id()}:log-group:{data.get('logGroupName', '')}"
     return f"{group}:*" if action == "FilterLogEvents" else f"{group}:log-stream:{data.get('logStreamName', '')}"
+
+
+def selected_table(data: dict[str, object]) -> str | None:
+    """The ARN of the table that an ExecuteStatement reads. None for another statement."""
+    found = re.match(r'\s*SELECT\s.*?\sFROM\s+"?([\w.-]+)', str(data.get("Statement")), re.IGNORECASE | re.DOTALL)
+    return f"arn:aws:dynamodb:{get_region()}:{get_account_id()}:table/{found[1]}" if found else None
 
 
 def cluster_arn(data):
