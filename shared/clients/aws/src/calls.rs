@@ -72,7 +72,7 @@ impl HttpConnector for Observer {
             let status = response.status().as_u16();
             let mut call =
                 OutsideCall::answered(&operation, status, |name| response.headers().get(name), began.elapsed());
-            if status >= 400 {
+            if status >= 300 {
                 let body = ByteStream::new(response.take_body()).collect().await;
                 *response.body_mut() =
                     SdkBody::from(body.map_err(|error| ConnectorError::io(error.into()))?.into_bytes());

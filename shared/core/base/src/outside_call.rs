@@ -110,7 +110,7 @@ impl OutsideCall {
         time: Duration,
     ) -> Self {
         let request = REQUEST_HEADERS.into_iter().find_map(header).filter(|id| is_name(id, "-:=+/_", 100));
-        let code = if status < 400 { "OK".to_owned() } else { status.to_string() };
+        let code = if status < 300 { "OK".to_owned() } else { status.to_string() };
         Self {
             operation: operation.to_owned(),
             code,

@@ -167,6 +167,14 @@ impl DocumentFile {
     /// Gives single values the type that the schema asks for, and refuses other numbers that would change.
     fn read_as_written(&mut self, kind: DocumentKind) -> Result<(), YamlError> {
         let Self { spec, written, .. } = self;
+        // As `null`, a forgotten value would lift a limit or a list of what is allowed.
+        let is_empty = |(pointer, text): &(&String, &String)| pointer.starts_with("/spec/") && text.is_empty();
+        if let Some((pointer, _)) = written.texts.iter().find(is_empty) {
+            let name = pointer.rsplit('/').next().unwrap_or_default();
+            let problem = format!("`{}` has no value: give it one, or delete the line", inert(name));
+            return Err(YamlError::new(written.lines.get(pointer).copied(), problem));
+        }
+
         let mut numbers = BTreeSet::new();
         published_schema::for_scalars(kind, spec, |value, pointer, expected| {
             let pointer = format!("/spec{pointer}");
@@ -427,6 +435,23 @@ mod tests {
 
     fn error(kind: DocumentKind, text: &str) -> String {
         DocumentFile::parse(text, kind).unwrap_err().to_string()
+    }
+
+    #[test]
+    fn a_key_without_a_value_is_refused_and_null_is_not() {
+        let policy = |text: &str| DocumentFile::parse_spec(text, DocumentKind::Policy).map(|file| file.spec);
+        for (text, line) in [
+            ("max_monthly_increase:", 1),
+            ("deny_output_changes: true\r\nmax_monthly_increase: # later\r\nallow_revisions: false\r\n", 2),
+            ("max_changes:\n  total: 5\n  delete:\n", 3),
+            ("spec:\n  allowed_types:\n  # - aws_s3_bucket\n", 2),
+            ("max_changes: {delete: , total: 5}", 1),
+        ] {
+            assert_eq!(policy(text).unwrap_err().line, Some(line), "{text}");
+        }
+        for text in ["max_monthly_increase: null\n", "max_monthly_increase: ~", r#"{"max_monthly_increase":null}"#] {
+            assert_eq!(policy(text), Ok(serde_json::json!({ "max_monthly_increase": null })), "{text}");
+        }
     }
 
     #[test]

@@ -21,7 +21,7 @@ pub struct Written {
     pub value: Value,
     /// The line of each value or of its name, by its JSON pointer.
     pub lines: BTreeMap<String, u64>,
-    /// The exact text of each number and truth value, by its JSON pointer.
+    /// The exact text of each number and truth value, by its JSON pointer. It is empty for a key without a value.
     pub texts: BTreeMap<String, String>,
 }
 
@@ -230,6 +230,13 @@ fn number<E: serde::de::Error>(text: &str) -> Result<Node, E> {
     Ok(Node::Scalar(Value::Number(number)))
 }
 
+/// The text of a single value, as it is written.
+fn exact<'t>(text: &'t str, node: &Spanned<Node>) -> Option<&'t str> {
+    let span = node.defined.span();
+    let (from, bytes) = (span.byte_offset()? as usize, span.byte_len()? as usize);
+    text.get(from..from + bytes).map(str::trim)
+}
+
 fn written(text: &str, node: Spanned<Node>) -> Result<Written, YamlError> {
     let mut written = Written::default();
     written.value = written.take(text, node, "")?;
@@ -257,13 +264,10 @@ impl Written {
 
     /// The value of a node. Notes its line and its exact text.
     fn take(&mut self, text: &str, node: Spanned<Node>, pointer: &str) -> Result<Value, YamlError> {
-        let (line, span) = (node.referenced.line(), node.defined.span());
+        let (line, exact) = (node.referenced.line(), exact(text, &node));
         self.lines.insert(pointer.to_owned(), line);
         Ok(match node.value {
             Node::Scalar(value) => {
-                let place =
-                    span.byte_offset().zip(span.byte_len()).map(|(from, bytes)| (from as usize, bytes as usize));
-                let exact = place.and_then(|(from, bytes)| text.get(from..from + bytes)).map(str::trim);
                 if let (Value::Number(_) | Value::Bool(_), Some(exact)) = (&value, exact) {
                     self.texts.insert(pointer.to_owned(), exact.to_owned());
                 }
@@ -277,7 +281,12 @@ impl Written {
                 let mut found = Map::new();
                 for (name, value) in fields {
                     let place = field_pointer(pointer, &name.value);
-                    found.insert(name.value, self.take(text, value, &place)?);
+                    let is_null = ["null", "Null", "NULL", "~"].contains(&exact(text, &value).unwrap_or_default());
+                    let value = self.take(text, value, &place)?;
+                    if value.is_null() && !is_null {
+                        self.texts.insert(place.clone(), String::new());
+                    }
+                    found.insert(name.value, value);
                     // A list or an object begins below its name.
                     self.lines.insert(place, name.referenced.line());
                 }

@@ -54,6 +54,20 @@ coded_enum! {
 const OTHER_WORDS: [(&str, Verb); 4] =
     [("discard", Verb::Cancel), ("stop", Verb::Cancel), ("deploy", Verb::Apply), ("preview", Verb::Plan)];
 
+/// Commands of the engine that other tools take in comments, with what to do instead.
+const ENGINE_COMMANDS: [(&str, &str); 4] = [
+    ("destroy", "To destroy all resources of a workspace, comment `/plangate apply WORKSPACE --destroy`."),
+    ("import", "To import a resource, add an `import` block to this pull request."),
+    (
+        "state",
+        "For `state rm`, add a `removed` block with `destroy = false` to this pull request. For `state mv`, add a `moved` block.",
+    ),
+    ("taint", "To replace a resource, comment `/plangate apply WORKSPACE --replace ADDRESS`."),
+];
+
+/// The options with which other tools choose what to plan.
+const SELECTORS: [&str; 6] = ["d", "dir", "p", "project", "w", "workspace"];
+
 /// A workspace that a command can name, by its name or its id.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Named<'a> {
@@ -93,6 +107,11 @@ fn is_option(word: &str, name: &str) -> bool {
     plain.len() < word.len() && plain.eq_ignore_ascii_case(name)
 }
 
+/// Whether `word` is the `--` that other tools need before the options of the engine.
+fn is_separator(word: &str, after: &str) -> bool {
+    word.trim_start_matches(DASHES).is_empty() && after.starts_with(DASHES)
+}
+
 /// Takes the options of the plan out of what follows the verb. They also count behind the reason of `--urgent`, because otherwise
 /// everything would be applied.
 fn plan_options(mut text: &str) -> Result<(String, PlanOptions), String> {
@@ -113,7 +132,7 @@ fn plan_options(mut text: &str) -> Result<(String, PlanOptions), String> {
                 options.destroy = true;
             } else if is_option(word, "refresh-only") {
                 options.refresh_only = true;
-            } else {
+            } else if !is_separator(word, after) {
                 others.push(word);
             }
             text = after;
@@ -188,6 +207,9 @@ impl Command {
                 return Err("`--urgent` cannot be combined with `--destroy` or `--refresh-only`.".to_owned());
             }
             return Ok(Self { verb, urgency, options, rest });
+        }
+        if let Some((_, instead)) = ENGINE_COMMANDS.iter().find(|(command, _)| *command == plain) {
+            return Err(format!("There is no command {}. {instead}", code(word)));
         }
         let other = OTHER_WORDS.iter().find(|(other, _)| *other == plain).map(|(_, verb)| verb.code());
         let hint = match other.or_else(|| nearest(&plain, Verb::ALL.iter().map(|verb| verb.code()))) {
@@ -319,6 +341,10 @@ fn find<'a>(name: &str, known: &[Named<'a>]) -> Result<Option<Named<'a>>, String
 }
 
 fn unknown(name: &str, known: &[Named<'_>]) -> String {
+    let option = name.split_once('=').map_or(name, |(option, _)| option);
+    if SELECTORS.iter().any(|selector| is_option(option, selector)) {
+        return format!("Write the workspace's name alone, without {}: `{PREFIX} plan WORKSPACE`.", code(option));
+    }
     if name.starts_with(DASHES) {
         return format!(
             "This command has no option {}. `plan` and `apply` take `--replace ADDRESS`, `--destroy`, `--refresh-only`, \
@@ -364,6 +390,7 @@ mod tests {
             ),
             (r#"/plangate apply --target='a.b["x"]'"#, "", &[r#"a.b["x"]"#]),
             ("/plangate apply shop --urgent it is down --target a.b", "shop", &["a.b"]),
+            ("/plangate plan shop -- -target=a.b", "shop", &["a.b"]),
         ] {
             let command = Command::parse(line).unwrap();
             assert_eq!(
@@ -450,6 +477,21 @@ mod tests {
 
     fn names(comment: &str) -> Vec<String> {
         read(comment).unwrap().1
+    }
+
+    #[test]
+    fn commands_of_other_tools_are_refused_with_what_to_write() {
+        for (comment, instead) in [
+            ("/plangate state rm a.b", "`removed` block"),
+            ("/plangate import a.b id", "`import` block"),
+            ("/plangate Destroy shop", "--destroy"),
+            ("/plangate plan -p shop", "without `-p`"),
+            ("/plangate apply --project=shop", "without `--project`"),
+            ("/plangate apply -- -var=token=hunter2", "`-var=…`"),
+            ("/plangate apply --", "no option `--`"),
+        ] {
+            assert!(read(comment).unwrap_err().contains(instead), "{comment}");
+        }
     }
 
     #[test]

@@ -172,7 +172,7 @@ pub struct Assignment {
     #[schemars(with = "Option<Names>")]
     pub after: Vec<String>,
     /// The `-backend-config` arguments that locate the existing state outside plangate: files relative to the
-    /// directory, or `NAME=VALUE`. Only `plangate repo init` and `plangate repo adopt` use them.
+    /// directory, or `NAME=VALUE`. They also stand for a `backend` block that your pipeline adds.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub backend_config: Vec<String>,
 }
