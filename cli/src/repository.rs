@@ -1,5 +1,6 @@
 //! The repository around a proposed folder, with the settings for the folder.
 
+pub(crate) mod backend;
 pub(crate) mod ci;
 pub(crate) mod commit_message;
 pub(crate) mod files;
@@ -92,18 +93,6 @@ pub(crate) fn assigned_values(source: &Source, assignment: &Assignment) -> Resul
         values.push(Value::File { name: "variables.json".to_owned(), content });
     }
     Ok(values)
-}
-
-/// The settings that an assignment gives to the backend of a folder.
-///
-/// # Errors
-/// The repository does not have a file with such settings.
-pub(crate) fn assigned_backend(source: &Source, assignment: &Assignment) -> Result<Vec<Value>, CliError> {
-    let values = assignment.backend_config.iter().map(|entry| match entry.split_once('=') {
-        Some((name, value)) => Ok(Value::Variable { name: name.trim().to_owned(), value: value.to_owned() }),
-        None => source.value_file(entry, &Limits::default()),
-    });
-    Ok(values.collect::<Result<_, _>>()?)
 }
 
 #[cfg(test)]

@@ -6,6 +6,7 @@ use aws_sdk_s3::primitives::ByteStream;
 use aws_sdk_s3::types::{ObjectCannedAcl, ServerSideEncryption};
 use plangate_aws::failed_call;
 use plangate_base::outside_call::OutsideCall;
+use plangate_plan::provider_target::is_region;
 use tokio::runtime::Runtime;
 
 use super::sdk_connector::network_cause;
@@ -40,6 +41,17 @@ impl Encryption {
     }
 }
 
+/// S3's answer to a request that went to another region than the bucket's.
+#[derive(Debug, thiserror::Error)]
+#[error(
+    "the bucket is in {}, not in {asked}: correct the backend's `region`",
+    .actual.as_deref().unwrap_or("another region")
+)]
+struct OtherRegion {
+    asked: String,
+    actual: Option<String>,
+}
+
 /// The result of a conditional write.
 #[derive(Debug, PartialEq, Eq)]
 pub(crate) enum PutOutcome {
@@ -54,12 +66,32 @@ impl Bucket {
         format!("s3://{}/{key}", self.name)
     }
 
+    /// The bucket's region. S3 also names it when it redirects or denies the request.
+    pub(crate) fn region(&self) -> Option<String> {
+        match self.runtime.block_on(self.client.head_bucket().bucket(&self.name).send()) {
+            Ok(found) => found.bucket_region,
+            Err(error) => named_region(&error).map(str::to_owned),
+        }
+    }
+
+    fn other_region<E>(&self, error: &SdkError<E>) -> Option<OtherRegion> {
+        let asked = self.client.config().region()?.as_ref();
+        let actual = named_region(error).filter(|actual| *actual != asked);
+        let is_moved = error.raw_response()?.status().as_u16() == 301;
+        (is_moved || actual.is_some())
+            .then(|| OtherRegion { asked: asked.to_owned(), actual: actual.map(str::to_owned) })
+    }
+
+    fn cause<E: std::error::Error + 'static>(&self, error: &SdkError<E>) -> String {
+        self.other_region(error).map_or_else(|| cause(error), |other| other.to_string())
+    }
+
     pub(crate) fn get(&self, key: &str) -> Result<Option<S3Object>, String> {
         let failed = |cause: String| format!("cannot read `{}` ({cause})", self.url(key));
         self.runtime.block_on(async {
             let found = match self.client.get_object().bucket(&self.name).key(key).send().await {
                 Err(error) if error.code() == Some("NoSuchKey") => return Ok(None),
-                found => found.map_err(|error| failed(cause(&error)))?,
+                found => found.map_err(|error| failed(self.cause(&error)))?,
             };
             Ok(Some(S3Object {
                 bytes: found.body.collect().await.map_err(|_| failed("the download is corrupt".to_owned()))?.to_vec(),
@@ -94,7 +126,7 @@ impl Bucket {
             Err(error) if matches!(error.code(), Some("PreconditionFailed" | "NoSuchKey")) => {
                 Ok(PutOutcome::ConditionFailed)
             }
-            Err(error) => Err(format!("cannot write `{}` ({})", self.url(key), cause(&error))),
+            Err(error) => Err(format!("cannot write `{}` ({})", self.url(key), self.cause(&error))),
         }
     }
 
@@ -102,14 +134,18 @@ impl Bucket {
     pub(crate) fn list(&self, prefix: &str) -> Result<Vec<String>, String> {
         let pages = self.client.list_objects_v2().bucket(&self.name).prefix(prefix).into_paginator().send();
         let pages = self.runtime.block_on(pages.try_collect());
-        let pages = pages.map_err(|error| format!("cannot list `{}` ({})", self.url(prefix), cause(&error)))?;
+        let pages = pages.map_err(|error| format!("cannot list `{}` ({})", self.url(prefix), self.cause(&error)))?;
         Ok(pages.into_iter().flat_map(|page| page.contents).flatten().filter_map(|object| object.key).collect())
     }
 
     pub(crate) fn delete(&self, key: &str) -> Result<(), String> {
         let deleted = self.runtime.block_on(self.client.delete_object().bucket(&self.name).key(key).send());
-        deleted.map(drop).map_err(|error| format!("cannot delete `{}` ({})", self.url(key), cause(&error)))
+        deleted.map(drop).map_err(|error| format!("cannot delete `{}` ({})", self.url(key), self.cause(&error)))
     }
+}
+
+fn named_region<E>(error: &SdkError<E>) -> Option<&str> {
+    error.raw_response()?.headers().get("x-amz-bucket-region").filter(|region| is_region(region))
 }
 
 /// Says why a call has failed, and what to do if the cause tells. A service's message can repeat the request, and stays out.

@@ -48,6 +48,8 @@ struct Known {
 #[serde(default)]
 struct Image {
     engines: Vec<ImageEngine>,
+    tools: Option<bool>,
+    base: Option<serde_json::Value>,
 }
 
 #[derive(Debug, Deserialize)]
@@ -204,6 +206,11 @@ impl<'p> Deployment<'p> {
     pub(super) fn image_lacks(&self, engine: &Engine) -> bool {
         let listed = &self.known.image.engines;
         !listed.is_empty() && listed.iter().all(|one| one.name != engine.name || one.version != engine.version)
+    }
+
+    /// Whether the image has a shell and other programs.
+    pub(super) fn image_has_programs(&self) -> bool {
+        self.known.image.tools == Some(true) || self.known.image.base.is_some()
     }
 
     /// Whether `plangate-install` has asked its questions.

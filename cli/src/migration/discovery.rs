@@ -3,13 +3,15 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use plangate_bundle::{DEFAULT_WORKSPACE, Unlocated};
+use plangate_bundle::{DEFAULT_WORKSPACE, Git, Unlocated};
 use plangate_records::settings::repository::{self, Assignment};
 use relative_path::RelativePath;
 
 use super::atlantis::Project;
-use super::local_workspace::{LocalWorkspace, Setup};
+use super::left_out::{LeftOut, Retry};
+use super::local_workspace::{LocalWorkspace, Setup, listed, with_remedy};
 use super::location::LOCAL_WORKSPACES;
+use super::state_bucket;
 
 /// Words in the paths of value files that name no environment.
 const FILLERS: [&str; 19] = [
@@ -34,6 +36,9 @@ const FILLERS: [&str; 19] = [
     "vars",
 ];
 
+/// Words in the names of files that only show what to write.
+const SAMPLES: [&str; 3] = ["example", "sample", "template"];
+
 /// The options for new workspaces.
 #[derive(Debug, Clone, Default)]
 pub(super) struct Hints {
@@ -43,6 +48,8 @@ pub(super) struct Hints {
     /// Entries that are written as they are, such as `NAME=VALUE`.
     pub(super) backend_settings: Vec<String>,
     pub(super) engine_workspaces: Vec<String>,
+    /// Whether the states stay in their buckets, which the command can then ask.
+    pub(super) keeps_states: bool,
 }
 
 impl Hints {
@@ -69,9 +76,9 @@ pub(super) fn workspaces(
     projects: &[&Project],
     hints: &Hints,
     is_named: bool,
-) -> Result<Vec<LocalWorkspace>, String> {
+) -> Result<Vec<LocalWorkspace>, LeftOut> {
     if repository::plain(folder) != folder || folder.contains('*') {
-        return Err("`plangate.yaml` cannot list a directory whose name contains `*` or starts or ends with a space: rename the directory".to_owned());
+        return Err("`plangate.yaml` cannot list a directory whose name contains `*` or starts or ends with a space: rename the directory".to_owned().into());
     }
     let is_overruled = is_named && hints.name_states();
     if !projects.is_empty() && !is_overruled {
@@ -81,10 +88,12 @@ pub(super) fn workspaces(
             return Ok(found);
         }
     }
-    let backends = backends(top, read(top, folder, hints.assignment(folder), DEFAULT_WORKSPACE)?)?;
+    let default = read(top, folder, hints.assignment(folder), DEFAULT_WORKSPACE)?;
+    let backends = backends(top, default, hints, is_named)?;
+    let names = engine_workspaces_of_each(top, &backends, hints, is_named)?;
     let mut found = Vec::new();
-    for backend in &backends {
-        for engine_workspace in engine_workspaces(top, &backend.workspace, hints, is_named)? {
+    for (backend, engine_workspaces) in backends.iter().zip(names) {
+        for engine_workspace in engine_workspaces {
             let mut assignment = backend.workspace.assignment.clone();
             for file in variable_files_of(top, folder, &[&backend.environment, &engine_workspace]) {
                 if !assignment.var_files.contains(&file) {
@@ -145,9 +154,16 @@ fn variable_files_of(top: &Path, folder: &str, environments: &[&str]) -> Vec<Str
 
 /// The environment in the last entry of `backend_config`: `production` for `../backends/production.tfbackend`.
 pub(super) fn environment_of_backend(assignment: &Assignment) -> String {
-    let Some(entry) = assignment.backend_config.iter().rfind(|entry| !entry.contains('=')) else {
-        return String::new();
-    };
+    assignment
+        .backend_config
+        .iter()
+        .rfind(|entry| !entry.contains('='))
+        .map(|entry| environment_in(entry))
+        .unwrap_or_default()
+}
+
+/// The environment in the path of a backend file or a variable file.
+pub(super) fn environment_in(entry: &str) -> String {
     let file = Path::new(entry);
     let in_name = environment_of(file, file.parent().unwrap_or(file));
     // As in `production/backend.hcl`.
@@ -167,23 +183,93 @@ struct Backend {
     workspace: LocalWorkspace,
 }
 
+impl Backend {
+    /// The file that was found for it, relative to the top.
+    fn file(&self) -> Option<PathBuf> {
+        let entry = self.workspace.assignment.backend_config.last()?;
+        Some(RelativePath::new(&self.workspace.folder).join_normalized(entry).into_string().into())
+    }
+}
+
 /// The backends of a folder: one for each file that completes its settings, or else the one that it has already.
-fn backends(top: &Path, default: LocalWorkspace) -> Result<Vec<Backend>, String> {
+fn backends(top: &Path, default: LocalWorkspace, hints: &Hints, is_named: bool) -> Result<Vec<Backend>, LeftOut> {
     // The backend of a unit is read from Terragrunt when its state is adopted.
     if default.unit_sources.is_none() {
+        if !default.root.backend.has_block && !is_named {
+            require_no_added_block(top, &default, hints)?;
+        }
         if default.assignment.backend_config.is_empty() && default.root.backend.kind != "local" {
             let found = backends_in_files(top, &default)?;
             if !found.is_empty() {
                 return Ok(found);
             }
         }
-        if let Some(cause) = missing_backend_setting(&default) {
-            return Err(format!(
-                "cannot locate the root module's state, because {cause}: pass the missing backend setting with `--backend-config`"
-            ));
+
+        let missing = missing_backend_setting(&default);
+        let is_open = missing.is_some() || (!is_named && hints.engine_workspaces.is_empty());
+        let retries = if is_open { states_of_variable_files(top, &default, hints)? } else { Vec::new() };
+        if let Some(cause) = missing {
+            let cause = format!("cannot locate the root module's state, because {}", with_remedy(&cause));
+            return Err(LeftOut { cause, retries });
+        }
+        if !retries.is_empty() {
+            let cause = "a variable file can move its state: pass the directory with each `--var-file` that you use. If you \
+                 also apply without one, pass the directory alone";
+            return Err(LeftOut { cause: cause.to_owned(), retries });
         }
     }
     Ok(vec![Backend { environment: environment_of_backend(&default.assignment), workspace: default }])
+}
+
+/// Leaves out a root module to which a pipeline seems to add the backend. Without its state, an apply creates everything again.
+fn require_no_added_block(top: &Path, default: &LocalWorkspace, hints: &Hints) -> Result<(), LeftOut> {
+    if default.has_s3_backend() {
+        let cause =
+            "it has no `backend` block. If your pipeline adds one with these settings, also pass this directory";
+        return Err(cause.to_owned().into());
+    }
+    if !hints.keeps_states || !default.assignment.backend_config.is_empty() {
+        return Ok(());
+    }
+
+    let mut retries = Vec::new();
+    for backend in backends_in_files(top, default)?.iter().filter(|backend| backend.workspace.has_s3_backend()) {
+        retries.push(Retry {
+            backend_file: backend.file(),
+            no_lock: backend.workspace.lacks_lock(),
+            ..Retry::default()
+        });
+    }
+    let file = RelativePath::new(&default.folder).join("backend.tf");
+    if retries.is_empty() && Git::new(top).ask(&["check-ignore", "--", file.as_str()]).is_none() {
+        return Ok(());
+    }
+    let sign = if retries.is_empty() { "git ignores its `backend.tf`" } else { "it has a backend file" };
+    let cause = format!(
+        "it has no `backend` block, but {sign}. If your pipeline adds the block, pass the directory, and the block's settings \
+         with `--backend-config`. Otherwise pass the directory alone"
+    );
+    Err(LeftOut { cause, retries })
+}
+
+/// One run for each variable file of the folder that gives it another state. Nothing tells which of them a pipeline uses.
+fn states_of_variable_files(top: &Path, default: &LocalWorkspace, hints: &Hints) -> Result<Vec<Retry>, String> {
+    let mut retries = Vec::new();
+    if !default.root.backend.uses_variables || !default.assignment.var_files.is_empty() {
+        return Ok(retries);
+    }
+
+    let mut locations = vec![default.location()];
+    for file in value_files(top, Path::new(&default.folder)).into_iter().filter(|file| is_variable_file(file)) {
+        let assignment = Assignment { var_files: vec![relative(&default.folder, &file)], ..default.assignment.clone() };
+        let workspace = read(top, &default.folder, assignment, DEFAULT_WORKSPACE)?;
+        if workspace.location().is_ok() && !locations.contains(&workspace.location()) {
+            locations.push(workspace.location());
+            let no_lock = hints.keeps_states && workspace.has_s3_backend() && workspace.lacks_lock();
+            retries.push(Retry { var_file: Some(file), no_lock, ..Retry::default() });
+        }
+    }
+    Ok(retries)
 }
 
 /// The backends in the files of the nearest folder that has any.
@@ -210,9 +296,42 @@ fn backends_in_files(top: &Path, default: &LocalWorkspace) -> Result<Vec<Backend
 /// The setting without which the backend names no state.
 fn missing_backend_setting(workspace: &LocalWorkspace) -> Option<Unlocated> {
     match workspace.location() {
-        Err(cause @ Unlocated::Setting(_)) => Some(cause),
+        Err(cause @ (Unlocated::Setting(_) | Unlocated::Variable { .. })) => Some(cause),
         _ => None,
     }
+}
+
+/// The engine workspaces of each backend of a folder. If one has to be confirmed, the whole folder waits.
+fn engine_workspaces_of_each(
+    top: &Path,
+    backends: &[Backend],
+    hints: &Hints,
+    is_named: bool,
+) -> Result<Vec<Vec<String>>, LeftOut> {
+    let mut cause = None;
+    let mut all = Vec::new();
+    for backend in backends {
+        all.push(match engine_workspaces(top, &backend.workspace, hints, is_named) {
+            Ok(names) => names,
+            Err(left_out) if left_out.retries.is_empty() => return Err(left_out),
+            Err(left_out) => {
+                cause = Some(left_out.cause);
+                left_out.retries.into_iter().flat_map(|retry| retry.engine_workspaces).collect()
+            }
+        });
+    }
+    let Some(cause) = cause else { return Ok(all) };
+
+    let are_alike = all.iter().all(|names| Some(names) == all.first());
+    let retries = backends.iter().zip(all).map(|(backend, engine_workspaces)| Retry {
+        backend_file: if are_alike { None } else { backend.file() },
+        var_file: None,
+        engine_workspaces,
+        no_lock: backends.iter().any(|one| one.workspace.lacks_lock()),
+    });
+    let mut retries: Vec<Retry> = retries.collect();
+    retries.dedup();
+    Err(LeftOut { cause, retries })
 }
 
 /// The engine workspaces of a folder. Only its backend has their list, unless that is `local`.
@@ -221,7 +340,7 @@ pub(super) fn engine_workspaces(
     workspace: &LocalWorkspace,
     hints: &Hints,
     is_named: bool,
-) -> Result<Vec<String>, String> {
+) -> Result<Vec<String>, LeftOut> {
     let backend = &workspace.root.backend;
     let folder = top.join(&workspace.folder);
     let mut names = if backend.kind == "local" { names_in(&folder.join(LOCAL_WORKSPACES)) } else { Vec::new() };
@@ -237,15 +356,38 @@ pub(super) fn engine_workspaces(
     if !hints.engine_workspaces.is_empty() && (has_several || has_files || is_named) {
         return Ok(hints.engine_workspaces.clone());
     }
+    if hints.keeps_states
+        && let Some(stored) = state_bucket::engine_workspaces(workspace)
+    {
+        return of_bucket(stored, has_several);
+    }
     if has_several && names.is_empty() {
         let next = "pass `--engine-workspace NAME` for each one that has a state, including `default` (`terraform workspace list` or `tofu \
              workspace list` shows them)";
-        return Err(format!("the root module uses OpenTofu/Terraform workspaces: {next}"));
+        return Err(format!("the root module uses OpenTofu/Terraform workspaces: {next}").into());
     }
     if names.is_empty() || folder.join("terraform.tfstate").exists() {
         names.insert(0, DEFAULT_WORKSPACE.to_owned());
     }
     Ok(names)
+}
+
+/// Decides by the engine workspaces that have a state. Some can be short-lived, so a person confirms any but the default.
+fn of_bucket(stored: Vec<String>, has_several: bool) -> Result<Vec<String>, LeftOut> {
+    let default = vec![DEFAULT_WORKSPACE.to_owned()];
+    if stored == default || (!has_several && (stored.is_empty() || stored.starts_with(&default))) {
+        return Ok(default);
+    }
+
+    let (found, engine_workspaces) = if stored.is_empty() {
+        ("none has a state yet".to_owned(), default)
+    } else {
+        (format!("these have a state: {}", listed(stored.iter().map(String::as_str))), stored)
+    };
+    let cause = format!(
+        "the root module uses OpenTofu/Terraform workspaces, and {found}. Pass `--engine-workspace NAME` for each that plangate is to apply"
+    );
+    Err(LeftOut { cause, retries: vec![Retry { engine_workspaces, ..Retry::default() }] })
 }
 
 fn names_in(folder: &Path) -> Vec<String> {
@@ -270,7 +412,7 @@ fn value_files(top: &Path, folder: &Path) -> Vec<PathBuf> {
         }
         for path in names.iter().map(|name| folder.join(name)) {
             if top.join(&path).is_file() {
-                found.push(path);
+                found.extend((!is_sample(&path)).then_some(path));
             } else if depth == 0 || depth == 1 && is_settings_folder(&folder) {
                 open.push((path, depth + 1));
             }
@@ -278,6 +420,12 @@ fn value_files(top: &Path, folder: &Path) -> Vec<PathBuf> {
     }
     found.sort();
     found
+}
+
+/// Whether a file has a name like `example.s3.tfbackend`. Its values are made up.
+pub(super) fn is_sample(file: &Path) -> bool {
+    let name = file.file_name().unwrap_or_default().to_string_lossy();
+    name.split('.').any(|part| SAMPLES.contains(&part))
 }
 
 /// Whether a folder has a name like `config` or `environments`.

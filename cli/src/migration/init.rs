@@ -5,6 +5,7 @@ mod in_place;
 mod locations;
 mod new_roots;
 mod plan_reads;
+mod programs;
 mod report;
 mod survey;
 mod unused;
@@ -61,7 +62,10 @@ pub(crate) fn init(console: &Console, args: &RepoInit) -> Result<Exit, CliError>
     let survey = Survey::of(&inputs, own)?;
 
     let workspaces = [survey.assigned.as_slice(), &survey.new].concat();
-    let mut readers = Readers::of(&workspaces);
+    let keeps_state =
+        |one: &LocalWorkspace| one.kept.is_some() || (deployment.backend(one.name()).is_some() && !args.seal_state);
+    let mut readers = Readers::of(&workspaces, keeps_state);
+    readers.notes.extend(programs::note(&inputs, &survey));
     readers.notes.extend(survey.notes.iter().cloned());
     readers.notes.extend(accounts::notes(&workspaces, &deployment, &selection));
     // The settings have workspaces by name. One that is assigned by its id exists, and is written elsewhere.
@@ -126,7 +130,7 @@ pub(crate) fn init(console: &Console, args: &RepoInit) -> Result<Exit, CliError>
         [(top.join(&file.name), assignments_text(&top, &file, &survey.new)?), (args.settings.clone(), settings)];
     let changed = files.into_iter().filter_map(|(path, text)| Some((path, text?)));
     let written = if args.dry_run { Vec::new() } else { write_all(changed)? };
-    report::Report::new(&top, &survey, &readers, &plan_reads, &unused, &written).print(
+    report::Report::new(&inputs, &survey, &readers, &plan_reads, &unused, &written).print(
         console,
         args,
         deployment.is_complete(),
@@ -135,7 +139,8 @@ pub(crate) fn init(console: &Console, args: &RepoInit) -> Result<Exit, CliError>
 }
 
 fn hints(top: &Path, args: &RepoInit) -> Result<Hints, CliError> {
-    let mut hints = Hints { engine_workspaces: args.engine_workspace.clone(), ..Hints::default() };
+    let mut hints =
+        Hints { engine_workspaces: args.engine_workspace.clone(), keeps_states: args.keep_state, ..Hints::default() };
     hints.engine_workspaces.sort();
     hints.engine_workspaces.dedup();
     hints.var_files = args.var_file.iter().map(|file| in_repository(top, file)).collect::<Result<_, _>>()?;

@@ -56,7 +56,7 @@ pub(super) fn resolve(workspace: &LocalWorkspace) -> Result<Resolved, String> {
         kms_alias: named_key.filter(|key| is_alias(key)).map(str::to_owned),
         acl: settings.text("acl").map(str::to_owned),
         use_lockfile: settings.is_on("use_lockfile"),
-        no_lock: table.is_none() && !settings.is_on("use_lockfile"),
+        no_lock: workspace.lacks_lock(),
         dynamodb_table: table,
     };
     let keys = look_up_keys(&s3, &backend, state.as_ref());
@@ -64,7 +64,7 @@ pub(super) fn resolve(workspace: &LocalWorkspace) -> Result<Resolved, String> {
 }
 
 /// Runs use the S3 of AWS, where the same bucket name can belong to anybody. An emulator on this machine stands for AWS.
-fn require_aws(workspace: &LocalWorkspace) -> Result<(), String> {
+pub(super) fn require_aws(workspace: &LocalWorkspace) -> Result<(), String> {
     let config = serde_json::json!(workspace.root.backend.config);
     let endpoints = ["/endpoint", "/endpoints/s3", "/dynamodb_endpoint", "/endpoints/dynamodb"];
     for endpoint in endpoints.iter().filter_map(|pointer| config.pointer(pointer)?.as_str()) {

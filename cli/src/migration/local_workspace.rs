@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
 use plangate_bundle::{DEFAULT_WORKSPACE, Limits, RootModule, Source, Unlocated};
+use plangate_plan::provider_target::is_region;
 use plangate_records::migration::UNKNOWN_LOCATION;
 use plangate_records::settings::backend::KeptBackend;
 use plangate_records::settings::repository::Assignment;
@@ -13,7 +14,8 @@ use plangate_terragrunt::TerragruntUnit;
 use super::backend_keys::BackendKeys;
 use super::location::location;
 use crate::error::CliError;
-use crate::repository::{assigned_backend, assigned_values};
+use crate::repository::assigned_values;
+use crate::repository::backend::{ResolvedRoot, resolve};
 
 /// The advice for units that Terragrunt has given the same state.
 pub(super) const ONCE_PER_ACCOUNT: &str = "Terragrunt computes that location, probably from your AWS account: run the command once for \
@@ -78,31 +80,19 @@ impl LocalWorkspace {
         let limits = Limits::default();
         let Setup { engine_workspace, var_files, variables, terragrunt } = setup;
         let source = Source::of_repository(top, folder, &limits)?;
-        let backend_config = assigned_backend(&source, &assignment)?;
         let values = assigned_values(&source, &assignment)?;
         let source = source.with_values(values).with_variable_files(var_files).with_workspace_values(variables);
         let source = source.with_env(assignment.env.clone());
         let workspace = engine_workspace.as_deref().unwrap_or(DEFAULT_WORKSPACE);
-        let unit = TerragruntUnit::read(&source, &limits)?;
-        let read = |terragrunt: Option<&Path>| match &unit {
-            Some(unit) => unit.root_module(workspace, &backend_config, terragrunt, &limits),
-            None => RootModule::read(&source, workspace, &backend_config, &limits),
-        };
-        let root = read(terragrunt.as_deref())?;
+        let read = |terragrunt: Option<&Path>| resolve(&source, &assignment, workspace, terragrunt);
+        let ResolvedRoot { root, unit, location_defaults } = read(terragrunt.as_deref())?;
         let has_computed_location =
-            unit.is_some() && terragrunt.is_some() && read(None)?.backend.state(workspace).is_err();
+            unit.is_some() && terragrunt.is_some() && read(None)?.root.backend.state(workspace).is_err();
         let has = |path: &str| top.join(folder).join(path).exists();
         let may_hide_backend = unit.as_ref().is_some_and(|unit| unit.may_hide_backend() || has(".terragrunt-cache"))
-            || !backend_config.is_empty()
+            || !assignment.backend_config.is_empty()
             || has(".terraform/terraform.tfstate");
-        let defaults = unit.iter().flat_map(TerragruntUnit::location_defaults);
-        let is_assigned = |setting: &str| {
-            assignment
-                .backend_config
-                .iter()
-                .any(|entry| entry.split_once('=').is_some_and(|(name, _)| name.trim() == setting))
-        };
-        let location_defaults = defaults.filter(|(_, setting)| !is_assigned(setting)).map(|(name, _)| name).collect();
+        let location_defaults = location_defaults.into_iter().map(|(name, _)| name).collect();
         Ok(Self {
             kept: None,
             keys: BackendKeys::default(),
@@ -133,6 +123,11 @@ impl LocalWorkspace {
         self.root.backend.kind == "s3"
     }
 
+    /// Whether its backend names neither a lock table nor a lock file.
+    pub(super) fn lacks_lock(&self) -> bool {
+        self.root.backend.text("dynamodb_table").is_none() && !self.root.backend.is_on("use_lockfile")
+    }
+
     /// Returns the bucket and the key of its state, if that is in S3.
     pub(super) fn s3_object(&self) -> Option<(String, String)> {
         let location = self.location().ok().filter(|_| self.has_s3_backend())?;
@@ -143,15 +138,18 @@ impl LocalWorkspace {
     /// Returns its state, as a workspace reads it side by side or in place.
     pub(super) fn beside(&self) -> Result<StateLocation, String> {
         if let (Err(cause), "s3") = (self.location(), self.root.backend.kind.as_str()) {
-            return Err(format!(
-                "cannot locate the state, because {cause}: pass it with `--backend-config NAME=VALUE`"
-            ));
+            return Err(format!("cannot locate the state, because {}", with_remedy(&cause)));
         }
         let (bucket, key) = self
             .s3_object()
             .ok_or("`--beside` needs a state in S3. To try plangate with another backend, use `plangate review`, which reviews a plan that you made locally")?;
         let region = self.root.backend.config.get("region").and_then(serde_json::Value::as_str);
         let region = region.ok_or("the backend does not specify a region: add `--backend-config region=REGION`")?;
+        if !is_region(region) {
+            return Err(format!(
+                "the backend's `region` is `{region}`, which is no AWS region: correct it, or add `--backend-config region=REGION`"
+            ));
+        }
         Ok(StateLocation { bucket, key, region: region.to_owned() })
     }
 
@@ -189,6 +187,15 @@ pub(super) fn by_location<'m>(
         }
     }
     found
+}
+
+/// The cause with the option of `repo init` that ends it.
+pub(super) fn with_remedy(cause: &Unlocated) -> String {
+    match cause {
+        Unlocated::Setting(name) => format!("{cause}: pass `--backend-config FILE` or `--backend-config {name}=VALUE`"),
+        Unlocated::Variable { .. } => format!("{cause}: pass its file with `--var-file FILE`"),
+        Unlocated::Kind(_) => cause.to_string(),
+    }
 }
 
 /// Names in a message.

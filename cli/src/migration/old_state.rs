@@ -40,8 +40,9 @@ impl<'a> OldBackend<'a> {
             Ok(path) if local.root.backend.kind == "local" => return read_local(&self.top.join(path)),
             Ok(_) | Err(Unlocated::Kind(_)) => {}
             Err(cause) => {
+                let list = if matches!(cause, Unlocated::Variable { .. }) { "var_files" } else { "backend_config" };
                 return Err(Obstacle::Unreadable(format!(
-                    "cannot locate the root module's state, because {cause}: add the missing setting under `backend_config` in `plangate.yaml`"
+                    "cannot locate the root module's state, because {cause}: add it under `{list}` in `plangate.yaml`"
                 )));
             }
         }

@@ -39,13 +39,19 @@ pub(super) struct Readers {
 }
 
 impl Readers {
-    pub(super) fn of(workspaces: &[LocalWorkspace]) -> Self {
+    /// `keeps_state` tells whether a workspace applies in its own backend.
+    pub(super) fn of(workspaces: &[LocalWorkspace], keeps_state: impl Fn(&LocalWorkspace) -> bool) -> Self {
         let (mut found, owners) = (Self::default(), by_location(workspaces));
         for workspace in workspaces {
             let mut reads = Vec::new();
             for block in &workspace.root.remote_states {
                 let mut is_mapped = true;
+                // A state that is kept stays current, and its own plans can read it.
+                let is_own = |state: &RemoteState| workspace.location() == Ok(location(state, &workspace.folder));
                 for state in &block.states {
+                    if keeps_state(workspace) && state.as_ref().is_ok_and(is_own) {
+                        continue;
+                    }
                     let state = state.as_ref().map_err(|cause| {
                         format!("{cause}: provide the values under `var_files` in `plangate.yaml`, or add the `reads` entry to `deploy.json` yourself")
                     });

@@ -12,7 +12,7 @@ use plangate_bundle::Backend;
 use serde_json::{Value, json};
 use tokio::runtime::Runtime;
 
-use super::local_workspace::{LocalWorkspace, listed};
+use super::local_workspace::{LocalWorkspace, listed, with_remedy};
 use crate::api::credentials;
 use crate::api::s3_object::{Bucket, Encryption, PutOutcome, S3Object, cause};
 use crate::clock;
@@ -72,10 +72,13 @@ impl S3Backend {
         })?;
         let is_known = |name: &&String| KNOWN_SETTINGS.contains(&name.as_str()) || name.starts_with("skip_");
         let others = Vec::from_iter(
-            backend.config.keys().filter(|name| !is_known(name)).chain(&backend.unknown).map(String::as_str),
+            backend.config.keys().chain(&backend.unknown).filter(|name| !is_known(name)).map(String::as_str),
         );
         if !others.is_empty() {
             return Err(format!("plangate does not support these backend settings: {}", listed(others)));
+        }
+        if let Some(name) = backend.unknown.first() {
+            return Err(with_remedy(&backend.why_unknown(name)));
         }
         if std::env::var_os("AWS_SSE_CUSTOMER_KEY").is_some_and(|key| !key.is_empty()) {
             return Err("plangate does not support AWS_SSE_CUSTOMER_KEY".to_owned());

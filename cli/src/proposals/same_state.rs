@@ -2,18 +2,18 @@
 //! only have to overlap with theirs, and only for an apply, so the bundle notes them for the control plane.
 
 use plangate_api::ErrorCode;
-use plangate_bundle::{Backend, DEFAULT_WORKSPACE, Limits, RootModule, Source};
+use plangate_bundle::{Backend, BundleError, DEFAULT_WORKSPACE, Source};
 use plangate_plan::setup::BackendLocks;
 use plangate_records::settings::backend::KeptBackend;
 use plangate_records::settings::workspace::StateLocation;
-use plangate_terragrunt::TerragruntUnit;
 use serde_json::Value;
 
 use crate::api::settings::ProposedWorkspace;
 use crate::error::CliError;
 use crate::format::inert;
 use crate::output::console::Console;
-use crate::repository::{Repository, assigned_backend};
+use crate::repository::Repository;
+use crate::repository::backend::{ResolvedRoot, resolve};
 
 /// In the details of a refusal: the URL of the workspace's state, which the configuration does not name.
 pub(crate) const LEFT_STATE: &str = "left_state";
@@ -29,8 +29,16 @@ pub(super) fn require(
 ) -> Result<Option<BackendLocks>, CliError> {
     let Some((name, beside)) = &workspace.shared_state else { return Ok(None) };
     let engine_workspace = workspace.engine_workspace.as_deref().unwrap_or(DEFAULT_WORKSPACE);
-    // The bundle names what cannot be read.
-    let Some(backend) = backend(source, workspace, name, engine_workspace) else { return Ok(None) };
+    let backend = match backend(source, workspace, name, engine_workspace) {
+        Ok(Some(backend)) => backend,
+        Ok(None) => return Ok(None),
+        // A pipeline can write that file, as it can the block.
+        Err(CliError::Bundle(missing @ BundleError::AssignedFileMissing { .. })) => {
+            console.note(&inert(&format!("warning: the backend was not compared with the workspace's: {missing}")));
+            return Ok(None);
+        }
+        Err(error) => return Err(error),
+    };
     // A pipeline can add the block, so a configuration without one names no state.
     if backend.kind == "local" && backend.config.is_empty() {
         let url = inert(&beside.url());
@@ -120,27 +128,25 @@ fn is_named(arn: Option<&str>, name: Option<&str>) -> bool {
     name == arn || (name.is_some() && name == arn.and_then(|arn| arn.rsplit('/').next()))
 }
 
-/// The backend, as far as the files show it. The environment of this job need not be that of the other tool.
-fn backend(source: &Source, workspace: &ProposedWorkspace, name: &str, engine_workspace: &str) -> Option<Backend> {
-    let limits = Limits::default();
-    let assignments = Repository::of(&source.planned()).ok()?.assignments;
-    let assignment = assignments.iter().find(|one| [name, workspace.id.as_str()].contains(&one.workspace.as_str()));
-    let settings = assignment.map(|one| assigned_backend(source, one)).transpose().ok()?.unwrap_or_default();
+/// The backend, unless a unit's files do not show it.
+fn backend(
+    source: &Source,
+    workspace: &ProposedWorkspace,
+    name: &str,
+    engine_workspace: &str,
+) -> Result<Option<Backend>, CliError> {
+    let mut assignments = Repository::of(&source.planned())?.assignments.into_iter();
+    let assignment = assignments.find(|one| [name, workspace.id.as_str()].contains(&one.workspace.as_str()));
     let source = source.clone().with_variable_files(workspace.var_files.clone());
     let source = source.with_workspace_values(workspace.variables.clone());
 
-    let Some(unit) = TerragruntUnit::read(&source, &limits).ok()? else {
-        let mut root = RootModule::read(&source, engine_workspace, &settings, &limits).ok()?;
-        // Without a block, the settings have not been used yet.
-        if root.backend.kind == "local" {
-            root.override_backend(&settings, &limits).ok()?;
-        }
-        return Some(root.backend);
-    };
-    let mut root = unit.root_module(engine_workspace, &[], None, &limits).ok()?;
-    unit.location_defaults().into_iter().for_each(|(_, setting)| root.backend.set(setting, None));
-    root.override_backend(&settings, &limits).ok()?;
-    Some(root.backend).filter(|backend| backend.kind != "local" || !unit.may_hide_backend())
+    let ResolvedRoot { root, unit, location_defaults } =
+        resolve(&source, &assignment.unwrap_or_default(), engine_workspace, None)?;
+    let mut backend = root.backend;
+    // The environment of this job need not be that of the other tool.
+    location_defaults.into_iter().for_each(|(_, setting)| backend.set(setting, None));
+    let is_hidden = backend.kind == "local" && unit.is_some_and(|unit| unit.may_hide_backend());
+    Ok((!is_hidden).then_some(backend))
 }
 
 /// Describes the state of `backend`, if a known setting differs from `beside`.
@@ -148,8 +154,6 @@ fn other_state(backend: &Backend, engine_workspace: &str, beside: &StateLocation
     let text = |name: &str| backend.text(name);
     match backend.kind.as_str() {
         "s3" => {}
-        // These are from `backend_config`, for a block that the pipeline adds.
-        "local" if text("bucket").is_some() => {}
         "local" => return Some("a local state".to_owned()),
         kind => return Some(format!("a state in the backend `{kind}`")),
     }

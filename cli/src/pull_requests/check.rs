@@ -3,7 +3,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
-use plangate_bundle::{Limits, Obstacle, SETTINGS_FILE_NAMES, Source, UsageReader, configuration_folders};
+use plangate_bundle::{
+    BundleError, DEFAULT_WORKSPACE, Limits, Obstacle, SETTINGS_FILE_NAMES, Source, UsageReader, configuration_folders,
+};
 use plangate_records::settings::repository::{Assignment, Rule, plain};
 use plangate_terminal::style::Tone;
 use plangate_terragrunt::{examine, read_usage};
@@ -18,7 +20,7 @@ use crate::migration::shared_outputs;
 use crate::output::console::Console;
 use crate::repository::roots::{Role, Roles};
 use crate::repository::settings::SettingsFile;
-use crate::repository::{assigned_values, included, scripts, shown, top};
+use crate::repository::{assigned_values, backend, included, scripts, shown, top};
 
 /// The output of `repo check --json`.
 #[derive(Debug, Default, Serialize)]
@@ -118,7 +120,7 @@ fn explain(top: &Path, file: &SettingsFile) -> Result<Explanation, CliError> {
                     match assigned_values(&source, assignment) {
                         Ok(values) => {
                             let source = source.clone().with_values(values).with_env(assignment.env.clone());
-                            let mut found = examine(&source, &limits);
+                            let mut found = obstacles_of(&source, assignment, &limits);
                             found.retain(|obstacle| !obstacles.contains(obstacle));
                             obstacles.extend(found);
                         }
@@ -141,7 +143,9 @@ fn explain(top: &Path, file: &SettingsFile) -> Result<Explanation, CliError> {
             Role::Library => explanation.libraries.push(shown(folder).to_owned()),
             Role::Unclear if roles.has_backends() => explanation.libraries.push(shown(folder).to_owned()),
             Role::Root | Role::Unclear => {
-                explanation.roots.push(Root::new(folder, examine(&source_of(folder)?, &limits)));
+                explanation
+                    .roots
+                    .push(Root::new(folder, obstacles_of(&source_of(folder)?, &Assignment::default(), &limits)));
                 explanation.unassigned.push(shown(folder).to_owned());
             }
         }
@@ -164,6 +168,24 @@ fn explain(top: &Path, file: &SettingsFile) -> Result<Explanation, CliError> {
         }
     }
     Ok(explanation)
+}
+
+/// What the bundler finds, and then what a proposal finds in the backend.
+fn obstacles_of(source: &Source, assignment: &Assignment, limits: &Limits) -> Vec<Obstacle> {
+    let mut found = examine(source, limits);
+    // A file that does not parse would be named twice.
+    if found.iter().any(|obstacle| obstacle.blocks) {
+        return found;
+    }
+    let place = shown(source.folder());
+    match backend::resolve(source, assignment, DEFAULT_WORKSPACE, None) {
+        Ok(_) => {}
+        Err(missing @ BundleError::AssignedFileMissing { .. }) => {
+            found.push(Obstacle::note(missing.reason(), place, missing.to_string()));
+        }
+        Err(error) => found.insert(0, Obstacle::of_error(place, &error)),
+    }
+    found
 }
 
 impl AssignedFolder {
@@ -283,8 +305,13 @@ fn text(explanation: &Explanation, console: &Console) -> String {
     text += &scripts_text(&explanation.scripts);
     let blocked = explanation.roots.iter().filter(|root| root.is_blocked()).count();
     let ready = explanation.roots.iter().filter(|root| !root.needs_edit).count();
+    let programs = match explanation.roots.iter().filter(|root| root.obstacles.iter().any(Obstacle::is_program)).count()
+    {
+        0 => String::new(),
+        number => format!(" A program that the default image lacks is needed for {number}."),
+    };
     text += &format!(
-        "\n{}, {blocked} with errors. No code changes are needed for {ready}. Workspace settings were not read, nor remote modules that `tofu get` has not downloaded.\n",
+        "\n{}, {blocked} with errors. No code changes are needed for {ready}.{programs} Workspace settings were not read, nor remote modules that `tofu get` has not downloaded.\n",
         count(explanation.roots.len() as u64, "root module")
     );
     if !explanation.problems.is_empty() {

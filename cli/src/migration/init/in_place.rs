@@ -1,6 +1,6 @@
 //! Gives workspaces the setting `backend`, with which they keep their states where they are.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use plangate_records::migration::is_unique_location;
 
@@ -10,7 +10,9 @@ use crate::error::CliError;
 use crate::format::{inert, shell_word};
 use crate::migration::deployment::RecordedLocation;
 use crate::migration::kept_backend::{Resolved, resolve};
+use crate::migration::left_out::{LeftOut, Retry};
 use crate::migration::local_workspace::{LocalWorkspace, listed};
+use crate::migration::state_bucket::with_region;
 use crate::proposals::same_state::{locks, other_setting};
 use crate::repository::shown;
 
@@ -51,7 +53,7 @@ impl Survey {
         let mut failed = BTreeSet::from_iter(self.left_out.keys().cloned());
         chosen.retain(|one| !failed.contains(&one.folder));
         let recorded = inputs.deployment.locations();
-        let results = in_parallel(&chosen, |workspace| resolve(workspace));
+        let results = in_parallel(&chosen, |workspace| resolve(&with_region(workspace)));
 
         let is_open = |workspace: &LocalWorkspace, resolved: &Resolved| {
             resolved.backend.no_lock && !inputs.deployment.backend(workspace.name()).is_some_and(|old| old.no_lock)
@@ -60,9 +62,11 @@ impl Survey {
         let open = BTreeSet::from_iter(open.map(|(one, _)| shown(&one.folder).to_owned()));
         let is_confirmed = open.is_empty() || confirm_no_lock(inputs, &open)?;
 
+        let mut left_out = BTreeMap::<String, LeftOut>::new();
         for (workspace, result) in chosen.into_iter().zip(results) {
             let place = shown(&workspace.folder).to_owned();
-            let result = result.and_then(|resolved| match is_open(workspace, &resolved) && !is_confirmed {
+            let is_unconfirmed = !is_confirmed && result.as_ref().is_ok_and(|resolved| is_open(workspace, resolved));
+            let result = result.and_then(|resolved| match is_unconfirmed {
                 true => Err(UNCONFIRMED.to_owned()),
                 false => check_against_settings(inputs, workspace, recorded.get(workspace.name()), &resolved)
                     .map(|()| resolved),
@@ -83,10 +87,17 @@ impl Survey {
                 }
                 Err(cause) => {
                     failed.insert(workspace.folder.clone());
-                    self.left_out.insert(workspace.folder.clone(), cause);
+                    // Any other cause in the directory would remain after the confirmation.
+                    if !is_unconfirmed {
+                        left_out.insert(workspace.folder.clone(), cause.into());
+                    } else if !left_out.contains_key(&workspace.folder) {
+                        let retries = vec![Retry { no_lock: true, ..Retry::default() }];
+                        left_out.insert(workspace.folder.clone(), LeftOut { cause, retries });
+                    }
                 }
             }
         }
+        left_out.into_iter().for_each(|(folder, left_out)| self.leave_out(inputs, &folder, left_out));
 
         self.without_lock = if is_confirmed { BTreeSet::new() } else { open };
         let stays = |one: &LocalWorkspace| !keeps_states || one.kept.is_some() || !failed.contains(&one.folder);

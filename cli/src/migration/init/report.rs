@@ -1,17 +1,18 @@
 //! What `plangate repo init` has found and written.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
 use plangate_records::settings::workspace::Engine;
 use plangate_terminal::style::Tone;
 use serde::Serialize;
 
-use super::survey::Survey;
+use super::survey::{Inputs, Survey};
 use super::unused::Unused;
 use crate::args::repo::RepoInit;
 use crate::error::CliError;
 use crate::format::{count, inert, shell_word, table};
+use crate::migration::left_out;
 use crate::migration::local_workspace::{LocalWorkspace, listed};
 use crate::migration::readers::{Blocks, Readers};
 use crate::output::console::Console;
@@ -23,6 +24,11 @@ pub(super) struct Report<'a> {
     workspaces: Vec<Workspace<'a>>,
     /// The folders that get no workspace or no settings yet.
     left_out: Vec<Note<'a>>,
+    /// The command that takes in those of them whose missing options are known.
+    next_command: Option<String>,
+    /// The directories in that command whose backends have no lock.
+    #[serde(skip)]
+    unlocked_in_command: Vec<&'a str>,
     /// Those of them that `--no-lock` would take in.
     without_lock: &'a BTreeSet<String>,
     /// The folders that nothing calls, and that look like modules.
@@ -66,13 +72,15 @@ struct Note<'a> {
 
 impl<'a> Report<'a> {
     pub(super) fn new(
-        top: &Path,
+        inputs: &Inputs<'_>,
         survey: &'a Survey,
         readers: &'a Readers,
         plan_reads: &'a BTreeMap<String, Vec<String>>,
         unused: &'a [Unused],
         written: &'a [PathBuf],
     ) -> Self {
+        let top = inputs.top;
+        let unlocked = survey.retries.iter().filter(|(_, all)| all.iter().any(|retry| retry.no_lock));
         let workspace = |local: &'a LocalWorkspace, new| Workspace {
             folder: shown(&local.folder),
             name: local.name(),
@@ -92,6 +100,8 @@ impl<'a> Report<'a> {
         Self {
             workspaces,
             left_out: survey.left_out.iter().map(|(folder, message)| Note { place: shown(folder), message }).collect(),
+            next_command: left_out::command(top, &survey.retries, inputs.args),
+            unlocked_in_command: unlocked.map(|(folder, _)| shown(folder)).collect(),
             without_lock: &survey.without_lock,
             modules: &survey.modules,
             remote_state_blocks: &readers.blocks,
@@ -126,6 +136,14 @@ impl<'a> Report<'a> {
             text.extend((!notes.is_empty()).then(|| format!("\n{}\n", console.paint.tone(Tone::Bad, title))));
             text.extend(merged(notes));
         }
+        if let Some(command) = &self.next_command {
+            text += "\nTo add what is left out, check this command and run it:\n";
+            text.extend(command.lines().map(|line| format!("  {}\n", inert(line))));
+            if !self.unlocked_in_command.is_empty() {
+                let folders = inert(&listed(self.unlocked_in_command.iter().copied()));
+                text += &format!("`--no-lock` confirms that your own runs take no state lock in {folders}.\n");
+            }
+        }
         if !self.unused.is_empty() {
             text += "\nNot used:\n";
             text.extend(self.unused.iter().map(|one| format!("  {}: {}\n", inert(&one.place), inert(&one.text()))));
@@ -139,7 +157,9 @@ impl<'a> Report<'a> {
         );
         text.extend(self.written.iter().map(|path| format!("Wrote {}.\n", inert(&path.to_string_lossy()))));
         text.extend(self.written.is_empty().then_some("No file has changed.\n"));
-        let keeps_states = args.keep_state || self.workspaces.iter().any(|workspace| workspace.keeps_state);
+        // With `--keep-state`, a new workspace whose backend is not in S3 still gets a sealed state.
+        let is_kept = |one: &Workspace<'_>| one.keeps_state || (args.keep_state && !one.is_added);
+        let keeps_states = self.workspaces.iter().any(is_kept);
         text.extend(
             (!self.workspaces.is_empty() && !args.dry_run).then(|| next_steps(args, is_installed, keeps_states)),
         );

@@ -15,6 +15,7 @@ use crate::migration::atlantis::{Atlantis, Project};
 use crate::migration::deployment::{Deployment, RecordedLocation};
 use crate::migration::discovery::{self, Hints, words};
 use crate::migration::engines::{Engines, Needs, Pin};
+use crate::migration::left_out::{LeftOut, Retry};
 use crate::migration::local_workspace::{LocalWorkspace, Setup};
 use crate::migration::selection::Selection;
 use crate::output::console::Console;
@@ -53,6 +54,8 @@ pub(super) struct Survey {
     pub(super) corrections: BTreeMap<String, RecordedLocation>,
     /// The folders that get no workspace or no settings yet, with the causes.
     pub(super) left_out: BTreeMap<String, String>,
+    /// For some of them, the options that take them in.
+    pub(super) retries: BTreeMap<String, Vec<Retry>>,
     /// Those of them whose backends have no lock, which nobody has confirmed.
     pub(super) without_lock: BTreeSet<String>,
     /// The folders that nothing calls, and that look like modules or shared files.
@@ -82,6 +85,7 @@ impl Survey {
             engine_choices: BTreeMap::new(),
             corrections: BTreeMap::new(),
             left_out: BTreeMap::new(),
+            retries: BTreeMap::new(),
             without_lock: BTreeSet::new(),
             modules: Vec::new(),
             notes: BTreeSet::new(),
@@ -91,8 +95,8 @@ impl Survey {
                 Some(rule) => survey.add_assigned(inputs, folder, rule.assignments),
                 None => survey.add_unassigned(inputs, folder),
             };
-            if let Err(cause) = added {
-                survey.left_out.insert(folder.clone(), cause);
+            if let Err(left_out) = added {
+                survey.leave_out(inputs, folder, left_out);
             }
         }
         survey.settle_locations(inputs);
@@ -111,7 +115,16 @@ impl Survey {
         self.assigned.iter().chain(&self.new)
     }
 
-    fn add_unassigned(&mut self, inputs: &Inputs<'_>, folder: &str) -> Result<(), String> {
+    pub(super) fn leave_out(&mut self, inputs: &Inputs<'_>, folder: &str, LeftOut { cause, retries }: LeftOut) {
+        self.left_out.insert(folder.to_owned(), cause);
+        // The next run names the directory, and would then give it options that were meant for another.
+        let has_same_options = inputs.selection.names(folder) || !inputs.hints.name_states();
+        if has_same_options && !retries.is_empty() {
+            self.retries.insert(folder.to_owned(), retries);
+        }
+    }
+
+    fn add_unassigned(&mut self, inputs: &Inputs<'_>, folder: &str) -> Result<(), LeftOut> {
         if !inputs.selection.covers(folder) {
             return Ok(());
         }
@@ -127,7 +140,7 @@ impl Survey {
     }
 
     /// Adds the workspaces that a folder has, and those for its further states.
-    fn add_assigned(&mut self, inputs: &Inputs<'_>, folder: &str, assignments: Vec<Assignment>) -> Result<(), String> {
+    fn add_assigned(&mut self, inputs: &Inputs<'_>, folder: &str, assignments: Vec<Assignment>) -> Result<(), LeftOut> {
         let projects = self.atlantis.projects_in(folder);
         let mut present = Vec::new();
         let mut failure = None;
@@ -139,11 +152,23 @@ impl Survey {
         }
         self.assigned.extend(present.iter().cloned());
         if let Some(cause) = failure {
-            return Err(cause);
+            return Err(cause.into());
         }
         for mut workspace in candidates(inputs, folder, &present, &projects)? {
             if workspace.location().is_ok() && present.iter().all(|one| one.location() != workspace.location()) {
-                let environment = discovery::environment_of_backend(&workspace.assignment);
+                if let Some(stateless) = present.iter().find(|one| is_mistaken_for_new(inputs, one, &workspace)) {
+                    let cause = format!(
+                        "its workspace `{}` has no backend, and would create the resources of that state again. Add the settings \
+                         to its `backend_config` in `plangate.yaml`, and run the command with this directory",
+                        stateless.name()
+                    );
+                    return Err(cause.into());
+                }
+                let mut environment = discovery::environment_of_backend(&workspace.assignment);
+                if environment.is_empty() && workspace.name().is_empty() && workspace.root.backend.uses_variables {
+                    environment
+                        .extend(workspace.assignment.var_files.last().map(|file| discovery::environment_in(file)));
+                }
                 if !workspace.name().starts_with(&environment) {
                     workspace.assignment.workspace = format!("{environment}-{}", workspace.name());
                 }
@@ -293,6 +318,11 @@ impl Survey {
     }
 }
 
+/// Whether `present` has no state only because a pipeline adds the backend that `found` has.
+fn is_mistaken_for_new(inputs: &Inputs<'_>, present: &LocalWorkspace, found: &LocalWorkspace) -> bool {
+    found.has_s3_backend() && present.old_state(inputs.top).is_none()
+}
+
 /// Whether the applies of a workspace take a lock file, once the command has ended.
 fn takes_lock_file(inputs: &Inputs<'_>, workspace: &LocalWorkspace) -> bool {
     let (name, args) = (workspace.name(), inputs.args);
@@ -314,13 +344,14 @@ fn candidates(
     folder: &str,
     present: &[LocalWorkspace],
     projects: &[&Project],
-) -> Result<Vec<LocalWorkspace>, String> {
+) -> Result<Vec<LocalWorkspace>, LeftOut> {
     let Some(first) = present.first() else { return Ok(Vec::new()) };
     let is_named = inputs.selection.names(folder);
-    if !inputs.hints.name_states() {
+    let names_by_values = first.root.backend.uses_variables && !inputs.hints.var_files.is_empty();
+    if !inputs.hints.name_states() && !names_by_values {
         let mut missing = projects.to_vec();
         missing.retain(|project| is_named && !present.iter().any(|workspace| project.is(workspace)));
-        return discovery::of_projects(inputs.top, &missing, inputs.hints);
+        return Ok(discovery::of_projects(inputs.top, &missing, inputs.hints)?);
     }
     let given: Vec<String> = inputs.hints.backend_files.iter().map(|file| discovery::relative(folder, file)).collect();
     let mut used = present.iter().flat_map(|one| &one.assignment.backend_config).filter(|entry| !entry.contains('='));
@@ -360,7 +391,8 @@ fn assigned(
         return read(&project.engine_workspace);
     }
     let workspaces = match projects {
-        [] => discovery::engine_workspaces(inputs.top, &read(DEFAULT_WORKSPACE)?, inputs.hints, false)?,
+        [] => discovery::engine_workspaces(inputs.top, &read(DEFAULT_WORKSPACE)?, inputs.hints, false)
+            .map_err(|left_out| left_out.cause)?,
         projects => projects.iter().map(|project| project.engine_workspace.clone()).collect(),
     };
     let name: Vec<String> = words(&assignment.workspace).collect();

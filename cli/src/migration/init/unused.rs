@@ -8,7 +8,7 @@ use serde::Serialize;
 
 use super::survey::{Inputs, Survey};
 use crate::format::some_of;
-use crate::migration::discovery::{is_backend_file, is_variable_file, relative};
+use crate::migration::discovery::{is_backend_file, is_sample, is_variable_file, relative};
 use crate::migration::local_workspace::{LocalWorkspace, Setup};
 use crate::repository::files;
 use crate::repository::shown;
@@ -47,6 +47,10 @@ pub(super) fn options(inputs: &Inputs<'_>, survey: &Survey) -> Vec<Unused> {
             shown(&folder.to_string_lossy()),
             "there is no Terraform configuration in or below this directory",
         ));
+    }
+    // The options can be meant for a directory that is left out, whose cause is reported.
+    if survey.left_out.keys().any(|folder| selection.covers(folder)) {
+        return unused;
     }
     for name in &hints.engine_workspaces {
         if workspaces.clone().all(|workspace| workspace.engine_workspace() != name) {
@@ -143,7 +147,7 @@ pub(super) fn value_files(inputs: &Inputs<'_>, survey: &Survey) -> Vec<Unused> {
         if used.contains(&file) || survey.roles.is_read_by_unit(&file) || !inputs.selection.covers(&file) {
             continue;
         }
-        if !is_explained_by_its_folder(survey, path) {
+        if !is_sample(path) && !is_explained_by_its_folder(survey, path) {
             unused.push(Unused::new(&file, format!("no workspace lists this file under `{list}`")));
         }
     }

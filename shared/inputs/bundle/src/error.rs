@@ -336,6 +336,21 @@ pub enum BundleError {
         /// Where and what, without content.
         detail: String,
     },
+    /// The engines refuse a setting of the backend.
+    #[error(
+        "`{place}`: the backend setting `{setting}` must be {expected}{}",
+        .found.as_ref().map_or_else(String::new, |found| format!(", but is `{found}`"))
+    )]
+    BackendInvalid {
+        /// The file and line, or what else gives the setting.
+        place: String,
+        /// Its name.
+        setting: String,
+        /// Its value, unless that can be a credential.
+        found: Option<String>,
+        /// What the engines take.
+        expected: &'static str,
+    },
     /// A module's source is not in the bundle.
     #[error("module `{module}` in `{path}`: {why}")]
     ModuleNotCaptured {
@@ -435,6 +450,7 @@ impl BundleError {
             Self::Unit { .. } | Self::Outputs { .. } => "terragrunt",
             Self::Io { .. } => "bundle-io",
             Self::BackendInOverride { .. } => "backend-in-override",
+            Self::BackendInvalid { .. } => "backend-invalid",
             Self::OverrideBehind { .. } => "override-behind-the-gates",
             Self::PlanEncrypted { .. } => "plan-encrypted",
             Self::ConfigurationUnparseable { .. } => "configuration-unparseable",

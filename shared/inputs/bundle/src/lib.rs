@@ -14,6 +14,7 @@ mod limits;
 pub mod unit_support;
 mod verifying;
 
+pub use analysis::backend::BackendInputs;
 pub use analysis::data_reads::DataBlock;
 pub use analysis::states::RemoteStateBlock;
 pub use building::capture::{CapturedModules, Fetcher, capture_modules};

@@ -12,7 +12,7 @@ use crate::{BundleError, Dialect, Limits, Source};
 
 pub use crate::analysis::definitions::file_names;
 pub use crate::building::environment::{EnvValue, Environment};
-pub use crate::building::examine::{UnitSummary, examine_unit, to_obstacle};
+pub use crate::building::examine::{UnitSummary, examine_unit, paths_outside, to_obstacle};
 pub use crate::building::ignore::{IGNORE_FILE_NAME, IgnoreFile};
 pub use crate::building::module_env::withhold_module_env;
 pub use crate::building::obstacles::Remedy;

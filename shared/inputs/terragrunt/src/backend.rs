@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
 use plangate_bundle::unit_support::{EnvValue, detect_engine};
-use plangate_bundle::{Backend, BundleError, Limits, RootModule, Value};
+use plangate_bundle::{Backend, BackendInputs, BundleError, Limits, RootModule, Value};
 use plangate_hcl::eval::{AbstractValue, ValueOrigin};
 use plangate_hcl::{Body, parse};
 use serde::Deserialize;
@@ -129,22 +129,10 @@ impl TerragruntUnit {
         let module = self.module_directory().unwrap_or_else(|| self.directory().to_owned());
         let source = self.source.clone().with_folder(module).with_values(vec![Value::of_json(&inputs)]);
         let generated: Vec<Body> = generated.iter().filter_map(|text| parse(text.as_bytes()).ok()).collect();
-        let mut root = RootModule::with_generated(&source, engine_workspace, &[], &generated, limits)?;
+        let remote_state = remote_state.map(as_passed_to_the_engine);
+        let inputs = BackendInputs { generated: &generated, remote_state, backend_config };
+        let mut root = RootModule::read(&source, engine_workspace, inputs, limits)?;
 
-        if let Some(mut backend) = remote_state {
-            let is_own = |name: &String| BOOTSTRAP_SETTING_PREFIXES.iter().any(|start| name.starts_with(start));
-            // Terragrunt passes this old name on as `dynamodb_table`.
-            if backend.unknown.contains("lock_table") || backend.text("lock_table").is_some() {
-                backend.set("dynamodb_table", backend.config.get("lock_table").cloned());
-            }
-            if matches!(backend.kind.as_str(), "s3" | "gcs") {
-                backend.config.retain(|name, _| !is_own(name));
-                backend.unknown.retain(|name| !is_own(name));
-            }
-            root.backend =
-                if root.backend.kind == backend.kind { root.backend.overridden_by(backend) } else { backend };
-        }
-        root.override_backend(backend_config, limits)?;
         if let Some(role) = role.filter(|role| !role.is_empty() && root.backend.kind == "s3") {
             root.backend.config.entry("assume_role".to_owned()).or_insert_with(|| json!({ "role_arn": role }));
         }
@@ -198,4 +186,18 @@ impl TerragruntUnit {
                 .or_else(|| self.configuration.get("iam_role").to_exact_string()),
         })
     }
+}
+
+/// Leaves out the settings of a `remote_state` that only Terragrunt reads.
+fn as_passed_to_the_engine(mut backend: Backend) -> Backend {
+    let is_own = |name: &String| BOOTSTRAP_SETTING_PREFIXES.iter().any(|start| name.starts_with(start));
+    // Terragrunt passes this old name on as `dynamodb_table`.
+    if backend.unknown.contains("lock_table") || backend.text("lock_table").is_some() {
+        backend.set("dynamodb_table", backend.config.get("lock_table").cloned());
+    }
+    if matches!(backend.kind.as_str(), "s3" | "gcs") {
+        backend.config.retain(|name, _| !is_own(name));
+        backend.unknown.retain(|name| !is_own(name));
+    }
+    backend
 }

@@ -30,6 +30,7 @@ pub fn examine(source: &Source, limits: &Limits) -> Vec<Obstacle> {
         obstacles,
         added_files,
         module,
+        copied: unit.copied_directory(),
         known_inputs: Value::of_json(&unit.known_inputs()),
         assigned_variables,
         secret_reason: &|name, variable| variable_secret_reason(&unit, name, variable),

@@ -6,9 +6,10 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use plangate_bundle::unit_support::{
-    IGNORE_FILE_NAME, IgnoreFile, TERRAGRUNT_FILES, is_configuration_file, is_found, is_tool_data, relative,
+    IGNORE_FILE_NAME, IgnoreFile, TERRAGRUNT_FILES, is_configuration_file, is_found, is_tool_data, paths_outside,
+    relative,
 };
-use plangate_bundle::{BundleError, Limits};
+use plangate_bundle::{BundleError, Limits, Value};
 use plangate_hcl::eval::ValueOrigin;
 
 use crate::evaluation::normalize_path;
@@ -56,7 +57,15 @@ impl<'u> StagingArea<'u> {
         };
 
         let download_dir = cache.join(clone).join(source);
-        let staged_source = unit.source.in_folder(CACHE_DIRECTORY);
+        // Before Terragrunt 1.0, a unit without `source` ran in its own directory, so its relative paths begin there. Any
+        // other unit stays in the cache's place, because its state can have paths that lead up from it.
+        let mut outside = BTreeSet::new();
+        if unit.is_own_module() {
+            let inputs = vec![Value::of_json(&unit.known_inputs())];
+            outside = paths_outside(&unit.source.clone().with_weaker_values(inputs), limits);
+        }
+        let staged_source =
+            if outside.is_empty() { unit.source.in_folder(CACHE_DIRECTORY) } else { unit.directory().to_owned() };
         let directory = [&[staged_source.as_str()], module].concat().join("/");
         fs::create_dir_all(root.join(unit.directory()))
             .and_then(|()| fs::rename(&download_dir, root.join(&staged_source)))
@@ -82,6 +91,7 @@ impl<'u> StagingArea<'u> {
         let generated = BTreeMap::from_iter(BTreeSet::from_iter(generated));
         staging.link_originals(&generated.keys().cloned().collect())?;
         generated.into_iter().try_for_each(|(file, error)| staging.finish_generated(&file, error))?;
+        outside.iter().try_for_each(|path| staging.add(&unit.source.top().join(path)))?;
 
         Ok(staging)
     }
@@ -218,7 +228,12 @@ impl<'u> StagingArea<'u> {
             .parent()
             .and_then(|parent| fs::canonicalize(parent).ok())
             .is_some_and(|parent| parent.starts_with(&real));
-        if is_tool_data(name)
+        // In the module, Terragrunt has decided what is generated and what the engine loads.
+        let is_loaded = is_configuration_file(name) || is_found(name);
+        let is_decided = (file.starts_with(self.planned()) && file.is_file())
+            || (file.parent() == Some(&self.planned()) && is_loaded);
+        if is_decided
+            || is_tool_data(name)
             || is_internal_file(name)
             || name == IGNORE_FILE_NAME
             || is_symlink_cycle

@@ -38,6 +38,18 @@ impl TerragruntUnit {
         self.to_repository_path(&module)
     }
 
+    /// Returns the directory that Terragrunt copies with a local module, unless that is the unit's own.
+    pub(crate) fn copied_directory(&self) -> Option<String> {
+        let ModuleSource::Local(copied, _) = self.module_source() else { return None };
+        self.to_repository_path(&copied).filter(|_| !self.is_own_module())
+    }
+
+    /// Whether the unit's directory is its module, as it is without `terraform.source`.
+    pub(crate) fn is_own_module(&self) -> bool {
+        let own = self.absolute_path();
+        matches!(self.module_source(), ModuleSource::Local(copied, module) if copied == own && module == own)
+    }
+
     /// Returns the inputs whose values are fully known.
     pub(crate) fn known_inputs(&self) -> BTreeMap<String, Json> {
         let inputs = self.configuration.get("inputs").fields();

@@ -1,4 +1,4 @@
-//! Evaluates the backend of a configuration and its `terraform_remote_state` blocks.
+//! Evaluates the `terraform_remote_state` blocks of a configuration.
 
 use std::cell::LazyCell;
 
@@ -21,28 +21,6 @@ pub struct RemoteStateBlock {
     pub states: Vec<Result<RemoteState, Unlocated>>,
     /// The outputs that its module uses.
     pub uses: OutputUses,
-}
-
-/// The backend of the planned folder, if it or a `generated` file names one. `given` are further settings, the weakest first.
-pub(crate) fn backend(modules: &Modules<'_>, generated: &[Body], given: &[Body]) -> Option<Backend> {
-    let settings =
-        modules.instances.first()?.definition.blocks.get("terraform").into_iter().flatten().map(|(_, block)| block);
-    let settings = settings.chain(generated.iter().flat_map(|file| file.blocks_of("terraform")));
-    let blocks = settings.flat_map(|block| &block.body.blocks);
-    let block = blocks.filter(|block| matches!(block.kind.as_str(), "backend" | "cloud")).last()?;
-    let (mut backend, scope) = (Backend::new(block.label().unwrap_or(&block.kind)), modules.scope(0, "")?);
-    for (name, value) in [&block.body].into_iter().chain(given).flat_map(|body| members(&scope, body)) {
-        backend.set(&name, value);
-    }
-    Some(backend)
-}
-
-/// The arguments and inner blocks of a body, each with its value if that is known.
-fn members(scope: &EvalScope<InModule<'_>>, body: &Body) -> Vec<(String, Option<Json>)> {
-    let arguments =
-        body.attributes.iter().map(|one| (one.key.clone(), scope.evaluate(&one.value).to_stringified_json()));
-    let object = |body| members(scope, body).into_iter().map(|(name, value)| Some((name, value?))).collect();
-    arguments.chain(body.blocks.iter().map(|block| (block.kind.clone(), object(&block.body)))).collect()
 }
 
 /// Each alternative, if it is known. Numbers and booleans are texts, which the engines convert.

@@ -10,13 +10,14 @@ use crate::analysis::reads::{Access, Analysis};
 use crate::building::dialects::dialects;
 use crate::building::ignore::IgnoreFile;
 use crate::building::obstacles::{Obstacle, Remedy, obstacles, provider_of, with_downloaded, with_further_files};
+use crate::building::pack;
 use crate::building::placeholders::require_read_files;
-use crate::building::repository::{Gathered, gather, missing_module};
+use crate::building::repository::{Gathered, gather, gather_module, missing_module};
 use crate::building::scan::{Rules, scan};
 use crate::configuration::check::{join, walk};
 use crate::configuration::manifest::{CAPTURED_MANIFEST, Captured, EngineManifest, Installed, package};
 use crate::configuration::values;
-use crate::content::tree::Layout;
+use crate::content::tree::{Layout, Tree, is_above};
 use crate::{BundleError, CapturedModules, Dialect, LOCK_FILE_NAME, Limits, Source, Value};
 
 const NO_LOCK_FILE: &str = "there is no lock file: `plangate propose` generates one, and each new provider version then requires \
@@ -30,6 +31,8 @@ pub struct UnitSummary<'a> {
     pub added_files: Vec<(String, Body)>,
     /// The module's directory, if it is in the repository.
     pub module: Option<String>,
+    /// The directory that Terragrunt copies with the module. `None` if the module keeps its place in the repository.
+    pub copied: Option<String>,
     /// The inputs whose values are known.
     pub known_inputs: Value,
     /// The variables that the unit sets, if they are known.
@@ -82,14 +85,34 @@ fn examine_folder(source: &Source, limits: &Limits) -> Vec<Obstacle> {
     found
 }
 
-fn notes_of_bundle(source: &Source, gathered: &Gathered, limits: &Limits) -> Result<Vec<Obstacle>, BundleError> {
-    let tree = &gathered.tree;
+/// Refuses what the bundler would, except for what it downloads first. Returns whether the configuration needs providers.
+fn check_offline(tree: &Tree, limits: &Limits) -> Result<bool, BundleError> {
     let mut has_providers = false;
     for dialect in dialects(tree) {
         let walked = walk(tree, dialect, limits, &mut |_, _, _| Ok(None))?;
         values::found(tree, &walked.variables, limits)?;
         has_providers |= !walked.providers.is_empty();
     }
+    match pack::check(tree, None, limits) {
+        // The walk has found all local modules. A proposal fetches the others, and completes the lock file.
+        Ok(_)
+        | Err(
+            BundleError::ModuleNotCaptured { .. }
+            | BundleError::LockFileMissing { .. }
+            | BundleError::LockFileWithoutH1 { .. },
+        ) => {}
+        Err(error) => return Err(error),
+    }
+    // Packing takes time, and only makes files smaller.
+    if tree.layout.bytes() > limits.archive_bytes {
+        pack::pack(tree, limits)?;
+    }
+    Ok(has_providers)
+}
+
+fn notes_of_bundle(source: &Source, gathered: &Gathered, limits: &Limits) -> Result<Vec<Obstacle>, BundleError> {
+    let tree = &gathered.tree;
+    let has_providers = check_offline(tree, limits)?;
     let mut notes = Vec::new();
     if has_providers && !tree.layout.has_entry(&tree.in_planned(LOCK_FILE_NAME)) {
         notes.push(Obstacle::note("no-lock-file", place(source), NO_LOCK_FILE));
@@ -126,7 +149,9 @@ pub fn examine_unit(unit: UnitSummary<'_>, source: &Source, limits: &Limits) -> 
     let mut analysis = analyse(&module, &inputs, limits);
     let checked = match analysis.error.take() {
         Some(error) => Err(error),
-        None => require_files_of_unit(source, &module, &analysis, &inputs, limits),
+        None => require_files_of_unit(source, &module, &analysis, &inputs, limits)
+            .and_then(|()| require_copied(&module, &analysis, unit.copied.as_deref()))
+            .and_then(|()| check_module_of_unit(&module, limits)),
     };
     if found.iter().all(|obstacle| obstacle.code != "bundle-not-checked-out") {
         found.extend(checked.err().map(|error| to_obstacle(source, &error)));
@@ -174,6 +199,53 @@ fn require_files_of_unit(
         }
     }
     require_read_files(files.iter().map(String::as_str), &tree, std::slice::from_ref(analysis), inputs)
+}
+
+/// Refuses a module or a required file that lies outside of the directory that Terragrunt copies.
+fn require_copied(module: &Source, analysis: &Analysis, copied: Option<&str>) -> Result<(), BundleError> {
+    let Some(copied) = copied else { return Ok(()) };
+    let required = analysis.paths.keys().filter(|(pattern, access)| *access == Access::Required && pattern.is_exact());
+    let mut paths = analysis.local.keys().chain(required.map(|(pattern, _)| &pattern.base));
+    let Some(path) = paths.find(|path| *path != copied && !is_above(copied, path)) else { return Ok(()) };
+    Err(BundleError::unit(format!(
+        "the unit's module needs `{path}`, but Terragrunt copies only `{copied}`: write `terraform {{ source = \
+         \"${{get_repo_root()}}//{}\" }}`, or put the `//` behind another directory that has both",
+        module.folder()
+    )))
+}
+
+/// Checks the module of a unit with the bundler's code. Terragrunt adds and omits files, so only what these cannot change counts.
+fn check_module_of_unit(module: &Source, limits: &Limits) -> Result<(), BundleError> {
+    match gather_module(module, None, limits).and_then(|gathered| check_offline(&gathered.tree, limits)) {
+        Err(
+            error @ (BundleError::BackendInOverride { .. }
+            | BundleError::ConfigurationUnparseable { .. }
+            | BundleError::ModulePathEscapes { .. }
+            | BundleError::TooManyModules { .. }
+            | BundleError::ValueIsSecret { .. }),
+        ) => Err(error),
+        _ => Ok(()),
+    }
+}
+
+/// Returns the local modules and the files outside of its own directory that the configuration in `source` names.
+pub fn paths_outside(source: &Source, limits: &Limits) -> BTreeSet<String> {
+    let analysis = analyse(source, &given_values(source, limits), limits);
+    let (tree, listings, folder) = (source.tree(), Listings::default(), source.folder());
+
+    let mut paths: BTreeSet<String> = analysis.local.keys().cloned().collect();
+    for (pattern, access) in analysis.paths.keys().filter(|(pattern, _)| !pattern.is_guess()) {
+        match access {
+            Access::Written => {}
+            Access::Mentioned if pattern.base == folder || is_above(&pattern.base, folder) => {}
+            Access::Mentioned | Access::Passed => {
+                paths.extend([&pattern.below(), pattern].iter().flat_map(|one| one.files(&tree, &listings)));
+            }
+            Access::Optional | Access::Required | Access::Computed => paths.extend(pattern.files(&tree, &listings)),
+        }
+    }
+    paths.retain(|path| path != folder && !is_above(folder, path));
+    paths
 }
 
 /// Names the inputs that no bundle may have, by their causes.

@@ -75,9 +75,14 @@ impl Obstacle {
     }
 
     /// The refusal of a bundle.
-    pub(crate) fn of_error(place: &str, error: &BundleError) -> Self {
+    pub fn of_error(place: &str, error: &BundleError) -> Self {
         let remedy = if error.is_about_the_setup() { Remedy::Setting } else { Remedy::Edit };
         Self::refusal(error.reason(), remedy, place, error.to_string())
+    }
+
+    /// Whether it is a program that the runner's default image lacks.
+    pub fn is_program(&self) -> bool {
+        self.code == PROGRAM.code
     }
 
     /// Whether settings are not enough, and a file of the configuration has to change.

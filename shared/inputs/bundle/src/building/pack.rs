@@ -80,18 +80,9 @@ impl Bundle {
     ) -> Result<Self, BundleError> {
         let Gathered { tree, remarks, depends_on_paths, analyses, excluded } =
             gather_with(tracked, source, captured, engine, limits)?;
-        let checked = match engine {
-            Some(dialect) => vec![CheckedConfiguration::for_engine(&tree, dialect, limits)?],
-            None => dialects(&tree)
-                .into_iter()
-                .map(|dialect| CheckedConfiguration::of(&tree, dialect, limits))
-                .collect::<Result<_, _>>()?,
-        };
+        let checked = check(&tree, engine, limits)?;
         let lock = checked.iter().find_map(CheckedConfiguration::lock);
-        let bytes = pack(&tree)?;
-        if bytes.len() as u64 > limits.archive_bytes {
-            return Err(BundleError::TooLarge { what: "archive".to_owned(), limit: limits.archive_bytes });
-        }
+        let bytes = pack(&tree, limits)?;
         let files = tree.layout.iter().filter(|(_, node)| !matches!(node, Node::Folder { .. }));
         let files = Vec::from_iter(files.map(|(path, _)| tree.disk(path)));
         let dialect = engine.or_else(|| dialects(&tree).first().copied()).unwrap_or(Dialect::OpenTofu);
@@ -216,7 +207,19 @@ impl Bundle {
     }
 }
 
-fn pack(tree: &Tree) -> Result<Vec<u8>, BundleError> {
+/// Checks the configuration as the runner will, for each engine that can be meant.
+pub(super) fn check(
+    tree: &Tree,
+    engine: Option<Dialect>,
+    limits: &Limits,
+) -> Result<Vec<CheckedConfiguration>, BundleError> {
+    match engine {
+        Some(dialect) => Ok(vec![CheckedConfiguration::for_engine(tree, dialect, limits)?]),
+        None => dialects(tree).into_iter().map(|dialect| CheckedConfiguration::of(tree, dialect, limits)).collect(),
+    }
+}
+
+pub(super) fn pack(tree: &Tree, limits: &Limits) -> Result<Vec<u8>, BundleError> {
     let fault = || BundleError::io("pack", "the bundle");
     let mut encoder = zstd::Encoder::new(Vec::new(), LEVEL).map_err(fault())?;
     encoder.include_checksum(true).map_err(fault())?;
@@ -225,7 +228,11 @@ fn pack(tree: &Tree) -> Result<Vec<u8>, BundleError> {
     for (path, node) in tree.layout.iter() {
         append(&mut tar, tree, path, node)?;
     }
-    tar.into_inner().and_then(zstd::Encoder::finish).map_err(fault())
+    let bytes = tar.into_inner().and_then(zstd::Encoder::finish).map_err(fault())?;
+    if bytes.len() as u64 > limits.archive_bytes {
+        return Err(BundleError::TooLarge { what: "archive".to_owned(), limit: limits.archive_bytes });
+    }
+    Ok(bytes)
 }
 
 fn append(tar: &mut tar::Builder<impl Write>, tree: &Tree, path: &str, node: &Node) -> Result<(), BundleError> {

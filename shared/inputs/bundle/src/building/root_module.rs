@@ -3,19 +3,19 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 
-use plangate_hcl::{Attribute, Block, Body, Expression};
+use plangate_hcl::{Block, Expression};
 use plangate_records::settings::workspace::EngineName;
 
+use crate::analysis::backend::{self, BackendInputs};
 use crate::analysis::data_reads::{DataBlock, data_blocks};
 use crate::analysis::definitions::{Definition, Definitions, Files, configuration_files};
 use crate::analysis::modules::{ENGINE_WORKSPACE, Modules};
 use crate::analysis::reads::Analysis;
 use crate::analysis::states::{self, RemoteStateBlock};
 use crate::configuration::backend::Backend;
-use crate::configuration::config::{is_tofu_file, parse_hcl};
-use crate::configuration::values::{expressions, is_json, names_in_file};
-use crate::encoding::to_utf8;
-use crate::{BundleError, Dialect, LOCK_FILE_NAME, Limits, Source, Value};
+use crate::configuration::config::is_tofu_file;
+use crate::configuration::values::expressions;
+use crate::{BundleError, Dialect, LOCK_FILE_NAME, Limits, Source};
 
 /// A root module with its local modules.
 #[derive(Debug, Clone)]
@@ -41,29 +41,24 @@ pub struct RootModule {
 }
 
 impl RootModule {
-    /// Reads the folder of `source` in an engine workspace. `backend_config` is what `-backend-config` gives to the engine.
+    /// Reads the folder of `source` in an engine workspace, and resolves its backend.
     ///
     /// # Errors
-    /// A file cannot be read or parsed.
+    /// A file cannot be read or parsed, or the engines would refuse a setting of the backend.
     pub fn read(
         source: &Source,
         engine_workspace: &str,
-        backend_config: &[Value],
+        inputs: BackendInputs<'_>,
         limits: &Limits,
     ) -> Result<Self, BundleError> {
-        Self::with_generated(source, engine_workspace, backend_config, &[], limits)
-    }
-
-    /// The same, if one of the `generated` files can have the backend.
-    pub fn with_generated(
-        source: &Source,
-        engine_workspace: &str,
-        backend_config: &[Value],
-        generated: &[Body],
-        limits: &Limits,
-    ) -> Result<Self, BundleError> {
-        let settings = backend_config.iter().map(|value| body(value, limits)).collect::<Result<Vec<_>, _>>()?;
-        let mut given = expressions(&source.all_values(&|_| false, limits), &BTreeMap::new());
+        let generated = inputs.generated;
+        let values = source.all_values(&|_| false, limits);
+        let mut given = expressions(&values, &BTreeMap::new());
+        for (name, value) in &source.environment().assigned {
+            if let Some(variable) = name.strip_prefix("TF_VAR_") {
+                given.entry(variable.to_owned()).or_insert_with(|| Expression::String(value.clone()));
+            }
+        }
         given.insert(ENGINE_WORKSPACE.to_owned(), Expression::String(engine_workspace.to_owned()));
         let tree = source.tree();
         let files = Files { tree: &tree, dialect: Dialect::OpenTofu, is_excluded: &|_| false, limits };
@@ -87,9 +82,8 @@ impl RootModule {
             own.iter().any(|block| block.kind == "terraform" && block.body.blocks_of("encryption").next().is_some());
 
         let modules = Modules::new(files, &given, analysis.modules);
-        let backend = states::backend(&modules, generated, &settings);
         Ok(Self {
-            backend: backend.unwrap_or_else(|| Backend::new("local")),
+            backend: backend::resolve(&modules, inputs, &values)?,
             remote_states: states::remote_states(&modules),
             data_blocks: data_blocks(&modules),
             has_absent_module: analysis.has_absent_module,
@@ -100,38 +94,6 @@ impl RootModule {
             required_versions,
         })
     }
-
-    /// Gives the backend these settings, as `-backend-config` does.
-    pub fn override_backend(&mut self, backend_config: &[Value], limits: &Limits) -> Result<(), BundleError> {
-        for value in backend_config {
-            for Attribute { key, value, .. } in body(value, limits)?.attributes {
-                self.backend.set(&key, constant(&value));
-            }
-        }
-        Ok(())
-    }
-}
-
-/// The value of a literal. Numbers and booleans are texts, as in the other settings.
-fn constant(expression: &Expression) -> Option<serde_json::Value> {
-    match expression {
-        Expression::Bool(flag) => Some(flag.to_string().into()),
-        other => other.as_str().map(Into::into),
-    }
-}
-
-/// Settings of a backend. A file can have blocks, too.
-fn body(value: &Value, limits: &Limits) -> Result<Body, BundleError> {
-    if let Value::File { name, content } = value {
-        let content = to_utf8(content.clone(), limits.configuration_file_bytes);
-        if !is_json(name) {
-            return parse_hcl(name, &content, limits);
-        }
-        names_in_file(name, &content, limits)?;
-    }
-    let given = expressions(std::slice::from_ref(value), &BTreeMap::new()).into_iter();
-    let attributes = given.map(|(key, value)| Attribute { key, value, line: 1, end_line: 1, span: 0..0 }).collect();
-    Ok(Body { attributes, blocks: Vec::new() })
 }
 
 fn required_version(block: &Block) -> Option<String> {

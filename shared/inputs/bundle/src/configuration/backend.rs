@@ -17,6 +17,14 @@ pub struct Backend {
     pub config: BTreeMap<String, Value>,
     /// The names of the other settings.
     pub unknown: BTreeSet<String>,
+    /// Whether the configuration names it. Otherwise it is the default, or a pipeline adds its block.
+    pub has_block: bool,
+    /// The names of the settings that `-backend-config` gives.
+    pub given: BTreeSet<String>,
+    /// Whether the value of a variable decides a setting.
+    pub uses_variables: bool,
+    /// For a setting, a variable without a value that it needs.
+    pub(crate) unset_variables: BTreeMap<String, String>,
 }
 
 /// Shows no settings: they may be secrets.
@@ -32,6 +40,14 @@ pub enum Unlocated {
     /// A setting has no known value.
     #[error("the backend setting `{0}` is not known")]
     Setting(String),
+    /// A setting is computed from a variable that has no value.
+    #[error("the backend setting `{setting}` needs the variable `{variable}`, which has no value")]
+    Variable {
+        /// The setting.
+        setting: String,
+        /// The variable.
+        variable: String,
+    },
     /// The address of such a state can contain credentials, or plangate does not know the type.
     #[error("plangate cannot compare states of the backend `{0}`")]
     Kind(String),
@@ -53,7 +69,15 @@ pub(crate) fn naming_settings(kind: &str) -> Option<[&'static [&'static str]; 2]
 impl Backend {
     /// A backend without settings.
     pub fn new(kind: &str) -> Self {
-        Self { kind: kind.to_owned(), config: BTreeMap::new(), unknown: BTreeSet::new() }
+        Self {
+            kind: kind.to_owned(),
+            config: BTreeMap::new(),
+            unknown: BTreeSet::new(),
+            has_block: false,
+            given: BTreeSet::new(),
+            uses_variables: false,
+            unset_variables: BTreeMap::new(),
+        }
     }
 
     /// Whether a setting of any backend with this name may be shown and stored.
@@ -93,11 +117,13 @@ impl Backend {
         }
     }
 
-    /// The same backend with the settings of a later block.
-    pub fn overridden_by(mut self, later: Self) -> Self {
-        later.config.into_iter().for_each(|(name, value)| self.set(&name, Some(value)));
-        later.unknown.iter().for_each(|name| self.set(name, None));
-        self
+    /// Why a setting has no known value.
+    pub fn why_unknown(&self, name: &str) -> Unlocated {
+        let setting = name.to_owned();
+        match self.unset_variables.get(name) {
+            Some(variable) => Unlocated::Variable { setting, variable: variable.clone() },
+            None => Unlocated::Setting(setting),
+        }
     }
 
     /// Its state for an engine workspace, without credentials.
@@ -110,9 +136,7 @@ impl Backend {
         for name in needed.iter().chain(others) {
             match self.config.get(*name) {
                 Some(value) => config.extend([((*name).to_owned(), value.clone())]),
-                None if needed.contains(name) || self.unknown.contains(*name) => {
-                    return Err(Unlocated::Setting((*name).to_owned()));
-                }
+                None if needed.contains(name) || self.unknown.contains(*name) => return Err(self.why_unknown(name)),
                 None => {}
             }
         }

@@ -106,3 +106,23 @@ fn an_output_of_a_dependency_needs_no_secret() {
         assert_eq!(verdict(root.path(), "unit"), expected, "{value}");
     }
 }
+
+#[test]
+fn a_unit_passes_only_if_its_bundle_would_have_what_its_module_needs() {
+    let call = "module \"a\" { source = \"../label\" }";
+    let read = "locals { a = file(\"${path.module}/../label/main.tf\") }";
+    let overrides = "terraform {\n backend \"local\" {}\n}";
+    for (source, file, text, expected) in [
+        ("..//app", "app/main.tf", call, ""),
+        ("..//app", "app/main.tf", read, ""),
+        ("../app", "app/main.tf", call, "terragrunt!*"),
+        ("../app", "app/main.tf", read, "terragrunt!*"),
+        ("../app", "app/override.tf", overrides, "backend-in-override!*"),
+        ("../app", "app/main.tf", "module \"a\" { source = \"/srv/label\" }", "module-path-escapes!*"),
+        ("", "unit/main.tf", call, ""),
+    ] {
+        let unit = if source.is_empty() { String::new() } else { format!("terraform {{ source = \"{source}\" }}") };
+        let root = create_directory(&[("label/main.tf", ""), (file, text), ("unit/terragrunt.hcl", &unit)]);
+        assert_eq!(verdict(root.path(), "unit"), expected, "{source}: {text}");
+    }
+}
