@@ -17,6 +17,8 @@ from deploy import DeployError, beside, dist, errors, secret, settings, template
 from deploy.account import Account
 from deploy.install import backend_grants, renames, to_do, workspaces
 from deploy.install.installation import Installation
+from deploy.install.new_root import request
+from deploy.install.new_root import steps as new_root
 from deploy.journal import Journal
 from deploy.release import Release
 
@@ -60,6 +62,17 @@ def install(told: settings.Settings, path: pathlib.Path, asks: bool = False) -> 
     return {each.name: each.identity for each in one.workspaces}
 
 
+def add_roots(told: settings.Settings, path: pathlib.Path, requested: request.Request, yes: bool) -> dict[str, str]:
+    """Takes the step of `--new-root`. Returns the new ids by name."""
+    new_root.require_merged_settings(path, [])
+    account = Account.of(REGION, 0.1)
+    with _release() as release:
+        one = Installation(account, told, release, [], Journal(account, told.stack), path)
+        new_root.add(one, requested, yes)
+    print("\n".join(to_do.show(one.to_do)))
+    return {each.name: each.identity for each in one.workspaces}
+
+
 def _read(gate: deploy.Gate, path: pathlib.Path) -> tuple[dict[str, Any], settings.Settings]:
     """The file, and its settings for this installation."""
     written = settings.read(path)
@@ -87,6 +100,9 @@ def _for_sandbox(gate: deploy.Gate, path: pathlib.Path) -> settings.Settings:
 
 
 def _update_workspaces(gate: deploy.Gate, arguments: argparse.Namespace) -> None:
+    if requested := request.parse(arguments):
+        add_roots(_for_sandbox(gate, arguments.settings), arguments.settings, requested, arguments.yes)
+        return
     if ignored := [f"`{name}`" for name in IGNORED if _read(gate, arguments.settings)[0].get(name)]:
         print(f"note: the sandbox takes only the workspaces of the settings, and ignores {', '.join(ignored)}")
     ids = install(_for_sandbox(gate, arguments.settings), arguments.settings, asks=not arguments.yes and sys.stdin.isatty())
@@ -118,6 +134,7 @@ def main() -> None:
         secret.add_arguments(parser)
     else:
         parser.add_argument("--yes", action="store_true", help="ask nothing")
+        request.add_arguments(parser)
     arguments, unknown = parser.parse_known_args(sys.argv[1 + is_secret:])
     if unknown:
         parser.error(f"the sandbox has no `{unknown[0]}`: it only sets up workspaces, and stores their secrets")

@@ -15,6 +15,8 @@ from ..places import WORK
 from ..settings import are_begun, load, parse, parser_for_make, read, save
 from . import checkout, processors, questions, report, repositories, workspaces
 from .answers import Answers
+from .new_root import request
+from .new_root import steps as new_root
 from .steps import Options, install
 
 
@@ -25,6 +27,7 @@ def main(parser: argparse.ArgumentParser) -> None:
     parser.add_argument("--unchecked", action="store_true", help="skip the preflight checks, and install despite problems in the settings file")
     parser.add_argument("--retire-runners", action="store_true", help="disallow earlier runner images; runs in progress that use them fail")
     parser.add_argument("--json", action="store_true", help="print who can approve and what is left to do as JSON, and everything else on standard error")
+    request.add_arguments(parser)
     parser.add_argument("--without-sample", action="store_true", help=argparse.SUPPRESS)  # for `prove`, which plays its own runs
     parser.add_argument("--pause", type=float, default=5, help=argparse.SUPPRESS)
     arguments = parser.parse_args()
@@ -58,6 +61,8 @@ def _lock_folder() -> None:
 
 
 def _install(arguments: argparse.Namespace) -> dict[str, Any]:
+    if requested := request.parse(arguments):
+        return new_root.install(Account.of(load(arguments.settings).region, arguments.pause), arguments.settings, requested, arguments.yes)
     if not arguments.settings.exists() or are_begun(arguments.settings):
         _write_settings(arguments)
     else:

@@ -62,16 +62,16 @@ class Checkout:
 
     def all_root_modules(self, settings: dict[str, Any]) -> list[dict[str, Any]]:
         """Also those that the settings have."""
-        return list(self._init(settings, "--dry-run")[0]["workspaces"])
+        return list(self.init(settings, "--dry-run")[0]["workspaces"])
 
     def add_workspaces(self, settings: dict[str, Any], mode: str, ask: Ask | None = None) -> dict[str, Any]:
         """Adds the root modules to `plangate.yaml`. Returns the settings with their workspaces. `mode` is the answer to the installer's question."""
         options = list(MODES.get(mode, ()))
-        if mode == "keep" and ask and (unlocked := self._init(settings, *options, "--dry-run")[0]["without_lock"]):
+        if mode == "keep" and ask and (unlocked := self.init(settings, *options, "--dry-run")[0]["without_lock"]):
             say(printable(f"These backends have no lock: {', '.join(unlocked)}"))
             say("If your pipeline passes one with `-backend-config`, plangate must take it too, or both can write at once.")
             options += ["--no-lock"] * ask("Your own runs take no lock, yes or no", "yes|no|y|n", "enter yes or no", "no").startswith("y")
-        report, written = self._init(settings, *options)
+        report, written = self.init(settings, *options)
         for title, notes in (("note", report["notes"]), ("left out", report["left_out"])):
             for note in notes:
                 say(printable(f"  {title}: {note['place']}: {note['message']}"))
@@ -82,7 +82,7 @@ class Checkout:
                 rules["repository"] = self.repository
         return settings | {"workspaces": written.get("workspaces", {})}
 
-    def _init(self, settings: dict[str, Any], *options: str) -> tuple[Any, Any]:
+    def init(self, settings: dict[str, Any], *options: str) -> tuple[Any, Any]:
         """The report of `plangate repo init`, and the settings afterwards. It works on a copy, so that an answer can still be changed."""
         if not any(map(shutil.which, ("tofu", "terraform", os.environ.get("PLANGATE_ENGINE", "")))):
             settings = {"image": {"engines": [dict(zip(("name", "version"), DEFAULT_ENGINE.split(), strict=True))]}} | settings

@@ -139,7 +139,7 @@ def schema(schemas: dict[str, Schema]) -> Schema:
     actions = [each for each in schemas["common.v1.json"]["$defs"]["action"]["enum"] if each != "configure"]
     fields = _workspace_fields(workspace["properties"])
     renamed = about("The workspace's previous name in this file. The workspace keeps its ID and its state.", STRING)
-    empty = about("Whether the workspace's root module is new, although it has no backend. The installer then starts it empty.", {"type": "boolean"})
+    empty = about("Whether the workspace's root module is new, and has no state yet. The installer then starts it empty.", {"type": "boolean"})
     key = {"arn": text("arn:[a-z-]+:kms:[a-z0-9-]+:[0-9]{12}:key/[A-Za-z0-9-]+", "must be the ARN of a KMS key"), "aws_managed": {"type": "boolean"}}
     keys = about("The KMS keys of the workspace's `backend`. `plangate repo init` writes them, and the installer says what their policies must allow.",
                  record({"state": record(key | {"bucket_key": {"type": "boolean"}}, "arn"), "table": record(key, "arn")}))

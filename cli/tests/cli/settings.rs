@@ -348,7 +348,7 @@ fn a_deletion_needs_a_confirmation_and_names_the_version_that_was_read() {
 
 #[test]
 fn a_deletion_names_its_runs_and_resources_before_the_question_and_in_its_result() {
-    let run = json!({"run": crate::runs::run_id(), "status": "awaiting_approval", "destroys": true});
+    let run = json!({"run": run_id(), "status": "awaiting_approval", "destroys": true});
     let deletion = json!({"canceled_runs": [run], "remaining_resources": 2});
     let expected = deletion.clone();
     let gate = Gate::answering(move |request, _| match request.method.as_str() {
@@ -358,7 +358,7 @@ fn a_deletion_names_its_runs_and_resources_before_the_question_and_in_its_result
         ),
     });
     let id = workspace_id();
-    let is_told = |text: &str| text.contains(crate::runs::run_id().as_str()) && text.contains("2 resources remain");
+    let is_told = |text: &str| text.contains(run_id().as_str()) && text.contains("2 resources remain");
 
     let mut terminal = Terminal::start(&gate, &["workspace", "delete", id.as_str()]);
     terminal.wait_for("delete the workspace payments");
