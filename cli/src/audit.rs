@@ -233,6 +233,13 @@ fn description(event: &EventKind, moment: fn(Timestamp) -> String) -> String {
         EventKind::PauseCauseEnded { note, .. } => format!("one cause of the pause dismissed: {}", inert(note)),
         EventKind::StopEnded { run, note } => format!("stopped change of {run} cleared: {}", inert(note)),
         EventKind::StateUnlocked { run, lock } => format!("state lock {} removed by {run}", inert(lock)),
+        EventKind::BaselineConfirmed { run, commit, state, .. } => {
+            format!(
+                "baseline confirmed, as {run} has planned it: commit {}; {}",
+                commit.short(),
+                inert(&state.to_string())
+            )
+        }
         EventKind::StateAdopted { lineage, serial, .. } => {
             format!("state adopted: serial {serial} of lineage {}", inert(lineage))
         }

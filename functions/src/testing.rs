@@ -85,6 +85,7 @@ pub(crate) async fn held_change(context: &StepContext<'_>) -> ChangeView {
         source: Source::default(),
         take_over: false,
         whole_spec: None,
+        baseline: None,
     };
     let effect = Effect::new(EffectKind::NewRight, "`ben` can approve runs");
     let olga = identify_slack(context.store, SLACK_TEAM, "U0OLGA", context.now).await.unwrap();

@@ -100,7 +100,7 @@ pub(crate) enum WorkspaceCommand {
     List,
     /// Generate an ID for a new workspace
     NewId,
-    /// Lift the quarantine after an apply with an unknown outcome, accept a refused state, or discard an unsaved one (docs/operate/recovery.md)
+    /// Confirm baselines, lift the quarantine after an apply with an unknown outcome, accept a refused state, or discard an unsaved one (docs/operate/recovery.md)
     Acknowledge(Acknowledgement),
 }
 
@@ -108,9 +108,13 @@ pub(crate) enum WorkspaceCommand {
 #[derive(Debug, Args)]
 pub(crate) struct Acknowledgement {
     /// Workspace name or ID
-    pub(crate) workspace: String,
+    #[arg(required_unless_present = "baseline")]
+    pub(crate) workspace: Option<String>,
+    /// Confirm these plans without changes as the baselines of their workspaces. It always asks (docs/guides/baseline.md)
+    #[arg(long, value_name = "RUN", num_args = 1.., conflicts_with_all = ["workspace", "run", "accept_state", "discard_state", "note"])]
+    pub(crate) baseline: Vec<RunName>,
     /// Lift the quarantine: a plan-only run created after it started, which recorded the current state
-    #[arg(long, required_unless_present_any = ["accept_state", "discard_state"])]
+    #[arg(long, required_unless_present_any = ["accept_state", "discard_state", "baseline"])]
     pub(crate) run: Option<RunName>,
     /// Let plans start from the older, foreign or outdated state with this digest, which has failed the last plan
     #[arg(long, value_name = "DIGEST")]
@@ -119,8 +123,8 @@ pub(crate) struct Acknowledgement {
     #[arg(long, value_name = "DIGEST")]
     pub(crate) discard_state: Option<Digest>,
     /// What you found when you checked the infrastructure; recorded in the audit log
-    #[arg(long)]
-    pub(crate) note: String,
+    #[arg(long, required_unless_present = "baseline")]
+    pub(crate) note: Option<String>,
 }
 
 /// Commands for states.

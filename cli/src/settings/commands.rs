@@ -1,5 +1,6 @@
 //! The commands about the configuration. `grant`, `principal`, `group` and `profile` are in `documents`.
 
+mod baseline;
 pub(crate) mod config;
 pub(crate) mod documents;
 pub(crate) mod edit;

@@ -1,7 +1,8 @@
 //! The state of a workspace for people: its lock, its last recorded state identity and its drift.
 
 use plangate_api::{
-    AdvisedWorkspace, ApplyHoursView, Document, DriftView, KnownView, LockStatus, LockView, SuggestedCommand,
+    AdvisedWorkspace, ApplyHoursView, BaselineView, Document, DriftView, KnownView, LockStatus, LockView,
+    SuggestedCommand,
 };
 use plangate_records::advice::NextStep;
 use plangate_records::run::change_counts::ChangeCounts;
@@ -39,6 +40,15 @@ pub(crate) fn add_status(sheet: &mut Sheet, document: &Document) {
     }
     if let Some(known) = &document.known {
         add_state(sheet, known);
+    }
+    match &document.baseline {
+        Some(BaselineView::Confirmed { run, commit, .. }) => {
+            sheet.row("baseline", &format!("commit {}, as {run} has planned it", commit.short()));
+        }
+        Some(BaselineView::Missing) => {
+            sheet.row("baseline", "none, so the first apply needs an approval (docs/guides/baseline.md)")
+        }
+        None => {}
     }
     if let Some(drift) = &document.drift {
         let current = document.known.as_ref().and_then(|known| known.current.as_ref()?.pull_request.as_ref());

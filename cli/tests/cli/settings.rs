@@ -46,6 +46,7 @@ fn workspace() -> Document {
             unapplied: Vec::new(),
             current_pull_request: None,
             cannot_roll_back: false,
+            baseline: None,
             migration: None,
             destroyed: false,
         }),

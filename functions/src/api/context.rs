@@ -6,6 +6,7 @@ use plangate_api::{DecisionSettings, ErrorCode, RunView};
 use plangate_base::ids::RunId;
 use plangate_base::time::Timestamp;
 use plangate_control::console_urls::ConsoleUrls;
+use plangate_control::ports::branches::Branches;
 use plangate_control::ports::logs::LiveLogs;
 use plangate_control::ports::objects::{Objects, Presigner};
 use plangate_control::ports::store::Store;
@@ -32,6 +33,8 @@ pub(crate) struct RequestContext<'a> {
     pub(crate) logs: &'a dyn LiveLogs,
     /// Tries policies on past runs.
     pub(crate) trials: &'a dyn Trials,
+    /// Asks the hosts in `forges` about their branches.
+    pub(crate) branches: &'a dyn Branches,
     /// Records the requests of unauthorized callers.
     pub(crate) refused_callers: &'a RefusedCallers,
     /// The name of the exchange bucket.
@@ -87,6 +90,7 @@ impl<'a> RequestContext<'a> {
 pub(crate) struct Installation {
     clients: &'static Clients,
     trials: OwnFunction,
+    branches: OwnFunction,
     link_key: KmsPageKey,
     pages: String,
     console: String,
@@ -101,6 +105,7 @@ impl Installation {
         Self {
             clients,
             trials: clients.guard_function(),
+            branches: clients.pull_requests_function(),
             link_key: clients.page_key(optional_env("PLANGATE_LINK_KEY")),
             pages: optional_env("PLANGATE_PAGES"),
             console: optional_env("PLANGATE_CONSOLE"),
@@ -112,7 +117,7 @@ impl Installation {
     }
 
     pub(crate) fn context(&self, surface: Surface, now: Timestamp) -> RequestContext<'_> {
-        let Self { clients, trials, link_key, pages, console, engines, platform, forges, issuer } = self;
+        let Self { clients, trials, branches, link_key, pages, console, engines, platform, forges, issuer } = self;
         let Clients { store, objects, workflow, logs, administrator, longest_plan_expiry, .. } = clients;
         RequestContext {
             store,
@@ -121,6 +126,7 @@ impl Installation {
             workflow,
             logs,
             trials,
+            branches,
             refused_callers: &REFUSED_CALLERS,
             bucket: objects.bucket(),
             administrator,

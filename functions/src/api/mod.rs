@@ -7,6 +7,7 @@ use crate::events::api_gateway::{HttpAnswer, HttpRequest};
 use crate::runtime::{Clients, FunctionError, add_request_to_log, run_on_requests};
 
 mod apply_folder;
+mod baselines;
 mod client_release;
 pub(crate) mod context;
 mod decode;

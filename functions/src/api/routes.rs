@@ -15,7 +15,8 @@ use crate::api::freezes::Change;
 use crate::api::refusals::refuse;
 use crate::api::settings;
 use crate::api::{
-    freezes, outputs, pending_changes, pull_requests, reading, resource, run_list, runs, sign_in, trials, whoami,
+    baselines, freezes, outputs, pending_changes, pull_requests, reading, resource, run_list, runs, sign_in, trials,
+    whoami,
 };
 use crate::events::api_gateway::{HttpAnswer, HttpRequest};
 
@@ -86,6 +87,7 @@ async fn route(context: &RequestContext<'_>, event: &HttpRequest, caller: &Calle
         Route::DecideChange => pending_changes::decide(context, event, caller, id).await,
         Route::ReportPullRequest => pull_requests::report(context, event, caller).await,
         Route::Acknowledge => settings::acknowledge(context, event, caller, id).await,
+        Route::ConfirmBaselines => baselines::confirm(context, event, caller).await,
         Route::Adopt => settings::adopt(context, event, caller, id).await,
         Route::GetMigration => settings::migration(context, caller, id).await,
         Route::RecordMigration => settings::record_migration(context, event, caller, id).await,

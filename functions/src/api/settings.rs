@@ -19,6 +19,7 @@ use plangate_control::settings::revocation;
 use plangate_control::settings::{configure_rights, deletion_effects, grant_warnings, too_few_approvers};
 use plangate_control::waiting::apply_hours;
 use plangate_control::workspaces::apply_history::ApplyHistory;
+use plangate_control::workspaces::baseline;
 use plangate_control::workspaces::last_applied::last_applied;
 use plangate_control::workspaces::migration::MigrationRow;
 use plangate_control::workspaces::state_tracker::StateTrackerRow;
@@ -83,6 +84,7 @@ pub(crate) async fn read(
         document.lock = Some(lock);
         reassembly = policy.and_then(|policy| policy.reassembly);
         document.drift = workspace_status::drift(context, &workspace, &spec, &known).await?;
+        document.baseline = baseline::view(context.store, &spec, &known).await?;
         let current = last_applied(context.store, &workspace).await?;
         document.known = workspace_status::known(known, current, &workspace, &spec);
         if spec.automatic_approval_budget.is_some() {

@@ -22,7 +22,8 @@ use crate::phases::publish::head_of;
 use crate::phases::reads::{Reads, unmapped_outputs};
 use crate::state::fetch_foreign;
 
-/// Returns the order with the outputs of its live sources. A source whose published outputs stay in use is not live in it.
+/// Returns the order with the outputs of its live sources. A source whose published outputs stay in use is not live in it, and one
+/// keeps its baseline only if that is the state that was read.
 pub(super) fn add_to_order<'p>(context: &mut PhaseContext<'p>) -> Result<Cow<'p, WorkOrder>> {
     if context.order.sources.iter().all(|source| source.live.is_none()) {
         return Ok(Cow::Borrowed(context.order));
@@ -30,7 +31,7 @@ pub(super) fn add_to_order<'p>(context: &mut PhaseContext<'p>) -> Result<Cow<'p,
 
     let mut order = context.order.clone();
     for source in &mut order.sources {
-        let Some(live) = source.live.take() else { continue };
+        let Some(mut live) = source.live.take() else { continue };
         let approved = context.order.approved.as_ref().map(|approved| approved.live_outputs.get(&source.workspace));
         // An apply gets the outputs from where its plan got them.
         if approved == Some(None) {
@@ -41,6 +42,7 @@ pub(super) fn add_to_order<'p>(context: &mut PhaseContext<'p>) -> Result<Cow<'p,
             continue;
         }
 
+        live.baseline.take_if(|confirmed| Some(*confirmed) != state.as_deref().map(Digest::of));
         let outputs =
             state.map(|bytes| offered_outputs(&bytes, &live).ok_or_else(|| unreadable(source, &live))).transpose()?;
         if approved.is_some_and(|digest| digest.copied() != outputs.as_ref().map(Outputs::digest)) {
@@ -103,6 +105,13 @@ pub(super) fn recorded(order: &WorkOrder, reads: &Reads) -> (Vec<WorkspaceId>, B
         }
     }
     (read.into_iter().collect(), live)
+}
+
+/// The workspaces among the `live` ones whose outputs came from their baselines.
+pub(super) fn baselines(order: &WorkOrder, live: &BTreeMap<WorkspaceId, Digest>) -> Vec<WorkspaceId> {
+    let sources =
+        order.sources.iter().filter(|source| source.live.as_ref().is_some_and(|live| live.baseline.is_some()));
+    sources.map(|source| source.workspace.clone()).filter(|workspace| live.contains_key(workspace)).collect()
 }
 
 /// The strings that the sources' own applies have published. An earlier plan that read them live could not tell that they are no secrets.

@@ -184,6 +184,7 @@ fn plan_initialised(
         state,
         approvers: None,
         reads,
+        baselines: live_outputs::baselines(context.order, &live_outputs),
         live_outputs,
         token,
         refresh_skipped,

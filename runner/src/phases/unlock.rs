@@ -54,6 +54,7 @@ pub(crate) fn plan(context: &mut PhaseContext<'_>, id: &str) -> Result<Planned> 
         state,
         approvers: approvers.as_ref().map(Approvers::summary),
         reads: Vec::new(),
+        baselines: Vec::new(),
         live_outputs: BTreeMap::new(),
         refresh_skipped: false,
         token: None,

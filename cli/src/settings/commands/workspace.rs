@@ -5,7 +5,7 @@ use plangate_api::{AcknowledgeRequest, SuggestedCommand};
 use plangate_records::settings::DocumentKind;
 use serde::Deserialize;
 
-use super::{documents, edit};
+use super::{baseline, documents, edit};
 use crate::api::random_ids;
 use crate::api::settings::workspace_id;
 use crate::api::{Api, RetryPolicy};
@@ -50,9 +50,10 @@ pub(crate) fn new_id(console: &Console) -> Result<Exit, CliError> {
     Ok(Exit::Success)
 }
 
-/// Lifts the quarantine of a workspace, or decides on one of its states.
+/// Confirms baselines, lifts the quarantine of a workspace, or decides on one of its states.
 fn acknowledge(api: &Api<'_>, console: &Console, arguments: Acknowledgement) -> Result<Exit, CliError> {
-    let Acknowledgement { workspace, run, accept_state, discard_state, note } = arguments;
+    let Acknowledgement { workspace, baseline, run, accept_state, discard_state, note } = arguments;
+    let Some((workspace, note)) = workspace.zip(note) else { return baseline::confirm(api, console, &baseline) };
     let run = run.map(|run| find(api, console, Some(&run), Candidates::Newest)).transpose()?;
     let id = workspace_id(api, &workspace)?;
     let request = AcknowledgeRequest { request_id: random_ids::request_id()?, run, accept_state, discard_state, note };

@@ -155,6 +155,7 @@ fn configured(request: &Request) -> Reply {
         spec,
         lock: None,
         known: None,
+        baseline: None,
         migration: None,
         drift: None,
         automatic_approvals: None,

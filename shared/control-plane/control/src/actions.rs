@@ -9,6 +9,7 @@ pub(crate) mod backend_change;
 pub mod callbacks;
 pub mod cancel;
 pub mod check_drift;
+pub mod confirm_baselines;
 pub mod decide;
 pub mod dismiss;
 pub mod freeze;

@@ -75,6 +75,7 @@ fn document(item: &Item, stored: StoredDocument) -> Document {
         status: None,
         lock: None,
         known: None,
+        baseline: None,
         migration: None,
         drift: None,
         automatic_approvals: None,

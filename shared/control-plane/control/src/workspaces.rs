@@ -1,6 +1,7 @@
 //! What is known of each workspace besides its documents: its last recorded state, its drift, its outputs and their readers, its objects, its stops, its pause, and an overview for lists.
 
 pub mod apply_history;
+pub mod baseline;
 pub mod branch_facts;
 pub(crate) mod ci_jobs;
 pub(crate) mod dependency_order;

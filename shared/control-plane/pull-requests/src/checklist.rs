@@ -100,10 +100,9 @@ impl Lister<'_> {
             let (run, approvers) = self.offers.places.of(run);
             let mut approval = Step::approval(run, approvers);
             let trusts_reviews = situation.workspaces.get(workspace).is_some_and(|spec| spec.trusts_reviews());
-            let gap = run.review_gap().filter(|_| trusts_reviews);
-            approval.detail = approval
-                .detail
-                .or(gap.map(|gap| format!("The review does not count as an approval, because {}.", gap.clause())));
+            let gap = run.review_gap_clause().filter(|_| trusts_reviews);
+            approval.detail =
+                approval.detail.or(gap.map(|gap| format!("The review does not count as an approval, because {gap}.")));
             return Checklist::from_steps(
                 Step::approved(run).into_iter().chain([approval]).collect(),
                 ChangeState::Waiting,

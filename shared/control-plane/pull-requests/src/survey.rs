@@ -1,5 +1,6 @@
 //! Reads from GitHub or GitLab, and from the table, how a pull request relates to what its workspaces have applied.
 
+mod baseline;
 mod branch;
 mod cache;
 pub(crate) mod contents;

@@ -210,6 +210,9 @@ pub struct LiveState {
     pub public_values: Vec<String>,
     /// Whether that workspace has secrets, which its state may contain without a sensitive mark.
     pub has_secrets: bool,
+    /// The digest of the state that an administrator has confirmed as that workspace's baseline, until it is written.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub baseline: Option<Digest>,
 }
 
 /// Outputs that a plan has read.
@@ -228,6 +231,9 @@ pub struct OutputsRead {
     /// Whether they came directly from a state that plangate did not write. `outputs` then names the run that read them.
     #[serde(skip_serializing_if = "std::ops::Not::not", default)]
     pub live: bool,
+    /// Whether that state was the workspace's baseline.
+    #[serde(skip_serializing_if = "std::ops::Not::not", default)]
+    pub baseline: bool,
 }
 
 impl std::fmt::Display for OutputsRead {

@@ -78,6 +78,9 @@ details! {
     MinorLoss = "a minor loss" for AccessLost,
     /// No outside write of the state was noticed, but none can be ruled out.
     UnknownStateOrigin = "no full run has been applied to this state yet" for StateWrittenOutside,
+    /// The commits that the run brings are not all known.
+    UnknownHistory = "this is the first apply from the branch, or the commits since the last one could not all be checked"
+        for CommitUnreviewed,
     /// The provider's `exec` block has the same text as in the last applied run.
     UnchangedExec = "exec, as in the last apply" for ProgramExecution,
     /// The comparisons of policies and rules have run out of steps.

@@ -95,6 +95,9 @@ fn from_detail(finding: &Finding, general: Headline) -> Option<Headline> {
         (_, Detail::UnknownStateOrigin) => {
             general.saying("This is plangate's first full apply here, or the first after an unknown result")
         }
+        (_, detail @ Detail::UnknownHistory) => {
+            Headline { cause: Some(detail.to_path().into_owned()), names_detail: true, ..general }
+        }
         (_, Detail::OutsideOutputs(workspace)) => {
             general.saying(format!("The outputs of {} come from a state that plangate did not write", code(workspace)))
         }

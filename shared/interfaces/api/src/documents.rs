@@ -94,6 +94,9 @@ pub struct Document {
     /// The last recorded state of a workspace.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub known: Option<KnownView>,
+    /// The baseline of a workspace. Absent if it has none and can get none.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub baseline: Option<crate::BaselineView>,
     /// The stage of a workspace's migration from another tool.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub migration: Option<MigrationStatus>,

@@ -3,6 +3,7 @@
 //! Requests deny unknown fields; [`Shapes`] lets the CLI read the answers of a later release.
 
 mod audit;
+mod baselines;
 mod bundles;
 mod causes;
 mod caveats;
@@ -42,6 +43,7 @@ mod workspace_order;
 mod workspace_status;
 
 pub use audit::*;
+pub use baselines::*;
 pub use bundles::*;
 pub use causes::*;
 pub use caveats::*;

@@ -10,7 +10,7 @@ use plangate_records::settings::DocumentKind;
 use self::operation::{HTML, JSON, Operation, TEXT, iam, id_of, list_of, of, with_kind, without_iam};
 use crate::error_code::ErrorCode::*;
 use crate::{
-    audit, bundles, decision_places, decisions, documents, freezes, locks, logs, pull_requests, resources,
+    audit, baselines, bundles, decision_places, decisions, documents, freezes, locks, logs, pull_requests, resources,
     reviewer_test, runs, settings, sign_in, state, stops, trial, whoami,
 };
 
@@ -173,6 +173,13 @@ plangate_base::coded_enum! {
             .takes(of::<locks::AcknowledgeRequest>)
             .answers(200, of::<locks::LockView>)
             .refuses(&[NoSuchRoute, RequestIdReused, NothingToAcknowledge]),
+        /// Confirms plans without changes as the baselines of their workspaces. Each run has its own result. See
+        /// docs/guides/baseline.md.
+        ConfirmBaselines = "POST /v1/baselines" => |_|
+            iam("configuration", "being a person, with the `administer` permission for each run's workspace")
+            .takes(of::<baselines::BaselineRequest>)
+            .answers(200, of::<baselines::BaselineAnswer>)
+            .refuses(&[DistinctApproverRequired, EtagMismatch, LimitReached]),
         /// Starts migrating an existing state into the workspace. The response has the IAM role with which the caller
         /// can upload the state file. See docs/guides/migrate-by-hand.md.
         Adopt = "POST /v1/workspaces/{workspace}/adopt" => |_| iam("configuration", "the `administer` permission")

@@ -106,6 +106,10 @@ fn decide(api: &Api<'_>, console: &Console, id: &ChangeId, request: &ChangeDecis
     let written = count(documents.len() as u64, "document");
     let reason = inert(reason.as_deref().unwrap_or_default());
     let (text, tone, exit) = match status {
+        // The effects of a baseline change no document.
+        ChangeStatus::Written | ChangeStatus::Accepted if documents.is_empty() => {
+            ("accepted".to_owned(), Tone::Good, Exit::Success)
+        }
         ChangeStatus::Written => (format!("accepted; {written} changed"), Tone::Good, Exit::Success),
         ChangeStatus::Accepted | ChangeStatus::Waiting => {
             (format!("accepted; {written} will be changed within 15 minutes"), Tone::Good, Exit::Success)

@@ -40,7 +40,7 @@ async fn load(context: &StepContext<'_>, run: &Run) -> Result<RecordedFacts, Err
     );
     let prefetched = PrefetchedStore::of(store, &keys).await?;
     let tracker = StateTrackerRow::load(&prefetched, &run.workspace).await?.tracker;
-    let history = ApplyHistory::of(prefetched.get(&history_key).await?.as_ref(), tracker.applied.clone())?;
+    let history = ApplyHistory::of(prefetched.get(&history_key).await?.as_ref(), Some(&tracker))?;
     let migration = MigrationRow::load(&prefetched, &run.workspace).await?.migration;
     let state = match state_origin(store, run, &tracker, &history).await? {
         // A new adoption can follow full applies.

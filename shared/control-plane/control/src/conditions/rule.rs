@@ -46,7 +46,7 @@ pub(crate) enum Violation {
 
 /// Returns why a run cannot be auto-approved. Empty only if all four conditions hold.
 pub(crate) fn violations(facts: &RecordedFacts) -> Vec<Violation> {
-    // 1. plangate wrote the state, and those whose outputs the plan has read.
+    // 1. plangate wrote the state, and those whose outputs the plan has read, or they are confirmed baselines.
     let mut found = match &facts.state {
         StateOrigin::Plangate => Vec::new(),
         StateOrigin::Outside(noticed_by) => vec![Violation::OutsideWrite(noticed_by.clone())],
@@ -128,6 +128,7 @@ impl Violation {
         };
         Finding::plan(reason).with(match self {
             Self::StateOfUnknownOrigin => Detail::UnknownStateOrigin,
+            Self::UnknownHistory => Detail::UnknownHistory,
             Self::OutsideOutputs(name) => Detail::OutsideOutputs(name.clone()),
             _ => Detail::Cause(self.to_string()),
         })
@@ -161,9 +162,7 @@ impl fmt::Display for Violation {
                 f.write_str("the branch's newest configuration cannot be compared with this run")
             }
             Self::Included(change) => write!(f, "{change} {}", describe(change.arrival)),
-            Self::UnknownHistory => f.write_str(
-                "this is the first apply from the branch, or the commits since the last one could not all be checked",
-            ),
+            Self::UnknownHistory => f.write_str(&Detail::UnknownHistory.to_path()),
         }
     }
 }

@@ -1,7 +1,7 @@
 //! What somebody wants to change in the configuration, and what became of it.
 
 use plangate_api::{Document, DocumentAction, DocumentDelete, DocumentPut};
-use plangate_base::ids::ChangeId;
+use plangate_base::ids::{ChangeId, RunId};
 use plangate_records::run::Actor;
 use plangate_records::settings::DocumentKind;
 use plangate_records::settings::effect::Effect;
@@ -52,6 +52,9 @@ pub struct DocumentWrite {
     /// The whole spec that somebody has seen, if a profile adds fields to that of the content. The write is refused if it would make another one.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub whole_spec: Option<serde_json::Value>,
+    /// The run that becomes the baseline of the workspace. Its document then stays as it is.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub baseline: Option<RunId>,
 }
 
 impl DocumentWrite {
@@ -59,13 +62,28 @@ impl DocumentWrite {
     pub fn put(kind: DocumentKind, id: &str, request: &DocumentPut) -> Self {
         let DocumentPut { etag, namespace, owner, spec, .. } = request.clone();
         let (id, content, source) = (id.to_owned(), Some(Content { namespace, owner, spec }), Source::default());
-        Self { kind, id, etag, content, source, take_over: false, whole_spec: None }
+        Self { kind, id, etag, content, source, take_over: false, whole_spec: None, baseline: None }
     }
 
     /// What `DELETE` asks for.
     pub fn delete(kind: DocumentKind, id: &str, request: &DocumentDelete) -> Self {
         let (id, etag, source) = (id.to_owned(), Some(request.etag.clone()), Source::default());
-        Self { kind, id, etag, content: None, source, take_over: false, whole_spec: None }
+        Self { kind, id, etag, content: None, source, take_over: false, whole_spec: None, baseline: None }
+    }
+
+    /// What a baseline waits as. It lapses if the workspace's settings change.
+    pub(crate) fn baseline(workspace: &Document, run: &RunId) -> Self {
+        let Document { kind, id, namespace, owner, etag, spec, .. } = workspace.clone();
+        Self {
+            kind,
+            id,
+            etag: Some(etag),
+            content: Some(Content { namespace, owner, spec }),
+            source: Source::default(),
+            take_over: false,
+            whole_spec: None,
+            baseline: Some(run.clone()),
+        }
     }
 
     /// The new content with all fields.

@@ -127,7 +127,7 @@ fn plan_of(
             "the plan read outputs of another workspace that its work order does not list",
         )
     };
-    let reads = outputs::recorded(run, &planned.reads, &planned.live_outputs).ok_or_else(not_offered)?;
+    let reads = outputs::recorded(run, &planned).ok_or_else(not_offered)?;
     let plan = PlanRecord {
         receipt: Digest::of(&object.bytes),
         caller: receipt.caller,

@@ -8,9 +8,10 @@ use plangate_findings::PolicyChecksRecord;
 use plangate_overview::redaction_notes;
 use plangate_plan::document::{DocumentError, PlanDocument, PlanOutcome};
 use plangate_plan::drift;
+use plangate_plan::provider_target::ProviderTarget;
 use plangate_plan::setup::PlanSetup;
 use plangate_policy::Policy;
-use plangate_policy_checks::{GuardContext, Outcome, PolicyChecks, shared_objects};
+use plangate_policy_checks::{GuardContext, Outcome, PolicyChecks, providers, shared_objects};
 use plangate_records::audit::EventKind;
 use plangate_records::failure::FailureReason;
 use plangate_records::protocol::keys::planned_uses_key;
@@ -50,7 +51,8 @@ pub enum Projected {
 
 /// What the plan document has become.
 enum Rendered {
-    NoChanges(Box<PlanSetup>),
+    /// The providers are those of a run that can become a baseline.
+    NoChanges(Box<PlanSetup>, Vec<ProviderTarget>),
     /// The projection and the reasons for its redactions.
     Projection(Box<RedactedPlanRecord>, Vec<RedactionNote>),
     /// There is no projection. If the document was readable, the guardrails record why.
@@ -104,7 +106,7 @@ pub async fn project(context: &StepContext<'_>, run: &RunId) -> Result<Projected
             {
                 return Ok(Attempt::Done(Some(Projected::Changes)));
             }
-            (Status::NoChanges, Rendered::NoChanges(_)) => return Ok(Attempt::Done(Some(Projected::NoChanges))),
+            (Status::NoChanges, Rendered::NoChanges(..)) => return Ok(Attempt::Done(Some(Projected::NoChanges))),
             (Status::Evaluating, _) => {}
             (status, _) => return Err(Error::not_ready(status)),
         }
@@ -129,14 +131,18 @@ pub async fn project(context: &StepContext<'_>, run: &RunId) -> Result<Projected
                 let writes = row.put_with_event(&store, now, &actor, event).await?;
                 Ok(Attempt::Write(writes, Some(Projected::Changes)))
             }
-            Rendered::NoChanges(setup) => {
+            Rendered::NoChanges(setup, targets) => {
                 row.run.repository_files = setup.repository_files;
                 row.run.engine_warnings = Some(setup.warnings.clone()).filter(|all| all.count > 0);
                 // A rollback can return to this configuration.
                 row.run.provider_versions.clone_from(&setup.providers);
                 row.run.configuration_notes.requested_engine.clone_from(&setup.requested_engine);
                 row.run.configuration_notes.backend_locks.clone_from(&setup.backend_locks);
-                let termination = Termination::new(Status::NoChanges, actor.clone());
+                let mut termination = Termination::new(Status::NoChanges, actor.clone());
+                if !targets.is_empty() {
+                    row.run.providers.clone_from(targets);
+                    termination.events.push(EventKind::ProvidersRecorded { providers: targets.clone() });
+                }
                 Ok(terminate(&store, row, termination, context).await?.map(|_| Some(Projected::NoChanges)))
             }
             Rendered::Failed(failure, guardrails) => {
@@ -276,7 +282,12 @@ async fn render(
     {
         Ok((PlanOutcome::Changes, _)) if run.makes_current() => return Ok(moved("the infrastructure has changed")),
         Ok((PlanOutcome::NoChanges, document)) if !run.makes_current() => {
-            return Ok(Rendered::NoChanges(Box::new(document.setup().cloned().unwrap_or_default())));
+            let targets = if run.is_plain_preview() {
+                providers::targets(document, &withhold, run.account())
+            } else {
+                Vec::new()
+            };
+            return Ok(Rendered::NoChanges(Box::new(document.setup().cloned().unwrap_or_default()), targets));
         }
         Ok((_, document)) => (RedactedPlan::from_plan(document, &withhold), document),
         Err(error) => {

@@ -1,5 +1,6 @@
 //! The status of a migration: what sets it, and what it lets runs do. The CLI's tests explore the orders of its commands.
 
+mod baselines;
 mod first_applies;
 mod in_place;
 mod old_states;

@@ -434,6 +434,7 @@ impl World {
         let mut receipt = self.receipt(run, Phase::Plan);
         receipt.planned = Some(Planned {
             unsaved: None,
+            baselines: Vec::new(),
             live_outputs: BTreeMap::new(),
             refresh_skipped: *self.skips_refresh.lock().unwrap(),
             exit_code,

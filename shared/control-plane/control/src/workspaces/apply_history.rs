@@ -5,7 +5,7 @@ use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::purpose::{CommitId, PullRequestId};
 use plangate_findings::{Detail, Finding, FindingCode, FindingRecord};
 use plangate_records::run::Run;
-use plangate_records::run::state_tracker::StateTracker;
+use plangate_records::run::state_tracker::{Baseline, StateTracker};
 use plangate_records::settings::workspace::WorkspaceSpec;
 use serde::{Deserialize, Serialize};
 
@@ -40,14 +40,18 @@ struct Apply {
 pub struct ApplyHistory {
     /// The run whose bundle, values and commit are the current configuration.
     pub current: Option<RunId>,
+    /// What came before the first apply, if an administrator has confirmed that.
+    pub baseline: Option<Baseline>,
     stored: Stored,
     version: u64,
 }
 
 impl ApplyHistory {
-    pub(crate) fn of(item: Option<&Item>, current: Option<RunId>) -> Result<Self, Error> {
+    pub(crate) fn of(item: Option<&Item>, tracker: Option<&StateTracker>) -> Result<Self, Error> {
         let stored = item.map(rows::read).transpose()?.unwrap_or_default();
-        Ok(Self { current, stored, version: item.map_or(0, |item| item.version) })
+        let current = tracker.and_then(|tracker| tracker.applied.clone());
+        let baseline = tracker.and_then(StateTracker::valid_baseline).cloned();
+        Ok(Self { current, baseline, stored, version: item.map_or(0, |item| item.version) })
     }
 
     /// Reads the history of a workspace.
@@ -63,7 +67,7 @@ impl ApplyHistory {
             let mut items = store.get_all(&keys).await?.into_iter();
             while let (Some(history), Some(tracker)) = (items.next(), items.next()) {
                 let tracker: Option<StateTracker> = tracker.as_ref().map(rows::read).transpose()?;
-                found.push(Self::of(history.as_ref(), tracker.and_then(|tracker| tracker.applied))?);
+                found.push(Self::of(history.as_ref(), tracker.as_ref())?);
             }
         }
         Ok(found)
@@ -74,6 +78,11 @@ impl ApplyHistory {
         let applies = &self.stored.applies;
         let unlisted = self.current.as_ref().filter(|current| applies.iter().all(|one| one.run != **current));
         applies.last().map(|last| &last.run).max(unlisted)
+    }
+
+    /// The baseline, while no apply has made another configuration the current one.
+    pub fn current_baseline(&self) -> Option<&Baseline> {
+        self.baseline.as_ref().filter(|_| self.current.is_none())
     }
 
     /// Whether the plan of that run was partial.

@@ -1,8 +1,7 @@
 //! The outputs that workspaces have published. The control plane decides who gets them, and cannot write them.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
-use plangate_base::digest::Digest;
 use plangate_base::ids::WorkspaceId;
 use plangate_base::outputs::{
     HEAD_LIMIT, Head, LiveState, OUTPUTS_LIMIT, Offer, Offered, Outputs, OutputsRead, Publication, SOURCES_LIMIT,
@@ -10,8 +9,10 @@ use plangate_base::outputs::{
 use plangate_base::untrusted;
 use plangate_records::failure::FailureReason;
 use plangate_records::protocol::keys::{outputs_head_key, outputs_key};
+use plangate_records::protocol::receipt::Planned;
 use plangate_records::run::Run;
 use plangate_records::settings::workspace::WorkspaceSpec;
+use plangate_records::state::StateIdentity;
 
 use crate::documents::{existing_workspace, stored_policy};
 use crate::error::Error;
@@ -21,6 +22,7 @@ use crate::table::rows::RunRow;
 use crate::workspaces::apply_history::ApplyHistory;
 use crate::workspaces::last_applied::last_applied;
 use crate::workspaces::state_origin::is_written_outside;
+use crate::workspaces::state_tracker::StateTrackerRow;
 
 fn invalid(error: impl ToString) -> Error {
     Error::RecordInvalid { what: "the outputs of a workspace", error: error.to_string() }
@@ -43,10 +45,13 @@ pub async fn read(objects: &dyn Objects, workspace: &WorkspaceId, version: &Publ
     if outputs.digest() == version.digest { Ok(outputs) } else { Err(invalid("they have another digest")) }
 }
 
-/// The names of the outputs that readers get now.
-pub(crate) async fn published_names(objects: &dyn Objects, workspace: &WorkspaceId) -> Result<BTreeSet<String>, Error> {
-    let Some(head) = head(objects, workspace).await? else { return Ok(BTreeSet::new()) };
-    Ok(read(objects, workspace, &head.current).await?.values.into_keys().collect())
+/// The names of the published outputs. `None` before the first publication.
+pub(crate) async fn published_names(
+    objects: &dyn Objects,
+    workspace: &WorkspaceId,
+) -> Result<Option<BTreeSet<String>>, Error> {
+    let Some(head) = head(objects, workspace).await? else { return Ok(None) };
+    Ok(Some(read(objects, workspace, &head.current).await?.values.into_keys().collect()))
 }
 
 /// Whether the readers of a workspace wait for outputs that an interrupted apply or a write from outside has not published.
@@ -86,7 +91,7 @@ pub(crate) async fn written_outside(store: &dyn Store, run: &Run) -> Result<Vec<
     let mut names = Vec::new();
     for read in run.reads() {
         // The tracker comes first, because it is small, and mostly decides.
-        let is_outside = read.live
+        let is_outside = (read.live && !read.baseline)
             || (is_written_outside(store, &read.workspace).await?
                 && existing_workspace(store, &read.workspace).await?.is_some_and(|source| source.backend.is_some()));
         if is_outside {
@@ -112,7 +117,7 @@ pub(crate) async fn offers(
             continue;
         };
         // Only such a reader's roles can read the state of another workspace.
-        let live = if spec.shared_state().is_some() { live_state(store, &source).await? } else { None };
+        let live = if spec.shared_state().is_some() { live_state(store, &workspace, &source).await? } else { None };
         let is_unpublished = match live {
             Some(_) => source.beside.is_some(),
             None => are_outdated(store, &workspace, &source).await?,
@@ -129,10 +134,16 @@ pub(crate) async fn offers(
     Ok(offers)
 }
 
-async fn live_state(store: &dyn Store, source: &WorkspaceSpec) -> Result<Option<LiveState>, Error> {
+async fn live_state(
+    store: &dyn Store,
+    workspace: &WorkspaceId,
+    source: &WorkspaceSpec,
+) -> Result<Option<LiveState>, Error> {
     let Some(location) = source.shared_state() else { return Ok(None) };
     let policy = stored_policy(store, &source.policy).await?;
+    let tracker = StateTrackerRow::load(store, workspace).await?.tracker;
     Ok(Some(LiveState {
+        baseline: tracker.unchanged_baseline().and_then(StateIdentity::digest),
         bucket: location.bucket,
         key: location.key,
         withhold: policy.withhold,
@@ -142,22 +153,27 @@ async fn live_state(store: &dyn Store, source: &WorkspaceSpec) -> Result<Option<
 }
 
 /// What to record of the workspaces that the plan of `run` has read. `None` if one of them was not offered.
-pub(crate) fn recorded(
-    run: &Run,
-    read: &[WorkspaceId],
-    live_outputs: &BTreeMap<WorkspaceId, Digest>,
-) -> Option<Vec<OutputsRead>> {
+pub(crate) fn recorded(run: &Run, planned: &Planned) -> Option<Vec<OutputsRead>> {
     let record = |workspace: &WorkspaceId| {
         let offer = run.sources.iter().find(|offer| offer.workspace == *workspace)?;
-        let live = live_outputs.get(workspace).filter(|_| offer.live.is_some());
+        let live = planned.live_outputs.get(workspace).filter(|_| offer.live.is_some());
         let outputs = match live {
             Some(digest) => Publication { run: run.id.clone(), digest: *digest },
             None => offer.outputs.get().ok()?.clone(),
         };
+        let has_baseline = offer.live.as_ref().is_some_and(|live| live.baseline.is_some());
+        let baseline = live.is_some() && has_baseline && planned.baselines.contains(workspace);
         let name = offer.name.clone();
-        Some(OutputsRead { workspace: workspace.clone(), name, outputs, changed: false, live: live.is_some() })
+        Some(OutputsRead {
+            workspace: workspace.clone(),
+            name,
+            outputs,
+            changed: false,
+            live: live.is_some(),
+            baseline,
+        })
     };
-    read.iter().collect::<BTreeSet<_>>().into_iter().map(record).collect()
+    planned.reads.iter().collect::<BTreeSet<_>>().into_iter().map(record).collect()
 }
 
 /// Marks the outputs that differ from those which the last applied run of `reader` has read.

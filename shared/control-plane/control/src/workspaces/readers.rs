@@ -67,6 +67,7 @@ pub(crate) async fn impact(
     spec: &WorkspaceSpec,
     (document, projection): (&PlanDocument<'_>, &RedactedPlan),
     applied: Option<&Run>,
+    has_baseline: bool,
 ) -> Result<Impact, Error> {
     let readers = of(context.store, &run.workspace, spec).await?;
     if readers.is_empty() || run.unlocks() {
@@ -78,7 +79,12 @@ pub(crate) async fn impact(
     // No record tells which outputs a reader uses, so each published one counts.
     let mut removed = BTreeSet::from_iter(ended);
     match outputs::published_names(context.objects, &run.workspace).await {
-        Ok(mut published) => {
+        // Readers get the outputs of a baseline from the state itself, apart from the sensitive ones.
+        Ok(None) if has_baseline => {
+            removed.retain(|name| view.outputs.iter().any(|one| one.name == *name && was_public(one)))
+        }
+        Ok(published) => {
+            let mut published = published.unwrap_or_default();
             // The state can lack an output already, after an interrupted apply or break-glass.
             let planned = BTreeSet::from_iter(document.output_names());
             published.retain(|name| removed.contains(name) || !planned.contains(name.as_str()));
@@ -108,4 +114,8 @@ pub(crate) async fn impact(
 fn ends(output: &OutputChange<'_, Value<'_>>) -> bool {
     let has_no_value = matches!(output.after, Shown::Known(Value::Null) | Shown::Sensitive);
     output.actions == Actions::Delete || has_no_value && !output.actions.is_no_op()
+}
+
+fn was_public(output: &OutputChange<'_, Value<'_>>) -> bool {
+    matches!(&output.before, Some(Shown::Known(value)) if !matches!(value, Value::Null))
 }

@@ -16,7 +16,7 @@ use crate::workspaces::state_tracker::StateTrackerRow;
 /// Who wrote a state.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) enum StateOrigin {
-    /// plangate did, or there has never been one.
+    /// plangate did, it is the confirmed baseline, or there has never been one.
     Plangate,
     /// Somebody else changed or deleted it. This run noticed that, and no full apply has followed.
     Outside(RunId),
@@ -50,7 +50,13 @@ pub(crate) async fn state_origin(
     // The first apply in a team's backend needs a person, also if it creates the state.
     let location = |run: &Run| run.kept_backend().map(KeptBackend::location);
     let is_first_in_place = location(run).is_some() && last_full.as_ref().and_then(location) != location(run);
-    Ok(if is_unsettled || is_migrated || is_first_in_place { StateOrigin::Unknown } else { StateOrigin::Plangate })
+    // Applies that have failed since the baseline have left a state that plangate wrote.
+    let is_from_baseline = last_full.is_none()
+        && tracker
+            .valid_baseline()
+            .is_some_and(|baseline| started_from(incomplete.last().unwrap_or(run), &baseline.state));
+    let is_first = (is_migrated || is_first_in_place) && !is_from_baseline;
+    Ok(if is_unsettled || is_first { StateOrigin::Unknown } else { StateOrigin::Plangate })
 }
 
 /// Whether a run has noticed a write of the workspace's state from outside, and no full apply has followed.

@@ -174,7 +174,7 @@ pub(crate) async fn record_apply(
     }
     if !run.options.refresh_only {
         let item = store.get(&apply_history_key(&run.workspace)).await?;
-        let mut history = ApplyHistory::of(item.as_ref(), row.tracker.applied.clone())?;
+        let mut history = ApplyHistory::of(item.as_ref(), Some(&row.tracker))?;
         history.add(run);
         writes.push(history.put(&run.workspace)?);
     }

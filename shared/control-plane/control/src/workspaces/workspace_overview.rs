@@ -258,8 +258,8 @@ async fn problems(store: &dyn Store, workspaces: &[WorkspaceId]) -> Result<BTree
     let migrations = read(store, workspaces, migration_key).await?;
     let mut suspects = Vec::new();
     for workspace in workspaces {
-        let current = trackers.get(workspace).and_then(parsed::<StateTracker>).and_then(|tracker| tracker.applied);
-        let history = ApplyHistory::of(histories.get(workspace), current).unwrap_or_default();
+        let tracker = trackers.get(workspace).and_then(parsed::<StateTracker>);
+        let history = ApplyHistory::of(histories.get(workspace), tracker.as_ref()).unwrap_or_default();
         let drift = drifts.get(workspace).and_then(parsed::<Drift>);
         let has_finding = drift.as_ref().is_some_and(|drift| drift.finding.is_some());
         let latest = history.latest().filter(|latest| has_finding || history.current.as_ref() != Some(*latest));

@@ -37,6 +37,10 @@ impl Surveyor<'_> {
         };
 
         let commit = situation.pending_apply(workspace).and_then(Run::commit).unwrap_or(situation.commit());
+        // Before its merge, a pull request can be older than the branch.
+        if let Some(baseline) = applies.current_baseline() {
+            facts.is_complete &= self.follows_baseline(situation.commit(), baseline).await?;
+        }
         if let Some(merged_as) = &situation.facts.merged_as {
             let pull_request = Some(self.id.number);
             if facts.included.iter().all(|change| change.pull_request != pull_request) {

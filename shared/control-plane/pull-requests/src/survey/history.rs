@@ -22,7 +22,7 @@ const MAX_LANDINGS: usize = 30;
 /// The most commits whose pull request is looked up.
 pub(super) const MAX_LOOKUPS: usize = 100;
 /// How many full applies are tried as the start of a range. The commit of a hotfix may never have been pushed.
-const MAX_BASELINES: usize = 3;
+const MAX_RANGE_STARTS: usize = 3;
 
 /// A merge or a direct push.
 #[derive(Debug, Clone)]
@@ -115,6 +115,13 @@ impl Surveyor<'_> {
         let Some(range) = self.unapplied_range(applies, &head).await? else { return Ok(Landings::default()) };
 
         let mut landings = Box::pin(self.landings(situation, workspace, &range)).await?;
+        if let Some(baseline) = applies.current_baseline() {
+            // A commit that lacks the baseline's could undo what the old tool has applied since.
+            landings.is_complete &= range.base.is_some();
+            if applies.latest().is_none() {
+                Box::pin(self.drop_confirmed(&mut landings.list, workspace, baseline)).await?;
+            }
+        }
         for landing in &mut landings.list {
             landing.has_no_changes = self.had_nothing_to_apply(landing, workspace, applies).await?;
         }
@@ -181,7 +188,7 @@ impl Surveyor<'_> {
         Ok(later.is_complete && later.list.is_empty())
     }
 
-    /// The commits from the last full apply of a known commit up to `head`.
+    /// The commits from the last full apply of a known commit, or else from the baseline, up to `head`.
     pub(super) async fn unapplied_range(
         &mut self,
         applies: &ApplyHistory,
@@ -190,8 +197,8 @@ impl Surveyor<'_> {
         let mut tried = BTreeSet::new();
         for id in applies.current.iter().chain(applies.newest_first()) {
             let Some(run) = self.run(Some(id)).await?.filter(|run| run.was_fully_applied()) else { continue };
-            if run.options.destroy || tried.len() == MAX_BASELINES {
-                break;
+            if run.options.destroy || tried.len() == MAX_RANGE_STARTS {
+                return Ok(self.range(None, head).await?);
             }
             if let Some(base) = applied_commit(&run)
                 && tried.insert(base.clone())
@@ -199,6 +206,12 @@ impl Surveyor<'_> {
             {
                 return Ok(Some(range));
             }
+        }
+        if let Some(baseline) = &applies.baseline
+            && self.follows_baseline(head, baseline).await?
+            && let Some(range) = self.range(Some(&baseline.commit), head).await?
+        {
+            return Ok(Some(range));
         }
         Ok(self.range(None, head).await?)
     }

@@ -118,11 +118,18 @@ impl Surveyor<'_> {
         }
 
         let (takes_review, uncounted) = self.effect_of_reviews(situation, run, takes_decisions).await?;
-        let uncounted = uncounted.filter(|_| situation.is_reviewed());
-        let why = self
-            .lost_approvals(run)
-            .await?
-            .or(uncounted.map(|why| format!("The review does not count as an approval, because {why}.")));
+        // Where reviews usually approve, nobody should have to review first to learn which finding is the exception.
+        let is_exception = run.review_gap() == Some(ReviewGap::OtherFinding)
+            && takes_decisions
+            && situation.workspaces.get(&run.workspace).is_some_and(|spec| spec.trusts_reviews());
+        let uncounted = match uncounted {
+            Some(why) if situation.is_reviewed() => {
+                Some(format!("The review does not count as an approval, because {why}."))
+            }
+            Some(why) if is_exception => Some(format!("A review is not enough, because {why}.")),
+            _ => None,
+        };
+        let why = self.lost_approvals(run).await?.or(uncounted);
         Ok(MergeForecast::NeedsApproval { takes_review, why })
     }
 
@@ -146,8 +153,8 @@ impl Surveyor<'_> {
         if !takes_decisions || situation.workspaces.get(&run.workspace).is_none_or(|spec| !spec.trusts_reviews()) {
             return never("this workspace takes no review as one");
         }
-        if let Some(gap) = run.review_gap() {
-            return never(gap.clause());
+        if let Some(gap) = run.review_gap_clause() {
+            return never(&gap);
         }
         match shown_plan(situation, &run.workspace) {
             Ok((_, shown)) if shown.is_cut => return never("the plan is too long for this comment"),

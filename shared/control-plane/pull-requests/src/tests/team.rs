@@ -3,6 +3,7 @@
 mod apply_checks;
 mod approval_places;
 mod auto_approval;
+mod baselines;
 mod bot_updates;
 mod cases;
 mod checklists;

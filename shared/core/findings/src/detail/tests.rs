@@ -43,6 +43,11 @@ fn stored_paths() -> Vec<(FindingCode, &'static str, Detail)> {
         (FindingCode::StoppedChange, "a part of #4", RepeatsPartOfStopped("#4".into())),
         (FindingCode::StoppedChange, "a correction of #4", CorrectsStopped("#4".into())),
         (FindingCode::StateWrittenOutside, "no full run has been applied to this state yet", UnknownStateOrigin),
+        (
+            FindingCode::CommitUnreviewed,
+            "this is the first apply from the branch, or the commits since the last one could not all be checked",
+            UnknownHistory,
+        ),
         (FindingCode::StateWrittenOutside, "run-1 found a state", Cause("run-1 found a state".into())),
         (FindingCode::DriftPresent, "a rollback of #4", Cause("a rollback of #4".into())),
         (FindingCode::TouchesGate, "plan-role-granted", StandsFor(FindingCode::PlanRoleGranted, None)),

@@ -167,6 +167,7 @@ impl<'a> Announcer<'a> {
             | EventKind::RunClosed { .. }
             | EventKind::LockQuarantined { .. }
             | EventKind::LockAcknowledged { .. }
+            | EventKind::BaselineConfirmed { .. }
             | EventKind::StateAdopted { .. }
             | EventKind::MigrationRecorded { .. }
             | EventKind::StateUnlocked { .. }

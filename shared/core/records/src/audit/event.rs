@@ -2,7 +2,7 @@
 
 use plangate_base::digest::Digest;
 use plangate_base::ids::{ChangeId, Person, RunId};
-use plangate_base::purpose::{PullRequestId, Purpose};
+use plangate_base::purpose::{CommitId, PullRequestId, Purpose};
 use plangate_base::time::Timestamp;
 use plangate_base::types::{Counts, Kind};
 use plangate_base::{schema, schema_tag};
@@ -336,6 +336,19 @@ pub enum EventKind {
         /// The digest of the unsaved state that the person discarded.
         #[serde(skip_serializing_if = "Option::is_none", default)]
         discarded: Option<Digest>,
+    },
+    /// Workspace audit log: an administrator confirmed a plan without changes as the baseline. The first apply from that state and
+    /// that commit needs no approval of its own.
+    BaselineConfirmed {
+        /// The plan-only run.
+        run: RunId,
+        /// The commit that it has planned.
+        commit: CommitId,
+        /// The state that it has read.
+        state: StateIdentity,
+        /// The change that a second administrator has accepted, if the installation requires one.
+        #[serde(skip_serializing_if = "Option::is_none", default)]
+        change: Option<ChangeId>,
     },
     /// Workspace audit log: a person is migrating an existing state into the workspace. The next plan compares the
     /// state in the bucket with the state described here.

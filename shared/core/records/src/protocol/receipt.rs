@@ -178,6 +178,9 @@ pub struct Planned {
     /// Those of them whose outputs came directly from their states, each with the digest of these outputs.
     #[serde(skip_serializing_if = "BTreeMap::is_empty", default)]
     pub live_outputs: BTreeMap<WorkspaceId, Digest>,
+    /// Those of these whose states were their baselines.
+    #[serde(skip_serializing_if = "Vec::is_empty", default)]
+    pub baselines: Vec<WorkspaceId>,
     /// The short-lived token in the plan that expires first.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub token: Option<ShortLivedToken>,

@@ -3,7 +3,7 @@
 use plangate_base::digest::Digest;
 use plangate_base::purpose::{CommitId, Message, PullRequestId};
 use plangate_base::time::Timestamp;
-use plangate_base::types::Phase;
+use plangate_base::types::{Kind, Phase};
 use plangate_findings::{Detail, FindingCode};
 use plangate_plan::setup::RepositoryFiles;
 
@@ -45,6 +45,12 @@ impl Run {
     /// The team's own backend, if the run's state is in it.
     pub fn kept_backend(&self) -> Option<&KeptBackend> {
         self.pinned.as_ref()?.spec.backend.as_ref()
+    }
+
+    /// Whether it is an ordinary plan-only run of a kept backend that no pull request has asked for. Only that can be a baseline.
+    pub fn is_plain_preview(&self) -> bool {
+        let is_asked_for = self.is_from_forge() || self.checked_run().is_some();
+        self.kind == Kind::PlanOnly && self.options.is_default() && self.kept_backend().is_some() && !is_asked_for
     }
 
     /// The pull request that has proposed the run.

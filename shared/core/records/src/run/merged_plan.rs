@@ -3,7 +3,7 @@
 use plangate_base::ids::RunId;
 use plangate_base::time::Timestamp;
 use plangate_base::types::Kind;
-use plangate_findings::FindingCode;
+use plangate_findings::{Detail, FindingCode, FindingRecord, Headline};
 
 use crate::run::lifecycle::Status;
 use crate::run::on_merge::{ExpectedMerges, MAX_UNCHECKED_AGE_SECONDS, Outdated, PlanComparison, ReviewGap};
@@ -128,6 +128,20 @@ impl Run {
         self.on_merge.as_ref()?.review_gap.or(self.expected_merges().map(|_| ReviewGap::OtherMerge))
     }
 
+    /// The same as a clause that can follow "because". It names the finding that needs more than a review.
+    pub fn review_gap_clause(&self) -> Option<String> {
+        let gap = self.review_gap()?;
+        let uncovered = self.findings().iter().filter(|finding| !is_covered_by_review(finding));
+        // People see the other findings of a first apply under the headline of this one.
+        let first = uncovered.min_by_key(|finding| finding.detail() != Some(Detail::UnknownStateOrigin));
+        Some(match first.and_then(FindingRecord::to_real_finding) {
+            Some(finding) if gap == ReviewGap::OtherFinding => {
+                format!("only an approval covers this finding: {}", Headline::new(&finding).text)
+            }
+            _ => gap.clause().to_owned(),
+        })
+    }
+
     /// The approvals that have not decided the run, one for each person. Reviews are among them until the evaluation after the
     /// merge, which moves those that count to `agreements` and `decision`.
     pub fn approvals(&self) -> impl Iterator<Item = &Agreement> {
@@ -144,18 +158,21 @@ impl Run {
     }
 }
 
+fn is_covered_by_review(finding: &FindingRecord) -> bool {
+    FindingCode::of_code(&finding.reason).is_some_and(FindingCode::is_about_change)
+}
+
 impl ReviewGap {
     /// The gap of an evaluated run. Its record tells neither whether its redacted plan can be read nor whether the workspace is paused.
     pub fn of(run: &Run, is_unreadable: bool, is_paused: bool) -> Option<Self> {
         let may_be_critical = run.severities.map_or(run.findings_total() > 0, |severities| severities.critical > 0);
-        let is_about_change = |reason: &str| FindingCode::of_code(reason).is_some_and(FindingCode::is_about_change);
         [
             (Self::Signed, run.approvers().is_some()),
             (Self::ManagesGate, run.pinned.as_ref().is_none_or(|pinned| pinned.spec.manages_gate)),
             (Self::Critical, may_be_critical),
             (Self::Redacted, is_unreadable),
             (Self::Paused, is_paused),
-            (Self::OtherFinding, !run.findings().iter().all(|finding| is_about_change(&finding.reason))),
+            (Self::OtherFinding, !run.findings().iter().all(is_covered_by_review)),
             (Self::LateFinding, run.late_findings.is_some()),
         ]
         .into_iter()

@@ -188,7 +188,7 @@ coded_enum! {
         /// The workspace is paused.
         Paused = "paused" => "the workspace is paused after a failed, canceled or rolled-back change",
         /// A finding is about history, a failed check or plangate itself.
-        OtherFinding = "other-finding" => "the plan has a finding that only an approval covers, such as a stopped change",
+        OtherFinding = "other-finding" => "the plan has a finding that only an approval covers",
         /// The run also applies another merge or push.
         OtherMerge = "other-merge" => "the plan also applies another merge or push",
         /// A finding arose after the comment showed the plan.

@@ -5,6 +5,7 @@
 //! next plan is compared instead. `revision` orders these events, because timestamps of different machines cannot.
 
 mod acceptance;
+mod baseline;
 mod unsaved;
 
 use plangate_base::digest::Digest;
@@ -17,6 +18,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 pub use self::acceptance::{PlanReading, StateRefusal, StateVerdict, accept_command, digest_to_accept};
+pub use self::baseline::Baseline;
 use crate::state::{StateIdentity, StateRelation, UnsavedState};
 
 schema_tag!(pub KnownSchema = "plangate.known.v1");
@@ -139,6 +141,9 @@ pub struct StateTracker {
     /// The last apply with an unknown result whose copy is no longer looked for.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub ended_copy: Option<RunId>,
+    /// The state and the commit that an administrator has confirmed before the first apply.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub baseline: Option<Baseline>,
 }
 
 #[allow(clippy::trivially_copy_pass_by_ref, reason = "serde passes a reference")]
@@ -168,6 +173,7 @@ impl StateTracker {
             unsaved: None,
             earlier_unsaved: Vec::new(),
             ended_copy: None,
+            baseline: None,
         }
     }
 
@@ -191,6 +197,9 @@ impl StateTracker {
     pub fn forget_state(&mut self) {
         // The workspace still counts as having infrastructure.
         self.was_beside |= self.adopted.take().is_some() || self.seen_digest().is_some();
+        if let Some(baseline) = &mut self.baseline {
+            baseline.has_ended = true;
+        }
         self.seen = None;
         self.external_change = None;
         self.starts_empty = false;

@@ -51,7 +51,9 @@ const fn advice(code: StepCode) -> (&'static str, &'static str) {
             "Nobody can approve their own change. If the account of someone behind the change is not linked to a person in \
              plangate, two people must approve, because the only approver could own that account. A review is not enough if:",
         ),
-        StepCode::MergeThenApprove => ("merge, and then approve", "The first apply of a workspace is the usual case."),
+        StepCode::MergeThenApprove => {
+            ("merge, and then approve", "The first apply of a workspace without a baseline is the usual case.")
+        }
         StepCode::MergeThenApply => ("merge, and then comment", ""),
         StepCode::Merge => (
             "merge",

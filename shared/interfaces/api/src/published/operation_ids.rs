@@ -28,6 +28,7 @@ pub(super) const fn operation_id(route: Route) -> &'static str {
         Route::GetChange => "getChange",
         Route::DecideChange => "decideChange",
         Route::Acknowledge => "acknowledge",
+        Route::ConfirmBaselines => "confirmBaselines",
         Route::Adopt => "adopt",
         Route::GetMigration => "getMigration",
         Route::RecordMigration => "recordMigration",

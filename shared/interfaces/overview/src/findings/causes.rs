@@ -67,6 +67,7 @@ pub(super) fn describe<'a>(
         findings.push(headlines::from_record(&incomplete, judged));
     }
     headlines::join_verification(&mut findings, records);
+    headlines::join_first_apply(&mut findings);
     add_users(&mut findings, users.iter().map(|record| plan.record_part(record, judged).draft));
     findings.sort_by_key(|one| one.finding.severity.sort_key());
     findings
@@ -111,6 +112,7 @@ fn join(parts: Vec<Part<'_>>) -> Option<Draft> {
     let unassessed = distinct(parts.iter().skip(1).filter_map(|part| part.unassessed.as_deref()));
     let unassessed = list_some(unassessed.into_iter().map(code), MAX_DETAILS);
 
+    let detail = parts.first()?.draft.detail.clone();
     let (mut findings, mut sentences, mut remedies) = (Vec::new(), Vec::new(), Vec::new());
     for Part { draft, is_implied, .. } in parts {
         if findings.is_empty() || !is_implied {
@@ -135,7 +137,7 @@ fn join(parts: Vec<Part<'_>>) -> Option<Draft> {
         sentences.push(say!("not-checked", "Not checked: {unassessed}", unassessed));
     }
     let mut sentences = sentences.into_iter();
-    Some(Draft { finding, headline: sentences.next()?, details: sentences.collect(), remedies })
+    Some(Draft { finding, headline: sentences.next()?, details: sentences.collect(), remedies, detail })
 }
 
 /// Names an object as the engine does, safe to print.
@@ -297,5 +299,6 @@ fn from_description(severity: Severity, description: &Description, object: Optio
         headline: description.text.clone(),
         details,
         remedies: description.remedy.iter().cloned().collect(),
+        detail: None,
     }
 }

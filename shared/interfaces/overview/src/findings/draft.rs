@@ -2,7 +2,7 @@
 
 use plangate_base::digest::Digest;
 use plangate_base::display::capital;
-use plangate_findings::Severity;
+use plangate_findings::{Detail, Severity};
 use plangate_policy_checks::Sentence;
 use plangate_policy_checks::index::Directory;
 
@@ -18,11 +18,13 @@ pub(super) struct Draft {
     pub(super) headline: Sentence,
     pub(super) details: Vec<Sentence>,
     pub(super) remedies: Vec<Sentence>,
+    /// That of its record, if the headline comes from the record alone.
+    pub(super) detail: Option<Detail>,
 }
 
 impl Draft {
     pub(super) fn new(severity: Severity, headline: Sentence) -> Self {
-        Self { finding: Finding::new(severity, ""), headline, details: Vec::new(), remedies: Vec::new() }
+        Self { finding: Finding::new(severity, ""), headline, details: Vec::new(), remedies: Vec::new(), detail: None }
     }
 
     pub(super) fn sentences(&self) -> impl Iterator<Item = &Sentence> {

@@ -5,7 +5,7 @@ use plangate_findings::{Detail, FindingCode, FindingRecord, Headline, Severity};
 use plangate_policy_checks::{ExceededLimit, Sentence, say};
 
 use super::draft::Draft;
-use super::model::Judged;
+use super::model::{Finding, Judged};
 use crate::places::attribute_place;
 
 pub(super) fn from_record(record: &FindingRecord, judged: &Judged<'_>) -> Draft {
@@ -28,6 +28,7 @@ pub(super) fn from_record(record: &FindingRecord, judged: &Judged<'_>) -> Draft 
     let [address, detail] =
         named.map(|(text, is_named)| if is_named { text.as_deref().unwrap_or_default() } else { "" });
     draft.headline = Sentence::new(found.reason.code(), &[&address, &detail], text);
+    draft.detail.clone_from(&found.detail);
     draft.details.extend(cause.map(|cause| say!("cause", "Cause: {cause}", cause)));
     draft.remedies.extend(remedy.map(|remedy| Sentence::new(found.reason.code(), &[], remedy)));
     finding.settings.extend(found.reason.setting().map(str::to_owned));
@@ -68,6 +69,26 @@ pub(super) fn join_verification(findings: &mut Vec<Draft>, records: &[FindingRec
             finding.reasons.push(FindingCode::MadeCurrent.code().to_owned());
         }
         findings.remove(made_current);
+    }
+}
+
+/// Joins the findings that a first apply has about its state, the outputs that it reads and its commits. One approval answers all.
+pub(super) fn join_first_apply(findings: &mut Vec<Draft>) {
+    let is_about_state = |draft: &Draft| draft.detail == Some(Detail::UnknownStateOrigin);
+    if !findings.iter().any(is_about_state) {
+        return;
+    }
+    let follows = |draft: &mut Draft| matches!(draft.detail, Some(Detail::UnknownHistory | Detail::OutsideOutputs(_)));
+    let others: Vec<Draft> = findings.extract_if(.., follows).collect();
+    let Some(first) = findings.iter_mut().find(|draft| is_about_state(draft)) else { return };
+
+    let mut joined = vec![first.finding.clone()];
+    for other in others {
+        first.details.push(other.headline);
+        joined.push(other.finding);
+    }
+    if let Some(finding) = Finding::union(joined) {
+        first.finding = finding;
     }
 }
 

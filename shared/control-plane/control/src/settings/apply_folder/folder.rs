@@ -157,6 +157,7 @@ impl<'a> Folder<'a> {
             source: self.source.clone(),
             take_over: self.request.take_over,
             whole_spec: None,
+            baseline: None,
         };
         let (context, rules) = (StepContext { store: draft, ..*self.context }, self.rules);
         let by = Writer::Caller(self.caller);

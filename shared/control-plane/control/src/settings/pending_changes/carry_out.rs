@@ -24,6 +24,7 @@ use crate::table::metered::emit;
 use crate::table::requests::IdempotentRequest;
 use crate::table::retry::{Attempt, commit};
 use crate::table::rows::ChainRow;
+use crate::workspaces::baseline;
 
 /// What [`carry_out_due`] has done.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize)]
@@ -80,7 +81,11 @@ pub async fn carry_out(
     if change.status != ChangeStatus::Accepted {
         return Ok(view(&change, &documents, None));
     }
-    let refused = write_documents(context, rules, &change, &documents).await?;
+    let refused = if documents.iter().any(|document| document.write.baseline.is_some()) {
+        Box::pin(record_baselines(context, &change, &documents)).await?
+    } else {
+        write_documents(context, rules, &change, &documents).await?
+    };
     let change = commit(store, id.as_str(), async || end(store, id, refused.as_deref(), now).await).await?;
     Ok(view(&change, &documents, None))
 }
@@ -188,6 +193,26 @@ async fn write_documents(
         }
     }
     Ok(None)
+}
+
+/// Records the baselines of a change. One whose state has changed meanwhile does not keep the others back. Returns the refusals.
+async fn record_baselines(
+    context: &StepContext<'_>,
+    change: &Change,
+    documents: &[PendingDocument],
+) -> Result<Option<String>, Error> {
+    let mut refusals = Vec::new();
+    for run in documents.iter().filter_map(|document| document.write.baseline.as_ref()) {
+        let refusal = match baseline::record(context.store, run, &change.by, Some(&change.id), context.now).await {
+            Ok(refusal) => refusal.map(|refusal| refusal.message().to_owned()),
+            Err(Error::Refused(refusal)) if refusal.reason != ErrorCode::Unavailable => Some(refusal.to_string()),
+            Err(error) => return Err(error),
+        };
+        refusals.extend(refusal.map(|why| format!("{run} was refused: {why}")));
+    }
+    let (all, recorded) = (documents.len(), documents.len() - refusals.len());
+    let reason = format!("{recorded} of {all} baselines were confirmed; {}", refusals.join("; "));
+    Ok((recorded < all).then(|| reason.chars().take(WORDS_LIMIT).collect()))
 }
 
 /// Ends an accepted change whose documents were written, or refused for a reason.

@@ -173,7 +173,8 @@ impl ChangeRow {
         if self.change.status != ChangeStatus::Waiting || self.change.by.person() != Some(author) {
             return Ok(false);
         }
-        let name = |document: &PendingDocument| (document.write.kind, document.write.id.clone());
+        let name =
+            |PendingDocument { write, .. }: &PendingDocument| (write.kind, write.id.clone(), write.baseline.is_some());
         let names: BTreeSet<_> = documents.iter().map(name).collect();
         Ok(self.documents(store).await?.iter().any(|document| names.contains(&name(document))))
     }

@@ -37,7 +37,7 @@ pub(super) fn view(change: &Change, documents: &[PendingDocument], decision: Opt
         until: change.until,
         source: documents.first().map(|document| document.write.source.clone()).unwrap_or_default(),
         effects: effects(documents),
-        documents: documents.iter().map(document_view).collect(),
+        documents: documents.iter().filter(|document| document.write.baseline.is_none()).map(document_view).collect(),
         digest: change.digest,
         alone_at: change.alone_at,
         decided_by: decision.map(|decision| &decision.by).or(change.decided_by.as_ref()).cloned(),

@@ -31,6 +31,7 @@ use crate::ports::store::Store;
 use crate::prices;
 use crate::steps::project::{StoredDocument, guard_context, read_document, redactions};
 use crate::steps::stored_summary::{JudgedPlan, StoredSummary};
+use crate::table::rows::RunRow;
 use crate::workspaces::apply_history::ApplyHistory;
 use crate::workspaces::last_applied::{last_applied, offered_paths};
 use crate::workspaces::migration::MigrationRow;
@@ -95,14 +96,20 @@ pub(super) async fn evaluate(
         _ => Vec::new(),
     };
     let impact = match parsed.as_ref().ok().zip(projection.as_ref()) {
-        Some(plan) => readers::impact(context, run, &pinned.spec, plan, applied.as_ref()).await?,
+        Some(plan) => {
+            readers::impact(context, run, &pinned.spec, plan, applied.as_ref(), history.baseline.is_some()).await?
+        }
         None => Impact::default(),
     };
     // Without the section, the configuration may have read its own path.
     let unknown = || PlanSetup { reads_own_path: true, ..PlanSetup::default() };
     let mut setup = parsed.as_ref().ok().and_then(PlanDocument::setup).cloned().unwrap_or_else(unknown);
-    let (former_targets, former_versions) =
+    let (mut former_targets, former_versions) =
         applied.as_ref().map(|run| (run.providers.clone(), run.provider_versions.clone())).unwrap_or_default();
+    // Otherwise a first apply that needs no person could move a provider to another account or region unnoticed.
+    if let Some(baseline) = history.current_baseline() {
+        former_targets = RunRow::load(store, &baseline.run).await?.run.providers;
+    }
     setup.providers = providers::versions(&setup.providers, &former_versions);
     let mut provider_findings =
         if targets.is_empty() { Vec::new() } else { providers::findings(&targets, &former_targets) };

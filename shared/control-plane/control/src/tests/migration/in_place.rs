@@ -17,26 +17,26 @@ use crate::tests::reviews::review::automatic;
 use crate::workspaces::kept_backend::BranchBackend;
 use crate::workspaces::outputs::offers;
 
-const OWN: u8 = 5;
+pub(super) const OWN: u8 = 5;
 const REFUSED: Option<ErrorCode> = Some(ErrorCode::WrongMigrationStatus);
 
 fn backend(key: &str) -> Value {
     json!({ "bucket": "acme-states", "key": key, "region": "eu-central-1", "use_lockfile": true })
 }
 
-fn kept(key: &str) -> Value {
+pub(super) fn kept(key: &str) -> Value {
     json!({ "backend": backend(key) })
 }
 
 impl World {
     /// A workspace that approves automatically, and whose state the team has applied.
-    async fn in_place() -> Self {
+    pub(super) async fn in_place() -> Self {
         let world = Self::without_kept_state().await;
         world.write_state(&world.workspace, "the team's");
         world
     }
 
-    async fn without_kept_state() -> Self {
+    pub(super) async fn without_kept_state() -> Self {
         Self::with(|spec| {
             automatic(spec);
             spec["backend"] = backend("payments.tfstate");
@@ -44,20 +44,20 @@ impl World {
         .await
     }
 
-    async fn route_of(&self, number: u8) -> Route {
+    pub(super) async fn route_of(&self, number: u8) -> Route {
         let run = self.propose(Kind::Applicable, number).await;
         self.to_judgement(&run, CREATES).await.route
     }
 
     /// Applies a run that needs a person.
-    async fn applies_after_asking(&self, number: u8) -> RunId {
+    pub(super) async fn applies_after_asking(&self, number: u8) -> RunId {
         let run = self.asks(number).await;
         self.runner_applies(&run, 0);
         assert_eq!(self.conclude(&run, None).await.unwrap().status, Status::Applied);
         run
     }
 
-    async fn asks(&self, number: u8) -> RunId {
+    pub(super) async fn asks(&self, number: u8) -> RunId {
         let run = self.propose(Kind::Applicable, number).await;
         assert_eq!(self.to_judgement(&run, CREATES).await.route, Route::Ask);
         self.ask(&run).await.unwrap();

@@ -30,6 +30,7 @@ fn document(kind: DocumentKind, id: &str, spec: Value) -> DocumentWrite {
         source,
         take_over: false,
         whole_spec: None,
+        baseline: None,
     }
 }
 

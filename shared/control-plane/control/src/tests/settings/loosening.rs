@@ -25,6 +25,7 @@ impl World {
             source: Source::default(),
             take_over: false,
             whole_spec: None,
+            baseline: None,
         }
     }
 

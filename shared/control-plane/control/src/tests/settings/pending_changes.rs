@@ -63,7 +63,16 @@ async fn weaker_policy(world: &World, max_changes: u32) -> Vec<(DocumentWrite, V
 
 fn write(kind: DocumentKind, id: &str, etag: Option<String>, spec: Value) -> DocumentWrite {
     let content = Some(Content { namespace: "default".into(), owner: "platform".into(), spec });
-    DocumentWrite { kind, id: id.into(), etag, content, source: Source::default(), take_over: false, whole_spec: None }
+    DocumentWrite {
+        kind,
+        id: id.into(),
+        etag,
+        content,
+        source: Source::default(),
+        take_over: false,
+        whole_spec: None,
+        baseline: None,
+    }
 }
 
 async fn ask(world: &World, author: &Caller, max_changes: u32) -> Result<ChangeView, Error> {

@@ -20,7 +20,8 @@ async fn from(world: &World, source: &Source, take_over: bool, largest: u32) -> 
     let spec = json!({ "schema": "plangate.policy.v1", "max_changes": { "total": largest } });
     let content = Content { namespace: "default".into(), owner: "platform".into(), spec };
     let (kind, id, source) = (DocumentKind::Policy, "default".to_owned(), source.clone());
-    let wanted = DocumentWrite { kind, id, etag, content: Some(content), source, take_over, whole_spec: None };
+    let wanted =
+        DocumentWrite { kind, id, etag, content: Some(content), source, take_over, whole_spec: None, baseline: None };
     let administrator = world.caller("administrator").await;
     match write(&world.context(at(5)), &RULES, Writer::Caller(&administrator), &wanted, false, None).await {
         Ok(outcome) => Ok(outcome),

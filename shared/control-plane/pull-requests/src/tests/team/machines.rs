@@ -546,6 +546,7 @@ impl Team {
                 bytes: document.len() as u64,
             };
             planned = Some(Planned {
+                baselines: Vec::new(),
                 live_outputs: BTreeMap::new(),
                 refresh_skipped: false,
                 exit_code: if wanted == *estate { PlanExit::NoChanges } else { PlanExit::Changes },

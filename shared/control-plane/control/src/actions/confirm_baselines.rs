@@ -1,0 +1,200 @@
+//! An administrator confirms plans without changes as the baselines of their workspaces. Each run has its own result.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use plangate_api::{
+    BaselineProgress, BaselineRefusal, BaselineRequest, BaselineResult, Document, ErrorCode, MAX_BASELINE_RUNS,
+};
+use plangate_base::ids::{RunId, WorkspaceId};
+use plangate_base::purpose::CommitId;
+use plangate_records::run::Run;
+use plangate_records::run::state_tracker::Baseline;
+use plangate_records::settings::DocumentKind;
+use plangate_records::settings::effect::{Effect, EffectKind};
+use plangate_records::settings::grant::Action;
+use plangate_records::settings::workspace::WorkspaceSpec;
+
+use crate::access::{Caller, not_permitted, person_may};
+use crate::context::StepContext;
+use crate::documents;
+use crate::error::{Error, Refusal};
+use crate::ports::branches::Branches;
+use crate::settings::document_write::{ConfigurationRules, DocumentWrite};
+use crate::settings::pending_changes::hold;
+use crate::table::rows::RunRow;
+use crate::workspaces::baseline;
+use crate::workspaces::state_tracker::StateTrackerRow;
+
+/// Confirms the runs that qualify. With a second administrator, they wait together as one change.
+///
+/// # Errors
+/// The caller is no administrator or is a bot, nobody could accept the change, or AWS or the git host does not answer.
+pub async fn confirm(
+    context: &StepContext<'_>,
+    rules: &ConfigurationRules,
+    branches: &dyn Branches,
+    caller: &Caller,
+    request: &BaselineRequest,
+) -> Result<Vec<BaselineResult>, Error> {
+    let StepContext { store, now, .. } = *context;
+    if !caller.may(Action::Administer, None)
+        && caller.grants().all(|grant| !grant.actions.contains(&Action::Administer))
+    {
+        return Err(not_permitted().into());
+    }
+    if caller.is_bot() {
+        let message = format!("`{}` is a bot, and only a person can confirm a baseline", caller.person());
+        return Err(Refusal::new(ErrorCode::NotPermitted, message).into());
+    }
+    if !(1..=MAX_BASELINE_RUNS).contains(&request.runs.len()) {
+        let message = format!("`runs` must have 1 to {MAX_BASELINE_RUNS} entries");
+        return Err(Refusal::new(ErrorCode::InvalidRequest, message).into());
+    }
+
+    let mut checker = Checker { context, branches, caller, taken: BTreeSet::new(), on_branch: BTreeMap::new() };
+    let mut results = Vec::new();
+    let mut held = Vec::new();
+    for id in &request.runs {
+        let Some((run, document)) = checker.find(id).await? else {
+            results.push(refused(unknown(id), BaselineRefusal::NotPermitted));
+            continue;
+        };
+        let spec = documents::workspace_spec(document.spec.clone())?;
+        let named =
+            BaselineResult { workspace: Some(run.workspace.clone()), name: Some(spec.name.clone()), ..unknown(id) };
+
+        // The answer to the first request may have been lost.
+        let tracker = StateTrackerRow::load(store, &run.workspace).await?.tracker;
+        if let Some(confirmed) = tracker.valid_baseline().filter(|one| one.run == *id && !request.validate_only) {
+            results.push(passed(named, &spec, confirmed, BaselineProgress::Confirmed));
+            continue;
+        }
+
+        let checked = match baseline::check(store, &run, &spec, &tracker).await? {
+            Ok(found) => checker.objection(&run, &spec, &found.commit).await?.map_or(Ok(found), Err),
+            refusal => refusal,
+        };
+        results.push(match checked {
+            Err(refusal) => refused(named, refusal),
+            Ok(found) if request.validate_only => passed(named, &spec, &found, BaselineProgress::Ready),
+            Ok(found) if rules.second_person => {
+                held.push((DocumentWrite::baseline(&document, id), vec![effect(&run.workspace, &spec, &found)]));
+                passed(named, &spec, &found, BaselineProgress::Waiting)
+            }
+            Ok(found) => match baseline::record(store, id, caller.actor(), None, now).await? {
+                None => passed(named, &spec, &found, BaselineProgress::Confirmed),
+                Some(refusal) => refused(named, refusal),
+            },
+        });
+    }
+
+    if !held.is_empty() {
+        let change = Box::pin(hold(context, rules, caller, None, held)).await?;
+        for waiting in results.iter_mut().filter(|one| one.result == BaselineProgress::Waiting) {
+            waiting.change = Some(change.id.clone());
+        }
+    }
+    Ok(results)
+}
+
+/// The checks that depend on the caller, the other runs of the request and the git host.
+struct Checker<'a> {
+    context: &'a StepContext<'a>,
+    branches: &'a dyn Branches,
+    caller: &'a Caller,
+    taken: BTreeSet<WorkspaceId>,
+    /// The git host's answers, by repository, branch and commit. Usually all runs have the same.
+    on_branch: BTreeMap<(String, Option<String>, CommitId), Option<bool>>,
+}
+
+impl Checker<'_> {
+    /// The run and the document of its workspace, if the caller administers that.
+    async fn find(&self, id: &RunId) -> Result<Option<(Run, Document)>, Error> {
+        let store = self.context.store;
+        let row = RunRow::find(store, id).await?;
+        let Some(RunRow { run, .. }) = row.filter(|row| self.caller.may(Action::Administer, Some(&row.run.workspace)))
+        else {
+            return Ok(None);
+        };
+        let document = documents::get(store, DocumentKind::Workspace, run.workspace.as_str()).await?;
+        Ok(document.map(|document| (run, document)))
+    }
+
+    async fn objection(
+        &mut self,
+        run: &Run,
+        spec: &WorkspaceSpec,
+        commit: &CommitId,
+    ) -> Result<Option<BaselineRefusal>, Error> {
+        let StepContext { store, now, .. } = *self.context;
+        // Only its proposer says that the planned files are those of the commit. The job of a pull request could say anything.
+        let proposer = &run.proposer.person;
+        if proposer != self.caller.person()
+            && !person_may(store, proposer, Action::Administer, &run.workspace, now).await?
+        {
+            return Ok(Some(BaselineRefusal::NotByAdministrator));
+        }
+
+        // Where the git host does not tell, the first merge asks again, and needs a person if the branch lacks the commit.
+        if let Some(rules) = &spec.pull_requests {
+            let key = (rules.repository.to_string(), rules.branch.as_ref().map(ToString::to_string), commit.clone());
+            let answer = match self.on_branch.get(&key) {
+                Some(known) => *known,
+                None => self.branches.has_commit(&rules.repository, rules.branch.as_ref(), commit).await?,
+            };
+            self.on_branch.insert(key, answer);
+            if answer == Some(false) {
+                return Ok(Some(BaselineRefusal::CommitNotOnBranch));
+            }
+        }
+        Ok((!self.taken.insert(run.workspace.clone())).then_some(BaselineRefusal::Duplicate))
+    }
+}
+
+/// What a second administrator accepts.
+fn effect(workspace: &WorkspaceId, spec: &WorkspaceSpec, baseline: &Baseline) -> Effect {
+    let Baseline { run, commit, state, .. } = baseline;
+    let text = format!(
+        "`{}`: commit {} and the state at {} ({state}) become the baseline, as {run} has planned them, so the first apply needs \
+         no approval of its own",
+        spec.name,
+        commit.short(),
+        spec.applied_state().url(),
+    );
+    Effect { workspace: Some(workspace.clone()), ..Effect::new(EffectKind::WeakerWorkspace, text) }
+        .coded("baseline", &[run])
+}
+
+fn unknown(run: &RunId) -> BaselineResult {
+    BaselineResult {
+        run: run.clone(),
+        result: BaselineProgress::Refused,
+        workspace: None,
+        name: None,
+        location: None,
+        state: None,
+        commit: None,
+        change: None,
+        code: None,
+        message: None,
+    }
+}
+
+fn refused(named: BaselineResult, refusal: BaselineRefusal) -> BaselineResult {
+    BaselineResult { code: Some(refusal), message: Some(refusal.message().to_owned()), ..named }
+}
+
+fn passed(
+    named: BaselineResult,
+    spec: &WorkspaceSpec,
+    baseline: &Baseline,
+    result: BaselineProgress,
+) -> BaselineResult {
+    BaselineResult {
+        result,
+        location: Some(spec.applied_state().url()),
+        state: Some(baseline.state.clone()),
+        commit: Some(baseline.commit.clone()),
+        ..named
+    }
+}
