@@ -25,7 +25,7 @@ use rustix::process::{Pid, Signal, WaitId, WaitIdOptions, kill_process, kill_pro
 use self::output::Refusal;
 use crate::config::EngineUser;
 use crate::engine::lines::{Lines, Piece};
-use crate::engine::missing::Missing;
+pub(crate) use crate::engine::missing::Missing;
 use crate::engine::output::{ErrorPlace, Renderer, Stream};
 use crate::error::{Result, RunnerError, io};
 use crate::log::Log;

@@ -7,6 +7,7 @@ pub(crate) mod claim;
 pub(crate) mod cli_config;
 mod comparison;
 mod copies;
+mod denied_data;
 mod ephemeral;
 mod former_outputs;
 mod function_variables;

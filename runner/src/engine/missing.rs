@@ -3,7 +3,8 @@
 use std::collections::BTreeSet;
 
 use plangate_catalog::plan_needs;
-use plangate_plan::address::type_of_address;
+use plangate_plan::address::{block_of_address, type_of_address};
+use plangate_plan::data_reads::DataRead;
 use plangate_records::failure::FailureCause;
 use serde_json::Value;
 
@@ -60,6 +61,10 @@ pub struct Missing {
     pub provider: Option<String>,
     /// The types of the resources that errors name.
     pub kinds: BTreeSet<String>,
+    /// The blocks that errors name, if they read objects, items or states.
+    pub readers: BTreeSet<String>,
+    /// The objects that errors name. Their names can be secrets.
+    pub unread: BTreeSet<DataRead>,
     /// The texts in errors that a need of the catalog explains.
     pub signs: BTreeSet<&'static String>,
     /// What to do about the first error that has a known remedy.
@@ -77,6 +82,27 @@ impl std::fmt::Debug for Missing {
 }
 
 impl Missing {
+    /// The error of a `terraform_remote_state` has no address. Its summary names the block in OpenTofu, and the object in Terraform.
+    fn learn_reader(&mut self, address: &str, summary: &str) {
+        if self.readers.len() + self.unread.len() >= FIELDS {
+            return;
+        }
+        let parts: Vec<&str> = summary.split(['"', '(', ')']).collect();
+        match *parts {
+            // A data source can have read another object at the last apply, so its block tells too little.
+            ["Unable to access object ", key, " in S3 bucket ", bucket, ..]
+            | ["reading S3 Bucket ", bucket, " Object ", key, ..] => {
+                self.unread.insert(DataRead::state(bucket, key));
+            }
+            _ => {
+                let address = summary.strip_suffix(": Unable to read remote state").unwrap_or(address);
+                if type_of_address(address).is_some_and(|kind| plan_needs().data_kind(kind).is_some()) {
+                    self.readers.insert(block_of_address(address));
+                }
+            }
+        }
+    }
+
     /// Reads a line with an error.
     pub(super) fn learn(&mut self, line: &str) {
         // An error about the backend can be plain text.
@@ -93,6 +119,7 @@ impl Missing {
         self.kinds.extend(
             type_of_address(part("/diagnostic/address")).filter(|_| self.kinds.len() < FIELDS).map(str::to_owned),
         );
+        self.learn_reader(part("/diagnostic/address"), part("/diagnostic/summary"));
         let named = match part("/diagnostic/summary") {
             "Unsupported OpenTofu Core version" | "Unsupported Terraform Core version" | "Incompatible module" => {
                 self.engine.get_or_insert_with(|| required_version(part("/diagnostic/snippet/code")));

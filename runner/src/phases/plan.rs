@@ -26,6 +26,7 @@ use crate::error::{Result, RunnerError};
 use crate::folder::read_plain;
 use crate::phase_context::PhaseContext;
 use crate::phases::copies::Copies;
+use crate::phases::denied_data::StoredReads;
 use crate::phases::former_outputs::FormerOutputs;
 use crate::phases::plan_document::{self, ResourceChanges};
 use crate::phases::prepare::{Prepared, check_stopped};
@@ -88,7 +89,7 @@ fn plan_initialised(
     context.log.text(&format!("plangate: state: {before}"));
     let unsaved = unsaved_state::check(context, prepared, &before, &state)?;
     let copies = Copies::of_state(context)?;
-    let (mut former, stored, former_outputs, mut remote, stored_blocks) = {
+    let (mut former, stored, former_outputs, mut remote, stored_blocks, stored_reads) = {
         let bytes = prepared.decrypt(context, state)?;
         let mut state = State::parse(&bytes);
         let former = hidden_places::of_state(context, &state)?;
@@ -99,12 +100,14 @@ fn plan_initialised(
             FormerOutputs::from_state(&bytes),
             RemoteStates::new(context, &state),
             BTreeSet::from_iter(state.objects.iter().map(|object| block_of_address(&object.address))),
+            StoredReads::new(context.order, &state, context.log.masker()),
         )
     };
     let file = prepared.folder.out().join("plan.tfplan");
     let files = Snapshots::take(context.config, &prepared.folder)?;
     let started = crate::now()?;
-    let PlanFile { exit_code, artifact, refresh_skipped } = run(context, prepared, &file, &mut remote, &stored_blocks)?;
+    let PlanFile { exit_code, artifact, refresh_skipped } =
+        run(context, prepared, &file, &mut remote, &stored_blocks, &stored_reads)?;
 
     let after = match context.order.beside {
         // The other tool may apply at any time, and this plan never is.
@@ -232,6 +235,7 @@ fn run(
     file: &Path,
     remote: &mut RemoteStates,
     stored: &BTreeSet<String>,
+    stored_reads: &StoredReads,
 ) -> Result<PlanFile> {
     let mut refresh_skipped = context.order.skip_refresh;
     loop {
@@ -263,7 +267,8 @@ fn run(
         let managed = refresh::still_managed(&failed, &removed);
         let can_retry = ended.code == 1 && !refresh_skipped && refresh::suits(&context.order.options);
         if failed.is_empty() || !managed.is_empty() || !can_retry {
-            return Err(plan_failure::of_plan(context, &ended, if can_retry { &managed } else { &all_failed }));
+            let unrefreshed = if can_retry { &managed } else { &all_failed };
+            return Err(plan_failure::of_plan(context, &ended, unrefreshed, stored_reads));
         }
         context
             .log

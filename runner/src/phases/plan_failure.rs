@@ -1,6 +1,7 @@
 //! Says why `init` or `plan` has failed, and what to do. It has names, and nothing of the engine's text.
 
 use plangate_base::display::list_some;
+use plangate_base::outside_call::Denial;
 use plangate_catalog::plan_needs;
 use plangate_catalog::plan_needs::PlanNeed;
 use plangate_plan::address::type_of_address;
@@ -9,11 +10,11 @@ use plangate_records::failure::{FailureCause, FailureReason};
 use crate::engine::Ended;
 use crate::error::RunnerError;
 use crate::phase_context::PhaseContext;
+use crate::phases::denied_data::{self, StoredReads};
 use crate::phases::refresh::{self, RECIPE};
 
 const REMOTE_STATE_DENIED: &str = "S3 denied access to the state that `terraform_remote_state` reads: list its workspace under `reads` \
-    (docs/guides/layers.md), read the value from Parameter Store, or allow reading the whole state \
-    with the parameter StateReaderArns";
+    (docs/guides/layers.md), or read the value from Parameter Store. To allow reading the whole state,";
 const REMOTE_STATE_UNMAPPED: &str = "a `terraform_remote_state` block matches no entry in the workspace's `reads` \
     (docs/guides/layers.md)";
 const IDENTITY_MISSING: &str = "the configuration uses an AWS profile or role that the workspace does not have: map it in the \
@@ -53,7 +54,13 @@ pub(super) fn of_init(context: &mut PhaseContext<'_>, ended: &Ended) -> RunnerEr
 }
 
 /// The failure of `plan`. `unrefreshed` are the blocks in the state whose refresh has failed.
-pub(super) fn of_plan(context: &mut PhaseContext<'_>, ended: &Ended, unrefreshed: &[&str]) -> RunnerError {
+pub(super) fn of_plan(
+    context: &mut PhaseContext<'_>,
+    ended: &Ended,
+    unrefreshed: &[&str],
+    stored: &StoredReads,
+) -> RunnerError {
+    let denials = stored.name_resources(&ended.missing, context.log.take_denials());
     let mut parts = vec![format!("`plan` ended with {}", ended.describe())];
     let cause = ended.cause().or((!unrefreshed.is_empty()).then_some(FailureCause::RefreshFailed));
     parts.extend(name_blocks(context, unrefreshed));
@@ -62,7 +69,7 @@ pub(super) fn of_plan(context: &mut PhaseContext<'_>, ended: &Ended, unrefreshed
         let block = block.as_deref().unwrap_or("a provider block that is gone");
         parts = vec![format!("Provider configuration not present: the state still has resources of {block}")];
     }
-    parts.extend(hint(context, ended, unrefreshed));
+    parts.extend(hint(context, ended, unrefreshed, &denials));
 
     if !unrefreshed.is_empty() && !refresh::suits(&context.order.options) {
         parts.push("with `--destroy`, `--replace` or `--refresh-only`, no plan can go without a refresh".to_owned());
@@ -72,7 +79,7 @@ pub(super) fn of_plan(context: &mut PhaseContext<'_>, ended: &Ended, unrefreshed
         parts.push(format!("if it is gone for good, see {RECIPE}"));
     }
     let error = RunnerError::failed_in(ended.error_file(), FailureReason::PlanErrored, parts.join("; "));
-    error.caused_by(cause).with_denials(context.log.take_denials())
+    error.caused_by(cause).with_denials(denials)
 }
 
 /// Adds to the failure of a plan that ran out of time which refreshes it was waiting for.
@@ -90,13 +97,20 @@ fn name_blocks(context: &PhaseContext<'_>, blocks: &[&str]) -> Option<String> {
     (!blocks.is_empty()).then(|| format!("cannot refresh {}", list_some(names, MAX_NAMED_BLOCKS)))
 }
 
-fn hint(context: &PhaseContext<'_>, ended: &Ended, unrefreshed: &[&str]) -> Option<String> {
+fn hint(context: &PhaseContext<'_>, ended: &Ended, unrefreshed: &[&str], denials: &[Denial]) -> Option<String> {
     if ended.remote_state_denied {
-        Some(REMOTE_STATE_DENIED.to_owned())
+        let named =
+            denials.iter().filter(|denial| denial.action == "s3:GetObject").find_map(|denial| denial.resource.as_ref());
+        let state = named.map_or_else(|| "its ARN".to_owned(), |arn| format!("`{arn}`"));
+        Some(format!(
+            "{REMOTE_STATE_DENIED} add {state} to `plan_reads`, or for a sealed state set the parameter StateReaderArns"
+        ))
     } else if ended.missing.state && !context.order.sources.is_empty() {
         Some(REMOTE_STATE_UNMAPPED.to_owned())
     } else if ended.missing.identity {
         Some(IDENTITY_MISSING.to_owned())
+    } else if let Some(advice) = denied_data::advice(denials) {
+        Some(advice)
     } else if ended.provider_denied {
         let action = ended.denied_action.as_deref().unwrap_or("a request");
         let remedy = need_of_action(ended, unrefreshed, action)

@@ -7,6 +7,7 @@ use plangate_plan::provider_target::partition_of;
 use plangate_plan::state::State;
 use plangate_records::settings::plan_reads::{added, validate};
 use plangate_records::settings::reads::RemoteState;
+use plangate_secrets::find_credentials;
 
 use super::survey::Inputs;
 use crate::api::parallel::in_parallel;
@@ -126,5 +127,5 @@ fn stored_reads(top: &std::path::Path, workspace: &LocalWorkspace) -> Result<Vec
     if state.is_encrypted() {
         return Err("the state is encrypted".to_owned());
     }
-    Ok(of_state(&state).into_iter().map(|(_, read)| read).collect())
+    Ok(of_state(&state, |text| find_credentials(text).is_empty()).into_iter().map(|(_, read)| read).collect())
 }

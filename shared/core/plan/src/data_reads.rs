@@ -15,15 +15,18 @@ pub fn of_attributes(
     kind.read(|path| text(path.last()?, path.iter().fold(attributes, |value, name| value.get(name))))
 }
 
-/// What the instances of a state read, each with its address. The names can be secrets, unless a mark says so: those are left out.
-pub fn of_state<'s>(state: &'s State<'_>) -> Vec<(&'s str, DataRead)> {
+/// What the instances of a state read, each with its address. One with a name that is marked as sensitive, or not
+/// `is_public`, is left out.
+pub fn of_state<'s>(state: &'s State<'_>, is_public: impl Fn(&str) -> bool) -> Vec<(&'s str, DataRead)> {
     let mut found = Vec::new();
     for object in &state.objects {
         let Some(kind) = plan_needs().data_kind(&object.kind) else { continue };
         let attributes = object.attributes();
         let secrets: Vec<&str> = object.sensitive_values(&attributes).flat_map(|(_, value)| value.texts()).collect();
 
-        let text = |_: &str, value: &Value<'_>| value.text().filter(|text| !secrets.contains(text)).map(literal);
+        let text = |_: &str, value: &Value<'_>| {
+            value.text().filter(|text| !secrets.contains(text) && is_public(text)).map(literal)
+        };
         let read = of_attributes(kind, &attributes, text).filter(|read| read.container != ANY && read.key != ANY);
         found.extend(read.map(|read| (object.address.as_str(), read)));
     }
@@ -51,7 +54,7 @@ mod tests {
         .to_string();
 
         let state = State::parse(state.as_bytes());
-        let arns: Vec<String> = of_state(&state).iter().map(|(_, read)| read.arn("aws")).collect();
+        let arns: Vec<String> = of_state(&state, |_| true).iter().map(|(_, read)| read.arn("aws")).collect();
         assert_eq!(
             arns,
             ["arn:aws:s3:::site/index.html", "arn:aws:dynamodb:*:*:table/flags", "arn:aws:s3:::states/dns"]
