@@ -191,6 +191,11 @@ impl<'p> Deployment<'p> {
         reads.unwrap_or_default().iter().filter_map(|read| read.remote_state.as_ref()).collect()
     }
 
+    /// The setting `pull_requests.branch` of a workspace.
+    pub(super) fn branch(&self, name: &str) -> Option<&str> {
+        self.known.workspaces.get(name)?.pull_requests.as_ref()?.get("branch")?.as_str()
+    }
+
     /// The region of the installation.
     pub(super) fn region(&self) -> Option<&str> {
         self.known.region.as_deref()

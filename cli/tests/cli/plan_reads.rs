@@ -80,3 +80,24 @@ fn a_setting_that_would_not_fit_is_named_and_not_written() {
     assert!(said.out.contains("`plan_reads` has 70 entries"), "{said:?}");
     assert_eq!(workspaces(&repository)["site"]["plan_reads"], Value::Null);
 }
+
+#[test]
+fn the_files_of_a_pull_request_add_no_entry_until_they_are_merged() {
+    let repository =
+        repository(&[("site/main.tf", &(state("site") + &object("page", "bucket = \"site\"; key = \"a\"")))]);
+    let merge = || repository.git(&["update-ref", "refs/remotes/origin/main", "HEAD"]);
+    let setting = || (init(&repository, &[]).out, workspaces(&repository)["site"]["plan_reads"].clone());
+    repository.commit("Begin");
+    merge();
+    write(repository.folder.path(), "README.md", "");
+    repository.commit("Change no configuration");
+    assert_eq!(setting().1, json!(["arn:aws:s3:::site/a"]));
+
+    write(repository.folder.path(), "site/more.tf", &reads("theirs", "config = { bucket = \"theirs\", key = \"k\" }"));
+    repository.commit("Read a state");
+    let (said, entries) = setting();
+    assert!(entries == json!(["arn:aws:s3:::site/a"]) && said.contains("arn:aws:s3:::theirs/k"), "{said}");
+
+    merge();
+    assert_eq!(setting().1, json!(["arn:aws:s3:::site/a", "arn:aws:s3:::theirs/k"]));
+}

@@ -1,7 +1,9 @@
 //! Fills the setting `plan_reads` with the objects, tables and foreign states that the state and the files of a workspace name.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
+use std::path::Path;
 
+use plangate_bundle::Git;
 use plangate_plan::data_reads::{DataKind, DataRead, entries, includes, of_state};
 use plangate_plan::provider_target::partition_of;
 use plangate_plan::state::State;
@@ -12,13 +14,15 @@ use plangate_secrets::find_credentials;
 use super::survey::Inputs;
 use crate::api::parallel::in_parallel;
 use crate::files::text_file::{PLAN_DOCUMENT_LIMIT, read_file};
-use crate::migration::local_workspace::LocalWorkspace;
+use crate::migration::local_workspace::{LocalWorkspace, listed};
 use crate::migration::location::location;
 use crate::migration::readers::Readers;
 use crate::migration::s3_backend::S3Backend;
 use crate::repository::shown;
 
 const GUIDE: &str = "docs/guides/permissions.md#let-plans-read-data";
+const CONFIGURATION_FILES: [&str; 7] =
+    ["*.tf", "*.tofu", "*.tfvars", "*.hcl", "*.tf.json", "*.tofu.json", "*.tfvars.json"];
 
 /// Returns the whole setting of each workspace that needs further entries. What cannot be filled in becomes a note of `readers`.
 pub(super) fn fill(
@@ -28,7 +32,7 @@ pub(super) fn fill(
 ) -> BTreeMap<String, Vec<String>> {
     let recorded = inputs.deployment.locations().into_values().map(|recorded| recorded.url());
     let own = workspaces.iter().filter_map(|workspace| workspace.location().ok());
-    let states: Vec<DataRead> = recorded.chain(own).filter_map(|url| state_at(&url)).collect();
+    let managed: Vec<DataRead> = recorded.chain(own).filter_map(|url| state_at(&url)).collect();
 
     let chosen: Vec<&LocalWorkspace> =
         workspaces.iter().copied().filter(|workspace| inputs.selection.covers(&workspace.folder)).collect();
@@ -37,51 +41,113 @@ pub(super) fn fill(
 
     let mut filled = BTreeMap::new();
     for (workspace, stored) in chosen.into_iter().zip(stored) {
-        let name = workspace.name();
+        let (name, place) = (workspace.name(), shown(&workspace.folder));
+        let region = inputs.deployment.region().or(workspace.root.backend.text("region"));
+        let partition = partition_of(region.unwrap_or_default());
+        let reads = Reads::new(inputs, workspace, readers, stored.as_deref().unwrap_or_default(), &managed);
+
+        let present = inputs.deployment.plan_reads(name);
+        let with = |reads_of_files: &[DataRead]| {
+            let needed = entries(&[reads.stored.as_slice(), reads_of_files].concat(), &reads.states, partition);
+            let new = added(present, &needed).into_iter().map(str::to_owned);
+            present.iter().cloned().chain(new).collect::<Vec<String>>()
+        };
+        let (mut setting, of_state) = (with(&reads.configured), with(&[]));
+        let mut notes = open_blocks(workspace, &stored, &setting, partition);
+        notes.retain(|_| present.is_empty());
+
+        if setting != of_state && has_unmerged_changes(top, inputs.deployment.branch(name)) {
+            let left_out = listed(added(&of_state, &setting));
+            let note = format!(
+                "these files are not merged, so `plan_reads` does not get {left_out}: add what you have reviewed ({GUIDE})"
+            );
+            notes.push((place.to_owned(), note));
+            setting = of_state;
+        }
+        match validate(&setting) {
+            Err(error) => notes.push((place.to_owned(), format!("{error}. Write the setting yourself ({GUIDE})"))),
+            Ok(()) if setting != present => filled.extend([(name.to_owned(), setting)]),
+            Ok(()) => {}
+        }
+        readers.notes.extend(notes);
+    }
+    filled
+}
+
+/// What the plans of a workspace read, besides the states that `reads` maps.
+struct Reads {
+    stored: Vec<DataRead>,
+    /// What the files add to the state, which is exact.
+    configured: Vec<DataRead>,
+    /// All states that are known to exist.
+    states: Vec<DataRead>,
+}
+
+impl Reads {
+    /// `managed` are the states of all workspaces.
+    fn new(
+        inputs: &Inputs<'_>,
+        workspace: &LocalWorkspace,
+        readers: &Readers,
+        stored: &[DataRead],
+        managed: &[DataRead],
+    ) -> Self {
         let remote = |state: &RemoteState| state_at(&location(state, &workspace.folder));
         let blocks = workspace.root.remote_states.iter();
         let named: Vec<DataRead> = blocks.flat_map(|block| block.states.iter().flatten()).filter_map(remote).collect();
-        // A workspace in `reads` gives its outputs, and not its state.
-        let mapped = readers.reads.get(name).into_iter().flatten().filter_map(|read| read.remote_state.as_ref());
-        let mapped: Vec<DataRead> = mapped.chain(inputs.deployment.mapped_states(name)).filter_map(remote).collect();
+        let mapped =
+            readers.reads.get(workspace.name()).into_iter().flatten().filter_map(|read| read.remote_state.as_ref());
+        let mapped: Vec<DataRead> =
+            mapped.chain(inputs.deployment.mapped_states(workspace.name())).filter_map(remote).collect();
+        let is_among = |states: &[DataRead], read: &DataRead| {
+            read.kind == DataKind::State && states.iter().any(|state| state.is_same(read))
+        };
 
-        let mut reads = with_configured(workspace, stored.as_deref().unwrap_or_default());
-        // Only the files can ask for another workspace's state. A stored block may be one that they map, or have dropped.
-        reads.retain(|read| read.kind != DataKind::State || !states.iter().any(|state| state.is_same(read)));
-        reads.extend(named.iter().cloned());
-        reads.retain(|read| read.kind != DataKind::State || !mapped.iter().any(|state| state.is_same(read)));
-
-        let region = inputs.deployment.region().or(workspace.root.backend.text("region"));
-        let partition = partition_of(region.unwrap_or_default());
-        let known: Vec<DataRead> = states.iter().chain(&named).cloned().collect();
-        let needed = entries(&reads, &known, partition);
-
-        let present = inputs.deployment.plan_reads(name);
-        let mut setting = present.to_vec();
-        setting.extend(added(present, &needed).into_iter().map(str::to_owned));
-        if let Err(error) = validate(&setting) {
-            let note = format!("{error}. Write the setting yourself ({GUIDE})");
-            readers.notes.insert((shown(&workspace.folder).to_owned(), note));
-            continue;
-        }
-
-        let is_allowed = |read: &DataRead| setting.iter().any(|entry| includes(entry, &read.arn(partition)));
-        let has_stored = stored.as_ref().is_ok_and(|stored| stored.iter().any(|read| read.kind != DataKind::State));
-        for block in &workspace.root.data_blocks {
-            let is_open = !block.is_complete || !block.reads.iter().all(is_allowed);
-            if is_open && !has_stored && present.is_empty() {
-                let cause = stored.as_ref().err().map_or("the state does not have it yet", String::as_str);
-                let note = format!(
-                    "the files do not tell what this block reads, and {cause}: add it to `plan_reads` ({GUIDE})"
-                );
-                readers.notes.insert((block.place.clone(), note));
-            }
-        }
-        if setting != present {
-            filled.insert(name.to_owned(), setting);
-        }
+        let is_stored = |read: &DataRead| {
+            stored
+                .iter()
+                .any(|one| one.container == read.container && (one.key == read.key || includes(&read.key, &one.key)))
+        };
+        let objects = workspace.root.data_blocks.iter().flat_map(|block| &block.reads).filter(|read| !is_stored(read));
+        let configured = objects.chain(named.iter().filter(|read| !is_among(&mapped, read))).cloned().collect();
+        // Only the files can ask for another workspace's state: they may have dropped a stored block.
+        let stored =
+            stored.iter().filter(|read| !is_among(&mapped, read) && !is_among(managed, read)).cloned().collect();
+        Self { stored, configured, states: [managed, named.as_slice()].concat() }
     }
-    filled
+}
+
+/// The notes for the blocks that neither the files nor the state give an entry.
+fn open_blocks(
+    workspace: &LocalWorkspace,
+    stored: &Result<Vec<DataRead>, String>,
+    setting: &[String],
+    partition: &str,
+) -> Vec<(String, String)> {
+    let cause = match stored {
+        Ok(stored) if stored.iter().any(|read| read.kind != DataKind::State) => return Vec::new(),
+        Ok(_) => "the state does not have it yet",
+        Err(cause) => cause.as_str(),
+    };
+    let note = format!("the files do not tell what this block reads, and {cause}: add it to `plan_reads` ({GUIDE})");
+
+    let is_allowed = |read: &DataRead| setting.iter().any(|entry| includes(entry, &read.arn(partition)));
+    let open =
+        workspace.root.data_blocks.iter().filter(|block| !block.is_complete || !block.reads.iter().all(is_allowed));
+    open.map(|block| (block.place.clone(), note.clone())).collect()
+}
+
+/// Whether the checkout has commits with configuration that the main branch of `origin` lacks, as that of a pull request does.
+fn has_unmerged_changes(top: &Path, branch: Option<&str>) -> bool {
+    let git = Git::new(top);
+    let names = branch.into_iter().chain(["HEAD", "main", "master"]);
+    let mut commits = names
+        .filter_map(|name| git.text(&["rev-parse", "--quiet", "--verify", &format!("refs/remotes/origin/{name}")]));
+    let Some(main) = commits.next() else { return false };
+
+    let range = format!("{main}..HEAD");
+    let arguments = [["rev-list", "--count", range.as_str(), "--"].as_slice(), &CONFIGURATION_FILES].concat();
+    git.text(&arguments).is_none_or(|count| count != "0")
 }
 
 fn state_at(url: &str) -> Option<DataRead> {
@@ -89,20 +155,8 @@ fn state_at(url: &str) -> Option<DataRead> {
     Some(DataRead::state(bucket, key))
 }
 
-/// The state is exact, so the files add only what it says nothing about.
-fn with_configured(workspace: &LocalWorkspace, stored: &[DataRead]) -> Vec<DataRead> {
-    let is_stored = |read: &DataRead| {
-        stored
-            .iter()
-            .any(|one| one.container == read.container && (one.key == read.key || includes(&read.key, &one.key)))
-    };
-    let configured = workspace.root.data_blocks.iter().flat_map(|block| &block.reads);
-    let all: BTreeSet<&DataRead> = stored.iter().chain(configured.filter(|read| !is_stored(read))).collect();
-    all.into_iter().cloned().collect()
-}
-
 /// What the state names. It is not fetched if the files are all at hand, and read nothing.
-fn stored_reads(top: &std::path::Path, workspace: &LocalWorkspace) -> Result<Vec<DataRead>, String> {
+fn stored_reads(top: &Path, workspace: &LocalWorkspace) -> Result<Vec<DataRead>, String> {
     let root = &workspace.root;
     let has_unknown_state = root.remote_states.iter().flat_map(|block| &block.states).any(Result::is_err);
     if root.data_blocks.is_empty() && !root.has_absent_module && !has_unknown_state {
