@@ -15,7 +15,7 @@ from typing import Any
 
 from deploy import DeployError, beside, dist, errors, secret, settings, template, workspace_fields
 from deploy.account import Account
-from deploy.install import backend_grants, renames, to_do, workspaces
+from deploy.install import backend_grants, checkout, first_plans, missing_values, renames, to_do, workspaces
 from deploy.install.installation import Installation
 from deploy.install.new_root import request
 from deploy.install.new_root import steps as new_root
@@ -23,6 +23,7 @@ from deploy.journal import Journal
 from deploy.release import Release
 
 from . import deploy, engines, play, profiles, shop
+from .github_beside import HOST, REPOSITORY
 from .slack import CHANNEL
 from .stack import REGION, ROOT, StackError
 
@@ -41,6 +42,10 @@ def _release() -> Iterator[Release]:
 
 def install(told: settings.Settings, path: pathlib.Path, asks: bool = False) -> dict[str, str]:
     """Takes the installer's step for workspaces, with the credentials of the environment. Returns the ids by name."""
+    return {each.name: each.identity for each in _deploy(told, path, asks).workspaces}
+
+
+def _deploy(told: settings.Settings, path: pathlib.Path, asks: bool) -> Installation:
     account = Account.of(REGION, 0.1)
     account.code_bucket(told.stack)
     with _release() as release:
@@ -54,12 +59,16 @@ def install(told: settings.Settings, path: pathlib.Path, asks: bool = False) -> 
             raise DeployError("\n".join(problems))
         for each in (each for each in one.workspaces if each.is_being_renamed):
             print(f"renaming `{each.told['renamed_from']}` to `{each.name}`. Use the new name in plangate.yaml too")
+        first_plans.mark_due(one)
         one.all_workspaces()
         renames.remember(told, one.journal)
-        shared = [each for each in one.workspaces if each.document and beside.shared_state(each.spec)]
-        for line in to_do.show(list(backend_grants.to_do(account, shared, one.workspaces))):
-            print(line)
-    return {each.name: each.identity for each in one.workspaces}
+    return one
+
+
+def _checkout() -> checkout.Checkout | None:
+    """The remote of a clone is a directory, so every checkout here stands for the sandbox's one repository."""
+    here = checkout.without_remote()
+    return dataclasses.replace(here, repository=f"{HOST}/{REPOSITORY}", origin=f"https://{HOST}") if here else None
 
 
 def add_roots(told: settings.Settings, path: pathlib.Path, requested: request.Request, yes: bool) -> dict[str, str]:
@@ -105,10 +114,17 @@ def _update_workspaces(gate: deploy.Gate, arguments: argparse.Namespace) -> None
         return
     if ignored := [f"`{name}`" for name in IGNORED if _read(gate, arguments.settings)[0].get(name)]:
         print(f"note: the sandbox takes only the workspaces of the settings, and ignores {', '.join(ignored)}")
-    ids = install(_for_sandbox(gate, arguments.settings), arguments.settings, asks=not arguments.yes and sys.stdin.isatty())
+    asks = not arguments.yes and sys.stdin.isatty()
+    one = _deploy(_for_sandbox(gate, arguments.settings), arguments.settings, asks)
     for person in (*shop.PEOPLE, "administrator"):
         play.put(gate, "grant", f"{person}-in-all", {"person": person, "workspaces": ["*"], "actions": GRANTED})
-    print(f"\nReady: {json.dumps(ids, indent=2)}")
+    planned = first_plans.run(one, asks, _checkout())
+
+    shared = [each for each in one.workspaces if each.document and beside.shared_state(each.spec)]
+    for line in to_do.show([*missing_values.to_do(one.path, planned.missing), *backend_grants.to_do(one.account, shared, one.workspaces), *planned.to_do()]):
+        print(line)
+    heading = f"The plan of {', '.join(planned.failed)} has failed. The workspaces are" if planned.failed else "Ready"
+    print(f"\n{heading}: {json.dumps({each.name: each.identity for each in one.workspaces}, indent=2)}")
 
 
 def _store_secret(gate: deploy.Gate, arguments: argparse.Namespace) -> None:

@@ -99,8 +99,14 @@ class Checkout:
 
 def root_modules_here(settings: dict[str, Any]) -> list[dict[str, Any]]:
     """All root modules of the checkout around the working directory, which needs no remote."""
+    here = without_remote()
+    return here.all_root_modules(settings) if here else []
+
+
+def without_remote() -> Checkout | None:
+    """The checkout around the working directory, as that of no repository."""
     top = _top()
-    return Checkout(pathlib.Path(top), "", "").all_root_modules(settings) if top else []
+    return Checkout(pathlib.Path(top), "", "") if top else None
 
 
 def _top() -> str:

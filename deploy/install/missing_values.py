@@ -3,10 +3,13 @@
 import contextlib
 import pathlib
 import re
+from collections.abc import Iterator
 from typing import Any
 
 from .. import errors
 from ..account import Account
+from .checkout import printable
+from .to_do import ToDo, with_settings
 from .workspaces import Workspace
 
 MAX_FILTER_VALUES = 50
@@ -47,3 +50,10 @@ def unstored(account: Account, workspaces: list[Workspace]) -> list[tuple[str, s
     except errors.AWS:  # a plan names them too
         return []
     return [(workspace, secret["variable"]) for workspace, secret in secrets if secret["parameter"] not in stored]
+
+
+def to_do(path: pathlib.Path, missing: list[tuple[str, str]]) -> Iterator[ToDo]:
+    """The commands for these workspaces and variables. `path` is that of the settings."""
+    if missing:
+        yield ToDo("store-secrets", "Store the variables without which plans fail. If one is not a secret, set it in the workspace's `variables` instead",
+                   tuple(with_settings("plangate-install secret", path, *map(printable, each)) for each in dict.fromkeys(missing)))

@@ -28,11 +28,19 @@ OWN_RUNNERS = "Its jobs then need runners with IAM roles of their own (docs/refe
 
 def workspaces_of(name: str, workspaces: list[Workspace]) -> list[Workspace]:
     """The workspaces that the settings give to a repository. A team must not get a grant changed by editing a document."""
-    def repository(workspace: Workspace) -> str:
-        text = str((workspace.told.get("pull_requests") or {}).get("repository", ""))
-        return text.removeprefix("https://").rstrip("/").removesuffix(".git").lower()
+    return [each for each in workspaces if repository_of(each) == name.lower()]
 
-    return [each for each in workspaces if repository(each) == name.lower()]
+
+def repository_of(workspace: Workspace) -> str:
+    """The repository to which the settings give a workspace, in lower case. Empty if there is none."""
+    text = str((workspace.told.get("pull_requests") or {}).get("repository", ""))
+    return text.removeprefix("https://").rstrip("/").removesuffix(".git").lower()
+
+
+def branch_of(settings: Settings, workspace: Workspace) -> str | None:
+    """The branch whose merges a workspace applies, if the settings know it."""
+    entry: dict[str, Any] = next((entry for name, entry in settings.repositories.items() if name.lower() == repository_of(workspace)), {})
+    return _branch_of(workspace, entry) or None
 
 
 def connection(journal: Journal, name: str) -> dict[str, Any]:
@@ -211,7 +219,7 @@ class Connector:
 
 def _branch_of(workspace: Workspace, repository: dict[str, Any]) -> str:
     """Empty for the default branch, until that is looked up."""
-    return str(workspace.told["pull_requests"].get("branch") or repository.get("branch", ""))
+    return str((workspace.told.get("pull_requests") or {}).get("branch") or repository.get("branch", ""))
 
 
 def _wanted(settings: Settings, journal: Journal, name: str, workspaces: list[Workspace]) -> dict[str, Any]:

@@ -23,6 +23,7 @@ from . import (
     checkout,
     ci_warnings,
     environment,
+    first_plans,
     github,
     github_trial,
     logins,
@@ -44,6 +45,7 @@ from . import (
     workflows,
     workspaces,
 )
+from .first_plan_report import FirstPlans
 from .installation import SAMPLE, Installation, confirm
 from .progress import some_of, step
 from .to_do import ToDo
@@ -228,10 +230,13 @@ def install(account: Account, settings: Settings, options: Options) -> dict[str,
         _sample_run(one, options)
     else:
         calls.steps[-1].shortfall = (NOT_TRIED, "Only a first installation plays it.")
-    calls.begin("summary")
+    calls.begin("bots-and-states")
     _answer_for_bots(one, options)
     _settle_states(one, options)
-    return _conclude(one, is_new)
+    # Last, because new people can need a second administrator once a plan has seen a state.
+    planned = first_plans.run(one, asks=not options.yes and sys.stdin.isatty())
+    calls.begin("summary")
+    return _conclude(one, is_new, planned)
 
 
 def _confirm(one: Installation, options: Options, is_new: bool) -> bool:
@@ -269,6 +274,7 @@ def _deploy(one: Installation, options: Options, is_new: bool, has_changes: bool
         one.find_workspaces(asks=False)
     upgrade.follow_migration(one)
     step(f"workspaces: {some_of([each.name for each in one.workspaces]) or 'none'}")
+    first_plans.mark_due(one)
     one.all_workspaces()
     renames.remember(one.settings, one.journal)
 
@@ -349,7 +355,7 @@ def _settle_states(one: Installation, options: Options) -> None:
     one.to_do += new_roots.left_to_do(names)
 
 
-def _conclude(one: Installation, is_new: bool) -> dict[str, Any]:
+def _conclude(one: Installation, is_new: bool, planned: FirstPlans) -> dict[str, Any]:
     """Writes the CI job, and says where the installation stands."""
     account, settings, stack, caller = one.account, one.settings, one.stack(), one.administrator()
     protected = ci_warnings.protection(account, settings, one.journal)
@@ -364,4 +370,4 @@ def _conclude(one: Installation, is_new: bool) -> dict[str, Any]:
     warnings = [*ci_warnings.about_branches(settings, protected), *ci_warnings.about_grants(caller, settings, one.journal, one.workspaces)]
     result = summary.Summary.read(one, stack, is_new)
     one.to_do += signer_roles.provide(account, settings, result.access)
-    return summary.report(result, notes, list(dict.fromkeys(warnings)))
+    return summary.report(result, planned, notes, list(dict.fromkeys(warnings)))

@@ -15,6 +15,7 @@ from ..try_out.steps import NAME as SAMPLE_WORKSPACE
 from . import administrator, backend_grants, checkout, missing_settings, missing_values, people, repositories, to_do, workspaces
 from .approval_places import Access, Survey
 from .checkout import Checkout
+from .first_plan_report import FirstPlans
 from .installation import Installation
 from .progress import some_of
 from .to_do import ToDo
@@ -82,10 +83,11 @@ class Summary:
         """Who can approve where."""
         return Survey.of(self.access, [each.document for each in self.workspaces], self.one.settings.slack.get("channel"))
 
-    def to_do(self, survey: Survey) -> list[ToDo]:
+    def to_do(self, survey: Survey, planned: FirstPlans) -> list[ToDo]:
         """What is left, in the order in which to do it."""
         # The files are committed after the values are stored, or the first plan would fail.
-        items = [*self._unfinished(), *self._approvers(survey), *self._values(), *self._grants(), *self._migration(), *self.one.to_do, *self._first_use()]
+        items = [*self._unfinished(), *self._approvers(survey), *self._values(planned), *self._grants(), *self._migration(), *planned.to_do(),
+                 *self.one.to_do, *self._first_use()]
         return [*self._load_cli(items), *items]
 
     def _command(self, command: str = "plangate-install", *arguments: str) -> str:
@@ -138,14 +140,12 @@ class Summary:
             way = f"In {path}, set up Slack (docs/guides/slack.md), or give {some_of(nowhere)} an IAM `role` (docs/guides/people.md)"
         yield ToDo("add-approver", f"Let two people approve. {way}. Then run the installer again")
 
-    def _values(self) -> Iterator[ToDo]:
+    def _values(self, planned: FirstPlans) -> Iterator[ToDo]:
         """What the first plans would fail for."""
         report = self.here.check() if self.here else {}
         missing = missing_values.unstored(self.one.account, self.workspaces)
         missing += missing_values.undeclared(report, self.here.top, self.workspaces) if self.here else []
-        if missing:
-            yield ToDo("store-secrets", "Store the variables without which plans fail. If one is not a secret, set it in the workspace's `variables` instead",
-                       tuple(self._command("plangate-install secret", *map(checkout.printable, each)) for each in missing))
+        yield from missing_values.to_do(self.one.path, [*missing, *planned.missing])
         yield from missing_settings.to_do(report, self.one.settings, self.workspaces)
         if report.get("problems"):
             yield ToDo("fix-configuration", "Fix the problems that keep root modules from being planned. This command lists them", ("plangate repo check",))
@@ -249,11 +249,12 @@ def _has_adopter(workspace: Workspace) -> bool:
     return bool(workspace.told.get("parameters", {}).get("AdoptPrincipalArns"))
 
 
-def report(summary: Summary, notes: list[str], warnings: list[str]) -> dict[str, Any]:
+def report(summary: Summary, planned: FirstPlans, notes: list[str], warnings: list[str]) -> dict[str, Any]:
     """Prints the summary. Returns it for `--json`."""
     one, survey = summary.one, summary.survey()
-    items, notes = summary.to_do(survey), [*notes, *summary.notes(survey)]
+    items, notes = summary.to_do(survey, planned), [*notes, *summary.notes(survey)]
     version, waiting = one.release.manifest["version"], list(dict.fromkeys(one.waiting or one.held_changes))
+    waiting += [f"the plan of {some_of(planned.failed)} has failed"] if planned.failed else []
 
     lines = ["", f"plangate {version} is installed." + (f" Not complete yet: {', '.join(waiting)}." if waiting else "")]
     if url := summary.stack.get("ConsoleUrl"):
@@ -265,4 +266,5 @@ def report(summary: Summary, notes: list[str], warnings: list[str]) -> dict[str,
 
     return {"version": version, "complete": not waiting, "api_url": summary.stack["ApiUrl"], "console_url": url,
             "approvers": [dataclasses.asdict(each) for each in survey.approvers], "two_can_approve": survey.two_can_approve,
-            "workspaces_without_two_approvers": survey.understaffed, "to_do": [dataclasses.asdict(each) for each in items], "warnings": warnings}
+            "workspaces_without_two_approvers": survey.understaffed, "first_plans": planned.fields(),
+            "to_do": [dataclasses.asdict(each) for each in items], "warnings": warnings}

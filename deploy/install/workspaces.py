@@ -161,7 +161,7 @@ def new_fields(settings: Settings, journal: Journal, workspace: Workspace) -> di
             if (spec.get(field) or None) != (value or None)}
 
 
-def _is_unknown(journal: Journal, workspace: Workspace) -> bool:
+def is_unknown(journal: Journal, workspace: Workspace) -> bool:
     """Whether it needs its first document. One that an administrator has deleted does not come back."""
     return "engine" in workspace.told and not workspace.document and workspace.identity not in journal.entries
 
@@ -199,7 +199,7 @@ def show(settings: Settings, journal: Journal, workspaces: list[Workspace]) -> l
         else:
             lines = ["  + a stack with a state bucket, a KMS key and IAM roles",
                      *(f"  parameter {key}: {value}" for key, value in each.told.get("parameters", {}).items() if value)]
-        if _is_unknown(journal, each):
+        if is_unknown(journal, each):
             lines.append("  + the workspace settings")
             lines += ["  side-by-side mode: plans read your existing state, and the workspace cannot apply"] if each.told.get("beside") else []
             lines += ["  no run can be applied until the old state is copied, or the workspace is started empty"] if each.told.get("old_state") else []
@@ -223,7 +223,7 @@ def register(account: Account, settings: Settings, administrator: onboard.Admini
         say(f"note: the settings of the workspace `{workspace.name}` were not saved, because they refer to `{missing[0]}`, which has no stack created by the "
             "installer. Create that workspace, or refer to it by its ID")
         return
-    if _is_unknown(journal, workspace) or (workspace.document and "engine" in workspace.told):
+    if is_unknown(journal, workspace) or (workspace.document and "engine" in workspace.told):
         fields = new_fields(settings, journal, workspace)
         written = not fields or administrator.set_fields(workspace.identity, fields)
         onboard.register(account, settings, administrator, workspace.name, workspace.identity, workspace.told, workspace.outputs, quiet=True)

@@ -11,6 +11,7 @@ import pytest
 
 from deploy.install import approval_places, missing_settings, missing_values, roles, summary
 from deploy.install.approval_places import Access, Survey
+from deploy.install.first_plan_report import FirstPlans
 from deploy.install.installation import Installation
 from deploy.install.workspaces import Workspace
 from deploy.places import ROOT
@@ -88,7 +89,8 @@ def ending(monkeypatch):
         settings = parse({"region": REGION, "stack": "gate", "parameters": {}, "trial": trial, "repositories": {REPOSITORY: {}}})
         one = Installation(aws, settings, SimpleNamespace(manifest={"version": "1.0.0"}), [], None, pathlib.Path(path), **left)
         here, found = mock.Mock(**{"check.return_value": {}}), access(stack, bob)
-        result = summary.report(summary.Summary(one, found.stack, found, listed, reader, here, migrations or {}, is_new, frozenset(empty)), [], [])
+        known = summary.Summary(one, found.stack, found, listed, reader, here, migrations or {}, is_new, frozenset(empty))
+        result = summary.report(known, FirstPlans(one), [], [])
         return result | {"to_do": {each["code"]: list(each["commands"]) for each in result["to_do"]}}
 
     monkeypatch.setenv("PLANGATE_API", STACK["ApiUrl"])
