@@ -137,7 +137,7 @@ def _advice(one: Installation, workspace: Workspace, place: Place, needed: list[
             entries = list(dict.fromkeys([*workspace.spec.get(place, []), *resources]))
             yield f"set this in the workspace's entry in {os.path.relpath(one.path)}. {consequence}", (f'"{place}": {json.dumps(entries)}',)
         else:
-            yield f"add this to `PlanReadArns` or `plan_read_arns` of the roles in the target account. {consequence}", tuple(resources)
+            yield f"add this to `PlanReadArns` or `plan_reads` of the roles in the target account. {consequence}", tuple(resources)
     else:
         yield from ((_elsewhere(each), (json.dumps(each.statement),)) for each in needed)
 

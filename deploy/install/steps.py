@@ -42,6 +42,7 @@ from . import (
     unanswered_bots,
     upgrade,
     upgrade_checks,
+    upgrade_reads,
     workflows,
     workspaces,
 )
@@ -234,6 +235,7 @@ def install(account: Account, settings: Settings, options: Options) -> dict[str,
     _answer_for_bots(one, options)
     _settle_states(one, options)
     # Last, because new people can need a second administrator once a plan has seen a state.
+    upgrade_reads.settle(one)
     planned = first_plans.run(one, asks=not options.yes and sys.stdin.isatty())
     calls.begin("summary")
     return _conclude(one, is_new, planned)
@@ -274,6 +276,7 @@ def _deploy(one: Installation, options: Options, is_new: bool, has_changes: bool
         one.find_workspaces(asks=False)
     upgrade.follow_migration(one)
     step(f"workspaces: {some_of([each.name for each in one.workspaces]) or 'none'}")
+    upgrade_reads.fill(one)
     first_plans.mark_due(one)
     one.all_workspaces()
     renames.remember(one.settings, one.journal)

@@ -40,6 +40,7 @@ def show(one: Installation) -> list[str]:
     lines = [f"upgrade of the stored data from format {stored_format.of_stack(stack)} to {stored_format.CURRENT} "
              "(docs/operate/upgrade.md#what-happens-during-an-upgrade):",
              "  all workspaces are frozen, running applies finish, and plangate is unavailable during the update",
+             "  plans are denied the account's data, except what their states and main branches read, which the upgrade writes into `plan_reads`",
              "  once the migration has begun, you cannot install an older release"]
     lines += [f"  runs that wait are ended and planned again: {len(waiting)} at the moment"] if waiting else []
     for run in waiting:

@@ -194,6 +194,7 @@ class World:
                                     "prepare": lambda _, each, __: setattr(each, "change_set", changes.ChangeSet("", "", False, [], {}, {})),
                                     "all_workspaces": lambda one: self.deploy_workspaces(one)}),
                     (steps, dict.fromkeys(("_name_mistakes", "_answer_for_bots", "_settle_states", "_conclude"), lambda *_: None)),
+                    (steps.upgrade_reads.checkout, dict.fromkeys(("find", "without_remote"), lambda *_: None)),
                     (steps, {"_connect": self.connect})]:
                 patches.enter_context(mock.patch.multiple(owner, **members))
             yield account
@@ -212,7 +213,8 @@ class World:
 
     def assert_upgraded(self):
         assert (self.is_new, self.parts_to_migrate, self.frozen, upgrade.ENTRY in self.journal) == (True, 0, None, False)
-        assert self.writes[-2:] == ["sweep", "journal"] and self.writes.count("migrate") == 2
+        assert [each for each in self.writes if each != "journal"][-1] == "sweep" and steps.upgrade_reads.DUE not in self.journal
+        assert self.writes.count("migrate") == 2
         assert self.parameters["EarlierTaskDefinitions"] == "" and not {"OldestClient", "SharedRolePaths"} & self.parameters.keys()
         settings = load(self.path)
         assert settings.parameters == {"AdministratorRoleArn": "administrator"}

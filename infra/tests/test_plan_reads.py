@@ -4,13 +4,13 @@ import json
 
 import pytest
 import yaml
-from test_reach import gate as evaluated_gate
-from test_reach import simulate, workspace
 
 from deploy import beside, kept_states, plan_reads
 from deployed import ACCOUNT, REGION, ROOT
 from evaluated import Evaluated, Resource, arn
 from local.stack import refused
+from test_reach import gate as evaluated_gate
+from test_reach import simulate, workspace
 
 pytestmark = pytest.mark.xdist_group("plan-reads")
 STAGING = "ws-hhhhhhhhhhhhhhhh"
@@ -20,7 +20,8 @@ LISTED = ["arn:aws:s3:::team-data/site/*", "arn:aws:dynamodb:*:*:table/listed", 
           "arn:aws:logs:*:*:log-group:listed", "arn:aws:kinesis:*:*:stream/listed"]
 KEPT = kept_states.parameters({"backend": BACKEND})
 PARAMETERS = KEPT | beside.parameters("aws", [BACKEND, BACKEND | {"key": "network.tfstate"}], KEPT) | plan_reads.parameters({"plan_reads": LISTED})
-KEYS = {"team-states": ["staging.tfstate", "staging.tfstate.tflock", "network.tfstate", "production.tfstate"], "team-data": ["site/index.html", "customers.csv"]}
+KEYS = {"team-states": ["staging.tfstate", "staging.tfstate.tflock", "network.tfstate", "production.tfstate"],
+        "team-data": ["site/index.html", "customers.csv"]}
 
 
 @pytest.fixture(scope="module")
@@ -92,7 +93,8 @@ def estate():
 def test_the_simulator_finds_no_read_of_data_and_every_description(stack):
     """AWS's list of the actions on each kind of resource shows a new way to read."""
     verbs = ("Get", "BatchGet", "List", "Describe", "Query", "Scan", "Search", "Read", "Receive", "Filter", "PartiQLSelect", "StartQuery", "StartLiveTail")
-    reading = {"Effect": "Allow", "Action": [f"{service}:{verb}*" for service in ("s3", "dynamodb", "sqs", "kinesis", "logs") for verb in verbs], "Resource": "*"}
+    reading = {"Effect": "Allow", "Action": [f"{service}:{verb}*" for service in ("s3", "dynamodb", "sqs", "kinesis", "logs") for verb in verbs],
+               "Resource": "*"}
     resources = [Resource(kind, kind, name) for kind, name in {
         "s3:object": "arn:aws:s3:::team-states/production.tfstate", "s3:accesspointobject": arn("s3", "accesspoint/all/object/production.tfstate"),
         "dynamodb:table": arn("dynamodb", "table/other"), "dynamodb:index": arn("dynamodb", "table/other/index/one"),

@@ -25,7 +25,10 @@ resource "aws_dynamodb_table" "flags" {
 }
 resource "aws_iam_role" "app" {
   name               = "reads-app"
-  assume_role_policy = jsonencode({ Version = "2012-10-17", Statement = [{ Effect = "Allow", Action = "sts:AssumeRole", Principal = { Service = "lambda.amazonaws.com" } }] })
+  assume_role_policy = jsonencode({
+    Version   = "2012-10-17"
+    Statement = [{ Effect = "Allow", Action = "sts:AssumeRole", Principal = { Service = "lambda.amazonaws.com" } }]
+  })
 }
 data "archive_file" "app" {
   type                    = "zip"
