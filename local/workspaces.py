@@ -42,10 +42,11 @@ def _release() -> Iterator[Release]:
 
 def install(told: settings.Settings, path: pathlib.Path, asks: bool = False) -> dict[str, str]:
     """Takes the installer's step for workspaces, with the credentials of the environment. Returns the ids by name."""
-    return {each.name: each.identity for each in _deploy(told, path, asks).workspaces}
+    return {each.name: each.identity for each in deploy_workspaces(told, path, asks).workspaces}
 
 
-def _deploy(told: settings.Settings, path: pathlib.Path, asks: bool) -> Installation:
+def deploy_workspaces(told: settings.Settings, path: pathlib.Path, asks: bool = False) -> Installation:
+    """The same. Returns the installation, in which the first plans are due."""
     account = Account.of(REGION, 0.1)
     account.code_bucket(told.stack)
     with _release() as release:
@@ -115,7 +116,7 @@ def _update_workspaces(gate: deploy.Gate, arguments: argparse.Namespace) -> None
     if ignored := [f"`{name}`" for name in IGNORED if _read(gate, arguments.settings)[0].get(name)]:
         print(f"note: the sandbox takes only the workspaces of the settings, and ignores {', '.join(ignored)}")
     asks = not arguments.yes and sys.stdin.isatty()
-    one = _deploy(_for_sandbox(gate, arguments.settings), arguments.settings, asks)
+    one = deploy_workspaces(_for_sandbox(gate, arguments.settings), arguments.settings, asks)
     for person in (*shop.PEOPLE, "administrator"):
         play.put(gate, "grant", f"{person}-in-all", {"person": person, "workspaces": ["*"], "actions": GRANTED})
     planned = first_plans.run(one, asks, _checkout())

@@ -100,7 +100,7 @@ class Team:
         self.github.review(pull, "bob")
         self.github.merge(pull, "alice")
         self.job(pull)
-        self.types("git switch -q main && git pull -q " + str(self.repository.git.folder))
+        self.types(f"git switch -q main && git pull -q {self.repository.git.folder} main:refs/remotes/origin/main")
 
     # -- Slack ----------------------------------------------------------------------------------------------------
 

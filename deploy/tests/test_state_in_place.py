@@ -19,6 +19,7 @@ from test_connect_repository import AGREES, check_out, written_by_the_installer
 from test_default_installation import PASSWORD, first_answers
 
 pytestmark = [pytest.mark.stack, pytest.mark.skipif(not shutil.which("gpg"), reason="needs gpg")]
+CONFIRMS = ("Confirm the baseline of 2 workspaces?", "y")
 BUCKET, TABLE = "acme-states", "acme-locks"
 NETWORK = """
 variable "password" { default = "" }
@@ -102,22 +103,18 @@ def merge(team, branch, files):
     return pull
 
 
-def apply_first_merge(team, branch, files):
-    """The first apply from a branch is approved after its merge."""
-    pull = merge(team, branch, files)
-    team.comment(pull, "approves the plan")
-    workspace = next(iter(files)).partition("/")[0]
-    card, = team.slack.wait(lambda: [each for each in team.slack.messages if f"Change {branch}" in each.text and "first apply from the branch" in each.text
-                                     and "plangate.approve" in each.buttons], "the card after the merge")
-    team.slack.press(team.clone.stacks()["plangatetrial"]["ApiUrl"], card, "plangate.approve", team.slack.user("bob"))
-    team.comment(pull, "✅ Applied")
-    assert [each["decision"]["by"]["person"] for each in team.runs(workspace) if each["status"] == "applied"] == ["bob"]
+def apply_merge(team, branch, files):
+    """After the baseline, the review is the only decision, also for a workspace's first apply."""
+    team.comment(merge(team, branch, files), "✅ Applied")
+    decisions = [each["decision"]["by"] for each in team.runs(next(iter(files)).partition("/")[0]) if each["status"] == "applied"]
+    assert [(each["kind"], each["person"]) for each in decisions] == [("forge", "bob")]
 
 
 def test_eight_commands_lead_to_an_applied_merge_and_uninstalling_leaves_every_version(team):
     pipeline, (program, release) = team.pipeline, check_out(team.clone, team.repository)
     first_versions, commands = pipeline.versions(), [f"{program} --release {release}"]
-    team.types(commands[0], first_answers(team))
+    screen = team.types(commands[0], first_answers(team))
+    assert "  network, app: no changes\n" in screen and "baseline" not in screen
 
     def follows(pattern, answers=()):
         commands.append(pattern)
@@ -135,16 +132,19 @@ def test_eight_commands_lead_to_an_applied_merge_and_uninstalling_leaves_every_v
         pipeline.runs(name, "apply -auto-approve")
 
     follows("plangate repo init --keep-state")
-    screen = follows("plangate-install --settings", [AGREES])
+    screen = follows("plangate-install --settings", [AGREES, CONFIRMS])
     for said in ("stop the applies of your old tool", "not protected", "can read the whole state of network"):
         assert said in screen.partition(AGREES[0])[0]
     assert "Not complete" not in screen and "another account" not in screen
 
-    apply_first_merge(team, "larger", pipeline.edit("app", "/small", "/large"))
+    assert "planning the main branch" not in team.types(program)
+    assert not [each for each in team.clone.plangate("grant list")["documents"] if each["id"].startswith("installer-plans")]
+
+    apply_merge(team, "larger", pipeline.edit("app", "/small", "/large"))
     assert len(commands) <= 8
     pipeline.has_no_changes()
 
-    apply_first_merge(team, "third", pipeline.edit("network", "vpc-second", "vpc-third"))
+    apply_merge(team, "third", pipeline.edit("network", "vpc-second", "vpc-third"))
     pipeline.runs("app", "apply -auto-approve")
 
     versions = pipeline.versions()
@@ -164,12 +164,13 @@ def test_one_answer_keeps_the_states_and_the_installer_asks_about_a_missing_lock
     (team.clone.folder / "fresh").mkdir()
     (team.clone.folder / "fresh/main.tf").write_text(pipeline.backend("fresh", "") + 'resource "terraform_data" "one" {}\n')
     region, kind, _, bots, *rest = first_answers(team)
-    answers = [region, kind, ("Connect this repository", "keep"), ("take no lock", "yes"), bots, ("IAM policy for", ""), *rest]
+    answers = [region, kind, ("Connect this repository", "keep"), ("take no lock", "yes"), bots, ("IAM policy for", ""), *rest, CONFIRMS]
     screen = team.types(f"{program} --release {release}", answers)
 
     kept = {name: team.clone.plangate(f"workspace get {name}")["document"]["spec"]["backend"] for name in ("app", "fresh", "network")}
     assert {name: each.get("no_lock", False) for name, each in kept.items()} == {"app": False, "fresh": True, "network": False}
     assert "stop the applies of your old tool" in screen and "add `use_lockfile = true`" in screen
+    assert "fresh: not planned" in screen and "Not complete" not in screen
     team.follows(r"\. \./")
     assert "1 started empty" in team.follows("plangate repo adopt --empty")
     assert "--empty" not in team.types("plangate-install")

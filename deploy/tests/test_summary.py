@@ -13,6 +13,7 @@ from deploy.install import approval_places, missing_settings, missing_values, ro
 from deploy.install.approval_places import Access, Survey
 from deploy.install.first_plan_report import FirstPlans
 from deploy.install.installation import Installation
+from deploy.install.plan_results import Outcome, Result
 from deploy.install.workspaces import Workspace
 from deploy.places import ROOT
 from deploy.settings import parse
@@ -84,13 +85,14 @@ def test_a_role_that_is_gone_or_cannot_call_the_api_gives_no_cli(answers, can):
 @pytest.fixture
 def ending(monkeypatch):
     """The result, with `to_do` as the commands by code."""
-    def end(listed, stack=LINKS, bob=IN_SLACK, *, reader="alice", migrations=None, is_new=True, path="deploy.json", trial=True, empty=(), **left):
+    def end(listed, stack=LINKS, bob=IN_SLACK, *, reader="alice", migrations=None, is_new=True, path="deploy.json", trial=True, empty=(), plans=(),
+            **left):
         aws = account({"iam.get_role": {"Role": {"Arn": "arn:alice"}}, "ssm.describe_parameters": {"Parameters": [{"Name": "/stored"}]}})
         settings = parse({"region": REGION, "stack": "gate", "parameters": {}, "trial": trial, "repositories": {REPOSITORY: {}}})
         one = Installation(aws, settings, SimpleNamespace(manifest={"version": "1.0.0"}), [], None, pathlib.Path(path), **left)
         here, found = mock.Mock(**{"check.return_value": {}}), access(stack, bob)
         known = summary.Summary(one, found.stack, found, listed, reader, here, migrations or {}, is_new, frozenset(empty))
-        result = summary.report(known, FirstPlans(one), [], [])
+        result = summary.report(known, FirstPlans(one, {each.workspace: each for each in plans}), [], [])
         return result | {"to_do": {each["code"]: list(each["commands"]) for each in result["to_do"]}}
 
     monkeypatch.setenv("PLANGATE_API", STACK["ApiUrl"])
@@ -105,6 +107,12 @@ def test_a_finished_installation_has_nothing_left(ending, capsys):
 
 def test_a_change_that_waits_for_a_second_administrator_is_not_complete(ending):
     assert not ending([workspace()], is_new=False, held_changes=["chg-1"])["complete"]
+
+
+@pytest.mark.parametrize(("outcome", "is_complete"), [(Outcome.NO_CHANGES, True), (Outcome.FAILED, False)])
+def test_a_failed_first_plan_is_not_complete(ending, capsys, outcome, is_complete):
+    result = ending([workspace()], is_new=False, plans=[Result("shop", "ws-shop", outcome, run="run-1")], workspaces=[workspace()])
+    assert (result["complete"], result["first_plans"][0]["outcome"], "Not complete" not in capsys.readouterr().out) == (is_complete, outcome, is_complete)
 
 
 def test_postponed_slack_leaves_one_approver_and_says_so(ending, capsys):

@@ -8,7 +8,7 @@ from typing import Any
 from ... import DeployError, changes, dist, onboard, settings
 from ...account import Account, say
 from ...journal import Journal
-from .. import in_place, renames, repositories, to_do, workspaces
+from .. import backend_grants, renames, repositories, to_do, workspaces
 from ..checkout import Checkout, printable
 from ..installation import Installation, confirm
 from ..new_roots import STARTS_EMPTY
@@ -72,7 +72,7 @@ def add(one: Installation, request: Request, yes: bool) -> list[Workspace]:
         if each.told.get(STARTS_EMPTY):
             one.administrator().ask("state", "adopt", each.identity, "--empty")
 
-    one.to_do += in_place.grants(one.account, [(each.document, [each.spec["backend"]]) for each in one.workspaces if each.spec.get("backend")])
+    one.to_do += backend_grants.to_do(one.account, [each for each in one.workspaces if each.spec.get("backend")], one.workspaces)
     one.to_do += [to_do.ToDo("run-job", "Take the next step in the pull request's comment, which starts its plan"),
                   to_do.ToDo("commit-settings", f"Commit {one.path} to the target branch")]
     return [*(each for each in begun.values() if each.name not in entries), *one.workspaces]
