@@ -44,8 +44,7 @@ class Fix:
     @classmethod
     def of(cls, denial: Denial, workspace: Workspace) -> Fix:
         """Decides by the kind of policy that AWS has named."""
-        own = workspace.spec["plan_role"]
-        is_own = not denial.role or _account_and_name(denial.role) == _account_and_name(own)
+        role = _denied_role(denial, workspace)
         is_identity_based = denial.policy in (None, "identity-based policy")
         # Such a Deny is plangate's own. S3 names no policy for a HEAD request.
         if plan_reads.cures(denial.action) and is_identity_based and not _is_excepted(denial, workspace):
@@ -54,11 +53,11 @@ class Fix:
             place = Place.LIMITING_POLICY
         elif denial.policy in OF_RESOURCES or (plan_reads.cures(denial.action) and not denial.policy):
             place = Place.RESOURCE_POLICY
-        elif not is_own:
+        elif role != workspace.spec["plan_role"]:
             place = Place.OTHER_ROLE
         else:
             place = Place.PLAN_SECRETS if denial.action == "secretsmanager:GetSecretValue" else Place.PLAN_POLICIES
-        return cls(denial, place, own if is_own else _role_arn(denial.role or ""))
+        return cls(denial, place, role)
 
     @property
     def statement(self) -> dict[str, Any]:
@@ -84,14 +83,18 @@ def _is_excepted(denial: Denial, workspace: Workspace) -> bool:
     return plan_reads.includes([*own, *filter(None, [state.get("dynamodb_table")]), *workspace.spec.get(plan_reads.FIELD, [])], denial.resource or "")
 
 
-def _account_and_name(role: str) -> tuple[str, str]:
-    return role.split(":")[4], role.rpartition("/")[2]
+def _denied_role(denial: Denial, workspace: Workspace) -> str:
+    """Its ARN. That of a session lacks the path, so an unknown role gets a pattern."""
+    def account_and_name(arn: str) -> tuple[str, str]:
+        return arn.split(":")[4], arn.rpartition("/")[2]
 
-
-def _role_arn(denied: str) -> str:
-    """A session's ARN does not have the path of its role."""
-    account, name = _account_and_name(denied)
-    return f"arn:{denied.split(':')[1]}:iam::{account}:role/*{name}"
+    own = workspace.spec["plan_role"]
+    of_providers = (workspace.spec.get("estate") or {}).get("plan_role", own)
+    if not denial.role:
+        return str(own if _is_excepted(denial, workspace) else of_providers)
+    account, name = account_and_name(denial.role)
+    known = [each for each in (own, of_providers) if account_and_name(each) == (account, name)]
+    return str(known[0]) if known else f"arn:{own.split(':')[1]}:iam::{account}:role/*{name}"
 
 
 def fixes(result: Result, workspace: Workspace) -> list[Fix]:

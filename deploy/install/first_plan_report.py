@@ -41,7 +41,7 @@ def lines(results: list[Result]) -> list[str]:
     for result in results:
         if result.outcome == Outcome.NO_CHANGES or not result.run:
             continue
-        shown.append(f"  {result.workspace}: {_heading(result)} ({result.run})")
+        shown.append(f"  {result.workspace} ({result.run}): {_heading(result)}")
         shown += [f"    denied: {each.action}{f' on {each.resource}' if each.resource else ''}" for each in result.denials]
         changes = () if result.is_new else result.changes
         shown += [f"    {_change(each)}" for each in changes[:MAX_SHOWN_CHANGES]]
@@ -110,8 +110,9 @@ class FirstPlans:
         yield from denied_plans.to_do(self.one, [(workspace, denied_plans.fixes(each, workspace)) for workspace, each in denied])
 
         if broken := [self.results[name] for name in self.failed if not self.results[name].denials]:
-            yield ToDo("fix-failed-plan", f"Fix what the output above says about the plan of {_names(broken)}",
-                       tuple(f"plangate log {each.run} plan" for each in broken if each.run))
+            logs = tuple(f"plangate log {each.run} plan" for each in broken if each.run)
+            more = ". People with the CLI and `read-logs` can read the whole error" * bool(logs)
+            yield ToDo("fix-failed-plan", f"Fix what the output above says about the plan of {_names(broken)}{more}", logs)
         if changed := [each for each in self.results.values() if each.changes and not each.is_new]:
             yield ToDo("review-changes", f"The main branch differs from what exists in {_names(changed)}. Find out why, because the next apply makes these "
                        f"changes too ({GUIDE}#if-a-plan-has-changes)", tuple(f"plangate show {each.run}" for each in changed))

@@ -19,6 +19,10 @@ SUBMODULE_MODE = "160000"
 SETTINGS = ("core.hooksPath=/dev/null", "core.fsmonitor=false", "core.splitIndex=false", "core.sparseCheckout=false", "index.sparse=false")
 
 
+class CopyFailed(DeployError):
+    """Git cannot make the copy."""
+
+
 @dataclasses.dataclass(frozen=True)
 class Branch:
     """The newest commit of a branch that the checkout knows."""
@@ -82,5 +86,5 @@ def _git(folder: pathlib.Path, *arguments: str, index: str | None = None) -> str
                           errors="surrogateescape", check=False)
     if done.returncode:
         # Git's own message can quote the remote's URL.
-        raise DeployError("git cannot check out the main branch. Fetch it, with its submodules: `git fetch --recurse-submodules origin`")
+        raise CopyFailed("git cannot check out the main branch. Fetch it, with its submodules: `git fetch --recurse-submodules origin`")
     return done.stdout

@@ -18,7 +18,8 @@ from .plan_results import Outcome, Result
 from .workspaces import Workspace
 
 MESSAGE = "Plan of the main branch by plangate-install"
-ENDED = ("no_changes", "planned", "failed", "canceled", "expired", "rejected")
+UNSUCCESSFUL = ("failed", "canceled", "expired", "rejected")
+ENDED = ("no_changes", "planned", *UNSUCCESSFUL)
 # The control plane ends a plan at its time limit. A run can wait for capacity before that.
 MAX_WAIT_SECONDS = 2 * 3600
 # A session lasts an hour.
@@ -93,9 +94,7 @@ class _Planner:
             if here and (branch := main_branch.find(here, name)):
                 try:
                     self.start_branch(several, here, branch)
-                except CommandFailed:
-                    raise
-                except DeployError as error:
+                except main_branch.CopyFailed as error:
                     self.skip(several, "no-branch", str(error))
             self.skip(several, "no-branch", f"this checkout does not have the branch {name or 'main'} of `origin`")
 
@@ -147,7 +146,7 @@ class _Planner:
     def can_continue(self, run: str, commit: str) -> bool:
         """The cause of a failure may have been removed since."""
         found = self.caller.ask("show", run, "--no-projection", missing=True) if run else None
-        return bool(found and found["run"].get("purpose", {}).get("commit") == commit and found["run"]["status"] not in ENDED[2:])
+        return bool(found and found["run"].get("purpose", {}).get("commit") == commit and found["run"]["status"] not in UNSUCCESSFUL)
 
     def wait(self, workspace: Workspace) -> Result:
         run, deadline = self.runs[workspace.identity], time.monotonic() + MAX_WAIT_SECONDS

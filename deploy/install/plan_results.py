@@ -8,6 +8,7 @@ from typing import Any
 from .workspaces import Workspace
 
 ACTIONS = {("create",): "create", ("update",): "update", ("delete",): "destroy", ("delete", "create"): "replace", ("create", "delete"): "replace"}
+ENGINE_ERRORS = ("init-failed", "plan-errored")
 
 
 class Outcome(enum.StrEnum):
@@ -84,7 +85,9 @@ class Result:
 
         fields = [each.name for each in dataclasses.fields(Denial)]
         denials = tuple(Denial(**{name: each[name] for name in fields if name in each}) for each in failure.get("denied", []))
-        advice = f". Next: {run['next_step']}" if run.get("next_step") and not denials else ""
+        # The installer has its own advice for a denial, and for an error in the configuration.
+        is_advised = denials or (failure["reason"] in ENGINE_ERRORS and "cause" not in failure)
+        advice = f". Next: {run['next_step']}" if run.get("next_step") and not is_advised else ""
         return dataclasses.replace(result, code=failure["reason"], cause=failure["detail"].rstrip(".") + advice, denials=denials)
 
 

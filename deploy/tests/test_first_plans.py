@@ -196,6 +196,13 @@ def test_a_denial_is_sent_to_the_policy_that_decides(denial, place):
     assert fix.place == place and (denial.resource or "RESOURCE-ARN" in item.text) and (denial.resource or "RESOURCE-ARN") in item.text + str(item.commands)
 
 
+def test_a_provider_without_a_named_role_was_denied_in_the_target_account():
+    target = "arn:aws:iam::444455556666:role/plangate/ws-shop-plan"
+    workspace = existing(estate={"plan_role": target}, **KEPT)
+    denials = [Denial("glue:GetConnection"), Denial("kms:Decrypt", KEY, TARGET), Denial("s3:GetObject", "arn:aws:s3:::states/shop")]
+    assert [denied_plans.Fix.of(each, workspace).role for each in denials] == [target, target, workspace.spec["plan_role"]]
+
+
 def test_workspaces_with_the_same_denial_share_a_policy_and_keep_their_others():
     listed = [existing("a"), existing("b")]
     item, = denied_plans.to_do(installation(*listed), [(each, [denied_plans.Fix.of(Denial("kms:Decrypt", KEY), each)]) for each in listed])

@@ -90,7 +90,7 @@ def test_each_result_is_reported_and_only_what_is_left_is_planned_again(world, t
     ids |= {name: each["id"] for name, each in results.items()}
     assert outcomes(results) == {
         "network": ("no-changes", None, "unconfirmed"), "app": ("no-changes", None, "unconfirmed"), "edited": ("changes", None, "has-changes"),
-        "broken": ("failed", "plan-errored", None), "vault": ("not-planned", "missing-secret", None), "fresh": ("not-planned", "state-not-adopted", None)}
+        "broken": ("failed", "plan-errored", None), "vault": ("not-planned", "missing-secret", None), "fresh": ("not-planned", "state-missing", None)}
     assert results["edited"]["changes"][0] == {"action": "update", "address": "terraform_data.one", "attributes": ("input", "output")}
     assert "Unsupported argument" in results["broken"]["cause"] and {each["commit"] for each in results.values() if each["run"]} == {commit}
     assert list(to_do) == ["fix-failed-plan", "review-changes", "confirm-baseline", "plan-again"]
