@@ -147,6 +147,8 @@ class Site:
                 case "update":
                     self.github.update_branch(pull, person)
                     self._start_job(pull)
+                case "rerun":
+                    self._start_job(pull)
                 case "merge":
                     self.github.merge(pull, person)
                     self._start_job(pull)

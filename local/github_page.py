@@ -36,6 +36,8 @@ def conversation(pull: PullRequest, checks: dict[str, str], log: str | None, peo
     parts += [f"<p>{review.author.login} has approved the commit {review.commit_id[:8]}." for review in pull.reviews]
     parts += [f"<p>Status <b>{html.escape(name)}</b>: {state}" for name, state in checks.items()]
     parts.append("<p>The job is running." if log is None else f"<details><summary>Log of the job</summary><pre>{html.escape(log)}</pre></details>")
+    if log is not None:
+        parts.append(_form("rerun", "Run the job again", [pull.author.login]))
     others = [person for person in people if person != pull.author.login]
     if pull.can_be_updated:
         parts.append(_form("update", "Update branch", people))

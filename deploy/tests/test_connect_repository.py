@@ -136,11 +136,19 @@ def test_five_commands_lead_to_a_plan_comment_on_github(clone, tmp_path):
         assert done.returncode == 0, done.stdout + done.stderr
         assert "ci-infrastructure-main-" in last_proposer(clone, "app")
 
+        entries = (clone.folder / "plangate.yaml").read_text() + "  search: search\n"
+        pull = github.open(repository, "bob", "search", {"search/main.tf": BACKEND % "search" + RESOURCE % "small", "plangate.yaml": entries})
+        assert run_on_github(clone, pull, f"{repository.subject}:pull_request", tmp_path / "unplanned").returncode
+        arguments, = re.findall("^ +plangate-install (.+)$", comment_with(github, pull, "--new-root"), re.MULTILINE)
+        assert "s3://acme-states/search.tfstate" in clone.types(f"{program} {arguments}", [AGREES]).partition(AGREES[0])[0]
+        done = run_on_github(clone, pull, f"{repository.subject}:pull_request", tmp_path / "planned")
+        assert done.returncode == 0 and comment_with(github, pull, "1 to add"), done.stdout + done.stderr
+
         everything = screen + written_by_the_installer(clone)
         assert github.secret not in everything and github.private_key.splitlines()[3] not in everything
         assert [each["Name"] for each in ssm.describe_parameters()["Parameters"]] == ["/plangatetrial-github/webhook-secret"]
         workspaces = {each["spec"]["name"]: each["id"] for each in clone.plangate("workspace list")["documents"]}
-        own = sorted(workspaces[root] for root in ROOTS)
+        own = sorted(workspaces[root] for root in (*ROOTS, "search"))
         assert grants_of_jobs(clone) == [(["read", "plan-pull-request"], own), (["read", "report-push"], own)]
         assert [clone.plangate(f"principal get {name}")["document"]["spec"]["forge"][0]["user"] for name in ("alice", "bob")] == ids
 

@@ -33,7 +33,10 @@ pub(crate) fn backend_settings(
         };
     }
 
-    let is_missing = |name: &str| ["bucket", "key", "region"].contains(&name) && backend.text(name).is_none();
+    if let Err(cause) = local.location() {
+        return Err(format!("{cause}: add it to the directory's entry in `plangate.yaml`"));
+    }
+    let is_missing = |name: &str| name == "region" && backend.text(name).is_none();
     if let Some(name) =
         NEW_ROOT_BACKEND_SETTINGS.iter().find(|name| is_missing(name) || backend.unknown.contains(**name))
     {

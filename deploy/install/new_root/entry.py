@@ -6,10 +6,11 @@ import sys
 import tempfile
 from typing import Any
 
-from ... import DeployError, workspace_access
+from ... import DeployError, backend_keys, workspace_access
 from ...settings import Settings
 from ..checkout import Checkout, printable
 from ..new_roots import STARTS_EMPTY
+from . import location
 from .request import NewRoot
 
 # It gets these if the repository's workspaces agree on them. None lets a plan read anything.
@@ -63,22 +64,20 @@ def make(settings: Settings, siblings: list[Told], root: NewRoot, policies: dict
     return own | _state(siblings, root, _resolve(settings, fields["engine"], root)) | ({"parameters": parameters} if parameters else {})
 
 
-def _state(siblings: list[Told], root: NewRoot, backend: Told | None) -> Told:
-    """Its state is side by side, sealed or kept, like those of the others."""
+def _state(siblings: list[Told], root: NewRoot, kept: Told) -> Told:
+    """Its state is side by side, sealed or kept, like those of the others. `kept` has the fields that keep it."""
     if all(each.get("beside") for each in siblings):
-        if not backend:
+        if not kept:
             raise DeployError(printable(f"nothing was changed: the repository is in side-by-side mode, which needs an S3 backend in {root.directory}"))
-        return {"beside": {name: backend[name] for name in ("bucket", "key", "region")}}
-    if not backend:
-        return {STARTS_EMPTY: True}
+        return {"beside": {name: root.backend[name] for name in ("bucket", "key", "region")}}
     seals = any(str(each.get("old_state")).startswith("s3://") for each in siblings) and not any(each.get("backend") for each in siblings)
-    return ({"old_state": root.url} if seals else {"backend": backend}) | {STARTS_EMPTY: True}
+    return ({"old_state": root.url} if kept and seals else kept) | {STARTS_EMPTY: True}
 
 
-def _resolve(settings: Settings, engine: Told, root: NewRoot) -> Told | None:
-    """The setting `backend`, as `plangate repo init` resolves it. That command reads a directory which has nothing but the arguments."""
+def _resolve(settings: Settings, engine: Told, root: NewRoot) -> Told:
+    """The backend and its keys, as `plangate repo init` resolves them. That command reads a directory which has nothing but the arguments."""
     if not root.backend:
-        return None
+        return {}
     with tempfile.TemporaryDirectory() as name:
         top = pathlib.Path(name)
         (top / ".git").mkdir()
@@ -89,7 +88,8 @@ def _resolve(settings: Settings, engine: Told, root: NewRoot) -> Told | None:
         # No run has used the location yet, so none can take a lock that the backend does not name.
         report, written = Checkout(top, "", "").init({"region": settings.region, "image": {"engines": [engine]}}, "--keep-state", "--no-lock")
 
-    if backend := written.get("workspaces", {}).get("root", {}).get("backend"):
-        return dict(backend)
-    causes = "; ".join(each["message"] for each in report["left_out"])
+    kept = {name: value for name, value in written.get("workspaces", {}).get("root", {}).items() if name in ("backend", backend_keys.SETTING)}
+    if location.urls(kept) == {root.url}:
+        return kept
+    causes = "; ".join(each["message"] for each in report["left_out"]) or "its location is not exactly the one that was checked"
     raise DeployError(printable(f"nothing was changed: the backend of {root.directory} cannot be used: {causes}"))

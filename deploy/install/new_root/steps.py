@@ -5,7 +5,7 @@ import pathlib
 from collections.abc import Iterator
 from typing import Any
 
-from ... import DeployError, changes, dist, onboard, settings
+from ... import DeployError, beside, changes, dist, onboard, settings
 from ...account import Account, say
 from ...journal import Journal
 from .. import backend_grants, renames, repositories, to_do, workspaces
@@ -55,6 +55,8 @@ def add(one: Installation, request: Request, yes: bool) -> list[Workspace]:
     one.settings.workspaces.update(entries)
     begun = {each.name: each for each in found if each.has_stack}
     one.workspaces = [begun.get(name) or Workspace(name, one.settings.workspace(name)) for name in entries]
+    if problems := [problem for each in one.workspaces for problem in backend_grants.unusable_keys(one.account, each)]:
+        raise DeployError(f"nothing was changed: {problems[0]}")
     for line in _preview(one, request, found):
         say(printable(line))
     confirm(yes)
@@ -72,10 +74,11 @@ def add(one: Installation, request: Request, yes: bool) -> list[Workspace]:
         if each.told.get(STARTS_EMPTY):
             one.administrator().ask("state", "adopt", each.identity, "--empty")
 
-    one.to_do += backend_grants.to_do(one.account, [each for each in one.workspaces if each.spec.get("backend")], one.workspaces)
+    everyone = [*(each for each in begun.values() if each.name not in entries), *one.workspaces]
+    one.to_do += backend_grants.to_do(one.account, [each for each in one.workspaces if beside.shared_state(each.spec)], everyone)
     one.to_do += [to_do.ToDo("run-job", "Take the next step in the pull request's comment, which starts its plan"),
                   to_do.ToDo("commit-settings", f"Commit {one.path} to the target branch")]
-    return [*(each for each in begun.values() if each.name not in entries), *one.workspaces]
+    return everyone
 
 
 def _entries(one: Installation, request: Request, existing: list[Workspace]) -> dict[str, dict[str, Any]]:

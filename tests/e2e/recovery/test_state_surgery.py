@@ -131,8 +131,10 @@ def the_recipes_keep_every_object(world: Any, root: pathlib.Path, mirror: pathli
         forgetting, = repository.play(recipes.pop("Forget one instance"))
         assert changes(forgetting) == {f"module.billing.{GROUP}.refunds": ["forget"]}
 
-    # tests/real/test_state_entries.py plays the first two with the real providers, and test_servers.py the third with a real cluster.
-    elsewhere = {"Move keys and passwords", "Generate the configuration of an import", "Forget a resource that cannot be refreshed"}
+    # tests/real/test_state_entries.py plays the first two with the real providers, test_servers.py the third with a real cluster, and
+    # test_root_modules.py the last.
+    elsewhere = {"Move keys and passwords", "Generate the configuration of an import", "Forget a resource that cannot be refreshed",
+                 "Forget a module that has its own provider block"}
     assert set(recipes) == elsewhere, "a recipe is not played"
     assert repository.objects("shop") == {}
     assert repository.objects("platform") == {"/shop/orders": "ready"}

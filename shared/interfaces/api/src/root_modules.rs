@@ -1,6 +1,4 @@
-//! The root modules that a change adds or removes. A job reports only facts about them, and `procedures` writes the commands.
-
-mod procedures;
+//! The root modules that a change adds or removes. A job reports only facts about them, and `root_procedures` writes the commands.
 
 use std::collections::BTreeMap;
 
@@ -9,7 +7,6 @@ use plangate_records::pull_request::command::listed;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-pub use self::procedures::{Instruction, Procedure};
 use crate::caveats::MOST_LISTED;
 use crate::checklist::{ChangeState, Checklist, Step, StepCode};
 

@@ -7,7 +7,7 @@ use plangate_base::display::{inert, is_active, shell_word};
 use plangate_base::purpose::RepositoryName;
 use plangate_records::pull_request::command::listed;
 
-use super::{AddedRoot, NEW_ROOT_BACKEND_SETTINGS, RemovedRoot, RemovedState, RootModules};
+use crate::root_modules::{AddedRoot, NEW_ROOT_BACKEND_SETTINGS, RemovedRoot, RemovedState, RootModules};
 
 const GUIDE: &str = "docs/guides/root-modules.md";
 const RERUN: &str = "Run the CI job again.";
