@@ -46,6 +46,10 @@ class Terminal:
         assert code == expect, f"`{command}` ended with {code}:\n{text}"
         return text.replace(str(self.folder.parent), "/home/alice")
 
+    def agreeing(self, command: str) -> str:
+        """The output of a command that gets a yes to each of its questions, whatever its exit code."""
+        return self._answering(["bash", "-e", "-c", "\n".join([*self.earlier, command])], (), agrees=True)[1]
+
     def write(self, files: Mapping[str, str]) -> None:
         """Writes files into the folder."""
         for name, text in files.items():
@@ -61,7 +65,7 @@ class Terminal:
                               text=True, timeout=PATIENCE)
         return done.returncode, done.stdout
 
-    def _answering(self, shell: list[str], answers: Sequence[tuple[str, str]]) -> tuple[int, str]:
+    def _answering(self, shell: list[str], answers: Sequence[tuple[str, str]], agrees: bool = False) -> tuple[int, str]:
         ours, theirs = pty.openpty()
         settings = termios.tcgetattr(theirs)
         settings[1] &= ~termios.ONLCR
@@ -75,6 +79,8 @@ class Terminal:
                     screen += part
                     if open_answers and screen.rstrip().endswith(open_answers[0][0].encode()):
                         os.write(ours, f"{open_answers.pop(0)[1]}\n".encode())
+                    elif agrees and part.rstrip().endswith(b"[y/N]"):
+                        os.write(ours, b"y\n")
             assert not open_answers, f"nobody asked `{open_answers[0][0]}`:\n{screen.decode()}"
             # A line of progress is overwritten by what follows it.
             return process.wait(PATIENCE), re.sub(r".*\r|\x1b\[\d*K", "", screen.decode())
