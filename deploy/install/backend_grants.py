@@ -63,13 +63,13 @@ def to_do(account: Account, due: list[Workspace], workspaces: list[Workspace]) -
 
 
 def _keys(account: Account, workspaces: list[Workspace], paths: set[str]) -> dict[str, Key | None]:
-    """The keys of these states and their tables, as `kept_states.statements` takes them."""
+    """The keys of these states and of all tables, as `kept_states.statements` takes them."""
     found: dict[str, Key | None] = {}
     for each in workspaces:
         if (state := beside.shared_state(each.spec)) and kept_states.path(state) in paths:
             found[kept_states.path(state)] = backend_keys.of_state(account, each.spec, each.told)
-            if key := backend_keys.of_table(each.spec, each.told):
-                found[state["dynamodb_table"]] = key
+        if key := backend_keys.of_table(each.spec, each.told):
+            found[each.spec["backend"]["dynamodb_table"]] = key
     return found
 
 
