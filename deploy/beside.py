@@ -10,6 +10,9 @@ MAX_ARNS_CHARACTERS = 2000
 BACKEND_POLICY_CHARACTERS = 4200
 # How often that policy has each of them.
 BACKEND_POLICY_USES = {"BesideStateArns": 3, "BesideBucketArns": 1, "BackendState": 10, "BackendTableArn": 2, "BackendKeyArn": 1, "BackendAcl": 1}
+# The same for BesidePlanPolicy, which is the larger one if the states are in many buckets.
+PLAN_POLICY_CHARACTERS = 4400
+PLAN_POLICY_USES = {"BesideStateArns": 2, "BesideBucketArns": 3, "BackendState": 4, "BackendTableArn": 2, "BackendKeyArn": 1}
 
 
 def shared_state(spec: dict[str, Any]) -> dict[str, Any] | None:
@@ -35,9 +38,13 @@ def parameters(partition: str, states: list[dict[str, str]], kept: dict[str, str
     found = {"BesideStateArns": objects, "BesideBucketArns": buckets}
 
     values = found | (kept or {})
-    # Each entry of a list gets its quotes.
-    used = sum(uses * len(values.get(name, "").replace(",", '","')) for name, uses in BACKEND_POLICY_USES.items()) if values.get("BackendState") else 0
-    if len(objects) + len(buckets) > MAX_ARNS_CHARACTERS or used > BACKEND_POLICY_CHARACTERS:
+
+    def used(policy: dict[str, int]) -> int:
+        # Each entry of a list gets its quotes.
+        return sum(uses * len(values.get(name, "").replace(",", '","')) for name, uses in policy.items())
+
+    is_apply_full = bool(values.get("BackendState")) and used(BACKEND_POLICY_USES) > BACKEND_POLICY_CHARACTERS
+    if len(objects) + len(buckets) > MAX_ARNS_CHARACTERS or is_apply_full or used(PLAN_POLICY_USES) > PLAN_POLICY_CHARACTERS:
         raise DeployError(f"the workspace's roles would read {len(states)} state files, whose ARNs do not fit into an IAM policy. Give this workspace a "
                           "sealed state (docs/guides/migrating.md)")
     return found

@@ -993,11 +993,18 @@ Resources:
           Effect: Allow
           Action: s3:GetObject
           Resource: !Ref BesideStateArns
-        - Sid: OpenLiveStates # not with an S3 Bucket Key, whose context would open every object of the bucket
+        - Sid: OpenLiveStates
           Effect: Allow
           Action: kms:Decrypt
           Resource: !Sub arn:${AWS::Partition}:kms:*:*:key/*
           Condition: {StringEquals: {kms:EncryptionContext:aws:s3:arn: !Ref BesideStateArns}}
+        - Sid: OpenBucketKeys # the context of an S3 Bucket Key is the bucket, so NeverOtherData decides which objects this opens
+          Effect: Allow
+          Action: kms:Decrypt
+          Resource: !Sub arn:${AWS::Partition}:kms:*:*:key/*
+          Condition:
+            StringLike: {kms:ViaService: s3.*.amazonaws.com}
+            StringEquals: {kms:EncryptionContext:aws:s3:arn: !Ref BesideBucketArns}
         - !If
           - KeepsBackend
           - Sid: ReadLockFile # for `plangate state unlock`
@@ -1105,6 +1112,7 @@ Resources:
             Action: [kms:Decrypt, kms:GenerateDataKey]
             Resource: !Ref BackendKeyArn
             Condition:
+              StringLike: {kms:ViaService: s3.*.amazonaws.com}
               StringEquals:
                 kms:EncryptionContext:aws:s3:arn:
                 - !Sub arn:${AWS::Partition}:s3:::${BackendState}

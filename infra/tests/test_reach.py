@@ -245,6 +245,17 @@ def test_the_most_live_states_that_the_installer_accepts_fit_into_the_managed_po
     assert max(sizes.values()) <= 6144 < sizes["BackendApplyPolicy"] + 400, sizes
 
 
+def test_the_most_states_with_a_bucket_each_fit_into_the_policy_of_plans():
+    name = "arn:aws:%s:eu-central-1:111122223333:%s"
+    backend = {"bucket": "b" * 50, "key": "state", "kms_key_id": name % ("kms", f"key/{'0' * 36}"), "dynamodb_table": name % ("dynamodb", "table/locks")}
+    kept, states, accepted = kept_states.parameters({"backend": backend}), [backend], {}
+    with pytest.raises(DeployError):
+        while True:
+            accepted = beside.parameters("aws", states, kept)
+            states.append({"bucket": f"{len(states):b>50}", "key": "state"})
+    assert 6144 - 600 < size(workspace("ws-aaaaaaaaaaaaaaaa", gate("a" * 16), [], **kept, **accepted), "BesidePlanPolicy") <= 6144
+
+
 def test_the_fullest_plan_reads_fits_beside_the_most_states_of_side_by_side_mode():
     states, accepted = [], {}
     with pytest.raises(DeployError):
