@@ -367,8 +367,12 @@ fn add_missing(
             file.add(&["workspaces", name, "parameters"], parameter, json!(value))?;
         }
     }
-    if let Some(entries) = common.plan_reads.get(name) {
-        file.set(&["workspaces", name], "plan_reads", json!(entries))?;
+    match common.plan_reads.get(name) {
+        Some(entries) if entries.is_empty() && file.field(&[DEFAULTS], "plan_reads").is_none() => {
+            file.remove(&["workspaces", name], "plan_reads")?;
+        }
+        Some(entries) => file.set(&["workspaces", name], "plan_reads", json!(entries))?,
+        None => {}
     }
     let reads = readers.reads.get(name).into_iter().flatten().map(|read| json!(read)).collect();
     // A person can have led a block to another workspace.

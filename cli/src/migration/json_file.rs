@@ -33,6 +33,14 @@ impl JsonFile {
         self.add(path, name, value)
     }
 
+    /// Removes a field of the object at `path`.
+    pub(super) fn remove(&self, path: &[&str], name: &str) -> Result<(), String> {
+        if let Some(field) = self.open(path)?.get(name) {
+            field.remove();
+        }
+        Ok(())
+    }
+
     /// Adds those `items` to a list that are not in it, by `key`.
     pub(super) fn extend(
         &self,

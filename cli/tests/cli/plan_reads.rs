@@ -101,3 +101,13 @@ fn the_files_of_a_pull_request_add_no_entry_until_they_are_merged() {
     merge();
     assert_eq!(setting().1, json!(["arn:aws:s3:::site/a", "arn:aws:s3:::theirs/k"]));
 }
+
+#[test]
+fn the_entry_of_a_state_ends_when_that_gets_a_workspace() {
+    let staging = state("staging") + &reads("production", "config = { bucket = \"old\", key = \"production\" }");
+    let repository = repository(&[("staging/main.tf", &staging), ("production/main.tf", &state("production"))]);
+    init(&repository, &["staging"]);
+    assert_eq!(workspaces(&repository)["staging"]["plan_reads"], json!(["arn:aws:s3:::old/production"]));
+    init(&repository, &["production"]);
+    assert_eq!(workspaces(&repository)["staging"]["plan_reads"], Value::Null);
+}

@@ -24,7 +24,7 @@ const GUIDE: &str = "docs/guides/permissions.md#let-plans-read-data";
 const CONFIGURATION_FILES: [&str; 7] =
     ["*.tf", "*.tofu", "*.tfvars", "*.hcl", "*.tf.json", "*.tofu.json", "*.tfvars.json"];
 
-/// Returns the whole setting of each workspace that needs further entries. What cannot be filled in becomes a note of `readers`.
+/// Returns the whole setting of each workspace in which that changes. What cannot be filled in becomes a note of `readers`.
 pub(super) fn fill(
     inputs: &Inputs<'_>,
     workspaces: &[&LocalWorkspace],
@@ -34,23 +34,31 @@ pub(super) fn fill(
     let own = workspaces.iter().filter_map(|workspace| workspace.location().ok());
     let managed: Vec<DataRead> = recorded.chain(own).filter_map(|url| state_at(&url)).collect();
 
-    let chosen: Vec<&LocalWorkspace> =
-        workspaces.iter().copied().filter(|workspace| inputs.selection.covers(&workspace.folder)).collect();
-    let top = inputs.top;
-    let stored = in_parallel(&chosen, |workspace| stored_reads(top, workspace));
+    let (top, selection) = (inputs.top, inputs.selection);
+    let stored =
+        in_parallel(workspaces, |workspace| selection.covers(&workspace.folder).then(|| stored_reads(top, workspace)));
 
     let mut filled = BTreeMap::new();
-    for (workspace, stored) in chosen.into_iter().zip(stored) {
+    for (workspace, stored) in workspaces.iter().copied().zip(stored) {
         let (name, place) = (workspace.name(), shown(&workspace.folder));
         let region = inputs.deployment.region().or(workspace.root.backend.text("region"));
         let partition = partition_of(region.unwrap_or_default());
-        let reads = Reads::new(inputs, workspace, readers, stored.as_deref().unwrap_or_default(), &managed);
+        let found = stored.as_ref().and_then(|stored| stored.as_deref().ok()).unwrap_or_default();
+        let reads = Reads::new(inputs, workspace, readers, found, &managed);
 
         let present = inputs.deployment.plan_reads(name);
+        // Once `reads` maps a state, the plan gets its outputs, and the entry from before would keep its secrets open.
+        let is_mapped = |entry: &String| reads.mapped.iter().any(|state| state.arn(partition) == *entry);
+        let kept: Vec<String> = present.iter().filter(|entry| !is_mapped(entry)).cloned().collect();
+        // A directory that the command does not name gets no new entry.
+        let Some(stored) = stored else {
+            filled.extend((kept != present).then(|| (name.to_owned(), kept)));
+            continue;
+        };
         let with = |reads_of_files: &[DataRead]| {
             let needed = entries(&[reads.stored.as_slice(), reads_of_files].concat(), &reads.states, partition);
-            let new = added(present, &needed).into_iter().map(str::to_owned);
-            present.iter().cloned().chain(new).collect::<Vec<String>>()
+            let new = added(&kept, &needed).into_iter().map(str::to_owned);
+            kept.iter().cloned().chain(new).collect::<Vec<String>>()
         };
         let (mut setting, of_state) = (with(&reads.configured), with(&[]));
         let mut notes = open_blocks(workspace, &stored, &setting, partition);
@@ -79,6 +87,7 @@ struct Reads {
     stored: Vec<DataRead>,
     /// What the files add to the state, which is exact.
     configured: Vec<DataRead>,
+    mapped: Vec<DataRead>,
     /// All states that are known to exist.
     states: Vec<DataRead>,
 }
@@ -113,7 +122,7 @@ impl Reads {
         // Only the files can ask for another workspace's state: they may have dropped a stored block.
         let stored =
             stored.iter().filter(|read| !is_among(&mapped, read) && !is_among(managed, read)).cloned().collect();
-        Self { stored, configured, states: [managed, named.as_slice()].concat() }
+        Self { stored, configured, mapped, states: [managed, named.as_slice()].concat() }
     }
 }
 

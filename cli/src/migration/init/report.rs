@@ -56,7 +56,7 @@ struct Workspace<'a> {
     /// Whether the command has given it the setting `backend`.
     keeps_state: bool,
     reads: BTreeSet<&'a str>,
-    /// Its setting `plan_reads`, if the command has added to that.
+    /// Its setting `plan_reads`, if the command has changed that.
     #[serde(skip_serializing_if = "Option::is_none")]
     plan_reads: Option<&'a Vec<String>>,
     /// Absent for a workspace that is assigned by its id.
@@ -170,7 +170,7 @@ impl<'a> Report<'a> {
     fn plan_reads(&self) -> String {
         let mut text = String::new();
         for workspace in &self.workspaces {
-            let Some(entries) = workspace.plan_reads else { continue };
+            let Some(entries) = workspace.plan_reads.filter(|entries| !entries.is_empty()) else { continue };
             text += &format!("\nEvery plan of `{}` can read this data (`plan_reads`):\n", inert(workspace.name));
             text.extend(entries.iter().map(|entry| format!("  {}\n", inert(entry))));
         }
