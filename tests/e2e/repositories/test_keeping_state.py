@@ -200,6 +200,44 @@ def test_the_printed_statements_open_a_bucket_of_another_account(world, team):
     assert team.engine("far", "plan -detailed-exitcode", **credentials).returncode == 0
 
 
+def test_a_backend_of_another_account_is_refused_with_the_aws_managed_key_and_opened_with_its_own(world, team):
+    other = world.stack.second_account()
+    credentials, team.s3, team.bucket = world.stack.environment(other), other.client("s3"), f"{team.bucket}-keyed"
+    kms, dynamodb = other.client("kms"), other.client("dynamodb")
+    state_key, table_key = (kms.create_key()["KeyMetadata"]["Arn"] for _ in range(2))
+    team.s3.create_bucket(Bucket=team.bucket, CreateBucketConfiguration={"LocationConstraint": REGION})
+    team.s3.put_bucket_encryption(Bucket=team.bucket, ServerSideEncryptionConfiguration={"Rules": [
+        {"ApplyServerSideEncryptionByDefault": {"SSEAlgorithm": "aws:kms", "KMSMasterKeyID": state_key}, "BucketKeyEnabled": True}]})
+    table = dynamodb.create_table(
+        TableName=team.bucket, BillingMode="PAY_PER_REQUEST", KeySchema=[{"AttributeName": "LockID", "KeyType": "HASH"}],
+        AttributeDefinitions=[{"AttributeName": "LockID", "AttributeType": "S"}], SSESpecification={"Enabled": True})["TableDescription"]["TableArn"]
+    team.write({"keyed/main.tf": f'terraform {{\n  backend "s3" {{\n{team.location("keyed")}dynamodb_table = "{team.bucket}"\n  }}\n}}\n' + ONE})
+    team.applies("keyed", **credentials)
+    assert "S3 Bucket Key" in team.types(f"plangate repo init --settings {team.settings} --keep-state", by="carol", **credentials).out
+    with pytest.raises(DeployError, match=f"{table} has the AWS managed key"):
+        team.install_workspaces()
+
+    dynamodb.update_table(TableName=table, SSESpecification={"Enabled": True, "SSEType": "KMS", "KMSMasterKeyId": table_key})
+    team.types(f"plangate repo init --settings {team.settings} --keep-state keyed", by="carol", **credentials)
+    told = json.loads(team.settings.read_text())["workspaces"]["keyed"]
+    assert told["backend_keys"] == {"state": {"arn": state_key, "aws_managed": False, "bucket_key": True}, "table": {"arn": table_key, "aws_managed": False}}
+    document = world.admin.cli("workspace", "get", team.install_workspaces()["keyed"]).json["document"]
+    keyed = [Workspace("keyed", told, document["id"], document)]
+    printed = {each.text.split()[0]: json.loads(f"[{each.commands[0]}]") for each in backend_grants.to_do(Account.of(REGION), keyed, keyed)}
+
+    def policy(arn, *present):
+        return json.dumps({"Version": "2012-10-17", "Statement": [*present, *printed.pop(arn)]})
+
+    team.s3.put_bucket_policy(Bucket=team.bucket, Policy=policy(f"arn:aws:s3:::{team.bucket}"))
+    dynamodb.put_resource_policy(ResourceArn=table, Policy=policy(table))
+    for key in (state_key, table_key):
+        team.plans("keyed", expect=4)
+        kms.put_key_policy(KeyId=key, Policy=policy(key, *json.loads(kms.get_key_policy(KeyId=key)["Policy"])["Statement"]))
+    team.edit("keyed/main.tf", "first", "second")
+    team.plangate_applies("keyed")
+    assert not printed and team.engine("keyed", "plan -detailed-exitcode", **credentials).returncode == 0
+
+
 def test_nothing_is_assumed_about_the_state(world, team):
     team.write({"strict/main.tf": team.backend("strict") + ONE})
     assert "repo adopt strict --empty" in team.init("--keep-state --apply-policy", ADMINISTRATOR).out
