@@ -16,6 +16,8 @@ from tests.manual.browser import fetch, review_and_merge, showing
 from tests.manual.terminal import Terminal
 
 BUCKET, TABLE, FUNCTION = "kestrel-tfstate", "kestrel-tflock", "kestrel-billing-invoices"
+MOST_COMMANDS = 6
+# The workspaces, each with its stage.
 ROOTS = {"vpc": "", "billing": "", "web-test": "test", "web-live": "live"}
 
 
@@ -133,7 +135,7 @@ class Team:
         self.shell.output(f"git clone {remote(self.stack)} .")
 
     def pipeline(self, name, command):
-        """The team's own engine. Its plans with changes end with 2."""
+        """The team's own engine, which has to succeed."""
         stage = ROOTS[name]
         engine = f"{shlex.quote(str(find_engine().path))} -chdir={name.partition('-')[0]}"
         backend_file, values = (f"-backend-config=stages/{stage}.tfbackend", f"-var-file=stages/{stage}.tfvars") if stage else ("", "")
@@ -145,8 +147,17 @@ class Team:
         self.commands.append(command)
         said = self.shell.agreeing(f"printf %s {piped} | {command}" if piped else command)
         self.printed.append((command, said.encode()))
-        print(f"$ {command}\n{said}")
+        print(f"$ {command}\n{said}")  # for a failure
         return said
+
+    def moves_in(self, command):
+        """Types this command, and then those that it and its successors print."""
+        for each in self.types(command).partition("\nNext:\n")[2].split("\n\n")[0].splitlines():
+            said = self.types(each.strip())
+        while "Left to do:" in said:
+            assert len(self.commands) < MOST_COMMANDS, self.commands
+            said = self.follows(said)
+        assert len(self.commands) <= MOST_COMMANDS and "Ready" in said, self.commands
 
     def follows(self, said):
         """Does all that is left to do. Returns what the last command has printed."""
@@ -201,19 +212,13 @@ def test_six_commands_and_one_review_lead_to_an_applied_change_of_the_shared_mod
 
     # In AWS, the installer writes this file when it connects the repository.
     shell.write({"deploy.json": json.dumps({"workspace_defaults": {"pull_requests": {"repository": f"{HOST}/{REPOSITORY}", "decide": True}}})})
-    assert "plangate-install" in team.types(f"plangate repo init --keep-state --apply-policy {applies}")
-    said = team.types("plangate-install")
-    while "Left to do:" in said:
-        assert len(team.commands) < 6, team.commands
-        said = team.follows(said)
-    assert len(team.commands) <= 6 and "Ready" in said, team.commands
+    team.moves_in(f"plangate repo init --keep-state --apply-policy {applies}")
     shell.commit("Apply with plangate")
     shell.output("git push origin main && git switch --create cost-center && sed -i s/4100/4200/ modules/naming/main.tf")
 
     shell.commit("Move everything to another cost center")
     page = re.search(r"http://\S+", shell.output("git push origin cost-center"))[0]
     comments = [showing(f"{page}.md", "### Needs a review")]
-    print(comments[0])
     review_and_merge(page)
     comments.append(showing(f"{page}.md", "### ✅ Applied"))
 
