@@ -123,7 +123,15 @@ pub(super) fn check<'m, 'd>(
         }
         let granted =
             if names_plan_role { plan_roles.granted(row, diff, !found.is_empty(), &budget) } else { Vec::new() };
-        if granted.iter().any(|name| caller_grants.is_one(row, diff, name, &budget)) {
+        // A variable with the ARN, beside another attribute that widens access, is worth a look, but fails no run.
+        let is_about_who = |name: &str| {
+            row.actions == Actions::Read
+                || name == "data"
+                || is_only_for_access(&row.kind)
+                || is_about_access(&row.kind, name)
+                || found.iter().any(|(_, attribute)| *attribute == Some(name))
+        };
+        if granted.iter().any(|name| is_about_who(name) && caller_grants.is_one(row, diff, name, &budget)) {
             to_caller.push(row);
         }
         found.retain(|_| is_denied);

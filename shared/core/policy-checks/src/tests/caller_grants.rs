@@ -66,6 +66,29 @@ fn a_resource_that_is_a_grant_fails_if_it_is_new_or_grants_something_else() {
 }
 
 #[test]
+fn only_an_attribute_that_says_who_gets_access_fails() {
+    let stamp = json!([{ "variables": { "BY": SESSION } }]);
+    for (kind, after, expected) in [
+        ("aws_lambda_function", json!({ "role": "arn:aws:iam::111122223333:role/app", "environment": stamp }), false),
+        ("aws_ssm_parameter", json!({ "insecure_value": SESSION, "tags": { "By": SESSION } }), false),
+        ("aws_kms_grant", json!({ "grantee_principal": ROLE, "operations": ["Decrypt"] }), true),
+        ("aws_lakeformation_data_lake_settings", json!({ "admins": [ROLE] }), true),
+        (
+            "aws_iam_role_policy_attachment",
+            json!({ "role": "viewer", "policy_arn": "arn:aws:iam::aws:policy/AdministratorAccess" }),
+            true,
+        ),
+        (
+            "aws_opensearch_domain",
+            json!({ "advanced_security_options": [{ "master_user_options": [{ "master_user_arn": ROLE }] }] }),
+            true,
+        ),
+    ] {
+        assert_eq!(fails(&[change(kind, &["create"], &Value::Null, &after)]), expected, "{kind}");
+    }
+}
+
+#[test]
 fn a_document_that_waits_for_the_apply_fails_unless_its_policy_had_the_role() {
     let statement = json!({ "effect": "Allow", "actions": ["kms:*"], "principals": [{ "type": "AWS", "identifiers": [ROLE] }], "resources": [null] });
     let mut read = change("aws_iam_policy_document", &["read"], &Value::Null, &json!({ "statement": [statement] }));
