@@ -158,7 +158,7 @@ impl Renderer {
                     && is_error(&text)
                     && let Some(place) = place_of_error(&shown, log.masker())
                 {
-                    let is_denial = is_provider_denied(&text);
+                    let is_denial = denials::is_reported(&text);
                     let place = ErrorPlace { text: place.text + &cause_of_error(&shown), is_denial, ..place };
                     self.errors.extend((!self.errors.contains(&place)).then_some(place));
                 }
