@@ -264,11 +264,11 @@ impl Written {
 
     /// The value of a node. Notes its line and its exact text.
     fn take(&mut self, text: &str, node: Spanned<Node>, pointer: &str) -> Result<Value, YamlError> {
-        let (line, exact) = (node.referenced.line(), exact(text, &node));
+        let (line, written) = (node.referenced.line(), exact(text, &node));
         self.lines.insert(pointer.to_owned(), line);
         Ok(match node.value {
             Node::Scalar(value) => {
-                if let (Value::Number(_) | Value::Bool(_), Some(exact)) = (&value, exact) {
+                if let (Value::Number(_) | Value::Bool(_), Some(exact)) = (&value, written) {
                     self.texts.insert(pointer.to_owned(), exact.to_owned());
                 }
                 value
