@@ -14,7 +14,7 @@ use plangate_records::settings::effect::{Effect, EffectKind};
 use plangate_records::settings::grant::Action;
 use plangate_records::settings::workspace::WorkspaceSpec;
 
-use crate::access::{Caller, not_permitted, person_may};
+use crate::access::{Caller, first_administrator, not_permitted, person_may};
 use crate::context::StepContext;
 use crate::documents;
 use crate::error::{Error, Refusal};
@@ -129,9 +129,9 @@ impl Checker<'_> {
         let StepContext { store, now, .. } = *self.context;
         // Only its proposer says that the planned files are those of the commit. The job of a pull request could say anything.
         let proposer = &run.proposer.person;
-        if proposer != self.caller.person()
-            && !person_may(store, proposer, Action::Administer, &run.workspace, now).await?
-        {
+        let is_administrator = *proposer == first_administrator()?
+            || person_may(store, proposer, Action::Administer, &run.workspace, now).await?;
+        if !is_administrator {
             return Ok(Some(BaselineRefusal::NotByAdministrator));
         }
 

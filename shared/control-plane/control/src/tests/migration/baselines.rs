@@ -121,6 +121,8 @@ async fn a_baseline_is_recorded_once_and_spares_the_first_apply_its_person() {
     assert_eq!(world.baseline().await, Some(BaselineView::Missing));
     let (run, later) = (world.plans_main(1, NOTHING).await, world.plans_main(2, NOTHING).await);
 
+    // The installer proposes as the administrator role, which has no grant to administer.
+    edit_run(&world, &run, |run| run.proposer.person = "administrator".parse().unwrap()).await;
     let results = world.asks_for_baselines("dora", &[&run, &run], false, None).await.unwrap();
     assert!(results.iter().all(|one| one.result == BaselineProgress::Confirmed));
     assert_eq!(world.confirms(&later).await, Some(BaselineRefusal::HasBaseline));
