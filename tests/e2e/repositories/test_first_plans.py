@@ -11,10 +11,11 @@ import pytest
 from deploy import settings
 from deploy.install import first_plans, main_plans
 from gate import gate_of_its_own
-from in_place import ONE, KeepingTeam
+from in_place import ONE, KeepingTeam, findings
 from local import workspaces
 from local.search import written
 from present_tool import ADMINISTRATOR
+from test_side_by_side import APP, LEAK, NETWORK
 
 pytestmark = pytest.mark.xdist_group("first-plans")
 OUTPUT = 'output "one" { value = terraform_data.one.output }\n'
@@ -113,6 +114,28 @@ def test_each_result_is_reported_and_only_what_is_left_is_planned_again(world, t
     printed = capsys.readouterr().out
     print(printed)
     assert not any(form in printed.encode() for form in written(password))
+
+
+def test_a_reader_gets_the_public_outputs_of_a_baseline_without_a_finding_until_that_state_is_written(world, team):
+    ids = {}
+    team.pushes({"lower/main.tf": team.backend("lower") + NETWORK,
+                 "upper/main.tf": team.backend("upper") + team.reader("lower") + APP.replace("network", "lower")})
+    team.applies("lower", TF_VAR_password=team.plant(ids, "lower", "upper"))
+    team.applies("upper")
+    team.init("--keep-state --apply-policy", ADMINISTRATOR)
+    results, to_do = team.runs_installer()
+    ids |= {name: each["id"] for name, each in results.items()}
+    team.confirms(*to_do["confirm-baseline"])
+
+    team.write({"upper/leak.tf": LEAK % "lower"})
+    assert team.plans("upper", expect=4)["failure"]["reason"] == "output-withheld"
+    team.write({"upper/leak.tf": ONE})
+    assert findings(team.plangate_applies("upper")) == []
+
+    # The outputs stay, and no plan of that workspace has noticed the write.
+    team.write({"lower/more.tf": ONE, "upper/leak.tf": ONE.replace("first", "second")})
+    team.applies("lower")
+    assert findings(team.plangate_applies("upper")) == ["state-written-outside"]
 
 
 def test_the_printed_statement_cures_a_denial_and_an_interrupted_plan_is_continued(world, team, monkeypatch):
