@@ -67,6 +67,7 @@ def _install(arguments: argparse.Namespace) -> dict[str, Any]:
         _write_settings(arguments)
     else:
         _add_workspaces(arguments)
+        _offer_tools(arguments)
     settings = load(arguments.settings)
     report.about["region"] = settings.region
     options = Options(arguments.settings, arguments.release, arguments.yes, arguments.unchecked, arguments.retire_runners, sample=not arguments.without_sample)
@@ -96,9 +97,7 @@ def _add_workspaces(arguments: argparse.Namespace) -> None:
     here = checkout.find(settings.repositories) if new else None
     if not here or here.repository.lower() not in new:
         return
-    source = arguments.release or settings.release or None
-    dist.require(source, processors.of_release(source))
-    dist.provide_program(source, processors.of_release(source))
+    _provide_program(arguments.release or settings.release or None)
 
     written, answers = read(arguments.settings), Answers(arguments.settings)
     if sys.stdin.isatty() and not arguments.yes:
@@ -109,6 +108,27 @@ def _add_workspaces(arguments: argparse.Namespace) -> None:
     if written is None:
         raise DeployError(f"nothing was changed. Remove {here.repository} from `repositories` in {arguments.settings}, or give it a workspace")
     save(parse(written, str(arguments.settings)), arguments.settings)
+
+
+def _offer_tools(arguments: argparse.Namespace) -> None:
+    """Asks for the tools image, if a root module of the checkout runs a program and the settings leave that open."""
+    settings = load(arguments.settings)
+    is_open = sys.stdin.isatty() and not arguments.yes and not {"tools", "base", "programs"} & settings.image.keys()
+    here = checkout.find(settings.repositories) if is_open else None
+    if not here:
+        return
+    _provide_program(arguments.release or settings.release or None)
+
+    if with_programs := here.with_programs(settings.workspaces):
+        written, answers = read(arguments.settings), Answers(arguments.settings)
+        written["image"] = written.get("image", {}) | questions.tools(answers.ask, with_programs)
+        answers.forget()
+        save(parse(written, str(arguments.settings)), arguments.settings)
+
+
+def _provide_program(source: str | None) -> None:
+    dist.require(source, processors.of_release(source))
+    dist.provide_program(source, processors.of_release(source))
 
 
 if __name__ == "__main__":

@@ -9,7 +9,7 @@ import shutil
 import subprocess
 import tempfile
 import urllib.parse
-from collections.abc import Iterable
+from collections.abc import Container, Iterable
 from typing import Any
 
 from ci.install import DEFAULT_ENGINE
@@ -56,12 +56,21 @@ class Checkout:
         except ValueError:
             return {}
 
+    def with_programs(self, workspaces: Container[str]) -> list[str]:
+        """The directories of these workspaces that run a program which the default image lacks."""
+        report = self.check()
+        used = {each["folder"] for each in report.get("folders", []) if any(one["workspace"] in workspaces for one in each["workspaces"])}
+        return [root["folder"] for root in report.get("roots", []) if root["folder"] in used and any(one["code"] == "program" for one in root["obstacles"])]
+
     def root_modules(self, settings: dict[str, Any]) -> list[dict[str, Any]]:
-        """The workspaces that `add_workspaces` would add to these settings."""
-        return [each for each in self.all_root_modules(settings) if each["name"] not in settings.get("workspaces", {})]
+        """The workspaces that `add_workspaces` would add to these settings. Of some, only the bucket tells where the state is."""
+        report = self.init(settings, "--dry-run")[0]
+        if report["left_out"] and not report["workspaces"]:
+            report = self.init(settings, "--dry-run", "--keep-state", "--no-lock")[0]
+        return [each for each in report["workspaces"] if each["name"] not in settings.get("workspaces", {})]
 
     def all_root_modules(self, settings: dict[str, Any]) -> list[dict[str, Any]]:
-        """Also those that the settings have."""
+        """Those that the files show, also if the settings have them."""
         return list(self.init(settings, "--dry-run")[0]["workspaces"])
 
     def add_workspaces(self, settings: dict[str, Any], mode: str, ask: Ask | None = None) -> dict[str, Any]:

@@ -16,6 +16,7 @@ from ..settings_schema import NAME, REGION, STACK, rule_sets
 from . import bots, checkout, first_people, forges, slack
 from .answers import Ask
 from .checkout import Checkout
+from .progress import some_of
 
 NAMES = "a name must start with a letter, and can contain letters, digits and hyphens"
 
@@ -50,6 +51,9 @@ def settings(ask: Ask, written: dict[str, Any], here: Checkout | None = None) ->
     common = defaults if len(known.workspaces) > 1 else next(iter(known.workspaces.values()))
     if missing := _roles(account, ask, trial, [known.workspace(name) for name in known.workspaces]):
         common["parameters"] = missing | common.get("parameters", {})
+    with_programs = here.with_programs(known.workspaces) if here and kind else []
+    if with_programs or not trial:
+        begun["image"] |= tools(ask, with_programs)
     if not trial:
         _production(ask, begun, common)
 
@@ -129,7 +133,6 @@ def _production(ask: Ask, begun: dict[str, Any], common: dict[str, Any]) -> None
     if "reviewer" not in begun["workspace_defaults"] and (sets := _rule_sets(ask)):
         common.setdefault("reviewer", {"binding": "rules", "sets": sets})
         common.setdefault("automatic_approval", True)
-    begun["image"] |= _tools(ask)
     parameters |= _alarms(ask)
 
 
@@ -233,11 +236,14 @@ def _secrets(ask: Ask) -> list[str]:
     return list(dict.fromkeys(filter(None, re.split("[ ,]+", answer))))
 
 
-def _tools(ask: Ask) -> dict[str, bool]:
+def tools(ask: Ask, with_programs: list[str]) -> dict[str, bool]:
+    """The settings of the image. `with_programs` are the root modules that run a program. A no for them is kept, so that it is asked once."""
     say("Runs execute in a container image without a shell. `local-exec`, `external` and modules that package Lambda code need extra tools "
         "(docs/guides/programs.md#image).")
-    answer = ask("Add bash, git, jq, Python and the AWS CLI to the image, yes or no", "yes|no|y|n", "enter yes or no", "no")
-    return {"tools": True} if answer.startswith("y") else {}
+    if with_programs:
+        say(checkout.printable(f"  These root modules run a program: {some_of(with_programs)}"))
+    answer = ask("Add bash, git, jq, Python and the AWS CLI to the image, yes or no", "yes|no|y|n", "enter yes or no", "yes" if with_programs else "no")
+    return {"tools": answer.startswith("y")} if with_programs or answer.startswith("y") else {}
 
 
 def _alarms(ask: Ask) -> dict[str, str]:

@@ -67,13 +67,17 @@ def test_a_trial_is_offered_the_policies_of_the_sandbox_and_production_gets_noth
     assert trial.image == {"engines": [ENGINE]} and not {"AlarmEmail", "AlarmTopicArn"} & set(trial.parameters)
 
 
-def checkout_with(top, state, repository="github.com/acme/shop", ssh_host=None):
+def checkout_with(top, state, repository="github.com/acme/shop", ssh_host=None, runs_program=""):
     """A checkout in which `repo init` finds the root modules `a` and `b`."""
     class Found(Checkout):
         def _init(self, settings, *options):
             beside = {"beside": {"bucket": "states", "key": "a.tfstate", "region": REGION}} if "--beside" in options else {}
             report = {"workspaces": [{"folder": name, "name": name, "state": state} for name in "ab"], "notes": [], "left_out": []}
             return report, {"workspaces": {name: {**PLAIN, **beside, "pull_requests": {"repository": repository}} for name in "ab"}}
+
+        def check(self):
+            return {"folders": [{"folder": name, "workspaces": [{"workspace": name}]} for name in "abc"],
+                    "roots": [{"folder": name, "obstacles": [{"code": "program" if name in runs_program else "values"}]} for name in "abc"]}
 
         def git(self, *_):
             return ""
@@ -251,6 +255,25 @@ def test_alarms_and_tools_are_asked_for(answered, typed, parameter):
     settings = answered([PRODUCTION, ("for alarms", "the team"), ("for alarms", typed), ("Add bash", "yes")])
     assert {name: value for name, value in settings.parameters.items() if name.startswith("Alarm")} == {parameter: typed}
     assert settings.image["tools"] is True
+
+
+@pytest.mark.parametrize("kind", [[], [PRODUCTION]])
+@pytest.mark.parametrize(("runs_program", "typed", "tools"), [("b", [], True), ("b", [("Add bash", "no")], False), ("c", [], None)])
+def test_tools_are_the_default_if_the_root_module_of_a_workspace_runs_a_program(answered, tmp_path, kind, runs_program, typed, tools):
+    settings = answered([*kind, *typed], here=checkout_with(tmp_path, "s3://states/a.tfstate", runs_program=runs_program))
+    assert settings.image.get("tools") is tools
+
+
+@pytest.mark.parametrize(("yes", "typed", "tools"), [(False, [""], True), (False, ["no"], False), (True, [], None)])
+def test_an_existing_installation_is_offered_the_tools_once(answered, tmp_path, monkeypatch, yes, typed, tools):
+    path = tmp_path / "existing.json"
+    command.save(answered([], here=checkout_with(tmp_path, "s3://states/a.tfstate")), path)
+    monkeypatch.setattr(command.checkout, "find", lambda _: checkout_with(tmp_path, None, runs_program="a"))
+    monkeypatch.setattr(command, "_provide_program", lambda _: None)
+    monkeypatch.setattr("builtins.input", mock.Mock(side_effect=typed))
+    for _ in range(2):
+        command._offer_tools(SimpleNamespace(settings=path, yes=yes, release=None))
+        assert command.load(path).image.get("tools") is tools
 
 
 def installation(listed=(), registered=(), **more):

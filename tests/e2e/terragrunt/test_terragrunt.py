@@ -262,6 +262,20 @@ def test_the_plan_of_a_unit_equals_that_of_terragrunt(layered, name):
     assert ours == theirs and ours
 
 
+def test_a_unit_without_a_source_is_planned_as_in_its_own_directory(checkout):
+    """Terragrunt ran such a unit there before 1.0, so the engine alone is the judge."""
+    main = ('variable "size" { default = 1 }\nmodule "label" { source = "../../modules/label" }\n'
+            'resource "terraform_data" "app" { input = [var.size, module.label.id, file("../../policies/app.json")] }\n')
+    checkout.write({"live/app/terragrunt.hcl": 'include { path = find_in_parent_folders("root.hcl") }\ninputs = { size = 3 }', "live/app/main.tf": main,
+                    "policies/other.json": "not-for-this-unit"})
+    ours, run = checkout.planned()
+    assert "not-for-this-unit" not in bundle_of(run)
+
+    for arguments in (["init"], ["plan", "-var=size=3", "-out=plan"], ["show", "-json", "plan"]):
+        theirs = subprocess.run([find_engine().path, *arguments], cwd=checkout.app.folder, capture_output=True, check=True).stdout
+    assert ours == json.loads(theirs)["resource_changes"]
+
+
 def test_another_clone_gives_the_same_bundle_without_credentials_or_the_old_backend(checkout, added):
     backend = ('remote_state {\nbackend = "s3"\ngenerate = { path = "backend.tf", if_exists = "overwrite" }\n'
                'config = { bucket = "old-states", key = "app", region = "eu-central-1" }\n}')
