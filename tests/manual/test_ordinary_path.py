@@ -85,7 +85,7 @@ def test_an_existing_state_gets_an_applied_merge_and_the_fix_of_a_failed_apply(l
     shell = laptop.terminal(tmp_path / "playground", "administrator")
     shell.environment["TF_CLI_ARGS_apply"] = "-auto-approve"
     shell.output(by_hand.replace("~/plangate", str(ROOT)).replace("tofu ", f"{shlex.quote(str(find_engine().path))} "))
-    shell.output(move_in)
+    assert "Left to do" not in shell.agreeing(move_in)
 
     def push(name, title, files):
         shell.output(f"git switch -q main && git pull -q && git switch -qc {name}")
@@ -93,13 +93,10 @@ def test_an_existing_state_gets_an_applied_merge_and_the_fix_of_a_failed_apply(l
         shell.commit(title)
         return re.search(r"http://\S+", shell.output(f"git push origin {name}"))[0]
 
-    # The first apply is approved after its merge.
     shell.write({"network/main.tf": NETWORK.replace("input = 2", "input = 3")})
     page = re.search(r"http://\S+", shell.output(branch))[0]
     showing(f"{page}.md", "1 to change")
     review_and_merge(page)
-    showing(f"{page}.md", "### Needs approval")
-    open_from_slack(laptop, "Make a first change", "Review as bob").press("Approve and apply")
     showing(f"{page}.md", "✅ Applied")
 
     page = push("gateway", "Add a gateway", {"network/gateway.tf": GATEWAY})
