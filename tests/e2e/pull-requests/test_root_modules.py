@@ -79,9 +79,10 @@ def test_new_root_modules_are_planned_after_one_command_and_applied_by_their_mer
     assert "**Warning:** The preview" not in shop.comment(pull, *(run["id"] for run in runs))
     shop.forge.review(pull, REVIEWER)
     shop.merges_and_plans_once(AUTHOR, pull, role=BRANCH)
-    for run in runs:
+    # The first apply in a team's backend needs a person, also if it creates the state.
+    for run, findings in zip(runs, (["commit-unreviewed"], ["commit-unreviewed", "state-written-outside"]), strict=True):
         wait_until(lambda run=run: team.record(run)["on_merge"].get("evaluated_at"), "the evaluation after the merge")
-        assert [each["reason"] for each in team.record(run)["guardrails"]["findings"]] == ["commit-unreviewed"]
+        assert [each["reason"] for each in team.record(run)["guardrails"]["findings"]] == findings
         assert team.approves(run)["status"] == "applied"
     assert json.loads(team.object(f"{key}.tfstate")[0])["resources"] and team.has_right_checksum(f"{key}.tfstate")
     with pytest.raises(DeployError):
