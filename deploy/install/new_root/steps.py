@@ -95,26 +95,26 @@ def _entries(one: Installation, request: Request, existing: list[Workspace]) -> 
         location.require_unclaimed(root, [claim for claim in claims if claim[0] != root.workspace])
         location.require_empty(one.account, root)
 
-    entries = {name: one.settings.workspaces[name] for name in names if name in one.settings.workspaces}
-    if roots := [root for root in request.roots if root.workspace not in entries]:
-        policies = {"PlanPolicyArns": entry.plan_policy(siblings, one.account.partition),
-                    "ApplyPolicyArns": request.apply_policy or entry.apply_policy(siblings)}
-        entries |= {root.workspace: entry.make(one.settings, siblings, root, policies) for root in roots}
+    policies = {"PlanPolicyArns": entry.plan_policy(siblings, one.account.partition), "ApplyPolicyArns": request.apply_policy or entry.apply_policy(siblings)}
+    entries = {root.workspace: entry.make(one.settings, siblings, root, policies) for root in request.roots}
+    # Another entry can have reads, which `plangate repo init` has taken from the pull request's files.
+    if other := [name for name, own in entries.items() if one.settings.workspaces.get(name, own) != own]:
+        raise DeployError(f"nothing was changed: {one.path} already has other settings for `{other[0]}`. Remove them, or assign the directory another name")
     settings.parse({"region": one.settings.region, "stack": one.settings.stack, "parameters": {}, "workspace_defaults": one.settings.workspace_defaults,
                     "workspaces": one.settings.workspaces | entries}, "the new settings")
-    return {root.workspace: entries[root.workspace] for root in request.roots}
+    return entries
 
 
 def _require_free_name(one: Installation, root: NewRoot, existing: list[Workspace]) -> None:
-    """Only this command, after an interruption, may find its own workspace: one that is new, has the same location, and has no state yet."""
+    """Only this command, after an interruption, may find its own workspace: one that is in the settings, and has no state yet."""
     same = [each for each in existing if root.workspace in (each.name, each.spec.get("name"))]
     if not same:
         return
-    workspace, told = same[0], one.settings.workspaces.get(root.workspace, {})
-    is_own = len(same) == 1 and (told.get(STARTS_EMPTY) or told.get("beside")) and location.urls(told) == {root.url} - {None}
+    workspace, is_own = same[0], len(same) == 1 and root.workspace in one.settings.workspaces
     was_deleted = workspace.has_stack and not workspace.document and workspace.identity in one.journal.entries
     known = one.administrator().ask("workspace", "get", workspace.identity)["document"].get("known", {}) if is_own and workspace.document else {}
-    if not is_own or was_deleted or known.get("seen", {}).get("state", {}).get("digest") or known.get("unsettled"):
+    is_elsewhere = workspace.document and location.urls(workspace.spec | {"state": None}) != {root.url} - {None}
+    if not is_own or was_deleted or is_elsewhere or known.get("seen", {}).get("state", {}).get("digest") or known.get("unsettled"):
         raise DeployError(f"nothing was changed: the name `{root.workspace}` is taken by a workspace, or by the stack of a deleted one. Assign the "
                           "directory another name in plangate.yaml")
 

@@ -101,3 +101,24 @@ fn a_function_that_is_looked_up_fails_the_plan_only_if_its_variables_are_used() 
         assert_eq!(!denied(&stage).is_empty(), fails, "{attribute}");
     }
 }
+
+#[test]
+fn an_apply_with_a_denial_and_another_error_names_both_and_advises_no_retry() {
+    let errors = [
+        (
+            "aws_sns_topic.alerts",
+            "api error AuthorizationError: u is not authorized to perform: SNS:CreateTopic on resource: x",
+        ),
+        ("aws_dynamodb_table.jobs", "ResourceInUseException: Table already exists: hunter2"),
+    ];
+    let lines = errors.map(|(address, summary)| {
+        let diagnostic = json!({ "severity": "error", "summary": summary, "address": address });
+        format!("echo '{}'; ", json!({ "@level": "error", "@message": "Error", "diagnostic": diagnostic }))
+    });
+    let stage = Stage::applying();
+    stage.engine("apply", lines.concat() + "exit 1");
+
+    let failure = stage.run().failure.unwrap();
+    assert!(errors.iter().all(|(address, _)| failure.detail.contains(address)), "{failure:?}");
+    assert!(failure.cause.is_none() && failure.denied.len() == 1 && !failure.detail.contains("hunter2"), "{failure:?}");
+}

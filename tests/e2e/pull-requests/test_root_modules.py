@@ -105,6 +105,12 @@ def test_a_new_root_module_gets_no_state_but_its_own(shop):
             shop.installs(other)
     assert team.settings.read_text() == before
 
+    written = json.loads(before)["workspaces"]
+    team.configure(workspaces=written | {"reader": written[f"{shop.name}-old"] | {"backend": None, "starts_empty": True, "plan_reads": ["arn:aws:s3:::*"]}})
+    with pytest.raises(DeployError, match="nothing was changed"):
+        shop.installs(command)
+    team.settings.write_text(before)
+
     shop.installs(command)
     shop.forge.push(shop.repository, AUTHOR, {"plangate.yaml": shop.files["plangate.yaml"] + "  'reader': 'reader'\n"}, pull.branch)
     run, = shop.planned(pull, expect=4)

@@ -11,7 +11,7 @@ import sys
 
 import pytest
 
-from local import play
+from local import github_beside, play
 from local.console_visit import Visit
 from local.deploy import find_engine
 from local.stack import ROOT, STATE
@@ -144,3 +144,30 @@ def test_the_sample_data_has_runs_to_decide_and_leaves_own_plans_alone(stack: No
 
     own = shell("alice", "plangate propose examples/shop --workspace shop --watch --interval 0.2")
     assert own.returncode == 8 and "terraform_data.banner" in own.stdout and "ledger" not in own.stdout, own
+
+
+def test_a_new_root_module_gets_its_plan_after_the_command_of_its_comment(stack: None, tmp_path: pathlib.Path) -> None:
+    def types(command):
+        done = shell("administrator", f"cd {tmp_path} && {command}")
+        assert done.returncode == 0, done.stdout + done.stderr
+        return done.stdout + done.stderr
+
+    play.up()
+    engine, rules = find_engine(), {"repository": f"{github_beside.HOST}/{github_beside.REPOSITORY}"}
+    workspace = {"engine": {"name": engine.name, "version": engine.version}, "policy": "default", "pull_requests": rules}
+    (tmp_path / "deploy.json").write_text(json.dumps({"workspaces": {"network": workspace}}))
+    types(f"plangate-install --yes && git clone -q {STATE / NAME}/github/acme+infrastructure.git clone")
+
+    git = "git -c user.name=alice -c user.email=alice@example.com"
+    for name, text in (("network/main.tf", ""), ("plangate.yaml", "folders:\n  '*': '*'\n")):
+        (tmp_path / "clone" / name).parent.mkdir(exist_ok=True)
+        (tmp_path / "clone" / name).write_text(text)
+    types(f"cd clone && git add -A && {git} commit -qm Network && git push -q origin main && mkdir search")
+    (tmp_path / "clone/search/main.tf").write_text('resource "terraform_data" "index" {}\n')
+    page = re.search(r"http\S+/pull/\d+", types(f"cd clone && git switch -qc search && git add -A && {git} commit -qm Search && git push origin search"))[0]
+
+    command, = re.findall("^ +(plangate-install .+)$", showing(f"{page}.md", "--new-root"), re.MULTILINE)
+    types(f"{command} --yes")
+    showing(page, "Run the job again")
+    fetch(page, action="rerun", person="alice")
+    assert "--new-root" not in showing(f"{page}.md", "1 to add")
