@@ -25,11 +25,16 @@ def world():
         yield world
 
 
+def backend(team, name):
+    """Without a customer managed key, which would keep plans out by itself."""
+    return f'terraform {{\n  backend "s3" {{\n{team.location(name)}use_lockfile = true\n  }}\n}}\n'
+
+
 def test_a_plan_of_staging_reads_the_states_that_its_main_branch_names_and_not_productions(world, tmp_path, monkeypatch):
     team = KeepingTeam(world, tmp_path, monkeypatch)
     uses = 'output "all" { value = [data.terraform_remote_state.network.outputs.name, data.terraform_remote_state.dns.outputs.name] }\n'
-    team.write({f"{name}/main.tf": f'{team.backend(name)}{ONE}output "name" {{ value = "{name}" }}\n' for name in ("network", "production", "dns")})
-    team.write({"staging/main.tf": team.backend("staging") + ONE + team.reader("network") + team.reader("dns") + uses})
+    team.write({f"{name}/main.tf": f'{backend(team, name)}{ONE}output "name" {{ value = "{name}" }}\n' for name in ("network", "production", "dns")})
+    team.write({"staging/main.tf": backend(team, "staging") + ONE + team.reader("network") + team.reader("dns") + uses})
     for name in ("network", "production", "dns", "staging"):
         team.applies(name)
 
@@ -55,7 +60,7 @@ def test_a_plan_of_staging_reads_the_states_that_its_main_branch_names_and_not_p
 def test_an_upgrade_lists_what_the_main_branch_and_a_sealed_state_read_and_keeps_the_denial(world, tmp_path, monkeypatch, capsys):
     team = KeepingTeam(world, tmp_path, monkeypatch)
     for name in ("named", "computed", "secret"):
-        team.write({f"theirs/{name}/main.tf": team.backend(name) + 'output "next" { value = "computed" }\n'})
+        team.write({f"theirs/{name}/main.tf": backend(team, name) + 'output "next" { value = "computed" }\n'})
         team.applies(f"theirs/{name}")
     computed = team.reader("computed").replace('"computed.tfstate"', '"${data.terraform_remote_state.named.outputs.next}.tfstate"')
     team.write({"old/main.tf": ONE + team.reader("named") + computed, "plain/main.tf": ONE, "unmerged/main.tf": ONE})
