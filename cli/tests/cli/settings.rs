@@ -46,7 +46,6 @@ fn workspace() -> Document {
             unapplied: Vec::new(),
             current_pull_request: None,
             cannot_roll_back: false,
-            baseline: None,
             migration: None,
             destroyed: false,
         }),
@@ -65,6 +64,7 @@ fn workspace() -> Document {
             ..LockView::default()
         }),
         known: None,
+        baseline: None,
         migration: None,
         drift: None,
         automatic_approvals: None,

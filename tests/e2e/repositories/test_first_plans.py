@@ -8,6 +8,7 @@ import subprocess
 
 import pytest
 
+from auditor import Auditor
 from deploy import settings
 from deploy.install import first_plans, main_plans
 from gate import gate_of_its_own
@@ -136,6 +137,10 @@ def test_a_reader_gets_the_public_outputs_of_a_baseline_without_a_finding_until_
     team.write({"lower/more.tf": ONE, "upper/leak.tf": ONE.replace("first", "second")})
     team.applies("lower")
     assert findings(team.plangate_applies("upper")) == ["state-written-outside"]
+
+    auditor = Auditor(world)
+    assert [chain for chain, _, event in auditor.events() if b"baseline-confirmed" in event].count(f"ws/{ids['lower']}") == 1
+    auditor.verify()
 
 
 def test_the_printed_statement_cures_a_denial_and_an_interrupted_plan_is_continued(world, team, monkeypatch):
