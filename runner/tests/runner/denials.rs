@@ -95,8 +95,10 @@ fn a_function_that_is_looked_up_fails_the_plan_only_if_its_variables_are_used() 
     for (attribute, fails) in [(".arn", false), (".environment[0].variables", true), ("", true)] {
         let address = "data.aws_lambda_function.mail";
         let mut stage = with_function(address, &json!([{ "variables": null }]), "read", None);
-        let main =
-            format!("data \"aws_lambda_function\" \"mail\" {{}}\noutput \"o\" {{ value = {address}{attribute} }}\n");
+        // The built-in provider needs no lock file.
+        let main = format!(
+            "data \"aws_lambda_function\" \"mail\" {{ provider = terraform }}\noutput \"o\" {{ value = {address}{attribute} }}\n"
+        );
         stage.bundle(&[("main.tf", &main)]);
         assert_eq!(!denied(&stage).is_empty(), fails, "{attribute}");
     }

@@ -129,7 +129,8 @@ pub(super) fn check<'m, 'd>(
                 || name == "data"
                 || is_only_for_access(&row.kind)
                 || is_about_access(&row.kind, name)
-                || found.iter().any(|(_, attribute)| *attribute == Some(name))
+                || found.contains(&(FindingCode::AccessWidened, Some(name)))
+                || plan_roles.is_principal(name, diff.attribute(name).after)
         };
         if granted.iter().any(|name| is_about_who(name) && caller_grants.is_one(row, diff, name, &budget)) {
             to_caller.push(row);

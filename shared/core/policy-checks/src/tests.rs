@@ -539,7 +539,7 @@ fn a_changed_table_changes_the_digest_of_the_rule_set() {
     let in_code = PolicyChecks::rules_in_code();
     assert_eq!(
         Digest::of(in_code.as_bytes()).to_string(),
-        "sha256:bff9c0ab1dbfa60bb2b666bfc64a7c47280913ee3fac1c89db51d7b1ccb2d16a"
+        "sha256:8860a03fe43b87bc06a62fbe52a0b4fb6b896408120229f86c6e6cf852555ece"
     );
 
     let rules = PolicyChecks::rule_set();

@@ -12,5 +12,9 @@ aws_datazone_environment_profile: {access: none}
 aws_datazone_form_type: {access: none}
 aws_datazone_glossary: {access: none}
 aws_datazone_glossary_term: {access: none}
+aws_datazone_policy_grant:
+  not_in_schema: later
+  access: grant
+
 aws_datazone_project: {access: none}
 aws_datazone_user_profile: {access: grant}

@@ -20,14 +20,12 @@ const SESSION_SOURCE: &str = "aws_iam_session_context";
 pub(super) struct CallerGrants<'m, 'd> {
     document: &'m PlanDocument<'d>,
     roles: CallerRoles,
-    /// The ARNs of the plan's own sessions.
-    sessions: Vec<String>,
     graph: OnceCell<InputGraph>,
 }
 
 impl<'m, 'd> CallerGrants<'m, 'd> {
     pub(super) fn of(document: &'m PlanDocument<'d>) -> Self {
-        Self { document, roles: CallerRoles::from_plan(document), sessions: document.callers(), graph: OnceCell::new() }
+        Self { document, roles: CallerRoles::from_plan(document), graph: OnceCell::new() }
     }
 
     /// Whether the attribute `name`, which gives rights to a plan role, is such a grant.
@@ -39,7 +37,7 @@ impl<'m, 'd> CallerGrants<'m, 'd> {
         let is_new =
             if row.actions == Actions::Read { self.is_document_new(row) } else { self.is_new(diff, name, budget) };
         // Nobody can know the name of a session beforehand.
-        let has_session = after.texts().any(|text| self.sessions.iter().any(|arn| text.contains(arn)));
+        let has_session = after.texts().any(|text| self.roles.have_session_in(text));
         is_new && (has_session || self.comes_from_caller(row, name))
     }
 

@@ -2,7 +2,7 @@
 
 use plangate_base::ids::WorkspaceId;
 use plangate_plan::actions::Actions;
-use plangate_plan::document::{CallerRoles, PlanDocument, Row};
+use plangate_plan::document::{PlanDocument, Row};
 use plangate_plan::value::Value;
 
 use crate::access::diff::ResourceDiff;
@@ -16,9 +16,9 @@ pub(super) struct PlanRoles(Vec<String>);
 impl PlanRoles {
     /// `own` is the ARN of the workspace's plan role.
     pub(super) fn of(document: &PlanDocument<'_>, own: Option<&str>) -> Self {
-        let CallerRoles(mut names) = CallerRoles::from_plan(document);
-        names.extend(own.and_then(|arn| arn.rsplit('/').next()).map(str::to_owned));
-        Self(names)
+        let callers = document.callers();
+        let assumed = callers.iter().filter_map(|arn| arn.split_once(":assumed-role/")?.1.split('/').next());
+        Self(assumed.chain(own.and_then(|arn| arn.rsplit('/').next())).map(str::to_owned).collect())
     }
 
     /// A quick test before the values of a row are read.
@@ -37,6 +37,17 @@ impl PlanRoles {
             let role = word.split_once(":role/").and_then(|(_, path)| path.rsplit('/').next());
             let session = word.split_once(":assumed-role/").and_then(|(_, path)| path.split('/').next());
             word.contains(":role/plangate/plan/") || role.or(session).is_some_and(|name| self.is_name(name))
+        })
+    }
+
+    /// Whether the attribute `name`, or an argument of its blocks, says who gets access and names a plan role. That holds in any type.
+    pub(super) fn is_principal(&self, name: &str, value: Option<&Value<'_>>) -> bool {
+        const WORDS: [&str; 4] = ["admin", "grantee", "master_user", "principal"];
+        value.map_or(&[][..], Value::as_list).iter().any(|one| match one {
+            Value::String(text) => WORDS.iter().any(|word| name.contains(word)) && self.is_in(text),
+            // Authors choose the keys of a map, and only blocks stand in a list.
+            _ if !matches!(value, Some(Value::Array(_))) => false,
+            _ => one.fields().iter().any(|(name, field)| self.is_principal(name, Some(field))),
         })
     }
 
@@ -67,6 +78,7 @@ impl PlanRoles {
                 // `aws-auth` maps roles to the groups of a cluster.
                 "data" => is_named(after.get("mapRoles")) && before.get("mapRoles") != after.get("mapRoles"),
                 "inline_policy" => false,
+                _ if self.is_principal(name, attribute.after) && !self.is_principal(name, attribute.before) => true,
                 _ => widens && !table::is_harmless(name) && is_named(after),
             }
         };

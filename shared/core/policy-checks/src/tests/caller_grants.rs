@@ -70,7 +70,7 @@ fn only_an_attribute_that_says_who_gets_access_fails() {
     let stamp = json!([{ "variables": { "BY": SESSION } }]);
     for (kind, after, expected) in [
         ("aws_lambda_function", json!({ "role": "arn:aws:iam::111122223333:role/app", "environment": stamp }), false),
-        ("aws_ssm_parameter", json!({ "insecure_value": SESSION, "tags": { "By": SESSION } }), false),
+        ("aws_ssm_parameter", json!({ "insecure_value": SESSION, "tags": { "admin": SESSION } }), false),
         ("aws_kms_grant", json!({ "grantee_principal": ROLE, "operations": ["Decrypt"] }), true),
         ("aws_lakeformation_data_lake_settings", json!({ "admins": [ROLE] }), true),
         (
