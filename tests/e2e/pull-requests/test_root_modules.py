@@ -106,7 +106,8 @@ def test_a_new_root_module_gets_no_state_but_its_own(shop):
     assert team.settings.read_text() == before
 
     written = json.loads(before)["workspaces"]
-    team.configure(workspaces=written | {"reader": written[f"{shop.name}-old"] | {"backend": None, "starts_empty": True, "plan_reads": ["arn:aws:s3:::*"]}})
+    reading = {"backend": None, "starts_empty": True, "reads": [{"workspace": f"{shop.name}-old"}]}
+    team.configure(workspaces=written | {"reader": written[f"{shop.name}-old"] | reading})
     with pytest.raises(DeployError, match="nothing was changed"):
         shop.installs(command)
     team.settings.write_text(before)
@@ -124,7 +125,8 @@ def test_a_root_module_is_removed_in_the_order_of_the_comment(shop, waits):
     team.edit("roots/old/main.tf", "first", "second")
     team.plangate_applies("roots/old")
 
-    pull = shop.forge.open(shop.repository, AUTHOR, "remove", {"roots/old/main.tf": None, "roots/other/main.tf": ONE})
+    shop.forge.push(shop.repository, AUTHOR, {"roots/other/main.tf": ONE}, "main")
+    pull = shop.forge.open(shop.repository, AUTHOR, "remove", {"roots/old/main.tf": None})
     shop.pipeline.plans(pull, expect=2)
     destroy, delete, _ = shop.commands(pull, "Blocked", "--destroy")
     run = team.types(destroy.replace("plangate", "plangate --json", 1).replace("--to-end", "--watch"), by=AUTHOR, expect=8).json["run"]
@@ -135,7 +137,7 @@ def test_a_root_module_is_removed_in_the_order_of_the_comment(shop, waits):
     canceled = [] if waits else [{"run": run["id"], "status": "awaiting_approval", "destroys": True, "title": "Destroy everything"}]
     assert deletion == {"canceled_runs": canceled, "remaining_resources": 0 if waits else 1}
     shop.pipeline.plans(pull)
-    assert "No changes" not in shop.comment(pull, f"resources of `{name}` may remain")
+    assert "No changes" not in shop.comment(pull, "Ready to merge", f"resources of `{name}` may remain")
 
 
 def test_a_module_with_its_own_provider_block_is_forgotten_in_two_steps(shop):
