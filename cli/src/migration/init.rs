@@ -23,7 +23,7 @@ use plangate_records::settings::repository::Assignment;
 use self::survey::{Inputs, Survey};
 use super::assignments;
 use super::deployment::{Common, Deployment};
-use super::discovery::Hints;
+use super::hints::Hints;
 use super::layers::Layers;
 use super::local_workspace::LocalWorkspace;
 use super::readers::Readers;

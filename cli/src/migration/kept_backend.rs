@@ -31,8 +31,8 @@ pub(super) fn resolve(workspace: &LocalWorkspace) -> Result<Resolved, String> {
     if !workspace.has_s3_backend() {
         return Err("only an S3 backend can be kept".to_owned());
     }
-    let (location, settings) = (workspace.beside()?, &workspace.root.backend);
     require_aws(workspace)?;
+    let (location, settings) = (workspace.beside()?, &workspace.root.backend);
     if workspace.engine_workspace.is_some() && settings.config.get("workspace_key_prefix").is_some_and(|one| one == "")
     {
         return Err("an empty `workspace_key_prefix` is not supported".to_owned());

@@ -68,7 +68,7 @@ pub(super) fn command(top: &Path, retries: &BTreeMap<String, Vec<Retry>>, args: 
         words.join(" ")
     });
     let lines: Vec<String> = lines.collect();
-    (!lines.is_empty()).then(|| lines.join(" &&\n"))
+    (!lines.is_empty()).then(|| lines.join(";\n"))
 }
 
 /// The options of this run that the next one needs too.

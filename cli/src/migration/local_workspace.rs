@@ -66,6 +66,8 @@ pub(super) struct LocalWorkspace {
     pub(super) has_computed_location: bool,
     /// The environment variables whose defaults decide where a unit's state is.
     pub(super) location_defaults: BTreeSet<String>,
+    /// The environment variables that a unit needs, and that are not set.
+    pub(super) unset_env: BTreeSet<String>,
     /// The setting `backend` that `repo init` gives it.
     pub(super) kept: Option<KeptBackend>,
     /// The keys of `kept`.
@@ -104,6 +106,7 @@ impl LocalWorkspace {
             root,
             has_computed_location,
             unit_outputs: unit.as_ref().map(TerragruntUnit::used_outputs).unwrap_or_default(),
+            unset_env: unit.iter().flat_map(TerragruntUnit::unset_env).cloned().collect(),
             role_account: unit.as_ref().and_then(TerragruntUnit::role_account),
             unit_sources: unit.as_ref().map(TerragruntUnit::output_sources),
         })

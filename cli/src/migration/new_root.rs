@@ -8,8 +8,10 @@ use plangate_bundle::DEFAULT_WORKSPACE;
 use plangate_records::settings::repository::Assignment;
 use serde_json::Value;
 
-use super::discovery::{Hints, engine_workspaces, words};
+use super::discovery::engine_workspaces;
+use super::hints::Hints;
 use super::local_workspace::{LocalWorkspace, Setup};
+use super::value_files::words;
 
 /// The settings of its `s3` backend, or none if it has no backend.
 ///

@@ -8,7 +8,8 @@ use plangate_bundle::{DEFAULT_WORKSPACE, Obstacle};
 use plangate_records::settings::reads::RemoteState;
 use plangate_records::settings::repository::{Assignment, RepositorySettings};
 
-use super::discovery::{self, Hints};
+use super::discovery;
+use super::hints::Hints;
 use super::local_workspace::{LocalWorkspace, Setup};
 use super::location::location;
 use crate::repository::shown;

@@ -269,3 +269,52 @@ fn root_modules_that_run_a_program_are_counted_and_an_image_without_tools_is_nam
     write(top, "deploy.json", &text(&repository, "deploy.json").replace("\"engines\"", "\"tools\": true, \"engines\""));
     assert!(!has_note());
 }
+
+#[test]
+fn the_printed_command_takes_a_bucket_from_a_neighbor_and_a_stage_from_the_path() {
+    let s3 = s3(&["dns"]);
+    let partial =
+        |key: &str| backend(&format!("bucket = \"\"; key = \"{key}\"; region = \"{REGION}\"; use_lockfile = true"));
+    let unit = |bucket: &str| {
+        format!(
+            "remote_state {{\n  backend = \"s3\"\n  config = {{\n    bucket = {bucket}\n    key = \"unit\"\n    region = \"{REGION}\"\n    \
+             use_lockfile = true\n  }}\n}}\n"
+        )
+    };
+    let repository = repository(&[
+        ("shop/account/main.tf", &partial("account")),
+        ("shop/account/backends/live.tfbackend", "bucket = \"old\"\n"),
+        ("shop/account/backends/own.tfbackend", "bucket = \"old\"\nkey = \"own\"\n"),
+        ("shop/dns/main.tf", &partial("dns")),
+        ("shop/vars/live.tfvars", ""),
+        ("live.yaml", "bucket: old\n"),
+        ("live/app/terragrunt.hcl", &unit("yamldecode(file(\"../../${get_env(\"STAGE\")}.yaml\")).bucket")),
+        // Any name would do for this one.
+        ("live/any/terragrunt.hcl", &unit("get_env(\"STAGE\")")),
+    ]);
+
+    let first = keep(&s3, &repository, &[]);
+    assert_eq!(kept_keys(&repository), ["account", "own"]);
+    run_next(&s3, &repository, &first);
+    assert_eq!(kept_keys(&repository), ["account", "dns", "own", "unit"]);
+    let assigned = text(&repository, "plangate.yaml");
+    assert!(
+        ["STAGE: live", "workspace: shop-dns-live", "../vars/live.tfvars"].iter().all(|part| assigned.contains(part)),
+        "{assigned}"
+    );
+}
+
+#[test]
+fn the_printed_command_gives_nested_directories_their_own_workspaces_and_omits_what_would_fail() {
+    let s3 = s3(&["env:/a/top", "env:/b/middle", "env:/a/bottom"]);
+    let old = "terraform {\n  required_version = \"~> 1.9.0\"\n}\n";
+    let repository = repository(&[
+        ("top/main.tf", &(locked("key = \"top\"") + READS_WORKSPACE)),
+        ("top/middle/main.tf", &(locked("key = \"middle\"") + READS_WORKSPACE)),
+        ("top/middle/bottom/main.tf", &(locked("key = \"bottom\"") + READS_WORKSPACE)),
+        ("prefixed/main.tf", &locked("key = \"prefixed\"; workspace_key_prefix = \"stages\"")),
+        ("old/main.tf", &(backend(&format!("bucket = \"old\"; key = \"old\"; region = \"{REGION}\"")) + old)),
+    ]);
+    run_next(&s3, &repository, &keep(&s3, &repository, &[]));
+    assert_eq!(kept_keys(&repository), ["env:/a/bottom", "env:/a/top", "env:/b/middle"]);
+}

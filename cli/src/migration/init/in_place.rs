@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use plangate_bundle::is_too_old;
 use plangate_records::migration::is_unique_location;
 
 use super::survey::{Inputs, Survey};
@@ -91,8 +92,7 @@ impl Survey {
                     if !is_unconfirmed {
                         left_out.insert(workspace.folder.clone(), cause.into());
                     } else if !left_out.contains_key(&workspace.folder) {
-                        let retries = vec![Retry { no_lock: true, ..Retry::default() }];
-                        left_out.insert(workspace.folder.clone(), LeftOut { cause, retries });
+                        left_out.insert(workspace.folder.clone(), unconfirmed(workspace, cause));
                     }
                 }
             }
@@ -131,6 +131,19 @@ impl Survey {
         let notes = Vec::from_iter(covered.filter_map(|one| Some((shown(&one.folder).to_owned(), note(one)?))));
         self.notes.extend(notes);
     }
+}
+
+/// Offers the confirmation that a backend has no lock, unless no engine that knows plangate's lock file could run then.
+fn unconfirmed(workspace: &LocalWorkspace, cause: String) -> LeftOut {
+    let required: Vec<&str> = workspace.root.required_versions.iter().map(String::as_str).collect();
+    if is_too_old(&format!(">= 1.10,{}", required.join(","))) {
+        let required = listed(required);
+        return format!(
+            "{cause}. That needs OpenTofu or Terraform 1.10 or later, so first raise `required_version` {required}"
+        )
+        .into();
+    }
+    LeftOut { cause, retries: vec![Retry { no_lock: true, ..Retry::default() }] }
 }
 
 /// A workspace that exists keeps its engine, and its location unless its directory is named.

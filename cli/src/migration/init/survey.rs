@@ -13,11 +13,13 @@ use crate::args::repo::RepoInit;
 use crate::error::CliError;
 use crate::migration::atlantis::{Atlantis, Project};
 use crate::migration::deployment::{Deployment, RecordedLocation};
-use crate::migration::discovery::{self, Hints, words};
+use crate::migration::discovery;
 use crate::migration::engines::{Engines, Needs, Pin};
+use crate::migration::hints::Hints;
 use crate::migration::left_out::{LeftOut, Retry};
 use crate::migration::local_workspace::{LocalWorkspace, Setup};
 use crate::migration::selection::Selection;
+use crate::migration::value_files::{self, words};
 use crate::output::console::Console;
 use crate::repository::roots::{Role, Roles};
 use crate::repository::settings::SettingsFile;
@@ -164,10 +166,10 @@ impl Survey {
                     );
                     return Err(cause.into());
                 }
-                let mut environment = discovery::environment_of_backend(&workspace.assignment);
+                let mut environment = value_files::environment_of_backend(&workspace.assignment);
                 if environment.is_empty() && workspace.name().is_empty() && workspace.root.backend.uses_variables {
                     environment
-                        .extend(workspace.assignment.var_files.last().map(|file| discovery::environment_in(file)));
+                        .extend(workspace.assignment.var_files.last().map(|file| value_files::environment_in(file)));
                 }
                 if !workspace.name().starts_with(&environment) {
                     workspace.assignment.workspace = format!("{environment}-{}", workspace.name());
@@ -353,7 +355,8 @@ fn candidates(
         missing.retain(|project| is_named && !present.iter().any(|workspace| project.is(workspace)));
         return Ok(discovery::of_projects(inputs.top, &missing, inputs.hints)?);
     }
-    let given: Vec<String> = inputs.hints.backend_files.iter().map(|file| discovery::relative(folder, file)).collect();
+    let given: Vec<String> =
+        inputs.hints.backend_files.iter().map(|file| value_files::relative(folder, file)).collect();
     let mut used = present.iter().flat_map(|one| &one.assignment.backend_config).filter(|entry| !entry.contains('='));
     let is_beside = used.any(|used| given.iter().any(|given| Path::new(given).parent() == Path::new(used).parent()));
     if !(is_named || is_beside && inputs.selection.covers(folder)) {

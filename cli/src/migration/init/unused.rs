@@ -8,8 +8,8 @@ use serde::Serialize;
 
 use super::survey::{Inputs, Survey};
 use crate::format::some_of;
-use crate::migration::discovery::{is_backend_file, is_sample, is_variable_file, relative};
 use crate::migration::local_workspace::{LocalWorkspace, Setup};
+use crate::migration::value_files::{is_backend_file, is_sample, is_variable_file, relative};
 use crate::repository::files;
 use crate::repository::shown;
 

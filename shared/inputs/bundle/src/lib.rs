@@ -38,7 +38,7 @@ pub use configuration::lock::{LOCK_FILE_NAME, LockFile, LockedProvider};
 pub use configuration::output_uses::OutputUses;
 pub use configuration::programs::{LocalExec, ProviderCommand};
 pub use configuration::values::{FileOrigin, Value, typed};
-pub use configuration::versions::engine_fits;
+pub use configuration::versions::{engine_fits, is_too_old};
 pub use configuration::working_directory::WorkingDirectory;
 pub use content::archive::inspect;
 pub use content::names::{STACK_FILE, STACK_FOLDER};

@@ -1,5 +1,7 @@
 //! Diagnostics for values from the proposer's environment that differ from the workspace or from a manual run.
 
+use std::collections::BTreeSet;
+
 use plangate_bundle::unit_support::EnvValue;
 use plangate_hcl::eval::{OriginSet, ValueOrigin};
 
@@ -58,6 +60,11 @@ impl TerragruntUnit {
         }
 
         Some(format!("`{ACCOUNT_FUNCTION}()` returns the workspace's AWS account, not the account of your credentials"))
+    }
+
+    /// Returns the variables that the unit reads without a default, and that are not set.
+    pub const fn unset_env(&self) -> &BTreeSet<String> {
+        &self.trace.unset
     }
 
     /// Returns the variables in `public_env` that the unit reads and that are not set.

@@ -134,7 +134,8 @@ impl Backend {
         let [needed, others] = naming_settings(&self.kind).ok_or_else(|| Unlocated::Kind(self.kind.clone()))?;
         let mut config = BTreeMap::new();
         for name in needed.iter().chain(others) {
-            match self.config.get(*name) {
+            // `bucket = ""` only holds the place for `-backend-config`.
+            match self.config.get(*name).filter(|value| *value != "" || !needed.contains(name)) {
                 Some(value) => config.extend([((*name).to_owned(), value.clone())]),
                 None if needed.contains(name) || self.unknown.contains(*name) => return Err(self.why_unknown(name)),
                 None => {}

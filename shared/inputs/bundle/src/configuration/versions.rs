@@ -61,7 +61,7 @@ pub fn engine_fits(version: &str, required: &str) -> bool {
 }
 
 /// Whether the constraints exclude every version that plangate runs.
-pub(crate) fn is_too_old(required: &str) -> bool {
+pub fn is_too_old(required: &str) -> bool {
     // The lowest allowed version is the oldest one, a bound, or the one after a bound.
     let mut candidates = vec![OLDEST];
     for Constraint { version: [major, minor, patch], .. } in constraints(required) {
