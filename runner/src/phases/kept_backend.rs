@@ -16,8 +16,8 @@ use crate::folder::Folder;
 use crate::phase_context::PhaseContext;
 use crate::phases::claim;
 use crate::plan_file;
+use crate::state::fetch_foreign;
 use crate::state::locks::{self, HeldLock};
-use crate::state::{self, fetch_foreign};
 
 /// The name of the backend and the live outputs in a plan file.
 const MEMBER: &str = "plangate/backend.json";
@@ -88,15 +88,12 @@ pub(super) fn check_locks_are_readable(context: &PhaseContext<'_>) -> Result<()>
     }
     let Err(error @ RunnerError::Failed { .. }) = locks::held(context.cloud, context.order) else { return Ok(()) };
 
-    // The state often lacks the same grant.
-    let of_state = state::identity(context.cloud, context.order, context.config.limits.document_bytes).err();
-    let denials = error.denials().into_iter().chain(of_state.iter().flat_map(RunnerError::denials));
     let detail = format!(
         "the workspace's role cannot read the state's lock, which every apply needs ({}); run `plangate-install`, and add the statements \
          that it prints",
         error.for_receipt().detail
     );
-    Err(RunnerError::failed(FailureReason::InitFailed, detail).with_denials(denials))
+    Err(RunnerError::failed(FailureReason::InitFailed, detail).with_denials(error.denials()))
 }
 
 /// Ends the task without the claim if the team's run holds the state. The run then waits, and can still be stopped.

@@ -49,13 +49,19 @@ use crate::state;
 /// Whatever kept it from a plan that is stored and can be believed.
 pub(crate) fn plan(context: &mut PhaseContext<'_>) -> Result<Planned> {
     let order = live_outputs::add_to_order(context)?;
-    plan_with_outputs(&mut PhaseContext { order: &order, log: context.log, evidence: context.evidence, ..*context })
+    let context = &mut PhaseContext { order: &order, log: context.log, evidence: context.evidence, ..*context };
+    let locks = kept_backend::check_locks_are_readable(context);
+    // The plan goes on without them, so that one failure names all that the role lacks.
+    let planned = plan_with_outputs(context);
+    match locks {
+        Ok(()) => planned,
+        Err(error) => Err(error.with_denials(planned.err().iter().flat_map(RunnerError::denials))),
+    }
 }
 
 fn plan_with_outputs(context: &mut PhaseContext<'_>) -> Result<Planned> {
     let approvers = approvers::read(context)?;
     check_lock_file(context.order)?;
-    kept_backend::check_locks_are_readable(context)?;
     kept_backend::check_missing_state(context)?;
     check_engine_workspace(context)?;
     let secrets = secrets::resolve(context.cloud, &context.order.secrets, context.log)?;
