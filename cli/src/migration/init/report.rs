@@ -211,9 +211,10 @@ fn next_steps(args: &RepoInit, is_installed: bool, keeps_states: bool) -> String
         .filter(|(is_missing, _)| *is_missing && !args.beside)
         .map(|(_, how)| format!("  If not yet set for the workspaces: {how}\n"));
     if keeps_states {
+        // The installer checks these root modules itself, and plans them.
         return format!(
             "\nStop the applies of your old tool. The states stay in your backends, so plangate notices a write from outside, but \
-             cannot prevent it (docs/guides/keeping-state.md#what-is-not-protected).\n\nNext:\n{}  plangate repo check\n{install}",
+             cannot prevent it (docs/guides/keeping-state.md#what-is-not-protected).\n\nNext:\n{}{install}",
             String::from_iter(missing)
         );
     }
