@@ -122,7 +122,8 @@ def _update_workspaces(gate: deploy.Gate, arguments: argparse.Namespace) -> None
     planned = first_plans.run(one, asks, _checkout())
 
     shared = [each for each in one.workspaces if each.document and beside.shared_state(each.spec)]
-    for line in to_do.show([*missing_values.to_do(one.path, planned.missing), *backend_grants.to_do(one.account, shared, one.workspaces), *planned.to_do()]):
+    grants = list(backend_grants.to_do(one.account, shared, one.workspaces))
+    for line in to_do.show([*missing_values.to_do(one.path, planned.missing), *grants, *planned.to_do(grants)]):
         print(line)
     heading = f"The plan of {', '.join(planned.failed)} has failed. The workspaces are" if planned.failed else "Ready"
     print(f"\n{heading}: {json.dumps({each.name: each.identity for each in one.workspaces}, indent=2)}")

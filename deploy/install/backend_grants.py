@@ -1,5 +1,6 @@
 """What the owners of a team's state buckets, lock tables and keys have to allow, where the policies of a workspace's roles are not enough."""
 
+import dataclasses
 import json
 from collections.abc import Iterator
 from typing import Any
@@ -13,6 +14,13 @@ from .workspaces import Workspace, live_states
 
 GUIDE = "docs/guides/backend-access.md"
 AGAIN = "Then run `plangate repo init --keep-state DIRECTORY`"
+
+
+@dataclasses.dataclass(frozen=True)
+class Grant(ToDo):
+    """Statements for the policy of the bucket, key or table with the ARN `resource`, or else for a policy of a role."""
+
+    resource: str | None = None
 
 
 def unusable_keys(account: Account, workspace: Workspace) -> Iterator[str]:
@@ -32,7 +40,7 @@ def unusable_keys(account: Account, workspace: Workspace) -> Iterator[str]:
                f"owned key or a customer managed key, or replace `dynamodb_table` with `use_lockfile`. {AGAIN} ({GUIDE}#aws-managed-keys)")
 
 
-def to_do(account: Account, due: list[Workspace], workspaces: list[Workspace]) -> Iterator[ToDo]:
+def to_do(account: Account, due: list[Workspace], workspaces: list[Workspace]) -> Iterator[Grant]:
     """The statements that the workspaces `due` need."""
     if not due:
         return
@@ -49,11 +57,11 @@ def to_do(account: Account, due: list[Workspace], workspaces: list[Workspace]) -
         if not (name in own_buckets if service == "s3" else owner == account.number):
             is_written = any("s3:PutObject" in each["Action"] for each in statements)
             ownership = ". The bucket must own the objects that others write: disable its ACLs, or set `acl = \"bucket-owner-full-control\"`" * is_written
-            yield _item("grant-backend", f"{arn} is in another account{ownership}. Add these statements to its policy", statements)
+            yield _item("grant-backend", f"{arn} is in another account{ownership}. Add these statements to its policy", statements, arn)
         elif service == "kms":
             policy = backend_keys.policy(account, arn)
             if missing := [each for each in statements if not backend_keys.allows(policy, each)]:
-                yield _item("grant-backend", f"{arn} has a key policy that does not admit plangate's roles. Add these statements to it", missing)
+                yield _item("grant-backend", f"{arn} has a key policy that does not admit plangate's roles. Add these statements to it", missing, arn)
 
     for each in due:
         if statements := _bucket_keys_of_sources(each.spec, states[each.name], keys):
@@ -83,5 +91,5 @@ def _bucket_keys_of_sources(spec: dict[str, Any], states: list[dict[str, Any]], 
             for arn, bucket in sorted(foreign - {(own.get("kms_key_id"), own["bucket"])})]
 
 
-def _item(code: str, text: str, statements: list[Statement]) -> ToDo:
-    return ToDo(code, f"{text} ({GUIDE})", (",\n     ".join(map(json.dumps, statements)),))
+def _item(code: str, text: str, statements: list[Statement], resource: str | None = None) -> Grant:
+    return Grant(code, f"{text} ({GUIDE})", (",\n     ".join(map(json.dumps, statements)),), resource)

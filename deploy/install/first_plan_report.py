@@ -3,10 +3,11 @@
 import dataclasses
 import enum
 import shlex
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from typing import Any
 
 from . import denied_plans, repositories, to_do
+from .backend_grants import Grant
 from .checkout import printable
 from .installation import Installation
 from .plan_results import Change, Outcome, Result
@@ -104,10 +105,15 @@ class FirstPlans:
                  "denials": [fix.fields() for fix in denied_plans.fixes(each, self._workspace(name))],
                  "changes": [dataclasses.asdict(change) for change in each.changes]} for name, each in self.results.items()]
 
-    def to_do(self) -> Iterator[ToDo]:
+    def to_do(self, grants: Sequence[Grant] = ()) -> Iterator[ToDo]:
         """In the order in which to do it: a baseline gives readers their outputs, and the installer then repeats what is still due."""
+        def is_open(fix: denied_plans.Fix) -> bool:
+            """The `grants` for a backend are narrower than a denial's statement, and admit the apply role too."""
+            is_granted = any(f"{fix.denial.resource}/".startswith(f"{each.resource}/") for each in grants if each.resource)
+            return not (is_granted and fix.place == denied_plans.Place.RESOURCE_POLICY)
+
         denied = [(self._workspace(name), each) for name, each in self.results.items() if each.denials]
-        yield from denied_plans.to_do(self.one, [(workspace, denied_plans.fixes(each, workspace)) for workspace, each in denied])
+        yield from denied_plans.to_do(self.one, [(workspace, list(filter(is_open, denied_plans.fixes(each, workspace)))) for workspace, each in denied])
 
         if broken := [self.results[name] for name in self.failed if not self.results[name].denials]:
             logs = tuple(f"plangate log {each.run} plan" for each in broken if each.run)

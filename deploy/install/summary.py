@@ -85,8 +85,9 @@ class Summary:
 
     def to_do(self, survey: Survey, planned: FirstPlans) -> list[ToDo]:
         """What is left, in the order in which to do it."""
+        grants = list(self._grants())
         # The files are committed after the values are stored, or the first plan would fail.
-        items = [*self._unfinished(), *self._approvers(survey), *self._values(planned), *self._grants(), *self._migration(), *planned.to_do(),
+        items = [*self._unfinished(), *self._approvers(survey), *self._values(planned), *grants, *self._migration(), *planned.to_do(grants),
                  *self.one.to_do, *self._first_use()]
         return [*self._load_cli(items), *items]
 
@@ -150,7 +151,7 @@ class Summary:
         if report.get("problems"):
             yield ToDo("fix-configuration", "Fix the problems that keep root modules from being planned. This command lists them", ("plangate repo check",))
 
-    def _grants(self) -> Iterator[ToDo]:
+    def _grants(self) -> Iterator[backend_grants.Grant]:
         """What the owners of buckets, keys and tables have to allow. Only an apply shows that they have."""
         due = [each for each in self.workspaces if beside.shared_state(each.spec) and (each.name in self.unproven or each.name in self.one.with_new_roles)]
         return backend_grants.to_do(self.one.account, due, self.workspaces)

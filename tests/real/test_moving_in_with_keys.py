@@ -152,8 +152,8 @@ class Team:
 
     def moves_in(self, command):
         """Types this command, and then those that it and its successors print."""
-        for each in self.types(command).partition("\nNext:\n")[2].split("\n\n")[0].splitlines():
-            said = self.types(each.strip())
+        for each in re.findall(r"^  (plangate.*)", self.types(command).partition("\nNext:\n")[2], re.M):
+            said = self.types(each)
         while "Left to do:" in said:
             assert len(self.commands) < MOST_COMMANDS, self.commands
             said = self.follows(said)
@@ -180,6 +180,7 @@ class Team:
         return said
 
     def add_to_key(self, key, statements):
+        assert all("kms:ViaService" in each["Condition"]["StringEquals"] for each in statements), statements
         kms = self.stack.client("kms")
         present = json.loads(kms.get_key_policy(KeyId=key, PolicyName="default")["Policy"])["Statement"]
         kms.put_key_policy(KeyId=key, PolicyName="default", Policy=policy(*present, *statements))
