@@ -98,7 +98,8 @@ fn name_blocks(context: &PhaseContext<'_>, blocks: &[&str]) -> Option<String> {
 }
 
 fn hint(context: &PhaseContext<'_>, ended: &Ended, unrefreshed: &[&str], denials: &[Denial]) -> Option<String> {
-    if ended.remote_state_denied {
+    // S3 also passes on a denial of the state's key, against which no entry helps.
+    if ended.remote_state_denied && !denials.iter().any(|denial| denial.action.starts_with("kms:")) {
         let named =
             denials.iter().filter(|denial| denial.action == "s3:GetObject").find_map(|denial| denial.resource.as_ref());
         let state = named.map_or_else(|| "its ARN".to_owned(), |arn| format!("`{arn}`"));
