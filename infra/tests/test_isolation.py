@@ -11,7 +11,7 @@ pytestmark = pytest.mark.xdist_group("isolation")
 WIDE, MANAGER = "ws-aaaaaaaaaaaaaaaa", "ws-bbbbbbbbbbbbbbbb"
 SECRET, EVENT = "/chat/app/signing-secret", "events/isolation.json"
 POWER_USER = "ws-9999999999999999"
-# The policies that the installer offers. Plans read all secrets.
+# The policies that the installer offers. Plans read all secrets and all data.
 OFFERED = {WIDE: workspace_access.SUGGESTED_POLICY, MANAGER: workspace_access.SUGGESTED_POLICY, POWER_USER: "PowerUserAccess"}
 ROLES = [f"plangate-{workspace}-{phase}" for workspace in OFFERED for phase in ("plan", "apply")]
 
@@ -24,7 +24,8 @@ def wide(gate):
     found.parameters["SlackSigningSecretParameter"] = SECRET
     for workspace, policy in OFFERED.items():
         manages = "ENABLED" if workspace == MANAGER else "DISABLED"
-        gate._workspace(workspace, GateName="plangate", ManagesGate=manages, **control_planes.denials(account, [found], manages == "ENABLED"),
+        gate._workspace(workspace, GateName="plangate", ManagesGate=manages, PlanReadArns="*",
+                        **control_planes.denials(account, [found], manages == "ENABLED"),
                         **workspace_access.role_parameters("aws", ACCOUNT, workspace_access.aws_policy("aws", policy), ["*"]))
     ssm = gate.stack.client("ssm")
     for name in (SECRET, "/shop/setting", f"/plangate/{OURS}/default-key"):

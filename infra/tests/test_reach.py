@@ -104,7 +104,7 @@ def asked_about(caller):
 def reach():
     """For each caller and stack, the allowed actions by the name and kind of the resource."""
     gates = {name: gate(name) for name in ("own", "other")}
-    stacks = {name: workspace(identity, gates[of], [each for each in gates.values() if each.name != of], name == "manager")
+    stacks = {name: workspace(identity, gates[of], [each for each in gates.values() if each.name != of], name == "manager", PlanReadArns="*")
               for name, (of, identity) in WORKSPACES.items()}
     owned = [(name, each) for name, stack in gates.items() for each in with_services(distinct(stack.resources(), stack) + beside_the_template(stack))]
     owned += [(name, each) for name, stack in stacks.items() if name != "manager" for each in with_services(stack.resources())]
