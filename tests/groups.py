@@ -30,7 +30,7 @@ GROUPS: dict[str, list[str]] = {
                  "tests/real/test_expected_", "tests/real/test_breakage_in_runs.py", "tests/real/test_unsent_attributes.py"],
     "pull-requests": ["tests/manual/test_pull_request_guide.py", "tests/test_action.py", "tests/test_propose.py"],
     "recovery": ["tests/chaos/"],
-    "repositories": ["tests/test_private_modules.py", "tests/real/test_moving_in_with_keys.py"],
+    "repositories": ["tests/test_backend_spellings.py", "tests/test_private_modules.py", "tests/real/test_moving_in_with_keys.py"],
     "review": ["tests/review/", "tests/real/test_review_"],
     "runs": ["infra/tests/test_run.py", "infra/tests/test_state_machine.py"],
     "sandbox": ["local/tests/", "tests/manual/test_sandbox_shell.py"],

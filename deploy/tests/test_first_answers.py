@@ -70,7 +70,7 @@ def test_a_trial_is_offered_the_policies_of_the_sandbox_and_production_gets_noth
 def checkout_with(top, state, repository="github.com/acme/shop", ssh_host=None, runs_program=""):
     """A checkout in which `repo init` finds the root modules `a` and `b`."""
     class Found(Checkout):
-        def _init(self, settings, *options):
+        def init(self, settings, *options):
             beside = {"beside": {"bucket": "states", "key": "a.tfstate", "region": REGION}} if "--beside" in options else {}
             report = {"workspaces": [{"folder": name, "name": name, "state": state} for name in "ab"], "notes": [], "left_out": []}
             return report, {"workspaces": {name: {**PLAIN, **beside, "pull_requests": {"repository": repository}} for name in "ab"}}

@@ -1,4 +1,4 @@
-//! How the commands resolve a backend, against a fake S3. In `tests/e2e/repositories/test_backend_spellings.py`, the engine judges.
+//! How the commands resolve a backend, against a fake S3. In `tests/test_backend_spellings.py`, the engine judges.
 
 use std::path::Path;
 use std::process::Command;

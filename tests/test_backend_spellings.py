@@ -17,10 +17,10 @@ SPELLINGS = [
     *((f"encrypt = {value}", []) for value in FLAGS),
     *(("", [f"use_lockfile={value}"]) for value in (*FLAGS, "", " true")),
     *(("encrypt = true", [("a.tfbackend", f"encrypt = {value}\n")]) for value in FLAGS),
-    *(("", [entry]) for entry in ('key="quoted"', "key = spaced", " key=spaced", "key=a=b", "key=5", "key=${a}")),
+    *(("", [entry]) for entry in ('key="quoted"', "key = spaced", " key=spaced", "key=a=b", "key=5", "key=%{a}")),
     *(("", [("a.tfbackend", text)]) for text in (
         "key = 5", "key = null", "key = shop/terraform.tfstate", "region = eu-central-1", 'key = ["a"]', 'key = "a"\nkey = "b"', "key = 'a'", "key =",
-        '\ufeff# ours\r\nkey = "a$${b}" // and\r\n', 'kye = "a"', '{"key": "json"}', "")),
+        '\ufeff# ours\r\nkey = "a%%{b}" // and\r\n', 'kye = "a"', '{"key": "json"}', "")),
     ("", [("a.json", '{"key": "json", "encrypt": true}')]),
     ("", [("a.json", '{"encrypt": 1}')]),
     ('encrypt = "yes"', ["encrypt=true"]),
