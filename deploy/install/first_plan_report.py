@@ -24,6 +24,7 @@ class Baseline(enum.StrEnum):
     """How far a workspace that can have a baseline has come. Scripts rely on the values."""
 
     HAS_CHANGES = "has-changes"
+    UNCOMMITTED = "uncommitted"
     UNCONFIRMED = "unconfirmed"
     REFUSED = "refused"
     WAITING = "waiting"
@@ -138,16 +139,16 @@ class FirstPlans:
         for name, result in self.results.items():
             if result.code == "no-checkout":
                 elsewhere.setdefault(repositories.repository_of(self._workspace(name)) or "their repository", []).append(result)
-            elif not result.passed or self.baselines.get(name) in (Baseline.HAS_CHANGES, Baseline.REFUSED):
+            elif not result.passed or self.baselines.get(name) in (Baseline.HAS_CHANGES, Baseline.UNCOMMITTED, Baseline.REFUSED):
                 again.append(result)
 
         for repository, results in elsewhere.items():
             yield ToDo("plan-in-checkout", f"To try the roles of {_names(results)} on their resources, run this in a checkout of {repository}",
                        (shlex.join(["plangate-install", "--settings", str(self.one.path.resolve())]),))
         if again:
-            needs_files = any(each.code in ("no-branch", "not-assigned") for each in again)
+            needs_files = any(each.code in ("no-branch", "not-assigned") or self.baselines.get(each.workspace) == Baseline.UNCOMMITTED for each in again)
             may_need_files = needs_files or any(each.outcome != Outcome.NOT_PLANNED and not each.denials for each in again)
-            when = "Once their root modules are on the main branch," if needs_files else "Then"
+            when = "Once the root modules and plangate.yaml are on the main branch," if needs_files else "Then"
             yield ToDo("plan-again", f"{when} plan {_names(again)} again",
                        (*(["git fetch origin"] * may_need_files), to_do.with_settings("plangate-install", self.one.path)))
 

@@ -126,8 +126,10 @@ class _Due:
         for name, result in passed.items():
             if result.is_new or (documents[name].get("baseline") or {}).get("status") != "missing":
                 del entries[name]
+            elif result.outcome == Outcome.CHANGES:
+                report.baselines[name] = Baseline.HAS_CHANGES
             else:
-                report.baselines[name] = Baseline.UNCONFIRMED if result.outcome == Outcome.NO_CHANGES else Baseline.HAS_CHANGES
+                report.baselines[name] = Baseline.UNCOMMITTED if result.uncommitted else Baseline.UNCONFIRMED
         self.write(entries)
 
 

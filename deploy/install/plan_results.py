@@ -56,6 +56,8 @@ class Result:
     changes: tuple[Change, ...] = ()
     # Whether there was no state, so that everything is created.
     is_new: bool = False
+    # Whether a planned file differs from the commit: the `plangate.yaml` in a root module at the top of the repository.
+    uncommitted: bool = False
     # The variables that have no value.
     missing: tuple[str, ...] = ()
 
@@ -75,7 +77,7 @@ class Result:
         run = shown["run"]
         purpose, failure = run.get("purpose") or {}, run.get("failure")
         result = cls(workspace.name, workspace.identity, Outcome.FAILED, run=run["id"], branch=purpose.get("branch"), commit=purpose.get("commit"),
-                     is_new=(run.get("plan") or {}).get("state", {}).get("state") == "none")
+                     is_new=(run.get("plan") or {}).get("state", {}).get("state") == "none", uncommitted=purpose.get("uncommitted", False))
         if run["status"] == "no_changes":
             return dataclasses.replace(result, outcome=Outcome.NO_CHANGES)
         if run["status"] == "planned":

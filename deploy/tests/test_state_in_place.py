@@ -170,7 +170,7 @@ def test_one_answer_keeps_the_states_and_the_installer_asks_about_a_missing_lock
     kept = {name: team.clone.plangate(f"workspace get {name}")["document"]["spec"]["backend"] for name in ("app", "fresh", "network")}
     assert {name: each.get("no_lock", False) for name, each in kept.items()} == {"app": False, "fresh": True, "network": False}
     assert "stop the applies of your old tool" in screen and "add `use_lockfile = true`" in screen
-    assert "): not planned: there is no state" in screen and "Not complete" not in screen
+    assert "fresh: not planned" in screen and "Not complete" not in screen
     team.follows(r"\. \./")
     assert "1 started empty" in team.follows("plangate repo adopt --empty")
     assert "--empty" not in team.types("plangate-install")

@@ -5,6 +5,7 @@ import os
 import pty
 import shlex
 import subprocess
+from unittest import mock
 
 import pytest
 
@@ -166,11 +167,14 @@ def test_the_printed_statement_cures_a_denial_and_an_interrupted_plan_is_continu
 
     kms.put_key_policy(KeyId=team.key, PolicyName="default", Policy=json.dumps(open_policy | {"Statement": [*closed, json.loads(*to_do["allow-denied-call"])]}))
     with monkeypatch.context() as interrupted, pytest.raises(KeyboardInterrupt):
-        interrupted.setattr(main_plans._Planner, "wait", lambda *_: (_ for _ in ()).throw(KeyboardInterrupt))
+        interrupted.setattr(main_plans._Planner, "wait", mock.Mock(side_effect=KeyboardInterrupt))
         team.runs_installer()
     results, to_do = team.runs_installer()
-    assert outcomes(results) == {name: ("no-changes", None, "unconfirmed")} and results[name]["commit"] == commit
+    assert outcomes(results) == {name: ("no-changes", None, "uncommitted")} and results[name]["commit"] == commit
     assert len(team.types(f"plangate --json runs --workspace {name}").json["runs"]) == 2
 
-    team.confirms(*to_do["confirm-baseline"])
+    # At the top of a repository, the settings are among the planned files.
+    assert to_do["plan-again"][0] == "git fetch origin" and "confirm-baseline" not in to_do
+    team.pushes({"plangate.yaml": (team.top / "plangate.yaml").read_text()})
+    team.confirms(*team.runs_installer()[1]["confirm-baseline"])
     assert team.runs_installer() == ({}, {}) and grants() == []
