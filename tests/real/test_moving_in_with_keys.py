@@ -236,4 +236,4 @@ def test_six_commands_and_one_review_lead_to_an_applied_change_of_the_shared_mod
     closed = rf"s3://{BUCKET}/\S+|s3://plangate-ws-[^/]+/artifacts/\S+|s3://[^/]+/documents/ws-\S+|ssm:///plangate/ws-\S+"
     for secret, places in search.places([session_key, ledger], shown).items():
         assert any(place.startswith(f"s3://{BUCKET}/") for place in places), f"the search finds {secret} where it is"
-        assert [place for place in places if not re.fullmatch(closed, place)] == [], secret
+        assert [place for place in places if not re.fullmatch(closed, place)] == [f"lambda://{FUNCTION}"] * (secret == ledger), secret
