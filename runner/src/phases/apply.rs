@@ -293,7 +293,8 @@ fn start(context: &mut PhaseContext<'_>, order_digest: Digest, ready: Ready) -> 
 
     // First of all, because a state that the engine could not save exists only in this task.
     let unsaved = keep_errored_state(context, prepared);
-    let cause = ended.as_ref().ok().and_then(cause_of_apply);
+    let cause = ended.as_ref().ok().and_then(Ended::cause);
+    let has_other_error = ended.as_ref().is_ok_and(|ended| ended.errors.iter().any(|error| !error.is_denial));
     let failure = failure(&ended, &unsaved, &context.describe_time_limit()).map(|failure| failure.caused_by(cause));
     let limit = context.config.limits.document_bytes;
     let state_after =
@@ -354,7 +355,12 @@ fn start(context: &mut PhaseContext<'_>, order_digest: Digest, ready: Ready) -> 
     if failure.as_ref().is_some_and(|failure| failure.is(FailureReason::ApplyErrored)) {
         context.evidence.progress = progress::count(context.log, &publisher);
     }
-    Outcome { applied: Some(applied), failure: failure.map(|error| error.with_denials(context.log.take_denials())) }
+    let mut failure = failure.map(|error| error.with_denials(context.log.take_denials()));
+    // A permission and a retry would mend only a part of an apply that has other errors too.
+    if let Some(RunnerError::Failed { cause, .. }) = &mut failure {
+        *cause = cause.filter(|cause| *cause != FailureCause::PermissionDenied || !has_other_error);
+    }
+    Outcome { applied: Some(applied), failure }
 }
 
 fn engine_arguments(order: &WorkOrder, prepared: &Prepared, variables: Option<&Path>, plan: PathBuf) -> Vec<OsString> {
@@ -502,12 +508,6 @@ fn store_result(context: &PhaseContext<'_>, order: Digest, applied: &Applied) ->
     let key = result_key(&context.order.workspace, &context.order.run);
     let place = Place { bucket: &context.config.exchange_bucket, key: &key };
     store_verified(context.cloud, place, &bytes)
-}
-
-/// A permission and a retry would mend only a part of an apply that has other errors too.
-fn cause_of_apply(ended: &Ended) -> Option<FailureCause> {
-    let has_other_error = ended.errors.iter().any(|error| !error.is_denial);
-    ended.cause().filter(|cause| *cause != FailureCause::PermissionDenied || !has_other_error)
 }
 
 /// Why the apply failed, if it did. Its outcome is known only if the engine ended by itself, as it does when it has
