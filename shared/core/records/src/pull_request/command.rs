@@ -343,7 +343,10 @@ fn find<'a>(name: &str, known: &[Named<'a>]) -> Result<Option<Named<'a>>, String
 fn unknown(name: &str, known: &[Named<'_>]) -> String {
     let option = name.split_once('=').map_or(name, |(option, _)| option);
     if SELECTORS.iter().any(|selector| is_option(option, selector)) {
-        return format!("Write the workspace's name alone, without {}: `{PREFIX} plan WORKSPACE`.", code(option));
+        return format!(
+            "This command has no option {}. Write the workspace's name alone: `{PREFIX} plan WORKSPACE`.",
+            code(option)
+        );
     }
     if name.starts_with(DASHES) {
         return format!(
@@ -485,8 +488,8 @@ mod tests {
             ("/plangate state rm a.b", "`removed` block"),
             ("/plangate import a.b id", "`import` block"),
             ("/plangate Destroy shop", "--destroy"),
-            ("/plangate plan -p shop", "without `-p`"),
-            ("/plangate apply --project=shop", "without `--project`"),
+            ("/plangate plan -p shop", "`-p`. Write the workspace's name alone"),
+            ("/plangate apply --project=shop", "`--project`. Write the workspace's name alone"),
             ("/plangate apply -- -var=token=hunter2", "`-var=…`"),
             ("/plangate apply --", "no option `--`"),
         ] {
