@@ -5,9 +5,9 @@ use plangate_api::{BaselineAnswer, BaselineRequest};
 use plangate_base::purpose::{CommitId, Label, RepositoryName};
 use plangate_control::Error;
 use plangate_control::access::Caller;
-use plangate_control::actions::confirm_baselines;
 use plangate_control::ports::branches::Branches;
 use plangate_control::ports::workflow::WorkflowError;
+use plangate_control::settings::confirm_baselines;
 
 use crate::api::context::RequestContext;
 use crate::api::pull_requests::is_connected;

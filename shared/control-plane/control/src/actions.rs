@@ -9,7 +9,6 @@ pub(crate) mod backend_change;
 pub mod callbacks;
 pub mod cancel;
 pub mod check_drift;
-pub mod confirm_baselines;
 pub mod decide;
 pub mod dismiss;
 pub mod freeze;

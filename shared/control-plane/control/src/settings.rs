@@ -5,6 +5,7 @@ pub mod apply_folder;
 pub mod change_document;
 pub mod configure;
 pub mod configure_rights;
+pub mod confirm_baselines;
 pub(crate) mod defaults;
 pub mod deletion_effects;
 pub mod document_pages;

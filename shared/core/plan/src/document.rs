@@ -6,7 +6,7 @@
 
 mod added_marks;
 mod additions;
-mod callers;
+pub mod callers;
 mod completing;
 mod configuration;
 mod details;
@@ -43,7 +43,6 @@ use crate::setup::PlanSetup;
 use added_marks::AddedMarks;
 pub use added_marks::MarkedSides;
 pub use additions::{Additions, Invocation};
-pub use callers::{CALLER_SOURCE, CallerRoles};
 pub(crate) use details::is_keyword;
 pub use details::{Import, RowDetails};
 pub(crate) use facts::GuardFacts;
@@ -64,6 +63,9 @@ pub use references::{PROOFS_SECTION, Proofs, Reference, Referred, SoleReferences
 pub use rows::{OutputRow, PlannedChanges, Row, RowChange};
 pub use sources::{Sources, StoredObject};
 pub use text_origins::{TEXT_ORIGINS_SECTION, TextOrigins};
+
+/// The data source that returns the caller's ARN.
+pub const CALLER_SOURCE: &str = "aws_caller_identity";
 
 /// Why a plan document has no projection or no outcome. It contains the position and no part of the text, because the
 /// text may be a secret.

@@ -1,11 +1,8 @@
 //! The roles that have made a plan, as `aws_caller_identity` has returned them.
 
-use super::{PlanDocument, StoredObject};
+use super::{CALLER_SOURCE, PlanDocument, StoredObject};
 
-/// The data source that returns the caller's ARN.
-pub const CALLER_SOURCE: &str = "aws_caller_identity";
-
-/// Those roles.
+/// The sessions that have made a plan, and the names of their roles.
 #[derive(Debug, Default)]
 pub struct CallerRoles {
     sessions: Vec<String>,

@@ -5,7 +5,8 @@ use std::cell::OnceCell;
 
 use plangate_plan::actions::Actions;
 use plangate_plan::address::{block_of_address, type_of_address};
-use plangate_plan::document::{CALLER_SOURCE, CallerRoles, Input, InputGraph, InputStep, PlanDocument, Row};
+use plangate_plan::document::callers::CallerRoles;
+use plangate_plan::document::{CALLER_SOURCE, Input, InputGraph, InputStep, PlanDocument, Row};
 use plangate_plan::value::Value;
 
 use crate::access::diff::ResourceDiff;

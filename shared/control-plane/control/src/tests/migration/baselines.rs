@@ -15,12 +15,12 @@ use serde_json::Value;
 
 use super::in_place::{OWN, kept};
 use super::*;
-use crate::actions::confirm_baselines::confirm;
 use crate::documents::known_workspace;
 use crate::memory::fixture::edit_run;
 use crate::ports::branches::Branches;
 use crate::ports::objects::{Objects, receipt_key};
 use crate::ports::workflow::WorkflowError;
+use crate::settings::confirm_baselines::confirm;
 use crate::settings::document_write::ConfigurationRules;
 use crate::settings::pending_changes;
 use crate::steps::guard::Route;

@@ -10,7 +10,8 @@ use std::collections::{BTreeMap, HashMap};
 
 use plangate_hcl::{Block, Body, Expression};
 use plangate_plan::address::steps_of_address;
-use plangate_plan::document::{CallerRoles, Input, InputGraph, InputStep, PROVISIONER_ARGUMENT, PlanDocument};
+use plangate_plan::document::callers::CallerRoles;
+use plangate_plan::document::{Input, InputGraph, InputStep, PROVISIONER_ARGUMENT, PlanDocument};
 
 use super::instances::{Instances, decode_key};
 use super::{FlowGraph, Module};
