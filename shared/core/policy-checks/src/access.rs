@@ -128,7 +128,7 @@ pub(super) fn check<'m, 'd>(
             row.actions == Actions::Read
                 || name == "data"
                 || is_only_for_access(&row.kind)
-                || is_about_access(&row.kind, name)
+                || diff.attribute(name).after.and_then(IamPolicy::of_attribute).is_some()
                 || found.contains(&(FindingCode::AccessWidened, Some(name)))
                 || plan_roles.is_principal(name, diff.attribute(name).after)
         };
