@@ -2,7 +2,6 @@
 
 import json
 
-from local import play
 from tests.real.newcomer import FAILED
 
 FUNCTION = """
@@ -47,9 +46,6 @@ resource "aws_iam_role" "admin" {
   assume_role_policy = data.aws_iam_policy_document.trust.json
   tags               = { By = data.aws_iam_session_context.me.issuer_name }
 }
-output "role" {
-  value = data.aws_iam_session_context.me.issuer_arn
-}
 """
 
 
@@ -87,7 +83,8 @@ def test_only_a_grant_through_the_callers_arn_fails(newcomer, tmp_path):
         run = newcomer.record(newcomer.propose(folder, expect=FAILED))
         assert (run["failure"]["reason"], run["guardrails"]["forbid"][0]["address"]) == ("policy-forbidden", "aws_iam_role.admin"), run["failure"]
 
-    plan_role = play.plangate(play.running(), "workspace", "get", folder.name)["document"]["spec"]["roles"]["plan"]
+    roles = newcomer.stack.client("iam").list_roles(PathPrefix="/plangate/plan/")["Roles"]
+    plan_role, = (role["Arn"] for role in roles if role["RoleName"].endswith(f"{run['workspace']}-plan"))
     for expression, has_finding in ((f'"{plan_role}"', True), ('"arn:aws:iam::${data.aws_caller_identity.me.account_id}:root"', False)):
         trust(expression)
         outcome = newcomer.record(newcomer.propose(folder, "--plan-only", expect=0))["guardrails"]
