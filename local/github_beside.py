@@ -61,12 +61,12 @@ def pushing(stack: Stack, branch: str, message: str) -> Iterator[pathlib.Path]:
         git("push", "origin", f"HEAD:refs/heads/{branch}")
 
 
-def assign(stack: Stack, name: str) -> None:
-    """Gives the directory of this name to the workspace of this name, in the `plangate.yaml` of the main branch."""
+def assign(stack: Stack, name: str, workspace: str) -> None:
+    """Gives the directory of this name to the workspace with this id, on the main branch. `plangate repo init` leaves an assignment by id alone."""
     with pushing(stack, MAIN, f"Add the workspace {name}") as clone:
         path = clone / "plangate.yaml"
         settings = (yaml.safe_load(path.read_text()) if path.exists() else None) or {}
-        settings.setdefault("folders", {}).setdefault(name, name)
+        settings.setdefault("folders", {}).setdefault(name, workspace)
         path.write_text(yaml.safe_dump(settings, sort_keys=False))
 
 

@@ -193,7 +193,7 @@ def add_workspace(name: str, pull_requests: bool = False, plan_secrets: tuple[st
         elif kind == "grant":
             put(gate, kind, f"{spec['person']}-in-{workspace}", spec)
     if pull_requests:
-        github_beside.assign(gate.stack, name)
+        github_beside.assign(gate.stack, name, workspace)
         print(f"\nThe workspace `{name}` is ready. Push a branch with the directory `{name}` to {github_beside.remote(gate.stack).relative_to(ROOT)}")
         return
     print(f"""

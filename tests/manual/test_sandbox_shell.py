@@ -1,6 +1,7 @@
 """What a person finds in the shells of `make as-administrator` and its siblings."""
 
 import json
+import re
 
 import pytest
 
@@ -35,4 +36,4 @@ def test_the_repository_has_only_the_workspaces_that_were_added_for_it(laptop, t
     assert not (shell.folder / "plangate.yaml").exists()
 
     shell.output("make workspace NAME=orders PULL_REQUESTS=1; make workspace NAME=notes PULL_REQUESTS=1; git pull")
-    assert (shell.folder / "plangate.yaml").read_text() == "folders:\n  orders: orders\n  notes: notes\n"
+    assert re.fullmatch(r"folders:\n  orders: ws-\w+\n  notes: ws-\w+\n", (shell.folder / "plangate.yaml").read_text())
