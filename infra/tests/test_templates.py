@@ -140,8 +140,6 @@ def reviewers_are_asked_by_review_alone(found):
             harmless = (owner, texts(statement["Resource"])) in [("ApiRole", ["${GuardFunction.Arn}"]), ("AuthorizeRole", ["${GuardFunction.Arn}"]), ("SlackRole", ["${ConfigureFunction.Arn}"])]
             # slack passes a signed request on to itself, and checks the signature again. From console it takes only the secrets of a review link.
             harmless |= owner in ("SlackRole", "ConsoleRole") and arns(statement["Resource"]) == ["arn:aws:lambda:eu-central-1:111122223333:function:${GateName}-slack"]
-            # api asks pull-requests about a branch. Any other input only names pull requests, which that function then reads itself.
-            harmless |= owner == "ApiRole" and arns(statement["Resource"]) == ["arn:aws:lambda:eu-central-1:111122223333:function:${GateName}-pull-requests"]
             if not harmless and (owner not in ("ReviewRole", "TestReviewerRole") or arns(statement["Resource"]) != ["arn:aws:lambda:eu-central-1:111122223333:function:plangate-review-ws-*"]):
                 yield f"{owner} calls {arns(statement['Resource'])}"
         if any(action.startswith("bedrock:") for action in actions):

@@ -6,7 +6,6 @@ use plangate_api::{DecisionSettings, ErrorCode, RunView};
 use plangate_base::ids::RunId;
 use plangate_base::time::Timestamp;
 use plangate_control::console_urls::ConsoleUrls;
-use plangate_control::ports::branches::Branches;
 use plangate_control::ports::logs::LiveLogs;
 use plangate_control::ports::objects::{Objects, Presigner};
 use plangate_control::ports::store::Store;
@@ -33,8 +32,6 @@ pub(crate) struct RequestContext<'a> {
     pub(crate) logs: &'a dyn LiveLogs,
     /// Tries policies on past runs.
     pub(crate) trials: &'a dyn Trials,
-    /// Asks the hosts in `forges` about their branches.
-    pub(crate) branches: &'a dyn Branches,
     /// Records the requests of unauthorized callers.
     pub(crate) refused_callers: &'a RefusedCallers,
     /// The name of the exchange bucket.
@@ -90,7 +87,6 @@ impl<'a> RequestContext<'a> {
 pub(crate) struct Installation {
     clients: &'static Clients,
     trials: OwnFunction,
-    branches: OwnFunction,
     link_key: KmsPageKey,
     pages: String,
     console: String,
@@ -105,7 +101,6 @@ impl Installation {
         Self {
             clients,
             trials: clients.guard_function(),
-            branches: clients.pull_requests_function(),
             link_key: clients.page_key(optional_env("PLANGATE_LINK_KEY")),
             pages: optional_env("PLANGATE_PAGES"),
             console: optional_env("PLANGATE_CONSOLE"),
@@ -117,7 +112,7 @@ impl Installation {
     }
 
     pub(crate) fn context(&self, surface: Surface, now: Timestamp) -> RequestContext<'_> {
-        let Self { clients, trials, branches, link_key, pages, console, engines, platform, forges, issuer } = self;
+        let Self { clients, trials, link_key, pages, console, engines, platform, forges, issuer } = self;
         let Clients { store, objects, workflow, logs, administrator, longest_plan_expiry, .. } = clients;
         RequestContext {
             store,
@@ -126,7 +121,6 @@ impl Installation {
             workflow,
             logs,
             trials,
-            branches,
             refused_callers: &REFUSED_CALLERS,
             bucket: objects.bucket(),
             administrator,

@@ -1,7 +1,6 @@
 //! The route for what pipelines report about pull requests.
 
 use plangate_api::{PullRequestAnswer, PullRequestReport, ReportedResult};
-use plangate_base::purpose::RepositoryName;
 use plangate_control::Error;
 use plangate_control::access::Caller;
 use plangate_control::actions::report::{applied_before, put_report};
@@ -22,7 +21,8 @@ pub(crate) async fn report(
 ) -> Result<HttpAnswer, Error> {
     let report: PullRequestReport = event.json_up_to(REPORT_LIMIT)?;
     put_report(&context.step(), caller, &report).await?;
-    let mut published = report.repository().is_some_and(|repository| is_connected(context.forges, repository));
+    let host = report.repository().map_or("", |repository| repository.host());
+    let mut published = context.forges.split(',').any(|forge| host_of(forge).eq_ignore_ascii_case(host));
     if let Some(repository) = report.repository().filter(|_| published) {
         // Otherwise the job writes the comment itself.
         published = find_refused(context.store, Service::Repository(repository)).await?.is_none();
@@ -35,11 +35,6 @@ pub(crate) async fn report(
     let id = report.pull_request.as_ref().filter(|_| published && has_run);
     let console = context.console_urls().zip(id).map(|(urls, id)| urls.pull_request(id));
     Ok(HttpAnswer::of(200, &PullRequestAnswer { console, published, applied, undecided, proposed, on_merge })?)
-}
-
-/// Whether the repository is on one of the installation's `forges`.
-pub(super) fn is_connected(forges: &str, repository: &RepositoryName) -> bool {
-    forges.split(',').any(|forge| host_of(forge).eq_ignore_ascii_case(repository.host()))
 }
 
 /// The host of a forge, which the settings can also give as a web address. Names of repositories contain no port.

@@ -13,13 +13,11 @@ use async_trait::async_trait;
 use plangate_api::TrialAnswer;
 use plangate_base::digest::Digest;
 use plangate_base::ids::{RunId, WorkspaceId};
-use plangate_base::purpose::{CommitId, Label, RepositoryName};
 use plangate_base::time::Timestamp;
 use plangate_base::types::{Counts, Phase, RedactedPlanRecord, StoredObject};
 use plangate_control::StepContext;
 use plangate_control::background::trial;
 use plangate_control::memory::MemoryObjects;
-use plangate_control::ports::branches::Branches;
 use plangate_control::ports::logs::{LiveLogs, LogPage};
 use plangate_control::ports::objects::{ObjectError, Presigned, Presigner, bundle_key, projection_key};
 use plangate_control::ports::store::{Item, Store, Write};
@@ -70,19 +68,6 @@ pub(crate) struct World {
     pub(crate) logs: Printed,
     refused_callers: RefusedCallers,
     pub(crate) decisions: plangate_api::DecisionSettings<'static>,
-}
-
-/// A git host whose branches are empty.
-#[async_trait]
-impl Branches for World {
-    async fn has_commit(
-        &self,
-        _: &RepositoryName,
-        _: Option<&Label>,
-        _: &CommitId,
-    ) -> Result<Option<bool>, WorkflowError> {
-        Ok(Some(false))
-    }
 }
 
 /// The function `guard`, without custom rules.
@@ -188,7 +173,6 @@ impl World {
             workflow: step.workflow,
             logs: &self.logs,
             trials: self,
-            branches: self,
             refused_callers: &self.refused_callers,
             bucket: "exchange",
             administrator: ADMINISTRATOR,

@@ -7,9 +7,7 @@ use aws_config::SdkConfig;
 use plangate_api::{NotJudged, TrialAnswer};
 use plangate_aws::{LAMBDA, Post, Service};
 use plangate_base::ids::RunId;
-use plangate_base::purpose::{CommitId, Label, RepositoryName};
 use plangate_control::Refusal;
-use plangate_control::ports::branches::Branches;
 use plangate_control::ports::change_worker::ChangeWorker;
 use plangate_control::ports::trials::Trials;
 use plangate_control::ports::workflow::WorkflowError;
@@ -76,31 +74,6 @@ impl Trials for OwnFunction {
     async fn try_policy(&self, run: &RunId, policy: &Policy) -> Result<TrialAnswer, WorkflowError> {
         let answer = self.call(&json!({ "run": run, "policy": policy })).await?;
         Ok(answer.unwrap_or_else(|| TrialAnswer::not_judged(run.clone(), NotJudged::TimedOut)))
-    }
-}
-
-#[async_trait]
-impl Branches for OwnFunction {
-    async fn has_commit(
-        &self,
-        repository: &RepositoryName,
-        branch: Option<&Label>,
-        commit: &CommitId,
-    ) -> Result<Option<bool>, WorkflowError> {
-        #[derive(serde::Deserialize)]
-        #[serde(rename_all = "kebab-case")]
-        enum Answer {
-            HasCommit(Option<bool>),
-            Error(String),
-        }
-
-        let question = json!({ "ask": "branch", "repository": repository, "branch": branch, "commit": commit });
-        let error = match self.call(&question).await? {
-            Some(Answer::HasCommit(answer)) => return Ok(answer),
-            Some(Answer::Error(code)) => format!("the git host failed: {code}"),
-            None => "no response in time".to_owned(),
-        };
-        Err(WorkflowError { call: "Invoke", error })
     }
 }
 

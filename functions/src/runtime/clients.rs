@@ -140,11 +140,6 @@ impl Clients {
         OwnFunction::new(&self.config, format!("{}-guard", installation_and_function().0))
     }
 
-    /// The function `pull-requests` of this installation.
-    pub fn pull_requests_function(&self) -> OwnFunction {
-        OwnFunction::new(&self.config, format!("{}-pull-requests", installation_and_function().0))
-    }
-
     /// The function `configure` of this installation.
     pub fn configure_function(&self) -> OwnFunction {
         OwnFunction::new(&self.config, format!("{}-configure", installation_and_function().0))

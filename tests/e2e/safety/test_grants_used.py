@@ -35,7 +35,6 @@ NOT_SEEN = {
     ("sweep", "CloseHandovers", "s3:*"): "of a waiting task that has to end: test_task_ahead.py",
     ("*", "ReadOutcomes", "s3:GetObject"): "the same; a runner that is asked to stop may still leave its receipt, and then nobody has to look further",
     ("*", "StopTasksAndSeeThem", "ecs:*"): "the same",
-    ("api", "AskAboutBranches", "lambda:InvokeFunction"): "test_baselines.py",
     ("authorize", "CheckNewForbidRules", "lambda:InvokeFunction"): "test_own_rules.py",
     ("request-approval", "StartChecksAndFreshRuns", "states:StartExecution"): "test_on_merge.py",
     ("slack", "StartRenewals", "states:StartExecution"): "test_ways_out.py",

@@ -1,6 +1,5 @@
 //! The interfaces to AWS. `functions/src/aws` implements them, and `memory` does so for tests.
 
-pub mod branches;
 pub mod change_worker;
 pub mod event_bus;
 pub mod logs;

@@ -111,9 +111,6 @@ coded_enum! {
         StateChanged = "state-changed" => "the state has changed since this plan: plan again",
         /// The run names no commit, or has uncommitted files.
         NoCommit = "no-commit" => "the planned files are not those of a commit: plan a clean checkout of the workspace's branch",
-        /// GitHub or GitLab says that the workspace's branch does not have the commit.
-        CommitNotOnBranch = "commit-not-on-branch" =>
-            "the workspace's branch does not have the planned commit: merge it first, or plan that branch",
     }
 }
 

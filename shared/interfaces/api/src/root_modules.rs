@@ -16,7 +16,6 @@ pub const NEW_ROOT_BACKEND_SETTINGS: [&str; 8] =
 
 /// The root modules of a change that need an administrator.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[serde(deny_unknown_fields)]
 #[schemars(rename = "api.RootModules")]
 pub struct RootModules {
     /// The new ones that lack a workspace, or an entry in `plangate.yaml`.
@@ -34,7 +33,6 @@ pub struct RootModules {
 
 /// A new root module, with one of its workspaces.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[serde(deny_unknown_fields)]
 #[schemars(rename = "api.AddedRoot")]
 pub struct AddedRoot {
     /// The directory, relative to the repository root.
@@ -55,7 +53,6 @@ pub struct AddedRoot {
 
 /// A root module whose directory the change deletes, with one of its workspaces.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[serde(deny_unknown_fields)]
 #[schemars(rename = "api.RemovedRoot")]
 pub struct RemovedRoot {
     /// The directory, relative to the repository root.

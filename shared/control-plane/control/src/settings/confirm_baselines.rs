@@ -1,12 +1,11 @@
 //! An administrator confirms plans without changes as the baselines of their workspaces. Each run has its own result.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 use plangate_api::{
     BaselineProgress, BaselineRefusal, BaselineRequest, BaselineResult, Document, ErrorCode, MAX_BASELINE_RUNS,
 };
 use plangate_base::ids::{RunId, WorkspaceId};
-use plangate_base::purpose::CommitId;
 use plangate_records::run::Run;
 use plangate_records::run::state_tracker::Baseline;
 use plangate_records::settings::DocumentKind;
@@ -18,7 +17,6 @@ use crate::access::{Caller, first_administrator, not_permitted, person_may};
 use crate::context::StepContext;
 use crate::documents;
 use crate::error::{Error, Refusal};
-use crate::ports::branches::Branches;
 use crate::settings::document_write::{ConfigurationRules, DocumentWrite};
 use crate::settings::pending_changes::hold;
 use crate::table::rows::RunRow;
@@ -28,11 +26,10 @@ use crate::workspaces::state_tracker::StateTrackerRow;
 /// Confirms the runs that qualify. With a second administrator, they wait together as one change.
 ///
 /// # Errors
-/// The caller is no administrator or is a bot, nobody could accept the change, or AWS or the git host does not answer.
+/// The caller is no administrator or is a bot, nobody could accept the change, or AWS does not answer.
 pub async fn confirm(
     context: &StepContext<'_>,
     rules: &ConfigurationRules,
-    branches: &dyn Branches,
     caller: &Caller,
     request: &BaselineRequest,
 ) -> Result<Vec<BaselineResult>, Error> {
@@ -51,7 +48,7 @@ pub async fn confirm(
         return Err(Refusal::new(ErrorCode::InvalidRequest, message).into());
     }
 
-    let mut checker = Checker { context, branches, caller, taken: BTreeSet::new(), on_branch: BTreeMap::new() };
+    let mut checker = Checker { context, caller, taken: BTreeSet::new() };
     let mut results = Vec::new();
     let mut held = Vec::new();
     for id in &request.runs {
@@ -71,7 +68,7 @@ pub async fn confirm(
         }
 
         let checked = match baseline::check(store, &run, &spec, &tracker).await? {
-            Ok(found) => checker.objection(&run, &spec, &found.commit).await?.map_or(Ok(found), Err),
+            Ok(found) => checker.objection(&run).await?.map_or(Ok(found), Err),
             refusal => refusal,
         };
         results.push(match checked {
@@ -97,14 +94,11 @@ pub async fn confirm(
     Ok(results)
 }
 
-/// The checks that depend on the caller, the other runs of the request and the git host.
+/// The checks that depend on the caller, and on the other runs of the request.
 struct Checker<'a> {
     context: &'a StepContext<'a>,
-    branches: &'a dyn Branches,
     caller: &'a Caller,
     taken: BTreeSet<WorkspaceId>,
-    /// The git host's answers, by repository, branch and commit. Usually all runs have the same.
-    on_branch: BTreeMap<(String, Option<String>, CommitId), Option<bool>>,
 }
 
 impl Checker<'_> {
@@ -120,12 +114,8 @@ impl Checker<'_> {
         Ok(document.map(|document| (run, document)))
     }
 
-    async fn objection(
-        &mut self,
-        run: &Run,
-        spec: &WorkspaceSpec,
-        commit: &CommitId,
-    ) -> Result<Option<BaselineRefusal>, Error> {
+    /// Whether the branch has the commit is checked at the first merge, because only `pull-requests` can ask the git host.
+    async fn objection(&mut self, run: &Run) -> Result<Option<BaselineRefusal>, Error> {
         let StepContext { store, now, .. } = *self.context;
         // Only its proposer says that the planned files are those of the commit. The job of a pull request could say anything.
         let proposer = &run.proposer.person;
@@ -135,18 +125,6 @@ impl Checker<'_> {
             return Ok(Some(BaselineRefusal::NotByAdministrator));
         }
 
-        // Where the git host does not tell, the first merge asks again, and needs a person if the branch lacks the commit.
-        if let Some(rules) = &spec.pull_requests {
-            let key = (rules.repository.to_string(), rules.branch.as_ref().map(ToString::to_string), commit.clone());
-            let answer = match self.on_branch.get(&key) {
-                Some(known) => *known,
-                None => self.branches.has_commit(&rules.repository, rules.branch.as_ref(), commit).await?,
-            };
-            self.on_branch.insert(key, answer);
-            if answer == Some(false) {
-                return Ok(Some(BaselineRefusal::CommitNotOnBranch));
-            }
-        }
         Ok((!self.taken.insert(run.workspace.clone())).then_some(BaselineRefusal::Duplicate))
     }
 }

@@ -1,12 +1,11 @@
 //! A confirmed plan without changes stands in for the first apply, and for nothing else.
 
-use async_trait::async_trait;
 use plangate_api::{
     BaselineProgress, BaselineRefusal, BaselineRequest, BaselineResult, BaselineView, ChangeChoice,
     ChangeDecisionRequest, ChangeStatus,
 };
 use plangate_base::ids::WorkspaceId;
-use plangate_base::purpose::{CommitId, Label, Purpose, RepositoryName};
+use plangate_base::purpose::{CommitId, Purpose};
 use plangate_base::types::{Phase, PlanExit};
 use plangate_findings::{Detail, Finding, FindingCode, FindingRecord};
 use plangate_records::protocol::approvers::ApproversSummary;
@@ -17,30 +16,13 @@ use super::in_place::{OWN, kept};
 use super::*;
 use crate::documents::known_workspace;
 use crate::memory::fixture::edit_run;
-use crate::ports::branches::Branches;
 use crate::ports::objects::{Objects, receipt_key};
-use crate::ports::workflow::WorkflowError;
 use crate::settings::confirm_baselines::confirm;
 use crate::settings::document_write::ConfigurationRules;
 use crate::settings::pending_changes;
 use crate::steps::guard::Route;
 use crate::workspaces::state_tracker::StateTrackerRow;
 use crate::workspaces::{baseline, outputs};
-
-/// A git host with this answer about every commit.
-struct Host(Option<bool>);
-
-#[async_trait]
-impl Branches for Host {
-    async fn has_commit(
-        &self,
-        _: &RepositoryName,
-        _: Option<&Label>,
-        _: &CommitId,
-    ) -> Result<Option<bool>, WorkflowError> {
-        Ok(self.0)
-    }
-}
 
 fn main_commit() -> CommitId {
     "ab".repeat(20).parse().unwrap()
@@ -79,16 +61,15 @@ impl World {
         by: &str,
         runs: &[&RunId],
         second_person: bool,
-        host: Option<bool>,
     ) -> Result<Vec<BaselineResult>, Error> {
         let request = BaselineRequest { runs: runs.iter().copied().cloned().collect(), validate_only: false };
         let (context, rules) = (self.context(at(6)), ConfigurationRules { second_person });
-        Box::pin(confirm(&context, &rules, &Host(host), &self.caller(by).await, &request)).await
+        Box::pin(confirm(&context, &rules, &self.caller(by).await, &request)).await
     }
 
     /// Why the run is refused.
     async fn confirms(&self, run: &RunId) -> Option<BaselineRefusal> {
-        self.asks_for_baselines("ana", &[run], false, Some(true)).await.unwrap()[0].code
+        self.asks_for_baselines("ana", &[run], false).await.unwrap()[0].code
     }
 
     async fn with_baseline() -> Self {
@@ -123,7 +104,7 @@ async fn a_baseline_is_recorded_once_and_spares_the_first_apply_its_person() {
 
     // The installer proposes as the administrator role, which has no grant to administer.
     edit_run(&world, &run, |run| run.proposer.person = "administrator".parse().unwrap()).await;
-    let results = world.asks_for_baselines("dora", &[&run, &run], false, None).await.unwrap();
+    let results = world.asks_for_baselines("dora", &[&run, &run], false).await.unwrap();
     assert!(results.iter().all(|one| one.result == BaselineProgress::Confirmed));
     assert_eq!(world.confirms(&later).await, Some(BaselineRefusal::HasBaseline));
     let (commit, state) = (main_commit(), world.run(&run).await.plan.unwrap().state);
@@ -173,26 +154,14 @@ async fn only_an_administrators_full_plan_of_a_commit_without_changes_qualifies(
     }
 
     let run = world.plans_main(50, NOTHING).await;
-    assert_eq!(reason(world.asks_for_baselines("bob", &[&run], false, None).await), Some(ErrorCode::NotPermitted));
+    assert_eq!(reason(world.asks_for_baselines("bob", &[&run], false).await), Some(ErrorCode::NotPermitted));
     assert_eq!(world.confirms(&RunId::new(at(1), [99; 10])).await, Some(BaselineRefusal::NotPermitted));
     let iam = json!([{ "account": "111122223333", "role": "dora" }]);
     world.put(DocumentKind::Principal, "dora", json!({ "person": "dora", "iam": iam, "bot": true })).await;
-    assert_eq!(reason(world.asks_for_baselines("dora", &[&run], false, None).await), Some(ErrorCode::NotPermitted));
+    assert_eq!(reason(world.asks_for_baselines("dora", &[&run], false).await), Some(ErrorCode::NotPermitted));
 
     assert_eq!(world.confirmations().await, []);
     assert_eq!(world.route_of(51).await, Route::Ask);
-}
-
-#[tokio::test]
-async fn a_commit_is_refused_if_the_git_host_says_that_the_branch_lacks_it() {
-    for (host, refusal) in [(Some(false), Some(BaselineRefusal::CommitNotOnBranch)), (Some(true), None), (None, None)] {
-        let world = World::moving_in().await;
-        let mut fields = kept("payments.tfstate");
-        fields["pull_requests"] = json!({ "repository": "github.com/acme/shop" });
-        assert_eq!(world.sets(OWN, fields).await, None);
-        let run = world.plans_main(1, NOTHING).await;
-        assert_eq!(world.asks_for_baselines("ana", &[&run], false, host).await.unwrap()[0].code, refusal);
-    }
 }
 
 #[tokio::test]
@@ -245,7 +214,7 @@ async fn a_second_administrator_accepts_the_baseline_while_its_state_is_unchange
     for is_written in [false, true] {
         let world = World::moving_in().await;
         let (run, other) = (world.plans_main(1, NOTHING).await, world.plans_main(2, NOTHING).await);
-        let results = world.asks_for_baselines("ana", &[&run, &other], true, None).await.unwrap();
+        let results = world.asks_for_baselines("ana", &[&run, &other], true).await.unwrap();
         assert_eq!((results[0].result, results[1].code), (BaselineProgress::Waiting, Some(BaselineRefusal::Duplicate)));
         assert_eq!(world.baseline().await, Some(BaselineView::Missing));
         if is_written {

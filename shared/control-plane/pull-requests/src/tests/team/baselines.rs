@@ -1,12 +1,9 @@
 //! The first pull request of a workspace with a baseline takes one decision, unless something unconfirmed has come in between.
 
-use async_trait::async_trait;
 use plangate_api::{BaselineRequest, ProposeRequest};
-use plangate_base::purpose::{CommitId, Label, Purpose, RepositoryName};
+use plangate_base::purpose::{CommitId, Purpose};
 use plangate_base::types::Kind;
 use plangate_control::actions::report::put_report;
-use plangate_control::ports::branches::Branches;
-use plangate_control::ports::workflow::WorkflowError;
 use plangate_control::settings::confirm_baselines::confirm;
 use plangate_control::settings::document_write::ConfigurationRules;
 use plangate_records::run::lifecycle::Status;
@@ -19,21 +16,6 @@ use super::gate::{STAGING, Team};
 use super::on_merge::on_merge_rules;
 use super::repository::Resources;
 use crate::tests::world::{ANA, BOB, CLEO, workspace};
-
-/// A git host that the API cannot ask.
-struct Silent;
-
-#[async_trait]
-impl Branches for Silent {
-    async fn has_commit(
-        &self,
-        _: &RepositoryName,
-        _: Option<&Label>,
-        _: &CommitId,
-    ) -> Result<Option<bool>, WorkflowError> {
-        Ok(None)
-    }
-}
 
 /// Staging and production have the states that another tool has applied from the main branch. Reviews approve.
 async fn moving_team() -> Team {
@@ -71,7 +53,7 @@ impl Team {
         }
         let (request, caller) = (BaselineRequest { runs, validate_only: false }, self.caller(CLEO).await);
         let (context, rules) = (self.world.context(), ConfigurationRules::default());
-        let results = Box::pin(confirm(&context, &rules, &Silent, &caller, &request)).await.unwrap();
+        let results = Box::pin(confirm(&context, &rules, &caller, &request)).await.unwrap();
         assert!(results.iter().all(|one| one.code.is_none()), "{results:?}");
     }
 
