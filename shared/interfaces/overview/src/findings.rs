@@ -24,6 +24,7 @@ use self::draft::Draft;
 use crate::fact::Fact;
 use crate::group::split;
 pub(crate) use causes::names_users;
+pub(crate) use headlines::follows_first_apply;
 pub use model::{Finding, FindingId, Judged, KnownSeverity, SourceLine, Subject};
 
 /// Further medium or low findings with the same reason share one entry on a first screen.

@@ -2,12 +2,12 @@
 
 use std::collections::{BTreeSet, HashSet};
 
-use plangate_findings::{FindingCode, FindingRecord, Severity};
+use plangate_findings::{Detail, FindingCode, FindingRecord, Severity};
 use plangate_policy_checks::index::WorkspaceIndex;
 use plangate_records::run::Run;
 use plangate_redacted_plan::RedactedPlanView;
 
-use crate::findings::{Explanation, Finding, Judged, explain, severities};
+use crate::findings::{Explanation, Finding, Judged, explain, follows_first_apply, severities};
 use crate::judgement::Judgement;
 use crate::run_context::RunContext;
 use crate::source_links::files_url;
@@ -55,9 +55,26 @@ impl Judgement {
         run.findings().iter().filter(|record| !judged.contains(record)).cloned().collect()
     }
 
+    /// The commits of a first apply are judged only at the merge. Adds such late findings to its row, and returns the other ones.
+    fn with_whole_first_apply(&self, run: &Run) -> (Self, Vec<FindingRecord>) {
+        let (mut judgement, mut late) = (self.clone(), self.late_records(run));
+        let is_first = self.records.iter().any(|record| record.detail() == Some(Detail::UnknownStateOrigin));
+        let is_about_state =
+            |row: &&mut Finding| row.reasons.iter().any(|code| code == FindingCode::StateWrittenOutside.code());
+        if is_first && let Some(row) = judgement.effects.iter_mut().find(is_about_state) {
+            let parts: Vec<_> = late.extract_if(.., |record| follows_first_apply(record.detail().as_ref())).collect();
+            for part in explain(&parts, &Judged::default()) {
+                row.details.push(part.headline);
+                let codes: Vec<_> = part.reasons.into_iter().filter(|code| !row.reasons.contains(code)).collect();
+                row.reasons.extend(codes);
+            }
+        }
+        (judgement, late)
+    }
+
     fn with_late_findings(&self, run: &Run) -> Self {
-        let late = explain(&self.late_records(run), &Judged::default());
-        let mut judgement = self.clone();
+        let (mut judgement, late) = self.with_whole_first_apply(run);
+        let late = explain(&late, &Judged::default());
         judgement.verdict.severities = self.verdict.severities.plus(severities(&late));
         judgement.effects.splice(..0, late);
         judgement.effects.sort_by_key(|effect| effect.severity.sort_key());
@@ -74,7 +91,7 @@ impl Judgement {
         };
 
         let mut unverified = Vec::new();
-        for stored in self.findings() {
+        for stored in self.with_whole_first_apply(run).0.findings() {
             if !own.findings().any(|one| is_about_same(one, stored) && one.severity.is_at_least(stored.severity)) {
                 let details = [UNVERIFIED.to_owned()].into_iter().chain(stored.details.clone()).collect();
                 unverified.push(Finding {

@@ -72,14 +72,18 @@ pub(super) fn join_verification(findings: &mut Vec<Draft>, records: &[FindingRec
     }
 }
 
+/// Whether a finding with this detail is part of the row of a first apply, if the run has that row.
+pub(crate) const fn follows_first_apply(detail: Option<&Detail>) -> bool {
+    matches!(detail, Some(Detail::UnknownHistory | Detail::OutsideOutputs(_)))
+}
+
 /// Joins the findings that a first apply has about its state, the outputs that it reads and its commits. One approval answers all.
 pub(super) fn join_first_apply(findings: &mut Vec<Draft>) {
     let is_about_state = |draft: &Draft| draft.detail == Some(Detail::UnknownStateOrigin);
     if !findings.iter().any(is_about_state) {
         return;
     }
-    let follows = |draft: &mut Draft| matches!(draft.detail, Some(Detail::UnknownHistory | Detail::OutsideOutputs(_)));
-    let others: Vec<Draft> = findings.extract_if(.., follows).collect();
+    let others: Vec<Draft> = findings.extract_if(.., |draft| follows_first_apply(draft.detail.as_ref())).collect();
     let Some(first) = findings.iter_mut().find(|draft| is_about_state(draft)) else { return };
 
     let mut joined = vec![first.finding.clone()];

@@ -1,7 +1,7 @@
 //! A stored judgement reads the same without its plan, and is not trusted further than it has to be.
 
 use plangate_base::digest::Digest;
-use plangate_findings::{Finding, FindingCode, FindingRecord};
+use plangate_findings::{Detail, Finding, FindingCode, FindingRecord};
 use plangate_overview::{
     FactKind, Judged, Judgement, MAX_JUDGEMENT_BYTES, RunContext, RunSummary, Severity, SourceLine, TopFinding,
     VerdictCounts,
@@ -70,6 +70,25 @@ fn each_resource_counts_once_and_a_late_finding_is_added() {
     assert_eq!(after.verdict.severities.total(), before.severities.total() + 1);
     assert_eq!(after.findings().next().unwrap().severity, Severity::Critical);
     insta::assert_snapshot!(after.verdict);
+}
+
+#[test]
+fn a_first_apply_stays_one_row_when_its_merge_adds_the_finding_about_its_commits() {
+    for (of_state, rows) in [(Detail::UnknownStateOrigin, 1), (Detail::Cause("somebody wrote it".into()), 2)] {
+        let mut planned = planned(&[resized("a")]);
+        let outcome = planned.run.guardrails.as_mut().unwrap();
+        outcome.add_finding(&Finding::plan(FindingCode::StateWrittenOutside).with(of_state));
+        let json = stored(&planned, planned.run.findings());
+        let others = read(&planned, &json, false).findings().count() - 1;
+
+        let outcome = planned.run.guardrails.as_mut().unwrap();
+        outcome.add_finding(&Finding::plan(FindingCode::CommitUnreviewed).with(Detail::UnknownHistory));
+        for is_for_signer in [false, true] {
+            let judgement = read(&planned, &json, is_for_signer);
+            assert_eq!(judgement.findings().count() - others, rows);
+            assert!(judgement.findings().any(|row| row.reasons.iter().any(|code| code == "commit-unreviewed")));
+        }
+    }
 }
 
 #[test]
