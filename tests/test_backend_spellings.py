@@ -20,7 +20,8 @@ SPELLINGS = [
     *(("", [entry]) for entry in ('key="quoted"', "key = spaced", " key=spaced", "key=a=b", "key=5", "key=%{a}")),
     *(("", [("a.tfbackend", text)]) for text in (
         "key = 5", "key = null", "key = shop/terraform.tfstate", "region = eu-central-1", 'key = ["a"]', 'key = "a"\nkey = "b"', "key = 'a'", "key =",
-        '\ufeff# ours\r\nkey = "a%%{b}" // and\r\n', 'kye = "a"', '{"key": "json"}', "")),
+        '\ufeff# ours\r\nkey = "a%%{b}" // and\r\n', 'kye = "a"', '{"key": "json"}', "",
+        'key = "/a"', 'key = "a/"', 'backend "s3" {\nkey = "a"\n}')),
     ("", [("a.json", '{"key": "json", "encrypt": true}')]),
     ("", [("a.json", '{"encrypt": 1}')]),
     ('encrypt = "yes"', ["encrypt=true"]),

@@ -66,7 +66,9 @@ pub(super) fn backends(
         let retries = if is_open { states_of_variable_files(top, &default, hints)? } else { Vec::new() };
         if let Some(cause) = missing {
             let retries = if retries.is_empty() { states_of_shared_files(top, &default, hints) } else { retries };
-            let cause = format!("cannot locate the root module's state, because {}", with_remedy(&cause));
+            let own = if retries.is_empty() { cause_in_own_file(top, &default) } else { None };
+            let cause = own.unwrap_or_else(|| with_remedy(&cause));
+            let cause = format!("cannot locate the root module's state, because {cause}");
             return Err(LeftOut { cause, retries });
         }
         if !retries.is_empty() {
@@ -213,6 +215,18 @@ fn backends_in_files(top: &Path, default: &LocalWorkspace) -> Result<Vec<Backend
         }
     }
     Ok(found)
+}
+
+/// What the backend still lacks with the first backend file of the root module, which can have the setting that its block lacks.
+fn cause_in_own_file(top: &Path, default: &LocalWorkspace) -> Option<String> {
+    if !default.assignment.backend_config.is_empty() {
+        return None;
+    }
+    let file = value_files(top, Path::new(&default.folder)).into_iter().find(|file| is_backend_file(file))?;
+    let assignment =
+        Assignment { backend_config: vec![relative(&default.folder, &file)], ..default.assignment.clone() };
+    let cause = missing_backend_setting(&read(top, &default.folder, assignment, DEFAULT_WORKSPACE).ok()?)?;
+    Some(format!("even with `{}`, {}", file.display(), with_remedy(&cause)))
 }
 
 /// The setting without which the backend names no state.

@@ -195,6 +195,12 @@ fn each_refusal_names_its_own_cause() {
             &[],
             "`app/live.tfbackend:2`: the backend setting `encrypt` must be `true` or `false`, but is `True`",
         ),
+        (
+            backend(""),
+            ("live.tfbackend", "bucket = \"old\"\nkye = \"a\"\n"),
+            &[],
+            "`app/live.tfbackend`, the backend setting `key`",
+        ),
         (locked("key = \"a\""), ("live.tfbackend", "secret_key = hunter2\n"), &[], "`secret_key`"),
     ] {
         let repository = repository(&[("app/main.tofu", &main), (&format!("app/{}", file.0), file.1)]);

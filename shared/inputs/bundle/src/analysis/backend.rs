@@ -166,6 +166,10 @@ fn read_entry(
         }
     };
 
+    if let Some(block) = body.blocks.iter().find(|block| matches!(block.kind.as_str(), "backend" | "terraform")) {
+        let expected = "left out: a backend file has only the lines inside of the `backend` block";
+        return Err(invalid(&format!("{place}:{}", block.line), &block.kind, None, expected));
+    }
     let mut seen = BTreeSet::new();
     if let Some(again) = body.attributes.iter().find(|one| !seen.insert(&one.key)) {
         return Err(invalid(&format!("{place}:{}", again.line), &again.key, None, "set only once"));
@@ -197,6 +201,9 @@ fn check(kind: &str, name: &str, setting: &Setting) -> Result<(), BundleError> {
         (_, Some(Expression::Number(number))) if is_flag => Some(number.clone()),
         (Some(Json::String(text)), _) if is_flag && !["true", "false", "1", "0"].contains(&text.as_str()) => {
             Some(text.clone())
+        }
+        (Some(Json::String(key)), _) if is_text && name == "key" && (key.starts_with('/') || key.ends_with('/')) => {
+            return Err(invalid(&setting.place, name, Some(key.clone()), "a path without `/` at its ends"));
         }
         (Some(Json::Array(_) | Json::Object(_)), _) if is_flag || is_text => None,
         _ => return Ok(()),
