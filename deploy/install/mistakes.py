@@ -72,7 +72,7 @@ def find(account: Account, settings: Settings, journal: Journal, workspaces: lis
         if plan_reads.PARAMETER in parameters and "engine" in each.told:
             yield f"{each.name}: the parameter {plan_reads.PARAMETER} follows from the setting `{plan_reads.FIELD}`: move its entries there", True
         others = {other.name: other.spec for other in workspaces if other is not each}
-        if opened := list(plan_reads.opened_states(account.partition, entries, others)):
+        if entries and (opened := list(plan_reads.opened_states(account.partition, entries, others))):
             yield f"{each.name}: with a `*` in `{plan_reads.FIELD}`, every plan can read the whole state of {', '.join(opened)} ({plan_reads.GUIDE})", False
         attached |= {arn.strip() for name in ("PlanPolicyArns", "ApplyPolicyArns") for arn in parameters.get(name, "").split(",")}
     yield from ((f"the IAM policy {arn} does not exist", False) for arn in sorted(attached) if arn and _is_missing(account, "get_policy", PolicyArn=arn))

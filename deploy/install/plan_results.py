@@ -106,8 +106,8 @@ def _changes(plan: dict[str, Any]) -> Iterator[Change]:
         elif actions != ("no-op",):
             yield Change(ACTIONS.get(actions) or " and ".join(actions), address)
     for output in plan.get("outputs", []):
-        actions = tuple(output["actions"])
-        yield Change(ACTIONS.get(actions) or " and ".join(actions), f"output.{output['name']}")
+        if (actions := tuple(output["actions"])) != ("no-op",):
+            yield Change(ACTIONS.get(actions) or " and ".join(actions), f"output.{output['name']}")
     yield from (Change("invoke", each["address"]) for each in plan.get("invocations", []))
 
 

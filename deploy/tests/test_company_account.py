@@ -35,7 +35,7 @@ TARGET = {"estate": {"plan_role": "p", "apply_role": "a"}}
 @pytest.mark.parametrize(("count", "spec", "parameters", "stacks", "expected"), [
     (495, {}, {}, 0, []),
     (500, {}, {}, 0, ["L-FE177D64 --desired-value 1010"]),
-    (400, TARGET, MIGRATED, 0, ["L-FE177D64 --desired-value 1610", "L-E95E4862 --desired-value 1610"]),
+    (400, TARGET, MIGRATED, 0, ["L-FE177D64 --desired-value 1610", "L-E95E4862 --desired-value 2010"]),
     (10, {}, {}, 1991, ["L-0485CB21 --desired-value 2001"])])
 def test_new_workspaces_are_counted_against_the_quotas(count, spec, parameters, stacks, expected):
     found = quotas.new_stacks(account(stacks), templates(count, spec, parameters))

@@ -213,6 +213,7 @@ def test_workspaces_with_the_same_denial_share_a_policy_and_keep_their_others():
 
 def test_every_kind_of_change_is_named_without_its_values():
     plan = json.loads((ROOT / "docs/schemas/examples/projection.v2.json").read_text())[0]
+    plan["outputs"] = [*plan.get("outputs", []), {"name": "unchanged", "actions": ["no-op"]}]
     result = Result.of_run(existing(), {"run": {"id": "run-1", "status": "planned"}, "projection": {"projection": plan}})
     assert [each.action for each in result.changes] == ["import", "move", "replace", "destroy", "update", "invoke"]
     assert not any(value in "\n".join(first_plan_report.lines([result])) for value in ("ami-2", "green", "acme-archive"))
