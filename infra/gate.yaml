@@ -2040,13 +2040,6 @@ Resources:
             Effect: Allow
             Action: lambda:InvokeFunction
             Resource: !GetAtt GuardFunction.Arn
-          - !If
-            - HasForge
-            - Sid: AskAboutBranches # whether one has the commit of a baseline; only pull-requests can sign in to GitHub or GitLab
-              Effect: Allow
-              Action: lambda:InvokeFunction
-              Resource: !Sub arn:${AWS::Partition}:lambda:${AWS::Region}:${AWS::AccountId}:function:${GateName}-pull-requests
-            - !Ref AWS::NoValue
           - Sid: ReadProjectionsAndLogs
             Effect: Allow
             Action: s3:GetObject
