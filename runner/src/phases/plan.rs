@@ -95,7 +95,7 @@ fn plan_initialised(
     context.log.text(&format!("plangate: state: {before}"));
     let unsaved = unsaved_state::check(context, prepared, &before, &state)?;
     let copies = Copies::of_state(context)?;
-    let (mut former, stored, former_outputs, mut remote, stored_blocks, stored_reads) = {
+    let (mut former, stored, former_outputs, mut remote, stored_blocks, stored_reads, state_resources) = {
         let bytes = prepared.decrypt(context, state)?;
         let mut state = State::parse(&bytes);
         let former = hidden_places::of_state(context, &state)?;
@@ -107,6 +107,7 @@ fn plan_initialised(
             RemoteStates::new(context, &state),
             BTreeSet::from_iter(state.objects.iter().map(|object| block_of_address(&object.address))),
             StoredReads::new(context.order, &state, context.log.masker()),
+            state.objects.iter().filter(|object| !is_data_source(&object.address)).count() as u64,
         )
     };
     let file = prepared.folder.out().join("plan.tfplan");
@@ -197,6 +198,7 @@ fn plan_initialised(
         live_outputs,
         token,
         refresh_skipped,
+        state_resources: Some(state_resources),
         unsaved,
     })
 }

@@ -57,6 +57,7 @@ pub(crate) fn plan(context: &mut PhaseContext<'_>, id: &str) -> Result<Planned> 
         baselines: Vec::new(),
         live_outputs: BTreeMap::new(),
         refresh_skipped: false,
+        state_resources: None,
         token: None,
         unsaved: None,
     })

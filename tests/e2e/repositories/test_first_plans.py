@@ -178,3 +178,6 @@ def test_the_printed_statement_cures_a_denial_and_an_interrupted_plan_is_continu
     team.pushes({"plangate.yaml": (team.top / "plangate.yaml").read_text()})
     team.confirms(*team.runs_installer()[1]["confirm-baseline"])
     assert team.runs_installer() == ({}, {}) and grants() == []
+
+    deleted = team.types(f"plangate --json workspace delete {name} --yes", by="carol").json
+    assert deleted["deletion"]["remaining_resources"] == 1, "counted by a plan, because nothing was applied"

@@ -25,6 +25,7 @@ pub(crate) fn receipt(run: &Run, phase: Phase) -> Receipt {
     let (plan, apply) = (run.plan.clone().unwrap(), run.apply.clone().unwrap());
     let planned = Planned {
         refresh_skipped: false,
+        state_resources: None,
         baselines: Vec::new(),
         live_outputs: std::collections::BTreeMap::new(),
         exit_code: plan.exit_code,

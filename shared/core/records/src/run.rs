@@ -256,6 +256,9 @@ pub struct PlanRecord {
     /// Whether the plan was made without a refresh. It then only forgets resources whose refresh fails.
     #[serde(skip_serializing_if = "std::ops::Not::not", default)]
     pub refresh_skipped: bool,
+    /// The number of resources in the state that was planned against, without data sources.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub state_resources: Option<u64>,
 }
 
 /// What is known of a plan phase that failed, from its receipt.

@@ -34,6 +34,20 @@ pub async fn of_workspace(
     let canceled_runs = open.filter(|run| !run.status.is_terminal()).map(canceled).collect();
 
     let tracker = StateTrackerRow::load(store, workspace).await?.tracker;
+    // Only an apply publishes an inventory, so a plan has to count a state that plangate has not written.
+    let last_seen = match &tracker.seen {
+        Some(seen) if tracker.unsettled.is_none() => RunRow::find(store, &seen.run).await?,
+        _ => None,
+    };
+    let plan = last_seen.and_then(|row| row.run.plan).filter(|plan| tracker.has_seen(&plan.state));
+    if let Some(remaining) = plan.and_then(|plan| plan.state_resources) {
+        return Ok(Some(WorkspaceDeletion {
+            canceled_runs,
+            remaining_resources: Some(remaining),
+            is_count_outdated: false,
+        }));
+    }
+
     let Some(published) = inventory::read(objects, workspace).await? else {
         // A state that is not in plangate's bucket can exist although no plan has read it.
         let is_elsewhere = spec.backend.is_some() || spec.beside.is_some() || spec.old_state.is_some();

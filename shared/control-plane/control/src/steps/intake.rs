@@ -148,6 +148,7 @@ fn plan_of(
         expires_at,
         expires_with,
         refresh_skipped: planned.refresh_skipped,
+        state_resources: planned.state_resources,
     };
     Ok((plan, planned.token, planned.unsaved))
 }

@@ -437,6 +437,7 @@ impl World {
             baselines: Vec::new(),
             live_outputs: BTreeMap::new(),
             refresh_skipped: *self.skips_refresh.lock().unwrap(),
+            state_resources: None,
             exit_code,
             artifact: object(&order.sealed.bucket, artifact_key(run), b"artifact"),
             document: object(BUCKET, key, document.as_bytes()),

@@ -187,6 +187,9 @@ pub struct Planned {
     /// Whether the plan was made without a refresh. It then only forgets resources.
     #[serde(skip_serializing_if = "std::ops::Not::not", default)]
     pub refresh_skipped: bool,
+    /// The number of resources in the state that was planned against, without data sources.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub state_resources: Option<u64>,
     /// The comparison with the unsaved state of the work order. Absent if that apply has stored no copy.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub unsaved: Option<UnsavedStateCheck>,

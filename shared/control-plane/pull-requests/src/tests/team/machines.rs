@@ -549,6 +549,7 @@ impl Team {
                 baselines: Vec::new(),
                 live_outputs: BTreeMap::new(),
                 refresh_skipped: false,
+                state_resources: None,
                 exit_code: if wanted == *estate { PlanExit::NoChanges } else { PlanExit::Changes },
                 artifact: object(&order.sealed.bucket, artifact_key(id)),
                 document: object("exchange", document_key(workspace, id)),
