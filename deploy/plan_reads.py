@@ -45,12 +45,25 @@ def problem(entries: list[str]) -> str | None:
             f"combine entries with `*` ({GUIDE})")
 
 
-def parameters(spec: dict[str, Any]) -> dict[str, str]:
+def literal(arn: str) -> str:
+    """The narrowest entry for one ARN. A parameter cannot have every character, and IAM takes some for patterns."""
+    return re.sub(r'[^!-~]|[,$"\\*]', "?", arn)
+
+
+def own_state(partition: str, spec: dict[str, Any]) -> list[str]:
+    """The entry for a state that the setting `state` puts into a bucket of the team. The template knows the other places."""
+    state = spec.get("state") or {}
+    if beside.shared_state(spec) or not {"bucket", "key"} <= state.keys() or state["bucket"].startswith("plangate-ws-"):
+        return []
+    return [literal(f"arn:{partition}:s3:::{state['bucket']}/{state['key']}")]
+
+
+def parameters(partition: str, spec: dict[str, Any]) -> dict[str, str]:
     """The parameter of the workspace's stack."""
     entries = spec.get(FIELD) or []
     if why := problem(entries):
         raise DeployError(why)
-    return {PARAMETER: ",".join(entries)}
+    return {PARAMETER: ",".join([*entries, *own_state(partition, spec)])}
 
 
 def opened_states(partition: str, entries: list[str], others: dict[str, dict[str, Any]]) -> Iterator[str]:

@@ -65,7 +65,7 @@ def derived(account: Account, gate: dict[str, str], planes: list[ControlPlane], 
     # Once there is a document, the roles follow it, so a change of the settings reaches them only after a second person has accepted it.
     spec = spec or workspace_fields.given(told)
     kept = kept_states.parameters(spec)
-    found |= kept | beside.parameters(account.partition, list(live_states), kept) | plan_reads.parameters(spec)
+    found |= kept | beside.parameters(account.partition, list(live_states), kept) | plan_reads.parameters(account.partition, spec)
     if estate := spec.get("estate"):
         found = {"EstatePlanRoleArn": estate["plan_role"], "EstateApplyRoleArn": estate["apply_role"]} | found
     found.setdefault("ManagesGate", "ENABLED" if spec.get("manages_gate") else "DISABLED")

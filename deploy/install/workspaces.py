@@ -6,7 +6,7 @@ import json
 from collections.abc import Callable
 from typing import Any
 
-from .. import DeployError, beside, changes, errors, onboard, readers, receipt_keys, stack_parameters, template, workspace_fields
+from .. import DeployError, beside, changes, errors, onboard, plan_reads, readers, receipt_keys, stack_parameters, template, workspace_fields
 from ..account import Account, say
 from ..journal import Journal
 from ..release import Release
@@ -94,7 +94,7 @@ def reload(administrator: onboard.Administrator, workspaces: list[Workspace]) ->
     def inputs(workspace: Workspace) -> list[Any]:
         fields = {field: workspace.spec.get(field) or None for field in STACK_FIELDS}
         fields["reviewer"] = (fields["reviewer"] or {}).get("binding") in stack_parameters.OWN_FUNCTION
-        return [fields, live_states(workspace, workspaces)]
+        return [fields, live_states(workspace, workspaces), plan_reads.own_state("", workspace.spec)]
 
     before = [inputs(each) for each in workspaces]
     documents = {each["id"]: each for each in administrator.ask("workspace", "list")["documents"]}

@@ -2,7 +2,7 @@
 
 import pytest
 
-from deploy import workspace_access
+from deploy import plan_reads, workspace_access
 
 READ, ALL = "arn:aws:iam::aws:policy/ReadOnlyAccess", "arn:aws:iam::aws:policy/AdministratorAccess"
 ANA = "arn:aws:iam::111122223333:user/ana"
@@ -20,3 +20,12 @@ ANA = "arn:aws:iam::111122223333:user/ana"
 def test_policies_that_can_write_are_named(plan: str, apply: str, expected: list[str]) -> None:
     found = workspace_access.warnings({"PlanPolicyArns": plan, "ApplyPolicyArns": apply})
     assert len(found) == len(expected) and all(part in text for part, text in zip(expected, found, strict=True)), found
+
+
+@pytest.mark.parametrize(("bucket", "more", "expected"), [
+    ("acme-states", {}, "arn:aws:s3:::acme-states/a???b"),
+    ("plangate-ws-0123456789abcdef-111122223333", {}, ""),
+    ("acme-states", {"backend": {"bucket": "other", "key": "a"}}, ""),
+])
+def test_a_plan_reads_its_own_state_in_a_bucket_of_the_team_and_no_other(bucket: str, more: dict[str, object], expected: str) -> None:
+    assert plan_reads.parameters("aws", {"state": {"bucket": bucket, "key": "a*, b"}} | more) == {"PlanReadArns": expected}

@@ -19,7 +19,7 @@ BACKEND = {"bucket": "team-states", "key": "staging.tfstate", "dynamodb_table": 
 LISTED = ["arn:aws:s3:::team-data/site/*", "arn:aws:dynamodb:*:*:table/listed", f"arn:aws:sqs:*:{ACCOUNT}:listed", "arn:aws:logs:*:*:log-group:listed:*",
           "arn:aws:logs:*:*:log-group:listed", "arn:aws:kinesis:*:*:stream/listed"]
 KEPT = kept_states.parameters({"backend": BACKEND})
-PARAMETERS = KEPT | beside.parameters("aws", [BACKEND, BACKEND | {"key": "network.tfstate"}], KEPT) | plan_reads.parameters({"plan_reads": LISTED})
+PARAMETERS = KEPT | beside.parameters("aws", [BACKEND, BACKEND | {"key": "network.tfstate"}], KEPT) | plan_reads.parameters("aws", {"plan_reads": LISTED})
 KEYS = {"team-states": ["staging.tfstate", "staging.tfstate.tflock", "network.tfstate", "production.tfstate"],
         "team-data": ["site/index.html", "customers.csv"]}
 

@@ -218,7 +218,7 @@ def test_the_fullest_lists_fit_into_the_inline_policies_of_each_role():
         assert len(json.dumps(inline, separators=(",", ":")).replace("arn:aws:", "arn:aws-us-gov:")) <= 10_240
 
 
-FULLEST_READS = plan_reads.parameters({"plan_reads": [f"arn:aws:s3:::b/{number}".ljust(plan_reads.MAX_CHARACTERS // plan_reads.MAX_ENTRIES, "k")
+FULLEST_READS = plan_reads.parameters("aws", {"plan_reads": [f"arn:aws:s3:::b/{number}".ljust(plan_reads.MAX_CHARACTERS // plan_reads.MAX_ENTRIES, "k")
                                                       for number in range(plan_reads.MAX_ENTRIES)]})
 
 

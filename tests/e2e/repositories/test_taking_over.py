@@ -5,6 +5,7 @@ import subprocess
 
 import pytest
 
+from deploy import plan_reads
 from gate import gate_of_its_own
 from local.stack import ACCOUNT, REGION, SECOND_ACCOUNT
 from present_tool import Team
@@ -37,12 +38,13 @@ def verify(team):
 def test_the_first_apply_does_not_encrypt_an_existing_state_under_another_key(world, team, workspace):
     team.write({"own/main.tf": team.backend("own") + RESOURCE})
     team.applies("own")
-    shop, before = workspace(), team.object("own.tfstate")
+    state = {"bucket": team.bucket, "key": "own.tfstate", "region": REGION}
+    shop, before = workspace(template=plan_reads.parameters("aws", {"state": state})), team.object("own.tfstate")
     wide = {"Effect": "Allow", "Action": ["s3:*", "kms:Decrypt"], "Resource": [f"arn:aws:s3:::{team.bucket}*", team.key]}
     for role in ("PlanRoleArn", "ApplyRoleArn"):
         world.stack.client("iam").put_role_policy(RoleName=shop.outputs[role].rpartition("/")[2], PolicyName="team",
                                                   PolicyDocument=json.dumps({"Version": "2012-10-17", "Statement": [wide]}))
-    shop.change(state={"bucket": team.bucket, "key": "own.tfstate", "region": REGION}, secrets=[])
+    shop.change(state=state, secrets=[])
     shop.configure(RESOURCE.replace("first", "second"))
 
     assert shop.propose("--plan-only").end() == "planned"
