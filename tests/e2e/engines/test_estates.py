@@ -54,7 +54,8 @@ class Estate:
         keeps = {"EstateStateBucket": f"plangate-{shop.id}-{SECOND_ACCOUNT}"} if "SealedKeyArn" in parameters else {}
         self.world.gate.workspace(shop.id, EstatePlanRoleArn=self.roles["plan_role"], EstateApplyRoleArn=self.roles["apply_role"], **keeps, **(template or {}))
         self.outputs = self.world.stack.deploy(ROOT / "infra/estate.yaml", f"estate-{shop.id}", {
-            "WorkspaceId": shop.id, "GateAccountId": ACCOUNT, "GateName": self.world.gate.name, "PlanPolicyArns": reads, "ApplyPolicyArns": writes, **parameters}, session=self.root)
+            "WorkspaceId": shop.id, "GateAccountId": ACCOUNT, "GateName": self.world.gate.name, "PlanPolicyArns": reads, "ApplyPolicyArns": writes,
+            "PlanReadArns": f"arn:aws:s3:::{self.bucket}/*.tfstate", **parameters}, session=self.root)
         assert self.roles == {"plan_role": self.outputs["PlanRoleArn"], "apply_role": self.outputs["ApplyRoleArn"]}
         shop.configure((CONFIGURATION + more).format(bucket=self.bucket, region=REGION))
         shop.change(estate=self.roles)

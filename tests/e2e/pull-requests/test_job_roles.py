@@ -48,7 +48,7 @@ def writing_requests(workspace, run):
     fields = {"workspace": workspace, "digest": digest, "projection": digest, "bundle": run.record["bundle"]["digest"], "kind": "applicable",
               "reason": text, "note": text, "namespace": "tests", "owner": AUTHOR, "spec": {}, "request_id": secrets.token_hex(8), "decision": "approve",
               "source": "github.com/acme/shop", "documents": [], "policy": {"schema": "plangate.policy.v1"}, "code": "ABCD-EFGH", "run": run.id,
-              "lineage": "a", "serial": 1, "step": {"type": "retire"}, "etag": "1"}
+              "lineage": "a", "serial": 1, "step": {"type": "retire"}, "etag": "1", "runs": [run.id]}
     special = {"decideChange": {"decision": "accept"}, "dismissCause": {"run": run.id}, "proposeRun": {"on_behalf_of": REVIEWER},
                "transferDocument": {"source": {"channel": "folder", "name": "job"}}}
     places = {"workspace": workspace, "run": run.id, "id": PIPELINE, "kind": "principals", "change": "change-" + run.id[4:]}

@@ -328,6 +328,7 @@ def test_a_secret_that_an_apply_leaves_unmarked_in_the_teams_bucket_is_not_shown
     team.init("--keep-state --apply-policy", ADMINISTRATOR)
     settings = json.loads(team.settings.read_text())
     settings["workspaces"]["issuer"]["secrets"] = [{"variable": "token", "parameter": "token"}]
+    settings["workspaces"]["user"]["plan_reads"] = [f"arn:aws:s3:::{team.bucket}/issuer.tfstate"]
     team.configure(**settings)
     ids |= team.install_workspaces()
     secret = team.plant(ids, "issuer", "user")

@@ -139,6 +139,6 @@ def test_make_install_completes_the_settings_that_init_has_begun(world, move, mo
     settings.save(questions.settings(Answers(move.settings).ask, settings.read(move.settings)), move.settings)
     told, engine = settings.load(move.settings), {"name": world.gate.engine.name, "version": world.gate.engine.version}
     policies = {"PlanPolicyArns": "arn:aws:iam::aws:policy/ReadOnlyAccess", "ApplyPolicyArns": "arn:aws:iam::aws:policy/PowerUserAccess"}
-    assert told.workspaces == {"infra": {"engine": engine, "policy": "default",
+    assert told.workspaces == {"infra": {"engine": engine, "policy": "default", "plan_reads": [f"arn:aws:s3:::{move.bucket}/env:/live/network.tfstate"],
                                          "parameters": {**policies, "AdoptPrincipalArns": world.admin.arn}}}
     assert told.image == {"engines": [engine]}
