@@ -58,6 +58,6 @@ def test_each_denied_call_is_named_and_the_installation_resumes(tmp_path):
             pytest.fail(f"it does not end: {stopped}")
 
         not_held = {each["name"]: each["result"] for each in json.loads(report)["assumptions"] if each["result"] != "held"}
-        assert "is installed." in screen and not_held == {"prices": "not tried"}
+        assert "is installed." in screen and not_held == {"prices": "not tried", "first-plans": "not tried"}
         assert {"cloudformation:CreateChangeSet", "ecr:PutImage", "iam:CreateRole", "s3:PutObject", "ssm:PutParameter", "sts:AssumeRole"} <= set(stopped)
         print(f"stopped at {len(stopped)} actions, and did without {sorted(denied)}")

@@ -47,7 +47,8 @@ class Work:
         assert fresh["proposer"] == live.record(self.waiting)["proposer"]
 
         assert live.record(self.reviewed)["status"] == "canceled"
-        plan = wait_for(lambda: next((run["id"] for run in live.runs("shop") if run["id"] > self.reviewed), None), PATIENCE, "the new plan", pause=0.5)
+        plan = wait_for(lambda: next((run["id"] for run in live.runs("shop") if run["id"] > self.reviewed and run["kind"] == "applicable"), None), PATIENCE,
+                        "the new plan", pause=0.5)
         live.shows(self.pull, plan)
         assert not live.wait(plan, "awaiting_approval").get("agreements")
         assert live.applies() == ["first", "running"]
