@@ -1,4 +1,4 @@
-"""Which first plans are due, and what is said about them. The plans themselves are played in tests/e2e/repositories/test_first_plans.py."""
+"""Which first plans are due, and what is said about them. The plans themselves are played in tests/e2e/repositories/test_baselines.py."""
 
 import json
 import pathlib

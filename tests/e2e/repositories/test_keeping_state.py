@@ -338,8 +338,9 @@ def test_a_secret_that_an_apply_leaves_unmarked_in_the_teams_bucket_is_not_shown
 
     # No entry in `reads` maps the block, so the plan role reads the state itself.
     team.write({"user/copy.tf": team.reader("issuer") + 'resource "terraform_data" "copy" { input = data.terraform_remote_state.issuer.outputs.plain }\n'})
-    shown = team.types(f"plangate show {team.plans('user')['id']}", by="alice").out
-    assert "terraform_data.copy" in shown
+    run = team.plans("user")
+    assert "terraform_data.copy" in team.types(f"plangate show {run['id']}", by="alice").out
+    assert "matches no entry in the workspace's `reads`" in team.types(f"plangate logs {run['id']}", by="alice").out
     world.scan_for_secrets()
 
 

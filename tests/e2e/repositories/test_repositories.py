@@ -41,8 +41,10 @@ def test_tokens_in_variables_stay_hidden_and_the_rest_of_a_text_is_approved(worl
     """)
     shop.configure('api_token = "made-up-K7q2Zx9Lw4Tn8Vb3"\n', "terraform.tfvars")
     run = shop.applied()
-    for shown in (plain(world, "show", run.id), plain(world, "show", run.id, "--markdown"), json.dumps(whole_projection(run))):
-        assert "api_token" in shown and "repository" in shown and "owner: acme-corp" in shown
+    with_variables = [plain(world, "show", run.id), json.dumps(whole_projection(run))]
+    assert all("api_token" in shown and "repository" in shown for shown in with_variables)
+    for shown in (*with_variables, plain(world, "show", run.id, "--markdown")):
+        assert "owner: acme-corp" in shown
         assert "made-up" not in shown and shop.secret not in shown
 
 

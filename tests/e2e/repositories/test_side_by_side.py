@@ -77,12 +77,11 @@ def play_the_week(world, team, ids):
     assert_same_plan(team, "app", "terraform_data.leak")
     (team.top / "app/leak.tf").unlink()
     team.applies("app")
-    # A block that `reads` does not map gets the state with the plan role's own permissions.
+    # A block that `reads` does not map asks with the plan role, which is denied other states.
     team.write({"app/leak.tf": team.reader("other") + LEAK % "other"})
     team.s3.put_object(Bucket=team.bucket, Key="other.tfstate", Body=team.object("network.tfstate")[0])
-    run = team.plans("app")
-    assert list(team.changes_of(run)) == ["terraform_data.leak"]
-    assert "matches no entry in the workspace's `reads`" in team.types(f"plangate logs {run['id']}", by="alice").out
+    run = team.plans("app", expect=4)
+    assert [denial["action"] for denial in run["failure"]["denied"]] == ["s3:GetObject"]
     (team.top / "app/leak.tf").unlink()
 
     before = team.stored()
