@@ -25,6 +25,12 @@ pub(super) fn read(
     LocalWorkspace::read(top, folder, assignment, setup).map_err(|error| error.to_string())
 }
 
+/// Reads the folder again with one backend file, which is relative to the top.
+fn with_backend_file(top: &Path, default: &LocalWorkspace, file: &Path) -> Result<LocalWorkspace, String> {
+    let assignment = Assignment { backend_config: vec![relative(&default.folder, file)], ..default.assignment.clone() };
+    read(top, &default.folder, assignment, DEFAULT_WORKSPACE)
+}
+
 /// One set of settings for the backend of a folder.
 pub(super) struct Backend {
     /// The environment in the path of the file with the settings. Empty without such a file.
@@ -147,9 +153,7 @@ fn states_of_shared_files(top: &Path, default: &LocalWorkspace, hints: &Hints) -
     let mut found = Vec::new();
     let near = files::all(&top.join(parent)).into_iter().map(|file| parent.join(file));
     for file in near.filter(|file| is_backend_file(file) && !is_sample(file)) {
-        let assignment =
-            Assignment { backend_config: vec![relative(&default.folder, &file)], ..default.assignment.clone() };
-        let Ok(workspace) = read(top, &default.folder, assignment, DEFAULT_WORKSPACE) else { continue };
+        let Ok(workspace) = with_backend_file(top, default, &file) else { continue };
         if workspace.s3_object().is_some() && !workspace.root.backend.given.contains("key") {
             found.push((state_bucket::engine_workspaces(&workspace).unwrap_or_default(), file, workspace));
         }
@@ -198,14 +202,12 @@ fn states_of_variable_files(top: &Path, default: &LocalWorkspace, hints: &Hints)
 
 /// The backends in the files of the nearest folder that has any.
 fn backends_in_files(top: &Path, default: &LocalWorkspace) -> Result<Vec<Backend>, String> {
-    let folder = &default.folder;
     // The folders above are searched only if the block is incomplete.
     let levels = if missing_backend_setting(default).is_some() { usize::MAX } else { 1 };
     let mut found = Vec::new();
-    for level in Path::new(folder).ancestors().take(levels) {
+    for level in Path::new(&default.folder).ancestors().take(levels) {
         for file in value_files(top, level).iter().filter(|file| is_backend_file(file)) {
-            let assignment = Assignment { backend_config: vec![relative(folder, file)], ..default.assignment.clone() };
-            let workspace = read(top, folder, assignment, DEFAULT_WORKSPACE)?;
+            let workspace = with_backend_file(top, default, file)?;
             if missing_backend_setting(&workspace).is_none() {
                 found.push(Backend { environment: environment_of(file, level), workspace });
             }
@@ -223,9 +225,7 @@ fn cause_in_own_file(top: &Path, default: &LocalWorkspace) -> Option<String> {
         return None;
     }
     let file = value_files(top, Path::new(&default.folder)).into_iter().find(|file| is_backend_file(file))?;
-    let assignment =
-        Assignment { backend_config: vec![relative(&default.folder, &file)], ..default.assignment.clone() };
-    let cause = missing_backend_setting(&read(top, &default.folder, assignment, DEFAULT_WORKSPACE).ok()?)?;
+    let cause = missing_backend_setting(&with_backend_file(top, default, &file).ok()?)?;
     Some(format!("even with `{}`, {}", file.display(), with_remedy(&cause)))
 }
 
