@@ -48,11 +48,11 @@ pub async fn confirm(
         return Err(Refusal::new(ErrorCode::InvalidRequest, message).into());
     }
 
-    let mut checker = Checker { context, caller, taken: BTreeSet::new() };
+    let mut taken = BTreeSet::new();
     let mut results = Vec::new();
     let mut held = Vec::new();
     for id in &request.runs {
-        let Some((run, document)) = checker.find(id).await? else {
+        let Some((run, document)) = find(context, caller, id).await? else {
             results.push(refused(unknown(id), BaselineRefusal::NotPermitted));
             continue;
         };
@@ -67,12 +67,10 @@ pub async fn confirm(
             continue;
         }
 
-        let checked = match baseline::check(store, &run, &spec, &tracker).await? {
-            Ok(found) => checker.objection(&run).await?.map_or(Ok(found), Err),
-            refusal => refusal,
-        };
-        results.push(match checked {
+        results.push(match baseline::check(store, &run, &spec, &tracker).await? {
             Err(refusal) => refused(named, refusal),
+            Ok(_) if !is_by_administrator(context, &run).await? => refused(named, BaselineRefusal::NotByAdministrator),
+            Ok(_) if !taken.insert(run.workspace.clone()) => refused(named, BaselineRefusal::Duplicate),
             Ok(found) if request.validate_only => passed(named, &spec, &found, BaselineProgress::Ready),
             Ok(found) if rules.second_person => {
                 held.push((DocumentWrite::baseline(&document, id), vec![effect(&run.workspace, &spec, &found)]));
@@ -94,39 +92,23 @@ pub async fn confirm(
     Ok(results)
 }
 
-/// The checks that depend on the caller, and on the other runs of the request.
-struct Checker<'a> {
-    context: &'a StepContext<'a>,
-    caller: &'a Caller,
-    taken: BTreeSet<WorkspaceId>,
+/// The run and the document of its workspace, if the caller administers that.
+async fn find(context: &StepContext<'_>, caller: &Caller, id: &RunId) -> Result<Option<(Run, Document)>, Error> {
+    let row = RunRow::find(context.store, id).await?;
+    let Some(RunRow { run, .. }) = row.filter(|row| caller.may(Action::Administer, Some(&row.run.workspace))) else {
+        return Ok(None);
+    };
+    let document = documents::get(context.store, DocumentKind::Workspace, run.workspace.as_str()).await?;
+    Ok(document.map(|document| (run, document)))
 }
 
-impl Checker<'_> {
-    /// The run and the document of its workspace, if the caller administers that.
-    async fn find(&self, id: &RunId) -> Result<Option<(Run, Document)>, Error> {
-        let store = self.context.store;
-        let row = RunRow::find(store, id).await?;
-        let Some(RunRow { run, .. }) = row.filter(|row| self.caller.may(Action::Administer, Some(&row.run.workspace)))
-        else {
-            return Ok(None);
-        };
-        let document = documents::get(store, DocumentKind::Workspace, run.workspace.as_str()).await?;
-        Ok(document.map(|document| (run, document)))
-    }
-
-    /// Whether the branch has the commit is checked at the first merge, because only `pull-requests` can ask the git host.
-    async fn objection(&mut self, run: &Run) -> Result<Option<BaselineRefusal>, Error> {
-        let StepContext { store, now, .. } = *self.context;
-        // Only its proposer says that the planned files are those of the commit. The job of a pull request could say anything.
-        let proposer = &run.proposer.person;
-        let is_administrator = *proposer == first_administrator()?
-            || person_may(store, proposer, Action::Administer, &run.workspace, now).await?;
-        if !is_administrator {
-            return Ok(Some(BaselineRefusal::NotByAdministrator));
-        }
-
-        Ok((!self.taken.insert(run.workspace.clone())).then_some(BaselineRefusal::Duplicate))
-    }
+/// Only its proposer says that the planned files are those of the commit. The job of a pull request could say anything.
+///
+/// Whether the branch has the commit is checked at the first merge, because only `pull-requests` can ask the git host.
+async fn is_by_administrator(context: &StepContext<'_>, run: &Run) -> Result<bool, Error> {
+    let proposer = &run.proposer.person;
+    Ok(*proposer == first_administrator()?
+        || person_may(context.store, proposer, Action::Administer, &run.workspace, context.now).await?)
 }
 
 /// What a second administrator accepts.
