@@ -45,6 +45,20 @@ def plan(one: Installation, chosen: list[Workspace], here: Checkout | None = Non
     return results
 
 
+def by_branch(one: Installation, chosen: list[Workspace], here: Checkout | None) -> dict[str | None, list[Workspace]]:
+    """The workspaces that belong to the checkout, by the branch whose merges they apply."""
+    found: dict[str | None, list[Workspace]] = {}
+    for workspace in chosen:
+        if _belongs_to(workspace, here):
+            found.setdefault(repositories.branch_of(one.settings, workspace), []).append(workspace)
+    return found
+
+
+def _belongs_to(workspace: Workspace, here: Checkout | None) -> bool:
+    """Another repository can have a directory of the same name."""
+    return here is not None and repositories.repository_of(workspace) in ("", here.repository.lower())
+
+
 def _in_order(chosen: list[Workspace], listed: list[Workspace]) -> list[Workspace]:
     """A plan publishes no outputs, so none waits for another. The order puts a cause before its consequences."""
     ids = {alias: each.identity for each in listed for alias in each.aliases}
@@ -82,15 +96,11 @@ class _Planner:
         self.results |= {each.identity: Result.not_planned(each, code, cause) for each in self.open(several)}
 
     def start(self, chosen: list[Workspace], here: Checkout | None) -> None:
-        by_branch: dict[str | None, list[Workspace]] = {}
         for workspace in chosen:
-            # Another repository can have a directory of the same name.
-            if here and repositories.repository_of(workspace) in ("", here.repository.lower()):
-                by_branch.setdefault(repositories.branch_of(self.one.settings, workspace), []).append(workspace)
-            else:
+            if not _belongs_to(workspace, here):
                 self.skip([workspace], "no-checkout", f"this directory is not in a checkout of {repositories.repository_of(workspace) or 'its repository'}")
 
-        for name, several in by_branch.items():
+        for name, several in by_branch(self.one, chosen, here).items():
             if here and (branch := main_branch.find(here, name)):
                 try:
                     self.start_branch(several, here, branch)

@@ -10,7 +10,7 @@ from .. import DeployError, calls, plan_reads
 from ..account import say
 from ..plan_reads import FIELD, GUIDE
 from ..settings import read
-from . import checkout, denied_plans, main_branch, main_plans, repositories, upgrade
+from . import checkout, denied_plans, main_branch, main_plans, upgrade
 from .denied_plans import Fix, Place
 from .installation import Installation
 from .plan_results import Result
@@ -33,12 +33,7 @@ def fill(one: Installation) -> None:
     one.journal.write({DUE: existing or None})
 
     here = checkout.find(one.settings.repositories) or checkout.without_remote()
-    by_branch: dict[str | None, list[Workspace]] = {}
-    for workspace in _due(one):
-        if here and repositories.repository_of(workspace) in ("", here.repository.lower()):
-            by_branch.setdefault(repositories.branch_of(one.settings, workspace), []).append(workspace)
-
-    for name, several in by_branch.items():
+    for name, several in main_plans.by_branch(one, _due(one), here).items():
         if not (here and (branch := main_branch.find(here, name))):
             continue
         # The plans afterwards name what cannot be read here.
