@@ -30,10 +30,10 @@ def cures(action: str) -> bool:
 
 def includes(entries: Iterable[str], arn: str) -> bool:
     """Whether an entry allows all that `arn` names, which can be a pattern too."""
-    def expression(entry: str) -> str:
-        return "".join({"*": ".*", "?": "[^*]"}.get(character) or re.escape(character) for character in entry)
+    def expression(pattern: str) -> str:
+        return "".join({"*": ".*", "?": "[^*]"}.get(character) or re.escape(character) for character in pattern)
 
-    return any(re.fullmatch(expression(entry), arn) for entry in entries)
+    return any(re.fullmatch(expression(each), arn) for each in entries)
 
 
 def problem(entries: list[str]) -> str | None:
@@ -45,9 +45,9 @@ def problem(entries: list[str]) -> str | None:
             f"combine entries with `*` ({GUIDE})")
 
 
-def literal(arn: str) -> str:
-    """The narrowest entry for one ARN. A parameter cannot have every character, and IAM takes some for patterns."""
-    return re.sub(r'[^!-~]|[,$"\\*]', "?", arn)
+def entry(pattern: str) -> str:
+    """The narrowest entry for an ARN or a pattern of ARNs. A parameter cannot have every character."""
+    return re.sub(r'[^!-~]|[,$"\\]', "?", pattern)
 
 
 def own_state(partition: str, spec: dict[str, Any]) -> list[str]:
@@ -55,7 +55,7 @@ def own_state(partition: str, spec: dict[str, Any]) -> list[str]:
     state = spec.get("state") or {}
     if beside.shared_state(spec) or not {"bucket", "key"} <= state.keys() or state["bucket"].startswith("plangate-ws-"):
         return []
-    return [literal(f"arn:{partition}:s3:::{state['bucket']}/{state['key']}")]
+    return [entry(f"arn:{partition}:s3:::{state['bucket']}/{state['key']}").replace("*", "?")]
 
 
 def parameters(partition: str, spec: dict[str, Any]) -> dict[str, str]:
@@ -68,7 +68,7 @@ def parameters(partition: str, spec: dict[str, Any]) -> dict[str, str]:
 
 def opened_states(partition: str, entries: list[str], others: dict[str, dict[str, Any]]) -> Iterator[str]:
     """The names of the `others` whose states in the team's buckets a wildcard opens. An exact entry is meant."""
-    patterns = [entry for entry in entries if "*" in entry]
+    patterns = [each for each in entries if "*" in each]
     for name, spec in others.items():
         if (state := beside.shared_state(spec)) and includes(patterns, f"arn:{partition}:s3:::{state['bucket']}/{state['key']}"):
             yield name

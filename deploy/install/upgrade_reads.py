@@ -77,7 +77,7 @@ def _lacking(workspace: Workspace, result: Result) -> list[Fix]:
 def _entries(workspace: Workspace, result: Result) -> list[str]:
     """For the denials of its own role whose resource is known. The policy of a sealed bucket decides alone."""
     arns = [each.denial.resource or "" for each in _lacking(workspace, result) if each.role == workspace.spec["plan_role"]]
-    return [plan_reads.literal(arn) for arn in arns if arn.startswith("arn:") and ":s3:::plangate-ws-" not in arn]
+    return [plan_reads.entry(arn) for arn in arns if arn.startswith("arn:") and ":s3:::plangate-ws-" not in arn]
 
 
 def _add(one: Installation, workspace: Workspace, entries: list[str]) -> bool:
