@@ -22,6 +22,8 @@ SPELLINGS = [
         "key = 5", "key = null", "key = shop/terraform.tfstate", "region = eu-central-1", 'key = ["a"]', 'key = "a"\nkey = "b"', "key = 'a'", "key =",
         '\ufeff# ours\r\nkey = "a%%{b}" // and\r\n', 'kye = "a"', '{"key": "json"}', "",
         'key = "/a"', 'key = "a/"', 'backend "s3" {\nkey = "a"\n}')),
+    *((line, []) for line in ("use_lock_file = true", "max_retries = 2")),
+    *(("", [entry]) for entry in ("dynamodb_tabel=locks", "region=Frankfurt", "region=us-gov-west-1")),
     ("", [("a.json", '{"key": "json", "encrypt": true}')]),
     ("", [("a.json", '{"encrypt": 1}')]),
     ('encrypt = "yes"', ["encrypt=true"]),
@@ -80,3 +82,13 @@ def test_a_spelling_means_what_it_means_to_the_engine(tmp_path, environment, eng
     if not theirs.returncode:
         kept = json.loads((tmp_path / "deploy.json").read_text())["workspaces"]["app"]["backend"]
         assert settings(kept) == settings(json.loads((tmp_path / ".terraform/terraform.tfstate").read_text())["backend"]["config"])
+
+
+def test_the_check_knows_every_setting_of_the_engine(tmp_path, environment, engine):
+    (tmp_path / "main.tf").write_text(f'terraform {{\nbackend "s3" {{\n{BLOCK}}}\n}}\n')
+    subprocess.run([engine.path, "init", "-input=false"], cwd=tmp_path, env=environment, capture_output=True, check=True)
+    names = json.loads((tmp_path / ".terraform/terraform.tfstate").read_text())["backend"]["config"]
+    (tmp_path / "all.tfbackend").write_text("".join(f"{name} = null\n" for name in names))
+    (tmp_path / "plangate.yaml").write_text(json.dumps({"folders": {".": {"workspace": "app", "backend_config": ["all.tfbackend"]}}}))
+    checked = subprocess.run([deploy.binary("plangate", "dev"), "repo", "check"], cwd=tmp_path, env=environment, capture_output=True, text=True, check=False)
+    assert checked.returncode == 0 and len(names) > 40, checked.stdout + checked.stderr

@@ -199,8 +199,9 @@ fn each_refusal_names_its_own_cause() {
             backend(""),
             ("live.tfbackend", "bucket = \"old\"\nkye = \"a\"\n"),
             &[],
-            "`app/live.tfbackend`, the backend setting `key`",
+            "`app/live.tfbackend:2`: the backend setting `kye`",
         ),
+        (backend(""), ("live.tfbackend", "bucket = \"old\"\n"), &[], "`app/live.tfbackend`, the backend setting `key`"),
         (locked("key = \"a\""), ("live.tfbackend", "secret_key = hunter2\n"), &[], "`secret_key`"),
     ] {
         let repository = repository(&[("app/main.tofu", &main), (&format!("app/{}", file.0), file.1)]);
@@ -247,6 +248,10 @@ fn a_value_that_the_engine_refuses_stops_the_check_and_the_proposal_too() {
         ("written-by-the-pipeline.tfbackend", true),
         ("encrypt=yes", false),
         ("key = app", false),
+        ("max_retries=3", true),
+        ("use_lock_file=true", false),
+        ("bucket=s3://old", false),
+        ("region=Stockholm", false),
     ] {
         write(top, "plangate.yaml", &format!("folders:\n  app: {{workspace: app, backend_config: ['{entry}']}}\n"));
         assert_eq!(repo(None, &repository, top, &["check"], &[]).code == 0, is_valid, "{entry}");

@@ -6,6 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use plangate_hcl::eval::EvalScope;
 use plangate_hcl::{Attribute, Body, Expression};
+use plangate_plan::provider_target::is_region;
 use serde_json::Value as Json;
 
 use crate::analysis::definitions::Definition;
@@ -17,6 +18,8 @@ use crate::configuration::values::{expressions, is_json, names_in_file};
 use crate::content::names::printable;
 use crate::encoding::to_utf8;
 use crate::{BundleError, Limits, Value};
+
+const REMOTE_STATE: &str = "remote_state";
 
 /// The settings of the `s3` backend by their types, as far as plangate uses them.
 const S3_FLAGS: [&str; 4] = ["encrypt", "force_path_style", "use_lockfile", "use_path_style"];
@@ -31,6 +34,13 @@ const S3_COLLECTIONS: [&str; 7] = [
     "shared_config_files",
     "shared_credentials_files",
 ];
+/// All its other settings in OpenTofu and Terraform. A mistyped `use_lockfile` must not pass for a backend without a lock.
+const S3_OTHERS: &str = "access_key assume_role_duration_seconds assume_role_policy assume_role_policy_arns assume_role_tags \
+    assume_role_transitive_tag_keys custom_ca_bundle dynamodb_endpoint ec2_metadata_service_endpoint \
+    ec2_metadata_service_endpoint_mode endpoint external_id http_proxy https_proxy iam_endpoint insecure lock_tags max_retries \
+    no_proxy retry_mode role_arn secret_key session_name shared_credentials_file skip_credentials_validation \
+    skip_metadata_api_check skip_region_validation skip_requesting_account_id skip_s3_checksum sse_customer_key state_tags \
+    sts_endpoint sts_region token use_dualstack_endpoint use_fips_endpoint use_legacy_workflow";
 
 /// What completes the backend of a root module, besides its own files.
 #[derive(Debug, Default)]
@@ -79,7 +89,7 @@ pub(crate) fn resolve(
         }
         let known = state.config.into_iter().map(|(name, value)| (name, Some(value)));
         for (name, value) in known.chain(state.unknown.into_iter().map(|name| (name, None))) {
-            settings.insert(name, Setting { place: "remote_state".to_owned(), value, written: None });
+            settings.insert(name, Setting { place: REMOTE_STATE.to_owned(), value, written: None });
         }
         kind = Some(state.kind);
     }
@@ -93,6 +103,9 @@ pub(crate) fn resolve(
 
     let mut backend = Backend::new(kind.as_deref().unwrap_or_else(|| added_kind(&given)));
     (backend.has_block, backend.given) = (kind.is_some(), given);
+    if backend.kind == "s3" {
+        check_s3(&settings)?;
+    }
     for (name, setting) in settings {
         check(&backend.kind, &name, &setting)?;
         let used = setting.written.as_ref().map(|one| variables_in(one, &root.definition)).unwrap_or_default();
@@ -188,6 +201,26 @@ fn read_file(path: &str, content: &[u8], limits: &Limits) -> Result<Body, Bundle
     let given = expressions(&[Value::File { name: path.to_owned(), content }], &BTreeMap::new()).into_iter();
     let attributes = given.map(|(key, value)| Attribute { key, value, line: 0, end_line: 0, span: 0..0 }).collect();
     Ok(Body { attributes, blocks: Vec::new() })
+}
+
+/// Refuses a setting that no engine has, and a bucket or region that cannot exist.
+fn check_s3(settings: &Settings) -> Result<(), BundleError> {
+    let known = || S3_OTHERS.split(' ').chain(S3_FLAGS).chain(S3_TEXTS).chain(S3_COLLECTIONS);
+    // Terragrunt has settings of its own, which it does not pass on.
+    let mut written = settings.iter().filter(|(_, setting)| setting.place != REMOTE_STATE);
+    if let Some((name, setting)) = written.find(|(name, _)| !known().any(|known| known == *name)) {
+        return Err(invalid(&setting.place, name, None, "corrected or left out: the `s3` backend has no such setting"));
+    }
+
+    let require = |name: &str, is_valid: fn(&str) -> bool, expected| {
+        let Some(Setting { place, value: Some(Json::String(text)), .. }) = settings.get(name) else { return Ok(()) };
+        if text.is_empty() || is_valid(text) { Ok(()) } else { Err(invalid(place, name, Some(text.clone()), expected)) }
+    };
+    require("bucket", |bucket| bucket.starts_with("arn:") || !bucket.contains('/'), "only the bucket's name")?;
+    if settings.contains_key("skip_region_validation") {
+        return Ok(());
+    }
+    require("region", is_region, "an AWS region")
 }
 
 /// Refuses a value that does not convert to the type of its setting.
