@@ -111,3 +111,18 @@ fn the_entry_of_a_state_ends_when_that_gets_a_workspace() {
     init(&repository, &["production"]);
     assert_eq!(workspaces(&repository)["staging"]["plan_reads"], Value::Null);
 }
+
+#[test]
+fn outputs_that_only_a_pull_request_reads_are_named_once() {
+    let repository =
+        repository(&[("staging/main.tf", &state("staging")), ("production/main.tf", &state("production"))]);
+    let notes = || init(&repository, &["--json"]).json()["notes"].to_string();
+    repository.commit("Begin");
+    repository.git(&["update-ref", "refs/remotes/origin/main", "HEAD"]);
+    assert!(!notes().contains("`production`"));
+
+    let block = reads("production", "config = { bucket = \"old\", key = \"production\" }");
+    write(repository.folder.path(), "staging/more.tf", &block);
+    repository.commit("Read production");
+    assert_eq!([notes(), notes()].map(|notes| notes.contains("`production`")), [true, false]);
+}

@@ -72,6 +72,14 @@ pub(super) fn fill(
             notes.push((place.to_owned(), note));
             setting = of_state;
         }
+        let sources = new_sources(inputs, name, readers);
+        if !sources.is_empty() && has_unmerged_changes(top, inputs.deployment.branch(name)) {
+            let sources = listed(sources);
+            let note = format!(
+                "these files are not merged, and `reads` now gives their plans the outputs of {sources}: review that before you install"
+            );
+            notes.push((place.to_owned(), note));
+        }
         match validate(&setting) {
             Err(error) => notes.push((place.to_owned(), format!("{error}. Write the setting yourself ({GUIDE})"))),
             Ok(()) if setting != present => filled.extend([(name.to_owned(), setting)]),
@@ -144,6 +152,14 @@ fn open_blocks(
     let open =
         workspace.root.data_blocks.iter().filter(|block| !block.is_complete || !block.reads.iter().all(is_allowed));
     open.map(|block| (block.place.clone(), note.clone())).collect()
+}
+
+/// The workspaces whose states `reads` is about to map.
+fn new_sources<'r>(inputs: &Inputs<'_>, name: &str, readers: &'r Readers) -> Vec<&'r str> {
+    let mapped = inputs.deployment.mapped_states(name);
+    let reads = readers.reads.get(name).into_iter().flatten();
+    let new = reads.filter(|read| read.remote_state.as_ref().is_some_and(|state| !mapped.contains(&state)));
+    new.map(|read| read.workspace.as_str()).collect()
 }
 
 /// Whether the checkout has commits with configuration that the main branch of `origin` lacks, as that of a pull request does.
