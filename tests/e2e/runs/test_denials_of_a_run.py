@@ -1,4 +1,4 @@
-"""An organization denies one call of a run. The log names the cause, and the record, which more people can read, does not."""
+"""An organization denies one call of a run. The log has AWS's error. The record, which more people can read, has only the denial's fields."""
 
 import json
 import time
@@ -44,7 +44,10 @@ def test_the_log_names_the_action_and_a_run_succeeds_once_it_is_allowed(world, w
         if not is_late:
             approve(run)
         run.end()
-        assert "service control" not in json.dumps(run.record)
+        record = run.record
+        for denial in record.get("failure", {}).pop("denied", []):
+            assert (denial["action"], denial["policy"]) == (action, cause.policy)
+        assert not [text for text in ("service control", "not authorized", cause.request) if text in json.dumps(record)]
     if run is None or run.status != "applied":
         shop.applied()
 
