@@ -328,7 +328,7 @@ def test_every_grant_of_the_functions_for_pull_requests_is_used(world, team):
         github.push(shop.repository, AUTHOR, {file: 'resource "terraform_data" "cache" { inptu = 1 }\n', "environments/new/main.tf": ""}, change.branch)
         shop.pipeline.plans(change, expect=2)
         run.ended_well("canceled")
-        shop.comment(change, f"`{file}:1`", "Unsupported argument", "No workspace exists for `environments/new`")
+        shop.comment(change, f"`{file}:1`", "Unsupported argument", "--new-root directory=environments/new")
         shop.pushes(AUTHOR, change, {file: None, "environments/new/main.tf": None, "environments/production/main.tf": 'variable "database_password" {}\n'})
         shop.comment(change, "requires the `destroy` permission")
 

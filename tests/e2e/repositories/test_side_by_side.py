@@ -82,6 +82,8 @@ def play_the_week(world, team, ids):
     team.s3.put_object(Bucket=team.bucket, Key="other.tfstate", Body=team.object("network.tfstate")[0])
     run = team.plans("app", expect=4)
     assert [denial["action"] for denial in run["failure"]["denied"]] == ["s3:GetObject"]
+    team.write({"app/leak.tf": 'resource "terraform_data" "hook" {\n  provisioner "local-exec" { command = "true" }\n}\n'})
+    assert_same_plan(team, "app", "terraform_data.hook")
     (team.top / "app/leak.tf").unlink()
 
     before = team.stored()
@@ -92,10 +94,10 @@ def play_the_week(world, team, ids):
     assert team.stored() == before
 
     report = team.types("plangate --json repo report", by="alice").json
-    assert (report["plans"], report["with_changes"], report["no_changes"], list(report["failures"])) == (7, 4, 2, ["output-withheld"])
+    assert (report["plans"], report["with_changes"], report["no_changes"], list(report["failures"])) == (8, 4, 2, ["output-withheld", "plan-errored"])
     assert list(report["findings"]) == ["program-execution"]
     text = team.types("plangate repo report", by="alice").out
-    assert "7 plans: 4 with changes, 2 without, 1 failed" in text
+    assert "8 plans: 4 with changes, 2 without, 2 failed" in text
     judgement = team.types(f"plangate --json show {report['findings']['program-execution'][0]}", by="alice").json["run"]["judgement"]
     assert judgement["effects"][0]["headline"] in text and "program-execution" not in text
 
