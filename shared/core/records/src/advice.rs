@@ -47,6 +47,8 @@ pub enum StepKind {
     Inspect,
     /// Lift the freeze of the workspace.
     Unfreeze,
+    /// Remove the lock that remained on the state.
+    Unlock,
     /// Write the command as a comment in the pull request.
     Comment,
     /// Open and merge a new pull request.
@@ -90,6 +92,12 @@ pub struct CommentCommand {
 }
 
 impl NextStep {
+    /// A command for a shell.
+    pub fn shell(action: StepKind, workspace: &WorkspaceId, command: String) -> Self {
+        let (workspace, command) = (workspace.clone(), Some(command));
+        Self { action, workspace, run: None, pull_request: None, command, by: None, follows: false, comment: None }
+    }
+
     /// The step as a line of a list. A command for a shell has no quotes, so the line can be pasted.
     pub fn line(&self) -> String {
         match (&self.command, self.commented(), &self.by) {

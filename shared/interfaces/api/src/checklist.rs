@@ -16,6 +16,7 @@ use serde::{Deserialize, Deserializer, Serialize};
 pub use self::codes::{ChangeState, Role, StepCode};
 pub use self::help::StepHelp;
 pub use self::step::Step;
+pub use plangate_records::advice::{NextStep, StepKind, either};
 
 /// Where a change stands, and the steps that it needs.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]

@@ -5,6 +5,7 @@ use plangate_base::ids::Person;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
+use super::NextStep;
 use super::codes::{Role, StepCode};
 use crate::DecisionPlace;
 
@@ -32,6 +33,9 @@ pub struct Step {
     /// The pull request comment that takes it.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub comment: Option<String>,
+    /// The commands that take it, of which a person chooses one.
+    #[serde(skip_serializing_if = "Vec::is_empty", default)]
+    pub commands: Vec<NextStep>,
     /// One sentence for people, with names in backticks. The wording can change.
     pub action: String,
     /// A second sentence: why the step is needed, or what follows it.
@@ -53,6 +57,7 @@ impl Step {
             excluded: Vec::new(),
             places: Vec::new(),
             comment: None,
+            commands: Vec::new(),
             action: action.into(),
             detail: None,
             workspaces: Vec::new(),
@@ -74,6 +79,13 @@ impl Step {
     #[must_use]
     pub fn with_comment(self, comment: Option<&str>) -> Self {
         Self { comment: comment.map(str::to_owned), ..self }
+    }
+
+    /// Adds commands that take the step.
+    #[must_use]
+    pub fn with_commands(mut self, commands: impl IntoIterator<Item = NextStep>) -> Self {
+        self.commands.extend(commands);
+        self
     }
 
     /// The action, after the workspaces that need it.
