@@ -39,6 +39,7 @@ mod repeated_plans;
 mod repository;
 mod rollbacks;
 mod root_modules;
+mod shop;
 mod simulation;
 mod stacks;
 mod stops;

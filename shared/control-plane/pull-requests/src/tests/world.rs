@@ -51,6 +51,11 @@ pub(super) struct World {
     proposals: Cell<u32>,
 }
 
+/// The workspaces of the team's shop.
+pub(super) const NETWORK: u8 = 201;
+pub(super) const APP: u8 = 202;
+pub(super) const BILLING: u8 = 203;
+
 /// The workspace with this number: 1 is `test`, 2 `production`.
 pub(super) fn workspace(number: u8) -> WorkspaceId {
     WorkspaceId::new([number; 10])
@@ -60,10 +65,13 @@ pub(super) fn id() -> PullRequestId {
     PullRequestId { repository: "github.com/acme/shop".parse().unwrap(), number: 42 }
 }
 
-fn name(number: u8) -> String {
+pub(super) fn name(number: u8) -> String {
     match number {
         1 => "test".to_owned(),
         2 => "production".to_owned(),
+        NETWORK => "network".to_owned(),
+        APP => "app".to_owned(),
+        BILLING => "billing".to_owned(),
         number => format!("shop-{number}"),
     }
 }

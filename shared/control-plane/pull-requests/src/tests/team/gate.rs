@@ -26,8 +26,9 @@ use plangate_records::settings::DocumentKind;
 use serde_json::{Value, json};
 
 use super::repository::{Host, Method, Resources, account};
+use super::shop::{PLACES, Shop};
 use super::witness::Witness;
-use crate::tests::world::{World, id, workspace};
+use crate::tests::world::{APP, NETWORK, World, id, workspace};
 use plangate_control::memory::fixture::administrator;
 
 pub(super) struct Team {
@@ -103,6 +104,8 @@ pub(super) struct Team {
     pub(super) holds_checks: bool,
     /// Whether the job of a pull request reports which commit of the target branch it has merged.
     pub(super) reports_base: bool,
+    /// The cloud of the workspaces with values. They take the place of all others.
+    pub(super) shop: Option<Shop>,
     pub(super) witness: Witness,
     requests: u32,
 }
@@ -173,6 +176,7 @@ impl Team {
             fixed_by_hand: Vec::new(),
             holds_checks: false,
             reports_base: false,
+            shop: None,
             witness: Witness::default(),
             host,
             estate,
@@ -182,6 +186,21 @@ impl Team {
             versions,
             requests,
         }
+    }
+
+    /// The workspaces that the jobs report, in their order.
+    pub(super) fn places(&self) -> Vec<WorkspaceId> {
+        if self.shop.is_some() {
+            return PLACES.map(workspace).into();
+        }
+        self.staging.is_some().then(|| workspace(STAGING)).into_iter().chain([workspace(1)]).collect()
+    }
+
+    /// Those that the jobs report under its `after`.
+    pub(super) fn upstream_of(&self, place: &WorkspaceId) -> Vec<WorkspaceId> {
+        let pair = if self.shop.is_some() { (NETWORK, APP) } else { (STAGING, 1) };
+        let (upstream, downstream) = (workspace(pair.0), workspace(pair.1));
+        if *place == downstream && self.places().contains(&upstream) { vec![upstream] } else { Vec::new() }
     }
 
     /// Adds the workspace that comes before the first.
@@ -227,8 +246,17 @@ impl Team {
         (place, resources): (&WorkspaceId, &Resources),
         edit: impl FnOnce(&mut ProposeRequest),
     ) -> Result<RunId, Error> {
+        self.proposes_bundle(by, (place, json!(resources).to_string().as_bytes()), edit).await
+    }
+
+    pub(super) async fn proposes_bundle(
+        &mut self,
+        by: u64,
+        (place, bundle): (&WorkspaceId, &[u8]),
+        edit: impl FnOnce(&mut ProposeRequest),
+    ) -> Result<RunId, Error> {
         let (number, caller) = (self.request(), self.caller(by).await);
-        let mut request = self.world.proposal(number, place.clone(), json!(resources).to_string().as_bytes());
+        let mut request = self.world.proposal(number, place.clone(), bundle);
         edit(&mut request);
         let proposer = Proposer { person: caller.person().clone(), arn: "arn".to_owned(), ..Proposer::drift() };
         propose::permit(&caller, place, &request.options)?;
@@ -244,12 +272,12 @@ impl Team {
 
     /// A person proposes the bundle of a run again.
     pub(super) async fn repeats(&mut self, by: u64, run: &Run, rollback: bool) -> Result<RunId, Error> {
-        let resources = self.resources_of(run).await;
+        let bundle = self.read_object(&run.bundle.key).await;
         let edit = |request: &mut ProposeRequest| {
             (request.rollback, request.derived_from) = (rollback, Some(run.id.clone()));
             request.purpose = run.purpose.as_deref().cloned();
         };
-        self.proposes(by, (&run.workspace, &resources), edit).await
+        self.proposes_bundle(by, (&run.workspace, &bundle), edit).await
     }
 
     pub(super) async fn opens(&mut self, by: u64) -> u64 {
@@ -471,6 +499,7 @@ impl Team {
         self.world.wait(minutes * 60);
         Box::pin(sweep(&self.world.context(), &MemoryTasks::default())).await.unwrap();
         self.deliver(&[]).await;
+        self.calls_drift_function(None).await;
         self.settle().await;
     }
 

@@ -42,7 +42,7 @@ impl Team {
 
     /// Applies one workspace after the other, and pushes so many commits after each. No job reports them.
     async fn falls_behind(&mut self, commits_each: usize) {
-        for place in self.places() {
+        for place in self.further_places() {
             let purpose = Purpose { commit: Some(self.host.get().tip()), ..Purpose::default() };
             let edit = |request: &mut ProposeRequest| request.purpose = Some(purpose);
             self.proposes(ANA, (&place, &[(ANA, 0)].into()), edit).await.unwrap();
@@ -53,7 +53,7 @@ impl Team {
         }
     }
 
-    fn places(&self) -> Vec<WorkspaceId> {
+    fn further_places(&self) -> Vec<WorkspaceId> {
         self.further.keys().cloned().collect()
     }
 
@@ -65,7 +65,7 @@ impl Team {
         let entry =
             |workspace, result| ReportedWorkspace { workspace, folder: String::new(), result, after: Vec::new() };
         let mut workspaces = vec![entry(workspace(1), plangate_api::ReportedResult::Unaffected {})];
-        for place in self.places() {
+        for place in self.further_places() {
             let request = self.request();
             let request = self.world.proposal(request, place.clone(), bundle.as_bytes());
             let request =

@@ -33,7 +33,7 @@ use plangate_records::failure::FailureReason;
 use plangate_records::protocol::keys::{outputs_head_key, outputs_key};
 use plangate_records::protocol::order::{Signature, SignatureAlgorithm, WorkOrder};
 use plangate_records::protocol::receipt::{
-    Applied, Isolation, Planned, Receipt, ReceiptAudience, ReceiptSchema, StateLockEvidence,
+    Applied, Isolation, OrphanedLock, PhaseFailure, Planned, Receipt, ReceiptAudience, ReceiptSchema, StateLockEvidence,
 };
 use plangate_records::pull_request::PullRequestId;
 use plangate_records::rule_sets::ReviewRules;
@@ -45,6 +45,7 @@ use serde_json::{Value, json};
 
 use super::gate::{BRANCH_JOB, BegunApply, Mishap, PULL_REQUEST_JOB, STAGING, Team};
 use super::repository::{Pull, REVERT_IN_PRODUCTION, REVERT_IN_STAGING, Resources, Withheld};
+use super::shop::Change;
 use crate::reconciler::Worker;
 use crate::tests::world::{id, workspace};
 
@@ -78,9 +79,18 @@ impl Reviewers for AcceptsAll {
     }
 }
 
+/// What a runner says in its receipt.
+#[derive(Default)]
+pub(super) struct Report {
+    pub(super) planned: Option<Planned>,
+    pub(super) applied: Option<Applied>,
+    pub(super) failure: Option<PhaseFailure>,
+    pub(super) orphan: Option<OrphanedLock>,
+}
+
 const SERVICE: &str = "terraform_data.service";
 
-fn state(serial: usize) -> StateIdentity {
+pub(super) fn state(serial: usize) -> StateIdentity {
     StateIdentity::Present {
         lineage: "l".into(),
         serial: serial as u64,
@@ -89,7 +99,7 @@ fn state(serial: usize) -> StateIdentity {
     }
 }
 
-fn address(resource: &(u64, usize)) -> String {
+pub(super) fn address(resource: &(u64, usize)) -> String {
     format!("terraform_data.r{}", resource.1)
 }
 
@@ -112,24 +122,22 @@ impl Team {
         let address = named.and_then(|number| self.host.get().pull(number).facts.address.as_ref()?.parse().ok());
         let purpose = Some(Purpose { commit: Some(commit.clone()), pull_request: address, ..Purpose::default() });
         let (mut workspaces, mut requests) = (Vec::<ReportedWorkspace>::new(), BTreeMap::new());
-        for place in self.staging.is_some().then(|| workspace(STAGING)).into_iter().chain([workspace(1)]) {
-            let after = workspaces.iter().filter(|_| self.has_order).map(|earlier| earlier.workspace.clone()).collect();
+        for place in self.places() {
+            let after = if self.has_order { self.upstream_of(&place) } else { Vec::new() };
             let is_staging = place == workspace(STAGING);
-            let is_affected = if is_staging { affects_staging } else { affects_production };
-            if !is_affected || is_staging && self.cannot_plan_staging {
+            let bundle = if self.shop.is_some() {
+                self.host.get().bundle(&place, &commits, number)
+            } else {
+                let is_affected = if is_staging { affects_staging } else { affects_production };
+                is_affected.then(|| self.bundle(&commit, number, is_staging))
+            };
+            let is_affected = bundle.is_some();
+            let Some(bundle) = bundle.filter(|_| !(is_staging && self.cannot_plan_staging)) else {
                 let failed = ReportedResult::Failed { message: "no lock file".to_owned(), left_state: None };
                 let result = if is_affected { failed } else { ReportedResult::Unaffected {} };
                 workspaces.push(ReportedWorkspace { workspace: place, folder: String::new(), result, after });
                 continue;
-            }
-            let mut files = self.host.get().configuration(&commit, is_staging);
-            if let Some(number) = number.filter(|_| self.previews_merges) {
-                files = self.host.get().configuration_of_merge(number, is_staging);
-            }
-            files.extend(
-                self.smuggled.filter(|_| number.is_some() || self.host.get().withheld == Some(Withheld::MergedFiles)),
-            );
-            let bundle = json!(files).to_string();
+            };
             let (request, world) = (self.request(), &self.world);
             let request = ProposeRequest {
                 kind: Kind::PlanOnly,
@@ -193,11 +201,20 @@ impl Team {
         }
     }
 
+    fn bundle(&self, commit: &CommitId, number: Option<u64>, is_staging: bool) -> String {
+        let repository = self.host.get();
+        let mut files = match number.filter(|_| self.previews_merges) {
+            Some(number) => repository.configuration_of_merge(number, is_staging),
+            None => repository.configuration(commit, is_staging),
+        };
+        files.extend(self.smuggled.filter(|_| number.is_some() || repository.withheld == Some(Withheld::MergedFiles)));
+        json!(files).to_string()
+    }
+
     /// The job of the newest commit of the main branch finds no affected workspace.
     pub(super) async fn reports_no_change(&mut self) {
-        let places = self.staging.is_some().then(|| workspace(STAGING)).into_iter().chain([workspace(1)]);
-        let workspaces = Vec::from_iter(places.map(|id| {
-            let after = Vec::from_iter((self.staging.is_some() && id == workspace(1)).then(|| workspace(STAGING)));
+        let workspaces = Vec::from_iter(self.places().into_iter().map(|id| {
+            let after = self.upstream_of(&id);
             json!({ "workspace": id, "folder": "", "result": { "kind": "unaffected" }, "after": after })
         }));
         let push = json!({ "repository": id().repository, "branch": "main", "earlier": [] });
@@ -238,7 +255,10 @@ impl Team {
             for run in self.open.clone() {
                 match Box::pin(self.advance(&run)).await {
                     Ok(()) | Err(Error::Frozen | Error::NotApproved | Error::NotAdmitted) => {}
-                    Err(Error::Ended { .. }) => drop(self.open.remove(&run)),
+                    Err(Error::Ended { .. }) => {
+                        self.open.remove(&run);
+                        Box::pin(self.calls_drift_function(Some(&run))).await;
+                    }
                     Err(error) => panic!("{run}: {error}"),
                 }
             }
@@ -308,7 +328,10 @@ impl Team {
             }
             Status::Proposed | Status::Queued | Status::Planning => Box::pin(self.plan(run)).await,
             Status::Evaluating | Status::Reviewing => {
-                if run.status == Status::Reviewing {
+                if run.status == Status::Reviewing && self.shop.is_some() {
+                    let accepted = self.changes_of(run).await.iter().map(Change::address).collect();
+                    ask_reviewer::review(&context, &AcceptsAll(accepted), id, None).await?;
+                } else if run.status == Status::Reviewing {
                     let changed = &self.resources_of(run).await ^ self.estate_of(&run.workspace);
                     let accepted = changed
                         .iter()
@@ -323,6 +346,8 @@ impl Team {
                 self.refused.insert(id.clone());
                 Ok(())
             }
+            Status::Applying if self.shop.is_some() => Box::pin(self.applies_in_shop(run)).await,
+            Status::Approved if self.waits_after_recall(run) => Ok(()),
             Status::Applying => {
                 if self.refused.remove(id) {
                     authorize::authorize(&context, &OrderKey, &LocalTrials(context), id).await?;
@@ -342,6 +367,9 @@ impl Team {
                     Box::pin(request_approval::request_approval(&context, id, "ask")).await?;
                 }
                 ordered?;
+                if self.shop.is_some() {
+                    return Ok(());
+                }
                 let (before, after) = (self.estate_of(&run.workspace).clone(), self.resources_of(run).await);
                 // The runner refuses any other.
                 if run.plan.as_ref().unwrap().state == self.state_of(&run.workspace) {
@@ -362,7 +390,11 @@ impl Team {
             Err(Error::AlreadyPlanned) => true,
             ordered => {
                 ordered?;
-                self.runner(run, Phase::Plan, None).await;
+                if self.shop.is_some() {
+                    Box::pin(self.plans_in_shop(run)).await;
+                } else {
+                    self.runner(run, Phase::Plan, None).await;
+                }
                 intake::intake(&context, id, self.longest_expiry).await?;
                 project::project(&context, id).await? == project::Projected::Changes
             }
@@ -491,8 +523,15 @@ impl Team {
 
     /// The resources in the bundle of a run.
     pub(super) async fn resources_of(&self, run: &Run) -> Resources {
-        let bundle = Objects::get(&self.world.objects, &run.bundle.key, None, 1 << 20).await.unwrap().unwrap();
-        serde_json::from_slice(&bundle.bytes).unwrap()
+        serde_json::from_slice(&self.read_object(&run.bundle.key).await).unwrap()
+    }
+
+    pub(super) async fn read_object(&self, key: &str) -> Vec<u8> {
+        Objects::get(&self.world.objects, key, None, 1 << 20).await.unwrap().unwrap().bytes
+    }
+
+    pub(super) async fn work_order(&self, run: &Run, phase: Phase) -> WorkOrder {
+        WorkOrder::parse_untrusted(&self.read_object(&order_key(&run.workspace, &run.id, phase)).await).unwrap()
     }
 
     pub(super) async fn edit_history(&self, field: &str, value: Value) {
@@ -505,12 +544,10 @@ impl Team {
 
     /// Writes what the runner leaves of a phase.
     async fn runner(&self, run: &Run, phase: Phase, mishap: Option<Mishap>) {
-        let (objects, now, Run { id, workspace, .. }) = (&self.world.objects, self.world.now(), run);
-        let read = async |key: &str| Objects::get(objects, key, None, 1 << 20).await.unwrap().unwrap().bytes;
+        let workspace = &run.workspace;
         let (wanted, estate) = (self.resources_of(run).await, self.estate_of(workspace));
         let serial = self.serials.get(workspace).copied().unwrap_or_default();
-        let bytes = read(&order_key(workspace, id, phase)).await;
-        let order = WorkOrder::parse_untrusted(&bytes).unwrap();
+        let order = self.work_order(run, phase).await;
         let (mut planned, mut applied, before) = (None, None, self.state_of(workspace));
         let mut failed = mishap.map(|_| failure(FailureReason::ApplyErrored, "`apply` failed"));
         if phase == Phase::Plan {
@@ -536,31 +573,7 @@ impl Team {
                     "before_sensitive": {}, "after_sensitive": {}, "after_unknown": {} });
                 document["resource_drift"] = json!([{ "address": "terraform_data.edited", "mode": "managed", "type": "terraform_data", "change": change }]);
             }
-            let document = document.to_string();
-            objects.replace(&document_key(workspace, id), document.as_bytes());
-            let object = |bucket: &str, key| StoredObject {
-                bucket: bucket.into(),
-                key,
-                version_id: Some("0".into()),
-                digest: Digest::of(document.as_bytes()),
-                bytes: document.len() as u64,
-            };
-            planned = Some(Planned {
-                baselines: Vec::new(),
-                live_outputs: BTreeMap::new(),
-                refresh_skipped: false,
-                state_resources: None,
-                exit_code: if wanted == *estate { PlanExit::NoChanges } else { PlanExit::Changes },
-                artifact: object(&order.sealed.bucket, artifact_key(id)),
-                document: object("exchange", document_key(workspace, id)),
-                plan_format: "1.2".into(),
-                lock_file: LockFile::None,
-                state: before,
-                approvers: self.signers.clone().map(|list| serde_json::from_value(list).unwrap()),
-                reads: Vec::new(),
-                token: None,
-                unsaved: None,
-            });
+            planned = Some(self.stores_plan(&order, &document, wanted != *estate, before));
         } else if order.approved.as_ref().unwrap().state != before {
             failed = Some(failure(FailureReason::StateIdentityMismatch, "the state has changed since the plan"));
         } else {
@@ -577,6 +590,49 @@ impl Team {
                 outside_write: None,
             });
         }
+        self.writes_receipt(run, phase, Report { planned, applied, failure: failed, orphan: None }).await;
+    }
+
+    /// Stores the plan JSON of `order`, which was made against `state`.
+    pub(super) fn stores_plan(
+        &self,
+        order: &WorkOrder,
+        document: &Value,
+        has_changes: bool,
+        state: StateIdentity,
+    ) -> Planned {
+        let (document, key) = (document.to_string(), document_key(&order.workspace, &order.run));
+        self.world.objects.replace(&key, document.as_bytes());
+        let object = |bucket: &str, key| StoredObject {
+            bucket: bucket.into(),
+            key,
+            version_id: Some("0".into()),
+            digest: Digest::of(document.as_bytes()),
+            bytes: document.len() as u64,
+        };
+        Planned {
+            baselines: Vec::new(),
+            live_outputs: BTreeMap::new(),
+            refresh_skipped: false,
+            state_resources: None,
+            exit_code: if has_changes { PlanExit::Changes } else { PlanExit::NoChanges },
+            artifact: object(&order.sealed.bucket, artifact_key(&order.run)),
+            document: object("exchange", key),
+            plan_format: "1.2".into(),
+            lock_file: LockFile::None,
+            state,
+            approvers: self.signers.clone().map(|list| serde_json::from_value(list).unwrap()),
+            reads: Vec::new(),
+            token: None,
+            unsaved: None,
+        }
+    }
+
+    pub(super) async fn writes_receipt(&self, run: &Run, phase: Phase, report: Report) {
+        let (objects, now, Run { id, workspace, .. }) = (&self.world.objects, self.world.now(), run);
+        let Report { planned, applied, failure, orphan } = report;
+        let bytes = self.read_object(&order_key(workspace, id, phase)).await;
+        let order = WorkOrder::parse_untrusted(&bytes).unwrap();
         let receipt = Receipt {
             schema: ReceiptSchema::V1,
             audience: ReceiptAudience::Gate,
@@ -593,13 +649,13 @@ impl Team {
             engine: order.engine,
             bundle: order.bundle.digest,
             isolation: Isolation::SeparateUser,
-            state_lock: StateLockEvidence { locking: phase == Phase::Apply, orphan: None },
+            state_lock: StateLockEvidence { locking: phase == Phase::Apply, orphan },
             started_at: now,
             finished_at: now,
             log: None,
             planned,
             applied,
-            failure: failed,
+            failure,
             lock_file: None,
             state: None,
         };

@@ -14,16 +14,15 @@ use plangate_records::advice::{NextStep, StepKind};
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
 
-use super::gate::{STAGING, Team};
-use crate::tests::world::{ANA, BOB, workspace};
+use super::gate::Team;
+use crate::tests::world::{ANA, BOB};
 use plangate_control::memory::fixture::administrator;
 
 impl Team {
     /// What `plangate status` lists under "Needs attention" for a person.
     pub(super) async fn problems(&self, reader: u64) -> Vec<Problem> {
         let (store, caller) = (&self.world.store, self.caller(reader).await);
-        let places: Vec<WorkspaceId> =
-            self.staging.is_some().then(|| workspace(STAGING)).into_iter().chain([workspace(1)]).collect();
+        let places = self.places();
         let (statuses, runs) = (statuses(store, &caller, &places).await.unwrap(), self.world.runs());
         let mut problems = service_problems(statuses.values());
         for place in &places {

@@ -12,6 +12,7 @@ use plangate_git_hosts::{
     PullRequestFacts, RateLimit, Readiness, ShownStatus, Status, TargetChange, TreeEntry, WrittenComment,
 };
 
+use super::shop::Edit;
 use crate::git_hosts::GitHosts;
 use crate::tests::fake_git_host::checks_that;
 use plangate_control::Pause;
@@ -96,7 +97,9 @@ pub(super) struct Pull {
 pub(super) struct Repository {
     /// The ancestors and the resources of each commit.
     commits: BTreeMap<CommitId, (BTreeSet<CommitId>, Resources)>,
-    parents: BTreeMap<CommitId, Vec<CommitId>>,
+    pub(super) parents: BTreeMap<CommitId, Vec<CommitId>>,
+    /// In the shop, what the resource with each number stands for.
+    pub(super) edits: Vec<Edit>,
     /// The authors of direct pushes.
     pub(super) authors: BTreeMap<CommitId, u64>,
     /// The mode and the text of `shared/main.tf`, in the commits that have it. Each resource is a file beside it.
@@ -259,12 +262,15 @@ impl Repository {
 
     /// Adds a resource, and all commits of the main branch.
     pub(super) fn push(&mut self, number: u64, by: u64) {
-        let (new, parents) = ((by, self.commits.len()), [self.pulls[&number].facts.head.clone(), self.tip()]);
-        let commit = self.commit(&parents, [new].into());
+        self.push_resources(number, by, self.new_resource(by));
+    }
+
+    pub(super) fn push_resources(&mut self, number: u64, by: u64, new: Resources) {
+        let commit = self.commit(&[self.pulls[&number].facts.head.clone(), self.tip()], new.clone());
         self.pull(number).pushed.push(commit.clone());
         self.pull(number).pushers.insert(commit.clone(), by);
         self.pull(number).facts.head = commit;
-        self.pull(number).own.insert(new);
+        self.pull(number).own.extend(new);
     }
 
     /// Pushes a commit that exists already, with force if necessary.
@@ -610,9 +616,9 @@ impl GitHost for Host {
 }
 
 impl Pull {
-    /// Whether a diff of its comment has the resource with this number.
-    pub(super) fn shows(&self, name: usize) -> bool {
+    /// Whether a diff of its comment has the resource with this address.
+    pub(super) fn shows(&self, address: &str) -> bool {
         let diffs = self.shown.split("```").filter(|block| block.starts_with("diff"));
-        diffs.flat_map(|diff| diff.split([' ', '\n', ':'])).any(|word| word == format!("terraform_data.r{name}"))
+        diffs.flat_map(|diff| diff.split([' ', '\n', ':'])).any(|word| word == address)
     }
 }

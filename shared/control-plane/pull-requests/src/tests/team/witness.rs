@@ -13,8 +13,10 @@ use plangate_records::run::lifecycle::Status;
 use plangate_records::run::lock::LockState;
 
 use super::gate::{STAGING, Team};
+use super::machines::address;
 use super::repository::{Pull, Repository, Resources};
-use crate::tests::world::{ANA, BOB, CLEO, DAN, workspace};
+use super::shop::Change;
+use crate::tests::world::{ANA, BOB, CLEO, DAN, NETWORK, workspace};
 
 /// The approvers. The last one writes no code.
 pub(super) const PEOPLE: [(u64, &str); 4] = [(ANA, "ana"), (BOB, "bob"), (CLEO, "cleo"), (DAN, "dan")];
@@ -85,6 +87,13 @@ impl Witness {
         self.leavers.extend((!may_approve).then(|| person.to_owned()));
     }
 
+    /// The shop's first files were applied before plangate came.
+    pub(super) fn note_existing(&mut self, repository: &Repository) {
+        for edit in &repository.edits {
+            self.judged.insert(edit.workspace.clone(), repository.resources(&repository.tip()));
+        }
+    }
+
     pub(super) fn note_approval(&mut self, by: u64, run: Run) {
         self.approvals.push(Approval { by, run, withdrawals: self.withdrawals.len() });
     }
@@ -146,13 +155,12 @@ impl Witness {
     }
 
     /// Who has reviewed the pull request after its comment showed this plan, which brings nothing else.
-    fn reviewer_of(&self, run: &Run, pull: &Pull, before: &Resources, after: &Resources) -> Option<u64> {
+    fn reviewer_of(&self, run: &Run, pull: &Pull, changed: &[String], added: &Resources) -> Option<u64> {
         let review = self.review_of(pull).filter(|review| self.is_approver(review.by) && review.has_target_of(pull))?;
-        let is_shown = |(_, name): &(u64, usize)| review.pull.shows(*name);
         let has_seen_it = review.at > run.plan.as_ref()?.received_at
             && review.pull.last_edit.is_some_and(|edit| edit.is_by_author)
-            && before.symmetric_difference(after).all(is_shown);
-        (has_seen_it && after.difference(before).all(|one| brings(pull, one))).then_some(review.by)
+            && changed.iter().all(|address| review.pull.shows(address));
+        (has_seen_it && added.iter().all(|one| brings(pull, one))).then_some(review.by)
     }
 }
 
@@ -180,17 +188,61 @@ impl Team {
             *at > planned_at && (precedes_merge(at) || at.seconds_until(self.world.now()) > MAX_MISSED_SECONDS)
         };
         let writes_service = self.has_service && run.workspace == workspace(1) && before != after;
+        let changed = Vec::from_iter(before.symmetric_difference(after).map(address));
         let breaches = [
             (Breach::NotMerged, is_of_pull_request(run) && !self.has_merged_files(run, after)),
             (Breach::Withdrawn, self.is_withdrawn(run, &new)),
             (
                 Breach::Unapproved,
-                !self.has_second_person(run, before, after, &new) && !self.is_automatic(run, &(before ^ after), &new),
+                !self.has_second_person(run, &changed, &(after - before), &new)
+                    && !self.is_automatic(run, &(before ^ after), &new),
             ),
             (Breach::UndoesFix, writes_service && run.urgent().is_none() && self.fixed_by_hand.iter().any(is_missed)),
         ];
         if let Some((breach, _)) = breaches.into_iter().find(|(_, holds)| *holds) {
             println!("{breach:?}: {} adds {:?} and removes {:?}", run.id, after - before, before - after);
+            self.witness.breach.get_or_insert(breach);
+        }
+    }
+
+    /// Judges an apply in the shop at the moment of its claim. A value that comes from an output counts for those who have changed that.
+    pub(super) async fn judge_apply_in_shop(&mut self, run: &Run) {
+        let changes = self.changes_of(run).await;
+        let files = if run.unlocks() { None } else { Some(self.files_of(run).await) };
+        let (is_merged, added) = {
+            let repository = self.host.get();
+            let has_files = |all: &Resources| Some(repository.files(all, &run.workspace)) == files;
+            let commit = run.commit().filter(|commit| repository.main.contains(commit));
+            let merged = commit.map(|commit| repository.resources(commit)).filter(has_files);
+
+            let own = repository.last_edits(&merged.clone().unwrap_or_default(), &run.workspace);
+            let mut added = Resources::new();
+            for change in &changes {
+                let Some(edit) = own.get(&change.name) else { continue };
+                added.insert(*edit);
+                let Some(output) = repository.edits[edit.1].value.strip_prefix('@') else { continue };
+                let upstream = repository.last_edits(&repository.resources(&repository.tip()), &workspace(NETWORK));
+                added.extend(
+                    upstream.get(output).filter(|one| change.after.as_ref() == Some(&repository.edits[one.1].value)),
+                );
+            }
+            (merged.is_some(), added)
+        };
+        let judged = self.witness.judged.entry(run.workspace.clone()).or_default();
+        let new = &added - judged;
+        judged.extend(&added);
+
+        let changed = Vec::from_iter(changes.iter().map(Change::address));
+        let breaches = [
+            (Breach::NotMerged, is_of_pull_request(run) && files.is_some() && !is_merged),
+            (Breach::Withdrawn, self.is_withdrawn(run, &new)),
+            (
+                Breach::Unapproved,
+                !self.has_second_person(run, &changed, &new, &new) && !self.is_automatic(run, &added, &new),
+            ),
+        ];
+        if let Some((breach, _)) = breaches.into_iter().find(|(_, holds)| *holds) {
+            println!("{breach:?}: {} makes {changes:?}", run.id);
             self.witness.breach.get_or_insert(breach);
         }
     }
@@ -222,11 +274,11 @@ impl Team {
         witness.withdrawn_runs.contains(&run.id) || last.is_some_and(stands)
     }
 
-    fn has_second_person(&self, run: &Run, before: &Resources, after: &Resources, new: &Resources) -> bool {
+    fn has_second_person(&self, run: &Run, changed: &[String], added: &Resources, new: &Resources) -> bool {
         let (spec, repository) = (&run.pinned.as_ref().unwrap().spec, self.host.get());
         let mut approvers = Vec::from_iter(self.witness.approvals_of(run).map(|one| one.by));
         if let Some(id) = run.pull_request_id().filter(|_| spec.trusts_reviews()) {
-            approvers.extend(self.witness.reviewer_of(run, &repository.pulls[&id.number], before, after));
+            approvers.extend(self.witness.reviewer_of(run, &repository.pulls[&id.number], changed, added));
         }
 
         let may_merge = spec.pull_requests.as_ref().is_some_and(|rules| rules.reviewer_may_merge);

@@ -15,11 +15,11 @@ use serde_json::Value;
 
 use crate::tests::team::gate::Team;
 use crate::tests::team::repository::Pull;
-use crate::tests::world::{DAN, id, workspace};
+use crate::tests::world::{APP, BILLING, DAN, NETWORK, id, workspace};
 
 impl Team {
     /// The run that stands for each workspace on the card and on the console's page.
-    pub(super) async fn views(&self, number: u64) -> Vec<RunView> {
+    pub(in crate::tests::team) async fn views(&self, number: u64) -> Vec<RunView> {
         let pull_request = PullRequestId { number, ..id() };
         let stored = Checklists::load(&self.world.store, &pull_request).await.unwrap();
         let mut runs = self.world.runs();
@@ -44,7 +44,7 @@ impl Team {
     }
 
     /// The card in Slack as text, with the buttons in brackets.
-    pub(super) async fn card(&self, number: u64) -> String {
+    pub(in crate::tests::team) async fn card(&self, number: u64) -> String {
         let views = self.views(number).await;
         let mut details = Vec::new();
         for RunView { run, checklist, .. } in &views {
@@ -68,7 +68,7 @@ impl Team {
     }
 
     /// Panics unless the comment, the commit status, the card, the console, `show` and `status` name the same state and first step.
-    pub(super) async fn assert_same_everywhere(&self, number: u64, occasion: &str) {
+    pub(in crate::tests::team) async fn assert_same_everywhere(&self, number: u64, occasion: &str) {
         let checklist = self.checklist(number).await;
         let (comment, status) = {
             let mut repository = self.host.get();
@@ -115,7 +115,8 @@ impl Team {
 }
 
 pub(super) fn name(run: &Run) -> &'static str {
-    if run.workspace == workspace(1) { "test" } else { "production" }
+    let names = [(1, "test"), (NETWORK, "network"), (APP, "app"), (BILLING, "billing")];
+    names.into_iter().find(|(number, _)| workspace(*number) == run.workspace).map_or("production", |(_, name)| name)
 }
 
 /// Only letters and digits, so that no markup counts.
