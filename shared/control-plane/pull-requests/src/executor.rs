@@ -294,6 +294,7 @@ impl CommandExecutor<'_> {
             outdated: None,
             verified_at: None,
             partly_reverted_by: None,
+            is_side_run: false,
         };
         let parsed = Command::parse(&command.command).ok();
         let accepts = parsed.as_ref().is_some_and(|command| command.verb == Verb::Accept);

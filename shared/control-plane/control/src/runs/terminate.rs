@@ -31,6 +31,7 @@ use crate::workspaces::drift_results;
 use crate::workspaces::pauses::{self, WorkspacePause};
 use crate::workspaces::state_tracker;
 use crate::workspaces::stops;
+use crate::workspaces::unread_outputs;
 
 /// How a run ends.
 #[derive(Debug, Clone)]
@@ -186,6 +187,7 @@ pub(crate) async fn terminate(
     let rolled_back_in = rolled_back_in.as_deref().or(shown.rolled_back_in());
     writes.extend(stops::record_end(step, &row.run, &actor, &shown.compared(), rolled_back_in).await?);
     writes.extend(pause_writes);
+    writes.extend(unread_outputs::record_match(store, &row.run).await?);
     writes.extend(check.map(|check| check.put()).transpose()?);
     if before == Status::Applying && !row.run.unlocks() {
         let lists = Some((UNCHECKED_READERS.to_owned(), id.to_string()));

@@ -238,6 +238,11 @@ pub(crate) fn readers_key(applied: &RunId) -> Key {
     Key::new(format!("CHAIN#{}", Chain::Run(applied.clone())), "READERS")
 }
 
+/// The key of a workspace's last run that has read outputs and found no changes. Every function that ends runs may write there.
+pub(crate) fn last_match_key(workspace: &WorkspaceId) -> Key {
+    Key::new(format!("CHAIN#{}", Chain::Workspace(workspace.clone())), "MATCHED")
+}
+
 /// The partition of the listing index that has the applies whose readers are not checked yet.
 pub(crate) const UNCHECKED_READERS: &str = "READERS";
 

@@ -63,6 +63,20 @@ impl Run {
         self.provenance.as_mut()?.pull_request.as_mut()
     }
 
+    /// Whether its pull request only shows the run, which applies the newest files of the workspace's own branch.
+    pub fn is_side_run(&self) -> bool {
+        self.pull_request().is_some_and(|source| source.is_side_run)
+    }
+
+    /// The pull request that has proposed the run, unless that is in another repository than the workspace.
+    pub fn local_pull_request(&self) -> Option<&PullRequestId> {
+        let source = self.pull_request()?;
+        let rules = self.pinned.as_ref().and_then(|pinned| pinned.spec.pull_requests.as_ref());
+        let is_local =
+            !source.is_side_run || rules.is_some_and(|rules| rules.repository.is_same(&source.id.repository));
+        is_local.then_some(&source.id)
+    }
+
     /// Whether a command or the merge of a pull request has proposed the run. This also holds for records without a provenance.
     pub fn is_from_forge(&self) -> bool {
         // The subject of an OpenID Connect user can be a number too, but its issuer is a URL.
@@ -175,6 +189,7 @@ impl Run {
         self.urgent().is_some()
             || self.is_proposed_as_rollback()
             || self.undoes_drift()
+            || self.is_side_run()
             || self.renewal().is_some()
             || !self.options.is_default()
             || self.has_skipped_refresh()

@@ -99,6 +99,10 @@ pub struct PullRequestSource {
     /// The later merge or commit that takes a part of the change back, such as `#43`.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub partly_reverted_by: Option<String>,
+    /// Whether the run has none of the pull request's files: it has the newest ones of its workspace's own branch, which can be in
+    /// another repository. `commit` and `branch` are then those of the files, and `merged` is true.
+    #[serde(skip_serializing_if = "std::ops::Not::not", default)]
+    pub is_side_run: bool,
 }
 
 /// A run that another one repeats.

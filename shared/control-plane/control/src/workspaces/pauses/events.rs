@@ -103,7 +103,7 @@ async fn event(context: &StepContext<'_>, run: &Run, kind: PauseKind, by: &Actor
         number: 0,
         kind,
         run: Some(run.id.clone()),
-        pull_request: change.pull_request().map(|source| source.id.clone()),
+        pull_request: change.local_pull_request().cloned(),
         upstream: None,
         change: change_name(change),
         by: name,

@@ -141,7 +141,7 @@ impl Stop {
         };
         Self {
             run: run.id.clone(),
-            pull_request: stopped.pull_request().map(|source| source.id.clone()),
+            pull_request: stopped.local_pull_request().cloned(),
             cause,
             at: now,
             change: change_name(stopped),
