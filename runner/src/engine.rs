@@ -8,6 +8,7 @@ pub(crate) mod lines;
 mod missing;
 pub(crate) mod output;
 mod refreshes;
+mod taken_names;
 
 use std::collections::BTreeSet;
 use std::ffi::{OsStr, OsString};
@@ -138,7 +139,11 @@ impl Ended {
             Some(Stopped::Signal) => Some(FailureCause::TaskStopped),
             Some(Stopped::Interrupted | Stopped::BeforeFirstResource | Stopped::Output) => None,
             None if self.code == KILLED => Some(FailureCause::OutOfMemory),
-            None => self.missing.cause.or(self.provider_denied.then_some(FailureCause::PermissionDenied)),
+            None if self.missing.cause.is_some() => self.missing.cause,
+            // Denied calls are recorded beside the cause.
+            None if self.missing.name_taken => Some(FailureCause::NameTaken),
+            None if self.provider_denied => Some(FailureCause::PermissionDenied),
+            None => matches!(self.refusal, Some(Refusal::Locked)).then_some(FailureCause::StateLocked),
         }
     }
 

@@ -138,7 +138,7 @@ impl<C> Notifier<'_, C> {
         let waits = |run: &Run| run.status == Status::AwaitingApproval && !is_held(run);
         // The comment leads to See why. A failed apply has a message of its own.
         let has_failed_plan = |run: &Run| {
-            let is_news = self.has_just_ended(run) && checklists.of(run).is_some();
+            let is_news = self.has_just_ended(run) && checklists.of(run).is_some_and(|one| one.state.is_failure());
             self.has_failure_links && is_news && failed_phase(run).is_some() && !run.has_failed_after_approval()
         };
         if notice.posted.is_none() && !runs.iter().any(|listed| waits(&listed.run) || has_failed_plan(&listed.run)) {

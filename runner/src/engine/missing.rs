@@ -8,6 +8,8 @@ use plangate_plan::data_reads::DataRead;
 use plangate_records::failure::FailureCause;
 use serde_json::Value;
 
+use super::taken_names;
+
 /// The most fields that are remembered.
 const FIELDS: usize = 100;
 
@@ -69,6 +71,8 @@ pub struct Missing {
     pub signs: BTreeSet<&'static String>,
     /// What to do about the first error that has a known remedy.
     pub remedy: Option<&'static str>,
+    /// Whether AWS has refused the name of a new resource.
+    pub name_taken: bool,
     /// The cause of the first error that has a known one.
     pub cause: Option<FailureCause>,
     /// The names of fields that an object lacks. A key can be a secret, so only those are shown that the configuration has too.
@@ -108,6 +112,7 @@ impl Missing {
         // An error about the backend can be plain text.
         self.cause =
             self.cause.or_else(|| CAUSES.iter().find(|(text, _)| line.contains(text)).map(|(_, cause)| *cause));
+        self.name_taken |= taken_names::is_reported(line);
         let Ok(message) = serde_json::from_str::<Value>(line) else { return };
         let part = |pointer: &str| message.pointer(pointer).and_then(Value::as_str).unwrap_or_default();
         self.identity |=

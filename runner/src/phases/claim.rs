@@ -60,7 +60,7 @@ fn is_left_to_nobody(cloud: &dyn Cloud, config: &Config, invocation: &Invocation
 }
 
 fn fetch(cloud: &dyn Cloud, config: &Config, key: &str) -> Result<Option<Fetched>> {
-    cloud.fetch(Place { bucket: &config.exchange_bucket, key }, RECEIPT_LIMIT as u64)
+    cloud.fetch_unlisted(Place { bucket: &config.exchange_bucket, key }, RECEIPT_LIMIT as u64)
 }
 
 fn write(context: &PhaseContext<'_>, holder: ClaimHolder, state_lock: Option<OrphanedLock>) -> Result<()> {

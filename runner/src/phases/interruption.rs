@@ -57,9 +57,9 @@ impl<'p> Interruption<'p> {
         })
     }
 
-    /// The role may not list objects, so a missing object looks like a failure. After either, the next look decides.
+    /// After a failure, the next look decides.
     fn is_requested(&self) -> bool {
-        matches!(self.cloud.fetch(Place { bucket: self.bucket, key: &self.key }, LIMIT), Ok(Some(_)))
+        matches!(self.cloud.fetch_unlisted(Place { bucket: self.bucket, key: &self.key }, LIMIT), Ok(Some(_)))
     }
 }
 

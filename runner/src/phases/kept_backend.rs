@@ -115,6 +115,7 @@ pub(super) fn lost_race(order: &WorkOrder, ended: &Ended) -> Option<RunnerError>
     Some(match ended.refusal? {
         Refusal::Locked => {
             RunnerError::failed(FailureReason::ApplyNotStarted, "nothing was applied, because the state is locked")
+                .caused_by(ended.cause())
         }
         Refusal::StalePlan => {
             RunnerError::failed(FailureReason::StateIdentityMismatch, "the state has changed since the plan")

@@ -180,11 +180,11 @@ pub(super) fn head(context: &PhaseContext<'_>) -> Option<Head> {
     head_of(context, &context.order.workspace)
 }
 
-/// What a workspace has published last. The role may not list objects, so a missing head is an error, which means nothing.
+/// What a workspace has published last. A head that cannot be read counts as missing.
 pub(super) fn head_of(context: &PhaseContext<'_>, workspace: &WorkspaceId) -> Option<Head> {
     let key = outputs_head_key(workspace);
     let place = Place { bucket: &context.config.exchange_bucket, key: &key };
-    let found = context.cloud.fetch(place, HEAD_LIMIT as u64).ok()??;
+    let found = context.cloud.fetch_unlisted(place, HEAD_LIMIT as u64).ok()??;
     untrusted::parse("head", &found.bytes, HEAD_LIMIT).ok()
 }
 

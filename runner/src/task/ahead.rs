@@ -76,8 +76,7 @@ impl Waiting<'_> {
     /// Returns when the order is there with a good signature. Otherwise the error is the reason to stop waiting.
     fn until_ordered(self, ahead: &Ahead) -> Result<(), String> {
         let Invocation { workspace, run, .. } = self.invocation;
-        // The role may not list objects, so a missing object looks like one that it may not read.
-        let exists = |key: &str| matches!(self.cloud.fetch(self.place(key), ORDER_LIMIT as u64), Ok(Some(_)));
+        let exists = |key: &str| matches!(self.cloud.fetch_unlisted(self.place(key), ORDER_LIMIT as u64), Ok(Some(_)));
         let until = Instant::now() + ahead.wait;
         for look in 0.. {
             if look % HANDOVER_EVERY == 0 && exists(&self.handover()) {

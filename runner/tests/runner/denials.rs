@@ -122,5 +122,6 @@ fn an_apply_with_a_denial_and_another_error_names_both_and_advises_no_retry() {
 
     let failure = stage.run().failure.unwrap();
     assert!(errors.iter().all(|(address, _)| failure.detail.contains(address)), "{failure:?}");
-    assert!(failure.cause.is_none() && failure.denied.len() == 1 && !failure.detail.contains("hunter2"), "{failure:?}");
+    assert_eq!(failure.cause, Some(FailureCause::NameTaken));
+    assert!(failure.denied.len() == 1 && !failure.detail.contains("hunter2"), "{failure:?}");
 }

@@ -69,6 +69,6 @@ impl ApprovalPlaces {
 impl Situation {
     pub(crate) fn waiting_runs(&self) -> impl Iterator<Item = &Run> {
         let newest = self.newest.values().filter_map(|run| self.runs.get(run));
-        newest.filter(|run| run.status == Status::AwaitingApproval)
+        newest.chain(self.survey.removals.values()).filter(|run| run.status == Status::AwaitingApproval)
     }
 }

@@ -1,6 +1,7 @@
 //! The checklist of a pull request: its state in each workspace, and the steps that it needs there. It only computes.
 
 mod before_merge;
+mod causes;
 mod ended;
 mod notes;
 mod whole;
@@ -51,6 +52,10 @@ fn only(step: Step) -> Checklist {
 
 impl Lister<'_> {
     pub(crate) fn checklist(&self) -> Checklist {
+        self.with_causes(self.of_outcome())
+    }
+
+    fn of_outcome(&self) -> Checklist {
         let Self { situation, workspace, .. } = *self;
         let run = match situation.outcome(workspace) {
             Outcome::Run(run) if !run.is_preview() && !run.status.is_terminal() => return self.of_open_apply(run),
@@ -108,7 +113,12 @@ impl Lister<'_> {
                 ChangeState::Waiting,
             );
         }
-        self.wait().map_or_else(|| Checklist::from_run(run, &[]), only)
+        match self.wait() {
+            Some(step) => only(step),
+            // The record does not tell whether that lock is still there.
+            None if run.state_lock_wait().is_some() => only(Step::new(StepCode::WaitForApply, "wait for the apply.")),
+            None => Checklist::from_run(run, &[]),
+        }
     }
 
     /// What comes first, and ends by itself.
@@ -124,7 +134,8 @@ impl Lister<'_> {
         let in_batch = situation
             .awaited_in_batch(workspace)
             .map(|number| format!("#{number}, which was merged in the same push and has this apply"));
-        ahead.or(awaited).or(in_batch).map(|what| Step::new(StepCode::Wait, format!("wait for {what}.")))
+        let turn = situation.survey.awaits_turn.contains(workspace).then(|| "the other workspaces".to_owned());
+        ahead.or(awaited).or(in_batch).or(turn).map(|what| Step::new(StepCode::Wait, format!("wait for {what}.")))
     }
 
     fn of_applied(&self) -> Checklist {
@@ -206,7 +217,7 @@ impl Lister<'_> {
 
     fn apply(&self) -> Option<Step> {
         let Self { situation, workspace, .. } = *self;
-        let (command, words) = self.apply_comment()?;
+        let (command, words) = self.apply_comment().filter(|_| !situation.survey.awaits_turn.contains(workspace))?;
         let (aim, why) = match situation.newest_run(workspace) {
             Some(run) if !run.options.is_default() => ("apply the whole change", None),
             Some(run) if !run.is_preview() => ("try again", None),

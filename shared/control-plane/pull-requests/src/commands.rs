@@ -43,7 +43,7 @@ const NEEDS_REASON: &str =
 const HELP: &str = "`/plangate plan` makes a new plan, `/plangate apply` proposes to apply the latest commit, and `/plangate cancel` \
                     cancels that, and withdraws its merge. `/plangate apply --urgent REASON` moves to the front of the queue, and `/plangate renew` plans an expired \
                     apply again. `/plangate accept` proposes to make a commit without changes the current configuration, and \
-                    `/plangate unlock` frees workspaces that are reserved for this pull request. \
+                    `/plangate unlock` frees workspaces that are reserved for this pull request, or proposes to remove a stale state lock. \
                     For one workspace, `plan` and `apply` take `--replace ADDRESS`, `--destroy`, `--refresh-only`, `--target ADDRESS` and `--exclude ADDRESS`. \
                     Commands run in all affected workspaces unless you name some: `/plangate plan WORKSPACE`.";
 
@@ -164,7 +164,9 @@ impl CommandInterpreter<'_> {
                 newest.short()
             ));
         }
-        let command = Command::parse(&message.line)?;
+        let (line, lock) = self.situation.split_lock_id(&message.line);
+        let mut command = Command::parse(line)?;
+        command.options.unlock = lock.map(str::to_owned);
         if matches!(command.verb, Verb::Plan | Verb::Apply) && has_credential_key(&message.line) {
             return Err(sentence(CREDENTIAL_IN_KEY));
         }
@@ -187,7 +189,10 @@ impl CommandInterpreter<'_> {
         match command.verb {
             Verb::Approve => {
                 let (workspace, projection) = command.approval(&known).map_err(explain)?;
-                let run = self.decidable(caller, workspace.id)?;
+                let run = match self.removal(&command, workspace.id) {
+                    Some(removal) => removal,
+                    None => self.decidable(caller, workspace.id)?,
+                };
                 let needs_reason = self.situation.rules(workspace.id).is_some_and(|rules| rules.critical_needs_reason);
                 if needs_reason && run.may_have_critical_finding() && command.approval_reason().is_none() {
                     return Err(NEEDS_REASON.to_owned());
@@ -196,7 +201,10 @@ impl CommandInterpreter<'_> {
             }
             Verb::Reject => {
                 let (workspace, reason) = command.rejection(&known).map_err(explain)?;
-                let run = self.rejectable(caller, workspace.id)?;
+                let run = match self.removal(&command, workspace.id) {
+                    Some(removal) => removal,
+                    None => self.rejectable(caller, workspace.id)?,
+                };
                 let projection = run.projection.as_ref().map(|projection| projection.object.digest);
                 let projection =
                     projection.ok_or("The run has no plan to reject yet. Try again when the plan has finished.")?;
@@ -235,7 +243,7 @@ impl CommandInterpreter<'_> {
         let is_affected = |one: &&Named<'_>| self.situation.is_affected(one.id) || self.situation.holds(one.id);
         let meant: Vec<&Named<'_>> =
             if named.is_empty() { known.iter().filter(is_affected).collect() } else { named.iter().collect() };
-        if !command.options.is_default() && meant.len() > 1 {
+        if command.verb != Verb::Unlock && !command.options.is_default() && meant.len() > 1 {
             return CommandResponse::refuse("A plan with options needs a single workspace. Name it before them.");
         }
         if command.options.destroy && named.is_empty() {
@@ -291,12 +299,17 @@ impl CommandInterpreter<'_> {
         let rules =
             self.situation.rules(workspace).ok_or("The workspace is no longer connected to this repository.")?;
         if verb == Verb::Unlock {
+            if let Some(removal) = self.situation.unlock_state(workspace, command.options.unlock.as_deref()) {
+                return Ok(removal?);
+            }
             return match self.situation.holder(workspace) {
                 Some(_) if self.situation.holds(workspace) => Ok(Action::Unlock {}),
                 Some(holder) => {
                     Err(format!("The workspace is reserved for #{}. Post the command there.", holder.number).into())
                 }
-                None => Err(nothing_to_do("The workspace is not reserved. To cancel an apply: `/plangate cancel`.")),
+                None => Err(nothing_to_do(
+                    "The workspace is not reserved, and no run here has found a state lock. To cancel an apply: `/plangate cancel`.",
+                )),
             };
         }
         if verb != Verb::Plan && self.situation.is_beside(workspace) {
@@ -426,6 +439,11 @@ impl CommandInterpreter<'_> {
             return Err(self.decide_elsewhere(caller, newest));
         }
         newest.ok_or_else(|| "No run in this workspace is awaiting approval.".to_owned())
+    }
+
+    /// The removal of a state lock that `command` decides on, if people may decide in pull requests.
+    fn removal(&self, command: &Command, workspace: &WorkspaceId) -> Option<&Run> {
+        self.situation.removal_named_by(command, workspace).filter(|_| self.takes_decisions(workspace))
     }
 
     /// A rejection also stops an approved run whose apply has not begun.

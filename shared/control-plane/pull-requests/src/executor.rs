@@ -13,7 +13,7 @@ use plangate_control::actions::decide::decide;
 use plangate_control::actions::on_merge::MergedPlan;
 use plangate_control::actions::propose::permit;
 use plangate_control::actions::pull_request_runs::{
-    ApplyRequest, Basis, apply, end_reservation, plan_again, plan_for_merge,
+    ApplyRequest, Basis, apply, end_reservation, plan_again, plan_for_merge, remove_state_lock,
 };
 use plangate_control::renewals::renew;
 use plangate_control::table::metered::emit;
@@ -151,6 +151,9 @@ impl CommandExecutor<'_> {
         let run = match action {
             Action::Unlock {} => {
                 return end_reservation(context, workspace, self.id, Some(caller)).await.map(|()| None);
+            }
+            Action::RemoveStateLock { lock } => {
+                Box::pin(remove_state_lock(context, bucket, caller, (workspace, lock), &request)).await
             }
             Action::Plan { bundle_of } => {
                 let plan = self.plan(bundle_of, command, situation).await?;
@@ -395,6 +398,7 @@ fn text(command: &AcceptedCommand, action: &Action, run: Option<&Run>) -> &'stat
         Action::Apply { .. } | Action::ApplyUpload { .. } => "An apply was proposed. It starts with a fresh plan.",
         Action::Renew { .. } => "Planning the apply again. It will require manual approval.",
         Action::Unlock {} => "The workspace is no longer reserved. Applied changes stay live until the next apply.",
+        Action::RemoveStateLock { .. } => "The removal of the state lock was proposed. It requires manual approval.",
         Action::Cancel { .. } => "The apply was canceled.",
         Action::Approve { .. }
             if run.is_some_and(Run::may_have_critical_finding) && approval_reason(command).is_none() =>

@@ -68,12 +68,14 @@ mod second_reads;
 mod shown_plans;
 mod situation;
 mod slack_cards;
+mod state_locks;
 mod statuses;
 mod stops;
 mod survey;
 mod targets;
 #[cfg(test)]
 mod tests;
+mod turns;
 mod unread_withdrawals;
 mod update_proof;
 mod uploads;

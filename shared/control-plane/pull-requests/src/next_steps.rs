@@ -117,6 +117,7 @@ impl Situation {
                 _ if self.survey.dropped.contains(workspace) => continue,
                 // The merge proposes it when an earlier one has ended.
                 _ if self.survey.ahead.contains_key(workspace) => Unapplied::InProgress {},
+                _ if self.survey.awaits_turn.contains(workspace) => Unapplied::InProgress {},
                 _ if self.has_failed_plan(workspace) => Unapplied::HeldBack {},
                 _ if !self.is_unapplied(workspace) => continue,
                 _ if self.awaited_in_batch(workspace).is_some() => Unapplied::InProgress {},

@@ -277,7 +277,8 @@ impl Worker<'_> {
         }
         for run in situation.runs.values().filter(|run| run.status == Status::Applying) {
             // Without news from the forge, there is nothing that could stop an apply.
-            if reused_from.is_some() || has_begun(self.objects, run).await? {
+            let is_assumed = reused_from.is_some() && run.state_lock_wait().is_none();
+            if is_assumed || has_begun(self.objects, run).await? {
                 situation.survey.claimed.insert(run.id.clone());
             }
         }
@@ -400,6 +401,9 @@ impl<'a> Reconciler<'a> {
         Box::pin(self.release_applies(allowed)).await?;
         Box::pin(self.propose_uploaded()).await?;
         Box::pin(self.propose_merged()).await?;
+        if self.is_recent_merge() {
+            self.situation.note_turns(&self.leased.record);
+        }
 
         // Last, so that Slack is not told of an obstacle that this pass has removed.
         if self.is_recent_merge() {

@@ -76,6 +76,10 @@ pub(crate) struct Survey {
     pub(crate) deferred: BTreeMap<WorkspaceId, String>,
     /// The runs for which those of the pull request wait.
     pub(crate) ahead: BTreeMap<WorkspaceId, Run>,
+    /// Where the merge proposes its apply by itself, once other workspaces have had their turn.
+    pub(crate) awaits_turn: BTreeSet<WorkspaceId>,
+    /// The newest run that removes a state lock, where a run of the pull request has met one.
+    pub(crate) removals: BTreeMap<WorkspaceId, Run>,
     /// Where the runs of the pull request wait for the end of a quarantine.
     pub(crate) quarantined: BTreeSet<WorkspaceId>,
     /// Those in which a freeze holds the queued run back, or would hold the merge back.
@@ -325,8 +329,12 @@ impl Situation {
         self.runs.get(self.newest.get(workspace)?)
     }
 
-    /// Makes a run the newest one of its workspace.
+    /// Makes a run the newest one of its workspace. The removal of a state lock stands beside that.
     pub(crate) fn add(&mut self, run: Run) {
+        if run.unlocks() {
+            self.survey.removals.insert(run.workspace.clone(), run);
+            return;
+        }
         self.newest.insert(run.workspace.clone(), run.id.clone());
         self.refresh(run);
     }

@@ -50,8 +50,8 @@ use self::cache::{AccountCache, CountedReviews, HistoryCache, unless_refused};
 use self::kept_history::KeptHistory;
 use self::update_scope::UpdateScope;
 use crate::requirements::ReviewState;
-use crate::second_reads;
 use crate::situation::{Situation, is_open_apply, reported_runs};
+use crate::{second_reads, state_locks};
 
 /// Why a reconciliation has not come to its end.
 #[derive(Debug, thiserror::Error)]
@@ -147,6 +147,7 @@ impl<'a> Surveyor<'a> {
             }
         }
         situation.defer();
+        Box::pin(state_locks::read_removals(self.store, situation)).await?;
         self.read_pauses(situation).await?;
         situation.survey.adds_settings = Box::pin(self.adds_settings(situation)).await?;
         situation.survey.outdated_previews = Box::pin(self.outdated_previews(situation)).await?;

@@ -57,13 +57,16 @@ pub(crate) async fn concerned<'a>(
     let mut planned_workspaces = BTreeSet::new();
     let mut may_resume = BTreeMap::new();
     let mut changed_states = BTreeSet::new();
+    let mut unlocked = BTreeSet::new();
     for runs in runs.chunks(MOST_KEYS) {
         let keys: Vec<Key> = runs.iter().map(|(run, _)| run_key(run)).collect();
         for ((run, position), item) in runs.iter().zip(store.get_all(&keys).await?) {
             let Some(item) = item else { continue };
             match RunRow::from_item(&item) {
                 Ok(RunRow { run, .. }) => {
-                    if run.status.is_terminal() && !run.is_preview() {
+                    // The removal of a state lock is a step of each pull request that has met the lock.
+                    unlocked.extend(run.unlocks().then(|| run.workspace.clone()));
+                    if (run.status.is_terminal() && !run.is_preview()) || run.unlocks() {
                         applied.entry(run.workspace.clone()).or_insert(*position);
                         changed_states.extend(run.apply.as_ref().map(|_| run.workspace.clone()));
                     } else if run.status.is_terminal() && run.origin == Origin::Ci {
@@ -127,6 +130,7 @@ pub(crate) async fn concerned<'a>(
                     commits.contains_key(&newest.commit) || planned_commits.contains(&newest.commit)
                 })
                 || record.runs.iter().any(|(workspace, run)| shows_apply(workspace) || planned.contains_key(run))
+                || record.runs.keys().any(|workspace| unlocked.contains(workspace))
                 || record.unplanned.keys().any(shows_apply)
                 || record.awaited_checks.iter().any(|commit| checked.contains_key(commit))
                 || is_newly_overtaken(store, &record, &overtaken).await?

@@ -31,6 +31,11 @@ coded_enum! {
         /// AWS denied a call to one of the workspace's roles. The failure's `denied` has the action.
         PermissionDenied = "permission-denied" =>
             "if the call is intended, give the role the permission (docs/guides/permissions.md), then propose again",
+        /// AWS refused to create a resource, because one with its name exists. The failure can also have `denied` calls.
+        NameTaken = "name-taken" => "import the resource that exists with an `import` block, or give the new one another name",
+        /// Another process held the state lock for as long as the apply waits.
+        StateLocked = "state-locked" =>
+            "if its holder has ended, remove the state lock (docs/operate/state-lock.md), then apply again",
         /// AWS credentials expired during the run.
         CredentialsExpired = "credentials-expired" =>
             "look in the log for the reason why the credentials were not renewed, then propose again",
@@ -72,7 +77,10 @@ impl FailureCause {
     /// Whether proposing the same files again can help. After the time limit, it would destroy what was half created.
     #[must_use]
     pub const fn allows_repeating(self) -> bool {
-        !matches!(self, Self::TimeLimit | Self::ProviderTooOld | Self::ProviderRemoved | Self::Refused)
+        !matches!(
+            self,
+            Self::TimeLimit | Self::NameTaken | Self::ProviderTooOld | Self::ProviderRemoved | Self::Refused
+        )
     }
 
     /// Whether a provider was cut off while it may have waited for AWS, which then goes on without it.

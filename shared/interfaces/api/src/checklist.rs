@@ -5,6 +5,7 @@
 //! its own from [`Checklist::from_run`]. A checklist is advice: no decision reads it.
 
 mod approval;
+mod causes;
 mod codes;
 mod help;
 mod run;

@@ -77,8 +77,12 @@ impl DecisionSettings<'_> {
         let in_slack = self.slack && workspace.is_some_and(|one| one.slack.is_some()) && !principal.slack.is_empty();
         let takes_comments = workspace.and_then(|one| one.pull_requests.as_ref()).is_some_and(|rules| rules.decide);
         let planned_for = run.on_merge.as_ref().map(|on_merge| &on_merge.pull_request);
-        let has_account = run.pull_request().map(|source| &source.id).or(planned_for).is_some_and(|id| {
-            principal.forge.iter().any(|account| account.host.eq_ignore_ascii_case(id.repository.host()))
+        let mut repository = run.pull_request().map(|source| &source.id).or(planned_for).map(|id| &id.repository);
+        if run.unlocks() && run.is_from_forge() {
+            repository = workspace.and_then(|one| one.pull_requests.as_ref()).map(|rules| &rules.repository);
+        }
+        let has_account = repository.is_some_and(|repository| {
+            principal.forge.iter().any(|account| account.host.eq_ignore_ascii_case(repository.host()))
         });
         let can_sign_in = has_role || principal.oidc.iter().any(|user| user.issuer == self.issuer);
 

@@ -45,7 +45,9 @@ impl Message {
     /// Reports the lock that remained on the state after the run's apply, if there is one, and how to remove it.
     pub fn state_lock(subject: &Subject<'_>) -> Option<Self> {
         let run = subject.run;
-        let lock = run.remaining_state_lock()?;
+        // After a failure in a pull request, the lock is the first step of its checklist.
+        let is_step = run.pull_request().is_some() && run.state_lock_in_the_way().is_some();
+        let lock = run.remaining_state_lock().filter(|_| !is_step)?;
         let fields = [
             workspace(subject),
             field("Apply", run.id.as_str()),

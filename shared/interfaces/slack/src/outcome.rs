@@ -28,12 +28,18 @@ pub(crate) fn leading<'a>(runs: &[NamedRun<'a>]) -> Option<&'a Run> {
 }
 
 /// Returns the block with the title of the runs, or else `fallback`, and the results of all. `end` follows on their last line, and
-/// then comes the next step.
-pub(crate) fn block(runs: &[NamedRun<'_>], fallback: &str, end: Vec<Value>, steps: &Checklist) -> Value {
+/// then comes the next step. `deferred` is the line about workspaces that cannot be planned yet.
+pub(crate) fn block(
+    runs: &[NamedRun<'_>],
+    deferred: Option<String>,
+    fallback: &str,
+    end: Vec<Value>,
+    steps: &Checklist,
+) -> Value {
     let has = |test: fn(&Run) -> bool| runs.iter().any(|(run, _)| test(run));
     let sign = match (
         has(has_failed),
-        has(|run| !run.status.is_terminal() || (run.has_preview() && run.outdated().is_none())),
+        deferred.is_some() || has(|run| !run.status.is_terminal() || (run.has_preview() && run.outdated().is_none())),
         has(on_merge::is_set_aside),
     ) {
         (true, ..) => "❌ ",
@@ -42,8 +48,9 @@ pub(crate) fn block(runs: &[NamedRun<'_>], fallback: &str, end: Vec<Value>, step
         _ => "✅ ",
     };
 
-    let heading = leading(runs).map(|run| card::heading(run, fallback)).unwrap_or_default();
-    let lines = lines(runs);
+    let heading = leading(runs).map_or_else(|| vec![text(fallback)], |run| card::heading(run, fallback));
+    let mut lines = lines(runs);
+    lines.extend(deferred);
     let next = checklist::line(steps, lines.first().map_or("", String::as_str));
     let lines = lines.into_iter().map(|line| text(&format!("\n{line}")));
     rich_text(&[vec![text(sign)], heading, lines.collect(), end, next].concat())

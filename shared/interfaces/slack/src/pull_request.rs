@@ -60,6 +60,12 @@ impl ListedRun<'_> {
     fn waits(&self) -> bool {
         self.subject.run.status == Status::AwaitingApproval && !self.is_held
     }
+
+    /// Whether it only lacks outputs that the pull request adds. Until the checklist is there, that is the likely case.
+    fn is_deferred(&self) -> bool {
+        let checklist = self.surroundings.checklist.as_ref();
+        self.subject.run.lacks_outputs() && checklist.is_none_or(|checklist| !checklist.state.is_failure())
+    }
 }
 
 impl PullRequestRuns<'_> {
@@ -74,7 +80,9 @@ impl PullRequestRuns<'_> {
     }
 
     fn build(&self, has_changes: bool) -> PullRequestMessage {
-        if let [ListedRun { subject, surroundings, is_held: false }] = self.runs {
+        if let [only @ ListedRun { subject, surroundings, is_held: false }] = self.runs
+            && !only.is_deferred()
+        {
             let subject = if has_changes { *subject } else { subject.without_change() };
             return PullRequestMessage { message: Message::of(&subject, surroundings), batches: Vec::new() };
         }
@@ -109,12 +117,22 @@ impl PullRequestRuns<'_> {
     }
 
     fn not_waiting(&self) -> Vec<outcome::NamedRun<'_>> {
-        self.runs.iter().filter(|run| !run.waits()).map(|run| (run.subject.run, run.subject.workspace)).collect()
+        self.planned().filter(|run| !run.waits()).map(|run| (run.subject.run, run.subject.workspace)).collect()
+    }
+
+    fn planned(&self) -> impl Iterator<Item = &ListedRun<'_>> {
+        self.runs.iter().filter(|run| !run.is_deferred())
+    }
+
+    fn deferred_line(&self) -> Option<String> {
+        let deferred = self.runs.iter().filter(|run| run.is_deferred());
+        let names = Vec::from_iter(deferred.map(|run| truncate(&inert(run.subject.workspace), MAX_NAME_CHARS)));
+        (!names.is_empty()).then(|| format!("Waiting for new outputs in {}.", list_some(&names, MAX_NAMED_RUNS)))
     }
 
     /// The card while no run lacks an approval.
     fn result(&self) -> PullRequestMessage {
-        let all = Vec::from_iter(self.runs.iter().map(|run| (run.subject.run, run.subject.workspace)));
+        let all = Vec::from_iter(self.planned().map(|run| (run.subject.run, run.subject.workspace)));
         let approved = Vec::from_iter(self.runs.iter().filter(|run| run.waits()).map(|run| run.subject.run));
         let has_review = self.runs.iter().any(|run| run.surroundings.route == ApprovalRoute::ReviewLink);
 
@@ -128,7 +146,7 @@ impl PullRequestRuns<'_> {
             batches.push(batch);
         }
 
-        let mut blocks = vec![outcome::block(&all, &self.about(), end, &self.checklist())];
+        let mut blocks = vec![outcome::block(&all, self.deferred_line(), &self.about(), end, &self.checklist())];
         blocks.extend((!row.is_empty()).then(|| buttons::row(&row)));
         let status = format!("{}: {}", self.about(), count(self.runs.len() as u64, "run"));
         let text = card::notification(None, outcome::leading(&all), &status);
@@ -136,13 +154,14 @@ impl PullRequestRuns<'_> {
     }
 
     fn checklist(&self) -> Checklist {
-        let each = Vec::from_iter(self.runs.iter().map(|run| checklist::of(&run.subject, run.surroundings)));
-        Checklist::combine(self.runs.iter().map(|run| run.subject.workspace).zip(&each))
+        let known = || self.runs.iter().filter(|run| !run.is_deferred() || run.surroundings.checklist.is_some());
+        let each = Vec::from_iter(known().map(|run| checklist::of(&run.subject, run.surroundings)));
+        Checklist::combine(known().map(|run| run.subject.workspace).zip(&each))
     }
 
     fn failures(&self) -> Option<(Value, RunBatch)> {
         let failed =
-            self.runs.iter().filter(|run| run.surroundings.has_failure_links && outcome::has_errors(run.subject.run));
+            self.planned().filter(|run| run.surroundings.has_failure_links && outcome::has_errors(run.subject.run));
         let batch = RunBatch::of_ended(self.channel, failed.map(|run| run.subject.run));
         (!batch.runs.is_empty()).then(|| (buttons::see_why(&about(&batch)), batch))
     }
@@ -247,7 +266,8 @@ impl Layout<'_> {
         let middle = if covered.is_empty() { [list, body] } else { [body, list] };
 
         let mut blocks = [vec![rich_text(&head)], middle.concat()].concat();
-        let lines = [self.advice(&others), outcome::lines(&self.all.not_waiting())].concat();
+        let mut lines = [self.advice(&others), outcome::lines(&self.all.not_waiting())].concat();
+        lines.extend(self.all.deferred_line());
         blocks.extend((!lines.is_empty()).then(|| rich_text(&Vec::from_iter(on_lines(lines)))));
         blocks.extend(self.all.number.and_then(|_| checklist::block(&self.all.checklist(), "")));
         let console = self.all.console.filter(|_| self.route != ApprovalRoute::ReviewLink);

@@ -153,7 +153,10 @@ fn result(subject: &Subject<'_>, surroundings: &Surroundings) -> Vec<Value> {
     let mut steps = checklist::of(subject, surroundings);
     // Without a pull request, the line about the run says all that there is to wait for.
     steps.steps.retain(|step| surroundings.checklist.is_some() || step.role != Role::Nobody);
-    [outcome::block(&[(run, subject.workspace)], &untitled(subject), end, &steps)].into_iter().chain(row).collect()
+    [outcome::block(&[(run, subject.workspace)], None, &untitled(subject), end, &steps)]
+        .into_iter()
+        .chain(row)
+        .collect()
 }
 
 pub(crate) fn buttons_after_end(subject: &Subject<'_>, has_failure_links: bool) -> Option<Value> {

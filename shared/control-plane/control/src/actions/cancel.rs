@@ -13,6 +13,7 @@ use plangate_records::settings::grant::Action;
 use plangate_records::settings::{WORDS_LIMIT, plain};
 
 use crate::access::{Caller, hide_missing_run, not_permitted};
+use crate::actions::unlock::borrow_lock;
 use crate::context::StepContext;
 use crate::error::{Error, Refusal};
 use crate::ports::store::Store;
@@ -164,10 +165,13 @@ pub(crate) async fn cancel_unless_begun(
 
 /// Cancels the holder of the lock for the queued run `urgent`, if that asks for it. The holder must only wait for a decision or for its
 /// turn to apply, and not be urgent itself. The lock goes to the first urgent run, so this comes after `urgent` has joined the queue.
-/// A holder whose apply would fail on a state lock also yields to the run that removes this lock.
+/// A run that removes a state lock only borrows the lock from a holder that waits for this.
 pub(crate) async fn make_way(context: &StepContext<'_>, urgent: &Run) -> Result<bool, Error> {
     let StepContext { store, workflow, now, .. } = *context;
-    if !urgent.cancels_waiting() && !urgent.unlocks() {
+    if urgent.unlocks() && Box::pin(borrow_lock(context, urgent)).await? {
+        return Ok(true);
+    }
+    if !urgent.cancels_waiting() {
         return Ok(false);
     }
     let canceled = commit(store, urgent.id.as_str(), async || {
@@ -205,10 +209,6 @@ pub(crate) async fn make_way(context: &StepContext<'_>, urgent: &Run) -> Result<
 
 /// Why the `holder` of the workspace's lock yields to `next`, if it does.
 fn reason_to_make_way(holder: &Run, next: &Run) -> Option<String> {
-    let in_the_way = holder.state_lock_wait().map(|wait| &wait.lock).or(holder.held_state_lock());
-    if in_the_way.zip(next.options.unlock.as_ref()).is_some_and(|(lock, id)| lock.id == id.as_str()) {
-        return Some(format!("this run's apply would fail on the state lock that {} removes", next.id));
-    }
     (next.cancels_waiting() && holder.urgent().is_none())
         .then(|| format!("the urgent run {} by {} has replaced this run", next.id, next.proposer.person))
 }

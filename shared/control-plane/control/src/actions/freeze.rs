@@ -110,11 +110,16 @@ pub async fn freeze(
     refusal.map_or(Ok(()), |refusal| Err(refusal.into()))
 }
 
-/// Keeps the apply of the run that holds `lock` from beginning, if it is ordered.
+/// Keeps the apply of the run that holds or has borrowed `lock` from beginning, if it is ordered.
 async fn hold_back_holder(context: &StepContext<'_>, lock: &LockState) -> Result<(), Error> {
     let LockState::Held { run } = lock else { return Ok(()) };
     match RunRow::load(context.store, run).await {
-        Ok(row) => hold_back(context, &row.run).await.map(drop),
+        Ok(row) => {
+            if let Some(borrower) = LockRow::load(context.store, &row.run.workspace).await?.lock.lent_to {
+                hold_back(context, &RunRow::load(context.store, &borrower).await?.run).await?;
+            }
+            hold_back(context, &row.run).await.map(drop)
+        }
         // One damaged record must not keep the other workspaces from being frozen.
         Err(error) if error.is_unreadable() || matches!(error, Error::NoSuchRun) => {
             tracing::error!(%run, %error, "the holder of a lock cannot be read");

@@ -289,8 +289,9 @@ pub(crate) async fn propose_as(
             let id = first.parse().map_err(|_| Error::RecordInvalid { what: "a request", error: first })?;
             return Ok(Attempt::Done(RunRow::load(store, &id).await?.run));
         }
+        let mut writes = vec![idempotent.write(run.as_str())?];
         if request.options.unlock.is_some() {
-            unlock::require_possible(context, request).await?;
+            writes.push(unlock::accept(context, request, run).await?);
         }
         let mut proposer = proposer.clone();
         let mut provenance = match channel {
@@ -332,13 +333,12 @@ pub(crate) async fn propose_as(
             proposer: &proposer,
             actor,
         };
-        let answer = idempotent.write(run.as_str())?;
         let context = &StepContext { store, ..*context };
         match channel {
             Channel::Api { bucket } | Channel::PullRequest { bucket, .. } => {
-                record(context, bucket, &proposal, run, vec![answer]).await
+                record(context, bucket, &proposal, run, writes).await
             }
-            Channel::Console { first } => record_again(context, &proposal, first, run, vec![answer]).await,
+            Channel::Console { first } => record_again(context, &proposal, first, run, writes).await,
         }
     })
     .await?;

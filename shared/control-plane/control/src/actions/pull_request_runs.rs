@@ -265,6 +265,26 @@ pub async fn plan_for_merge(
     propose_as(context, channel, &proposal, (&plan.proposer, actor), &[], &run).await
 }
 
+/// Proposes the run that removes the state lock with this ID. It belongs to the workspace, so it takes the place of no run of the pull request.
+pub async fn remove_state_lock(
+    context: &StepContext<'_>,
+    bucket: &str,
+    caller: &Caller,
+    (workspace, lock): (&WorkspaceId, &str),
+    request: &RequestId,
+) -> Result<Run, Error> {
+    let basis = Basis {
+        workspace: workspace.clone(),
+        bundle: Digest::of(b""),
+        options: PlanOptions::unlocking(lock),
+        purpose: None,
+        derived_from: None,
+    };
+    let (proposer, provenance) = (caller.to_proposer(), Provenance::default());
+    propose_bundle_of(context, bucket, caller, &basis, (Kind::Applicable, request, &[]), proposer, (provenance, None))
+        .await
+}
+
 /// Cancels a run that a new push or the end of its pull request has replaced. A run whose apply has begun, or that has ended, stays as it is.
 pub async fn end_replaced(context: &StepContext<'_>, run: &RunId, why: &str) -> Result<(), Error> {
     if on_merge::set_aside(context, run, Outdated::Replaced).await?.status.is_terminal() {

@@ -212,11 +212,16 @@ pub(crate) async fn terminate(
         if lock.lock.held_by(&id, row.run.fence) {
             if unknown {
                 lock.lock.lock = LockState::Quarantined { run: id.clone(), since: now };
+                lock.lock.lent_to = None;
                 let reason = FailureReason::ApplyOutcomeUnknown;
                 ledger.append(now, &actor, EventKind::LockQuarantined { run: id.clone(), reason })?;
+            } else if lock.lock.lent_to.as_ref() == Some(&id) {
+                lock.lock.lent_to = None;
             } else if let Some(fresh) = fresh.as_mut().filter(|_| keeps_place) {
                 fresh.fence = lock.lock.grant(&fresh.id);
                 fresh.step(Status::Planning, now)?;
+            } else if let Some(borrower) = lock.lock.lent_to.take() {
+                lock.lock.lock = LockState::Held { run: borrower };
             } else {
                 writes.extend(grant_to_next(store, &mut lock, &actor, now).await?);
             }

@@ -5,7 +5,7 @@ use plangate_base::ids::RunId;
 use plangate_base::time::Timestamp;
 use plangate_base::types::Phase;
 use plangate_records::audit::EventKind;
-use plangate_records::failure::FailureReason;
+use plangate_records::failure::{FailureCause, FailureReason};
 use plangate_records::protocol::receipt::{
     Applied, ApplyResult, ClaimHolder, OrphanedLock, PhaseFailure, RECEIPT_LIMIT, Receipt,
 };
@@ -197,7 +197,10 @@ async fn apply_result(
 
     let detail = match claim.state_lock {
         Some(lock) if !is_recalled || run.waits_for_lock_until(&lock, now) <= now => {
-            format!("nothing was applied, because the state is locked: {}", lock.holder())
+            let detail = format!("nothing was applied, because the state is locked: {}", lock.holder());
+            let cause = Some(FailureCause::StateLocked);
+            let locked = PhaseFailure { cause, ..failure(FailureReason::ApplyNotStarted, detail) };
+            return ends(Termination::failed(locked, call.actor.clone()));
         }
         lock if is_recalled => return Ok(AfterTask::Recalled(lock)),
         _ => match reason_of_ecs(tasks, run, Phase::Apply).await {

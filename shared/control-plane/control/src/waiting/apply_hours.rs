@@ -95,6 +95,9 @@ fn readable<T>(found: Result<Option<T>, Error>) -> Result<Option<T>, Error> {
 
 /// Whether a freeze or the hours keep a run from being started that was admitted or approved. Its workspace's lock was read before.
 pub(crate) async fn must_wait(store: &dyn Store, lock: &LockRow, run: &Run, now: Timestamp) -> Result<bool, Error> {
+    if lock.lock.is_lent_by(&run.id) {
+        return Ok(true);
+    }
     if !run.keeps_hours() {
         return Ok(active_freeze(store, lock).await?.is_some());
     }

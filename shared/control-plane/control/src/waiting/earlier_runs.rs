@@ -24,7 +24,7 @@ use crate::ports::workflow::Workflow;
 use crate::table::keys::{later_runs_key, run_key};
 use crate::table::rows::{RunRow, read, write};
 use crate::waiting::apply_check::wake_checked;
-use crate::waiting::queue::wake;
+use crate::waiting::queue::{wake, wake_lender};
 
 /// The most runs beside which a run is noted at a time. The sweeper sees the failure of a further one.
 const MOST_NOTES: usize = 10;
@@ -140,6 +140,9 @@ pub(crate) async fn wake_later(store: &dyn Store, workflow: &dyn Workflow, ended
     }
     if ended.is_preview() {
         return wake_checked(store, workflow, ended).await;
+    }
+    if ended.unlocks() {
+        return wake_lender(store, workflow, &ended.workspace).await;
     }
     let (later, _) = later_runs(store, &ended.id).await?;
     for row in rows(store, later.iter()).await?.into_iter().flatten() {

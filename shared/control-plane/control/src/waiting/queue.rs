@@ -163,6 +163,20 @@ pub(crate) async fn wake_holder(
     Ok(())
 }
 
+/// Resumes the approved run that has lent the workspace's lock to a run that has ended.
+pub(crate) async fn wake_lender(
+    store: &dyn Store,
+    workflow: &dyn Workflow,
+    workspace: &WorkspaceId,
+) -> Result<(), Error> {
+    let LockState::Held { run } = LockRow::load(store, workspace).await?.lock.lock else { return Ok(()) };
+    let row = RunRow::load(store, &run).await?;
+    if let (Status::Approved, Some(token)) = (row.run.status, &row.token) {
+        wake(workflow, &run, token).await;
+    }
+    Ok(())
+}
+
 /// Resumes the execution that waits with `token`. Failures are logged only, because the sweeper repeats the call.
 pub(crate) async fn wake(workflow: &dyn Workflow, run: &RunId, token: &str) {
     if let Err(error) = workflow.wake(token).await {

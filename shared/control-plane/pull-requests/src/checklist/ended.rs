@@ -2,7 +2,7 @@
 
 use plangate_api::{ChangeState, Checklist, DecisionPlace, Step, StepCode};
 use plangate_base::display::capital;
-use plangate_records::failure::FailureReason;
+use plangate_records::failure::{FailureCause, FailureReason};
 use plangate_records::pull_request::requirements::Stage;
 use plangate_records::pull_request::status::Outcome;
 use plangate_records::run::Run;
@@ -15,6 +15,9 @@ impl Lister<'_> {
     pub(super) fn of_failure(&self, run: &Run) -> Checklist {
         let Checklist { state, mut steps } = Checklist::from_run(run, &[]);
         let (Some(failure), Some(mut step)) = (&run.failure, steps.pop()) else { return without_steps(state) };
+        // The record does not tell what has become of a state lock.
+        steps.retain(|cause| cause.code != StepCode::RemoveStateLock);
+        let causes = Vec::from_iter(self.state_lock().into_iter().chain(steps));
         // The step that matters is in the upstream workspace, and must come first.
         if failure.reason == FailureReason::EarlierRunFailed {
             return self.of_unapplied();
@@ -22,7 +25,7 @@ impl Lister<'_> {
         let obstacles = if run.is_preview() { Vec::new() } else { self.obstacles() };
         let see_why = self.see_why(run);
         if see_why.is_none() && !obstacles.is_empty() {
-            return Checklist::from_steps(obstacles, state);
+            return Checklist::from_steps([causes, obstacles].concat(), state);
         }
 
         let replan = self.plan_again();
@@ -36,12 +39,16 @@ impl Lister<'_> {
                 FailureReason::InitFailed | FailureReason::PlanErrored | FailureReason::ApplyErrored
             );
         let fix = if self.situation.stage() == Stage::Merged { "merge a fix" } else { "push a fix" };
-        let needs_other_files =
-            run.is_preview() && failure.known_cause().is_some_and(|cause| !cause.allows_repeating());
+        let needs_other_files = step.code == StepCode::ImportOrRename
+            || (run.is_preview() && failure.known_cause().is_some_and(|cause| !cause.allows_repeating()));
+        let comment = comment.filter(|_| !needs_other_files);
         let retry = retry.filter(|_| !needs_other_files).map(|words| format!("{words} to retry"));
 
         step.places.extend(see_why.as_ref().map(|_| self.log_place()));
+        let is_mended_outside =
+            matches!(failure.known_cause(), Some(FailureCause::PermissionDenied | FailureCause::StateLocked));
         match (see_why, retry) {
+            (_, Some(retry)) if is_mended_outside => (step.action, step.detail) = (format!("{retry}."), None),
             (Some(see_why), Some(retry)) if is_in_configuration && !run.is_preview() => {
                 (step.action, step.detail) = (format!("{see_why}."), Some(format!("Then {fix}, or {retry}.")));
             }
@@ -51,7 +58,8 @@ impl Lister<'_> {
                 step.detail = ways.map(|ways| format!("{}.", capital(&ways)));
             }
         }
-        Checklist { state, steps: [step.with_comment(comment)].into_iter().chain(obstacles).collect() }
+        let steps = Step::chain([causes, vec![step.with_comment(comment)]].concat());
+        Checklist { state, steps: [steps, obstacles].concat() }
     }
 
     /// The text of an error can have secrets, so only people with `read-logs` get to it.

@@ -90,6 +90,11 @@ pub enum Action {
     },
     /// Ends the reservation for this pull request.
     Unlock {},
+    /// Proposes the run that removes a state lock.
+    RemoveStateLock {
+        /// The ID of the lock.
+        lock: String,
+    },
     /// Cancels a run.
     Cancel {
         /// The run.

@@ -39,7 +39,7 @@ coded_enum! {
         Cancel = "cancel",
         /// Proposes to make a commit without changes the current configuration.
         Accept = "accept",
-        /// Ends the reservation of workspaces for this pull request.
+        /// Ends the reservation of workspaces for this pull request, or proposes to remove a state lock.
         Unlock = "unlock",
         /// Approves a run.
         Approve = "approve",
@@ -248,6 +248,11 @@ impl Command {
         }
         let (workspace, rest) = first_name(&self.rest, known)?;
         Ok((workspace, rest.split(' ').next().and_then(parse_digest).ok_or(usage)?))
+    }
+
+    /// Whether the command names this digest.
+    pub fn has_digest(&self, digest: &Digest) -> bool {
+        self.rest.split(' ').filter_map(parse_digest).any(|named| named == *digest)
     }
 
     /// What follows the digest of an approval. The placeholder of the comment, pasted unchanged, is no reason.

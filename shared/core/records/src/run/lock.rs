@@ -44,6 +44,12 @@ pub struct Lock {
     pub workspace: WorkspaceId,
     /// The state of the lock.
     pub lock: LockState,
+    /// The run that uses the lock while its holder waits for the state lock that this run removes. Both have the same fence.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub lent_to: Option<RunId>,
+    /// The newest run that was proposed to remove a state lock.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub last_unlock: Option<RunId>,
     /// The fencing token, which increases each time the lock is granted. A run's work orders contain its token, so
     /// those of an earlier lock holder are invalid.
     pub fence: u64,
@@ -66,6 +72,8 @@ impl Lock {
             schema: LockSchema::V1,
             workspace,
             lock: LockState::Free,
+            lent_to: None,
+            last_unlock: None,
             fence: 0,
             tail: 0,
             gate_freeze: 0,
@@ -76,12 +84,19 @@ impl Lock {
     /// Grants the lock to `run` and returns the new fence.
     pub fn grant(&mut self, run: &RunId) -> u64 {
         self.fence += 1;
+        self.lent_to = None;
         self.lock = LockState::Held { run: run.clone() };
         self.fence
     }
 
-    /// Whether `run` holds the lock with `fence`.
+    /// Whether `run` holds the lock with `fence`, or has borrowed it.
     pub fn held_by(&self, run: &RunId, fence: u64) -> bool {
-        self.fence == fence && matches!(&self.lock, LockState::Held { run: holder } if holder == run)
+        let LockState::Held { run: holder } = &self.lock else { return false };
+        self.fence == fence && (holder == run || self.lent_to.as_ref() == Some(run))
+    }
+
+    /// Whether `run` holds the lock and has lent it, so that it must not be applied now.
+    pub fn is_lent_by(&self, run: &RunId) -> bool {
+        self.lent_to.is_some() && matches!(&self.lock, LockState::Held { run: holder } if holder == run)
     }
 }

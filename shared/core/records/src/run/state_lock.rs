@@ -6,6 +6,7 @@ use plangate_base::ids::WorkspaceId;
 use plangate_base::time::Timestamp;
 use plangate_base::types::is_lock_id;
 
+use crate::failure::{FailureCause, FailureReason};
 use crate::protocol::receipt::OrphanedLock;
 use crate::run::Run;
 use crate::run::lifecycle::Status;
@@ -74,9 +75,35 @@ impl Run {
 
     /// The lock that a run found which has ended with its plan. `None` if an apply of plangate may have held it, because nobody must remove that.
     pub fn found_state_lock(&self) -> Option<&OrphanedLock> {
-        let is_alone = self.compared.as_ref().is_some_and(|compared| *compared != StateComparison::Unclear);
         let has_ended = matches!(self.status, Status::Planned | Status::NoChanges);
-        self.plan.as_ref().filter(|_| is_alone && has_ended)?.state_lock.orphan.as_ref()
+        if has_ended { self.foreign_lock_of_plan() } else { None }
+    }
+
+    fn foreign_lock_of_plan(&self) -> Option<&OrphanedLock> {
+        let is_alone = self.compared.as_ref().is_some_and(|compared| *compared != StateComparison::Unclear);
+        if is_alone { self.plan.as_ref()?.state_lock.orphan.as_ref() } else { None }
+    }
+
+    /// The last lock that the run has seen, if it keeps its change from being applied. It is never that of a running apply of plangate.
+    pub fn state_lock_in_the_way(&self) -> Option<&OrphanedLock> {
+        let awaited = self.recalls.as_ref().and_then(|recalls| recalls.state_lock.as_ref()).map(|wait| &wait.lock);
+        match &self.failure {
+            _ if self.unlocks() => None,
+            // The quarantine comes first.
+            Some(failure) if failure.reason == FailureReason::ApplyOutcomeUnknown => None,
+            Some(failure) if failure.cause == Some(FailureCause::StateLocked) => {
+                self.remaining_state_lock().or(awaited)
+            }
+            Some(_) => self.remaining_state_lock(),
+            None if self.status.is_terminal() && self.status != Status::Planned => None,
+            None => awaited.or(self.foreign_lock_of_plan()),
+        }
+    }
+
+    /// Whether the end of this run shows that the state no longer has `lock`.
+    pub fn shows_end_of(&self, lock: &OrphanedLock) -> bool {
+        let was_gone = self.failure.as_ref().is_some_and(|failure| failure.reason == FailureReason::StateLockChanged);
+        (self.status == Status::Applied || was_gone) && self.options.unlock.as_ref() == Some(&lock.id)
     }
 
     /// The lock that remained on the state when the run's apply had ended.

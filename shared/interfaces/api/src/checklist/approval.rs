@@ -23,6 +23,7 @@ impl Step {
         let people = Vec::from_iter(reachable.iter().map(|one| one.person.clone()));
         let critical = run.severities.map_or(0, |severities| severities.critical);
         let sentence = match critical {
+            _ if run.unlocks() => who_does(run, &people, "approve", "the removal of the state lock"),
             0 => who_does(run, &people, "approve", "the plan"),
             _ => who_does(run, &people, "accept", &count(critical, "critical finding")),
         };

@@ -107,6 +107,12 @@ coded_enum! {
         FixPlan = "fix-plan" => (State::PlanFailed, Author),
         /// The apply has failed. A fix, a retry or a rollback brings the workspace in line again.
         FixApply = "fix-apply" => (State::ApplyFailed, Author),
+        /// The apply has failed, because a resource with the name of a new one exists. The same files would fail again.
+        ImportOrRename = "import-or-rename" => (State::ApplyFailed, Author),
+        /// Another process has locked the state. If it has ended, the lock has to be removed.
+        RemoveStateLock = "remove-state-lock" => (State::Blocked, Author),
+        /// The workspace has a change that its branch lacks, and an apply of the branch may undo it.
+        MergeOrRevert = "merge-or-revert" => (State::Blocked, Author),
         /// A `forbid` rule of the policy matches the plan. No approval overrides it.
         RemoveForbidden = "remove-forbidden" => (State::Blocked, Author),
         /// Someone has rejected or canceled the change, or has requested changes. It needs a correction, or a revert if it is merged.
@@ -127,6 +133,8 @@ coded_enum! {
         MergeOther = "merge-other" => (State::Blocked, Author),
         /// Too few people are allowed to approve, or none of them has a way to sign in.
         AddApprover = "add-approver" => (State::Blocked, Administrator),
+        /// A role of the workspace lacks an IAM permission that the change needs.
+        GrantPermission = "grant-permission" => (State::Blocked, Administrator),
         /// A workspace is missing or has lost its directory, a setting prevents the apply, or plangate cannot read the reviews.
         Configure = "configure" => (State::Blocked, Administrator),
         /// The workspace is quarantined, because the result of an apply is unknown.

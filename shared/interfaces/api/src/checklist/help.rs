@@ -71,6 +71,24 @@ const fn advice(code: StepCode) -> (&'static str, &'static str) {
             "fix or retry the apply",
             "Press See why in Slack, or run `plangate log RUN`. Open a pull request with a fix, or comment `/plangate apply`.",
         ),
+        StepCode::ImportOrRename => (
+            "import or rename",
+            "Add an `import` block if this workspace should manage the existing resource. Otherwise give the new one another name.",
+        ),
+        StepCode::RemoveStateLock => (
+            "remove the state lock",
+            "Ask its holder first. Then comment `/plangate unlock WORKSPACE ID`, and have the removal approved. An approved plan \
+             that still waits for the lock is then applied.",
+        ),
+        StepCode::MergeOrRevert => (
+            "merge or revert a change from outside the branch",
+            "To keep the change, merge a pull request that has it. To revert it, approve the plan of the branch.",
+        ),
+        StepCode::GrantPermission => (
+            "allow an IAM action",
+            "An administrator adds a policy that allows it to the role, and runs `plangate-install`. Then comment `/plangate plan`, \
+             or `/plangate apply` after a failed apply.",
+        ),
         StepCode::RemoveForbidden => {
             ("remove what is forbidden", "Change the configuration, or ask an administrator to change the policy.")
         }

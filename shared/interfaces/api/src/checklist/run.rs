@@ -3,10 +3,9 @@
 use plangate_base::display::inert;
 use plangate_base::types::Kind;
 use plangate_records::advice::{NextStep, StepKind, either};
-use plangate_records::failure::FailureReason;
+use plangate_records::failure::{FailureCause, FailureReason};
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
-use plangate_records::run::recall::StateLockWait;
 
 use super::{ChangeState, Checklist, Step, StepCode};
 
@@ -23,7 +22,7 @@ impl Checklist {
         match run.status {
             _ if run.outdated().is_some() => ended(ChangeState::OutOfDate, Vec::new()),
             _ if run.forbidden_by().is_some() => ended(ChangeState::Blocked, vec![Step::remove_forbidden()]),
-            Status::Failed => ended(failed_state(run), Vec::from_iter(Step::from_failure(run, commands.as_deref()))),
+            Status::Failed => ended(failed_state(run), Step::from_failure(run, commands.as_deref())),
             _ if run.rejected_by().is_some() => ended(
                 ChangeState::Rejected,
                 vec![Step::correct(run.pull_request().is_some_and(|source| source.merged))],
@@ -35,7 +34,9 @@ impl Checklist {
             Status::Planned => ended(ChangeState::PlanOnly, Vec::new()),
             Status::AwaitingApproval => {
                 let open = if run.is_ready_for_merge() { Step::see_comment() } else { Step::approval(run, None) };
-                Self::from_steps(Step::approved(run).into_iter().chain([open]).collect(), ChangeState::Waiting)
+                let state = open.code.state();
+                let open = Step::chain(Step::from_missing_permissions(run).into_iter().chain([open]).collect());
+                Self { state, steps: Step::approved(run).into_iter().chain(open).collect() }
             }
             _ => Self::from_steps(vec![Step::progress(run)], ChangeState::Waiting),
         }
@@ -79,22 +80,26 @@ impl Step {
     }
 
     /// It has no text of the runner, so a channel can show it.
-    fn from_failure(run: &Run, commands: Option<&str>) -> Option<Self> {
+    fn from_failure(run: &Run, commands: Option<&str>) -> Vec<Self> {
+        let Some(failure) = &run.failure else { return Vec::new() };
         let code = if failed_state(run) == ChangeState::ApplyFailed { StepCode::FixApply } else { StepCode::FixPlan };
-        let step = Self::new(code, format!("{}.", run.failure.as_ref()?.split_next_step().0));
-        Some(Self { detail: commands.map(|text| format!("Use {text}.")), ..step })
+        let causes = Self::from_causes(run);
+        let action = match failure.known_cause() {
+            Some(FailureCause::NameTaken) => return Self::chain(causes),
+            Some(FailureCause::PermissionDenied | FailureCause::StateLocked) if !causes.is_empty() => "try again",
+            _ => failure.split_next_step().0,
+        };
+
+        let last =
+            Self { detail: commands.map(|text| format!("Use {text}.")), ..Self::new(code, format!("{action}.")) };
+        Self::chain(causes.into_iter().chain([last]).collect())
     }
 
-    /// For a run that continues by itself.
+    /// For a run that continues by itself, unless a state lock is stale.
     fn progress(run: &Run) -> Self {
         let wait = |what: &str| Self::new(StepCode::Wait, format!("wait for {what}."));
-        if let Some(StateLockWait { lock, until }) = run.state_lock_wait() {
-            let owner = inert(lock.owner().unwrap_or("another process"));
-            let step = Self::new(
-                StepCode::WaitForApply,
-                format!("wait for the apply, which follows the state lock of {owner}."),
-            );
-            return step.with_detail(format!("It fails if the state is still locked at {until}."));
+        if let Some(wait) = run.state_lock_wait() {
+            return Self::remove_state_lock(run, &wait.lock);
         }
         match run.status {
             Status::Applying => Self::new(StepCode::WaitForApply, "wait for the apply."),

@@ -1,6 +1,7 @@
 //! Compares a further plan of a pull request's commit with the one before it. If they are the same, the earlier run stays, so no
 //! approval has to move.
 
+use plangate_findings::{Detail, FindingRecord};
 use plangate_plan::comparison::has_changes_of;
 use plangate_plan::document::PlanDocument;
 use plangate_records::run::Run;
@@ -59,7 +60,15 @@ async fn can_stand_for(context: &StepContext<'_>, earlier: &Run, run: &Run) -> R
         && old.uploaded_by == new.uploaded_by
         && state(earlier) == state(run)
         && earlier.approvers() == run.approvers();
-    if !earlier.collects_approvals() || !is_alike || loses_reviews || run.forbidden_by().is_some() {
+    // The earlier run would go on asking for a permission that has been given.
+    let is_mended = |finding: &FindingRecord| {
+        matches!(finding.detail(), Some(Detail::MissingPermission(_))) && !run.findings().contains(finding)
+    };
+    // What a plan has seen of a state lock is not worth an approval.
+    let has_other_lock =
+        earlier.agreements.is_empty() && earlier.state_lock_in_the_way() != run.state_lock_in_the_way();
+    let is_stale = loses_reviews || has_other_lock || earlier.findings().iter().any(is_mended);
+    if !earlier.collects_approvals() || !is_alike || is_stale || run.forbidden_by().is_some() {
         return Ok(false);
     }
 

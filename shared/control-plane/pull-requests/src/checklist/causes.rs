@@ -1,0 +1,73 @@
+//! The steps that come before a review, an approval or an apply, because plangate knows what would go wrong without them.
+
+use plangate_api::{ChangeState, Checklist, DecisionPlace, Step, StepCode};
+use plangate_records::pull_request::command::{PREFIX, listed};
+use plangate_records::pull_request::status::Outcome;
+use plangate_records::run::Run;
+use plangate_records::run::lifecycle::Status;
+
+use super::Lister;
+
+impl Lister<'_> {
+    /// Adds them to the steps of a change that is still on its way.
+    pub(super) fn with_causes(&self, mut checklist: Checklist) -> Checklist {
+        let Outcome::Run(run) = self.situation.outcome(self.workspace) else { return checklist };
+        // A new plan can end a cause, and another obstacle needs its own step anyway.
+        let is_affected = |step: &Step| {
+            !step.is_done && step.code.state() > ChangeState::Blocked && step.code != StepCode::WaitForPlan
+        };
+        let has_ended = checklist.state.is_failure() || checklist.state == ChangeState::Applied;
+        let Some(position) = checklist.steps.iter().position(is_affected).filter(|_| !has_ended) else {
+            return checklist;
+        };
+
+        // Once a run is approved, the lock of its plan can be long gone. Its task looks again.
+        let is_undecided = run.is_preview() || run.status == Status::AwaitingApproval;
+        let has_lent = self.situation.open_removal(self.workspace).is_some();
+        let lock = self.state_lock().filter(|_| is_undecided || has_lent || run.state_lock_wait().is_some());
+        let permission = self.missing_permission(run).filter(|_| is_undecided);
+        let causes = Vec::from_iter(permission.into_iter().chain(lock));
+        if causes.is_empty() {
+            return checklist;
+        }
+        checklist.steps.splice(position..position, causes);
+        Checklist::from_steps(checklist.steps, checklist.state)
+    }
+
+    fn missing_permission(&self, run: &Run) -> Option<Step> {
+        let step = Step::from_missing_permissions(run)?;
+        Some(match run.is_preview() {
+            true => step.with_detail("Then comment `/plangate plan`.").with_comment(Some("/plangate plan")),
+            false => step.with_detail("The plan can then be approved as it is."),
+        })
+    }
+
+    /// The step that the removal of a state lock needs now.
+    pub(super) fn state_lock(&self) -> Option<Step> {
+        let Self { situation, workspace, .. } = *self;
+        if let Some(removal) = situation.open_removal(workspace) {
+            return Some(self.of_removal(removal));
+        }
+        let (run, lock) = situation.state_lock(workspace)?;
+        let step = Step::remove_state_lock(run, lock);
+        Some(if run.is_preview() { step.with_detail("If it was released, `/plangate plan` shows that.") } else { step })
+    }
+
+    fn of_removal(&self, removal: &Run) -> Step {
+        let (run, approvers) = self.offers.places.of(removal);
+        let (Status::AwaitingApproval, Some(lock), Some(projection)) =
+            (run.status, run.state_lock_to_remove(), &run.projection)
+        else {
+            return Step::new(StepCode::Wait, "wait for the removal of the state lock.");
+        };
+
+        let step = Step::approval(run, approvers);
+        let warning = format!("Make sure that the lock {} is stale", Step::describe_lock(lock));
+        if !step.places.contains(&DecisionPlace::PullRequest) {
+            return step.with_detail(format!("{warning}."));
+        }
+        let digest = run.digest_to_approve(projection.object.digest);
+        let comment = format!("{PREFIX} approve {} {digest}", self.situation.name(self.workspace));
+        step.with_detail(format!("{warning}, and comment {}.", listed(&[&comment])))
+    }
+}
