@@ -23,6 +23,7 @@ fn workspace() -> Document {
         profile: None,
         status: Some(WorkspaceStatus {
             has_ci_job: false,
+            standing: None,
             refused_credentials: Vec::new(),
             rate_limited: None,
             paused: Vec::new(),

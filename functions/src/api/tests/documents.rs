@@ -46,6 +46,7 @@ async fn a_list_shows_lock_freezes_and_last_run() {
     };
     let quiet = WorkspaceStatus {
         has_ci_job: false,
+        standing: None,
         refused_credentials: Vec::new(),
         rate_limited: None,
         paused: Vec::new(),

@@ -3,6 +3,7 @@
 pub mod apply_history;
 pub mod baseline;
 pub mod branch_facts;
+pub mod branch_files;
 pub(crate) mod ci_jobs;
 pub(crate) mod dependency_order;
 pub mod dismissal;
@@ -19,6 +20,7 @@ pub mod pauses;
 pub mod plan_comparison;
 pub(crate) mod readers;
 pub mod search_index;
+pub mod standing;
 pub(crate) mod state_origin;
 mod state_refusal;
 pub mod state_tracker;

@@ -36,6 +36,7 @@
 
 mod approval_places;
 mod batch;
+mod branch_files;
 mod changes;
 mod checklist;
 mod commands;

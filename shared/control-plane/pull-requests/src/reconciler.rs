@@ -44,6 +44,7 @@ use plangate_records::run::lifecycle::Status;
 use plangate_records::settings::workspace::WorkspaceSpec;
 
 use crate::approval_places::ApprovalPlaces;
+use crate::branch_files::BranchFilesKeeper;
 use crate::checklist::Offers;
 use crate::commands::{CommandInterpreter, CommandMessage, CommandResponse};
 use crate::display::{Condensing, PullRequestView, is_report_due};
@@ -285,6 +286,9 @@ impl Worker<'_> {
         if let Some(batch) = Box::pin(surveyor.merge_batch(&situation)).await? {
             situation.join_batch(batch);
         }
+        let (repository, branch) = (&id.repository, situation.facts.target_branch.as_str());
+        let files = BranchFilesKeeper { store: self.store, forge: forge.as_ref(), repository, branch, workspaces, now };
+        Box::pin(files.record_merge(&situation, &mut leased.record)).await?;
         let mut reconciler = Reconciler {
             worker: self,
             context,

@@ -9,7 +9,7 @@ use plangate_records::run::lifecycle::Status;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use crate::{FreezeScope, LockStatus, OpenPauseCause, OpenStop, RateLimited, RefusedCredential};
+use crate::{FreezeScope, LockStatus, OpenPauseCause, OpenStop, RateLimited, RefusedCredential, Standing};
 
 /// Whether a workspace can start runs, and what needs attention in it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -31,6 +31,10 @@ pub struct WorkspaceStatus {
     /// The freezes that apply to the workspace.
     #[serde(skip_serializing_if = "Vec::is_empty", default)]
     pub frozen: Vec<FreezeScope>,
+    /// Whether the workspace is up to date with its branch, behind it or ahead of it. Absent if it follows no branch, or
+    /// nothing is known of that yet.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub standing: Option<Standing>,
     /// The last run that someone has proposed. Drift checks do not count.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub last_run: Option<LastRun>,

@@ -15,6 +15,7 @@ use crate::ports::objects::{ObjectVersion, ObjectVersions};
 use crate::ports::store::Store;
 use crate::table::keys::runs_list;
 use crate::table::rows::RunRow;
+use crate::workspaces::branch_files::BranchFilesRow;
 
 const DAY: u32 = 86_400;
 /// After how many days a bundle expires that was never planned.
@@ -35,7 +36,7 @@ pub struct ExpiredBundles {
     pub expired: u64,
 }
 
-/// Deletes the bundles that were uploaded at least [`EXPIRY_DAYS`] ago and never planned.
+/// Deletes the bundles that were uploaded at least [`EXPIRY_DAYS`] ago and never planned, except the newest files of a branch.
 ///
 /// # Errors
 /// AWS does not answer. The next call continues.
@@ -54,7 +55,8 @@ pub async fn expire_bundles(
     let mut done = ExpiredBundles::default();
     for (workspace, found) in by_workspace {
         let Some(since) = found.iter().map(|(_, version)| version.written_at).min() else { continue };
-        let needed = needed_bundles(store, &workspace, since).await?;
+        let mut needed = needed_bundles(store, &workspace, since).await?;
+        needed.extend(BranchFilesRow::load(store, &workspace).await?.kept_bundle());
         for (bundle, version) in found {
             done.checked += 1;
             if !needed.contains(&bundle) {

@@ -49,6 +49,9 @@ pub struct PullRequestRecord {
     /// The workspaces in which it was decided whether the merge needs a plan-only run.
     #[serde(skip_serializing_if = "BTreeSet::is_empty", default)]
     pub decided_uploads: BTreeSet<WorkspaceId>,
+    /// The digest of what the newest files of its workspaces were last updated from.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub recorded_files: Option<Digest>,
     /// Whether it is merged.
     #[serde(skip_serializing_if = "std::ops::Not::not", default)]
     pub merged: bool,
@@ -148,6 +151,7 @@ impl StoredPullRequest {
             runs: BTreeMap::new(),
             proposed: BTreeSet::new(),
             decided_uploads: BTreeSet::new(),
+            recorded_files: None,
             merged: false,
             unapplied: BTreeMap::new(),
             reverted: BTreeMap::new(),

@@ -141,7 +141,7 @@ async fn attempt(
     }
 
     let mut writes = match &spec {
-        Some(spec) => related::of_change(store, &change, spec).await?,
+        Some(spec) => related::of_change(store, &change, spec, now).await?,
         None => related::of_deletion(store, &change, writer.actor(), now).await?,
     };
     writes.extend(indexes(store, rules, &change, writer.actor()).await?);

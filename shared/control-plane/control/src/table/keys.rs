@@ -199,6 +199,11 @@ pub(crate) fn branch_facts_key(workspace: &WorkspaceId, commit: &CommitId) -> Ke
     Key::new(workspace_partition(workspace), format!("BRANCH#{}", commit.as_str()))
 }
 
+/// The key of the newest files of a workspace on its branch.
+pub(crate) fn branch_files_key(workspace: &WorkspaceId) -> Key {
+    Key::new(workspace_partition(workspace), "FILES")
+}
+
 /// The key of the stops and broken conditions that a run shows.
 pub(crate) fn shown_reasons_key(run: &RunId) -> Key {
     Key::new(format!("CHAIN#{}", Chain::Run(run.clone())), "SHOWN")
@@ -238,7 +243,7 @@ pub(crate) fn readers_key(applied: &RunId) -> Key {
     Key::new(format!("CHAIN#{}", Chain::Run(applied.clone())), "READERS")
 }
 
-/// The key of a workspace's last run that has read outputs and found no changes. Every function that ends runs may write there.
+/// The key of a workspace's last run that has found no changes. Every function that ends runs may write there.
 pub(crate) fn last_match_key(workspace: &WorkspaceId) -> Key {
     Key::new(format!("CHAIN#{}", Chain::Workspace(workspace.clone())), "MATCHED")
 }

@@ -46,6 +46,15 @@ pub async fn find_push_report(
     Ok(None)
 }
 
+/// Who has reported the push whose newest commit is `commit`.
+pub async fn find_reporter(
+    store: &dyn Store,
+    (repository, branch, commit): (&RepositoryName, &str, &CommitId),
+) -> Result<Option<Person>, Error> {
+    let item = store.get(&push_report_key(repository, branch, commit)).await?;
+    Ok(item.and_then(|item| item.attributes.get(REPORTER_ATTRIBUTE)?.parse().ok()))
+}
+
 /// Who has reported `bundle` as uploaded to a workspace by the push whose newest commit is `commit`.
 pub async fn find_uploader(
     store: &dyn Store,

@@ -13,11 +13,11 @@ use crate::table::keys::last_match_key;
 use crate::table::rows::{self, RunRow};
 use crate::workspaces::apply_history::ApplyHistory;
 
-/// The write for the end of a run that has found no changes with the outputs that it has read. No apply records that.
+/// The write for the end of a run that has found no changes with its files and the outputs that it has read. No apply records that.
 pub(crate) async fn record_match(store: &dyn Store, run: &Run) -> Result<Option<Write>, Error> {
     // The files of any other plan-only run may never be merged.
     let counts = !run.is_preview() || run.looks_for_drift();
-    if run.status != Status::NoChanges || !counts || !run.options.is_default() || run.reads().is_empty() {
+    if run.status != Status::NoChanges || !counts || !run.options.is_default() {
         return Ok(None);
     }
     let key = last_match_key(&run.workspace);
@@ -41,9 +41,14 @@ pub async fn last_reading(store: &dyn Store, reader: &WorkspaceId) -> Result<Opt
 /// The applies that have changed what `reader` reads since its [`last_reading`], oldest first.
 pub async fn find(store: &dyn Store, reader: &WorkspaceId) -> Result<Vec<Run>, Error> {
     let Some(reading) = last_reading(store, reader).await? else { return Ok(Vec::new()) };
+    since(store, &reading).await
+}
+
+/// The applies that have changed what the run `reading` has read, oldest first.
+pub(super) async fn since(store: &dyn Store, reading: &Run) -> Result<Vec<Run>, Error> {
     let mut unread = Vec::new();
     for read in reading.reads() {
-        unread.extend(of_source(store, &reading, read).await?);
+        unread.extend(of_source(store, reading, read).await?);
     }
     unread.sort_by(|one, other| (one.ended_at, &one.id).cmp(&(other.ended_at, &other.id)));
     Ok(unread)

@@ -21,9 +21,15 @@ use crate::settings::configure::change::Change;
 use crate::settings::configure::spec::{Spec, parsed};
 use crate::settings::configure::{in_use, old_states, reservations, retirement, shared_roles};
 use crate::table::keys::{config_key, grant_key, state_value};
+use crate::workspaces::branch_files;
 
 /// The writes for a document that becomes `spec`.
-pub(super) async fn of_change(store: &dyn Store, change: &Change, spec: &Spec) -> Result<Vec<Write>, Error> {
+pub(super) async fn of_change(
+    store: &dyn Store,
+    change: &Change,
+    spec: &Spec,
+    now: Timestamp,
+) -> Result<Vec<Write>, Error> {
     let (id, before) = (change.id.as_str(), change.before().map(|document| &document.spec));
     match spec {
         Spec::Workspace(new) => {
@@ -36,6 +42,9 @@ pub(super) async fn of_change(store: &dyn Store, change: &Change, spec: &Spec) -
             let last = change.stored.as_ref().and_then(|stored| workspace_spec(stored.spec.clone()).ok());
             let last = (last.as_ref(), change.stored.is_some() && before.is_none());
             writes.extend(Box::pin(old_states::of_change(store, &workspace, last, new)).await?);
+            if let Some(old) = &old {
+                writes.extend(branch_files::end_if_left(store, &workspace, old, Some(new), now).await?);
+            }
             match old {
                 Some(old) if state_value(&old.state) != state_value(&new.state) || old.backend != new.backend => {
                     writes.extend(retirement::leave_state(store, &workspace, &old, new).await?);
@@ -86,6 +95,7 @@ pub(super) async fn of_deletion(
             let workspace = workspace_id(id)?;
             let mut writes = vec![Box::pin(old_states::require_other_copy(store, &workspace, &spec, "deleted")).await?];
             writes.extend(reservations::writes(store, id, Some(&spec), None).await?);
+            writes.extend(branch_files::end_if_left(store, &workspace, &spec, None, now).await?);
             writes.extend(retirement::retire(store, &workspace, &spec, actor, now).await?);
             Ok(writes)
         }
