@@ -18,6 +18,7 @@ pub mod on_merge;
 pub mod propose;
 pub mod pull_request_runs;
 pub mod purge;
+pub mod replace;
 pub mod report;
 mod unlock;
 pub mod withdraw;

@@ -3,6 +3,7 @@
 mod before_merge;
 mod causes;
 mod ended;
+mod newer_files;
 mod notes;
 mod whole;
 
@@ -66,10 +67,13 @@ impl Lister<'_> {
             Outcome::NotPlanned(_) => return only(Step::fix_pipeline()),
             Outcome::AppliedWith(_) => return without_steps(ChangeState::Applied),
             Outcome::Reverted(_) => return without_steps(ChangeState::Dropped),
-            Outcome::Undone(_) | Outcome::Deferred(_) => return self.of_unapplied(),
+            Outcome::Undone(_) | Outcome::Deferred(_) | Outcome::IncludedIn(_) => return self.of_unapplied(),
             Outcome::Run(run) => run,
         };
 
+        if self.step_of_newer_files().is_some() {
+            return self.of_unapplied();
+        }
         if let Some(step) = situation.missing_lock(workspace) {
             return only(step);
         }
@@ -162,6 +166,9 @@ impl Lister<'_> {
         if let Some(checklist) = self.of_withdrawn() {
             return checklist;
         }
+        if let Some(step) = self.step_of_newer_files() {
+            return only(step);
+        }
         if let Some(plan) = situation.newest_run(workspace).filter(|_| situation.has_plan_with_options(workspace)) {
             let step = self.plan_again().with_detail(match plan.options.is_partial() {
                 true => "This plan is partial, and a full one is still required.",
@@ -188,7 +195,8 @@ impl Lister<'_> {
             steps.push(Step::new(StepCode::Wait, "wait for the workspaces that come before this one."));
         }
 
-        let ended = situation.newest_run(workspace).filter(|run| !run.is_preview() && is_free).map(|run| run.status);
+        let ended = situation.newest_run(workspace).filter(|run| !run.is_preview() && !run.was_replaced());
+        let ended = ended.filter(|_| is_free).map(|run| run.status);
         match ended {
             Some(Status::Expired) => Checklist { state: ChangeState::Expired, steps },
             Some(Status::Canceled) => Checklist { state: ChangeState::Canceled, steps },
@@ -218,7 +226,9 @@ impl Lister<'_> {
     fn apply(&self) -> Option<Step> {
         let Self { situation, workspace, .. } = *self;
         let (command, words) = self.apply_comment().filter(|_| !situation.survey.awaits_turn.contains(workspace))?;
+        let newer = situation.superseded_by(workspace).map(|newer| format!("They include the later {}.", newer.name));
         let (aim, why) = match situation.newest_run(workspace) {
+            _ if newer.is_some() => ("apply the newest files", newer.as_deref()),
             Some(run) if !run.options.is_default() => ("apply the whole change", None),
             Some(run) if !run.is_preview() => ("try again", None),
             _ if situation.survey.overtaken.contains(workspace) => {

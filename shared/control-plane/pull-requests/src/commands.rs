@@ -23,6 +23,7 @@ use serde_json::json;
 
 use crate::approval_places::ApprovalPlaces;
 use crate::merge_effect::MergeEffect;
+use crate::replacement::{NewerFiles, Upload};
 use crate::situation::{Situation, is_open_apply, is_planning};
 
 /// An older command has no effect, because its author may not expect it any more.
@@ -36,6 +37,11 @@ const MERGE_PROPOSES: &str = "This workspace can only be applied after the merge
 
 const OPTIONS_AFTER_MERGE: &str =
     "This workspace can only be applied after the merge, and a merge applies no options. Repeat this command then.";
+
+const STILL_PLANNING: &str = "The plan is still running. Try again when it finishes.";
+
+const PLAN_HAS_OPTIONS: &str =
+    "The latest plan has options. Repeat them, or make an ordinary plan with `/plangate plan`.";
 
 const NEEDS_REASON: &str =
     "This plan has critical findings. Post the command again, and say after the digest why you accept them.";
@@ -64,6 +70,11 @@ impl CommandMessage {
     /// Whether the command may need to know reviews and checks.
     pub(crate) fn is_apply(&self) -> bool {
         Command::parse(&self.line).is_ok_and(|command| matches!(command.verb, Verb::Apply | Verb::Accept | Verb::Renew))
+    }
+
+    /// Whether the command may need to know the newest files of the branch.
+    pub(crate) fn runs_files(&self) -> bool {
+        self.is_apply() || Command::parse(&self.line).is_ok_and(|command| command.verb == Verb::Plan)
     }
 
     /// Whether its answer may need to know where people can approve.
@@ -252,7 +263,7 @@ impl CommandInterpreter<'_> {
         let mut actions = BTreeMap::new();
         let (mut refused, mut done) = (BTreeMap::<String, Vec<String>>::new(), BTreeMap::new());
         for workspace in meant {
-            match self.in_workspace(caller, command, workspace.id) {
+            match self.in_workspace(caller, command, workspace.id, !named.is_empty()) {
                 Ok(action) => {
                     actions.insert(workspace.id.clone(), action);
                 }
@@ -282,11 +293,21 @@ impl CommandInterpreter<'_> {
         format!("The latest commit `{commit}` affects no workspace.")
     }
 
-    fn in_workspace(&self, caller: &Caller, command: &Command, workspace: &WorkspaceId) -> Result<Action, Obstacle> {
+    fn in_workspace(
+        &self,
+        caller: &Caller,
+        command: &Command,
+        workspace: &WorkspaceId,
+        is_named: bool,
+    ) -> Result<Action, Obstacle> {
         let verb = command.verb;
+        let newer = self.situation.survey.newer.get(workspace);
+        // Whoever names a workspace wants it back at the branch's files, also if this change is applied.
+        let restores =
+            is_named && verb == Verb::Apply && (newer.is_some() || self.situation.survey.current.contains(workspace));
         let newest = self.situation.newest_run(workspace);
         let open_apply = newest.filter(|run| is_open_apply(run));
-        if verb == Verb::Renew {
+        if verb == Verb::Renew && self.situation.superseded_by(workspace).is_none() {
             return self.renewal(workspace);
         }
         if !caller.may(Permission::Propose, Some(workspace)) {
@@ -320,9 +341,11 @@ impl CommandInterpreter<'_> {
         if let Some(by) = self.situation.survey.reverted.get(workspace).filter(|_| verb != Verb::Plan) {
             return Err(nothing_to_do(&format!("This change was reverted by {by}.")));
         }
-        if let Some(other) = self.situation.survey.applied_with.get(workspace).filter(|_| verb != Verb::Plan) {
+        if let Some(other) =
+            self.situation.survey.applied_with.get(workspace).filter(|_| verb != Verb::Plan && !restores)
+        {
             return Err(nothing_to_do(&format!(
-                "This change is already live, because the apply of {} included it. Applying this older commit would undo that apply.",
+                "This change is already live, because the apply of {} included it.",
                 other.short_name()
             )));
         }
@@ -340,10 +363,17 @@ impl CommandInterpreter<'_> {
         if open_apply.is_some() {
             return Err("An apply is already proposed. To cancel it before it starts: `/plangate cancel`.".into());
         }
+        let is_ordinary_apply = verb != Verb::Plan && command.options.is_default() && command.urgency.is_none();
+        if let Some(other) = self.situation.survey.carried_by.get(workspace).filter(|_| is_ordinary_apply) {
+            return Err(nothing_to_do(&format!("The apply of {other} is already proposed, and includes this change.")));
+        }
+        if let Some(newer) = newer {
+            return self.with_newer_files(command, workspace, newer, restores);
+        }
         let planned = self.planned(workspace)?;
         let newest = newest.unwrap_or(planned);
         if is_planning(newest) {
-            return Err("The plan is still running. Try again when it finishes.".into());
+            return Err(STILL_PLANNING.into());
         }
         if verb == Verb::Plan {
             return Ok(Action::Plan { bundle_of: planned.id.clone() });
@@ -353,10 +383,9 @@ impl CommandInterpreter<'_> {
             _ if !command.options.is_default() => &planned.id,
             // In other programs, `apply` applies the last plan. So its author may not mean the whole change.
             (Kind::PlanOnly, _) if !newest.options.is_default() => {
-                return Err(
-                    "The latest plan has options. Repeat them, or make an ordinary plan with `/plangate plan`.".into(),
-                );
+                return Err(PLAN_HAS_OPTIONS.into());
             }
+            _ if restores && newest.has_succeeded() => &planned.id,
             _ if verb == Verb::Apply && newest.has_set_configuration() && !self.situation.is_unapplied(workspace) => {
                 return Err(nothing_to_do("This change is already applied."));
             }
@@ -384,6 +413,50 @@ impl CommandInterpreter<'_> {
             return Err(Step::to_refusal(&obstacles).into());
         }
         Ok(Action::Apply { bundle_of: bundle_of.clone() })
+    }
+
+    /// A command in a merged pull request never runs older files than the branch has.
+    fn with_newer_files(
+        &self,
+        command: &Command,
+        workspace: &WorkspaceId,
+        newer: &NewerFiles,
+        restores: bool,
+    ) -> Result<Action, Obstacle> {
+        let (name, newest) = (&newer.name, self.situation.newest_run(workspace));
+        let is_done = newest.is_some_and(Run::has_delivered) && !self.situation.is_unapplied(workspace);
+        if command.verb != Verb::Plan && command.options.is_default() && is_done && !restores {
+            return Err(nothing_to_do("This change is already applied."));
+        }
+        if command.verb == Verb::Accept {
+            return Err(format!(
+                "The later {name} has changed this workspace, so this older commit cannot be accepted."
+            )
+            .into());
+        }
+        let files = match &newer.upload {
+            Upload::Done(files) => files.clone(),
+            Upload::Awaited => {
+                return Err(
+                    format!("The CI job of the later {name} has not uploaded its files yet. Wait for it.").into()
+                );
+            }
+            Upload::Failed => {
+                return Err(format!("The CI job of the later {name} has failed. Run it again, or merge a fix.").into());
+            }
+        };
+        if newest.is_some_and(is_planning) {
+            return Err(STILL_PLANNING.into());
+        }
+        if command.verb == Verb::Plan {
+            return Ok(Action::PlanBranch { files });
+        }
+
+        if command.options.is_default() && self.situation.has_plan_with_options(workspace) {
+            return Err(PLAN_HAS_OPTIONS.into());
+        }
+        let obstacles = self.situation.obstacles(workspace);
+        if obstacles.is_empty() { Ok(Action::ApplyBranch { files }) } else { Err(Step::to_refusal(&obstacles).into()) }
     }
 
     /// `renew` checks the caller's rights and the run's status.

@@ -79,7 +79,14 @@ impl Row<'_> {
     }
 
     const fn outcome_is_known(&self) -> bool {
-        matches!(self.outcome, Outcome::Run(_) | Outcome::AppliedWith(_) | Outcome::Undone(_) | Outcome::Reverted(_))
+        matches!(
+            self.outcome,
+            Outcome::Run(_)
+                | Outcome::AppliedWith(_)
+                | Outcome::Undone(_)
+                | Outcome::Reverted(_)
+                | Outcome::IncludedIn(_)
+        )
     }
 
     pub(crate) const fn run(&self) -> Option<&Run> {
@@ -157,7 +164,7 @@ impl<'a> PullRequestView<'a> {
         let steps = situation.next_steps(&record.id);
         let row = |(id, spec): (&'a WorkspaceId, &'a WorkspaceSpec)| {
             let rules = spec.pull_requests.as_ref()?;
-            let outcome = if is_from_fork { Outcome::Unaffected } else { situation.outcome(id) };
+            let outcome = if is_from_fork { Outcome::Unaffected } else { situation.shown_outcome(id) };
             let lister = Lister { situation, workspace: id, offers, next: steps.get(id) };
             // Without a report that counts, no plan is to come.
             let instead = whole.as_ref().filter(|_| matches!(outcome, Outcome::Expected));

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use plangate_api::{CancelRequest, DecisionRequest, ErrorCode, PullRequestCommit, ReportedResult};
 use plangate_base::digest::Digest;
 use plangate_base::ids::{RequestId, RunId, WorkspaceId};
-use plangate_base::purpose::Purpose;
+use plangate_base::purpose::{Message, Purpose};
 use plangate_base::types::PlanOptions;
 use plangate_control::access::{Caller, is_pipeline};
 use plangate_control::actions::cancel::cancel;
@@ -13,7 +13,7 @@ use plangate_control::actions::decide::decide;
 use plangate_control::actions::on_merge::MergedPlan;
 use plangate_control::actions::propose::permit;
 use plangate_control::actions::pull_request_runs::{
-    ApplyRequest, Basis, apply, end_reservation, plan_again, plan_for_merge, remove_state_lock,
+    ApplyRequest, Basis, apply, end_reservation, plan_again, plan_for_merge, plan_only, remove_state_lock,
 };
 use plangate_control::renewals::renew;
 use plangate_control::table::metered::emit;
@@ -21,7 +21,7 @@ use plangate_control::table::reports::find_uploader;
 use plangate_control::table::rows::RunRow;
 use plangate_control::{Error, Refusal, StepContext};
 use plangate_records::audit::measure::Measurement;
-use plangate_records::pull_request::accepted::{AcceptedCommand, Action, Source};
+use plangate_records::pull_request::accepted::{AcceptedCommand, Action, BranchBundle, Source};
 use plangate_records::pull_request::command::{Command, Verb, listed};
 use plangate_records::pull_request::{CommandAnswer, PullRequestId};
 use plangate_records::run::lifecycle::Status;
@@ -31,7 +31,7 @@ use plangate_records::run::{Choice, Run, Surface};
 
 use crate::commands::{sentence, with_names};
 use crate::inbox::identify_author;
-use crate::situation::{Situation, reported_runs};
+use crate::situation::{Situation, is_open, reported_runs};
 use crate::survey::contents::Contents;
 
 /// What commands are carried out with.
@@ -42,6 +42,8 @@ pub(crate) struct CommandExecutor<'a> {
     pub(crate) id: &'a PullRequestId,
     /// What each apply of the command brings.
     pub(crate) contents: &'a BTreeMap<WorkspaceId, Contents>,
+    /// The files of each action that has newer ones than the pull request.
+    pub(crate) bases: BTreeMap<WorkspaceId, Basis>,
     /// Where a bot may propose the merge of its pull request: the facts of the branch make a person decide, or a person has merged for it.
     pub(crate) own_merges: BTreeSet<WorkspaceId>,
 }
@@ -86,7 +88,13 @@ impl CommandExecutor<'_> {
         for (workspace, earlier) in &order {
             let Some(action) = command.actions.get(workspace) else { continue };
             let name = situation.name(workspace).to_owned();
-            if let Some(missing) = earlier.iter().find(|earlier| situation.awaitable(earlier).is_none()) {
+            // Newer files have merges that an upstream workspace may lack, whatever this pull request has applied there.
+            let lacking = self.contents.get(workspace).into_iter().flat_map(|contents| &contents.lacking_upstream);
+            let gets_them = |id: &&WorkspaceId| {
+                situation.awaitable(id).is_some_and(is_open) && situation.superseded_by(id).is_none()
+            };
+            let missing = earlier.iter().find(|earlier| situation.awaitable(earlier).is_none());
+            if let Some(missing) = missing.or(lacking.clone().find(|id| !gets_them(id))) {
                 let text = format!(
                     "The workspace depends on {}, which must be applied first.",
                     listed(&[situation.name(missing)])
@@ -94,6 +102,7 @@ impl CommandExecutor<'_> {
                 refused.entry(text).or_default().push(name);
                 continue;
             }
+            let earlier = &Vec::from_iter(earlier.iter().chain(lacking).cloned().collect::<BTreeSet<_>>());
             let result = match &caller {
                 Ok(caller) => Box::pin(self.act(caller, command, (workspace, earlier), action, situation)).await,
                 Err(refusal) => Err(refusal.clone().into()),
@@ -178,6 +187,14 @@ impl CommandExecutor<'_> {
                 };
                 apply(context, bucket, caller, &self.apply_request(caller, wanted, command, situation).await?).await
             }
+            Action::PlanBranch { .. } => {
+                plan_only(context, bucket, caller, &self.basis_of_branch(workspace, command)?, &request).await
+            }
+            Action::ApplyBranch { .. } => {
+                let basis = self.basis_of_branch(workspace, command)?;
+                let wanted = RequestedApply { basis, has_no_changes: false, earlier, request };
+                apply(context, bucket, caller, &self.apply_request(caller, wanted, command, situation).await?).await
+            }
             Action::Renew { run } => Box::pin(renew(context, caller, run)).await.map(|renewed| renewed.run),
             // Releases before 0.7 stored such commands.
             Action::Cancel { run } => {
@@ -198,6 +215,13 @@ impl CommandExecutor<'_> {
             }
         };
         run.map(Some)
+    }
+
+    /// The newer files of a workspace, with the options of the command.
+    fn basis_of_branch(&self, workspace: &WorkspaceId, command: &AcceptedCommand) -> Result<Basis, Error> {
+        let invalid = |error| Error::RecordInvalid { what: "a command", error };
+        let options = Command::parse(&command.command).map_err(invalid)?.options;
+        Ok(Basis { options, ..self.bases.get(workspace).ok_or(Error::Contended)?.clone() })
     }
 
     /// Plans the bundle of `plan` again, for the merge if that can apply it.
@@ -262,7 +286,9 @@ impl CommandExecutor<'_> {
         let is_repeated = |run: &&Run| !run.is_preview() && run.bundle.digest == basis.bundle;
         let first = situation.newest_run(workspace).filter(is_repeated);
         // A push or the merge can lie between an interrupted command and its completion.
-        let is_outdated = commit.is_some_and(|commit| commit != situation.commit())
+        let is_newer = self.bases.contains_key(workspace);
+        let is_outdated = !is_newer
+            && commit.is_some_and(|commit| commit != situation.commit())
             && !reported_runs(situation.report.as_ref())
                 .filter_map(|(_, run)| situation.runs.get(run))
                 .any(|run| run.bundle.digest == basis.bundle);
@@ -288,7 +314,7 @@ impl CommandExecutor<'_> {
             finished_upstream,
             merges,
             id: self.id.clone(),
-            commit: if is_outdated { commit } else { None }.unwrap_or(situation.commit()).clone(),
+            commit: if is_outdated || is_newer { commit } else { None }.unwrap_or(situation.commit()).clone(),
             branch: situation.facts.target_branch.clone(),
             merged,
             includes: if is_outdated { Vec::new() } else { includes.clone() },
@@ -302,9 +328,13 @@ impl CommandExecutor<'_> {
         let parsed = Command::parse(&command.command).ok();
         let accepts = parsed.as_ref().is_some_and(|command| command.verb == Verb::Accept);
         let urgency = parsed.and_then(|command| command.urgency);
+        // Newer files still have what was rejected here.
+        let own_rejected = situation.newest_run(workspace).filter(|_| is_newer).map(RepeatedRun::of);
+        let own_rejected =
+            own_rejected.filter(|run| run.rejected_by.is_some()).map(|run| RepeatedRun { since: situation.now, ..run });
         let provenance = Provenance {
             pull_request: Some(source),
-            repeats: first.map(RepeatedRun::of).or_else(|| rejected.clone()),
+            repeats: first.map(RepeatedRun::of).or(own_rejected).or_else(|| rejected.clone()),
             makes_current: accepts && has_no_changes,
             rollback: false,
             undoes_drift: false,
@@ -381,6 +411,22 @@ fn uploaded(situation: &Situation, workspace: &WorkspaceId, bundle: Digest) -> B
     }
 }
 
+/// The files of the branch that `situation` is about, under the title of the pull request that asks for their run.
+pub(crate) fn branch_basis(situation: &Situation, workspace: &WorkspaceId, files: &BranchBundle) -> Basis {
+    let mut basis = uploaded(situation, workspace, files.bundle);
+    let plan = files.plan.as_ref().and_then(|plan| situation.runs.get(plan));
+    let of_job = plan.and_then(|plan| plan.purpose.as_deref().cloned()).or(basis.purpose.clone()).unwrap_or_default();
+    basis.purpose = basis.purpose.map(|own| Purpose {
+        message: Message::shortened(&situation.facts.title),
+        author: situation.facts.author.login.parse().ok(),
+        commit: own.commit,
+        pull_request: own.pull_request,
+        ..of_job
+    });
+    basis.derived_from.clone_from(&files.plan);
+    basis
+}
+
 fn approval_reason(command: &AcceptedCommand) -> Option<String> {
     Command::parse(&command.command).ok()?.approval_reason()
 }
@@ -396,6 +442,10 @@ fn text(command: &AcceptedCommand, action: &Action, run: Option<&Run>) -> &'stat
         }
         Action::Plan { .. } => "Started a new plan.",
         Action::Apply { .. } | Action::ApplyUpload { .. } => "An apply was proposed. It starts with a fresh plan.",
+        Action::PlanBranch { .. } => "Started a plan of the branch's newest files.",
+        Action::ApplyBranch { .. } => {
+            "An apply of the branch's newest files was proposed. It starts with a fresh plan."
+        }
         Action::Renew { .. } => "Planning the apply again. It will require manual approval.",
         Action::Unlock {} => "The workspace is no longer reserved. Applied changes stay live until the next apply.",
         Action::RemoveStateLock { .. } => "The removal of the state lock was proposed. It requires manual approval.",

@@ -93,7 +93,7 @@ pub(crate) fn from_retry(request: RetryRequest, situation: &Situation) -> Option
         line: command_line(&format!("/plangate {} {}", verb.code(), situation.name(&run.workspace)))?,
         at: request.at,
         is_edited: false,
-        commit: run.commit().cloned(),
+        commit: run.commit().filter(|_| situation.facts.merged_as.is_none()).cloned(),
     })
 }
 

@@ -12,7 +12,7 @@
 //! 3. `requirements`, `obstacles`, `order` and `commands` decide from that alone what is allowed. `merge_effect` and
 //!    `expected_approval` tell what a merge will lead to.
 //! 4. `executor` proposes, cancels and decides runs, through `plangate-control`. `withdrawal` cancels a commit and its merge, and `pauses` resumes workspaces.
-//!    `on_merge` looks after the runs that only the merge can apply.
+//!    `on_merge` looks after the runs that only the merge can apply, and `replacement` ends those for which the branch has newer files.
 //! 5. `checklist` lists what is missing. `display` and `statuses` make the comment and the commit statuses of that, and `publish` writes
 //!    those that changed.
 //!
@@ -61,6 +61,7 @@ mod planned_uses;
 mod progress;
 mod publish;
 mod reconciler;
+mod replacement;
 mod repository_workspaces;
 mod requeue;
 mod requirements;

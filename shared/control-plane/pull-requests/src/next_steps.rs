@@ -68,6 +68,7 @@ impl Situation {
                 || !self.is_unapplied(workspace)
                 || self.survey.ahead.contains_key(workspace)
                 || self.awaited_in_batch(workspace).is_some()
+                || self.included_in(workspace).is_some()
             {
                 continue;
             }
@@ -118,6 +119,7 @@ impl Situation {
                 // The merge proposes it when an earlier one has ended.
                 _ if self.survey.ahead.contains_key(workspace) => Unapplied::InProgress {},
                 _ if self.survey.awaits_turn.contains(workspace) => Unapplied::InProgress {},
+                _ if self.included_in(workspace).is_some() => Unapplied::InProgress {},
                 _ if self.has_failed_plan(workspace) => Unapplied::HeldBack {},
                 _ if !self.is_unapplied(workspace) => continue,
                 _ if self.awaited_in_batch(workspace).is_some() => Unapplied::InProgress {},
@@ -163,5 +165,6 @@ impl Situation {
 
     fn is_renewable(&self, workspace: &WorkspaceId) -> bool {
         self.newest.get(workspace).is_some_and(|run| self.survey.renewable.contains(run))
+            && self.superseded_by(workspace).is_none()
     }
 }

@@ -65,7 +65,7 @@ impl Situation {
     }
 
     /// Whether the pull request has nothing left to do in a workspace.
-    fn is_settled(&self, workspace: &WorkspaceId) -> bool {
+    pub(crate) fn is_settled(&self, workspace: &WorkspaceId) -> bool {
         match self.outcome(workspace) {
             Outcome::Unaffected | Outcome::Unassigned | Outcome::AppliedWith(_) | Outcome::Reverted(_) => true,
             Outcome::Run(run) => {
@@ -120,7 +120,7 @@ impl Situation {
 
         let runs = before.into_iter().filter(|one| *one != workspace).filter_map(|one| self.newest_run(one));
         let gaps = runs.filter_map(|run| {
-            let has_failed = !run.is_preview() && !is_open(run) && !run.has_delivered();
+            let has_failed = !run.is_preview() && !is_open(run) && !run.has_delivered() && !run.was_replaced();
             let was_rolled_back = self.survey.undone_by.contains_key(&run.workspace);
             let name = self.name(&run.workspace).to_owned();
             (has_failed || was_rolled_back).then(|| UpstreamGap { name, run: Some(run.id.clone()), was_rolled_back })
@@ -130,7 +130,10 @@ impl Situation {
 
     /// The apply of the newest commit that a later workspace can wait for.
     pub(crate) fn awaitable(&self, workspace: &WorkspaceId) -> Option<&Run> {
-        let is_newest = |run: &Run| run.commit().is_some_and(|one| [&self.facts.head, self.commit()].contains(&one));
+        let is_newest = |run: &Run| {
+            run.commit().is_some_and(|one| [&self.facts.head, self.commit()].contains(&one))
+                || self.later_commit_of(run).is_some()
+        };
         let run = self.newest_run(workspace).filter(|run| !run.is_preview() && is_newest(run));
         run.filter(|run| (is_open(run) && run.options.applies_configuration()) || run.has_delivered())
     }

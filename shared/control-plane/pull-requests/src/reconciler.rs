@@ -48,7 +48,7 @@ use crate::branch_files::BranchFilesKeeper;
 use crate::checklist::Offers;
 use crate::commands::{CommandInterpreter, CommandMessage, CommandResponse};
 use crate::display::{Condensing, PullRequestView, is_report_due};
-use crate::executor::CommandExecutor;
+use crate::executor::{CommandExecutor, branch_basis};
 use crate::git_hosts::GitHosts;
 use crate::held_back::{self, MERGE_COMMAND};
 use crate::inbox::{self, Inbox};
@@ -58,6 +58,7 @@ use crate::pauses::resume_workspaces;
 use crate::planned_uses::adopt_planned_uses;
 use crate::progress::{LastReadings, Occasion, Reading};
 use crate::publish::{Publisher, renew};
+use crate::replacement::Replacer;
 use crate::repository_workspaces::RepositoryWorkspaces;
 use crate::requeue::requeue_at;
 use crate::reverts::notice_reverts;
@@ -391,6 +392,7 @@ impl<'a> Reconciler<'a> {
         Box::pin(surveyor.survey(situation)).await?;
         Box::pin(shown_plans::update(surveyor, &mut leased.record, situation)).await?;
         Box::pin(notice_reverts(context, surveyor, &mut leased.record, situation)).await?;
+        Box::pin(Replacer { context, surveyor, situation, record: &mut leased.record }.update()).await?;
 
         // The plans that await the merge follow the survey, and applies whose approval has lapsed end. `allowed` only notes the others.
         Box::pin(self.keeper().update()).await?;
@@ -510,6 +512,10 @@ impl<'a> Reconciler<'a> {
             if is_merged { None } else { Some(BranchFacts::find(context.store, run).await?.unwrap_or_default()) };
         let facts = match recorded.filter(|facts| facts.pending_since.is_none()) {
             Some(facts) => facts,
+            None if let Some(commit) = situation.later_commit_of(run) => {
+                let view = surveyor.at_commit(situation, workspace, commit).await?;
+                surveyor.record_branch_facts(&view, workspace).await?
+            }
             None => surveyor.record_branch_facts(situation, workspace).await?,
         };
 
@@ -614,9 +620,10 @@ impl<'a> Reconciler<'a> {
                 && plan.options.is_default()
                 && situation.proposes_on_merge(workspace)
                 && situation.is_unapplied(workspace)
+                && !situation.survey.carried_by.contains_key(workspace)
                 && situation.obstacles(workspace).is_empty()
             {
-                // Each merge gets a run of its own while it can: one run for both may need more approvers.
+                // An earlier run is either approved or about to be replaced. Only its end tells what is left to apply, and who may approve.
                 match self.surveyor.contents(situation, workspace).await?.ahead {
                     Some(run) => drop(ahead.insert(workspace.clone(), run)),
                     None => drop(actions.insert(workspace.clone(), Action::Apply { bundle_of: plan.id.clone() })),
@@ -661,6 +668,12 @@ impl<'a> Reconciler<'a> {
             let caller = self.identify(&message.source, &message.author).await?;
             if caller.is_some() && message.is_apply() {
                 self.surveyor.requirements(&mut self.situation).await?;
+            }
+            if caller.is_some() && message.runs_files() && self.situation.stage() == Stage::Merged {
+                let affected = self.situation.workspaces.keys().filter(|id| self.situation.is_affected(id));
+                for workspace in affected.cloned().collect::<Vec<_>>() {
+                    Box::pin(self.surveyor.read_newer_files(&mut self.situation, &workspace)).await?;
+                }
             }
             let places = if caller.is_some() && message.is_decision() {
                 Box::pin(self.approval_places()).await?
@@ -753,15 +766,27 @@ impl<'a> Reconciler<'a> {
     async fn execute(&mut self, command: &AcceptedCommand) -> Result<(), ReconcileError> {
         let mut contents = BTreeMap::new();
         let mut own_merges = BTreeSet::new();
-        for (workspace, _) in command.actions.iter().filter(|(_, action)| action.is_apply()) {
-            let found = Box::pin(self.surveyor.contents(&self.situation, workspace)).await?;
+        let mut bases = BTreeMap::new();
+        for (workspace, action) in &command.actions {
+            let mut view = None;
+            if let Action::ApplyBranch { files } | Action::PlanBranch { files } = action {
+                let with_files = self.surveyor.with_files(&self.situation, workspace, files).await?;
+                bases.insert(workspace.clone(), branch_basis(&with_files, workspace, files));
+                view = Some(with_files);
+            }
+            if !action.is_apply() {
+                continue;
+            }
+
+            let situation = view.as_ref().unwrap_or(&self.situation);
+            let found = Box::pin(self.surveyor.contents(situation, workspace)).await?;
             // The webhook of an earlier merge may be late or lost.
             for (id, cause, merge) in &found.held_back {
                 note_merge(&self.context, workspace, id, *cause, Some(merge)).await?;
             }
             contents.insert(workspace.clone(), found);
 
-            let facts = Box::pin(self.surveyor.record_branch_facts(&self.situation, workspace)).await?;
+            let facts = Box::pin(self.surveyor.record_branch_facts(situation, workspace)).await?;
             let is_merged_by_bot = facts
                 .included
                 .iter()
@@ -776,13 +801,21 @@ impl<'a> Reconciler<'a> {
             bucket: self.worker.bucket,
             id: self.id,
             contents: &contents,
+            bases,
             own_merges,
         };
         let answer = Box::pin(executor.execute(command, &mut self.situation)).await?;
         // Only now are the runs of the upstream workspaces known. A run that comes after them cannot have begun yet.
         if contents.len() > 1 {
             for workspace in contents.keys() {
-                Box::pin(self.surveyor.record_upstream_changes(&self.situation, workspace)).await?;
+                let view = match command.actions.get(workspace) {
+                    Some(Action::ApplyBranch { files }) => {
+                        Some(self.surveyor.with_files(&self.situation, workspace, files).await?)
+                    }
+                    _ => None,
+                };
+                let situation = view.as_ref().unwrap_or(&self.situation);
+                Box::pin(self.surveyor.record_upstream_changes(situation, workspace)).await?;
             }
         }
         let record = &mut self.leased.record;

@@ -2,10 +2,9 @@
 
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_control::StepContext;
-use plangate_control::actions::pull_request_runs::note_partial_revert;
 use plangate_control::pull_requests::records::PullRequestRecord;
 use plangate_control::workspaces::apply_history::ApplyHistory;
-use plangate_control::workspaces::plan_comparison::{Revert, revert};
+use plangate_control::workspaces::plan_comparison::reverts;
 use plangate_control::workspaces::stops::{WithdrawnChange, remember_withdrawn};
 use plangate_records::pull_request::requirements::Stage;
 use plangate_records::run::lifecycle::Status;
@@ -31,13 +30,10 @@ pub(crate) async fn notice_reverts(
     };
     for workspace in Vec::from_iter(situation.workspaces.keys().filter(is_left).cloned()) {
         match (find_revert(context, surveyor, situation, &workspace).await?, situation.pending_apply(&workspace)) {
-            (Some((Revert::Whole, plan, by)), _) => {
+            (Some((plan, by)), _) => {
                 let change = WithdrawnChange::reverted(record.id.number, &plan, &by, context.now);
                 remember_withdrawn(context, &workspace, &change).await?;
                 record.reverted.insert(workspace, by);
-            }
-            (Some((Revert::Part, _, by)), Some(run)) => {
-                situation.add(note_partial_revert(context, &run.id, &by).await?)
             }
             (None, None) if Box::pin(is_dropped(surveyor, situation, &workspace)).await? => {
                 situation.survey.dropped.insert(workspace);
@@ -71,13 +67,13 @@ async fn is_dropped(
         && !surveyor.contains(&head, commit).await?)
 }
 
-/// Returns how much of which plan is reverted, and the name of the merge or commit that shows it.
+/// Returns the plan that is reverted, and the name of the merge or commit that shows it.
 async fn find_revert(
     context: &StepContext<'_>,
     surveyor: &mut Surveyor<'_>,
     situation: &Situation,
     workspace: &WorkspaceId,
-) -> Result<Option<(Revert, RunId, String)>, ReconcileError> {
+) -> Result<Option<(RunId, String)>, ReconcileError> {
     let commit = situation.commit();
     let landings = surveyor.later_landings(situation, workspace, commit).await?.list;
     let Some(newest) = landings.iter().find(|landing| landing.result.is_some()) else { return Ok(None) };
@@ -86,7 +82,9 @@ async fn find_revert(
     // A run in the queue has no plan yet.
     let of_pipeline = surveyor.plan_of_pipeline(situation, workspace).await?;
     for plan in situation.newest_run(workspace).into_iter().chain(&of_pipeline) {
-        let Some(found) = revert(context.objects, plan, &later).await else { continue };
+        if !reverts(context.objects, plan, &later).await {
+            continue;
+        }
 
         // Otherwise the merge is only older than an apply, and its plan would undo that.
         let latest = surveyor.run(situation.survey.histories.get(workspace).and_then(ApplyHistory::latest)).await?;
@@ -96,7 +94,7 @@ async fn find_revert(
         {
             break;
         }
-        return Ok(Some((found, plan.id.clone(), newest.name())));
+        return Ok(Some((plan.id.clone(), newest.name())));
     }
     Ok(None)
 }

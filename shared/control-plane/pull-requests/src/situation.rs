@@ -27,6 +27,7 @@ use plangate_records::settings::workspace::WorkspaceSpec;
 
 use crate::expected_approval::ExpectedApproval;
 use crate::forecasts::{BranchForecast, MergeForecast};
+use crate::replacement::NewerFiles;
 use crate::requirements::ReviewState;
 use crate::targets::{ReportMismatch, has_new_target, is_for_other_target};
 
@@ -80,6 +81,14 @@ pub(crate) struct Survey {
     pub(crate) awaits_turn: BTreeSet<WorkspaceId>,
     /// The newest run that removes a state lock, where a run of the pull request has met one.
     pub(crate) removals: BTreeMap<WorkspaceId, Run>,
+    /// Where the branch has changed the workspace since the merge. Only read where that matters.
+    pub(crate) newer: BTreeMap<WorkspaceId, NewerFiles>,
+    /// Where the merge is known to have the newest files.
+    pub(crate) current: BTreeSet<WorkspaceId>,
+    /// The other pull requests, such as `#42`, whose open applies have the files of this merge or newer ones.
+    pub(crate) carried_by: BTreeMap<WorkspaceId, String>,
+    /// Whether the report names another commit of the branch in place of the pull request's own.
+    pub(crate) has_branch_files: bool,
     /// Where the runs of the pull request wait for the end of a quarantine.
     pub(crate) quarantined: BTreeSet<WorkspaceId>,
     /// Those in which a freeze holds the queued run back, or would hold the merge back.
@@ -241,6 +250,21 @@ impl Situation {
         self.report.as_ref().map_or(self.facts.newest_commit(), |report| &report.commit)
     }
 
+    /// Whether that commit is on the target branch.
+    pub(crate) const fn has_branch_files(&self) -> bool {
+        self.facts.merged_as.is_some() || self.survey.has_branch_files
+    }
+
+    /// Whether that commit contains the pull request.
+    pub(crate) const fn is_in_files(&self) -> bool {
+        self.facts.merged_as.is_some() || !self.survey.has_branch_files
+    }
+
+    /// Whether the pull request takes what that commit has to an upstream workspace, too.
+    pub(crate) fn will_apply(&self, upstream: &WorkspaceId) -> bool {
+        self.is_in_files() && self.is_affected(upstream) && !(self.survey.has_branch_files && self.is_settled(upstream))
+    }
+
     /// The pull request of this repository for which a workspace is reserved.
     pub(crate) fn holder(&self, workspace: &WorkspaceId) -> Option<&PullRequestId> {
         self.survey.histories.get(workspace)?.reserved_for(self.workspaces.get(workspace)?)
@@ -300,7 +324,7 @@ impl Situation {
     /// Who has canceled the merge in a workspace before it had an apply there.
     pub(crate) fn withdrawn_by(&self, workspace: &WorkspaceId) -> Option<&str> {
         let cause = self.survey.pauses.get(workspace)?.cancellation_of(self.facts.number)?;
-        let has_no_apply = self.newest_run(workspace).is_none_or(Run::is_preview);
+        let has_no_apply = self.newest_run(workspace).is_none_or(|run| run.is_preview() || run.was_replaced());
         (has_no_apply && self.is_unapplied(workspace)).then_some(&cause.by)
     }
 
@@ -390,7 +414,10 @@ impl Situation {
         newest.retain(|_, run| !run.is_preview() || self.survey.mismatch.is_none());
         // A fast-forward brings no new commit that would replace the previews.
         if self.facts.merged_as.as_ref() == Some(&self.facts.head) {
-            newest.retain(|_, run| !run.is_preview() || run.is_from_forge() && self.has_reported_bundle(run));
+            let is_of_branch = |run: &Run| {
+                self.reported_bundle(&run.workspace) == Some(run.bundle.digest) || self.later_commit_of(run).is_some()
+            };
+            newest.retain(|_, run| !run.is_preview() || run.is_from_forge() && is_of_branch(run));
         }
         for (workspace, run) in reported_runs(self.report.as_ref()) {
             let Some(run) = self.runs.get(run) else { continue };
@@ -405,16 +432,6 @@ impl Situation {
             }
         }
         self.newest = newest.into_iter().map(|(workspace, run)| (workspace.clone(), run.id.clone())).collect();
-    }
-
-    /// Whether the report names the bundle of `run` for its workspace.
-    fn has_reported_bundle(&self, run: &Run) -> bool {
-        let reported = match self.reported(&run.workspace).map(|one| &one.result) {
-            Some(ReportedResult::Planned { run }) => self.runs.get(run).map(|plan| plan.bundle.digest),
-            Some(ReportedResult::Uploaded { bundle, .. }) => Some(*bundle),
-            _ => None,
-        };
-        reported == Some(run.bundle.digest)
     }
 
     /// The result for a workspace.

@@ -10,6 +10,7 @@ pub(crate) mod kept_history;
 mod merge_batch;
 mod merge_forecast;
 mod mergers;
+mod newest_files;
 mod on_merge;
 mod outdated_previews;
 mod people;
@@ -227,7 +228,8 @@ impl<'a> Surveyor<'a> {
                 current = run;
             }
         }
-        if self.is_own(&current) && current.has_set_configuration() && current.commit() == Some(situation.commit()) {
+        let has_commit = current.commit() == Some(situation.commit()) || situation.later_commit_of(&current).is_some();
+        if self.is_own(&current) && current.has_set_configuration() && has_commit {
             situation.survey.delivered.insert(workspace.clone());
             return Ok(());
         }
@@ -248,7 +250,12 @@ impl<'a> Surveyor<'a> {
                 || own.is_some_and(|run| run.has_configuration_of(&current));
             // A command can bring the target branch back after a pull request that was never merged.
             let is_asked_for = own.is_some_and(|run| run.is_from_forge() && Some(run.proposed_at) >= current.ended_at);
-            if has_values && !(is_asked_for && self.is_unmerged(&current).await?) {
+            // A command can also run the newest files on top of that apply.
+            let follows_it = own.is_some_and(|run| match run.pull_request() {
+                Some(source) => source.merged && source.includes.contains(&current.id),
+                None => is_asked_for && situation.later_commit_of(run).is_some(),
+            });
+            if has_values && !follows_it && !(is_asked_for && self.is_unmerged(&current).await?) {
                 situation.survey.applied_with.insert(workspace.clone(), current);
             }
         } else if situation.stage() == Stage::Merged

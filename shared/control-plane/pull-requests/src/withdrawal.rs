@@ -237,6 +237,10 @@ fn obstacle(situation: &Situation, workspace: &WorkspaceId) -> Option<Effect> {
             Status::NoChanges => Some(Effect::NothingToApply),
             _ => None,
         },
-        Outcome::Expected | Outcome::NotPlanned(_) | Outcome::Deferred(_) | Outcome::Undone(_) => None,
+        Outcome::Expected
+        | Outcome::NotPlanned(_)
+        | Outcome::Deferred(_)
+        | Outcome::Undone(_)
+        | Outcome::IncludedIn(_) => None,
     }
 }

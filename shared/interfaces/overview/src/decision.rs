@@ -203,9 +203,6 @@ fn provenance(run: &Run, overview: Option<&Overview>) -> Vec<Fact> {
         );
         facts.push(Fact::new("renewed", format!("by {}{comparison}", renewal.by), weight));
     }
-    if let Some(by) = run.pull_request().and_then(|source| source.partly_reverted_by.as_ref()) {
-        facts.push(Fact::new("reverted", format!("{} reverts a part of this change", inert(by)), Weight::Danger));
-    }
     if run.on_merge.is_some() {
         return facts;
     }

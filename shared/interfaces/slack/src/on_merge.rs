@@ -1,14 +1,15 @@
 //! What a card says about the plan of a pull request that its merge applies.
 
+use plangate_base::display::inert;
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::on_merge::Outdated;
 
-/// Whether the run has ended only because its plan is out of date. That is neither good nor bad news.
+/// Whether the run has ended only because its plan or its files are out of date. That is neither good nor bad news.
 pub(crate) fn is_set_aside(run: &Run) -> bool {
     let was_cut_short =
         run.awaits_merge() && run.status == Status::Canceled && run.withdrawn_before_merge_by().is_none();
-    was_cut_short || run.outdated().is_some()
+    was_cut_short || run.outdated().is_some() || run.was_replaced()
 }
 
 /// Whether the policy has ended the run before its merge.
@@ -24,6 +25,10 @@ pub(crate) fn status(run: &Run) -> Option<(&'static str, String)> {
     let planned_again = run.pull_request().and_then(|source| source.outdated).filter(|_| is_undecided);
 
     Some(match (run.outdated(), planned_again) {
+        _ if run.was_replaced() => {
+            let reason = run.cancel.as_ref().and_then(|cancel| cancel.reason.as_deref());
+            ("replaced", reason.map(|reason| format!(": {}", inert(reason))).unwrap_or_default())
+        }
         (Some(Outdated::Expired), _) if run.awaits_merge() => ("plan expired", String::new()),
         (Some(cause), _) => ("plan not used", because(cause)),
         (None, Some(cause)) => ("planning again", because(cause)),

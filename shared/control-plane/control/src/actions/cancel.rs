@@ -66,6 +66,12 @@ fn require_effect(caller: &Caller, run: &Run) -> Result<(), Refusal> {
     let Some(cancel) = &run.cancel else { return Ok(()) };
     let message = match (run.fresh_run(), &run.on_merge) {
         (Some(fresh), _) => format!("plangate has ended this run, and {fresh} plans its change again: cancel that one"),
+        (None, _) if let Some(source) = run.pull_request().filter(|_| run.was_replaced()) => {
+            format!(
+                "newer files have replaced this run. To withdraw its change, comment `/plangate cancel` in {}",
+                source.id
+            )
+        }
         (None, Some(on_merge))
             if cancel.by.person().is_none_or(|person| person != caller.person() && *person == on_merge.uploaded_by) =>
         {

@@ -37,11 +37,22 @@ pub async fn plan_again(
     plan: &Run,
     request: &RequestId,
 ) -> Result<Run, Error> {
+    plan_only(context, bucket, caller, &Basis::of(plan), request).await
+}
+
+/// Proposes a plan-only run from a bundle of the pipeline.
+pub async fn plan_only(
+    context: &StepContext<'_>,
+    bucket: &str,
+    caller: &Caller,
+    basis: &Basis,
+    request: &RequestId,
+) -> Result<Run, Error> {
     propose_bundle_of(
         context,
         bucket,
         caller,
-        &Basis::of(plan),
+        basis,
         (Kind::PlanOnly, request, &[]),
         caller.to_proposer(),
         (Provenance::default(), None),
@@ -172,7 +183,7 @@ async fn propose_bundle_of(
             let commands_only = people.contains(caller.person()) && !proposer.changed_by.contains(caller.person());
             let way_out = match commands_only {
                 true => "Someone else has to post the command, such as an author of the pull request",
-                false => "Add another approver, unless an earlier merge can be applied first",
+                false => "Add another approver, or revert the merge that nobody can approve",
             };
             let message = format!("nobody would be allowed to approve an apply proposed by {proposer}. {way_out}");
             return Err(Refusal::new(ErrorCode::DistinctApproverRequired, message).into());
@@ -317,21 +328,6 @@ pub async fn verify(context: &StepContext<'_>, run: &RunId, is_merged: bool) -> 
         wake(workflow, run, &token).await;
     }
     Ok(())
-}
-
-/// Records in a run that has not been decided yet that `by` takes a part of its change back.
-pub async fn note_partial_revert(context: &StepContext<'_>, run: &RunId, by: &str) -> Result<Run, Error> {
-    commit(context.store, run.as_str(), async || {
-        let mut row = RunRow::load(context.store, run).await?;
-        let is_undecided = row.run.status <= Status::AwaitingApproval;
-        match row.run.pull_request_mut().filter(|source| is_undecided && source.partly_reverted_by.is_none()) {
-            Some(source) => source.partly_reverted_by = Some(by.to_owned()),
-            None => return Ok(Attempt::Done(row.run)),
-        }
-        row.run.updated_at = context.now;
-        Ok(Attempt::Write(vec![row.put()?], row.run))
-    })
-    .await
 }
 
 /// Ends the reservation of a workspace for a pull request, if it has it: because `by` unlocks it, or else because of the merge.

@@ -97,7 +97,8 @@ pub(crate) async fn follow(store: &dyn Store, awaited: &mut [EarlierRun]) -> Res
             found = RunRow::load(store, &fresh).await?.run;
             earlier.run = fresh;
         }
-        if !found.status.is_terminal() {
+        // The pull request names the successor of a replaced run, once there is one.
+        if !found.status.is_terminal() || found.was_replaced() {
             open.push(found.id);
         } else if !found.has_succeeded() {
             let EarlierRun { run, name } = earlier;

@@ -4,7 +4,7 @@ mod reverts;
 mod stopped_values;
 mod touched;
 
-pub use self::reverts::{Revert, keeps, revert};
 pub(crate) use self::reverts::{is_carried_out, is_full, undoes};
+pub use self::reverts::{keeps, reverts};
 pub(crate) use self::stopped_values::{StoppedSide, may_return, rejected_values_in};
 pub(crate) use self::touched::Touched;

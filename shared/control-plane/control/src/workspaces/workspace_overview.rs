@@ -47,6 +47,11 @@ pub(crate) fn last_applicable(ledger: &mut ChainRow) -> Option<RunId> {
     ledger.attributes().get(LAST_APPLICABLE)?.parse().ok()
 }
 
+/// The same, by the workspace.
+pub async fn last_proposed(store: &dyn Store, workspace: &WorkspaceId) -> Result<Option<RunId>, Error> {
+    Ok(last_applicable(&mut ChainRow::of_workspace(store, workspace).await?))
+}
+
 /// Notes a new run in the ledger of its workspace. Checks for drift and before an apply do not count.
 pub(crate) fn note_run(ledger: &mut ChainRow, run: &Run) {
     if !run.is_preview() && !run.unlocks() {

@@ -41,9 +41,11 @@ impl Surveyor<'_> {
         if let Some(baseline) = applies.current_baseline() {
             facts.is_complete &= self.follows_baseline(situation.commit(), baseline).await?;
         }
-        if let Some(merged_as) = &situation.facts.merged_as {
+        if situation.has_branch_files() {
             let pull_request = Some(self.id.number);
-            if facts.included.iter().all(|change| change.pull_request != pull_request) {
+            if let Some(merged_as) = &situation.facts.merged_as
+                && facts.included.iter().all(|change| change.pull_request != pull_request)
+            {
                 let arrival = self.arrival(situation, workspace, &situation.facts, Some(situation.commit())).await?;
                 facts.included.insert(0, BranchChange { commit: merged_as.clone(), pull_request, arrival });
             }
@@ -109,8 +111,8 @@ impl Surveyor<'_> {
             // At a merge without changes the workspace matched the branch, so nothing older is left to apply.
             let unapplied = included.list.iter().take_while(|landing| !landing.has_no_changes);
             let counting = unapplied.filter(|landing| facts.included.iter().any(|one| one.commit == landing.commit));
-            for merge in Vec::from_iter(counting.filter_map(|one| one.pull_request.as_ref()).chain([&situation.facts]))
-            {
+            let own = situation.is_in_files().then_some(&situation.facts);
+            for merge in Vec::from_iter(counting.filter_map(|one| one.pull_request.as_ref()).chain(own)) {
                 times.extend(self.counted_reviews(merge).await?.into_values().max());
             }
         }

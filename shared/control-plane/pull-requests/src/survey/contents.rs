@@ -10,7 +10,7 @@ use plangate_control::pull_requests::records::{self, PullRequestRecord, followed
 use plangate_control::table::reports::{find_push_report, find_report};
 use plangate_control::workspaces::apply_history::ApplyHistory;
 use plangate_control::workspaces::branch_facts::Arrival;
-use plangate_control::workspaces::plan_comparison::{Revert, revert};
+use plangate_control::workspaces::plan_comparison::reverts;
 use plangate_control::workspaces::stops::{Cause, StoppedMerge, UpstreamGap};
 use plangate_control::workspaces::upstream::{UpstreamState, upstream_state};
 use plangate_git_hosts::PullRequestFacts;
@@ -40,6 +40,8 @@ pub(crate) struct Contents {
     pub(crate) rejected: Option<RepeatedRun>,
     /// The earlier merges that miss a requirement, or that an upstream workspace lacks.
     pub(crate) held_back: Vec<(PullRequestId, Cause, StoppedMerge)>,
+    /// For the files of a later commit, the upstream workspaces that lack one of its merges.
+    pub(crate) lacking_upstream: BTreeSet<WorkspaceId>,
 }
 
 /// Another pull request in the commit.
@@ -60,7 +62,7 @@ impl Surveyor<'_> {
         let applies = ApplyHistory::load(self.store, workspace).await?;
         let mut landings = self.included_landings(situation, workspace, &applies).await?;
         for landing in std::mem::take(&mut landings.list) {
-            if situation.facts.merged_as.is_some() || self.contains(situation.commit(), &landing.commit).await? {
+            if situation.has_branch_files() || self.contains(situation.commit(), &landing.commit).await? {
                 landings.list.push(landing);
             }
         }
@@ -79,10 +81,10 @@ impl Surveyor<'_> {
         for id in BTreeSet::from_iter(applies.latest().into_iter().chain(&applies.current)) {
             last_applies.extend(self.run(Some(id)).await?);
         }
-        let mut contents = Contents {
-            people: self.people_behind(situation, workspace, &situation.facts).await?,
-            ..Contents::default()
-        };
+        let mut contents = Contents::default();
+        if situation.is_in_files() {
+            contents.people = self.people_behind(situation, workspace, &situation.facts).await?;
+        }
 
         // A plan without changes shows that the branch matched the state: it had any hotfix, and older pushes bring nothing.
         let mut has_matched = false;
@@ -199,7 +201,7 @@ impl Surveyor<'_> {
         let Some(plan) = self.run(other.plan.as_ref()).await? else { return Ok(false) };
         for landing in landings.list.iter().take_while(|landing| landing.number() != Some(other.facts.number)) {
             if let Some(later) = self.plan_of_landing(landing, workspace).await?
-                && revert(self.objects, &plan, &later).await == Some(Revert::Whole)
+                && reverts(self.objects, &plan, &later).await
             {
                 return Ok(true);
             }
@@ -234,7 +236,7 @@ impl Surveyor<'_> {
         let report =
             find_push_report(self.store, &self.id.repository, &situation.facts.target_branch, &push.commit).await?;
         let mut gaps = Vec::new();
-        for upstream in situation.workspaces_before(workspace).into_iter().filter(|one| !situation.is_affected(one)) {
+        for upstream in situation.workspaces_before(workspace).into_iter().filter(|one| !situation.will_apply(one)) {
             let reported = report.iter().flat_map(|report| &report.workspaces).find(|one| one.workspace == upstream);
             let plan = match reported.map(|one| &one.result) {
                 Some(ReportedResult::Unaffected {}) => continue,
@@ -307,52 +309,57 @@ impl Surveyor<'_> {
         {
             contents.held_back.push((record.id.clone(), Cause::MergeMissesRequirement, merge.clone()));
         }
-        let gaps = self.upstream_gaps(situation, workspace, &record, &facts).await?;
+        let mut gaps = Vec::new();
+        for upstream in situation.workspaces_before(workspace) {
+            let will_apply = situation.will_apply(&upstream);
+            if (situation.survey.has_branch_files || !will_apply)
+                && let Some(gap) = self.upstream_gap(situation, &upstream, &record, &facts).await?
+            {
+                gaps.extend((!will_apply).then_some(gap));
+                contents.lacking_upstream.extend(situation.survey.has_branch_files.then_some(upstream));
+            }
+        }
         if !gaps.is_empty() {
             contents.held_back.push((record.id, Cause::MergeFailedEarlier, StoppedMerge { gaps, ..merge }));
         }
         Ok(())
     }
 
-    /// The workspaces before `workspace` that lack the merge `other`, and do not get it with this pull request either.
-    async fn upstream_gaps(
+    /// Whether the workspace `upstream` lacks the merge `other`.
+    async fn upstream_gap(
         &mut self,
         situation: &Situation,
-        workspace: &WorkspaceId,
+        upstream: &WorkspaceId,
         record: &PullRequestRecord,
         other: &PullRequestFacts,
-    ) -> Result<Vec<UpstreamGap>, ReconcileError> {
-        let mut gaps = Vec::new();
-        for upstream in situation.workspaces_before(workspace) {
-            if situation.is_affected(&upstream) || record.reverted.contains_key(&upstream) {
-                continue;
-            }
-            let run = match record.runs.get(&upstream) {
-                Some(run) => Some(run.clone()),
-                None => match self.reported(other, &upstream).await? {
-                    Some(ReportedResult::Planned { run }) => Some(run),
-                    Some(ReportedResult::Unaffected {}) | None => continue,
-                    Some(_) => None,
-                },
-            };
+    ) -> Result<Option<UpstreamGap>, ReconcileError> {
+        if record.reverted.contains_key(upstream) {
+            return Ok(None);
+        }
+        let run = match record.runs.get(upstream) {
+            Some(run) => Some(run.clone()),
+            None => match self.reported(other, upstream).await? {
+                Some(ReportedResult::Planned { run }) => Some(run),
+                Some(ReportedResult::Unaffected {}) | None => return Ok(None),
+                Some(_) => None,
+            },
+        };
 
-            let mut was_rolled_back = false;
-            if let Some(applied) = self.run(run.as_ref()).await?.filter(Run::has_delivered) {
-                match Box::pin(upstream_state(self.store, self.objects, &applied.id)).await? {
-                    UpstreamState::Applied => continue,
-                    state => was_rolled_back = matches!(state, UpstreamState::RolledBack(_)),
-                }
-            }
-            // A rollback that was partial or has failed leaves the current configuration as it was.
-            let applies = ApplyHistory::load(self.store, &upstream).await?;
-            let current = self
-                .run(applies.current.as_ref().filter(|id| !was_rolled_back || applies.latest() == Some(id)))
-                .await?;
-            if !self.has_applied(current.as_ref(), other).await? {
-                gaps.push(UpstreamGap { name: situation.name(&upstream).to_owned(), run, was_rolled_back });
+        let mut was_rolled_back = false;
+        if let Some(applied) = self.run(run.as_ref()).await?.filter(Run::has_delivered) {
+            match Box::pin(upstream_state(self.store, self.objects, &applied.id)).await? {
+                UpstreamState::Applied => return Ok(None),
+                state => was_rolled_back = matches!(state, UpstreamState::RolledBack(_)),
             }
         }
-        Ok(gaps)
+        // A rollback that was partial or has failed leaves the current configuration as it was.
+        let applies = ApplyHistory::load(self.store, upstream).await?;
+        let current =
+            self.run(applies.current.as_ref().filter(|id| !was_rolled_back || applies.latest() == Some(id))).await?;
+        if self.has_applied(current.as_ref(), other).await? {
+            return Ok(None);
+        }
+        Ok(Some(UpstreamGap { name: situation.name(upstream).to_owned(), run, was_rolled_back }))
     }
 
     /// What the pipeline has reported about a workspace for a merge, or else for the last commit before it.

@@ -107,9 +107,9 @@ impl Surveyor<'_> {
         workspace: &WorkspaceId,
         applies: &ApplyHistory,
     ) -> Result<Landings, ReconcileError> {
-        let head = match situation.facts.merged_as {
-            Some(_) => Some(situation.commit().clone()),
-            None => self.branch_head(situation).await?,
+        let head = match situation.has_branch_files() {
+            true => Some(situation.commit().clone()),
+            false => self.branch_head(situation).await?,
         };
         let Some(head) = head else { return Ok(Landings::default()) };
         let Some(range) = self.unapplied_range(applies, &head).await? else { return Ok(Landings::default()) };

@@ -40,7 +40,8 @@ impl Surveyor<'_> {
 
             let is_due = situation.stage() == Stage::Merged && situation.needs_approver(workspace);
             if is_due && is_distinct && expected.is_possible() {
-                let merge = Box::pin(self.merge_without_approvers(situation, workspace)).await?;
+                let earlier = Box::pin(self.contents(situation, workspace)).await?.earlier;
+                let merge = Box::pin(self.first_without_approvers(situation, workspace, earlier)).await?;
                 situation.survey.lacks_approvers.extend(merge.map(|merge| (workspace.clone(), merge)));
             }
             situation.survey.approvals.insert(workspace.clone(), expected);
@@ -62,13 +63,14 @@ impl Surveyor<'_> {
         Ok(Some(ExpectedApproval::new(run, spec, people, candidates)))
     }
 
-    /// An earlier merge or push in the apply that too few people can approve.
-    async fn merge_without_approvers(
+    /// The first of these `merges` and pushes that too few people can approve.
+    pub(super) async fn first_without_approvers(
         &mut self,
         situation: &Situation,
         workspace: &WorkspaceId,
+        merges: Vec<IncludedMerge>,
     ) -> Result<Option<IncludedMerge>, ReconcileError> {
-        for merge in Box::pin(self.contents(situation, workspace)).await?.earlier {
+        for merge in merges {
             let mut people = BTreeSet::from_iter(merge.people.iter().cloned().map(Some));
             people.extend(merge.unknown_person.then_some(None));
             if self.expected_approval(situation, workspace, &people).await?.is_some_and(|one| !one.is_possible()) {

@@ -29,7 +29,10 @@ impl Surveyor<'_> {
         if upstream.is_empty() {
             return Ok(());
         }
-        let mut changes = Vec::from_iter(upstream.iter().filter_map(|one| own_change(situation, one)));
+        let mut changes = Vec::new();
+        if situation.is_in_files() {
+            changes.extend(upstream.iter().filter_map(|one| own_change(situation, one)));
+        }
 
         // At a merge without changes the workspace matched the branch, so nothing older is left to apply.
         let applies = ApplyHistory::load(self.store, workspace).await?;
@@ -79,7 +82,7 @@ impl Surveyor<'_> {
         let is_in_applied_commit = !is_remembered && self.has_applied(current.as_ref(), other).await?;
 
         // The job of a merge can fail. Then the plan of a later merge is all that shows the change.
-        Ok((id.is_some() || !is_in_applied_commit && !situation.is_affected(upstream)).then_some(UpstreamChange {
+        Ok((id.is_some() || !is_in_applied_commit && !situation.will_apply(upstream)).then_some(UpstreamChange {
             name,
             run: id,
             is_in_applied_commit,

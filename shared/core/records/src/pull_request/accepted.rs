@@ -5,6 +5,7 @@ use std::fmt;
 
 use plangate_base::digest::Digest;
 use plangate_base::ids::{RunId, WorkspaceId};
+use plangate_base::purpose::CommitId;
 use plangate_base::time::Timestamp;
 use serde::{Deserialize, Serialize};
 
@@ -83,6 +84,16 @@ pub enum Action {
         /// The digest of the bundle that the pipeline has uploaded.
         bundle: Digest,
     },
+    /// Proposes a plan-only run of files that came to the branch after the merge.
+    PlanBranch {
+        /// The files.
+        files: BranchBundle,
+    },
+    /// Proposes an applicable run of such files.
+    ApplyBranch {
+        /// The files.
+        files: BranchBundle,
+    },
     /// Renews an expired run.
     Renew {
         /// The run.
@@ -121,6 +132,19 @@ pub enum Action {
 impl Action {
     /// Whether it proposes an applicable run that is no renewal.
     pub const fn is_apply(&self) -> bool {
-        matches!(self, Self::Apply { .. } | Self::ApplyUpload { .. })
+        matches!(self, Self::Apply { .. } | Self::ApplyUpload { .. } | Self::ApplyBranch { .. })
     }
+}
+
+/// What the job of a branch has uploaded to a workspace.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct BranchBundle {
+    /// The commit of the files.
+    pub commit: CommitId,
+    /// The digest of their bundle.
+    pub bundle: Digest,
+    /// The job's plan of them, if it has made one.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub plan: Option<RunId>,
 }

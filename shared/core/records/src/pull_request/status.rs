@@ -33,6 +33,8 @@ pub enum Outcome<'a> {
     Undone(&'a Run),
     /// This later merge or commit has taken the change back before it was applied.
     Reverted(&'a str),
+    /// The apply of this other pull request is going to include the change.
+    IncludedIn(&'a str),
 }
 
 /// A state with a line for people.
@@ -69,6 +71,7 @@ impl Outcome<'_> {
             Self::AppliedWith(run) => format!("included in the apply of {}", run.short_name()),
             Self::Undone(run) => format!("replaced by {}, which does not include this commit", run.short_name()),
             Self::Reverted(by) => format!("reverted by {by} before it was applied"),
+            Self::IncludedIn(other) => format!("will be applied with {other}"),
             Self::Expected | Self::Run(_) => return None,
         })
     }
@@ -84,7 +87,7 @@ pub fn state_of(outcome: Outcome<'_>, apply: ApplyTime, stage: Stage) -> State {
         Outcome::Expected => return State::Running,
         Outcome::NotPlanned(_) => return State::Failed,
         Outcome::Deferred(_) => return of_plan,
-        Outcome::Undone(_) => return State::Waiting,
+        Outcome::Undone(_) | Outcome::IncludedIn(_) => return State::Waiting,
         Outcome::Run(run) => run,
     };
 

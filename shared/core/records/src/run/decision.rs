@@ -68,6 +68,11 @@ impl Actor {
         Self::gate("queue")
     }
 
+    /// The branch, whose newer files replace the waiting run of an earlier merge.
+    pub fn branch() -> Self {
+        Self::gate("branch")
+    }
+
     /// The upgrade to a new release, which ends the open runs and plans them again.
     pub fn upgrade() -> Self {
         Self::gate("upgrade")

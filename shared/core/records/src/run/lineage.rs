@@ -163,6 +163,11 @@ impl Run {
         self.cancel.as_ref().is_some_and(|cancel| cancel.by == Actor::queue())
     }
 
+    /// Whether the run was canceled for newer files of its branch, which include its change.
+    pub fn was_replaced(&self) -> bool {
+        self.cancel.as_ref().is_some_and(|cancel| cancel.by == Actor::branch())
+    }
+
     /// Whether the run has ended without success, although no person has stopped it.
     pub fn has_ended_unwanted(&self) -> bool {
         matches!(self.status, Status::Failed | Status::Expired) || self.has_made_way()

@@ -96,7 +96,7 @@ pub struct PullRequestSource {
     /// When GitHub or GitLab last confirmed, after the approval, that the pull request can be applied.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub verified_at: Option<Timestamp>,
-    /// The later merge or commit that takes a part of the change back, such as `#43`.
+    /// The later merge or commit that takes a part of the change back, such as `#43`. Not recorded since release 0.9.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub partly_reverted_by: Option<String>,
     /// Whether the run has none of the pull request's files: it has the newest ones of its workspace's own branch, which can be in

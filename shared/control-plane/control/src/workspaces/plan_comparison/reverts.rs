@@ -10,29 +10,17 @@ use plangate_redacted_plan::{Attribute, RedactedPlanView, ResourceChange, Shown}
 use super::touched::Touched;
 use crate::ports::objects::{Objects, read_to_compare};
 
-/// How much of a change is taken back.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Revert {
-    /// The later plan changes only some of its resources.
-    Part,
-    /// The later plan changes none of them.
-    Whole,
-}
-
-/// Compares the plan of a change with that of a later commit. They have to start from the same state and the same outputs of other
-/// workspaces, because otherwise the later one may lack the change for another reason.
-pub async fn revert(objects: &dyn Objects, plan: &Run, later: &Run) -> Option<Revert> {
+/// Whether the plan of a `later` commit changes nothing of what `plan` changes. They have to start from the same state and the same
+/// outputs of other workspaces, because otherwise the later one may lack the change for another reason.
+pub async fn reverts(objects: &dyn Objects, plan: &Run, later: &Run) -> bool {
     let has_ended = matches!(later.status, Status::Planned | Status::NoChanges);
-    if !has_ended
-        || !is_full(later)
-        || plan.options.is_partial()
-        || plan.plan.as_ref()?.state != later.plan.as_ref()?.state
-        || !has_same_inputs(plan, later)
-    {
-        return None;
+    let has_same_state =
+        plan.plan.as_ref().zip(later.plan.as_ref()).is_some_and(|(one, other)| one.state == other.state);
+    if !has_ended || !is_full(later) || plan.options.is_partial() || !has_same_state || !has_same_inputs(plan, later) {
+        return false;
     }
     let (wanted, left) = (Touched::by_run(objects, plan).await, Touched::by_run(objects, later).await);
-    left.is_part_of(&wanted).then(|| if left.may_overlap(&wanted) { Revert::Part } else { Revert::Whole })
+    left.is_part_of(&wanted) && !left.may_overlap(&wanted)
 }
 
 /// Whether a run brings the whole configuration.
