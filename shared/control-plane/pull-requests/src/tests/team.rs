@@ -36,6 +36,7 @@ mod partial_plans;
 mod pauses;
 mod rejections;
 mod repeated_plans;
+mod replacements;
 mod repository;
 mod rollbacks;
 mod root_modules;

@@ -71,7 +71,7 @@ impl Outcome<'_> {
             Self::AppliedWith(run) => format!("included in the apply of {}", run.short_name()),
             Self::Undone(run) => format!("replaced by {}, which does not include this commit", run.short_name()),
             Self::Reverted(by) => format!("reverted by {by} before it was applied"),
-            Self::IncludedIn(other) => format!("will be applied with {other}"),
+            Self::IncludedIn(other) => format!("included in {other}"),
             Self::Expected | Self::Run(_) => return None,
         })
     }

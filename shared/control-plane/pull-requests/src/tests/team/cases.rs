@@ -52,7 +52,7 @@ async fn an_older_merge_is_applied_with_the_newer_one_whose_approver_wrote_neith
         assert!(!team.approves(ANA).await && team.approves(CLEO).await);
         assert_eq!(team.host.get().status(1), "Applied: included in the apply of #2");
         team.says(1, ANA, "apply").await;
-        shows(&team, 1, "this older commit would undo that");
+        shows(&team, 1, "is already live");
         assert_eq!((team.world.applies().len(), team.estate.len()), (1, 2));
     }
 }
