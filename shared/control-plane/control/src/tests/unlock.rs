@@ -173,8 +173,8 @@ async fn it_needs_no_confirmation_and_its_rejection_is_no_stop() {
 }
 
 #[tokio::test]
-async fn only_a_run_that_would_fail_on_this_lock_makes_way_and_is_no_stop() {
-    for (id, expected) in [("4f0c", Status::Canceled), ("another", Status::AwaitingApproval)] {
+async fn only_a_run_that_has_met_this_lock_lends_its_place_and_it_is_not_applied_meanwhile() {
+    for (id, expected) in [("4f0c", Status::Planning), ("another", Status::Queued)] {
         let world = World::new().await;
         let holder = world.propose(Kind::Applicable, 1).await;
         world.to_approval(&holder).await;
@@ -183,8 +183,13 @@ async fn only_a_run_that_would_fail_on_this_lock_makes_way_and_is_no_stop() {
         row.run.plan.as_mut().unwrap().state_lock.orphan = serde_json::from_value(lock).unwrap();
         world.store.transact(vec![row.put().unwrap()]).await.unwrap();
 
-        world.admit(&proposes(&world).await.unwrap()).await.unwrap();
-        assert_eq!(world.run(&holder).await.status, expected);
+        let removal = proposes(&world).await.unwrap();
+        world.admit(&removal).await.unwrap();
+        assert_eq!(world.run(&removal).await.status, expected);
+
+        world.decide("bob", &holder, Choice::Approve, at(7)).await.unwrap();
+        let ordered = world.authorize(&holder, at(7)).await;
+        assert_eq!(matches!(ordered, Err(Error::Frozen)), expected == Status::Planning, "{ordered:?}");
         assert!(Stops::load(&world, &world.workspace).await.unwrap().open().is_empty());
     }
 }

@@ -89,6 +89,9 @@ impl Step {
             Some(FailureCause::PermissionDenied | FailureCause::StateLocked) if !causes.is_empty() => "try again",
             _ => failure.split_next_step().0,
         };
+        // Nobody proposes the run of a pull request by hand.
+        let action =
+            if run.pull_request_id().is_some() { &action.replace("propose again", "try again") } else { action };
 
         let last =
             Self { detail: commands.map(|text| format!("Use {text}.")), ..Self::new(code, format!("{action}.")) };

@@ -1,6 +1,8 @@
 //! All interfaces show one checklist, and a team gets on by following it.
 
+mod causes;
 mod following;
 mod interfaces;
 mod layouts;
 mod recovery;
+mod state_locks;

@@ -95,7 +95,7 @@ pub(super) async fn shop_team(trusts_reviews: bool) -> Team {
     team
 }
 
-fn settings(place: u8, trusts_reviews: bool) -> Value {
+pub(super) fn settings(place: u8, trusts_reviews: bool) -> Value {
     let state = |place: u8| json!({ "bucket": "states", "key": format!("{place}.tfstate") });
     let mut spec = spec(place, &on_merge_rules(trusts_reviews));
     spec["backend"] = state(place);

@@ -1,0 +1,106 @@
+//! "Next" follows from what plangate knows of a failure or a wait.
+
+use plangate_api::{ChangeState, Role, StepCode};
+use plangate_base::outside_call::Denial;
+use plangate_control::memory::fixture::edit_run;
+use plangate_findings::{Detail, MissingPermission, PermissionObstacle};
+use plangate_records::failure::{FailureCause, FailureReason};
+use plangate_records::protocol::receipt::PhaseFailure;
+use plangate_records::run::{Choice, failure};
+use serde_json::json;
+
+use crate::tests::team::repository::Method;
+use crate::tests::team::shop::shop_team;
+use crate::tests::world::{ANA, APP, BILLING, BOB, CLEO, DAN, NETWORK, workspace};
+
+#[tokio::test]
+async fn each_cause_of_a_failed_apply_is_a_step_and_a_taken_name_gets_no_retry() {
+    use FailureCause::{NameTaken, PermissionDenied};
+    use StepCode::{FixApply, GrantPermission, ImportOrRename};
+    for (cause, is_denied, steps) in [
+        (Some(PermissionDenied), true, &[GrantPermission, FixApply][..]),
+        (Some(NameTaken), false, &[ImportOrRename]),
+        (Some(NameTaken), true, &[GrantPermission, ImportOrRename]),
+        (None, true, &[GrantPermission, FixApply]),
+        (None, false, &[FixApply]),
+    ] {
+        let mut team = shop_team(true).await;
+        let denied = Vec::from_iter(is_denied.then(|| Denial::new("sns:CreateTopic")));
+        team.fails_halfway_with(BILLING, PhaseFailure { cause, denied, ..failure(FailureReason::ApplyErrored, "") });
+        let number = team.lands_change(ANA, &[(BILLING, "budget", "200")]).await;
+
+        assert_eq!(team.open_steps(number).await, steps, "{cause:?}");
+        team.assert_same_everywhere(number, "the failure").await;
+        let checklist = team.checklist(number).await;
+        assert_eq!(checklist.first_open().unwrap().role == Role::Administrator, is_denied);
+        assert_eq!(checklist.open().any(|step| step.comment.is_some()), cause != Some(NameTaken));
+        let comment = team.host.get().pull(number).shown.clone();
+        for text in [comment, team.card(number).await] {
+            assert_eq!(text.contains("sns:CreateTopic"), is_denied, "{text}");
+            assert_eq!(text.contains("`import`") || text.contains(" import "), cause == Some(NameTaken), "{text}");
+        }
+    }
+}
+
+#[tokio::test]
+async fn a_missing_permission_comes_before_the_review_until_a_new_plan_has_it() {
+    let mut team = shop_team(true).await;
+    let number = team.opens_change(ANA, &[(BILLING, "budget", "200")]).await;
+    let missing = Detail::MissingPermission(MissingPermission {
+        actions: vec!["sns:CreateTopic".to_owned()],
+        obstacle: PermissionObstacle::NotInApplyPolicies,
+    });
+    let finding = json!({ "reason": "apply-may-fail", "address": "terraform_data.budget", "path": missing.to_path() });
+    edit_run(&team.world.store.table, &team.run_for_merge(number, &workspace(BILLING)).id, |run| {
+        let outcome = run.guardrails.as_mut().unwrap();
+        outcome.findings.push(serde_json::from_value(finding.clone()).unwrap());
+        outcome.findings_total += 1;
+    })
+    .await;
+    team.webhook(number).await;
+
+    assert_eq!(team.open_steps(number).await, [StepCode::GrantPermission, StepCode::Review, StepCode::Merge]);
+    team.assert_same_everywhere(number, "the preview").await;
+    assert!(team.checklist(number).await.next().unwrap().contains("sns:CreateTopic"));
+
+    team.says(number, ANA, "plan").await;
+    assert_eq!(team.open_steps(number).await, [StepCode::Review, StepCode::Merge]);
+}
+
+#[tokio::test]
+async fn a_reader_of_a_new_output_waits_and_only_one_of_a_missing_output_fails() {
+    for is_added in [true, false] {
+        let mut team = shop_team(true).await;
+        let mut lines = vec![(APP, "spread", "@gateway")];
+        lines.extend(is_added.then_some((NETWORK, "gateway", "nat")));
+        let number = team.opens_change(ANA, &lines).await;
+
+        assert_eq!(team.checklist(number).await.state == ChangeState::PlanFailed, !is_added);
+        let comment = team.host.get().pull(number).shown.clone();
+        for text in [comment, team.card(number).await] {
+            assert_eq!(text.contains("failed"), !is_added, "{text}");
+        }
+    }
+}
+
+#[tokio::test]
+async fn workspaces_that_wait_for_their_turn_need_no_command() {
+    let mut team = shop_team(false).await;
+    // The apply of an earlier merge takes its time.
+    team.lands_change(CLEO, &[(NETWORK, "size", "2")]).await;
+    team.holds_applies = true;
+    assert!(team.decides_in(NETWORK, DAN, Choice::Approve).await);
+    let number = team.opens_change(ANA, &[(NETWORK, "subnets", "a,b,c"), (APP, "image", "v2")]).await;
+    team.reviews(number, BOB).await;
+    team.merges(&[number], ANA, Method::Squash).await;
+
+    let checklist = team.checklist(number).await;
+    assert!(checklist.open().all(|step| step.role == Role::Nobody && step.comment.is_none()), "{checklist:?}");
+    assert_eq!(checklist.state, ChangeState::Waiting);
+    assert!(!team.card(number).await.contains("/plangate"));
+
+    team.holds_applies = false;
+    team.waits(1).await;
+    while team.approves(DAN).await {}
+    team.assert_equal_to_main();
+}
