@@ -25,6 +25,7 @@ pub(crate) mod state_origin;
 mod state_refusal;
 pub mod state_tracker;
 pub mod stops;
+pub mod undoing;
 pub mod unread_outputs;
 pub mod upstream;
 pub mod upstream_changes;

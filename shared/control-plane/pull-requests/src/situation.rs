@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use plangate_api::{PullRequestReport, ReportedResult, ReportedWorkspace, RootModules};
+use plangate_api::{PullRequestReport, ReportedResult, ReportedWorkspace, RootModules, Standing};
 use plangate_base::ids::{Person, RunId, WorkspaceId};
 use plangate_base::purpose::CommitId;
 use plangate_base::time::Timestamp;
@@ -79,6 +79,8 @@ pub(crate) struct Survey {
     pub(crate) ahead: BTreeMap<WorkspaceId, Run>,
     /// Where the merge proposes its apply by itself, once other workspaces have had their turn.
     pub(crate) awaits_turn: BTreeSet<WorkspaceId>,
+    /// The workspaces that are ahead of the branch, where the plan that awaits approval may undo that.
+    pub(crate) undoing: BTreeMap<WorkspaceId, Standing>,
     /// The newest run that removes a state lock, where a run of the pull request has met one.
     pub(crate) removals: BTreeMap<WorkspaceId, Run>,
     /// Where the branch has changed the workspace since the merge. Only read where that matters.

@@ -38,6 +38,7 @@ use plangate_control::table::rows::{LockRow, RunRow};
 use plangate_control::waiting::freeze_state::active_freeze;
 use plangate_control::workspaces::apply_history::ApplyHistory;
 use plangate_control::workspaces::pauses::WorkspacePause;
+use plangate_control::workspaces::undoing;
 use plangate_control::{Error, StepContext, renewals};
 use plangate_git_hosts::{CallError, GitHost, PullRequestFacts, RateLimit, Readiness};
 use plangate_records::pull_request::PullRequestId;
@@ -149,6 +150,7 @@ impl<'a> Surveyor<'a> {
         }
         situation.defer();
         Box::pin(state_locks::read_removals(self.store, situation)).await?;
+        Box::pin(self.read_undoing(situation)).await?;
         self.read_pauses(situation).await?;
         situation.survey.adds_settings = Box::pin(self.adds_settings(situation)).await?;
         situation.survey.outdated_previews = Box::pin(self.outdated_previews(situation)).await?;
@@ -183,6 +185,16 @@ impl<'a> Surveyor<'a> {
         for (commit, _) in applied {
             self.kept.with(&commit).await?;
         }
+        Ok(())
+    }
+
+    /// Reads where an approval could undo a change that the branch lacks.
+    async fn read_undoing(&self, situation: &mut Situation) -> Result<(), Error> {
+        let mut found = BTreeMap::new();
+        for run in situation.waiting_runs() {
+            found.extend(undoing::find(self.store, self.objects, run).await?.map(|one| (run.workspace.clone(), one)));
+        }
+        situation.survey.undoing = found;
         Ok(())
     }
 

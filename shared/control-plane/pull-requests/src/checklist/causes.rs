@@ -1,6 +1,6 @@
 //! The steps that come before a review, an approval or an apply, because plangate knows what would go wrong without them.
 
-use plangate_api::{ChangeState, Checklist, DecisionPlace, Step, StepCode};
+use plangate_api::{AheadCause, ChangeState, Checklist, DecisionPlace, Standing, Step, StepCode};
 use plangate_records::pull_request::command::{PREFIX, listed};
 use plangate_records::pull_request::status::Outcome;
 use plangate_records::run::Run;
@@ -26,12 +26,27 @@ impl Lister<'_> {
         let has_lent = self.situation.open_removal(self.workspace).is_some();
         let lock = self.state_lock().filter(|_| is_undecided || has_lent || run.state_lock_wait().is_some());
         let permission = self.missing_permission(run).filter(|_| is_undecided);
-        let causes = Vec::from_iter(permission.into_iter().chain(lock));
+        let causes = Vec::from_iter(self.merge_or_revert().into_iter().chain(permission).chain(lock));
         if causes.is_empty() {
             return checklist;
         }
         checklist.steps.splice(position..position, causes);
         Checklist::from_steps(checklist.steps, checklist.state)
+    }
+
+    fn merge_or_revert(&self) -> Option<Step> {
+        let Standing::Ahead { branch, cause, pull_request, .. } = self.situation.survey.undoing.get(self.workspace)?
+        else {
+            return None;
+        };
+        let what = match (cause, pull_request) {
+            (AheadCause::Rollback, _) => "a revert of the change that was rolled back".to_owned(),
+            (AheadCause::OutsideWrite, _) => "the change that was applied outside plangate".to_owned(),
+            (_, Some(id)) => format!("#{}, which is applied,", id.number),
+            (_, None) => "the change that was applied without a pull request".to_owned(),
+        };
+        let step = Step::new(StepCode::MergeOrRevert, format!("merge {what} into {}.", listed(&[branch])));
+        Some(step.with_detail("Approve this plan only if it keeps that, or should undo it."))
     }
 
     fn missing_permission(&self, run: &Run) -> Option<Step> {

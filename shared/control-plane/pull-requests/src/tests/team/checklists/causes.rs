@@ -104,3 +104,29 @@ async fn workspaces_that_wait_for_their_turn_need_no_command() {
     while team.approves(DAN).await {}
     team.assert_equal_to_main();
 }
+
+#[tokio::test]
+async fn a_hotfix_is_merged_before_any_approval_that_would_undo_it() {
+    for is_written_before_the_preview in [false, true] {
+        let mut team = shop_team(true).await;
+        if is_written_before_the_preview {
+            team.applies_from_laptop((NETWORK, "size", "9"));
+            team.checks_drift().await;
+        }
+        let number = team.opens_change(ANA, &[(NETWORK, "owner", "payments")]).await;
+        team.reviews(number, BOB).await;
+        if !is_written_before_the_preview {
+            team.applies_from_laptop((NETWORK, "size", "9"));
+            team.merges(&[number], ANA, Method::Squash).await;
+        }
+        assert_eq!(team.open_steps(number).await[..2], [StepCode::MergeOrRevert, StepCode::Approve]);
+        team.assert_same_everywhere(number, "the hotfix").await;
+
+        // The pull request with the hotfix also changes something else, and is not sent after itself.
+        let fix = team.opens_change(CLEO, &[(NETWORK, "size", "9"), (NETWORK, "zones", "3")]).await;
+        assert!(!team.open_steps(fix).await.contains(&StepCode::MergeOrRevert));
+        team.reviews(fix, BOB).await;
+        team.merges(&[fix], CLEO, Method::Squash).await;
+        assert_eq!(team.open_steps(fix).await, [StepCode::Approve]);
+    }
+}
