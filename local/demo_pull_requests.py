@@ -3,7 +3,6 @@
 import json
 import secrets
 import subprocess
-import time
 from collections.abc import Callable
 from typing import Any
 
@@ -13,7 +12,7 @@ from . import forge_jobs, git_repository, recorded, shop, slack_blocks, terminal
 from .console_visit import Visit
 from .github_data import PullRequest
 from .slack import Message
-from .stack import ACCOUNT, ROOT, second_after, wait_for
+from .stack import ACCOUNT, ROOT, next_second, second_after, wait_for
 
 SECONDS = 120
 APPROVE = "Approve"
@@ -57,7 +56,7 @@ class PullRequestChapters:
         shown = self.story.last_run()
 
         self.narrator.tell("", "(bob reviews the pull request, and alice merges it)")
-        time.sleep(1)  # GitHub tells whole seconds, and a review has to be later than the plan
+        next_second()
         self.github.review(pull, "bob")
         self.merge(pull)
         self.comment(pull, "✅ Applied")
@@ -130,8 +129,7 @@ class PullRequestChapters:
 
     def merge(self, pull: PullRequest) -> None:
         second_after(self.story.last_run()["proposed_at"])  # or the comment could go on to show the plan as the newest run
-        self.comment(pull, self.github.merge(pull, "alice")[:7])  # on GitHub, the webhook comes long before the job
-        time.sleep(2)  # the pass that has written the comment still has to end
+        self.github.merge(pull, "alice")
         self.plan(pull)
         self.story.git("pull", "--quiet")
 

@@ -71,6 +71,11 @@ def second_after(moment):
     wait_for(lambda: time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime()) > moment, PATIENCE, f"the second after {moment}")
 
 
+def next_second() -> None:
+    """Waits until the clock shows another second. GitHub dates comments and reviews in whole ones, and a review has to be later than its plan."""
+    second_after(time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime()))
+
+
 @functools.cache
 def _loader():
     """Reads the descriptions of AWS services once for all sessions: a session of its own would spend most of a first call on that."""

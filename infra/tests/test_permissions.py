@@ -54,7 +54,7 @@ ITEMS = {"api": RUNS + LINE + CONFIGURATION + ["REPORT#x", "SIGNIN#x", "DRIFT#x"
 # Who may end a run; whose partitions of the table a function looks through, by one of each kind; who looks for objects that may not be there.
 ENDERS = ("admit", "intake", "project", "guard", "authorize", "conclude", "sweep")
 LOOKS = {"WS#x": (*ENDERS, "request-approval", "api", "configure", "slack", "pull-requests", "notify", "page", "console"), "GRANTED#x": ("review", "api", "console", "configure", "slack", "purge", "notify", "test-reviewer", "pull-requests", "guard", "authorize", "sweep"),
-         "WORKSPACES": ("api", "console", "configure", "drift", "pull-requests"), "CHANGES": ("api", "console", "configure"), "ADMINISTRATORS": ("api", "configure"), "RUN#x": (), "DOC#policy#x": (), "REQ#x": (), "EVENT#x": ("pull-requests",), "PULL#x": (), "REPORT#x": ()}
+         "WORKSPACES": ("api", "console", "configure", "drift", "pull-requests"), "CHANGES": ("api", "console", "configure"), "ADMINISTRATORS": ("api", "configure"), "RUN#x": (), "DOC#policy#x": (), "REQ#x": (), "EVENT#x": ("pull-requests",), "PULL#x": (), "REPORT#x": ("pull-requests",)}
 MISSES = (*ENDERS, "api", "console", "prepare", "review", "drift", "notify", "pull-requests")
 # Which of them it may remove, where that is not all or nothing.
 REMOVES = {"prepare": [], "review": [], "slack": ["WS#x"], "notify": [], "drift": [], "purge": [], "test-reviewer": [],

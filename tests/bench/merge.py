@@ -4,11 +4,10 @@ import datetime
 import pathlib
 import statistics
 import tempfile
-import time
 
 from gate import gate_of_its_own
 from local.github import GitHub
-from local.stack import ACCOUNT
+from local.stack import ACCOUNT, next_second
 from patience import wait_until
 from pull_requests import PIPELINE, TeamRepository
 
@@ -50,7 +49,7 @@ def seconds_to_apply(merges: int) -> tuple[float, float]:
             change = github.open(shop.repository, "alice", f"cache{number}", files)
             run = shop.workspaces["test"].run(shop.pipeline.plans(change)["workspaces"][0]["run"])
             shop.comment(change, run.id, "<details")
-            time.sleep(1.1)  # a review in the same second as the plan does not count
+            next_second()
             github.review(change, "bob")
             shop.merges_and_plans_once("alice", change, role=BRANCH)
             if number == 0:  # the first apply of a workspace has a finding

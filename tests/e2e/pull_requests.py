@@ -4,7 +4,6 @@ the pipeline that plans each push."""
 import json
 import pathlib
 import subprocess
-import time
 
 from gate import PATIENCE, wait_until
 from local import deploy
@@ -102,12 +101,8 @@ class TeamRepository:
         self.pipeline.plans(pull)
 
     def merges_and_plans_once(self, by, pull, role=PIPELINE, **how):
-        """The same with a job of this release, which begins after the webhook as on a real forge. Returns what it reports of each workspace."""
-        # The first comment waits for a plan, so a pull request that is merged before it has none until its job reports.
-        self.comment(pull)
+        """The same with `--plan-once`. Returns what the job reports of each workspace."""
         self.forge.merge(pull, by, **how)
-        self.comment(pull, pull.merge_commit[:7])
-        time.sleep(2)  # the pass that has written the comment still has to end
         return [one for one in self.pipeline.plans(pull, "--plan-once", role=role)["workspaces"] if one["affected"]]
 
     # -- what they see --------------------------------------------------------------------------------------------
@@ -170,6 +165,10 @@ class Pipeline:
         """Plans the newest commit of a pull request, or its merge."""
         self.jobs += 1
         job = (on_github if isinstance(pull, PullRequest) else on_gitlab)(pull, self.folder / f"job-{self.jobs}")
+        return self.runs(job, *options, expect=expect, role=role)
+
+    def runs(self, job, *options, expect=0, role=PIPELINE):
+        """Runs a job, and returns its output."""
         if self.build:
             self.build(job.checkout)
         command = [str(deploy.binary("plangate", "dev")), "--json", "repo", "plan", *options]

@@ -1,10 +1,9 @@
 """Reads the pages that `make up` has in place of GitHub and Slack, and sends their forms."""
 
-import time
 import urllib.parse
 import urllib.request
 
-from local.stack import PATIENCE, StackError, wait_for
+from local.stack import PATIENCE, StackError, next_second, wait_for
 
 
 def fetch(address: str, **form: str) -> str:
@@ -22,6 +21,6 @@ def showing(address: str, part: str) -> str:
 
 
 def review_and_merge(page: str) -> None:
-    time.sleep(1)  # GitHub tells whole seconds, and a review has to be later than the plan
+    next_second()
     fetch(page, action="review", person="bob")
     fetch(page, action="merge", person="alice")

@@ -6,6 +6,7 @@ use std::path::{Path, PathBuf};
 use plangate_api::{Caveat, CaveatCause, ProposeRequest, PullRequestCommit, ReportedResult, RootModules, RunView};
 use plangate_base::types::{Kind, PlanOptions};
 use plangate_bundle::{Limits, SETTINGS_FILE_NAMES, STACK_FOLDER, Source, configuration_folders};
+use plangate_records::pull_request::PullRequestId;
 use plangate_records::pull_request::status::observing_notice;
 use plangate_records::run::Origin;
 use plangate_records::settings::repository::{RepositorySettings, fits, plain};
@@ -278,7 +279,11 @@ pub(crate) fn plan(api: &Api<'_>, console: &Console, args: &RepoPlan) -> Result<
         )
     };
     // The pull request shows at once what will be planned.
-    let mut answer = report(&checkout, &checkout.caveats, &[])?;
+    let mut answer = uploads::await_origin(args, console, || report(&checkout, &checkout.caveats, &[]))?;
+    let origin = answer.as_ref().and_then(|answer| answer.origin);
+    // After a push, the number is from the commit's subject, where anybody can write any.
+    let is_guess = |id: &PullRequestId| origin.is_some_and(|origin| origin.merged() != Some(id.number));
+    let has_guessed = checkout.change.pull_request.take_if(|id| is_guess(id)).is_some();
     for workspace in &mut checkout.workspaces {
         workspace.is_affected |=
             answer.iter().flat_map(|answer| &answer.applied).any(|id| workspace.id.as_ref() == Ok(id));
@@ -287,7 +292,10 @@ pub(crate) fn plan(api: &Api<'_>, console: &Console, args: &RepoPlan) -> Result<
     let (affected, unaffected) = checkout.partition();
     let undecided = answer.as_ref().filter(|_| uploads::is_wanted(args)).map_or(&[][..], |answer| &answer.undecided);
     let progress = in_parallel(&affected, |workspace| {
-        let upload = checkout.upload(api, console, workspace, args);
+        let mut upload = checkout.upload(api, console, workspace, args);
+        if has_guessed && let Some(purpose) = upload.as_mut().ok().and_then(|one| one.request.purpose.as_mut()) {
+            purpose.pull_request = None;
+        }
         let caveats = upload.as_ref().map(|upload| upload.caveats.clone()).unwrap_or_default();
         let progress = match upload.map(|upload| upload.request) {
             Ok(request) if undecided.contains(&request.workspace) => Progress::Uploaded(Box::new(request)),

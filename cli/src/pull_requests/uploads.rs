@@ -1,18 +1,20 @@
-//! The job of a merge hands its bundles to plangate, which proposes their applies without a plan-only run where it can.
+//! The job of a push learns whether that is a merge. If so, it hands its bundles to plangate, which proposes their applies without a plan-only run
+//! where it can.
 
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
-use plangate_api::{ProposeRequest, PullRequestAnswer, ReportedResult, RunView};
+use plangate_api::{ProposeRequest, PullRequestAnswer, PushOrigin, ReportedResult, RunView};
 use plangate_base::ids::{RunId, WorkspaceId};
 
 use super::report;
 use crate::api::Api;
 use crate::args::repo::RepoPlan;
 use crate::error::CliError;
+use crate::output::console::Console;
 
-/// How long the job waits for plangate's decision. Then it plans by itself.
-const PATIENCE: Duration = Duration::from_secs(60);
+/// How long the job waits for an answer of plangate. Then it plans by itself, as after a direct push.
+const PATIENCE: Duration = Duration::from_secs(120);
 
 /// The longest pause between two questions, in seconds.
 const PAUSE: f64 = 0.5;
@@ -41,19 +43,58 @@ impl Progress {
     }
 }
 
+/// Repeats a report until plangate knows whether its push is a merge. Without that answer, it is a direct push.
+pub(super) fn await_origin(
+    args: &RepoPlan,
+    console: &Console,
+    report: impl Fn() -> Result<Option<PullRequestAnswer>, CliError>,
+) -> Result<Option<PullRequestAnswer>, CliError> {
+    let is_known = |answer: &PullRequestAnswer| answer.origin != Some(PushOrigin::Pending {});
+    let answer = repeat(report, is_known, pause(args), PATIENCE)?;
+    if answer.as_ref().is_some_and(|answer| !is_known(answer)) {
+        console.note(
+            "GitHub or GitLab has not told plangate whether this push merged a pull request, so the job plans it as a direct \
+             push. plangate keeps asking.",
+        );
+    }
+    Ok(answer.map(without_pending_origin))
+}
+
+fn without_pending_origin(answer: PullRequestAnswer) -> PullRequestAnswer {
+    if answer.origin != Some(PushOrigin::Pending {}) {
+        return answer;
+    }
+    PullRequestAnswer { origin: Some(PushOrigin::Direct {}), undecided: Vec::new(), ..answer }
+}
+
 /// Repeats a report until plangate has decided about each upload. Returns the applies that the merge has proposed.
 pub(super) fn await_applies(
     args: &RepoPlan,
     report: impl Fn() -> Result<Option<PullRequestAnswer>, CliError>,
 ) -> Result<BTreeMap<WorkspaceId, RunId>, CliError> {
-    let deadline = Instant::now() + PATIENCE;
-    while let Some(answer) = report()? {
-        if answer.undecided.is_empty() || Instant::now() >= deadline {
-            return Ok(answer.proposed);
+    let answer = repeat(report, |answer| answer.undecided.is_empty(), pause(args), PATIENCE)?;
+    Ok(answer.map(|answer| answer.proposed).unwrap_or_default())
+}
+
+fn pause(args: &RepoPlan) -> Duration {
+    Duration::from_secs_f64(args.interval.min(PAUSE))
+}
+
+/// Returns the first answer that `is_final`, or the last one within `patience`.
+fn repeat(
+    report: impl Fn() -> Result<Option<PullRequestAnswer>, CliError>,
+    is_final: impl Fn(&PullRequestAnswer) -> bool,
+    pause: Duration,
+    patience: Duration,
+) -> Result<Option<PullRequestAnswer>, CliError> {
+    let deadline = Instant::now() + patience;
+    loop {
+        let answer = report()?;
+        if answer.as_ref().is_none_or(&is_final) || Instant::now() >= deadline {
+            return Ok(answer);
         }
-        std::thread::sleep(Duration::from_secs_f64(args.interval.min(PAUSE)));
+        std::thread::sleep(pause);
     }
-    Ok(BTreeMap::new())
 }
 
 /// The apply that the merge has proposed from the bundle of `request`, if there is one.
@@ -64,4 +105,21 @@ pub(super) fn apply_of(
 ) -> Result<Option<RunView>, CliError> {
     let view = applies.get(&request.workspace).map(|run| api.run(run)).transpose()?;
     Ok(view.filter(|view| view.run.bundle.digest == request.bundle))
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    #[test]
+    fn a_push_without_an_answer_in_time_is_a_direct_one_and_uploads_nothing() {
+        let pending =
+            json!({ "published": true, "origin": { "kind": "pending" }, "undecided": [WorkspaceId::new([1; 10])] });
+        let report = || Ok(serde_json::from_value(pending.clone()).unwrap());
+        let last = repeat(report, |_| false, Duration::ZERO, Duration::ZERO).unwrap().unwrap();
+        let answer = without_pending_origin(last);
+        assert_eq!((answer.origin, answer.undecided), (Some(PushOrigin::Direct {}), Vec::new()));
+    }
 }

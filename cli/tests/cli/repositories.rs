@@ -4,6 +4,7 @@ mod built_inputs;
 mod environment;
 mod on_merge;
 mod previews;
+mod pushes;
 mod remote_modules;
 mod targets;
 mod upgrades;

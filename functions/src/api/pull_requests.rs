@@ -5,6 +5,7 @@ use plangate_control::Error;
 use plangate_control::access::Caller;
 use plangate_control::actions::report::{applied_before, put_report};
 use plangate_control::credentials::{Service, find_refused};
+use plangate_control::pull_requests::pushes::origin_of_report;
 use plangate_control::pull_requests::uploads::{Uploads, planned_on_merge, uploads};
 
 use crate::api::context::RequestContext;
@@ -27,14 +28,21 @@ pub(crate) async fn report(
         // Otherwise the job writes the comment itself.
         published = find_refused(context.store, Service::Repository(repository)).await?.is_none();
     }
+    // A job must not wait for a git host that plangate cannot ask.
+    let (mut origin, mut uploaded) = (None, Uploads::default());
+    if published {
+        origin = origin_of_report(context.store, &report).await?;
+        uploaded = uploads(&context.step(), caller, &report).await?;
+    }
+    let Uploads { undecided, proposed } = uploaded;
+    // After the origin, which it depends on: the job acts on the first answer that has one.
     let applied = applied_before(context.store, &report).await?;
-    let Uploads { undecided, proposed } = uploads(&context.step(), caller, &report).await?;
 
     let on_merge = planned_on_merge(&context.step(), caller, &report).await?;
     let has_run = report.workspaces.iter().any(|one| matches!(one.result, ReportedResult::Planned { .. }));
     let id = report.pull_request.as_ref().filter(|_| published && has_run);
     let console = context.console_urls().zip(id).map(|(urls, id)| urls.pull_request(id));
-    Ok(HttpAnswer::of(200, &PullRequestAnswer { console, published, applied, undecided, proposed, on_merge })?)
+    Ok(HttpAnswer::of(200, &PullRequestAnswer { console, published, origin, applied, undecided, proposed, on_merge })?)
 }
 
 /// The host of a forge, which the settings can also give as a web address. Names of repositories contain no port.

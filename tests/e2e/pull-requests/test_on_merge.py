@@ -4,7 +4,6 @@ tested in memory."""
 import json
 import pathlib
 import secrets
-import time
 from typing import Any
 
 import pytest
@@ -14,6 +13,7 @@ import test_pull_requests as shared
 from attackers import stolen
 from auditor import Auditor, sealed
 from gate import Person, Run, wait_until
+from local.stack import next_second
 from mischief import artifact, digest_of, nothing_applied, order_key, receipt_key, task_held, untouched
 from patience import moment
 from pull_requests import PIPELINE, TeamRepository
@@ -64,7 +64,7 @@ def opens(shop: TeamRepository, branch: str, files: dict[str, str], is_reviewed:
 
 
 def reviews(shop: TeamRepository, change: Any) -> None:
-    time.sleep(1.1)  # a review in the same second as the plan does not count
+    next_second()
     shop.forge.review(change, REVIEWER)
 
 

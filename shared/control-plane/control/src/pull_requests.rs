@@ -5,6 +5,7 @@ pub mod checklists;
 pub mod events;
 pub mod memos;
 pub mod merge_status;
+pub mod pushes;
 pub mod records;
 pub mod retries;
 pub mod shown_plans;

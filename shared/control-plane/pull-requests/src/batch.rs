@@ -5,10 +5,10 @@ use std::time::Instant;
 use plangate_base::purpose::RepositoryName;
 use plangate_base::time::Timestamp;
 use plangate_control::Error;
+use plangate_control::pull_requests::pushes::unfinished;
 use plangate_control::pull_requests::records::{concerns_approved_run, due, find};
 use plangate_control::table::keys::REPORTS;
 use plangate_control::table::metered::emit;
-use plangate_git_hosts::CallError;
 use plangate_records::audit::measure::Measurement;
 use plangate_records::pull_request::PullRequestId;
 use tracing::Instrument as _;
@@ -22,12 +22,16 @@ use crate::{changes, wakes};
 /// Further pull requests wait for the next scheduled call.
 const MAX_DUE_PULL_REQUESTS: usize = 200;
 
+/// The same for pushes.
+const MAX_DUE_PUSHES: usize = 100;
+
 type Positioned = Vec<(usize, PullRequestId)>;
 
 impl Worker<'_> {
     /// Reconciles the pull requests that are due without an event. None begins after `deadline`.
     pub async fn reconcile_due(&self, now: Timestamp, deadline: Instant) -> Result<(), Error> {
         let clock = clock_from(now);
+        self.workspaces.forget();
         let due = Vec::from_iter(due(self.store, now, MAX_DUE_PULL_REQUESTS).await?.into_iter().enumerate());
         let (urgent, others) = self.split_urgent(due, now).await;
         let is_in_time = || Instant::now() < deadline;
@@ -36,7 +40,16 @@ impl Worker<'_> {
         }
 
         let mut others = Vec::from_iter(others.into_iter().map(|(_, id)| id));
-        for repository in changes::repositories(self.store).await?.iter().take_while(|_| is_in_time()) {
+        for pushed in unfinished(self.store, MAX_DUE_PUSHES).await?.iter().take_while(|_| is_in_time()) {
+            match self.follow_push(pushed, clock()).await {
+                Ok(merged) => {
+                    let merged = merged.filter(|id| !others.contains(id));
+                    others.extend(merged);
+                }
+                Err(error) => tracing::warn!(commit = %pushed.commit, %error, "a push was not followed"),
+            }
+        }
+        for repository in self.workspaces.repositories(self.store).await?.iter().take_while(|_| is_in_time()) {
             match self.want_changed(repository, clock()).await {
                 Ok(mut changed) => {
                     changed.retain(|id| !others.contains(id));
@@ -64,8 +77,8 @@ impl Worker<'_> {
         };
 
         let changed = changes::want_changed(self.store, forge.as_ref(), repository, now).await;
-        if let Err(ReconcileError::Forge(CallError::Later { after: Some(after), .. })) = &changed {
-            pause.begin(Instant::now(), *after);
+        if let Err(ReconcileError::Forge(error)) = &changed {
+            self.pause_if_asked(repository, error);
         }
         changed
     }
@@ -94,14 +107,36 @@ impl Worker<'_> {
         deadline: Instant,
     ) -> Result<Option<usize>, Error> {
         let clock = clock_from(now);
-        // A new workspace can have its first pull request at once.
+        let Concerned { mut pull_requests, progressed, pushes } =
+            wakes::concerned(self.store, changed.iter().copied()).await?;
+        // A report can be the first sign of a new workspace.
         if changed.iter().any(|(_, key)| key.starts_with(REPORTS)) {
             self.workspaces.forget();
         }
+        self.workspaces.forget_unless_listed(pull_requests.iter().map(|(_, id)| &id.repository));
 
-        let Concerned { pull_requests, progressed } = wakes::concerned(self.store, changed.iter().copied()).await?;
-        let (urgent, others) = self.split_urgent(pull_requests, now).await;
         let mut left = Vec::new();
+        for (position, pushed) in pushes {
+            if Instant::now() >= deadline {
+                left.push(position);
+                continue;
+            }
+            match self.follow_push(&pushed, clock()).await {
+                Ok(merged) => {
+                    let merged = merged.filter(|id| pull_requests.iter().all(|(_, other)| other != id));
+                    pull_requests.extend(merged.map(|id| (position, id)));
+                }
+                Err(error) if error.is_unreadable() => {
+                    tracing::error!(commit = %pushed.commit, %error, "a record of the push is corrupt");
+                }
+                Err(error) => {
+                    tracing::warn!(commit = %pushed.commit, %error, "a push was not followed");
+                    left.push(position);
+                }
+            }
+        }
+
+        let (urgent, others) = self.split_urgent(pull_requests, now).await;
         for (position, id) in urgent.into_iter().chain(others) {
             let occasion = if progressed.contains(&id) { Occasion::Progress } else { Occasion::Event };
             if Instant::now() >= deadline || !self.try_reconcile(&id, occasion, clock()).await {

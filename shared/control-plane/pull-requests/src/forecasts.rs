@@ -1,6 +1,7 @@
 //! What the survey expects of the merge of an open pull request.
 
 use plangate_api::StepCode;
+use plangate_base::purpose::CommitId;
 use plangate_records::run::merges::IncludedMerge;
 
 /// What would become of the plan of an open pull request if it were merged now.
@@ -31,4 +32,6 @@ pub(crate) struct BranchForecast {
     pub(crate) earlier: Vec<IncludedMerge>,
     /// A finding that the merge will get from that, as a clause.
     pub(crate) finding: Option<String>,
+    /// The commits whose jobs can change this.
+    pub(crate) commits: Vec<CommitId>,
 }

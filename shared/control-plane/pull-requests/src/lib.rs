@@ -5,7 +5,8 @@
 //!
 //! # Data flow
 //!
-//! 1. `wakes` maps changed items of the table to pull requests, and `reconciler` leases the record of each.
+//! 1. `wakes` maps changed items of the table to pull requests, and `pushes` asks which one a reported commit has merged.
+//!    `reconciler` leases the record of each.
 //! 2. `survey` reads GitHub or GitLab, the pipeline's report and the runs into a `Situation`. For an apply, it also records
 //!    how each commit came to the branch: the rule for auto-approval in `plangate_control::conditions` makes no network call.
 //!    `progress` says when the responses of the last reconciliation will do.
@@ -60,6 +61,7 @@ mod pauses;
 mod planned_uses;
 mod progress;
 mod publish;
+mod pushes;
 mod reconciler;
 mod replacement;
 mod repository_workspaces;

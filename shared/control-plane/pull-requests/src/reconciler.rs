@@ -7,6 +7,7 @@ use std::time::{Duration, Instant};
 use plangate_api::{DecisionSettings, RateLimited};
 use plangate_base::digest::Digest;
 use plangate_base::ids::{RunId, WorkspaceId};
+use plangate_base::purpose::RepositoryName;
 use plangate_base::time::Timestamp;
 use plangate_control::access::Caller;
 use plangate_control::actions::pull_request_runs::{end_replaced, end_reservation, verify};
@@ -92,6 +93,9 @@ const MAX_INLINE_BACKOFF_SECONDS: u32 = 5;
 /// How long a wide pull request waits between two writes that only show progress, in seconds.
 const PROGRESS_SECONDS: u32 = 300;
 
+/// The code of a call that is not made, because the forge has asked for a pause.
+const PAUSED: &str = "paused";
+
 /// What every reconciliation is made with.
 #[derive(Clone, Copy)]
 pub struct Worker<'a> {
@@ -128,13 +132,10 @@ impl Worker<'_> {
             // A GitHub App or the webhook of a group can send events of many other repositories.
             return Ok(());
         }
-        // A forge has one limit for all pull requests.
-        let pause = self.forges.pause(&id.repository);
         while let Some(mut leased) = lease(self.store, id, self.by, now, LEASE_SECONDS).await? {
-            let paused = pause.seconds_left(Instant::now());
-            let looked = match paused {
-                Some(left) => Err(CallError::Later { code: "paused".to_owned(), after: Some(left) }.into()),
-                None => self.repeat(&mut leased, &workspaces, occasion, now).await,
+            let looked = match self.require_no_pause(&id.repository) {
+                Err(error) => Err(error.into()),
+                Ok(()) => self.repeat(&mut leased, &workspaces, occasion, now).await,
             };
             let record = &mut leased.record;
             let failed = match looked {
@@ -145,11 +146,7 @@ impl Worker<'_> {
                         CallError::Never { .. } => RETRY_AFTER_REFUSAL_SECONDS,
                     };
                     let limit = RateLimit::of(&error);
-                    let allows_reads = matches!(limit, Some(RateLimit::Writes | RateLimit::Reserve));
-                    // Only the forge begins a pause. What is left of one is rounded up, so each reconciliation would prolong it.
-                    if matches!(error, CallError::Later { after: Some(_), .. }) && paused.is_none() && !allows_reads {
-                        pause.begin(Instant::now(), after);
-                    }
+                    self.pause_if_asked(&id.repository, &error);
                     tracing::warn!(code = error.code(), after, "the forge does not answer as expected");
                     let until = now.plus_seconds(after);
                     // All but the write was done, and may need another look before the limit ends.
@@ -177,6 +174,26 @@ impl Worker<'_> {
             occasion = Occasion::Event;
         }
         Ok(())
+    }
+
+    /// Fails during a pause. A forge has one limit for all pull requests.
+    pub(crate) fn require_no_pause(&self, repository: &RepositoryName) -> Result<(), CallError> {
+        match self.forges.pause(repository).seconds_left(Instant::now()) {
+            Some(left) => Err(CallError::Later { code: PAUSED.to_owned(), after: Some(left) }),
+            None => Ok(()),
+        }
+    }
+
+    /// Begins the pause that a forge asks for with `error`, unless it still takes reads.
+    pub(crate) fn pause_if_asked(&self, repository: &RepositoryName, error: &CallError) {
+        let allows_reads = matches!(RateLimit::of(error), Some(RateLimit::Writes | RateLimit::Reserve));
+        // What is left of a pause is rounded up, so each attempt would prolong it.
+        if let CallError::Later { after: Some(after), code } = error
+            && code != PAUSED
+            && !allows_reads
+        {
+            self.forges.pause(repository).begin(Instant::now(), *after);
+        }
     }
 
     async fn record_success(&self, id: &PullRequestId) -> Result<(), Error> {
@@ -270,6 +287,7 @@ impl Worker<'_> {
         {
             situation = self.read(&leased.record, facts, workspaces.clone(), now).await?;
         }
+        self.note_merge(&leased.record, &situation.facts, now).await?;
         let (mut surveyor, mut reused_from) = (Surveyor::new(&context, forge.as_ref(), &id, &situation), None);
         if let Some(last) = last
             && occasion == Occasion::Progress
@@ -554,6 +572,8 @@ impl<'a> Reconciler<'a> {
         let own = if depends_on_checks { Some(id.number) } else { None };
         let awaited = situation.survey.awaited.values().filter_map(|change| change.pull_request).chain(own);
         record.awaited_checks = awaited.flat_map(|number| surveyor.checked_commits(number)).collect();
+        let forecasts = situation.survey.branch_forecasts.values();
+        record.awaited_reports = forecasts.flat_map(|forecast| forecast.commits.iter().cloned()).collect();
 
         let is_listed =
             situation.stage() == Stage::Open && changes::are_listed(context.store, &id.repository, context.now).await?;

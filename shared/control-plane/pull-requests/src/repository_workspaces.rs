@@ -1,6 +1,6 @@
 //! The workspaces whose documents name a repository.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -16,10 +16,6 @@ use plangate_control::Cached;
 
 /// How long the list is cached.
 const CACHED: Duration = Duration::from_secs(120);
-
-/// If the list does not name a repository, it is read again if it is at least this old, because a workspace may be new. The limit prevents
-/// that events of other repositories cause a reading each.
-const MINIMUM_AGE: Duration = Duration::from_secs(5);
 
 /// The workspaces that name a repository, with its name.
 type Named = Arc<Vec<(WorkspaceId, RepositoryName)>>;
@@ -39,17 +35,27 @@ impl RepositoryWorkspaces {
         self.0.forget();
     }
 
+    /// The same if one of `repositories` is not in the list. Its first workspace may be new, and its events must not be dropped.
+    pub(crate) fn forget_unless_listed<'a>(&self, mut repositories: impl Iterator<Item = &'a RepositoryName>) {
+        let known = self.0.get(CACHED).unwrap_or_default();
+        if !repositories.all(|repository| known.iter().any(|(_, named)| named.is_same(repository))) {
+            self.forget();
+        }
+    }
+
+    /// The repositories that have workspaces, in lowercase.
+    pub(crate) async fn repositories(&self, store: &dyn Store) -> Result<BTreeSet<RepositoryName>, Error> {
+        let known = self.0.get_or_read(CACHED, async || list(store).await).await?;
+        Ok(known.iter().filter_map(|(_, named)| named.as_str().to_ascii_lowercase().parse().ok()).collect())
+    }
+
     /// The workspaces of a repository, as their documents are now.
     pub(crate) async fn load(
         &self,
         store: &dyn Store,
         repository: &RepositoryName,
     ) -> Result<BTreeMap<WorkspaceId, WorkspaceSpec>, Error> {
-        let names = |known: &Named| known.iter().any(|(_, named)| named.is_same(repository));
-        let known = match self.0.get(CACHED).filter(names) {
-            Some(known) => known,
-            None => self.0.get_or_read(MINIMUM_AGE, async || list(store).await).await?,
-        };
+        let known = self.0.get_or_read(CACHED, async || list(store).await).await?;
         let ids = known.iter().filter(|(_, named)| named.is_same(repository)).map(|(id, _)| id.clone());
         let mut found = read(store, &ids.collect::<Vec<_>>()).await?;
         found.retain(|_, spec| spec.pull_requests.as_ref().is_some_and(|rules| rules.repository.is_same(repository)));

@@ -48,7 +48,8 @@ use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::lock::LockState;
 
-use self::cache::{AccountCache, CountedReviews, HistoryCache, unless_refused};
+pub(crate) use self::cache::unless_refused;
+use self::cache::{AccountCache, CountedReviews, HistoryCache};
 use self::kept_history::KeptHistory;
 use self::update_scope::UpdateScope;
 use crate::requirements::ReviewState;
@@ -358,8 +359,13 @@ impl<'a> Surveyor<'a> {
         let Some(source) = source else {
             return Ok(false);
         };
-        let is_of_branch =
-            |other: &PullRequestFacts| other.head == *applied || run.pull_request().is_none_or(|source| !source.merged);
+        // A proposer can have taken the number from the subject of any commit, such as a cherry-picked one.
+        let claimed_branch = run.purpose.as_ref().and_then(|purpose| purpose.branch.as_ref());
+        let is_of_branch = |other: &PullRequestFacts| match run.pull_request() {
+            _ if other.head == *applied => true,
+            Some(source) => !source.merged,
+            None => claimed_branch.is_some_and(|branch| branch.as_str() == other.branch),
+        };
         match self.other(source.number).await?.filter(is_of_branch).and_then(|other| other.merged_as) {
             Some(merged) => self.contains(commit, &merged).await,
             None => Ok(false),

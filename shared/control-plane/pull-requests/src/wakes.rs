@@ -3,10 +3,12 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use plangate_base::ids::{RunId, WorkspaceId};
+use plangate_base::purpose::CommitId;
 use plangate_control::Error;
 use plangate_control::documents::known_workspace;
 use plangate_control::ports::store::{Key, MOST_KEYS, Store};
 use plangate_control::pull_requests::checklists::Checklists;
+use plangate_control::pull_requests::pushes::PushedCommit;
 use plangate_control::pull_requests::records::{PullRequestRecord, followed};
 use plangate_control::table::keys::{
     checked_commit_of_key, pull_request_of_key, pushed_commit_of_key, run_key, run_of_key,
@@ -24,6 +26,8 @@ pub(crate) struct Concerned {
     pub(crate) pull_requests: Vec<(usize, PullRequestId)>,
     /// Those of them whose own runs have changed, without news from the forge.
     pub(crate) progressed: BTreeSet<PullRequestId>,
+    /// The commits that jobs have reported on a branch, each with the position of its first record.
+    pub(crate) pushes: Vec<(usize, PushedCommit)>,
 }
 
 /// Runs lead to pull requests by their purpose. The end of an apply concerns the pull requests that can be applied in its workspace, and
@@ -36,11 +40,17 @@ pub(crate) async fn concerned<'a>(
     let mut runs: BTreeMap<RunId, usize> = BTreeMap::new();
     let (mut commits, mut applied, mut planned) = (BTreeMap::new(), BTreeMap::new(), BTreeMap::new());
     let mut checked = BTreeMap::new();
+    let mut reported = BTreeSet::new();
+    let mut pushes = Vec::new();
     for (position, pk) in written {
         let key = Key::new(pk, "");
         if let Some(run) = run_of_key(&key) {
             runs.entry(run).or_insert(position);
-        } else if let Some(commit) = pushed_commit_of_key(&key) {
+        } else if let Some((repository, commit)) = pushed_commit_of_key(&key) {
+            if reported.insert(pk) {
+                let on_branches = PushedCommit::reported(store, &repository, &commit).await?;
+                pushes.extend(on_branches.into_iter().map(|pushed| (position, pushed)));
+            }
             commits.entry(commit).or_insert(position);
         } else if let Some(commit) = checked_commit_of_key(&key) {
             checked.entry(commit).or_insert(position);
@@ -112,6 +122,7 @@ pub(crate) async fn concerned<'a>(
     if let Some(earliest) =
         commits.values().chain(checked.values()).chain(applied.values()).chain(planned.values()).min()
     {
+        let has_news = |commit: &CommitId| commits.contains_key(commit) || planned_commits.contains(commit);
         for (record, is_leased) in followed(store).await? {
             // A later commit of the branch can take a merge back that is not applied. Its plan may name another pull request.
             let may_be_reverted = record.merged
@@ -126,9 +137,7 @@ pub(crate) async fn concerned<'a>(
             // A record that is being changed may be about to name the commit or the run.
             if is_leased
                 || may_be_reverted
-                || record.newest.as_ref().is_some_and(|newest| {
-                    commits.contains_key(&newest.commit) || planned_commits.contains(&newest.commit)
-                })
+                || record.newest.iter().map(|newest| &newest.commit).chain(&record.awaited_reports).any(has_news)
                 || record.runs.iter().any(|(workspace, run)| shows_apply(workspace) || planned.contains_key(run))
                 || record.runs.keys().any(|workspace| unlocked.contains(workspace))
                 || record.unplanned.keys().any(shows_apply)
@@ -141,7 +150,7 @@ pub(crate) async fn concerned<'a>(
     }
     let mut found: Vec<_> = found.into_iter().map(|(id, position)| (position, id)).collect();
     found.sort();
-    Ok(Concerned { pull_requests: found, progressed })
+    Ok(Concerned { pull_requests: found, progressed, pushes })
 }
 
 /// Whether a reviewer could spend a review on a plan in one of `workspaces`. Each plan is told once, which spares the forge's requests.

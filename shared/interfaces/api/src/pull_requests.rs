@@ -78,6 +78,32 @@ pub struct Push {
     pub earlier: Vec<CommitId>,
 }
 
+/// How a commit came to a branch, according to GitHub or GitLab.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(tag = "kind", rename_all = "kebab-case")]
+#[schemars(rename = "api.PushOrigin")]
+pub enum PushOrigin {
+    /// That is not known yet. Repeat the report, and take it for a direct push after two minutes.
+    Pending {},
+    /// This very commit has merged a pull request into this branch.
+    Merge {
+        /// The number of the pull request.
+        number: u64,
+    },
+    /// The commit has merged none.
+    Direct {},
+}
+
+impl PushOrigin {
+    /// The number of the merged pull request.
+    pub const fn merged(self) -> Option<u64> {
+        match self {
+            Self::Merge { number } => Some(number),
+            Self::Pending {} | Self::Direct {} => None,
+        }
+    }
+}
+
 /// How a commit affects a workspace.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
@@ -136,6 +162,9 @@ pub enum ReportedResult {
 pub struct PullRequestAnswer {
     /// Whether plangate itself shows the report in the pull request. Otherwise the pipeline does.
     pub published: bool,
+    /// How the newest commit of a published push came to its branch.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub origin: Option<PushOrigin>,
     /// The workspaces that were reported as unaffected, but in which an earlier commit of this pull request is applied.
     /// The pipeline has to plan them too.
     #[serde(skip_serializing_if = "Vec::is_empty", default)]

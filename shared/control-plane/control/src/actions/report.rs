@@ -3,7 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use plangate_api::{
-    ErrorCode, MAX_CAVEATS, MOST_LISTED, MOST_WORKSPACES, PullRequestReport, Push, ReportedResult, ReportedWorkspace,
+    ErrorCode, MAX_CAVEATS, MOST_LISTED, MOST_WORKSPACES, PullRequestReport, Push, PushOrigin, ReportedResult,
+    ReportedWorkspace,
 };
 use plangate_base::display::list_some;
 use plangate_base::ids::{RunId, WorkspaceId};
@@ -21,6 +22,7 @@ use crate::context::StepContext;
 use crate::documents::{of_workspaces, workspace_spec};
 use crate::error::{Error, Refusal};
 use crate::ports::store::{Item, MOST_KEYS, Store, Write};
+use crate::pull_requests::pushes::origin_of_report;
 use crate::pull_requests::{KEPT_SECONDS, records};
 use crate::table::keys::{push_report_key, report_key, run_key};
 use crate::table::reports::{PREVIEW_ATTRIBUTE, REPORTER_ATTRIBUTE};
@@ -118,13 +120,17 @@ pub async fn applied_before(store: &dyn Store, report: &PullRequestReport) -> Re
     let unaffected = report.workspaces.iter().filter(|one| one.result == ReportedResult::Unaffected {});
     let ids: Vec<&WorkspaceId> = unaffected.map(|one| &one.workspace).collect();
     let histories = ApplyHistory::load_all(store, &ids).await?;
+    let merged = origin_of_report(store, report).await?.and_then(PushOrigin::merged);
     let mut applied = Vec::new();
     for (workspace, history) in ids.into_iter().zip(histories) {
         let Some(holder) = history.holder() else { continue };
         let is_meant = match &report.push {
             Some(push) => {
                 let newest = records::find(store, holder).await?.newest;
-                newest.is_some_and(|newest| newest.commit == report.commit || push.earlier.contains(&newest.commit))
+                // Its record has the commit of the merge only when a reconciliation has ended.
+                (push.repository.is_same(&holder.repository) && merged == Some(holder.number))
+                    || newest
+                        .is_some_and(|newest| newest.commit == report.commit || push.earlier.contains(&newest.commit))
             }
             None => report.pull_request.as_ref().is_some_and(|id| id.is_same(holder)),
         };

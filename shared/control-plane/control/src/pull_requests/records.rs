@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use plangate_base::digest::Digest;
 use plangate_base::ids::{RunId, WorkspaceId};
-use plangate_base::purpose::{CommitId, RepositoryName};
+use plangate_base::purpose::CommitId;
 use plangate_base::time::Timestamp;
 use plangate_records::pull_request::accepted::AcceptedCommand;
 use plangate_records::pull_request::{CommandAnswer, PullRequestId, SeenCommit, Unapplied};
@@ -67,6 +67,9 @@ pub struct PullRequestRecord {
     /// The commits whose checks it waits for.
     #[serde(skip_serializing_if = "BTreeSet::is_empty", default)]
     pub awaited_checks: BTreeSet<CommitId>,
+    /// The commits of the target branch whose reports and plans can change what its comment says.
+    #[serde(skip_serializing_if = "BTreeSet::is_empty", default)]
+    pub awaited_reports: BTreeSet<CommitId>,
     /// What the comment has shown to reviewers.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub shown_plans: Option<ShownPlans>,
@@ -157,6 +160,7 @@ impl StoredPullRequest {
             reverted: BTreeMap::new(),
             unplanned: BTreeMap::new(),
             awaited_checks: BTreeSet::new(),
+            awaited_reports: BTreeSet::new(),
             shown_plans: None,
             reviewers: BTreeSet::new(),
             draft: None,
@@ -253,6 +257,18 @@ pub async fn want(store: &dyn Store, id: &PullRequestId, now: Timestamp) -> Resu
     .await
 }
 
+/// Makes a pull request [`due`], also one that has ended or has no record.
+pub async fn make_due(store: &dyn Store, id: &PullRequestId, now: Timestamp) -> Result<(), Error> {
+    commit(store, id.repository.as_str(), async || {
+        let (mut stored, version) = StoredPullRequest::load(store, id).await?;
+        if std::mem::replace(&mut stored.wanted, true) {
+            return Ok(Attempt::Done(()));
+        }
+        Ok(Attempt::Write(vec![stored.put(version, now)?], ()))
+    })
+    .await
+}
+
 /// Saves the record and keeps the lease, for as long again: before a call that must not happen twice.
 ///
 /// # Errors
@@ -334,17 +350,4 @@ pub async fn followed(store: &dyn Store) -> Result<Vec<(PullRequestRecord, bool)
     let items = store.list(DUE_PULL_REQUESTS, None, false, usize::MAX).await?;
     let stored = items.iter().filter_map(|item| StoredPullRequest::from_item(item).ok());
     Ok(stored.map(|stored| (stored.record, stored.lease.is_some())).collect())
-}
-
-/// The record of the pull request whose newest commit is `commit`. After a merge, that is the merged one.
-pub(crate) async fn with_commit(
-    store: &dyn Store,
-    repository: &RepositoryName,
-    commit: &CommitId,
-) -> Result<Option<PullRequestRecord>, Error> {
-    let has_it = |record: &PullRequestRecord| {
-        record.id.repository.is_same(repository)
-            && record.newest.as_ref().is_some_and(|newest| newest.commit == *commit)
-    };
-    Ok(followed(store).await?.into_iter().map(|(record, _)| record).find(has_it))
 }

@@ -5,15 +5,17 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use plangate_api::{PullRequestReport, ReportedResult};
+use plangate_api::{PullRequestReport, PushOrigin, ReportedResult};
 use plangate_base::ids::{RunId, WorkspaceId};
+use plangate_base::purpose::PullRequestId;
 
 use crate::access::Caller;
 use crate::context::StepContext;
 use crate::documents::{of_workspaces, workspace_spec};
 use crate::error::Error;
 use crate::ports::store::Store;
-use crate::pull_requests::records::{self, with_commit};
+use crate::pull_requests::pushes::origin_of_report;
+use crate::pull_requests::records;
 
 /// What has become of the workspaces of a report that have no plan-only run.
 #[derive(Debug, Default, PartialEq, Eq)]
@@ -24,7 +26,7 @@ pub struct Uploads {
     pub proposed: BTreeMap<WorkspaceId, RunId>,
 }
 
-/// Answers a report that was stored. Without a known merge there is nothing to wait for, so the job of a direct push plans at once.
+/// Answers a report that was stored. Everything is undecided until the git host has told whether the push is a merge.
 pub async fn uploads(context: &StepContext<'_>, caller: &Caller, report: &PullRequestReport) -> Result<Uploads, Error> {
     let mut uploads = Uploads::default();
     if report.push.is_none() || !caller.is_bot() {
@@ -34,8 +36,15 @@ pub async fn uploads(context: &StepContext<'_>, caller: &Caller, report: &PullRe
     if candidates.is_empty() {
         return Ok(uploads);
     }
-    let Some(repository) = report.repository() else { return Ok(uploads) };
-    let Some(merge) = with_commit(context.store, repository, &report.commit).await? else { return Ok(uploads) };
+    let merge = match report.repository().zip(origin_of_report(context.store, report).await?) {
+        Some((repository, PushOrigin::Merge { number })) => {
+            records::find(context.store, &PullRequestId { repository: repository.clone(), number }).await?
+        }
+        Some((_, PushOrigin::Pending {})) => {
+            return Ok(Uploads { undecided: candidates.into_iter().collect(), ..uploads });
+        }
+        Some((_, PushOrigin::Direct {})) | None => return Ok(uploads),
+    };
     for one in report.workspaces.iter().filter(|one| candidates.contains(&one.workspace)) {
         let is_uploaded = matches!(one.result, ReportedResult::Uploaded { .. });
         let is_proposed = merge.proposed.contains(&one.workspace);

@@ -585,10 +585,19 @@ pub(crate) fn push_report_key(repository: &RepositoryName, branch: &str, commit:
     Key::new(format!("{REPORTS}{}@{}", repository.as_str().to_ascii_lowercase(), commit.as_str()), branch)
 }
 
-/// The commit, if this is such a key.
-pub fn pushed_commit_of_key(key: &Key) -> Option<CommitId> {
-    key.pk.strip_prefix(REPORTS)?.rsplit_once('@')?.1.parse().ok()
+/// The repository and the commit, if this is such a key.
+pub fn pushed_commit_of_key(key: &Key) -> Option<(RepositoryName, CommitId)> {
+    let (repository, commit) = key.pk.strip_prefix(REPORTS)?.rsplit_once('@')?;
+    Some((repository.parse().ok()?, commit.parse().ok()?))
 }
+
+/// The key of how a commit came to a branch. IAM allows only `pull-requests` to write it.
+pub(crate) fn push_record_key(repository: &RepositoryName, branch: &str, commit: &CommitId) -> Key {
+    Key::new(format!("{PULL_REQUESTS}{}@{}", repository.as_str().to_ascii_lowercase(), commit.as_str()), branch)
+}
+
+/// The partition of the listing index that has the pushes on which the schedule has to work.
+pub(crate) const UNFINISHED_PUSHES: &str = "PUSHES";
 
 /// The key of the last event of a pull request. IAM allows only `webhook` and `console` to write it.
 pub(crate) fn pull_request_event_key(id: &PullRequestId) -> Key {

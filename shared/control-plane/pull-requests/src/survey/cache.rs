@@ -43,7 +43,7 @@ pub(super) struct AccountCache {
 }
 
 /// `None` for a request that will never succeed. What it would have shown is then unknown, and a person decides.
-pub(super) fn unless_refused<T>(response: Result<T, CallError>) -> Result<Option<T>, CallError> {
+pub(crate) fn unless_refused<T>(response: Result<T, CallError>) -> Result<Option<T>, CallError> {
     match response {
         Err(error @ CallError::Never { .. }) if !plangate_git_hosts::is_credential_refused(&error) => {
             tracing::warn!(code = error.code(), "a part of the branch's history cannot be read");

@@ -1,14 +1,16 @@
 //! Finds out what the merge of an open pull request would do with its plans, by asking the rules that decide after it.
 
-use plangate_api::StepCode;
+use plangate_api::{ReportedResult, StepCode};
 use plangate_base::display::capital;
 use plangate_base::ids::{Person, WorkspaceId};
-use plangate_control::StepContext;
+use plangate_base::time::Timestamp;
 use plangate_control::access::person_may;
 use plangate_control::conditions::forecast::{Staleness, finding_of_branch, staleness};
+use plangate_control::table::reports::find_report;
 use plangate_control::table::rows::LockRow;
 use plangate_control::waiting::freeze_state::active_freeze;
 use plangate_control::workspaces::branch_facts::{BranchFacts, BranchHead};
+use plangate_control::{Error, StepContext};
 use plangate_git_hosts::CallError;
 use plangate_records::automated_review::reviewed_plan::Doubt;
 use plangate_records::pull_request::command::listed;
@@ -19,8 +21,10 @@ use plangate_records::run::on_merge::{Outdated, ReviewGap};
 use plangate_records::settings::grant::Action;
 use plangate_records::settings::reviewer::ReviewerBinding;
 
+use super::history::Landing;
 use super::reviewed_plans::{clause, shown_plan};
 use super::{ReconcileError, Surveyor};
+use crate::display::REPORT_SECONDS;
 use crate::forecasts::{BranchForecast, MergeForecast};
 use crate::situation::Situation;
 
@@ -46,8 +50,10 @@ impl Surveyor<'_> {
             if situation.other_target(&workspace).is_some() {
                 continue;
             }
-            let landings = self.included_landings(situation, &workspace, applies).await?;
+            let mut landings = self.included_landings(situation, &workspace, applies).await?;
             has_push |= landings.list.iter().any(|landing| landing.number().is_none());
+            let commits = landings.list.iter().map(|landing| landing.commit.clone()).collect();
+            landings.list = self.known_to_touch(landings.list, &workspace, situation.now).await?;
             let finding = finding_of_branch(BranchFacts {
                 included: Box::pin(self.unapplied_changes(situation, &workspace, applies, &landings)).await?,
                 is_complete: landings.is_complete,
@@ -60,7 +66,7 @@ impl Surveyor<'_> {
             if landings.list.iter().any(|landing| !landing.has_no_changes) {
                 earlier = Box::pin(self.contents_of(situation, &workspace, applies, landings)).await?.earlier;
             }
-            situation.survey.branch_forecasts.insert(workspace, BranchForecast { earlier, finding });
+            situation.survey.branch_forecasts.insert(workspace, BranchForecast { earlier, finding, commits });
         }
 
         // Auto-merge follows a review within seconds. If it has come since the pull request was read, the pull request's own merge
@@ -69,6 +75,47 @@ impl Surveyor<'_> {
             return Err(CallError::later("merged_meanwhile").into());
         }
         Ok(())
+    }
+
+    /// The landings that a comment can name. The merge counts all others too, and trusts no preview, so this only decides what is foretold.
+    async fn known_to_touch(
+        &self,
+        landings: Vec<Landing>,
+        workspace: &WorkspaceId,
+        now: Timestamp,
+    ) -> Result<Vec<Landing>, Error> {
+        let mut previews = Vec::new();
+        for landing in &landings {
+            let mut report = None;
+            if let Some(facts) = &landing.pull_request {
+                report = find_report(self.store, &self.sibling(facts.number), &facts.head).await?;
+            }
+            let own = report.into_iter().flat_map(|report| report.workspaces).find(|one| one.workspace == *workspace);
+            previews.push(own.map(|own| own.result != ReportedResult::Unaffected {}));
+        }
+
+        let all = || landings.iter().zip(&previews);
+        let newest_reported = landings.iter().position(|landing| landing.reported_commit.is_some());
+        let mut known = Vec::new();
+        for (position, (landing, preview)) in all().enumerate() {
+            let touches = match (&landing.reported_commit, preview) {
+                (_, Some(true)) | (Some(_), None) => true,
+                // The report of a merge queue's push is about all of its merges.
+                (Some(push), Some(false)) => {
+                    !all().any(|(other, its)| other.reported_commit.as_ref() == Some(push) && *its != Some(false))
+                }
+                (None, Some(false)) => false,
+                // A push whose job was skipped affects every workspace, but only when no report is to be expected any more.
+                (None, None) => match landing.update.as_ref().and_then(|update| update.at) {
+                    Some(at) => at.seconds_until(now) >= REPORT_SECONDS,
+                    None => newest_reported.is_some_and(|reported| reported < position),
+                },
+            };
+            if touches {
+                known.push(landing.clone());
+            }
+        }
+        Ok(known)
     }
 
     /// Says for each workspace of an open pull request whether its merge will apply the plan. `takes_decisions` is whether the

@@ -34,6 +34,7 @@ mod one_plan;
 mod outdated_previews;
 mod partial_plans;
 mod pauses;
+mod pushes;
 mod rejections;
 mod repeated_plans;
 mod replacements;

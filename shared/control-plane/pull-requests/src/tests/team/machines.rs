@@ -4,7 +4,9 @@ use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
 use async_trait::async_trait;
-use plangate_api::{ProposeRequest, PullRequestCommit, PullRequestReport, Push, ReportedResult, ReportedWorkspace};
+use plangate_api::{
+    ProposeRequest, PullRequestCommit, PullRequestReport, Push, PushOrigin, ReportedResult, ReportedWorkspace,
+};
 use plangate_auto_approval::rules::{Acceptance, AcceptanceEngine};
 use plangate_automated_reviewer::{Reviewer, Rules};
 use plangate_base::digest::Digest;
@@ -13,6 +15,7 @@ use plangate_base::outputs::{Head, Outputs, Publication};
 use plangate_base::purpose::{CommitId, Purpose};
 use plangate_base::time::Timestamp;
 use plangate_base::types::{Kind, LockFile, Phase, PlanExit, StoredObject};
+use plangate_control::access::Caller;
 use plangate_control::actions::propose::propose;
 use plangate_control::actions::report::put_report;
 use plangate_control::memory::MemoryTasks;
@@ -22,6 +25,7 @@ use plangate_control::ports::reviewers::Reviewers;
 use plangate_control::ports::signer::Signer;
 use plangate_control::ports::store::{Store, Write};
 use plangate_control::ports::workflow::WorkflowError;
+use plangate_control::pull_requests::pushes::origin_of_report;
 use plangate_control::pull_requests::uploads::{planned_on_merge, uploads};
 use plangate_control::steps::{
     admit, ask_reviewer, authorize, conclude, guard, intake, prepare, project, request_approval,
@@ -176,7 +180,7 @@ impl Team {
             (request.kind, request.on_merge) = (Kind::Applicable, Some(PullRequestCommit { pull_request, commit }));
         }
         let mut undecided = Vec::new();
-        if self.plans_once {
+        if self.plans_once && Box::pin(self.awaits_origin(&pipeline, &report)).await {
             undecided = uploads(&self.world.context(), &pipeline, &report).await.unwrap().undecided;
         }
         for one in &mut report.workspaces {
@@ -209,6 +213,16 @@ impl Team {
         };
         files.extend(self.smuggled.filter(|_| number.is_some() || repository.withheld == Some(Withheld::MergedFiles)));
         json!(files).to_string()
+    }
+
+    /// A job waits until plangate knows whether its push is a merge. Returns false if it gives up.
+    async fn awaits_origin(&mut self, job: &Caller, report: &PullRequestReport) -> bool {
+        let pending = Some(PushOrigin::Pending {});
+        if origin_of_report(&self.world.store, report).await.unwrap() == pending {
+            put_report(&self.world.context(), job, report).await.unwrap();
+            self.settle().await;
+        }
+        origin_of_report(&self.world.store, report).await.unwrap() != pending
     }
 
     /// The job of the newest commit of the main branch finds no affected workspace.
