@@ -3466,7 +3466,7 @@ Resources:
             Action: dynamodb:Query
             Resource: !GetAtt MainTable.Arn
             Condition:
-              ForAllValues:StringLike: {dynamodb:LeadingKeys: ["EVENT#*", "WS#*", "GRANTED#*", "WORKSPACES"]}
+              ForAllValues:StringLike: {dynamodb:LeadingKeys: ["EVENT#*", "REPORT#*", "WS#*", "GRANTED#*", "WORKSPACES"]}
               "Null": {dynamodb:LeadingKeys: "false"}
           - Sid: ListPullRequests # at which it has to look, and who may approve
             Effect: Allow
@@ -3474,7 +3474,7 @@ Resources:
             Resource: !Sub "${MainTable.Arn}/index/lists"
             Condition: !If
             - ChecksIndexKeys
-            - ForAllValues:StringEquals: {dynamodb:LeadingKeys: [PULLS, "DOCS#grant", "DOCS#principal"]}
+            - ForAllValues:StringEquals: {dynamodb:LeadingKeys: [PULLS, PUSHES, "DOCS#grant", "DOCS#principal"]}
               "Null": {dynamodb:LeadingKeys: "false"}
             - !Ref AWS::NoValue
           - Sid: SeeBundles # whether they exist, and their checksum

@@ -1,4 +1,5 @@
-//! Finds the pull request that a reported commit has merged, so that no merge depends on its webhook.
+//! Finds the pull request that a reported commit has merged, so that no merge depends on its webhook. A direct push has none, so its files
+//! are recorded here.
 
 use std::time::Duration;
 
@@ -10,6 +11,7 @@ use plangate_control::pull_requests::records::{PullRequestRecord, make_due};
 use plangate_git_hosts::{CallError, GitHost, PullRequestFacts, RateLimit};
 use plangate_records::pull_request::PullRequestId;
 
+use crate::branch_files::BranchFilesKeeper;
 use crate::reconciler::Worker;
 use crate::survey::{ReconcileError, unless_refused};
 
@@ -46,32 +48,49 @@ impl Worker<'_> {
     }
 
     async fn answer_push(&self, record: &PushRecord, now: Timestamp) -> Result<Option<PullRequestId>, ReconcileError> {
-        let pushed = &record.pushed;
-        let id = |number| PullRequestId { repository: pushed.repository.clone(), number };
-        if record.origin != (PushOrigin::Pending {}) {
-            return Ok(record.origin.merged().map(id));
+        let PushedCommit { repository, branch, .. } = &record.pushed;
+        let id = |number| PullRequestId { repository: repository.clone(), number };
+        if let Some(number) = record.origin.merged() {
+            return Ok(Some(id(number)));
+        }
+        let report = record.pushed.own_report(self.store).await?;
+        let is_pending = record.origin == PushOrigin::Pending {};
+        if !is_pending && report.is_none() {
+            return Ok(None);
         }
 
-        let report = pushed.own_report(self.store).await?;
-        self.require_no_pause(&pushed.repository)?;
-        let Some(forge) = self.forges.client(&pushed.repository).await? else { return Ok(None) };
-        let merged = match (&report, forge.reserved_for()) {
-            (Some(_), _) => {
-                let pause = self.pauses.first().copied().unwrap_or_default();
-                await_merge(forge.as_ref(), record, pause, now).await?
-            }
-            // A push can have a hundred earlier commits.
-            (None, Some(after)) => return Err(RateLimit::Reserve.error(after).into()),
-            (None, None) => merged_by(forge.as_ref(), pushed).await?,
+        self.require_no_pause(repository)?;
+        let Some(forge) = self.forges.client(repository).await? else {
+            record_origin(self.store, &record.pushed, PushOrigin::Direct {}, now).await?;
+            return Ok(None);
         };
-
-        if let Some(number) = merged {
-            // First, so that a crash cannot leave a known merge that nobody looks at.
-            make_due(self.store, &id(number), now).await?;
+        if is_pending {
+            let merged = match (&report, forge.reserved_for()) {
+                (Some(_), _) => {
+                    let pause = self.pauses.first().copied().unwrap_or_default();
+                    await_merge(forge.as_ref(), record, pause, now).await?
+                }
+                // A push can have a hundred earlier commits.
+                (None, Some(after)) => return Err(RateLimit::Reserve.error(after).into()),
+                (None, None) => merged_by(forge.as_ref(), &record.pushed).await?,
+            };
+            if let Some(number) = merged {
+                // First, so that a crash cannot leave a known merge that nobody looks at.
+                make_due(self.store, &id(number), now).await?;
+                record_origin(self.store, &record.pushed, PushOrigin::Merge { number }, now).await?;
+                return Ok(Some(id(number)));
+            }
+            record_origin(self.store, &record.pushed, PushOrigin::Direct {}, now).await?;
         }
-        let origin = merged.map_or(PushOrigin::Direct {}, |number| PushOrigin::Merge { number });
-        record_origin(self.store, pushed, origin, now).await?;
-        Ok(merged.map(id))
+
+        // The reconciliation of a pull request does this for its merge.
+        if let Some(report) = &report {
+            let workspaces = &self.workspaces.load(self.store, repository).await?;
+            let files =
+                BranchFilesKeeper { store: self.store, forge: forge.as_ref(), repository, branch, workspaces, now };
+            Box::pin(files.record_push(report)).await?;
+        }
+        Ok(None)
     }
 
     /// Records a merge that a reconciliation has just found, so that the report of its job needs no request.

@@ -8,6 +8,7 @@ use plangate_control::actions::report::put_report;
 use plangate_control::pull_requests::pushes::{origin_of_report, unfinished};
 use plangate_control::pull_requests::records::find;
 use plangate_control::pull_requests::uploads::uploads;
+use plangate_control::workspaces::branch_files;
 use plangate_git_hosts::RateLimit;
 use plangate_records::pull_request::PullRequestId;
 use plangate_records::run::lifecycle::Status;
@@ -16,7 +17,7 @@ use serde_json::{Value, json};
 use super::gate::{STAGING, Team};
 use super::on_merge::on_merge_team;
 use super::repository::{Method, Resources};
-use crate::tests::world::{ANA, BOB, CLEO, DAN, id, workspace};
+use crate::tests::world::{ANA, BOB, CLEO, DAN, World, id, workspace};
 use crate::{RepositoryWorkspaces, Worker};
 
 const DIRECT: PushOrigin = PushOrigin::Direct {};
@@ -157,6 +158,24 @@ async fn a_direct_push_is_answered_at_once_and_a_known_merge_without_a_request()
 }
 
 #[tokio::test]
+async fn a_direct_push_brings_the_newest_files_also_after_an_outage() {
+    for is_down in [false, true] {
+        let mut team = on_merge_team(true, false).await;
+        team.host.get().is_down = is_down;
+        team.pushes_directly(BOB).await;
+        team.host.get().is_down = false;
+        if is_down {
+            team.waits(5).await;
+        }
+
+        let files = branch_files::find(&team.world.store, &workspace(1)).await.unwrap().unwrap();
+        let tip = team.host.get().tip();
+        let plan = team.world.runs().into_iter().find(|run| run.commit() == Some(&tip)).unwrap();
+        assert_eq!((files.bundle(), files.commit, files.pull_request), (Some(plan.bundle.digest), tip, None));
+    }
+}
+
+#[tokio::test]
 async fn the_schedule_asks_again_until_the_git_host_answers() {
     let mut team = Team::new(after_merge()).await;
     let number = team.merges_unheard(Method::Rebase);
@@ -215,7 +234,7 @@ async fn the_earlier_commits_of_a_push_leave_the_reserve_of_requests_alone() {
 async fn the_first_event_of_a_repository_counts_although_the_cached_list_lacks_it() {
     let team = Team::new(after_merge()).await;
     let number = team.host.get().open(ANA);
-    let earlier = crate::tests::world::World::new(0, json!({})).await;
+    let earlier = World::new(0, json!({})).await;
     let cached = RepositoryWorkspaces::new();
     assert!(cached.load(&earlier.store, &id().repository).await.unwrap().is_empty());
 
