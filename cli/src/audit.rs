@@ -250,6 +250,10 @@ fn description(event: &EventKind, moment: fn(Timestamp) -> String) -> String {
             let (before, after) = (inert(&before.state.to_string()), inert(&after.state.to_string()));
             format!("state changed outside plangate, detected by {run}: was {before}; is {after}")
         }
+        EventKind::ResourcesChangedOutside { run, total, unclear, .. } => {
+            let perhaps = if *unclear { "perhaps " } else { "" };
+            format!("{} {perhaps}changed outside plangate, detected by {run}", count(*total, "resource"))
+        }
         EventKind::DriftFound { run, projection, .. } => format!("drift found by {run}, redacted plan {projection}"),
         EventKind::DriftNotSeen { run, reason } => format!("drift check by {run} failed: {}", reason.code()),
         EventKind::DriftGone { run, .. } => format!("drift gone, detected by {run}"),

@@ -61,10 +61,14 @@ impl ExceptionRows<'_> {
                     [("findings", Some(run.decision.facts.findings_text())), ("severities", Some(NOT_RECORDED.into()))];
                 (UNKNOWN, self.of_run(run.decision, facts))
             }
-            Exception::OutsideChange(change) => (
-                OUTSIDE,
-                Section::new(self.name(&change.workspace), vec![("changed from outside".into(), change.in_words())]),
-            ),
+            Exception::OutsideChange(listed) => {
+                let (kind, label) = if listed.change.certain {
+                    (OUTSIDE, "changed from outside")
+                } else {
+                    (UNKNOWN, "perhaps changed from outside")
+                };
+                (kind, Section::new(self.name(&listed.change.workspace), vec![(label.into(), listed.in_words())]))
+            }
             Exception::RelaxedControl { workspace, span, runs } => {
                 let when = |switch: &Switch| format!("{}, by {}", moment_utc(switch.at), switch.by);
                 let mut facts = known([

@@ -9,7 +9,7 @@ use serde::{Serialize, Serializer};
 use super::chains::Chains;
 use super::decisions::Decision;
 use super::ledgers::Ledgers;
-use super::outside_changes::OutsideChange;
+use super::outside_changes::ListedChange;
 use super::relaxed_spans::{PolicyHistory, RelaxedSpan, signature_spans};
 use crate::args::audit::Decisions;
 use crate::error::CliError;
@@ -22,7 +22,7 @@ pub(super) enum Exception<'d> {
     AcceptedFindings(ExceptionalRun<'d>),
     SelfApproval(ExceptionalRun<'d>),
     UrgentRun(ExceptionalRun<'d>),
-    OutsideChange(OutsideChange),
+    OutsideChange(ListedChange),
     RelaxedControl {
         workspace: WorkspaceId,
         #[serde(flatten)]
@@ -74,7 +74,7 @@ pub(super) fn find<'d>(
         .extend(runs(|run| run.is_approved && !run.approvals.self_approved_by.is_empty()).map(Exception::SelfApproval));
     found.extend(runs(|run| run.facts.urgent.is_some()).map(Exception::UrgentRun));
     let outside = ledgers.outside_changes(period)?.into_iter();
-    found.extend(outside.filter(|change| is_selected(&change.workspace)).map(Exception::OutsideChange));
+    found.extend(outside.filter(|listed| is_selected(&listed.change.workspace)).map(Exception::OutsideChange));
 
     let mut by_workspace = BTreeMap::<_, Vec<_>>::new();
     decisions.iter().for_each(|run| by_workspace.entry(run.workspace.as_ref()).or_default().push(run));

@@ -4,12 +4,13 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::time::Timestamp;
+use plangate_records::audit::outside_changes::OutsideChange;
 use plangate_records::audit::{AuditEvent, Chain, EventKind};
 use plangate_records::settings::DocumentKind;
 use serde_json::Value;
 
 use super::chains::Chains;
-use super::outside_changes::OutsideChange;
+use super::outside_changes::ListedChange;
 use crate::args::audit::Decisions;
 use crate::error::CliError;
 use crate::format::inert;
@@ -94,18 +95,19 @@ impl Ledgers {
     ///
     /// # Errors
     /// The workspace is unknown.
-    pub(super) fn outside_changes(&self, wanted: &Decisions) -> Result<Vec<OutsideChange>, CliError> {
+    pub(super) fn outside_changes(&self, wanted: &Decisions) -> Result<Vec<ListedChange>, CliError> {
         let workspaces = self.select(wanted.workspace.as_deref())?;
         let is_wanted = |change: &&OutsideChange| {
             change.may_be_in(wanted.from, wanted.to)
                 && workspaces.as_ref().is_none_or(|ids| ids.contains(change.workspace.as_str()))
         };
         let mut changes = Vec::from_iter(self.outside.iter().filter(is_wanted).cloned());
-        for change in &mut changes {
-            change.workspace_name = self.name(&change.workspace).map(str::to_owned);
-        }
         changes.sort_by(|one, other| (one.before, &one.workspace).cmp(&(other.before, &other.workspace)));
-        Ok(changes)
+        let named = |change: OutsideChange| ListedChange {
+            workspace_name: self.name(&change.workspace).map(str::to_owned),
+            change,
+        };
+        Ok(changes.into_iter().map(named).collect())
     }
 
     /// The ids of the workspaces that have this id, or ever had this name. `None` selects all.

@@ -19,7 +19,7 @@ use super::export::archive_bucket;
 use super::export_folder::ExportFolder;
 use super::judgements::codes_and_addresses;
 use super::ledgers::Ledgers;
-use super::outside_changes::OutsideChange;
+use super::outside_changes::ListedChange;
 use super::resource_search::ResourceSearch;
 use super::{objects, projections};
 use crate::args::audit::{AuditReport, Decisions};
@@ -81,7 +81,7 @@ struct Report {
     to: Option<Timestamp>,
     decisions: Vec<Decision>,
     /// Changes that have no decision. They can concern any resource of their workspace.
-    outside_changes: Vec<OutsideChange>,
+    outside_changes: Vec<ListedChange>,
     /// What the index of the evidence begins with.
     exceptions: serde_json::Value,
     #[serde(skip)]
@@ -134,19 +134,23 @@ pub(crate) fn report(console: &Console, args: &AuditReport) -> Result<Exit, CliE
 
 /// Lists the changes from outside, first those in the workspaces of the rows.
 fn note_outside_changes(console: &Console, report: &Report) {
-    if report.outside_changes.is_empty() {
-        return;
-    }
     let with_rows = BTreeSet::from_iter(report.decisions.iter().filter_map(|row| row.workspace.as_ref()));
-    let mut changes = Vec::from_iter(&report.outside_changes);
-    changes.sort_by_key(|change| !with_rows.contains(&change.workspace));
-    console.note("these changes were made outside plangate, so they have no row in the report and could affect any resource in their workspace:");
-    for change in changes.iter().take(LISTED_CHANGES) {
-        console.note(&format!("  {}", inert(&change.in_words())));
-    }
-    if changes.len() > LISTED_CHANGES {
-        console
-            .note(&format!("  {} more changes are not shown. Use --json to list all.", changes.len() - LISTED_CHANGES));
+    let certain = "these changes were made outside plangate, so they have no row in the report and could affect any resource in their workspace:";
+    let unclear = "the audit log cannot tell whether these are outside changes:";
+    for (is_certain, heading) in [(true, certain), (false, unclear)] {
+        let mut changes = Vec::from_iter(report.outside_changes.iter().filter(|one| one.change.certain == is_certain));
+        if changes.is_empty() {
+            continue;
+        }
+        changes.sort_by_key(|one| !with_rows.contains(&one.change.workspace));
+        console.note(heading);
+        for change in changes.iter().take(LISTED_CHANGES) {
+            console.note(&format!("  {}", inert(&change.in_words())));
+        }
+        if changes.len() > LISTED_CHANGES {
+            let more = changes.len() - LISTED_CHANGES;
+            console.note(&format!("  {more} more changes are not shown. Use --json to list all."));
+        }
     }
 }
 

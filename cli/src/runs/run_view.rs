@@ -353,6 +353,7 @@ fn drift(status: &DriftStatus) -> String {
         DriftStatus::Found { previous: Some(_) } => "new, and different from the drift before".to_owned(),
         DriftStatus::Standing { first } => format!("unchanged since {first} found it ({NOT_COMPARED})"),
         DriftStatus::Gone { .. } => "gone".to_owned(),
+        DriftStatus::Behind { .. } => "none; the changes come from the files or their inputs".to_owned(),
         DriftStatus::Failing | DriftStatus::StillFailing { .. } => "unknown, because the check failed".to_owned(),
         DriftStatus::Unclear => "unknown, because of an apply during the check; it is repeated soon".to_owned(),
     }

@@ -176,6 +176,10 @@ fn add_drift(sheet: &mut Sheet, drift: &DriftView, steps: &[NextStep]) {
         (None, Some(at)) => sheet.row("", &format!("none at {}", moment(at))),
         (None, None) => {}
     }
+    if let Some(behind) = &drift.behind {
+        let counts = ChangeCounts::new(behind.counts, 0);
+        sheet.row("", &format!("behind since {}: {counts}; `plangate show {}`", moment(behind.since), behind.run));
+    }
 }
 
 fn identity(observed: &ObservedState) -> String {

@@ -216,6 +216,7 @@ pub(crate) async fn drift(
         failure: run.as_ref().and_then(|run| run.failure.as_ref()).map(|failure| failure.reason.code().to_owned()),
         due,
         looked_at: result.as_ref().and_then(|drift| drift.looked_at),
+        behind: result.as_ref().and_then(|drift| drift.behind.clone()),
         finding: result.and_then(|drift| drift.finding),
         note,
     }))

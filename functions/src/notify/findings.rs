@@ -1,4 +1,4 @@
-//! Messages about what a run has found: a state change outside plangate, new drift, a lock that remained on the state, that it is urgent, or a plan that expires soon. Each is
+//! Messages about what a run has found: a change outside plangate, new drift, a lock that remained on the state, that it is urgent, or a plan that expires soon. Each is
 //! posted once.
 
 use plangate_control::Error;
@@ -29,7 +29,8 @@ impl<C> Notifier<'_, C> {
         // From `awaiting_approval` on, it has its own message. As long as it is `proposed`, it is not known whether it has to wait.
         let is_admitted = run.status != Status::Proposed || !run.after.is_empty();
         let is_urgent = run.urgent().is_some() && is_admitted && run.status < Status::AwaitingApproval;
-        let is_outside = run.external_change().is_some() || run.change_during_apply().is_some();
+        let is_outside =
+            run.external_change().is_some() || run.change_during_apply().is_some() || run.edits_to_announce().is_some();
         if !is_outside && !drift && !reminds && !is_urgent && run.remaining_state_lock().is_none() {
             return Ok(());
         }
@@ -38,8 +39,9 @@ impl<C> Notifier<'_, C> {
         let shown = if run.status == Status::Planned && drift { self.projection(run).await? } else { None };
         let next = &self.next_steps(run, &workspace).await?;
         let subject = Subject { run, workspace: &workspace.name, projection: shown.as_deref(), limits: None, next };
-        let messages: [(Topic<'_>, MessageOf); 3] = [
+        let messages: [(Topic<'_>, MessageOf); 4] = [
             (Topic::ExternalChange(&run.id), Message::outside),
+            (Topic::OutsideEdits(&run.id), Message::outside_edits),
             (Topic::Drift(&run.id), Message::drift),
             (Topic::StateLock(&run.id), Message::state_lock),
         ];

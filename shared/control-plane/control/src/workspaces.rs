@@ -15,6 +15,7 @@ pub mod migration;
 pub mod news;
 pub(crate) mod only_copy;
 pub mod outputs;
+pub(crate) mod outside_changes;
 pub mod owned_objects;
 pub mod pauses;
 pub mod plan_comparison;

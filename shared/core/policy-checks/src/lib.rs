@@ -37,6 +37,7 @@ pub mod providers;
 mod ranking;
 pub mod recurring;
 mod reference_types;
+pub mod refreshed;
 mod resolved_policies;
 pub mod revisions;
 mod selection;

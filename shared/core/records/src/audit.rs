@@ -7,6 +7,7 @@ mod chain;
 mod event;
 pub mod history;
 pub mod measure;
+pub mod outside_changes;
 mod seal;
 mod shown;
 pub mod witness;

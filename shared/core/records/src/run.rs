@@ -57,7 +57,7 @@ use crate::protocol::receipt::{Isolation, OutsideWrite, PhaseFailure, StateLockE
 use crate::run::apply_warnings::ApplyWarnings;
 use crate::run::configuration_notes::ConfigurationNotes;
 pub use crate::run::decision::{Actor, Agreement, Choice, DecisionRecord, Surface};
-use crate::run::drift::DriftStatus;
+use crate::run::drift::{DriftStatus, OutsideEdits};
 use crate::run::lifecycle::{Status, TransitionError};
 use crate::run::on_merge::OnMerge;
 pub use crate::run::provenance::EarlierRun;
@@ -487,6 +487,9 @@ pub struct Run {
     /// The apply.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub apply: Option<ApplyRecord>,
+    /// What the refresh of the plan has found changed outside plangate.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub outside_edits: Option<Box<OutsideEdits>>,
     /// The result of the drift check, if the run is one.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub drift: Option<DriftStatus>,
@@ -693,6 +696,12 @@ impl Run {
             Some(StateComparison::ChangedOutside { change }) => Some(change),
             _ => None,
         }
+    }
+
+    /// The new outside changes that need a message of their own. The message about new drift shows those of its check.
+    pub fn edits_to_announce(&self) -> Option<&OutsideEdits> {
+        let may_be_shown = !self.status.is_terminal() || matches!(self.drift, Some(DriftStatus::Found { .. }));
+        self.outside_edits.as_deref().filter(|edits| edits.total > 0 && !(self.looks_for_drift() && may_be_shown))
     }
 
     /// The state that the run's plan has read. `now` is the time at which its receipt is accepted.

@@ -34,6 +34,9 @@ pub struct DriftView {
     /// What has drifted.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub finding: Option<Finding>,
+    /// The changes of the last check, if they are no drift: the workspace is behind its files or their inputs.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub behind: Option<Finding>,
     /// Why drift cannot be checked, if that is the case.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub note: Option<String>,

@@ -1,9 +1,9 @@
 //! What a run has noticed, as messages of their own (`R54`): that the state was changed outside of the gate, drift, a lock that
 //! remained on the state, an urgent run, and a plan that expires soon. They are made of identifiers, counts and the projection.
 
-use plangate_base::display::{inert, moment_utc};
+use plangate_base::display::{and_more, inert, moment_utc};
 use plangate_overview::{Overview, UnreviewableWarning};
-use plangate_records::run::drift::DriftStatus;
+use plangate_records::run::drift::{DriftStatus, OutsideEdits};
 use plangate_records::run::state_tracker::ObservedState;
 use plangate_records::state::StateIdentity;
 use serde_json::{Value, json};
@@ -40,6 +40,22 @@ impl Message {
                 section(&text),
             ],
         })
+    }
+
+    /// Tells that resources were changed outside plangate, if the run is the first whose refresh has found that.
+    pub fn outside_edits(subject: &Subject<'_>) -> Option<Self> {
+        let run = subject.run;
+        let edits = run.edits_to_announce()?;
+        let headline = "Resources changed outside plangate";
+        let fields = [workspace(subject), field("Detected by", run.id.as_str())];
+        let effect = if edits.undone {
+            "The plan of this run would undo an outside change. To keep that, put it into the configuration."
+        } else {
+            "The plan of this run leaves these changes in place."
+        };
+        let blocks =
+            vec![header(headline), json!({ "type": "section", "fields": fields }), addresses(edits), section(effect)];
+        Some(Self { text: format!("{headline}: {}, detected by {}", run.workspace, run.id), blocks })
     }
 
     /// Reports the lock that remained on the state after the run's apply, if there is one, and how to remove it.
@@ -102,13 +118,18 @@ impl Message {
         let changed: Vec<&str> =
             run.reads().iter().filter(|read| read.changed).map(|read| read.name.as_str()).collect();
         let headline = match run.drift.as_ref()? {
-            DriftStatus::Found { .. } if !changed.is_empty() => "Outputs that this workspace reads have changed",
+            DriftStatus::Behind { first: None, .. } if !changed.is_empty() => {
+                "Outputs that this workspace reads have changed"
+            }
+            DriftStatus::Behind { first: None, .. } => "No drift, but the workspace has changes to apply",
             DriftStatus::Found { previous: None } => "Drift: the infrastructure differs from the last apply",
             DriftStatus::Found { previous: Some(_) } => "Drift: the differences from the last apply have changed",
+            DriftStatus::Gone { .. } if run.projection.is_some() => "Drift resolved",
             DriftStatus::Gone { .. } => "Drift resolved: the infrastructure matches the last apply",
             DriftStatus::Failing => "Drift checks are failing",
             DriftStatus::Nothing
             | DriftStatus::Standing { .. }
+            | DriftStatus::Behind { .. }
             | DriftStatus::StillFailing { .. }
             | DriftStatus::Unclear => {
                 return None;
@@ -120,13 +141,31 @@ impl Message {
             let blocks = vec![header(headline), json!({ "type": "section", "fields": fields })];
             return Some(Self { text: format!("{headline}: {}, {}", run.workspace, run.id), blocks });
         }
+        // Such a plan also has a merge that waits, or would undo a hotfix. Neither is drift.
+        if let Some(edits) = run.outside_edits.as_deref().filter(|edits| edits.other_files) {
+            let fields = [workspace(subject), field("Run", run.id.as_str())];
+            let mut blocks = vec![header(headline), json!({ "type": "section", "fields": fields })];
+            blocks.extend((edits.total > 0).then(|| addresses(edits)));
+            blocks.push(section(&format!("With the CLI, `plangate show {}` shows what was changed outside.", run.id)));
+            blocks.extend(next_steps(subject));
+            return Some(Self { text: format!("{headline}: {}, {}", run.workspace, run.id), blocks });
+        }
         let gone = matches!(run.drift, Some(DriftStatus::Gone { .. }));
+        let is_drift = matches!(run.drift, Some(DriftStatus::Found { .. }));
         let view = view(subject);
-        let counts = if gone { "No changes.".to_owned() } else { counts(run, view.as_ref()) };
+        let counts =
+            if gone && run.projection.is_none() { "No changes.".to_owned() } else { counts(run, view.as_ref()) };
         let mut fields = vec![workspace(subject), field("Run", run.id.as_str())];
         fields.extend(run.derived_from.as_ref().map(|applied| field("Last apply", applied.as_str())));
         fields.extend((!changed.is_empty()).then(|| field("Outputs of", &changed.join(", "))));
-        fields.push(field(if changed.is_empty() { "Changes to undo the drift" } else { "Changes" }, &counts));
+        fields.push(field(
+            if (is_drift && changed.is_empty()) || run.projection.is_none() {
+                "Changes to undo the drift"
+            } else {
+                "Changes"
+            },
+            &counts,
+        ));
         let mut blocks = vec![header(headline), json!({ "type": "section", "fields": fields })];
         if !gone {
             if let Some(warning) = view.as_ref().and_then(UnreviewableWarning::from_plan) {
@@ -140,12 +179,17 @@ impl Message {
             let whole = listed.is_some();
             blocks = listed.unwrap_or_else(|| [blocks.clone(), vec![footer(run, &[])]].concat());
             let see = if whole { "" } else { "The plan is too large for a message. " };
-            let what = if changed.is_empty() { "drift. plangate posts again when the drift changes." } else { "plan." };
+            let what = if is_drift { "drift. plangate posts again when the drift changes." } else { "plan." };
             blocks.push(section(&format!("{see}With the CLI, `plangate show {}` shows the whole {what}", run.id)));
             blocks.extend(next_steps(subject));
         }
         Some(Self { text: format!("{headline}: {}, {}. {counts}", run.workspace, run.id), blocks })
     }
+}
+
+fn addresses(edits: &OutsideEdits) -> Value {
+    let shown = Vec::from_iter(edits.resources.iter().map(|address| cut(&inert(address), 250)));
+    section(&and_more(&shown.join(", "), edits.total.saturating_sub(shown.len() as u64)))
 }
 
 fn workspace(subject: &Subject<'_>) -> Value {

@@ -102,6 +102,8 @@ pub enum Topic<'a> {
     },
     /// A state change outside plangate that the run has detected.
     ExternalChange(&'a RunId),
+    /// The resources that the run has found changed outside plangate.
+    OutsideEdits(&'a RunId),
     /// The drift that the run has found.
     Drift(&'a RunId),
     /// The lock that remained on the state after the run's apply.
@@ -136,6 +138,7 @@ impl<'a> Topic<'a> {
             | Self::PullRequest { run, .. }
             | Self::Verification { run, .. }
             | Self::ExternalChange(run)
+            | Self::OutsideEdits(run)
             | Self::Drift(run)
             | Self::StateLock(run)
             | Self::FailedApply(run)
@@ -154,6 +157,7 @@ impl<'a> Topic<'a> {
             Self::ExternalChange(run) => notice_key(run.as_str(), "OUTSIDE"),
             Self::PullRequest { id, channel, .. } => notice_key(&id.to_string().to_ascii_lowercase(), channel),
             Self::Verification { channel, .. } => notice_key("verification", channel),
+            Self::OutsideEdits(run) => notice_key(run.as_str(), "EDITS"),
             Self::Drift(run) => notice_key(run.as_str(), "DRIFT"),
             Self::StateLock(run) => notice_key(run.as_str(), "LOCK"),
             Self::FailedApply(run) => notice_key(run.as_str(), "FAILED"),

@@ -90,7 +90,7 @@ fn view_of(applied: &Run, check: &Run) -> ConfirmationView {
     let result = ConfirmationResult::of(applied, check);
     let found = (result == ConfirmationResult::Changes).then_some(check);
     let known_since = found.and_then(|check| match &check.drift {
-        Some(DriftStatus::Standing { first }) => Some(first.clone()),
+        Some(DriftStatus::Standing { first } | DriftStatus::Behind { first: Some(first), .. }) => Some(first.clone()),
         _ => None,
     });
     let counts = found.and_then(|check| check.projection.as_ref()).map(|projection| projection.counts);

@@ -134,6 +134,7 @@ impl<'a> Proposal<'a> {
             recheck: None,
             interruptible: false,
             apply: None,
+            outside_edits: None,
             drift: None,
             failure: None,
             failed_plan: None,

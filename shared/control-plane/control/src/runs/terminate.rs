@@ -20,14 +20,15 @@ use crate::runs::confirmations::ConfirmationRow;
 use crate::runs::open::{fresh_run, open};
 use crate::runs::{revoked_approvals, unmerged};
 use crate::table::keys::{
-    UNCHECKED_READERS, apply_history_key, chain_head_key, lock_key, migration_key, readers_key, shown_reasons_key,
-    state_tracker_key, stops_key,
+    UNCHECKED_READERS, apply_history_key, chain_head_key, lock_key, migration_key, outside_changes_key, readers_key,
+    shown_reasons_key, state_tracker_key, stops_key,
 };
 use crate::table::prefetch::PrefetchedStore;
 use crate::table::retry::Attempt;
 use crate::table::rows::{ChainRow, LockRow, RunRow};
 use crate::waiting::queue::{QueueEntry, grant_to_next};
 use crate::workspaces::drift_results;
+use crate::workspaces::outside_changes;
 use crate::workspaces::pauses::{self, WorkspacePause};
 use crate::workspaces::state_tracker;
 use crate::workspaces::stops;
@@ -133,6 +134,7 @@ pub(crate) async fn terminate(
     let mut keys = vec![chain_head_key(&run_chain), chain_head_key(&ledger), lock_key(&workspace)];
     if before == Status::Applying {
         keys.extend([state_tracker_key(&workspace), apply_history_key(&workspace), migration_key(&workspace)]);
+        keys.push(outside_changes_key(&workspace));
     }
     keys.extend((!row.run.is_preview()).then(|| stops_key(&workspace)));
     let was_shown = matches!(before, Status::AwaitingApproval | Status::Approved | Status::Applying);
@@ -184,6 +186,7 @@ pub(crate) async fn terminate(
     }
     let mut writes = vec![row.put()?];
     writes.extend(state.into_iter().chain(drift.writes));
+    writes.extend(outside_changes::forget_applied(store, &row.run).await?);
     let rolled_back_in = rolled_back_in.as_deref().or(shown.rolled_back_in());
     writes.extend(stops::record_end(step, &row.run, &actor, &shown.compared(), rolled_back_in).await?);
     writes.extend(pause_writes);

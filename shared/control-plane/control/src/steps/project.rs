@@ -11,6 +11,7 @@ use plangate_plan::drift;
 use plangate_plan::provider_target::ProviderTarget;
 use plangate_plan::setup::PlanSetup;
 use plangate_policy::Policy;
+use plangate_policy_checks::refreshed::RefreshedChange;
 use plangate_policy_checks::{GuardContext, Outcome, PolicyChecks, providers, shared_objects};
 use plangate_records::audit::EventKind;
 use plangate_records::failure::FailureReason;
@@ -27,12 +28,13 @@ use crate::error::Error;
 use crate::ports::objects::{ObjectError, Objects, projection_key, put_same, read_to_compare};
 use crate::ports::store::Store;
 use crate::runs::terminate::{Termination, terminate};
+use crate::table::keys::{outside_changes_key, policy_key};
 use crate::table::prefetch::PrefetchedStore;
 use crate::table::retry::{Attempt, commit};
-use crate::table::rows::{self, RunRow};
+use crate::table::rows::{self, ChainRow, RunRow};
 use crate::waiting::apply_check::{ApplyCheck, CheckResult, causes};
 use crate::workspaces::apply_history::ApplyHistory;
-use crate::workspaces::outputs;
+use crate::workspaces::{outputs, outside_changes};
 
 /// The most bytes of a plan document that a function reads.
 pub const DOCUMENT_LIMIT: u64 = 256 * 1024 * 1024;
@@ -84,11 +86,12 @@ pub async fn project(context: &StepContext<'_>, run: &RunId) -> Result<Projected
     }
     let makes_current = row.run.makes_current();
     let pinned = row.run.pinned.as_ref().ok_or(Error::NotReady { status: row.run.status })?;
+    store.prefetch(&[policy_key(&pinned.policy), outside_changes_key(&row.run.workspace)]).await?;
     let policy = pinned_policy(&store, &pinned.policy).await?;
     let state = |run: &Run| run.plan.as_ref().map(|plan| plan.state.clone());
-    let rendered = match earlier {
-        Some(first) if state(&first) != state(&row.run) => moved("the state has changed"),
-        _ => render(objects, &row.run, pinned, &policy).await?,
+    let (rendered, refreshed) = match earlier {
+        Some(first) if state(&first) != state(&row.run) => (moved("the state has changed"), None),
+        _ => render(&store, objects, &row.run, pinned, &policy).await?,
     };
     let reviewed = row.run.pull_request().and_then(|source| source.reviewed.as_ref());
     let from_reviewed = compare(&store, objects, reviewed, &rendered).await?;
@@ -110,6 +113,7 @@ pub async fn project(context: &StepContext<'_>, run: &RunId) -> Result<Projected
             (Status::Evaluating, _) => {}
             (status, _) => return Err(Error::not_ready(status)),
         }
+        let outside = outside_changes::record(&store, &mut row.run, refreshed.as_deref()).await?;
         match &rendered {
             Rendered::Projection(record, notes) => {
                 row.run.redactions.clone_from(notes);
@@ -128,7 +132,13 @@ pub async fn project(context: &StepContext<'_>, run: &RunId) -> Result<Projected
                 row.run.updated_at = now;
                 let event =
                     EventKind::PlanProjected { projection: digest, bytes, counts: record.counts, format_1: None };
-                let writes = row.put_with_event(&store, now, &actor, event).await?;
+                let mut writes = row.put_with_event(&store, now, &actor, event).await?;
+                writes.extend(outside.write);
+                if let Some(event) = outside.event {
+                    let mut ledger = ChainRow::of_workspace(&store, &row.run.workspace).await?;
+                    ledger.append(now, &actor, event)?;
+                    writes.extend(ledger.writes()?);
+                }
                 Ok(Attempt::Write(writes, Some(Projected::Changes)))
             }
             Rendered::NoChanges(setup, targets) => {
@@ -139,6 +149,8 @@ pub async fn project(context: &StepContext<'_>, run: &RunId) -> Result<Projected
                 row.run.configuration_notes.requested_engine.clone_from(&setup.requested_engine);
                 row.run.configuration_notes.backend_locks.clone_from(&setup.backend_locks);
                 let mut termination = Termination::new(Status::NoChanges, actor.clone());
+                termination.writes.extend(outside.write);
+                termination.ledger_event = outside.event.map(Box::new);
                 if !targets.is_empty() {
                     row.run.providers.clone_from(targets);
                     termination.events.push(EventKind::ProvidersRecorded { providers: targets.clone() });
@@ -255,19 +267,20 @@ async fn difference(
     Some(PlanDifference::between(old.as_ref(), &applied, &RedactedPlanView::parse(&new).ok()?))
 }
 
-/// Renders the plan document, and stores the projection.
+/// Renders the plan document, and stores the projection. Also returns the outside changes that its refresh has found.
 async fn render(
+    store: &dyn Store,
     objects: &dyn Objects,
     run: &Run,
     pinned: &PinnedWorkspace,
     policy: &Policy,
-) -> Result<Rendered, Error> {
+) -> Result<(Rendered, Option<Vec<RefreshedChange>>), Error> {
     let plan = run.plan.as_ref().ok_or(Error::NotReady { status: run.status })?;
     let withhold = redactions(pinned, policy)?;
     let lists_uses = pinned.spec.beside.is_some() && run.options.is_default();
     let bytes = match read_document(objects, run, plan).await? {
         StoredDocument::Intact(bytes) => bytes,
-        StoredDocument::Replaced(failure) => return Ok(Rendered::Failed(failure, None)),
+        StoredDocument::Replaced(failure) => return Ok((Rendered::Failed(failure, None), None)),
     };
     let parsed = PlanDocument::parse_untrusted(&bytes);
     if let Some(document) = parsed.as_ref().ok().filter(|document| lists_uses && !document.errored()) {
@@ -280,31 +293,37 @@ async fn render(
         .map_err(Clone::clone)
         .and_then(|document| Ok((document.outcome(plan.exit_code)?, document)))
     {
-        Ok((PlanOutcome::Changes, _)) if run.makes_current() => return Ok(moved("the infrastructure has changed")),
+        Ok((PlanOutcome::Changes, _)) if run.makes_current() => {
+            return Ok((moved("the infrastructure has changed"), None));
+        }
         Ok((PlanOutcome::NoChanges, document)) if !run.makes_current() => {
             let targets = if run.is_plain_preview() {
                 providers::targets(document, &withhold, run.account())
             } else {
                 Vec::new()
             };
-            return Ok(Rendered::NoChanges(Box::new(document.setup().cloned().unwrap_or_default()), targets));
+            let refreshed = Box::pin(outside_changes::find(store, objects, run, document, None, &withhold)).await?;
+            let setup = Box::new(document.setup().cloned().unwrap_or_default());
+            return Ok((Rendered::NoChanges(setup, targets), refreshed));
         }
         Ok((_, document)) => (RedactedPlan::from_plan(document, &withhold), document),
         Err(error) => {
             let outcome: Outcome = PolicyChecks::evaluate(Err(&error), None, policy, &guard_context(pinned));
             let guardrails = outcome.record(pinned.policy, None);
             let failure = failure(reason_of(&error), error.to_string());
-            return Ok(Rendered::Failed(failure, Some(Box::new(guardrails))));
+            return Ok((Rendered::Failed(failure, Some(Box::new(guardrails))), None));
         }
     };
     // Nobody could review a plan that cannot be read back.
     RedactedPlanView::parse(projection.bytes())
         .map_err(|error| Error::RecordInvalid { what: "a redacted plan", error: error.to_string() })?;
     let notes = redaction_notes(&projection, document, &withhold, MAX_REDACTION_NOTES);
+    let refreshed =
+        Box::pin(outside_changes::find(store, objects, run, document, Some(&projection), &withhold)).await?;
 
     let object = store_projection(objects, run, projection.bytes()).await?;
     let record = RedactedPlanRecord { object, counts: projection.counts(), format: Some(FORMAT), format_1: None };
-    Ok(Rendered::Projection(Box::new(record), notes))
+    Ok((Rendered::Projection(Box::new(record), notes), refreshed))
 }
 
 /// What the policy and the workspace add to the marks of a plan.

@@ -224,6 +224,11 @@ pub(crate) fn drift_key(workspace: &WorkspaceId) -> Key {
     Key::new(workspace_partition(workspace), "DRIFT")
 }
 
+/// The key of the outside changes that refreshes have found, and that no apply has written into the state yet.
+pub(crate) fn outside_changes_key(workspace: &WorkspaceId) -> Key {
+    Key::new(workspace_partition(workspace), "REFRESHED")
+}
+
 /// The key of a workspace's last drift check.
 pub(crate) fn drift_check_key(workspace: &WorkspaceId) -> Key {
     Key::new(format!("DRIFT#{workspace}"), "LOOK")

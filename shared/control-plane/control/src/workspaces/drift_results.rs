@@ -6,7 +6,7 @@ use plangate_base::time::Timestamp;
 use plangate_records::audit::EventKind;
 use plangate_records::failure::FailureReason;
 use plangate_records::run::Run;
-use plangate_records::run::drift::{Drift, DriftStatus, LastLook};
+use plangate_records::run::drift::{Drift, DriftCause, DriftStatus, LastLook};
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::state_tracker::StateComparison;
 
@@ -14,6 +14,7 @@ use crate::error::Error;
 use crate::ports::store::{Item, Store, Write};
 use crate::table::keys::{drift_check_key, drift_key};
 use crate::table::rows::{RunRow, read, write};
+use crate::workspaces::state_origin::is_written_outside;
 use crate::workspaces::state_tracker::StateTrackerRow;
 
 /// The last drift check of a workspace in the table.
@@ -69,9 +70,11 @@ pub(crate) async fn record_result(store: &dyn Store, run: &mut Run, now: Timesta
         return Ok(DriftResult::default());
     }
     // What a partial apply has left is no drift, because its configuration is not the current one.
-    if let Some(applied) = &run.derived_from
-        && RunRow::find(store, applied).await?.is_some_and(|row| row.run.options.is_partial())
-    {
+    let applied = match &run.derived_from {
+        Some(applied) => RunRow::find(store, applied).await?.map(|row| row.run),
+        None => None,
+    };
+    if applied.as_ref().is_some_and(|applied| applied.options.is_partial()) {
         return Ok(DriftResult::default());
     }
     let item = store.get(&drift_key(&run.workspace)).await?;
@@ -100,15 +103,30 @@ pub(crate) async fn record_result(store: &dyn Store, run: &mut Run, now: Timesta
         run.drift = Some(DriftStatus::Unclear);
         return Ok(DriftResult::default());
     }
-    let has_drift = run.status == Status::Planned && !run.configuration_notes.only_recurring_changes;
-    let projection = run.projection.as_ref().filter(|_| has_drift);
-    let (after, status) = Drift::after(before.as_ref(), &run.workspace, &run.id, projection, now);
+    let has_changes = run.status == Status::Planned && !run.configuration_notes.only_recurring_changes;
+    let has_other_files = applied.is_some_and(|applied| applied.bundle.digest != run.bundle.digest);
+    let cause = if let Some(edits) = run.outside_edits.as_mut().filter(|edits| edits.undone) {
+        edits.other_files = has_other_files;
+        Some(DriftCause::Refresh)
+    } else if has_changes && !has_other_files && Box::pin(is_written_outside(store, &run.workspace)).await? {
+        Some(DriftCause::StateWrite)
+    } else {
+        None
+    };
+    // That the branch has other files, the standing of the workspace tells.
+    let changes = run.projection.as_ref().filter(|_| has_changes && (cause.is_some() || !has_other_files));
+    let (after, status) = match (changes, cause) {
+        (Some(changes), None) => Drift::after_behind(before.as_ref(), &run.workspace, &run.id, changes, now),
+        _ => Drift::after(before.as_ref(), &run.workspace, &run.id, changes, now),
+    };
     let event = match (&status, &after.finding) {
         (DriftStatus::Found { previous }, Some(finding)) => {
             let (projection, counts) = (finding.projection, finding.counts);
-            Some(EventKind::DriftFound { run: run.id.clone(), projection, counts, previous: *previous })
+            Some(EventKind::DriftFound { run: run.id.clone(), projection, counts, previous: *previous, cause })
         }
-        (DriftStatus::Gone { previous }, _) => Some(EventKind::DriftGone { run: run.id.clone(), previous: *previous }),
+        (DriftStatus::Gone { previous } | DriftStatus::Behind { previous: Some(previous), .. }, _) => {
+            Some(EventKind::DriftGone { run: run.id.clone(), previous: *previous })
+        }
         _ => None,
     };
     let writes = vec![state.check(), put(&after)?];

@@ -70,7 +70,10 @@ pub(crate) async fn is_written_outside(store: &dyn Store, workspace: &WorkspaceI
 }
 
 /// The applies since the last full one, newest first, and that one.
-async fn latest_applies(store: &dyn Store, history: &ApplyHistory) -> Result<(Vec<Run>, Option<Run>), Error> {
+pub(super) async fn latest_applies(
+    store: &dyn Store,
+    history: &ApplyHistory,
+) -> Result<(Vec<Run>, Option<Run>), Error> {
     let mut incomplete = Vec::new();
     for id in history.newest_first().chain(&history.current) {
         let Some(RunRow { run: apply, .. }) = RunRow::find(store, id).await? else { continue };

@@ -176,6 +176,7 @@ impl<'a> Announcer<'a> {
             | EventKind::PauseCauseAdded { .. }
             | EventKind::PauseCauseEnded { .. }
             | EventKind::ChangedOutsideGate { .. }
+            | EventKind::ResourcesChangedOutside { .. }
             | EventKind::DriftFound { .. }
             | EventKind::DriftGone { .. }
             | EventKind::DriftNotSeen { .. }

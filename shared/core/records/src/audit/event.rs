@@ -19,6 +19,7 @@ use crate::migration::MigrationStatus;
 use crate::protocol::order::Roles;
 use crate::protocol::receipt::{OrphanedLock, PhaseFailure};
 use crate::run::approvers::MissingApproval;
+use crate::run::drift::DriftCause;
 use crate::run::lifecycle::Status;
 use crate::run::provenance::PullRequestSource;
 use crate::run::state_tracker::ObservedState;
@@ -415,7 +416,20 @@ pub enum EventKind {
         /// The state that the plan read, or the version that the apply found.
         after: ObservedState,
     },
-    /// Workspace audit log: the drift check found new or different changes.
+    /// Workspace audit log: the refresh of a plan found resources changed or deleted outside plangate. Each change is recorded once.
+    ResourcesChangedOutside {
+        /// The run.
+        run: RunId,
+        /// The first ten addresses.
+        resources: Vec<String>,
+        /// The number of resources.
+        total: u64,
+        /// Whether it may be nobody's change, because the provider may have computed the values, or have been denied the resources.
+        #[serde(skip_serializing_if = "std::ops::Not::not", default)]
+        #[schemars(extend("const" = true))]
+        unclear: bool,
+    },
+    /// Workspace audit log: a drift check would undo an outside change, and its plan is new or different.
     DriftFound {
         /// The drift check that found the changes.
         run: RunId,
@@ -426,10 +440,14 @@ pub enum EventKind {
         /// The digest of the previous drift, if there was any.
         #[serde(skip_serializing_if = "Option::is_none", default)]
         previous: Option<Digest>,
+        /// The kind of the outside change, which has an event of its own. Absent before release 0.9, where a workspace that was only
+        /// behind had this event too.
+        #[serde(skip_serializing_if = "Option::is_none", default)]
+        cause: Option<DriftCause>,
     },
-    /// Workspace audit log: the drift check no longer finds changes.
+    /// Workspace audit log: the drift check no longer finds drift.
     DriftGone {
-        /// The drift check that found no changes.
+        /// The drift check.
         run: RunId,
         /// The digest of the previous drift.
         previous: Digest,

@@ -1,4 +1,4 @@
-//! Drift: the changes that a new apply of the last applied configuration would make (`R55`).
+//! Drift: outside changes that an apply of the configuration would undo (`R55`). With any other changes, a workspace is only behind.
 //!
 //! A finding is identified by the digest of its redacted plan, so an unchanged finding is reported once.
 
@@ -14,6 +14,33 @@ use serde::{Deserialize, Serialize};
 use crate::failure::FailureReason;
 
 schema_tag!(pub DriftSchema = "plangate.drift.v1");
+
+/// Resources that the refresh of a plan has found changed or deleted outside plangate.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+#[schemars(rename = "run.v1.outside_edits")]
+pub struct OutsideEdits {
+    /// The first ten addresses with a change that no earlier plan has found. Ignored attributes and unclear changes do not count.
+    pub resources: Vec<String>,
+    /// The number of such resources.
+    pub total: u64,
+    /// Whether the plan undoes an outside change, new or not.
+    pub undone: bool,
+    /// Whether the run is a drift check of other files than the applied ones, so that not all of its changes undo drift.
+    #[serde(skip_serializing_if = "std::ops::Not::not", default)]
+    pub other_files: bool,
+}
+
+/// The outside change behind drift.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+#[schemars(rename = "common.v1.drift_cause")]
+pub enum DriftCause {
+    /// The refresh found a resource changed or deleted.
+    Refresh,
+    /// Somebody else has written the state since the last apply.
+    StateWrite,
+}
 
 /// Changes that the drift check found.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -54,6 +81,15 @@ pub enum DriftStatus {
         /// The digest that identified the previous drift.
         previous: Digest,
     },
+    /// No drift, but the plan has changes: the workspace is behind its files or their inputs.
+    Behind {
+        /// The first run that had the same changes, unless they are new.
+        #[serde(skip_serializing_if = "Option::is_none", default)]
+        first: Option<RunId>,
+        /// The digest that identified the previous drift, which is gone.
+        #[serde(skip_serializing_if = "Option::is_none", default)]
+        previous: Option<Digest>,
+    },
     /// The check failed. This is the first failure, or the reason is new.
     #[serde(deserialize_with = "untrusted::no_fields")]
     Failing,
@@ -70,7 +106,7 @@ pub enum DriftStatus {
 impl DriftStatus {
     /// Whether people are notified.
     pub const fn is_news(&self) -> bool {
-        matches!(self, Self::Found { .. } | Self::Gone { .. } | Self::Failing)
+        matches!(self, Self::Found { .. } | Self::Gone { .. } | Self::Behind { first: None, .. } | Self::Failing)
     }
 }
 
@@ -101,6 +137,9 @@ pub struct Drift {
     /// The current drift, if there is any.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub finding: Option<Finding>,
+    /// The changes of the last check, if they are no drift.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub behind: Option<Finding>,
     /// The failure, if the latest checks failed. Drift that an earlier check found is kept.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub failing: Option<Failing>,
@@ -121,8 +160,9 @@ impl Drift {
             None => (Failing { reason, run: run.clone(), since: now }, DriftStatus::Failing),
         };
         let (looked_at, finding) = before.map_or((None, None), |drift| (drift.looked_at, drift.finding.clone()));
+        let behind = before.and_then(|drift| drift.behind.clone());
         let (schema, workspace) = (DriftSchema::V1, workspace.clone());
-        (Self { schema, workspace, looked_at, finding, failing: Some(failing) }, word)
+        (Self { schema, workspace, looked_at, finding, behind, failing: Some(failing) }, word)
     }
 
     /// Records the result of `run`: the projection of the changes that it found, or `None` without drift. Returns the
@@ -148,7 +188,25 @@ impl Drift {
             }
         };
         let (schema, workspace) = (DriftSchema::V1, workspace.clone());
-        (Self { schema, workspace, looked_at: Some(now), finding, failing: None }, word)
+        (Self { schema, workspace, looked_at: Some(now), finding, behind: None, failing: None }, word)
+    }
+
+    /// Records that the plan of `run` has `changes` that are no drift. Returns the new record, and what has changed.
+    pub fn after_behind(
+        before: Option<&Self>,
+        workspace: &WorkspaceId,
+        run: &RunId,
+        changes: &RedactedPlanRecord,
+        now: Timestamp,
+    ) -> (Self, DriftStatus) {
+        let projection = changes.object.digest;
+        let same = before.and_then(|drift| drift.behind.clone()).filter(|old| old.projection == projection);
+        let first = same.as_ref().map(|old| old.run.clone());
+        let previous = before.and_then(|drift| Some(drift.finding.as_ref()?.projection));
+        let behind =
+            same.unwrap_or_else(|| Finding { projection, counts: changes.counts, run: run.clone(), since: now });
+        let (record, _) = Self::after(before, workspace, run, None, now);
+        (Self { behind: Some(behind), ..record }, DriftStatus::Behind { first, previous })
     }
 }
 

@@ -106,6 +106,9 @@ impl Run {
             Status::Planned if matches!(self.drift, Some(DriftStatus::Found { .. } | DriftStatus::Standing { .. })) => {
                 "drift found".to_owned()
             }
+            Status::Planned if matches!(self.drift, Some(DriftStatus::Behind { .. })) => {
+                "no drift, but behind".to_owned()
+            }
             Status::Planned if self.drift.is_some() && self.configuration_notes.only_recurring_changes => {
                 "no drift".to_owned()
             }

@@ -129,7 +129,11 @@ async fn what_is_left_to_change_is_told_and_whether_it_was_there_before() {
         first.get_or_insert(check.id);
     }
     let ledger = world.chain(Chain::Workspace(world.workspace.clone())).await;
-    assert_eq!(ledger.iter().filter(|what| matches!(what, EventKind::DriftFound { .. })).count(), 1, "told once");
+    assert_eq!(
+        ledger.iter().filter(|what| matches!(what, EventKind::DriftFound { .. })).count(),
+        0,
+        "nobody has changed anything"
+    );
 }
 
 #[tokio::test]

@@ -10,7 +10,9 @@ use plangate_records::run::lifecycle::Status;
 use plangate_records::run::state_tracker::StateComparison;
 use plangate_records::run::{Choice, Origin, Proposer, Run};
 use plangate_records::settings::DocumentKind;
+use serde_json::json;
 
+use super::outside_changes::Refresh;
 use crate::actions::check_drift::check_drift;
 use crate::actions::freeze::{freeze, lift};
 use crate::background::drift::{DriftSchedule, propose_drift_checks};
@@ -22,11 +24,13 @@ use crate::workspaces::drift_results::{last_check, last_result};
 
 const HOUR: u32 = 3600;
 
-/// Another drift than the one of [`CREATES`].
-const OTHER: &str = r#"{"plangate_plan":{"projection":2},"format_version":"1.2","resource_changes":[{"address":"terraform_data.b","mode":"managed","type":"terraform_data","name":"b","provider_name":"terraform.io/builtin/terraform","change":{"actions":["create"],"before":null,"after":{"input":"y"},"after_unknown":{"id":true},"before_sensitive":false,"after_sensitive":{}}}]}"#;
+/// A plan that undoes this edit by hand.
+fn undoes(edit: &str) -> String {
+    Refresh::default().edited("terraform_data.a", json!({ "input": "x" }), json!({ "input": edit })).document()
+}
 
 /// A gate whose workspace is looked at every day, with one run that was applied.
-async fn watched() -> (World, RunId) {
+pub(super) async fn watched() -> (World, RunId) {
     let world = World::with(|spec| spec["drift_hours"] = 24.into()).await;
     let applied = world.applied_run(1).await;
     (world, applied)
@@ -48,7 +52,7 @@ async fn looker(world: &World) -> RunId {
 }
 
 /// The schedule strikes, and the run that comes of it ends with this plan.
-async fn finds(world: &World, now: Timestamp, document: Option<&str>) -> Run {
+pub(super) async fn finds(world: &World, now: Timestamp, document: Option<&str>) -> Run {
     assert_eq!(strikes(world, now).await.proposed, 1);
     let run = looker(world).await;
     world.admit(&run).await.unwrap();
@@ -159,16 +163,16 @@ async fn a_finding_is_told_once_until_it_is_another_and_that_it_is_gone_is_told_
     assert_eq!(finds(&world, day(0), None).await.drift, Some(DriftStatus::Nothing));
     assert!(told(&world).await.is_empty());
 
-    let first = finds(&world, day(1), Some(CREATES)).await;
+    let first = finds(&world, day(1), Some(&undoes("one"))).await;
     assert_eq!(first.drift, Some(DriftStatus::Found { previous: None }));
-    let stands = finds(&world, day(2), Some(CREATES)).await;
+    let stands = finds(&world, day(2), Some(&undoes("one"))).await;
     assert_eq!(stands.drift, Some(DriftStatus::Standing { first: first.id.clone() }));
     let finding = last_result(&world, &world.workspace).await.unwrap().unwrap().finding.unwrap();
-    assert_eq!((finding.run, finding.counts.create), (first.id.clone(), 1));
+    assert_eq!((finding.run, finding.counts.update), (first.id.clone(), 1));
     assert_eq!(Some(finding.projection), stands.projection.map(|made| made.object.digest));
     assert_eq!(told(&world).await, [(first.id.clone(), true)]);
 
-    let other = finds(&world, day(3), Some(OTHER)).await;
+    let other = finds(&world, day(3), Some(&undoes("other"))).await;
     assert_eq!(other.drift, Some(DriftStatus::Found { previous: Some(finding.projection) }));
     let gone = finds(&world, day(4), None).await;
     assert!(matches!(gone.drift, Some(DriftStatus::Gone { .. })));
@@ -180,10 +184,10 @@ async fn a_finding_is_told_once_until_it_is_another_and_that_it_is_gone_is_told_
 #[tokio::test]
 async fn a_person_s_plan_says_nothing_of_drift() {
     let (world, _) = watched().await;
-    finds(&world, at(100), Some(CREATES)).await;
+    finds(&world, at(100), Some(&undoes("one"))).await;
     let before = last_result(&world, &world.workspace).await.unwrap();
     let run = world.looking(2).await;
-    assert_eq!(world.looks(&run, Some(OTHER)).await.drift, None);
+    assert_eq!(world.looks(&run, Some(&undoes("other"))).await.drift, None);
     assert_eq!(last_result(&world, &world.workspace).await.unwrap(), before);
 }
 
@@ -261,7 +265,7 @@ async fn repaired_drift_does_not_return_to_the_status_with_a_failed_apply() {
     let mut row = crate::table::rows::RunRow::load(&world, &applied).await.unwrap();
     row.run.ended_at = Some(at(0));
     world.transact(vec![row.put().unwrap()]).await.unwrap();
-    finds(&world, at(100), Some(CREATES)).await;
+    finds(&world, at(100), Some(&undoes("one"))).await;
     let caller = world.caller("bob").await;
     let drift = async || {
         let statuses = crate::advice::statuses(&world, &caller, std::slice::from_ref(&world.workspace)).await;
@@ -301,7 +305,7 @@ async fn a_check_on_request_needs_no_schedule_names_its_person_and_records_its_r
 
     world.admit(&run).await.unwrap();
     world.prepare(&run).await.unwrap();
-    world.looks(&run, Some(CREATES)).await;
+    world.looks(&run, Some(&undoes("one"))).await;
     assert_eq!(told(&world).await, [(run.clone(), true)]);
     assert_ne!(asks_for_check(&world, "ana", 52).await.unwrap().id, run);
 }
