@@ -5,7 +5,7 @@ use std::time::{Duration, Instant};
 use plangate_base::display::exact_duration;
 use plangate_base::time::Timestamp;
 use plangate_base::types::{LockFile, Phase};
-use plangate_records::failure::{FailureCause, FailureReason, TASK_STOPPED};
+use plangate_records::failure::{FailureCause, FailureReason};
 use plangate_records::protocol::order::WorkOrder;
 use plangate_records::protocol::progress::ProgressCounts;
 use plangate_records::protocol::receipt::OrphanedLock;
@@ -97,8 +97,8 @@ impl PhaseContext<'_> {
 
     /// The failure after a signal to stop.
     pub(crate) fn stopped(&self) -> RunnerError {
-        let cause = (self.order.phase == Phase::Plan).then_some(FailureCause::TaskStopped);
-        RunnerError::failed(self.ended_early(FailureReason::PlanErrored), TASK_STOPPED).caused_by(cause)
+        RunnerError::failed(self.ended_early(FailureReason::PlanErrored), "the task was stopped")
+            .caused_by(Some(FailureCause::TaskStopped))
     }
 
     /// The failure after the deadline.

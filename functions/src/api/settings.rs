@@ -23,7 +23,7 @@ use plangate_control::workspaces::baseline;
 use plangate_control::workspaces::last_applied::last_applied;
 use plangate_control::workspaces::migration::MigrationRow;
 use plangate_control::workspaces::state_tracker::StateTrackerRow;
-use plangate_records::migration::LEAVE_FREEZE_REASON;
+use plangate_records::run::freeze::FreezeCause;
 use plangate_records::settings::grant::Action;
 use plangate_records::settings::{DocumentKind, published_schema};
 
@@ -78,7 +78,7 @@ pub(crate) async fn read(
             let histories = ApplyHistory::load_all(context.store, &[&workspace]).await?;
             lock.reserved_for = histories.first().and_then(|history| history.reserved_for(&spec)).cloned();
         }
-        let has_left = lock.frozen.iter().any(|freeze| freeze.reason == LEAVE_FREEZE_REASON);
+        let has_left = lock.frozen.iter().any(|freeze| freeze.cause == Some(FreezeCause::Left));
         let migration = MigrationRow::load(context.store, &workspace).await?;
         document.migration = migration.status(spec.beside.is_some(), has_left, &known);
         document.lock = Some(lock);

@@ -8,6 +8,7 @@ use aws_sdk_s3::config::timeout::TimeoutConfig;
 use aws_sdk_s3::primitives::ByteStream;
 use aws_sdk_s3::types::MetadataDirective;
 use base64::Engine as _;
+use plangate_records::failure::FailureCause;
 use tokio::runtime::Handle;
 
 use super::{Aws, failed};
@@ -69,7 +70,7 @@ impl LargeObjects for Aws {
                 done = request.customize().config_override(settings).send() => {
                     done.map(drop).map_err(|error| failed("PutObject", &place, &error))
                 }
-                () = requested(stop) => Err(RunnerError::gate(format!("PutObject of `{place}`: the task was stopped"))),
+                () = requested(stop) => Err(RunnerError::gate(format!("PutObject of `{place}`: the task was stopped")).caused_by(Some(FailureCause::TaskStopped))),
             }
         })
     }

@@ -9,7 +9,7 @@ use plangate_base::display::{list_some, truncate};
 use plangate_base::types::StoredObject;
 use plangate_plan::document::PlanDocument;
 use plangate_plan::state::State;
-use plangate_records::failure::{APPLY_TIME_LIMIT, FailureCause, FailureReason, TASK_STOPPED};
+use plangate_records::failure::{FailureCause, FailureReason};
 use plangate_records::protocol::keys::{artifact_key, errored_state_key, result_key};
 use plangate_records::protocol::order::{ApprovedPlan, WorkOrder};
 use plangate_records::protocol::receipt::{Applied, ApplyResult, ResultSchema};
@@ -513,7 +513,7 @@ fn store_result(context: &PhaseContext<'_>, order: Digest, applied: &Applied) ->
 /// Why the apply failed, if it did. Its outcome is known only if the engine ended by itself, as it does when it has
 /// saved what it did, and could save that.
 fn failure(ended: &Result<Ended>, unsaved: &UnsavedState, time_limit: &str) -> Option<RunnerError> {
-    let timed_out = format!("{APPLY_TIME_LIMIT} of {time_limit}, so plangate stopped it");
+    let timed_out = format!("the apply exceeded its time limit of {time_limit}, so plangate stopped it");
     let mut unknown = Vec::new();
     match unsaved {
         UnsavedState::Nothing => {}
@@ -556,7 +556,7 @@ fn failure(ended: &Result<Ended>, unsaved: &UnsavedState, time_limit: &str) -> O
         }
         Ok(ended) => {
             let why = match ended.stopped {
-                Some(Stopped::Signal) => TASK_STOPPED,
+                Some(Stopped::Signal) => "the task was stopped",
                 Some(Stopped::Interrupted) => INTERRUPTED,
                 Some(Stopped::Deadline) => &timed_out,
                 _ => "`apply` failed",

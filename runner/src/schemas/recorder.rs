@@ -12,6 +12,7 @@ use std::time::Duration;
 use bytes::Bytes;
 use h2::client::SendRequest;
 use http::{HeaderMap, Request};
+use plangate_records::failure::FailureCause;
 use rustix::process::{Pid, Signal, kill_process_group};
 use tokio::io::{AsyncRead, AsyncWrite};
 use tokio::net::{TcpStream, UnixStream};
@@ -59,7 +60,7 @@ pub(crate) fn record(package: &Package, engine: &Engine, folder: &Folder) -> Res
         tokio::select! {
             recorded = converse(provider.stdout.take(), &short_home) => recorded,
             () = tokio::time::sleep(PATIENCE) => Err(RunnerError::gate("the provider did not respond in time")),
-            () = stopped(engine) => Err(RunnerError::gate("the task was stopped")),
+            () = stopped(engine) => Err(RunnerError::gate("the task was stopped").caused_by(Some(FailureCause::TaskStopped))),
         }
     });
     let _ = kill_process_group(Pid::from_child(&provider), Signal::KILL);

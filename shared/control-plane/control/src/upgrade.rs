@@ -13,6 +13,7 @@ pub use stored_format::{FORMAT, require_current_format};
 use crate::context::StepContext;
 use crate::error::Error;
 use crate::pull_requests::records;
+use crate::waiting::former_freezes;
 
 /// The most documents and runs that one call writes, so that it ends well within the function's timeout.
 const MAX_ITEMS_PER_CALL: usize = 100;
@@ -44,7 +45,7 @@ pub async fn migrate(context: &StepContext<'_>, region: &str) -> Result<Migratio
     // The steps of each format, oldest first. They come before the fresh runs, which pin the documents.
     if migration.from < 9 {
         progress.documents = Box::pin(documents::upgrade_documents(context, region, MAX_ITEMS_PER_CALL)).await?;
-        if progress.documents > 0 {
+        if progress.documents > 0 || former_freezes::convert(store, MAX_ITEMS_PER_CALL).await? == MAX_ITEMS_PER_CALL {
             return Ok(progress);
         }
     }

@@ -7,5 +7,6 @@ pub(crate) mod approved_run;
 pub mod capacity;
 pub mod decision;
 pub(crate) mod earlier_runs;
+pub(crate) mod former_freezes;
 pub mod freeze_state;
 pub mod queue;

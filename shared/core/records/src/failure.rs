@@ -3,13 +3,6 @@
 use plangate_base::coded_enum;
 use schemars::JsonSchema;
 
-/// How the detail of a failure says that somebody has stopped the task. This is a part of the protocol with the runner,
-/// not wording: a stop depends on it.
-pub const TASK_STOPPED: &str = "the task was stopped";
-
-/// How the detail begins after an apply has reached its time limit. Before record format 6, only this tells the cause.
-pub const APPLY_TIME_LIMIT: &str = "the apply exceeded its time limit";
-
 coded_enum! {
     /// What lies behind a failure, if that is not an error in the configuration.
     #[derive(JsonSchema)]

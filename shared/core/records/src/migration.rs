@@ -9,10 +9,6 @@ use serde::{Deserialize, Serialize};
 
 use crate::settings::workspace::EngineName;
 
-/// The reason of the freeze of a workspace that has left. It is the only record that release 0.5 has of that, so it must not change.
-pub const LEAVE_FREEZE_REASON: &str =
-    "`plangate repo leave` gives the state back to its own backend. Unfreezing would make two states live";
-
 /// The `old_state` of a workspace whose backend does not show where the state is.
 pub const UNKNOWN_LOCATION: &str = "unknown";
 

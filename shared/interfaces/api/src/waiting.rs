@@ -110,6 +110,9 @@ pub struct FreezeView {
     pub at: Timestamp,
     /// The reason for the freeze.
     pub reason: String,
+    /// What has set the freeze.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub cause: Option<plangate_records::run::freeze::FreezeCause>,
     /// The command that lifts the freeze.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub lift: Option<String>,

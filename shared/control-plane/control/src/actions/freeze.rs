@@ -15,7 +15,7 @@ use plangate_base::ids::WorkspaceId;
 use plangate_base::time::Timestamp;
 use plangate_records::audit::{Chain, EventKind};
 use plangate_records::run::Actor;
-use plangate_records::run::freeze::Frozen;
+use plangate_records::run::freeze::{FreezeCause, Frozen};
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::lock::LockState;
 use plangate_records::settings::grant::Action;
@@ -63,7 +63,7 @@ pub async fn freeze(
     let StepContext { store, now, .. } = *context;
     let reason = check(caller, scope, request)?;
     let actor = caller.actor();
-    let frozen = Frozen { by: actor.clone(), at: now, reason: reason.clone() };
+    let frozen = Frozen { by: actor.clone(), at: now, reason: reason.clone(), cause: Some(FreezeCause::Requested) };
     let idempotent = IdempotentRequest::new(caller.person(), &request.request_id, &("freeze", scope, request), now)?;
     let refusal = commit(store, caller.identity(), async || {
         if idempotent.first_answer(store).await?.is_some() {
@@ -152,7 +152,7 @@ pub async fn lift(
             Some(workspace) => {
                 let mut lock = LockRow::load(store, workspace).await?;
                 let mut writes = Vec::new();
-                // After the `repo leave` of an older CLI, the freeze is the only record that the workspace has left.
+                // After the `repo leave` of release 0.5, the freeze is the only record that the workspace has left.
                 if has_leave_freeze(&lock.lock) {
                     let tracker = StateTrackerRow::load(store, workspace).await?.tracker;
                     writes.push(MigrationRow::load_or_derive(store, &lock.lock, &tracker).await?.put()?);

@@ -3,9 +3,9 @@
 use plangate_api::{ErrorCode, MigrationAnswer, MigrationRequest};
 use plangate_base::ids::WorkspaceId;
 use plangate_records::audit::EventKind;
-use plangate_records::migration::{LEAVE_FREEZE_REASON, MigrationRecord, MigrationStatus, MigrationStep};
+use plangate_records::migration::{MigrationRecord, MigrationStatus, MigrationStep};
 use plangate_records::run::Actor;
-use plangate_records::run::freeze::Frozen;
+use plangate_records::run::freeze::{FreezeCause, Frozen};
 use plangate_records::settings::grant::Action;
 use plangate_records::settings::workspace::WorkspaceSpec;
 
@@ -71,10 +71,13 @@ pub async fn record(
         if row.migration.status != before || starts_in_place {
             events.push(EventKind::MigrationRecorded { migration: row.migration.status });
         }
-        // The freeze also stops plans of the outdated state, and still holds after a downgrade.
+        // The freeze also stops plans of the outdated state.
         if matches!(request.step, MigrationStep::Leave { .. }) && lock.lock.frozen.is_none() {
-            let reason = LEAVE_FREEZE_REASON.to_owned();
-            lock.lock.frozen = Some(Frozen { by: caller.actor().clone(), at: now, reason: reason.clone() });
+            let reason =
+                "`plangate repo leave` gives the state back to its own backend. Unfreezing would make two states live"
+                    .to_owned();
+            let cause = Some(FreezeCause::Left);
+            lock.lock.frozen = Some(Frozen { by: caller.actor().clone(), at: now, reason: reason.clone(), cause });
             events.push(EventKind::Frozen { reason });
         }
 

@@ -2,7 +2,7 @@
 
 use plangate_base::types::Kind;
 use plangate_records::advice::{Adviser, Circumstances, StepKind};
-use plangate_records::failure::{APPLY_TIME_LIMIT, FailureCause, FailureReason};
+use plangate_records::failure::{FailureCause, FailureReason};
 use plangate_records::protocol::receipt::{PhaseFailure, ShortLivedToken};
 use plangate_records::run::apply_warnings::ApplyWarnings;
 use plangate_records::run::{Run, failure};
@@ -124,7 +124,6 @@ async fn repeating_is_offered_only_where_it_can_help() {
 
     assert_eq!(steps(failure(FailureReason::ApplyErrored, "")), [StepKind::Repeat, StepKind::RollBack]);
     assert_eq!(steps(caused(FailureReason::ApplyErrored, FailureCause::TimeLimit)), []);
-    assert_eq!(steps(failure(FailureReason::ApplyErrored, APPLY_TIME_LIMIT)), [], "as older runners report it");
     assert_eq!(steps(caused(FailureReason::PlanErrored, FailureCause::OutOfMemory)), [StepKind::Repeat]);
     for cause in [FailureCause::Refused, FailureCause::ProviderTooOld] {
         assert_eq!(steps(caused(FailureReason::PlanErrored, cause)), []);

@@ -13,7 +13,8 @@ use plangate_base::types::Kind;
 use plangate_overview::{Judged, explain};
 use plangate_records::audit::{Chain, EventKind};
 use plangate_records::failure::FailureReason;
-use plangate_records::migration::{LEAVE_FREEZE_REASON, MigrationRecord, MigrationStatus, MigrationStep};
+use plangate_records::migration::{MigrationRecord, MigrationStatus, MigrationStep};
+use plangate_records::run::freeze::{FreezeCause, Frozen};
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{Choice, Run};
 use plangate_records::settings::DocumentKind;
@@ -28,7 +29,10 @@ use crate::actions::{freeze, migrate};
 use crate::advice::statuses;
 use crate::error::Error;
 use crate::ports::store::{Store, Write};
-use crate::table::keys::migration_key;
+use crate::table::keys::{format_key, migration_key};
+use crate::table::rows::LockRow;
+use crate::upgrade;
+use crate::waiting::former_freezes;
 
 const OLD_STATE: &str = "s3://acme-states/payments.tfstate";
 
@@ -88,6 +92,20 @@ impl World {
             true => freeze::freeze(&context, &caller, scope, &request).await.unwrap(),
             false => freeze::lift(&context, &caller, scope, &request).await.unwrap(),
         }
+    }
+
+    /// Stores a freeze as releases before 0.9 did.
+    pub(super) async fn has_former_freeze(&self, reason: &str) {
+        let mut lock = LockRow::load(self, &self.workspace).await.unwrap();
+        let by = self.caller("administrator").await.actor().clone();
+        lock.lock.frozen = Some(Frozen { by, at: at(1), reason: reason.to_owned(), cause: None });
+        self.transact(vec![lock.put().unwrap()]).await.unwrap();
+    }
+
+    /// That release only froze the workspace.
+    async fn leaves_as_release_0_5(&self) {
+        self.has_former_freeze(former_freezes::LEFT).await;
+        assert_eq!(former_freezes::convert(self, 10).await.unwrap(), 1);
     }
 
     /// Applies a run without changes, as `repo adopt --verify` does.
@@ -239,12 +257,39 @@ async fn an_approved_run_is_not_applied_if_leaving_has_not_canceled_it() {
     world.to_approval(&run).await;
     world.decide("bob", &run, Choice::Approve, at(7)).await.unwrap();
 
-    // An older CLI only freezes.
-    world.changes_freeze(true, LEAVE_FREEZE_REASON).await;
+    world.leaves_as_release_0_5().await;
     assert_eq!(world.migration_status().await, Some(MigrationStatus::Left));
     world.changes_freeze(false, "by mistake").await;
     world.authorize(&run, at(7)).await.unwrap_err();
     assert_eq!(world.run(&run).await.failure.unwrap().reason, FailureReason::StateNotAdopted);
+}
+
+#[tokio::test]
+async fn a_persons_freeze_with_the_words_of_leaving_is_only_a_freeze() {
+    let world = World::new().await;
+    world.changes_freeze(true, former_freezes::LEFT).await;
+    assert_eq!(former_freezes::convert(&world, 10).await.unwrap(), 0);
+    assert_eq!(world.migration_status().await, None);
+    world.changes_freeze(false, "over").await;
+    world.applied_run(1).await;
+}
+
+#[tokio::test]
+async fn the_upgrade_gives_each_freeze_its_cause() {
+    for (reason, cause, status) in [
+        (former_freezes::LEFT, FreezeCause::Left, Some(MigrationStatus::Left)),
+        (former_freezes::DELETED, FreezeCause::Requested, None),
+        ("an incident", FreezeCause::Requested, None),
+    ] {
+        let world = World::new().await;
+        world.has_former_freeze(reason).await;
+        assert!(world.get(&format_key()).await.unwrap().is_none(), "the table has an older format");
+        while !upgrade::migrate(&world.context(at(7)), "eu-west-1").await.unwrap().done {}
+
+        let frozen = LockRow::load(&world, &world.workspace).await.unwrap().lock.frozen.unwrap();
+        assert_eq!((frozen.cause, frozen.reason.as_str(), frozen.at), (Some(cause), reason, at(1)));
+        assert_eq!(world.migration_status().await, status);
+    }
 }
 
 #[tokio::test]
@@ -279,7 +324,7 @@ async fn the_status_of_release_0_5_is_derived_at_each_stage() {
 
     world.applied_run(4).await;
     assert_eq!(world.replaces("newer").await, Some(ErrorCode::NotAdoptable));
-    world.changes_freeze(true, LEAVE_FREEZE_REASON).await;
+    world.leaves_as_release_0_5().await;
     assert_eq!(world.replaces("after-leaving").await, None);
 }
 

@@ -63,7 +63,7 @@ pub async fn global_view(store: &dyn Store) -> Result<Option<FreezeView>, Error>
 
 fn view(scope: FreezeScope, frozen: &Frozen, lift: String) -> FreezeView {
     let (by, reason) = (frozen.by.name().to_owned(), frozen.reason.clone());
-    FreezeView { scope, by, at: frozen.at, reason, lift: Some(lift) }
+    FreezeView { scope, by, at: frozen.at, reason, cause: frozen.cause, lift: Some(lift) }
 }
 
 /// The refusal of an action that `frozen` forbids.

@@ -8,10 +8,9 @@ use plangate_findings::{Detail, Finding, FindingCode};
 use plangate_plan::setup::PlanSetup;
 use plangate_records::audit::{AuditEvent, Chain, EventKind};
 use plangate_records::failure::FailureReason;
-use plangate_records::migration::{
-    FinishedApply, LEAVE_FREEZE_REASON, MigrationError, MigrationRecord, MigrationStatus,
-};
+use plangate_records::migration::{FinishedApply, MigrationError, MigrationRecord, MigrationStatus};
 use plangate_records::protocol::receipt::PhaseFailure;
+use plangate_records::run::freeze::FreezeCause;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::lock::Lock;
 use plangate_records::run::state_tracker::StateTracker;
@@ -135,7 +134,7 @@ impl MigrationRow {
 
 /// Whether `repo leave` has frozen the workspace.
 pub(crate) fn has_leave_freeze(lock: &Lock) -> bool {
-    lock.frozen.as_ref().is_some_and(|frozen| frozen.reason == LEAVE_FREEZE_REASON)
+    lock.frozen.as_ref().is_some_and(|frozen| frozen.cause == Some(FreezeCause::Left))
 }
 
 /// The write for the transaction that ends a run whose engine was started. `is_unknown` is whether the result is unknown.

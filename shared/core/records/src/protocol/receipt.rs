@@ -15,7 +15,7 @@ use relative_path::RelativePath;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use crate::failure::{APPLY_TIME_LIMIT, FailureCause, FailureReason};
+use crate::failure::{FailureCause, FailureReason};
 use crate::protocol::approvers::ApproversSummary;
 use crate::protocol::order::Roles;
 use crate::protocol::progress::ProgressCounts;
@@ -107,7 +107,8 @@ fn block_as_address(text: &str) -> String {
 impl PhaseFailure {
     /// Returns the cause, if it is known not to be an error in the configuration.
     pub fn known_cause(&self) -> Option<FailureCause> {
-        self.cause.or_else(|| self.detail.starts_with(APPLY_TIME_LIMIT).then_some(FailureCause::TimeLimit))
+        // A task that was stopped before its engine has left nothing to look after.
+        self.cause.filter(|cause| (*cause, self.reason) != (FailureCause::TaskStopped, FailureReason::ApplyNotStarted))
     }
 
     /// What a person should do next. It has no text of the runner.

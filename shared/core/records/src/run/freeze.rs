@@ -11,6 +11,19 @@ use crate::run::Actor;
 
 schema_tag!(pub FreezeSchema = "plangate.freeze.v1");
 
+/// What has set a freeze. Nothing depends on its reason, which is only for people.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+#[schemars(rename = "common.v1.freeze_cause")]
+pub enum FreezeCause {
+    /// A request to freeze.
+    Requested,
+    /// The workspace has left plangate.
+    Left,
+    /// The workspace was deleted.
+    Deleted,
+}
+
 /// An active freeze.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
@@ -23,6 +36,9 @@ pub struct Frozen {
     /// The reason.
     #[schemars(with = "schema::Words")]
     pub reason: String,
+    /// What has set it. Absent before record format 9.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub cause: Option<FreezeCause>,
 }
 
 /// The freeze of the whole installation. A workspace's own freeze is stored with its lock.

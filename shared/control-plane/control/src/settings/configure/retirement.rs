@@ -3,9 +3,8 @@
 
 use plangate_base::ids::WorkspaceId;
 use plangate_base::time::Timestamp;
-use plangate_records::migration::LEAVE_FREEZE_REASON;
 use plangate_records::run::Actor;
-use plangate_records::run::freeze::Frozen;
+use plangate_records::run::freeze::{FreezeCause, Frozen};
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::lock::LockState;
 use plangate_records::settings::workspace::WorkspaceSpec;
@@ -20,6 +19,7 @@ use crate::runs::open_runs;
 use crate::settings::configure::in_use::{self, User};
 use crate::table::keys::run_key;
 use crate::table::rows::{LockRow, RunRow};
+use crate::waiting::former_freezes;
 
 /// The reason of the freeze, and of the cancellations.
 pub(crate) const DELETED: &str = "the workspace was deleted";
@@ -39,7 +39,8 @@ pub(super) async fn retire(
     let mut writes = Vec::from_iter(require_no_apply(store, &lock, spec).await?);
     writes.extend(mark_state(store, &lock, &spec.applied_state()).await?);
     writes.extend(unlist_workspace(store, workspace.as_str()).await?);
-    lock.lock.frozen.get_or_insert_with(|| Frozen { by: actor.clone(), at: now, reason: DELETED.to_owned() });
+    let cause = Some(FreezeCause::Deleted);
+    lock.lock.frozen.get_or_insert_with(|| Frozen { by: actor.clone(), at: now, reason: DELETED.to_owned(), cause });
     writes.push(lock.put()?);
     Ok(writes)
 }
@@ -61,8 +62,11 @@ pub(super) async fn bring_back(
     new: &WorkspaceSpec,
 ) -> Result<Option<Write>, Error> {
     let mut lock = LockRow::load(store, workspace).await?;
-    let frozen = lock.lock.frozen.take_if(|frozen| frozen.reason == DELETED || is_back_in_place(frozen, new));
-    frozen.map(|_| lock.put()).transpose()
+    let Some(frozen) = &mut lock.lock.frozen else { return Ok(None) };
+    // No list has the deleted workspaces, so the upgrade has not converted their freezes.
+    frozen.cause.get_or_insert(former_freezes::cause_of(&frozen.reason, true));
+    lock.lock.frozen.take_if(|frozen| frozen.cause == Some(FreezeCause::Deleted) || is_back_in_place(frozen, new));
+    lock.put().map(Some)
 }
 
 /// The writes for a workspace that gets another state or backend. The lock is written again, so a run that is being prepared reads
@@ -87,7 +91,7 @@ pub(super) async fn leave_state(
 
 /// Whether the freeze is that of `repo leave`. In the team's own backend, there is no second state that it would have to keep unused.
 fn is_back_in_place(frozen: &Frozen, spec: &WorkspaceSpec) -> bool {
-    frozen.reason == LEAVE_FREEZE_REASON && spec.backend.is_some()
+    frozen.cause == Some(FreezeCause::Left) && spec.backend.is_some()
 }
 
 /// Cancels the open runs of a deleted workspace, unless it has come back since.

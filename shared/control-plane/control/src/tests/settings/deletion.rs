@@ -26,6 +26,7 @@ use crate::settings::{change_document, configure, deletion_effects};
 use crate::tests::layer::StoreLayer;
 use crate::tests::schedule::{Schedule, slice_of, turn};
 use crate::tests::world::{ADMINISTRATOR, World, at, futures};
+use crate::waiting::former_freezes;
 use crate::waiting::freeze_state::active_freeze_of;
 
 const RULES: ConfigurationRules = ConfigurationRules { second_person: false };
@@ -220,17 +221,27 @@ async fn a_workspace_is_not_deleted_while_a_run_is_applied() {
 }
 
 #[tokio::test]
-async fn a_freeze_by_a_person_outlives_the_workspace() {
+async fn a_freeze_by_a_person_outlives_the_workspace_whatever_its_words() {
     let world = World::new().await;
     let id = world.workspace.to_string();
     let administrator = world.caller("administrator").await;
-    let reason = "an incident".to_owned();
+    let reason = former_freezes::DELETED.to_owned();
     let request = plangate_api::FreezeRequest { request_id: "request-f".parse().unwrap(), reason };
     let context = world.context(at(19));
     crate::actions::freeze::freeze(&context, &administrator, Some(&world.workspace), &request).await.unwrap();
     delete(&world, DocumentKind::Workspace, &id).await.unwrap();
     try_put(&world, DocumentKind::Workspace, &id, World::spec(&id, "payments", "sealed")).await.unwrap();
-    assert_eq!(active_freeze_of(&world, &world.workspace).await.unwrap().unwrap().reason, "an incident");
+    assert_eq!(active_freeze_of(&world, &world.workspace).await.unwrap().unwrap().reason, former_freezes::DELETED);
+}
+
+#[tokio::test]
+async fn a_workspace_that_an_older_release_has_deleted_comes_back_without_its_freeze() {
+    let world = World::new().await;
+    let id = world.workspace.to_string();
+    delete(&world, DocumentKind::Workspace, &id).await.unwrap();
+    world.has_former_freeze(former_freezes::DELETED).await;
+    try_put(&world, DocumentKind::Workspace, &id, World::spec(&id, "payments", "sealed")).await.unwrap();
+    assert!(active_freeze_of(&world, &world.workspace).await.unwrap().is_none());
 }
 
 #[tokio::test]

@@ -7,7 +7,7 @@ use plangate_api::{ErrorCode, StopKind, StopOrigin};
 use plangate_base::ids::{Person, RunId, WorkspaceId};
 use plangate_base::purpose::{CommitId, PullRequestId};
 use plangate_base::time::Timestamp;
-use plangate_records::failure::{FailureReason, TASK_STOPPED};
+use plangate_records::failure::{FailureCause, FailureReason};
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{Actor, Run};
 use plangate_records::settings::grant::Action;
@@ -57,7 +57,9 @@ impl Cause {
                 ),
             ) => Some(Self::Interrupted),
             (Status::Failed, _) if run.interruption().is_some() => Some(Self::Interrupted),
-            _ if run.failure.as_ref().is_some_and(|one| one.detail.contains(TASK_STOPPED)) => Some(Self::Interrupted),
+            _ if run.failure.as_ref().is_some_and(|one| one.cause == Some(FailureCause::TaskStopped)) => {
+                Some(Self::Interrupted)
+            }
             _ if has_changed_something && rolls_back(run) => Some(Self::RolledBack),
             _ if has_changed_something && run.fixes_urgently().is_some() => Some(Self::UrgentFix),
             _ => None,
