@@ -5,6 +5,7 @@ use plangate_api::{BundleAnswer, BundleRequest, ProposeRequest, RunView, RunsAns
 use plangate_base::ids::RunId;
 use plangate_base::purpose::{Message, Purpose};
 use plangate_base::types::Kind;
+use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{Origin, Run};
 
 use crate::api::random_ids;
@@ -29,7 +30,10 @@ pub(super) fn request(
 ) -> Result<ProposeRequest, CliError> {
     let id = &find(api, console, Some(run), Candidates::Newest)?;
     let view = api.run(id)?;
-    let request = repetition(api, &view, message)?;
+    // The change that its title names is applied, so the new run has another one.
+    let is_spent = view.run.status == Status::Applied && view.run.options.is_default();
+    let again = Message::shortened(&format!("Apply the files of {id} again")).filter(|_| is_spent);
+    let request = repetition(api, &view, message.or(again))?;
     if let Some(later) = applied_after(api, &view.run) {
         console.note(&format!(
             "note: {later} was applied after {id} was proposed, so this plan may undo the changes of that later run"

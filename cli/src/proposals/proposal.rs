@@ -76,11 +76,13 @@ impl Proposal {
             dim(&bundle.digest().to_string())
         ));
         upload(api, console, &workspace.id, &bundle)?;
-        let rollback =
-            self.kind == Kind::Applicable && workspace.commit.is_some_and(|current| background.precedes(&current));
-        let mut purpose = background.purpose(&source.planned(), bundle.sources(), self.message.clone());
+        let rollback = self.kind == Kind::Applicable
+            && workspace.commit.as_ref().is_some_and(|current| background.precedes(current));
+        let mut purpose =
+            background.purpose(&source.planned(), bundle.sources(), workspace.commit.as_ref(), self.message.clone());
         // The last commit and its pull request have not asked for this.
-        if let Some(purpose) = purpose.as_mut().filter(|_| self.options.destroy) {
+        let has_own_aim = self.options.destroy || self.options.refresh_only || !self.options.replace.is_empty();
+        if let Some(purpose) = purpose.as_mut().filter(|_| has_own_aim) {
             (purpose.message, purpose.pull_request) = (self.message, None);
         }
         let request = ProposeRequest {

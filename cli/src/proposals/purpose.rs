@@ -4,7 +4,7 @@ use std::path::{Path, PathBuf};
 
 use plangate_base::purpose::{CommitId, Message, Purpose};
 
-use crate::repository::ci::Job;
+use crate::repository::ci::{Comparison, Job};
 use crate::repository::git::Checkout;
 
 /// What git and the CI system know about a folder and the folders beside it.
@@ -38,29 +38,46 @@ impl Background {
     }
 
     /// Why `folder` is proposed, as far as this machine knows. `files` are those of the bundle, and `message` is the proposer's.
-    pub(crate) fn purpose(&self, folder: &Path, files: &[PathBuf], message: Option<Message>) -> Option<Purpose> {
+    /// `applied` is the commit that the workspace runs.
+    pub(crate) fn purpose(
+        &self,
+        folder: &Path,
+        files: &[PathBuf],
+        applied: Option<&CommitId>,
+        message: Option<Message>,
+    ) -> Option<Purpose> {
         let files = Vec::from_iter(files.iter().map(|file| self.original(file)));
         let git = self.checkout.as_ref().map(|checkout| checkout.purpose(&files));
-        let mut purpose = compose(&self.original(folder), git, self.job.as_ref());
+        let job = self
+            .job
+            .as_ref()
+            .filter(|job| git.as_ref().and_then(|git| git.commit.as_ref()).is_none_or(|commit| job.is_about(commit)));
+        let mut purpose = compose(&self.original(folder), git, job);
+
+        // The last commit describes the run only if it has changed these files, and is still to be applied.
+        let is_open_request = job.is_some_and(|job| matches!(job.comparison, Comparison::Target(_)));
+        let is_unrelated = self.checkout.as_ref().is_some_and(|checkout| !checkout.has_committed(&files))
+            || applied.is_some_and(|applied| purpose.commit.as_ref() == Some(applied) || self.precedes(applied))
+            // The uncommitted files of a job are what it has built.
+            || (purpose.uncommitted && job.is_none());
+        if is_unrelated && !is_open_request {
+            purpose.message = None;
+            // The run of a job belongs to the merge that has started it.
+            purpose.pull_request.take_if(|_| job.is_none());
+        }
         purpose.message = message.or(purpose.message);
         (!purpose.is_empty()).then_some(purpose)
     }
 }
 
-/// Joins what git and a job know. `git` has a commit.
+/// Joins what git and a job know. `git` has a commit, which is that of the job.
 fn compose(folder: &Path, git: Option<Purpose>, job: Option<&Job>) -> Purpose {
-    let Some(mut git) = git else {
+    let Some(git) = git else {
         // Without git, a job can only have downloaded its own commit.
         let is_inside = |job: &&Job| std::fs::canonicalize(&job.folder).is_ok_and(|top| folder.starts_with(top));
         return job.filter(is_inside).map_or_else(Purpose::default, |job| job.purpose.clone());
     };
-    let known = job.filter(|job| git.commit.as_ref().is_some_and(|commit| job.is_about(commit)));
-    // Uncommitted files are not part of the pull request that was merged last. Those of a job are what it has built.
-    if git.uncommitted && known.is_none() && git.pull_request.is_some() {
-        git.pull_request = None;
-        git.message = None;
-    }
-    let known = known.map_or_else(Purpose::default, |job| job.purpose.clone());
+    let known = job.map_or_else(Purpose::default, |job| job.purpose.clone());
     Purpose {
         message: known.message.or(git.message),
         repository: known.repository.or(git.repository),

@@ -19,6 +19,8 @@ pub(crate) struct Checkout {
     purpose: Purpose,
     /// The changes that are not committed, as `git status` lists them.
     status: Vec<u8>,
+    /// What the commit has changed in its first parent, as paths that end with NUL.
+    committed: Vec<u8>,
 }
 
 impl Checkout {
@@ -36,6 +38,9 @@ impl Checkout {
         // Submodules count: their files can be modules of the configuration.
         let options = ["--untracked-files=normal", "--ignored", "--ignore-submodules=none"];
         let status = git.ask(&[&["status", "--porcelain", "-z", "--no-renames"][..], &options].concat())?;
+        let options =
+            ["-r", "-z", "--root", "--name-only", "--no-commit-id", "--diff-merges=first-parent", "HEAD", "--"];
+        let committed = git.ask(&[&["diff-tree"][..], &options].concat()).unwrap_or_default();
         let purpose = Purpose {
             message: message.title,
             commit: Some(hash.parse().ok()?),
@@ -46,13 +51,23 @@ impl Checkout {
             pull_request: message.pull_request,
             repository,
         };
-        Some(Self { top, purpose, status })
+        Some(Self { top, purpose, status, committed })
     }
 
     /// Whether the commit of the checkout is an ancestor of `other`. False if git does not have that one.
     pub(crate) fn precedes(&self, other: &CommitId) -> bool {
         let base = Git::new(&self.top).text(&["merge-base", "HEAD", other.as_str()]);
         self.purpose.commit.as_ref().is_some_and(|own| own != other && base.as_deref() == Some(own.as_str()))
+    }
+
+    /// Whether the commit has changed one of `files`, a submodule with one, or has deleted a file beside one.
+    pub(crate) fn has_committed(&self, files: &[PathBuf]) -> bool {
+        let files: BTreeSet<&Path> = files.iter().map(PathBuf::as_path).collect();
+        let folders: BTreeSet<&Path> = files.iter().filter_map(|file| file.parent()).collect();
+        self.committed.split(|byte| *byte == 0).filter(|name| !name.is_empty()).any(|name| {
+            let changed = self.top.join(path(name));
+            is_among(&changed, &files) || (is_beside(&changed, &folders) && !changed.exists())
+        })
     }
 
     /// The purpose of a run that plans `files`.
@@ -69,11 +84,18 @@ fn differ(top: &Path, status: &[u8], files: &[PathBuf]) -> bool {
         // Two letters, a space and a path, which can be a folder.
         let Some((letters, name)) = entry.split_at_checked(3) else { return false };
         let changed = top.join(path(name));
-        let is_file = files.range(changed.as_path()..).next().is_some_and(|file| file.starts_with(&changed));
         // A deleted file is missing in the bundle too.
-        let is_missing = letters.contains(&b'D') && changed.parent().is_some_and(|parent| folders.contains(parent));
-        is_file || is_missing
+        is_among(&changed, &files) || (letters.contains(&b'D') && is_beside(&changed, &folders))
     })
+}
+
+/// Whether `path` is one of `files`, or a directory with one.
+fn is_among(path: &Path, files: &BTreeSet<&Path>) -> bool {
+    files.range(path..).next().is_some_and(|file| file.starts_with(path))
+}
+
+fn is_beside(path: &Path, folders: &BTreeSet<&Path>) -> bool {
+    path.parent().is_some_and(|parent| folders.contains(parent))
 }
 
 fn path(bytes: &[u8]) -> &Path {

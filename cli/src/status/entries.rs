@@ -170,8 +170,7 @@ impl<'a> Reader<'a> {
         parts.extend((run.status == Status::AwaitingApproval && self.is_frozen(run)).then(|| "frozen".to_owned()));
         let plan = run.plan.as_ref().filter(|_| run.status == Status::AwaitingApproval);
         parts.extend(plan.map(|plan| format!("expires in {}", age(self.now.seconds_until(plan.expires_at)))));
-        let why = run.urgent().or_else(|| run.purpose.as_ref()?.message.as_ref());
-        let why = why.map(|message| format!(": {}", message.subject())).unwrap_or_default();
+        let why = run.title().filter(|_| !run.looks_for_drift()).map(|title| format!(": {title}")).unwrap_or_default();
         let name = self.workspaces.get(run.workspace.as_str()).map_or(run.workspace_name(), |one| one.name());
         let text = format!("{}{}{why}", if run.urgent().is_some() { "URGENT, " } else { "" }, parts.join(", "));
         let steps = vec![choose(&Adviser::new(&run.workspace, name, None), &run.id)];

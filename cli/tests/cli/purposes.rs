@@ -164,6 +164,42 @@ fn uncommitted_files_do_not_belong_to_the_pull_request_of_the_last_merge() {
 }
 
 #[test]
+fn only_a_commit_that_has_changed_the_planned_files_gives_the_run_its_title() {
+    let repository = Repository::new();
+    let (top, network) = (repository.folder.path(), repository.network());
+    let named = |arguments: &[&str]| {
+        let purpose = repository.purpose_of(&network, arguments, &[]);
+        assert_eq!(purpose["commit"], repository.git(&["rev-parse", "HEAD"]));
+        [purpose["message"].clone(), purpose["pull_request"].clone()]
+    };
+    let nothing = [Value::Null, Value::Null];
+    write(top, "app/main.tf", "");
+    repository.commit("Bump a provider (#7)");
+    assert_eq!(named(&[]), nothing);
+    assert_eq!(named(&["-m", "Catch up"]), [json!("Catch up"), Value::Null]);
+
+    for (folder, title) in [("network", json!("Merged")), ("app", Value::Null)] {
+        repository.git(&["checkout", "-q", "-b", folder]);
+        write(top, &format!("{folder}/subnet.tf"), "");
+        repository.commit("Work in progress");
+        repository.git(&["checkout", "-q", "main"]);
+        write(top, "network/main.tf", &format!("# before {folder}\n"));
+        repository.commit("Meanwhile");
+        repository.git(&["merge", "-q", "--no-ff", "-m", "Merged", folder]);
+        assert_eq!(named(&[])[0], title, "{folder}");
+    }
+
+    std::fs::remove_file(network.join("subnet.tf")).unwrap();
+    repository.commit("Remove the subnet");
+    assert_eq!(named(&[])[0], "Remove the subnet");
+    for option in [&["--destroy"][..], &["--refresh-only"], &["--replace", "terraform_data.a"]] {
+        assert_eq!(named(option), nothing, "{option:?}");
+    }
+    write(top, "network/hotfix.tf", "");
+    assert_eq!(named(&[]), nothing, "the commit lacks the hotfix");
+}
+
+#[test]
 fn checkouts_of_every_kind_have_their_commit() {
     let repository = Repository::new();
     let commit = repository.git(&["rev-parse", "HEAD"]);
@@ -300,6 +336,14 @@ fn an_ended_run_is_proposed_again_from_its_bundle() {
 }
 
 #[test]
+fn the_repetition_of_an_applied_run_does_not_take_the_title_of_its_change() {
+    let purpose = serde_json::from_value(json!({ "message": "Bump a provider" })).unwrap();
+    let (gate, _) = propose_again(Run { purpose, ..recorded(Status::Applied) }, true, &[]);
+    let request = gate.seen_at("POST", "/v1/runs").remove(0).json();
+    assert_eq!(request["purpose"]["message"], format!("Apply the files of {} again", run_id()));
+}
+
+#[test]
 fn a_run_that_cannot_be_proposed_again_says_why() {
     let (_, said) = propose_again(recorded(Status::Failed), false, &[]);
     assert_eq!(said.code, 2);
@@ -325,7 +369,7 @@ fn a_run_that_cannot_be_proposed_again_says_why() {
 fn an_ancestor_of_the_current_commit_is_proposed_as_a_rollback() {
     let repository = Repository::new();
     let commits = ["a.tf", "b.tf", "c.tf"].map(|name| {
-        write(repository.folder.path(), name, "");
+        write(&repository.network(), name, "");
         repository.commit(name)
     });
     let current = json!({ "run": run_id(), "bundle": Digest::of(b"b"), "commit": commits[1] });
@@ -344,4 +388,7 @@ fn an_ancestor_of_the_current_commit_is_proposed_as_a_rollback() {
     let sent: Vec<_> =
         gate.seen_at("POST", "/v1/runs").iter().map(|request| request.json()["rollback"] == true).collect();
     assert_eq!(sent, [true, false, false]);
+    let titles =
+        Vec::from_iter(gate.seen_at("POST", "/v1/runs").iter().map(|one| one.json()["purpose"]["message"].clone()));
+    assert_eq!(titles, [Value::Null, Value::Null, json!("c.tf")], "a commit that is applied does not describe the run");
 }

@@ -175,12 +175,11 @@ impl History {
         let text = String::from_utf8(view.canonical_bytes()).ok().filter(|text| text.len() <= MOST_SHOWN_BYTES);
         let decisions = run.agreements.iter().map(|agreement| &agreement.decision).chain(&run.decision);
         let approvers = BTreeSet::from_iter(decisions.filter_map(|decision| decision.by.person()).cloned());
-        let message = run.urgent().or_else(|| run.purpose.as_ref()?.message.as_ref());
         self.changes.push(ResourceHistoryEntry {
             run: run.id.clone(),
             status: run.status,
             at: run.ended_at.unwrap_or(run.updated_at),
-            message: message.map(|message| message.subject().to_owned()),
+            message: run.title().map(str::to_owned),
             pull_request: run.pull_request_id(),
             proposer: run.proposer.to_string(),
             approvers: approvers.into_iter().collect(),

@@ -359,7 +359,9 @@ impl CommandExecutor<'_> {
             _ => Command::parse(&command.command).map_err(invalid)?.options,
         };
         if let Some(address) = situation.facts.address.as_ref().and_then(|address| address.parse().ok()) {
-            plan.purpose.get_or_insert_default().pull_request = Some(address);
+            let purpose = plan.purpose.get_or_insert_default();
+            purpose.pull_request = Some(address);
+            purpose.message = Message::shortened(&situation.facts.title);
         }
         Ok(plan)
     }
@@ -402,6 +404,8 @@ fn uploaded(situation: &Situation, workspace: &WorkspaceId, bundle: Digest) -> B
     };
     purpose.commit = Some(situation.commit().clone());
     purpose.pull_request = situation.facts.address.as_ref().and_then(|address| address.parse().ok());
+    // The job knows only the last commit of its push.
+    purpose.message = Message::shortened(&situation.facts.title);
     Basis {
         workspace: workspace.clone(),
         bundle,

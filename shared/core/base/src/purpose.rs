@@ -16,7 +16,8 @@ use crate::schema;
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "common.v1.purpose", transform = schema::without_nulls)]
 pub struct Purpose {
-    /// The reason for the change: the proposer's message, the title of the pull request, or the subject of the commit.
+    /// The reason for the change: the proposer's message, the title of the pull request, or the subject of the commit that
+    /// has changed the planned files.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub message: Option<Message>,
     /// The repository of the configuration.

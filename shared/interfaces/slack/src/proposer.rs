@@ -35,8 +35,7 @@ impl Message {
         };
         let headline = run.qualified(headline);
         let mut fields = vec![field("Workspace", subject.workspace)];
-        let purpose = run.purpose.as_ref().and_then(|purpose| purpose.message.as_ref());
-        fields.extend(purpose.map(|message| field("Why", message.subject())));
+        fields.extend(run.title().map(|title| field("Why", title)));
         fields.push(details(run));
         let place = if is_harmless(subject.workspace) { subject.workspace } else { run.workspace.as_str() };
         let title = header(&format!("{}: {headline}", subject.workspace));

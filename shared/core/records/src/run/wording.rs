@@ -91,6 +91,8 @@ impl Run {
             _ if self.options.destroy => Some("Destroy everything"),
             _ if self.is_known_rollback() => Some("Roll back"),
             _ if self.undoes_drift() => Some("Undo drift"),
+            _ if self.options.refresh_only => Some("Refresh the state"),
+            _ if !self.options.replace.is_empty() => Some("Replace resources"),
             _ => None,
         }
     }
