@@ -89,7 +89,8 @@ fn two_months() -> Export {
     export.on("10-11").judged(2, "applied", Severity::Low, json!({"by": person("ana")}), json!({}));
     export.on("10-12").settings(json!({}));
     export.on("10-15").judged(3, "applied", Severity::Low, json!({}), json!({"urgent": "the shop is down"}));
-    let drift = json!({"type": "drift-found", "run": run_id(3), "projection": Digest::of(b""), "counts": {"create": 0, "update": 1, "delete": 0, "replace": 0}});
+    let drift =
+        json!({"type": "resources-changed-outside", "run": run_id(3), "resources": ["aws_sqs_queue.jobs"], "total": 1});
     export.on("10-20").event(&format!("ws/{WORKSPACE}"), person("ana"), drift);
 
     export.on("11-02").ordinary(4);

@@ -11,6 +11,11 @@ fn found(export: &mut Export, workspace: &str, at: &str, what: Value) {
 }
 
 fn drift() -> Value {
+    json!({"type": "resources-changed-outside", "run": run_id(9), "resources": ["aws_sqs_queue.jobs"], "total": 1})
+}
+
+/// The result of a drift check, as releases before 0.9 have recorded it.
+fn former_drift() -> Value {
     let counts = json!({"create": 0, "update": 1, "delete": 0, "replace": 0});
     json!({"type": "drift-found", "run": run_id(9), "projection": Digest::of(b"drift"), "counts": counts})
 }
@@ -101,7 +106,7 @@ fn a_change_from_outside_is_noted_in_each_period_in_which_it_can_have_happened()
         "1 decision
 these changes were made outside plangate, so they have no row in the report and could affect any resource in their workspace:
   shop: the state was changed outside plangate between 2026-11-12 05:00:00 UTC and 2026-11-14 05:00:00 UTC, found by {}
-  shop: drift arose between 2026-11-10 05:00:00 UTC and 2026-11-20 05:00:00 UTC, found by {}
+  shop: aws_sqs_queue.jobs changed outside plangate between 2026-11-10 05:00:00 UTC and 2026-11-20 05:00:00 UTC, found by {}
 ",
         run_id(8),
         run_id(9)
@@ -110,12 +115,38 @@ these changes were made outside plangate, so they have no row in the report and 
 }
 
 #[test]
+fn an_event_that_cannot_tell_is_listed_apart_and_a_check_repeats_nothing() {
+    let mut export = shop(team());
+    let (mut unclear, mut explained) = (drift(), former_drift());
+    unclear["unclear"] = true.into();
+    explained["cause"] = "refresh".into();
+    for event in [former_drift(), unclear, explained] {
+        found(&mut export, WORKSPACE, "2026-11-25T05:00:00Z", event);
+    }
+
+    let report = export.audit("report", &["--json"]).json();
+    let certain = Vec::from_iter(report["outside_changes"].as_array().unwrap().iter().map(|one| &one["certain"]));
+    assert_eq!(json!(certain), json!([true, true, false, false]));
+    let exceptions = report["exceptions"].as_array().unwrap().iter().filter(|one| one["kind"] == "outside-change");
+    assert_eq!(Vec::from_iter(exceptions.map(|one| &one["certain"])), certain);
+
+    let said = export.audit("report", &[]);
+    let (known, unknown) =
+        said.err.split_once("the audit log cannot tell whether these are outside changes:\n").unwrap();
+    assert_eq!((known.matches("  shop: ").count(), unknown.lines().count()), (2, 2), "{said:?}");
+
+    assert_eq!(export.audit("evidence", &[run_id(0).as_str()]).code, 0);
+    let index = std::fs::read_to_string(export.file("index.html")).unwrap();
+    assert_eq!(index.matches("perhaps changed from outside").count(), 2);
+}
+
+#[test]
 fn other_workspaces_do_not_displace_the_notes_about_the_rows() {
     let mut export = shop(team());
     (0..30).for_each(|_| found(&mut export, "ws-0000000000000001", "2026-11-01T05:00:00Z", drift()));
     let said = export.audit("report", &[]);
     assert!(
-        said.err.contains("shop: drift")
+        said.err.contains("shop: aws_sqs_queue.jobs")
             && said.err.ends_with("12 more changes are not shown. Use --json to list all.\n"),
         "{said:?}"
     );
@@ -128,7 +159,7 @@ fn the_index_of_the_evidence_has_both() {
         let said = export.audit("evidence", selection);
         assert_eq!(said.code, 0, "{said:?}");
         let index = std::fs::read_to_string(export.file("index.html")).unwrap();
-        for part in ["ana, cem", "shop: the state was changed outside plangate", "shop: drift arose"] {
+        for part in ["ana, cem", "shop: the state was changed outside plangate", "shop: aws_sqs_queue.jobs changed"] {
             assert!(index.contains(part), "{part}");
         }
     }

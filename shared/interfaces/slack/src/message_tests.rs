@@ -474,6 +474,36 @@ fn drift_is_told_with_what_would_be_changed_or_where_that_is_to_be_seen() {
 }
 
 #[test]
+fn an_edit_by_hand_is_drift_whatever_outputs_have_changed_and_being_behind_is_none() {
+    use plangate_records::run::drift::{DriftStatus, OutsideEdits};
+    let shown = projection(&[("terraform_data.subnet", "c")]);
+    let mut check = run(Status::Planned, &shown);
+    let outputs = json!({ "run": check.id, "digest": Digest::of(b"") });
+    let read = json!({ "workspace": check.workspace, "name": "network", "outputs": outputs, "changed": true });
+    check.plan.as_mut().unwrap().reads = vec![serde_json::from_value(read).unwrap()];
+    let told = |run: &Run, message: fn(&Subject<'_>) -> Option<Message>| {
+        message(&Subject { run, workspace: "payments", projection: Some(&shown), limits: None, next: &[] })
+    };
+
+    check.drift = Some(DriftStatus::Behind { first: None, previous: None });
+    let behind = told(&check, Message::drift).unwrap();
+    assert!(behind.text.starts_with("Outputs that") && !all(&behind).to_lowercase().contains("drift"), "{behind:?}");
+    check.drift = Some(DriftStatus::Behind { first: Some(check.id.clone()), previous: None });
+    assert_eq!(told(&check, Message::drift), None);
+
+    check.drift = Some(DriftStatus::Found { previous: None });
+    assert!(told(&check, Message::drift).unwrap().text.starts_with("Drift:"));
+
+    let resources = vec!["terraform_data.queue".to_owned()];
+    check.outside_edits = Some(Box::new(OutsideEdits { resources, total: 3, undone: true, other_files: true }));
+    for message in [Message::drift, Message::outside_edits] {
+        let message = told(&check, message).unwrap();
+        within_limits(&message);
+        assert!(all(&message).contains("terraform_data.queue") && !all(&message).contains("terraform_data.subnet"));
+    }
+}
+
+#[test]
 fn a_message_names_who_has_approved_and_who_is_missing_and_keeps_its_buttons() {
     let projection = projection(&[("terraform_data.x", "1")]);
     let mut run = run(Status::AwaitingApproval, &projection);
