@@ -8,7 +8,7 @@ mod order;
 
 use std::path::Path;
 
-use plangate_api::{ChangesAnswer, Incident, RunsAnswer, WhoamiAnswer, group_incidents};
+use plangate_api::{ChangesAnswer, Incident, RunsAnswer, StepKind, WhoamiAnswer, group_incidents};
 use plangate_page::{StatusEntry, StatusPage, StatusSection};
 use plangate_records::run::lifecycle::Status;
 use plangate_records::settings::grant::Action;
@@ -72,16 +72,14 @@ pub(crate) fn status(api: &Api<'_>, console: &Console, html: Option<&Path>) -> R
     let reader = Reader::new(&me, &workspaces, &findings, clock::now()?);
 
     let (mine, others): (Vec<_>, Vec<_>) = undecided.iter().partition(|view| reader.can_approve(&view.run));
-    let mut waiting: Vec<Entry> =
-        mine.into_iter().map(|view| reader.run(view, |adviser, run| adviser.approve(run))).collect();
+    let mut waiting: Vec<Entry> = mine.into_iter().map(|view| reader.run(view, StepKind::Approve)).collect();
     let listed = Vec::from_iter(undecided.iter().chain(&moving.runs).map(|view| &view.run));
-    let mut open: Vec<Entry> =
-        others.into_iter().map(|view| reader.run(view, |adviser, run| adviser.show(run))).collect();
+    let mut open: Vec<Entry> = others.into_iter().map(|view| reader.run(view, StepKind::Show)).collect();
     for view in &moving.runs {
         match reader.can_make_way(&view.run, &listed) {
-            Some(step) if step.by.is_none() => waiting.push(reader.run(view, |_, _| step.clone())),
-            Some(step) => open.push(reader.run(view, |_, _| step.clone())),
-            None => open.push(reader.run(view, |adviser, run| adviser.watch(run))),
+            Some(step) if step.by.is_none() => waiting.push(reader.run_with(view, step)),
+            Some(step) => open.push(reader.run_with(view, step)),
+            None => open.push(reader.run(view, StepKind::Watch)),
         }
     }
     if me.grants.iter().any(|grant| grant.actions.contains(&Action::Administer)) {
@@ -105,8 +103,7 @@ pub(crate) fn status(api: &Api<'_>, console: &Console, html: Option<&Path>) -> R
     };
     match html {
         Some(file) => {
-            let recent: Vec<Entry> =
-                ended.iter().map(|view| reader.run(view, |adviser, run| adviser.show(run))).collect();
+            let recent: Vec<Entry> = ended.iter().map(|view| reader.run(view, StepKind::Show)).collect();
             let order = order::entries(&workspaces, reader.now);
             let sections = vec![
                 section("waiting", WAITING, &overview.waiting),

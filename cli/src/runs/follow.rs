@@ -2,10 +2,9 @@
 
 use std::time::{Duration, Instant};
 
-use plangate_api::{RunAnswer, RunView};
+use plangate_api::{RunAnswer, RunView, either};
 use plangate_base::ids::RunId;
 use plangate_base::time::Timestamp;
-use plangate_records::advice::either;
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::on_merge::Outdated;
@@ -251,7 +250,7 @@ pub(crate) fn print_outcome(api: &Api<'_>, console: &Console, view: &RunView) ->
     // The engine's own message is printed above, so the next step is not the log.
     let has_known_cause = run.failure.as_ref().is_some_and(|failure| failure.known_cause().is_some());
     let next = match either(&view.next_steps) {
-        _ if error.is_none() || has_known_cause => view.next_step.as_deref().map(inert),
+        _ if error.is_none() || has_known_cause || view.checklist.is_some() => view.next_step.as_deref().map(inert),
         // Repeating a failed plan reuses its files, which helps only if the cause was elsewhere.
         Some(steps) if run.apply.is_none() => Some(format!(
             "fix the error and propose again. Only if the cause was outside the configuration (a missing permission, an outage), \
@@ -266,10 +265,10 @@ pub(crate) fn print_outcome(api: &Api<'_>, console: &Console, view: &RunView) ->
     Ok(exit)
 }
 
-/// `--make-current` is refused in side-by-side mode, and where only pull requests are applied.
+/// `--make-current` is refused in side-by-side mode, and a workspace that follows a branch uses its newest files.
 fn can_become_current(run: &Run) -> bool {
     let rules = run.pinned.as_ref().and_then(|pinned| pinned.spec.pull_requests.as_ref());
-    let takes_proposals = !run.is_beside() && rules.is_none_or(|rules| !rules.only);
+    let takes_proposals = !run.is_beside() && rules.is_none();
     run.status == Status::NoChanges && run.options.is_default() && takes_proposals
 }
 

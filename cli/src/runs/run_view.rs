@@ -5,7 +5,6 @@ use plangate_base::time::Timestamp;
 use plangate_base::types::LockFile;
 use plangate_base::types::StoredObject;
 use plangate_overview::{Judged, NOT_COMPARED, RunSummary, explain, finding, settings};
-use plangate_records::advice::either;
 use plangate_records::automated_review::ReviewRecord;
 use plangate_records::protocol::approvers::ApproversSummary;
 use plangate_records::run::approvers::{in_words, missing};
@@ -128,8 +127,7 @@ pub(crate) fn record(view: &RunView, now: Timestamp, paint: Paint) -> String {
 
 /// The checklist of a pull request knows more than the run, for example that a later merge has fixed it.
 fn next_step(view: &RunView) -> Option<String> {
-    let of_run = || view.next_step.clone().or_else(|| either(&view.next_steps));
-    view.checklist.as_ref().map_or_else(of_run, Checklist::next)
+    view.checklist.as_ref().map_or_else(|| view.next_step.clone(), Checklist::next)
 }
 
 /// Why a run failed, and what to do next.

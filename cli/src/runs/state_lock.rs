@@ -28,12 +28,10 @@ pub(crate) fn found(run: &Run, now: Timestamp) -> String {
 
 fn advice(run: &Run, lock: &OrphanedLock, now: Timestamp) -> String {
     let command = run.remove_lock_command(lock).unwrap_or_else(|| "plangate state unlock WORKSPACE ID".to_owned());
-    // The removal is a run, so it needs the workspace's lock.
-    let first = if run.status.is_terminal() { "" } else { "cancel this run and " };
     let wait = if run.kept_backend().is_some() { span(MAX_STATE_LOCK_WAIT_SECONDS) } else { "one minute".to_owned() };
     format!(
         "Another process has locked the state: {}\nAn apply waits {wait} for this lock, then it fails. If the process has \
-         ended, {first}remove the lock with:\n  {}\n",
+         ended, remove the lock with:\n  {}\n",
         holder(lock, now),
         inert(&command)
     )

@@ -2,7 +2,6 @@
 
 use plangate_api::{LockHolder, QueueView, RunView};
 use plangate_base::time::Timestamp;
-use plangate_records::advice::either;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{Run, listed_proposer};
 
@@ -29,7 +28,7 @@ pub(crate) fn causes(view: &RunView, now: Timestamp) -> Vec<String> {
     }
     if let Some(holder) = &queue.holder {
         lines.push(format!("waiting for {}", holder_text(holder, now)));
-        lines.extend(either(&view.next_steps).map(|step| format!("that run holds the lock; to release it: {step}")));
+        lines.extend(view.next_step.as_deref().map(|step| format!("next: {}", inert(step))));
     }
     lines.extend(position(queue).map(|position| format!("position {position} in the queue")));
     if view.run.status == Status::AwaitingApproval && queue.length > 0 {

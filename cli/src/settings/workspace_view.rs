@@ -1,10 +1,9 @@
 //! The state of a workspace for people: its lock, its last recorded state identity and its drift.
 
 use plangate_api::{
-    AdvisedWorkspace, ApplyHoursView, BaselineView, Document, DriftView, KnownView, LockStatus, LockView,
+    AdvisedWorkspace, ApplyHoursView, BaselineView, Document, DriftView, KnownView, LockStatus, LockView, Step,
     SuggestedCommand,
 };
-use plangate_records::advice::NextStep;
 use plangate_records::run::change_counts::ChangeCounts;
 use plangate_records::run::state_tracker::ObservedState;
 use plangate_records::state::StateIdentity;
@@ -18,18 +17,11 @@ use crate::settings::automatic_approval_view;
 /// Adds what the document contains besides configuration.
 pub(crate) fn add_status(sheet: &mut Sheet, document: &Document) {
     let workspace = AdvisedWorkspace::of(document);
-    let adviser = workspace.as_ref().map(AdvisedWorkspace::adviser);
     if let Some(lock) = &document.lock {
         add_lock(sheet, lock);
-        if let (Some(holder), Some(adviser)) = (&lock.reserved_for, &adviser) {
-            sheet.row(
-                "reserved",
-                &format!(
-                    "for #{}, which was applied but not merged; merge that pull request, or unlock the workspace:",
-                    holder.number
-                ),
-            );
-            add_next(sheet, &adviser.reserved(holder));
+        if let (Some(holder), Some(workspace)) = (&lock.reserved_for, &workspace) {
+            sheet.row("reserved", &format!("for #{}, which was applied but not merged", holder.number));
+            add_next(sheet, &workspace.end_reservation(holder));
         }
     }
     if let Some(status) = document.migration {
@@ -51,10 +43,7 @@ pub(crate) fn add_status(sheet: &mut Sheet, document: &Document) {
         None => {}
     }
     if let Some(drift) = &document.drift {
-        let current = document.known.as_ref().and_then(|known| known.current.as_ref()?.pull_request.as_ref());
-        let mut steps = adviser.map(|one| [one.undo_drift(current), one.accept_drift()].concat()).unwrap_or_default();
-        steps.dedup();
-        add_drift(sheet, drift, &steps);
+        add_drift(sheet, drift);
     }
     if let Some(spent) = &document.automatic_approvals {
         automatic_approval_view::add_budget(sheet, spent, &document.spec);
@@ -64,8 +53,8 @@ pub(crate) fn add_status(sheet: &mut Sheet, document: &Document) {
     }
 }
 
-fn add_next(sheet: &mut Sheet, steps: &[NextStep]) {
-    steps.iter().for_each(|step| sheet.row("", &format!("  {}", inert(&step.line()))));
+fn add_next(sheet: &mut Sheet, step: &Step) {
+    sheet.row("next", &inert(&step.to_sentences()));
 }
 
 /// Numbered steps, each with its command on a line of its own.
@@ -152,7 +141,7 @@ fn add_state(sheet: &mut Sheet, known: &KnownView) {
     add_steps(sheet, &change.who);
 }
 
-fn add_drift(sheet: &mut Sheet, drift: &DriftView, steps: &[NextStep]) {
+fn add_drift(sheet: &mut Sheet, drift: &DriftView) {
     let schedule = drift.hours.map_or("not checked regularly".to_owned(), |hours| format!("checked every {hours} h"));
     let due = drift.due.map_or(String::new(), |due| format!(", next due {}", moment(due)));
     sheet.row("drift", &format!("{schedule}{due}"));
@@ -168,10 +157,11 @@ fn add_drift(sheet: &mut Sheet, drift: &DriftView, steps: &[NextStep]) {
         (Some(finding), _) => {
             let counts = ChangeCounts::new(finding.counts, 0);
             let since = moment(finding.since);
-            let text =
-                sheet.tone(Tone::Bad, &format!("drifted since {since}: {counts}; `plangate show {}`", finding.run));
+            let text = sheet.tone(
+                Tone::Bad,
+                &format!("drifted since {since}: {counts}; `plangate show {}` has the next step", finding.run),
+            );
             sheet.row("", &text);
-            add_next(sheet, steps);
         }
         (None, Some(at)) => sheet.row("", &format!("none at {}", moment(at))),
         (None, None) => {}

@@ -3,13 +3,12 @@
 use std::collections::BTreeMap;
 
 use plangate_api::{
-    AdvisedWorkspace, ChangeStatus, ChangeView, Checklist, Document, Incident, IncidentStep, PlacedProblem, Problem,
-    ProblemKind, RunView, WhoamiAnswer, find_problems,
+    AdvisedWorkspace, ChangeStatus, ChangeView, Checklist, Document, Incident, NextStep, PlacedProblem, Problem,
+    ProblemKind, RunView, StepKind, StepReader, WhoamiAnswer, find_problems,
 };
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::time::Timestamp;
 use plangate_overview::{Severity, TopFinding};
-use plangate_records::advice::{Adviser, NextStep};
 use plangate_records::run::Run;
 use plangate_records::run::approval_rights::{ApprovalRights, Approver};
 use plangate_records::run::lifecycle::Status;
@@ -135,16 +134,17 @@ impl<'a> Reader<'a> {
         let document = self.workspaces.get(run.workspace.as_str()).filter(|_| is_urgent)?;
         let holder = document.status.as_ref()?.run.as_ref()?;
         let holder = open.iter().find(|one| one.id == *holder && one.urgent().is_none())?;
-        let workspace = AdvisedWorkspace::of(document)?;
-        self.adviser(&workspace, document).urgent_behind(&holder.id, holder.status, &holder.proposer.person).pop()
+        let step = AdvisedWorkspace::of(document)?.make_way(holder)?;
+        StepReader::new(self.me.person.as_ref(), |action| self.may(action, Some(document))).commands(&[step]).pop()
     }
 
-    fn adviser<'w>(&'w self, workspace: &'w AdvisedWorkspace, document: &Document) -> Adviser<'w> {
-        workspace.adviser().for_reader(self.me.person.as_ref(), |action| self.may(action, Some(document)))
+    /// A run, with the command that does `action` with it.
+    pub(super) fn run(&self, view: &RunView, action: StepKind) -> Entry {
+        self.run_with(view, NextStep::on_run(action, &view.run.workspace, &view.run.id))
     }
 
-    /// A run, with the step that `choose` returns.
-    pub(super) fn run(&self, view: &RunView, choose: impl Fn(&Adviser<'_>, &RunId) -> NextStep) -> Entry {
+    /// A run, with any command.
+    pub(super) fn run_with(&self, view: &RunView, command: NextStep) -> Entry {
         let run = &view.run;
         let proposer = run.listed_author();
         let state = view.checklist.as_ref().map(|checklist| checklist.state.in_words().to_lowercase());
@@ -173,8 +173,7 @@ impl<'a> Reader<'a> {
         let why = run.title().filter(|_| !run.looks_for_drift()).map(|title| format!(": {title}")).unwrap_or_default();
         let name = self.workspaces.get(run.workspace.as_str()).map_or(run.workspace_name(), |one| one.name());
         let text = format!("{}{}{why}", if run.urgent().is_some() { "URGENT, " } else { "" }, parts.join(", "));
-        let steps = vec![choose(&Adviser::new(&run.workspace, name, None), &run.id)];
-        let entry = Entry::new(name, run.status.as_str(), Some(run.id.clone()), text, steps);
+        let entry = Entry::new(name, run.status.as_str(), Some(run.id.clone()), text, vec![command]);
         let details =
             Vec::from_iter(view.checklist.iter().filter_map(|checklist| Some(format!("Next: {}", checklist.next()?))));
         Entry { finding: self.findings.get(view).cloned(), details, checklist: view.checklist.clone(), ..entry }
@@ -220,10 +219,10 @@ impl<'a> Reader<'a> {
     /// An incident with its next step, for people.
     pub(super) fn incident(&self, incident: &Incident<'_>) -> Entry {
         let mut first = self.problem(&incident.first);
-        let next = match incident.next_step() {
+        let next = match incident.dismiss_everywhere() {
             _ if incident.first.workspace.is_none() => Vec::from_iter(first.next.pop()),
-            IncidentStep::InWorkspace(steps) => steps.iter().map(NextStep::line).collect(),
-            IncidentStep::DismissEverywhere(command) => vec![command],
+            Some(command) => vec![command],
+            None => incident.commands().iter().map(NextStep::line).collect(),
         };
         // `show` and `dismiss` need the run. The description of a stopped change has it already.
         let run = first.run.as_ref().filter(|_| incident.first.problem.kind != ProblemKind::Stop);

@@ -47,6 +47,7 @@ fn workspace() -> Document {
             unapplied: Vec::new(),
             current_pull_request: None,
             cannot_roll_back: false,
+            checklist: None,
             migration: None,
             destroyed: false,
         }),

@@ -1,10 +1,9 @@
 //! Adds to the answer about a run what its caller can do next. The run is useful without that, so a failure is only logged.
 
-use plangate_api::RunView;
+use plangate_api::{AdvisedWorkspace, RunView};
 use plangate_control::access::Caller;
-use plangate_control::advice::{adviser, next_steps};
+use plangate_control::advice::{self, Audience};
 use plangate_control::documents::find_workspace;
-use plangate_records::advice::either;
 use plangate_records::settings::workspace::WorkspaceSpec;
 
 use crate::api::context::RequestContext;
@@ -27,15 +26,11 @@ pub(crate) async fn add_to(context: &RequestContext<'_>, caller: &Caller, view: 
 pub(crate) async fn add_with(context: &RequestContext<'_>, caller: &Caller, view: &mut RunView, spec: &WorkspaceSpec) {
     let run = &view.run;
     view.workspace_name = run.pinned.is_none().then(|| spec.name.clone());
-    match Box::pin(next_steps(context.store, &adviser(caller, &run.workspace, spec), run, context.now)).await {
-        Ok(steps) => {
-            // For clients that print only the sentence.
-            if let Some(commands) = either(&steps).filter(|_| run.has_ended_unwanted()) {
-                let sentences: Vec<String> = view.next_step.take().into_iter().chain([commands]).collect();
-                view.next_step = Some(sentences.join("; "));
-            }
-            view.next_steps = steps;
-        }
+    let workspace = AdvisedWorkspace::new(&run.workspace, spec);
+    let reader = advice::reader(caller, &run.workspace);
+    match Box::pin(advice::checklist(context.store, &workspace, run, Audience::Caller, context.now)).await {
+        Ok(Some(checklist)) => view.set_steps(checklist, &workspace, &reader),
+        Ok(None) => {}
         Err(error) => tracing::warn!(%error, "the answer has no next steps"),
     }
 }

@@ -88,8 +88,8 @@ pub(crate) async fn run_view(context: &RequestContext<'_>, caller: &Caller, run:
     drop_lapsed(context.store, &mut run, context.now).await?;
     let mut run = context.view(run);
     waiting::add_to(context, &mut run, None).await?;
-    next_steps::add_to(context, caller, &mut run).await;
     checklists::add_to(context.store, [&mut run]).await?;
+    next_steps::add_to(context, caller, &mut run).await;
     owners::add_to(context, caller, &mut run).await?;
     run.upstream = upstream_comparisons::find(context.store, &run.run).await?;
     run.upstream.retain(|comparison| caller.may(Action::Read, Some(&comparison.workspace)));

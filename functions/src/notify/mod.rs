@@ -3,6 +3,7 @@
 //!
 //! It takes the lease of a message before it reads the run, so an older status never overwrites a newer one.
 
+use plangate_api::{AdvisedWorkspace, Step};
 use plangate_base::ids::{ChangeId, RunId};
 use plangate_base::purpose::PullRequestId;
 use plangate_base::time::Timestamp;
@@ -14,7 +15,6 @@ use plangate_control::runs::page_links::PageLinks;
 use plangate_control::table::keys::{CHECKLISTS, NEWS, REPLIES, change_of_key, pull_request_of_key, run_of_key};
 use plangate_control::table::rows::RunRow;
 use plangate_control::{Error, advice};
-use plangate_records::advice::{Adviser, NextStep};
 use plangate_records::run::Run;
 use plangate_records::settings::workspace::WorkspaceSpec;
 use plangate_slack::{ApprovalRoute, CallError};
@@ -91,9 +91,10 @@ impl<C> Notifier<'_, C> {
     }
 
     /// What the readers of a message can do about a run.
-    async fn next_steps(&self, run: &Run, workspace: &WorkspaceSpec) -> Result<Vec<NextStep>, Error> {
-        let adviser = Adviser::of(&run.workspace, workspace);
-        Box::pin(advice::next_steps(self.store, &adviser, run, self.now)).await
+    async fn next_steps(&self, run: &Run, workspace: &WorkspaceSpec) -> Result<Vec<Step>, Error> {
+        let workspace = AdvisedWorkspace::new(&run.workspace, workspace);
+        let checklist = Box::pin(advice::checklist(self.store, &workspace, run, advice::Audience::Channel, self.now));
+        Ok(checklist.await?.map(|checklist| checklist.steps).unwrap_or_default())
     }
 }
 

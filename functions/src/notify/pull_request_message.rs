@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use futures_util::future::try_join_all;
+use plangate_api::Step;
 use plangate_base::ids::RunId;
 use plangate_base::purpose::PullRequestId;
 use plangate_control::Error;
@@ -12,7 +13,6 @@ use plangate_control::documents::{find_workspace, judged_limits};
 use plangate_control::pull_requests::checklists::Checklists;
 use plangate_control::pull_requests::{events, records};
 use plangate_policy::Limits;
-use plangate_records::advice::NextStep;
 use plangate_records::run::Run;
 use plangate_records::run::engine_log::failed_phase;
 use plangate_records::run::lifecycle::Status;
@@ -32,7 +32,7 @@ const LEASE_ATTEMPTS: u32 = 40;
 struct RunDetails {
     projection: Option<Vec<u8>>,
     limits: Option<Limits>,
-    next: Vec<NextStep>,
+    next: Vec<Step>,
     surroundings: Surroundings,
 }
 

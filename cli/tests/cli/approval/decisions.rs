@@ -78,7 +78,7 @@ fn a_lock_of_another_process_on_the_state_is_shown_before_the_approval() {
     let approved = gate.run(&["approve", id.as_str(), "--yes"]);
     for text in [
         "OperationTypeApply by ana@laptop since 2026-11-30 04:00:00 UTC (",
-        "cancel this run and remove the lock with:\n  plangate state unlock ",
+        "ended, remove the lock with:\n  plangate state unlock ",
     ] {
         assert!(approved.err.contains(text), "{approved:?}");
     }

@@ -59,6 +59,7 @@ async fn a_list_shows_lock_freezes_and_last_run() {
         unapplied: Vec::new(),
         current_pull_request: None,
         cannot_roll_back: false,
+        checklist: None,
         migration: None,
         destroyed: false,
         failed_apply: None,

@@ -3,13 +3,12 @@
 
 use askama::Template;
 use askama::filters::HtmlSafe;
-use plangate_api::RunView;
+use plangate_api::{NextStep, RunView, StepKind};
 use plangate_base::display::{capital, inert};
 use plangate_base::ids::RunId;
 use plangate_control::Refusal;
 use plangate_control::actions::cancel::{may_cancel, may_interrupt};
 use plangate_control::workspaces::dismissal::Dismissed;
-use plangate_records::advice::{NextStep, StepKind};
 use plangate_records::failure::FailureReason;
 use plangate_records::protocol::receipt::PhaseFailure;
 use plangate_records::pull_request::command::Verb;
@@ -107,7 +106,7 @@ impl NextSteps {
             (None, _) => self.commands.push(Advice {
                 text: describe(step),
                 command: step.command.as_deref().map(inert),
-                needs_cli: step.command.is_some() && step.commented().is_none(),
+                needs_cli: step.command.is_some() && step.action != StepKind::Comment,
             }),
         }
         Ok(())
@@ -135,10 +134,12 @@ fn is_retry(step: &NextStep, run: &Run) -> bool {
         StepKind::Repeat => step.run.as_ref() == Some(&run.id),
         StepKind::Comment => {
             // The button begins with this workspace. While an upstream one has to come first, the command names none.
-            let needs_upstream = run.failure.as_ref().is_some_and(|one| one.reason == FailureReason::EarlierRunFailed)
-                && step.comment.is_none_or(|command| !command.is_alone);
-            step.comment.is_some_and(|command| matches!(command.verb, Verb::Plan | Verb::Apply))
-                && !needs_upstream
+            let has_name = step.command.as_ref().is_some_and(|command| command.split(' ').count() > 2);
+            let needs_upstream = run.failure.as_ref().is_some_and(|one| one.reason == FailureReason::EarlierRunFailed);
+            matches!(step.verb(), Some(Verb::Plan | Verb::Apply))
+                && (has_name || !needs_upstream)
+                && run.options.is_default()
+                && step.pull_request.is_some()
                 && step.pull_request == run.pull_request_id()
         }
         _ => false,
@@ -158,8 +159,10 @@ fn way_to_stop(visit: &Visit<'_>, run: &Run) -> Option<ConsoleAction> {
 }
 
 fn describe(step: &NextStep) -> String {
-    let aim = match (step.commented(), step.action) {
-        (Some(id), _) => &format!("comment in #{}", id.number),
+    let aim = match (&step.pull_request, step.action) {
+        (Some(id), StepKind::Comment) => &format!("comment in #{}", id.number),
+        (None, StepKind::Comment) => "comment in a merged pull request",
+        (_, StepKind::Unlock) => "to remove the state lock",
         (_, StepKind::OpenPullRequest) => "to change the configuration, merge a new pull request",
         (_, StepKind::RollBack) => "to roll back",
         (_, StepKind::UndoDrift) => "to undo the drift",

@@ -1,11 +1,10 @@
 //! What a page offers a person to do with a run. The offer gives no right: a decision is checked when it arrives.
 
-use plangate_api::RunView;
+use plangate_api::{RunView, StepKind};
 use plangate_base::digest::Digest;
 use plangate_control::Error;
 use plangate_control::documents::find_workspace;
 use plangate_overview::RunSummary;
-use plangate_records::advice::StepKind;
 use plangate_records::run::approval_rights::{ApprovalRights, Approver};
 use plangate_records::run::lifecycle::Status;
 use plangate_records::settings::grant::Action;

@@ -2,12 +2,11 @@
 
 use askama::Template;
 use askama::filters::HtmlSafe;
-use plangate_api::{Document, Incident, IncidentStep, RunView, find_problems, group_incidents};
+use plangate_api::{Document, Incident, NextStep, RunView, StepKind, find_problems, group_incidents};
 use plangate_base::display::{capital, inert};
 use plangate_base::ids::RunId;
 use plangate_control::Refusal;
 use plangate_page::Badge;
-use plangate_records::advice::{NextStep, StepKind};
 
 use super::next_steps::NextSteps;
 use super::reader::has_cli;
@@ -45,7 +44,7 @@ impl Problems {
     ) -> Result<Self, Refusal> {
         let mut incidents = find_incidents(visit, workspaces, open);
         incidents.retain(Incident::needs_attention);
-        Self::new(visit, &incidents, |incident| incident.next_step()).await
+        Self::new(visit, &incidents, false).await
     }
 
     /// The incidents of one workspace, with the alternatives after each next step.
@@ -54,18 +53,15 @@ impl Problems {
         workspace: &[Document; 1],
         open: &[RunView],
     ) -> Result<Self, Refusal> {
-        Self::new(visit, &find_incidents(visit, workspace, open), all_steps).await
+        Self::new(visit, &find_incidents(visit, workspace, open), true).await
     }
 
-    async fn new(
-        visit: &Visit<'_>,
-        incidents: &[Incident<'_>],
-        choose: fn(&Incident<'_>) -> IncidentStep,
-    ) -> Result<Self, Refusal> {
-        let sentence = |text: &String| capital(&inert(text)).replace('`', "");
+    async fn new(visit: &Visit<'_>, incidents: &[Incident<'_>], has_alternatives: bool) -> Result<Self, Refusal> {
+        let sentence = |text: &String| capital(&inert(text.trim_end_matches('.'))).replace('`', "");
         let mut lines = Vec::new();
         for incident in incidents.iter().take(LISTED) {
             let first = &incident.first;
+            let run = first.problem.run.as_ref();
             lines.push(Line {
                 workspace: match first.workspace {
                     Some(workspace) => Link::workspace(&workspace.id, workspace.name()),
@@ -77,13 +73,12 @@ impl Problems {
                 text: sentence(&first.problem.text),
                 details: incident.details().iter().map(sentence).collect(),
                 run: first.problem.run.clone(),
-                steps: match choose(incident) {
-                    IncidentStep::InWorkspace(steps) => {
-                        NextSteps::for_problem(visit, &steps, first.problem.run.as_ref())?
-                    }
-                    IncidentStep::DismissEverywhere(command) => {
+                steps: match incident.dismiss_everywhere() {
+                    _ if has_alternatives => NextSteps::for_problem(visit, &all_commands(incident), run)?,
+                    Some(command) => {
                         NextSteps::for_command("To dismiss it in these workspaces, if the cause is harmless:", command)
                     }
+                    None => NextSteps::for_problem(visit, &incident.commands(), run)?,
                 },
             });
         }
@@ -106,7 +101,7 @@ fn find_incidents<'a>(visit: &Visit<'_>, workspaces: &'a [Document], open: &[Run
     group_incidents(&find_problems(workspaces, &open, Some(visit.caller.person()), may))
 }
 
-fn all_steps(incident: &Incident<'_>) -> IncidentStep {
+fn all_commands(incident: &Incident<'_>) -> Vec<NextStep> {
     let mut steps = Vec::new();
     for step in incident.problems.iter().flat_map(|one| &one.problem.steps) {
         // One button ends both the stopped change and the pause of a run.
@@ -117,5 +112,5 @@ fn all_steps(incident: &Incident<'_>) -> IncidentStep {
             steps.push(step.clone());
         }
     }
-    IncidentStep::InWorkspace(steps)
+    steps
 }

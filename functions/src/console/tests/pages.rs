@@ -110,7 +110,7 @@ async fn workspaces_are_searched_filtered_and_drawn_in_their_order() {
             && drawing.matches("class=\"arrow\"").count() == 1,
         "{drawing}"
     );
-    assert!(world.page(&session, "/").await.contains("until an administrator lifts the freeze"));
+    assert!(world.page(&session, "/").await.contains("ask an administrator to lift the freeze"));
     assert!(world.page(&session, &format!("/workspaces/{}/settings", workspace())).await.contains("bob, cleo"));
 }
 

@@ -1,18 +1,16 @@
-//! Reads what an [`Adviser`] has to know about a run or a workspace.
+//! Reads what the steps of a run or a workspace follow from. The checklist chooses them.
 
 use std::collections::BTreeMap;
 
 use futures_util::future::try_join_all;
-use plangate_api::{UnappliedMerge, WorkspaceStatus};
+use plangate_api::{AdvisedWorkspace, Checklist, Circumstances, Step, StepReader, UnappliedMerge, WorkspaceStatus};
 use plangate_base::ids::{Person, RunId, WorkspaceId};
 use plangate_base::time::Timestamp;
-use plangate_records::advice::{Adviser, Circumstances, NextStep};
 use plangate_records::pull_request::Unapplied;
 use plangate_records::run::Run;
 use plangate_records::run::drift::DriftStatus;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::lock::LockState;
-use plangate_records::settings::workspace::WorkspaceSpec;
 
 use crate::access::Caller;
 use crate::approvals::candidates::Candidates;
@@ -26,80 +24,134 @@ use crate::table::rows::{ChainRow, LockRow, RunRow};
 use crate::workspaces::apply_history::ApplyHistory;
 use crate::workspaces::branch_facts::contains_pull_request;
 use crate::workspaces::last_applied::last_applied;
+use crate::workspaces::standing;
 use crate::workspaces::workspace_overview::{self, can_roll_back, last_applicable};
 
 /// How many workspaces are read at once. One merge can leave hundreds of them with an expired plan.
 const TOGETHER: usize = 25;
 
-/// The adviser for `caller` in a workspace.
-pub fn adviser<'a>(caller: &'a Caller, workspace: &'a WorkspaceId, spec: &'a WorkspaceSpec) -> Adviser<'a> {
-    Adviser::of(workspace, spec).for_reader(Some(caller.person()), |action| caller.may(action, Some(workspace)))
+/// `caller` as a reader of the steps in a workspace.
+pub fn reader<'a>(caller: &'a Caller, workspace: &WorkspaceId) -> StepReader<'a> {
+    StepReader::new(Some(caller.person()), |action| caller.may(action, Some(workspace)))
 }
 
-/// The next steps of a run that has ended badly, has found drift, or is urgent and waits for the lock. Other runs cause no request.
-pub async fn next_steps(
+/// Who gets the steps.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Audience {
+    /// A caller of the API, who is told if the last approver must not propose.
+    Caller,
+    /// A channel. It is not told, because `notify` cannot list grants.
+    Channel,
+}
+
+/// What a run needs that has ended badly, has found drift, or is urgent and waits for the lock. Other runs cause no request.
+pub async fn checklist(
     store: &dyn Store,
-    adviser: &Adviser<'_>,
+    workspace: &AdvisedWorkspace,
     run: &Run,
+    audience: Audience,
     now: Timestamp,
-) -> Result<Vec<NextStep>, Error> {
-    if matches!(run.status, Status::Proposed | Status::Queued) && run.urgent().is_some() && run.awaited().is_empty() {
+) -> Result<Option<Checklist>, Error> {
+    let reading = Reading { store, workspace, run, audience, now };
+    let step = match run.status {
+        Status::Proposed | Status::Queued if run.urgent().is_some() => reading.of_urgent().await?,
+        _ if run.looks_for_drift() => Box::pin(reading.of_drift_check()).await?,
+        _ if run.has_ended_unwanted() && run.checked_run().is_none() => {
+            return Box::pin(reading.of_ended()).await.map(Some);
+        }
+        _ => None,
+    };
+    Ok(step.map(|step| Checklist { state: step.code.state(), steps: vec![step] }))
+}
+
+struct Reading<'a> {
+    store: &'a dyn Store,
+    workspace: &'a AdvisedWorkspace,
+    run: &'a Run,
+    audience: Audience,
+    now: Timestamp,
+}
+
+impl Reading<'_> {
+    async fn of_urgent(&self) -> Result<Option<Step>, Error> {
+        let Self { store, workspace, run, .. } = *self;
+        if !run.awaited().is_empty() || run.cancels_waiting() {
+            return Ok(None);
+        }
         let LockState::Held { run: holder } = LockRow::load(store, &run.workspace).await?.lock.lock else {
-            return Ok(Vec::new());
+            return Ok(None);
         };
         let holder = RunRow::load(store, &holder).await?.run;
-        let is_in_the_way = holder.id != run.id && holder.urgent().is_none() && !run.cancels_waiting();
-        let steps = adviser.urgent_behind(&holder.id, holder.status, &holder.proposer.person);
-        return Ok(if is_in_the_way { steps } else { Vec::new() });
+        Ok(if holder.urgent().is_none() { workspace.make_way(&holder) } else { None })
     }
-    if matches!(run.drift, Some(DriftStatus::Found { .. } | DriftStatus::Standing { .. })) {
+
+    async fn of_drift_check(&self) -> Result<Option<Step>, Error> {
+        let Self { store, workspace, run, .. } = *self;
+        let is_drift = match run.drift {
+            Some(DriftStatus::Found { .. } | DriftStatus::Standing { .. }) => true,
+            Some(DriftStatus::Behind { .. }) => false,
+            _ => return Ok(None),
+        };
         let current = last_applied(store, &run.workspace).await?;
         let Some(current) = current.filter(|current| run.derived_from.as_ref() == Some(&current.id)) else {
-            return Ok(Vec::new());
+            return Ok(None);
         };
-        return spared(store, adviser, &current, adviser.drift_found(run, &current), now).await;
-    }
-    if !run.has_ended_unwanted() || run.looks_for_drift() || run.checked_run().is_some() {
-        return Ok(Vec::new());
-    }
-    if run.is_preview() {
-        return Ok(adviser.after(run, Circumstances::default()));
-    }
-    let workspace = &run.workspace;
-    let history = ApplyHistory::load(store, workspace).await?;
-    let last = last_applicable(&mut ChainRow::of_workspace(store, workspace).await?);
-    // Only since the ledger names the last run do the records of pull requests have their state.
-    let unapplied = match run.pull_request().filter(|_| last.is_some()) {
-        Some(source) => Some(records::find(store, &source.id).await?.unapplied.remove(workspace)),
-        None => None,
-    };
-    let is_held_back =
-        unapplied.as_ref().is_some_and(|why| !matches!(why, Some(Unapplied::Ready { .. } | Unapplied::InProgress {})));
-    let is_latest = history.latest() == Some(&run.id);
-    let circumstances = Circumstances {
-        can_renew: renewals::is_possible(store, run, now).await?,
-        can_roll_back: is_latest && can_roll_back(run, last_applied(store, workspace).await?.as_ref()),
-        successor: last.as_ref().filter(|last| **last != run.id),
-        is_quarantined: matches!(LockRow::load(store, workspace).await?.lock.lock, LockState::Quarantined { .. }),
-        is_held_back,
-        is_upstream_done: matches!(unapplied, Some(Some(Unapplied::Ready { is_later: false, .. }))),
-        reserved_for: history.holder(),
-    };
-    spared(store, adviser, run, adviser.after(run, circumstances), now).await
-}
+        if let Some(latest) = ApplyHistory::load(store, &run.workspace).await?.latest()
+            && RunRow::load(store, latest).await?.run.status == Status::Failed
+            && !is_made_good(store, &run.workspace, latest).await?
+        {
+            return Ok(Some(workspace.fix_failed_apply_first(latest)));
+        }
 
-/// The steps that repeat `run`, for a reader who may be its last approver. A channel gets them as they are, because `notify` cannot list grants.
-async fn spared(
-    store: &dyn Store,
-    adviser: &Adviser<'_>,
-    run: &Run,
-    steps: Vec<NextStep>,
-    now: Timestamp,
-) -> Result<Vec<NextStep>, Error> {
-    if !adviser.has_reader() {
-        return Ok(steps);
+        let standing = standing::find(store, &run.workspace).await?;
+        let standing = standing.filter(|standing| workspace.follows_branch() && (standing.is_ahead() || !is_drift));
+        if let Some(step) = standing.and_then(|standing| workspace.follow_branch(&standing)) {
+            return Ok(Some(step));
+        }
+        if !is_drift {
+            return Ok(Some(workspace.apply_changes(&current)));
+        }
+        let merge = current.pull_request().map(|source| &source.id);
+        Ok(Some(workspace.resolve_drift(merge, self.last_approver(&current).await?.as_ref())))
     }
-    Ok(adviser.spare(last_approver(store, &Candidates::load(store, now).await?, run).await?.as_ref(), steps))
+
+    async fn of_ended(&self) -> Result<Checklist, Error> {
+        let Self { store, workspace, run, now, .. } = *self;
+        let stored = match run.pull_request_id().filter(|_| workspace.follows_branch()) {
+            Some(id) => Checklists::load(store, &id).await?,
+            None => Checklists::default(),
+        };
+        let mut circumstances = Circumstances { checklist: stored.of(run), ..Circumstances::default() };
+        if run.is_preview() {
+            return Ok(workspace.after(run, circumstances));
+        }
+        circumstances.can_renew = renewals::is_possible(store, run, now).await?;
+        if circumstances.checklist.is_some() {
+            return Ok(workspace.after(run, circumstances));
+        }
+
+        let id = &run.workspace;
+        let history = ApplyHistory::load(store, id).await?;
+        let last = last_applicable(&mut ChainRow::of_workspace(store, id).await?);
+        let last_approver = self.last_approver(run).await?;
+        let is_latest = history.latest() == Some(&run.id);
+        let circumstances = Circumstances {
+            can_roll_back: is_latest && can_roll_back(run, last_applied(store, id).await?.as_ref()),
+            successor: last.as_ref().filter(|last| **last != run.id),
+            is_quarantined: matches!(LockRow::load(store, id).await?.lock.lock, LockState::Quarantined { .. }),
+            reserved_for: history.holder(),
+            last_approver: last_approver.as_ref(),
+            ..circumstances
+        };
+        Ok(workspace.after(run, circumstances))
+    }
+
+    async fn last_approver(&self, run: &Run) -> Result<Option<Person>, Error> {
+        match self.audience {
+            Audience::Caller => last_approver(self.store, &Candidates::load(self.store, self.now).await?, run).await,
+            Audience::Channel => Ok(None),
+        }
+    }
 }
 
 /// The only person who could approve a repetition of `run`, if there is just one.
@@ -169,6 +221,13 @@ async fn look_closer(
         && is_made_good(store, workspace, failed).await?
     {
         status.failed_apply = None;
+    }
+    if let Some(failed) = &status.failed_apply
+        && let Some(spec) = find_workspace(store, workspace).await?
+    {
+        let run = RunRow::load(store, failed).await?.run;
+        let advised = AdvisedWorkspace::new(workspace, &spec);
+        status.checklist = Box::pin(checklist(store, &advised, &run, Audience::Caller, now)).await?;
     }
     if let Some(last) = status.last_run.as_mut().filter(|last| last.status == Status::Failed) {
         last.is_obsolete = is_obsolete(store, workspace, &last.id).await?;

@@ -7,10 +7,9 @@ mod newer_files;
 mod notes;
 mod whole;
 
-use plangate_api::{ChangeState, Checklist, DecisionPlace, Step, StepCode};
+use plangate_api::{AdvisedWorkspace, ChangeState, Checklist, DecisionPlace, Step, StepCode};
 use plangate_base::ids::WorkspaceId;
 use plangate_control::workspaces::branch_facts::Arrival;
-use plangate_records::advice::{Adviser, NextStep};
 use plangate_records::pull_request::command::listed;
 use plangate_records::pull_request::requirements::Stage;
 use plangate_records::pull_request::status::Outcome;
@@ -18,6 +17,7 @@ use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
 
 use crate::approval_places::ApprovalPlaces;
+use crate::next_steps::PossibleComment;
 use crate::situation::{Situation, is_open};
 
 /// What the installation offers, so that no step names anything else.
@@ -40,7 +40,7 @@ pub(crate) struct Lister<'a> {
     pub(crate) workspace: &'a WorkspaceId,
     pub(crate) offers: Offers<'a>,
     /// The command that proposes the change, if that is possible now.
-    pub(crate) next: Option<&'a NextStep>,
+    pub(crate) next: Option<&'a PossibleComment>,
 }
 
 const fn without_steps(state: ChangeState) -> Checklist {
@@ -53,7 +53,13 @@ fn only(step: Step) -> Checklist {
 
 impl Lister<'_> {
     pub(crate) fn checklist(&self) -> Checklist {
-        self.with_causes(self.of_outcome())
+        let mut checklist = self.with_causes(self.of_outcome());
+        if let Some(next) = self.next {
+            for step in checklist.steps.iter_mut().filter(|step| step.comment.as_ref() == Some(&next.text)) {
+                step.excluded.extend(next.last_approver.clone());
+            }
+        }
+        checklist
     }
 
     fn of_outcome(&self) -> Checklist {
@@ -94,16 +100,11 @@ impl Lister<'_> {
         let Self { situation, workspace, .. } = *self;
         let survey = &situation.survey;
         if let Some(spec) = situation.workspaces.get(workspace).filter(|_| survey.quarantined.contains(workspace)) {
-            let action = format!(
-                "ask an administrator to lift the quarantine, beginning with {}.",
-                Adviser::of(workspace, spec).inspect()
-            );
             let why = "The workspace is quarantined, because the result of an apply is unknown.";
-            return only(Step::new(StepCode::LiftQuarantine, action).with_detail(why));
+            return only(AdvisedWorkspace::new(workspace, spec).lift_quarantine().with_detail(why));
         }
         if survey.frozen.contains(workspace) {
-            let step = Step::new(StepCode::LiftFreeze, "ask an administrator to lift the freeze.");
-            return only(step.with_detail("The run then continues by itself."));
+            return only(Step::lift_freeze().with_detail("The run then continues by itself."));
         }
         if run.status == Status::AwaitingApproval {
             let (run, approvers) = self.offers.places.of(run);
@@ -213,14 +214,9 @@ impl Lister<'_> {
 
     /// The comment that proposes the apply, and who must write it.
     fn apply_comment(&self) -> Option<(&str, String)> {
-        let NextStep { command: Some(command), by, .. } = self.next? else {
-            return None;
-        };
-        let quoted = listed(&[command]);
-        Some((
-            command,
-            by.as_ref().map_or_else(|| format!("comment {quoted}"), |by| format!("have {by} comment {quoted}")),
-        ))
+        let PossibleComment { text, last_approver } = self.next?;
+        let who = last_approver.as_ref().map(|person| format!("have somebody other than `{person}` "));
+        Some((text, format!("{}comment {}", who.unwrap_or_default(), listed(&[text]))))
     }
 
     fn apply(&self) -> Option<Step> {

@@ -161,7 +161,7 @@ impl<'a> PullRequestView<'a> {
         let is_reported = situation.report.is_some();
         let whole = situation.checklist_of_whole(has_waited);
 
-        let steps = situation.next_steps(&record.id);
+        let steps = situation.possible_comments();
         let row = |(id, spec): (&'a WorkspaceId, &'a WorkspaceSpec)| {
             let rules = spec.pull_requests.as_ref()?;
             let outcome = if is_from_fork { Outcome::Unaffected } else { situation.shown_outcome(id) };

@@ -1,18 +1,17 @@
-//! What is left to do for a pull request in each workspace: the step that its comment offers, and what `plangate status` lists.
+//! What is left to do for a pull request in each workspace: the comment that can propose it, and what `plangate status` lists.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use plangate_api::ReportedResult;
-use plangate_base::ids::WorkspaceId;
+use plangate_base::ids::{Person, WorkspaceId};
 use plangate_control::Error;
 use plangate_control::ports::store::Store;
 use plangate_control::pull_requests::records::PullRequestRecord;
 use plangate_control::table::rows::RunRow;
-use plangate_records::advice::{Adviser, NextStep};
-use plangate_records::pull_request::command::Verb;
+use plangate_records::pull_request::Unapplied;
+use plangate_records::pull_request::command::{PREFIX, Verb};
 use plangate_records::pull_request::requirements::wrong_time;
 use plangate_records::pull_request::status::Outcome;
-use plangate_records::pull_request::{PullRequestId, Unapplied};
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
 
@@ -55,15 +54,22 @@ pub(crate) async fn follow_renewals(
     Ok(())
 }
 
+/// A comment that plangate would accept now. The checklist decides whether it is the step.
+pub(crate) struct PossibleComment {
+    pub(crate) text: String,
+    /// The only person who could approve its run, and so must not write it.
+    pub(crate) last_approver: Option<Person>,
+}
+
 impl Situation {
-    /// The step that the comment offers in each workspace that can be applied now.
-    pub(crate) fn next_steps(&self, id: &PullRequestId) -> BTreeMap<&WorkspaceId, NextStep> {
+    /// The comment that proposes the change, in each workspace that can be applied now.
+    pub(crate) fn possible_comments(&self) -> BTreeMap<&WorkspaceId, PossibleComment> {
         let later = self.later_workspaces();
         // A merge that cannot be applied in one workspace cannot be in those after it, and their command is the one for all.
         let is_any_blocked =
             self.newest.keys().any(|workspace| self.is_blocked(workspace) || self.has_failed_plan(workspace));
-        let mut steps = BTreeMap::new();
-        for (workspace, spec) in &self.workspaces {
+        let mut verbs = BTreeMap::new();
+        for workspace in self.workspaces.keys() {
             if !self.is_time_for(workspace)
                 || !self.is_unapplied(workspace)
                 || self.survey.ahead.contains_key(workspace)
@@ -72,36 +78,30 @@ impl Situation {
             {
                 continue;
             }
-            let adviser = Adviser::of(workspace, spec);
             // A workspace that comes after another workspace cannot be applied alone.
             let is_alone = !later.contains(workspace);
             let can_renew =
                 self.is_renewable(workspace) || !is_alone && self.workspaces.keys().any(|one| self.is_renewable(one));
-            let step = match can_renew {
-                _ if self.has_plan_with_options(workspace) => Some(adviser.plan_in(id)),
-                _ if self.is_blocked(workspace) || !is_alone && is_any_blocked => None,
-                true => Some(adviser.renewable_in(id)),
-                false => adviser.spare(self.survey.last_approver.get(workspace), adviser.unapplied(id, is_alone)).pop(),
+            let verb = match can_renew {
+                _ if self.has_plan_with_options(workspace) => Verb::Plan,
+                _ if self.is_blocked(workspace) || !is_alone && is_any_blocked => continue,
+                true => Verb::Renew,
+                false => Verb::Apply,
             };
-            steps.extend(step.map(|step| (workspace, step)));
+            verbs.insert(workspace, verb);
         }
 
         // Without a name, the command applies every workspace that can be applied.
-        if steps.len() > 1
-            && steps.keys().all(|workspace| {
-                self.newest_run(workspace).is_none_or(|run| run.is_preview() && run.options.is_default())
-            })
-        {
-            for (workspace, step) in &mut steps {
-                let Some(spec) = self.workspaces.get(*workspace) else { continue };
-                let for_all = Adviser::of(workspace, spec)
-                    .unapplied(id, false)
-                    .pop()
-                    .filter(|_| step.comment.is_some_and(|one| one.verb == Verb::Apply));
-                *step = for_all.map_or(step.clone(), |for_all| NextStep { by: step.by.clone(), ..for_all });
-            }
-        }
-        steps
+        let is_fresh =
+            |workspace| self.newest_run(workspace).is_none_or(|run| run.is_preview() && run.options.is_default());
+        let is_for_all = verbs.len() > 1 && verbs.keys().copied().all(is_fresh);
+        let comment = |workspace: &WorkspaceId, verb: Verb| {
+            let has_name = verb == Verb::Plan || (verb == Verb::Apply && !is_for_all && !later.contains(workspace));
+            let name = if has_name { format!(" {}", self.name(workspace)) } else { String::new() };
+            let last_approver = self.survey.last_approver.get(workspace).filter(|_| verb == Verb::Apply).cloned();
+            PossibleComment { text: format!("{PREFIX} {}{name}", verb.code()), last_approver }
+        };
+        verbs.into_iter().map(|(workspace, verb)| (workspace, comment(workspace, verb))).collect()
     }
 
     /// The workspaces that lack the change, and in which it is time to apply it.

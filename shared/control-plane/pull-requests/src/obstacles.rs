@@ -117,10 +117,7 @@ impl Situation {
         {
             let number = holder.number;
             let why = format!("The workspace is reserved for #{number}, which is applied but not merged.");
-            found.push(
-                Step::new(StepCode::MergeOther, format!("merge #{number}, or comment `/plangate unlock` there."))
-                    .with_detail(why),
-            );
+            found.push(Step::merge_holder(holder).with_detail(why));
         }
         found.extend(self.unmet(requirements).missed);
         if self.facts.is_open && rules.apply == ApplyTime::BeforeMerge {

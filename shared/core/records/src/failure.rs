@@ -205,7 +205,7 @@ coded_enum! {
         /// plangate itself to prevent the apply.
         ClaimTaken = "claim-taken" => "check whether another task of this run has applied the plan",
         /// `tofu apply` or `terraform apply` started and failed.
-        ApplyErrored = "apply-errored" => "read the apply log, and propose the remaining changes or the previous configuration; the plan may be partially applied",
+        ApplyErrored = "apply-errored" => "read the apply log, and propose a fix or the remaining changes; the plan may be partially applied",
         /// The apply task stopped before it started applying, so nothing was changed.
         ApplyNotStarted = "apply-not-started" => "read the apply log, and propose again; nothing was changed",
         /// The apply task was cleared to apply and then reported no result, so it is unknown what was applied.

@@ -1,7 +1,6 @@
 //! What plangate stores and exchanges, and the rules for changing it: configuration documents, the record of a run with its
 //! review and approvals, orders and receipts of the runner, and the audit trail.
 
-pub mod advice;
 pub mod audit;
 pub mod automated_review;
 pub mod failure;

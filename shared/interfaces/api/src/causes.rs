@@ -6,10 +6,9 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use plangate_base::ids::RunId;
 use plangate_base::purpose::PullRequestId;
-use plangate_records::advice::StepKind;
 use serde::Serialize;
 
-use crate::{Document, PlacedProblem, Problem, StopKind};
+use crate::{Document, PlacedProblem, Problem, StepKind, StopKind};
 
 /// One event. What happens to a pull request as a whole has a different run in each workspace.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]

@@ -2,22 +2,27 @@
 //! lay it out.
 //!
 //! The reconciler computes that of a pull request in each workspace, and stores it for the other interfaces. A run that has none gets
-//! its own from [`Checklist::from_run`]. A checklist is advice: no decision reads it.
+//! its own from [`Checklist::from_run`], and [`AdvisedWorkspace`] has the steps that concern a whole workspace. A checklist is advice: no decision reads it.
 
 mod approval;
 mod causes;
 mod codes;
+mod commands;
 mod help;
+mod retries;
 mod run;
 mod step;
+mod workspace;
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Deserializer, Serialize};
 
 pub use self::codes::{ChangeState, Role, StepCode};
+pub use self::commands::{NextStep, StepKind, StepReader, either};
 pub use self::help::StepHelp;
+pub use self::retries::Circumstances;
 pub use self::step::Step;
-pub use plangate_records::advice::{NextStep, StepKind, either};
+pub use self::workspace::AdvisedWorkspace;
 
 /// Where a change stands, and the steps that it needs.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]

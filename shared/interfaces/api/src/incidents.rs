@@ -5,10 +5,10 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use plangate_base::display::list_some;
 use plangate_base::ids::RunId;
-use plangate_records::advice::{NextStep, StepKind};
+use plangate_base::purpose::PullRequestId;
 
 use crate::causes::{Cause, pull_request_key};
-use crate::{AdvisedWorkspace, CauseName, Hold, PlacedProblem, Problem, find_dismissals};
+use crate::{AdvisedWorkspace, CauseName, Hold, NextStep, PlacedProblem, Problem, StepKind, find_dismissals};
 
 const MAX_NAMED_WORKSPACES: usize = 5;
 
@@ -19,15 +19,6 @@ pub struct Incident<'a> {
     pub first: PlacedProblem<'a>,
     /// All of them, beginning with `first`.
     pub problems: Vec<PlacedProblem<'a>>,
-}
-
-/// The next step of an incident.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub enum IncidentStep {
-    /// A step in one workspace, with what has to follow it. Empty if the reader has no command to run.
-    InWorkspace(Vec<NextStep>),
-    /// The command that dismisses the cause in several places.
-    DismissEverywhere(String),
 }
 
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
@@ -99,30 +90,30 @@ impl Incident<'_> {
             }
         }
         lines.extend(self.problems.iter().find_map(|one| {
-            let (id, checklist) = one.problem.pull_request.as_ref().zip(one.problem.checklist.as_ref())?;
-            Some(format!("#{}: {}. Next: {}", id.number, checklist.state.in_words(), checklist.next()?))
+            let checklist = one.problem.checklist.as_ref()?;
+            let state = |id: &PullRequestId| format!("#{}: {}. ", id.number, checklist.state.in_words());
+            Some(format!(
+                "{}Next: {}",
+                one.problem.pull_request.as_ref().map(state).unwrap_or_default(),
+                checklist.next()?
+            ))
         }));
         lines
     }
 
-    /// The one step to take next.
-    pub fn next_step(&self) -> IncidentStep {
-        if let Some(command) = self.dismiss_everywhere() {
-            return IncidentStep::DismissEverywhere(command);
-        }
-
-        let Problem { kind, steps, .. } = &self.first.problem;
-        // Applying what a person has withdrawn is possible, but is never the advice.
-        let steps = Vec::from_iter(steps.iter().filter(|step| !kind.is_withdrawn_merge() || step.comment.is_none()));
+    /// The first command for the step of its first problem, with those that have to follow it. A rollback is never that command.
+    pub fn commands(&self) -> Vec<NextStep> {
+        let steps = self.first.problem.steps.iter().filter(|step| step.action != StepKind::RollBack);
+        let steps: Vec<&NextStep> = steps.collect();
         let begins_with_reading =
             matches!(steps.as_slice(), [first, _, ..] if matches!(first.action, StepKind::Show | StepKind::Inspect));
         let mut steps = steps.into_iter().skip(usize::from(begins_with_reading));
         let chosen = steps.next();
-        IncidentStep::InWorkspace(chosen.into_iter().chain(steps.take_while(|step| step.follows)).cloned().collect())
+        chosen.into_iter().chain(steps.take_while(|step| step.follows)).cloned().collect()
     }
 
     /// The command, if the first problem is a stopped change or a pause that the reader can also dismiss elsewhere.
-    fn dismiss_everywhere(&self) -> Option<String> {
+    pub fn dismiss_everywhere(&self) -> Option<String> {
         let name = self.first.problem.origin.as_ref().and(CauseName::from_problem(&self.first.problem))?;
         let dismissals = find_dismissals(&self.problems, &name)?;
         let argument = match name {

@@ -1,54 +1,23 @@
-//! What needs attention in a workspace, each with its next steps.
+//! What needs attention in a workspace. Each problem is a fact, and takes its step from the checklist's.
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use plangate_base::ids::{Person, RunId, WorkspaceId};
+use plangate_base::ids::{Person, RunId};
 use plangate_base::purpose::PullRequestId;
 use plangate_base::types::Kind;
-use plangate_records::advice::{Adviser, NextStep};
 use plangate_records::migration::MigrationStatus;
 use plangate_records::pull_request::Unapplied;
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::settings::grant::Action;
-use plangate_records::settings::pull_requests::PullRequestRules;
-use serde::Deserialize;
 
 use crate::{
-    Checklist, Document, FreezeScope, LockStatus, ProblemKind, StopKind, StopOrigin, UnappliedMerge, WorkspaceStatus,
+    AdvisedWorkspace, BehindCause, Checklist, Document, FreezeScope, LockStatus, NextStep, ProblemKind, Standing, Step,
+    StepCode, StepKind, StepReader, StopKind, StopOrigin, UnappliedMerge, WorkspaceStatus,
 };
 
 /// The text of a freeze.
-const FROZEN: &str = "frozen: no run can be planned or applied until an administrator lifts the freeze";
-
-/// What advice needs of the document of a workspace. A client can read this much also from a newer release.
-#[derive(Debug, Clone)]
-pub struct AdvisedWorkspace {
-    id: WorkspaceId,
-    name: String,
-    rules: Option<PullRequestRules>,
-    has_auto_approval: bool,
-}
-
-impl AdvisedWorkspace {
-    /// `None` if the document is none of a workspace.
-    pub fn of(document: &Document) -> Option<Self> {
-        let name = document.name().to_owned();
-        let rules = document.spec.get("pull_requests").and_then(|rules| PullRequestRules::deserialize(rules).ok());
-        let has_auto_approval = document.spec.get("automatic_approval").is_some_and(|value| value == true);
-        Some(Self { id: document.id.parse().ok()?, name, rules, has_auto_approval })
-    }
-
-    /// Whether a problem of this kind holds anything back. A stopped change only prevents auto-approval.
-    pub(crate) fn is_held_back_by(&self, kind: ProblemKind) -> bool {
-        kind != ProblemKind::Stop || self.has_auto_approval
-    }
-
-    /// Its adviser.
-    pub fn adviser(&self) -> Adviser<'_> {
-        Adviser::new(&self.id, &self.name, self.rules.as_ref())
-    }
-}
+const FROZEN: &str = "frozen: no run can be planned or applied";
 
 /// Something that needs attention.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -65,16 +34,18 @@ pub struct Problem {
     pub origin: Option<StopOrigin>,
     /// Whether it only follows from a problem of an upstream workspace.
     pub is_downstream: bool,
-    /// What is wrong. It is not escaped.
+    /// What is wrong, and the action of `next` unless there is a `checklist`. It is not escaped.
     pub text: String,
-    /// What the reader can do.
+    /// The step that comes next.
+    pub next: Option<Step>,
+    /// The commands that the reader can run for it.
     pub steps: Vec<NextStep>,
-    /// What its pull request needs, if it is about a merge that is not applied.
+    /// The checklist that `next` belongs to, if the problem is about a merge or a failed apply.
     pub checklist: Option<Checklist>,
 }
 
 impl Problem {
-    fn new(kind: ProblemKind, run: Option<&RunId>, text: impl Into<String>, steps: Vec<NextStep>) -> Self {
+    fn new(kind: ProblemKind, run: Option<&RunId>, text: impl Into<String>) -> Self {
         Self {
             checklist: None,
             kind,
@@ -84,13 +55,24 @@ impl Problem {
             origin: None,
             is_downstream: false,
             text: text.into(),
-            steps,
+            next: None,
+            steps: Vec::new(),
         }
     }
 
-    /// A problem whose first step is to read its run.
-    fn of_run(kind: ProblemKind, run: &RunId, text: &str, adviser: &Adviser<'_>, further: Vec<NextStep>) -> Self {
-        Self::new(kind, Some(run), text, [vec![adviser.show(run)], further].concat())
+    /// A problem whose first command shows its run.
+    fn of_run(kind: ProblemKind, run: &RunId, text: &str, workspace: &AdvisedWorkspace) -> Self {
+        Self { steps: vec![workspace.on_run(StepKind::Show, run)], ..Self::new(kind, Some(run), text) }
+    }
+
+    fn with_step(mut self, step: Step, reader: &StepReader<'_>) -> Self {
+        self.text = format!("{}; {}", self.text, step.action.trim_end_matches('.'));
+        self.with_steps(&[step], reader)
+    }
+
+    fn with_steps(mut self, steps: &[Step], reader: &StepReader<'_>) -> Self {
+        self.steps.extend(reader.commands(steps));
+        Self { next: steps.first().cloned(), ..self }
     }
 }
 
@@ -124,7 +106,9 @@ pub fn find_problems<'a>(
 ) -> Vec<PlacedProblem<'a>> {
     let statuses = || workspaces.iter().filter_map(|one| one.status.as_ref());
     let is_frozen = statuses().any(|status| status.frozen.contains(&FreezeScope::Gate));
-    let freeze = is_frozen.then(|| Problem::new(ProblemKind::AllFrozen, None, FROZEN, Vec::new()));
+    let freeze = is_frozen.then(|| {
+        Problem::new(ProblemKind::AllFrozen, None, FROZEN).with_step(Step::lift_freeze(), &StepReader::anybody())
+    });
     let general = freeze.into_iter().chain(service_problems(statuses()));
     let mut found = Vec::from_iter(general.map(|problem| PlacedProblem { workspace: None, problem }));
 
@@ -134,10 +118,15 @@ pub fn find_problems<'a>(
     }
     for document in workspaces {
         let Some(workspace) = AdvisedWorkspace::of(document) else { continue };
-        let adviser = workspace.adviser().for_reader(reader, |action| may(action, document));
+        let reader = StepReader::new(reader, |action| may(action, document));
         let problems = match &document.status {
-            Some(status) => status.problems(&adviser, &runs.remove(document.id.as_str()).unwrap_or_default()),
-            None => vec![Problem::new(ProblemKind::Unknown, None, "the status is unknown", vec![adviser.inspect()])],
+            Some(status) => {
+                status.problems(&workspace, &reader, &runs.remove(document.id.as_str()).unwrap_or_default())
+            }
+            None => {
+                let unknown = Problem::new(ProblemKind::Unknown, None, "the status is unknown");
+                vec![Problem { steps: vec![workspace.inspect()], ..unknown }]
+            }
         };
         found.extend(problems.into_iter().map(|problem| PlacedProblem { workspace: Some(document), problem }));
     }
@@ -159,20 +148,16 @@ pub fn service_problems<'a>(statuses: impl Iterator<Item = &'a WorkspaceStatus>)
         }
         found.extend(status.rate_limited.iter().map(|one| (ProblemKind::RateLimited, one.to_string())));
     }
-    found.into_iter().map(|(kind, text)| Problem::new(kind, None, text, Vec::new())).collect()
+    found.into_iter().map(|(kind, text)| Problem::new(kind, None, text)).collect()
 }
 
 impl WorkspaceStatus {
     /// The problems of the workspace. `open` are its runs in progress.
-    pub fn problems(&self, adviser: &Adviser<'_>, open: &[&Run]) -> Vec<Problem> {
+    pub fn problems(&self, workspace: &AdvisedWorkspace, reader: &StepReader<'_>, open: &[&Run]) -> Vec<Problem> {
         // An open pull request says nothing about the workspace.
-        let open = Vec::from_iter(open.iter().filter(|run| !run.awaits_merge()));
-        // A second proposal would only queue behind the first.
-        let unless_proposed = |is_it: fn(&Run) -> bool, steps: Vec<NextStep>| {
-            let proposed = open.iter().find(|run| run.kind == Kind::Applicable && is_it(run));
-            proposed.map_or(steps, |run| vec![adviser.show(&run.id)])
-        };
-        let mut found = Vec::from_iter(self.migration.and_then(migration_problem));
+        let open: Vec<&Run> = open.iter().copied().filter(|run| !run.awaits_merge()).collect();
+        let of_run = |kind, run, text| Problem::of_run(kind, run, text, workspace);
+        let mut found = Vec::from_iter(self.migration.and_then(|status| migration_problem(status, reader)));
         // Nothing else matters any more, and lifting the freeze is no remedy.
         if self.migration == Some(MigrationStatus::Left) {
             return found;
@@ -180,31 +165,27 @@ impl WorkspaceStatus {
         let is_quarantined = self.lock == LockStatus::Quarantined;
         if is_quarantined {
             let text = "quarantined, because the result of an apply is unknown";
-            found.push(Problem::new(ProblemKind::Quarantined, self.run.as_ref(), text, vec![adviser.inspect()]));
+            let problem = Problem::new(ProblemKind::Quarantined, self.run.as_ref(), text);
+            found.push(problem.with_step(workspace.lift_quarantine(), reader));
         }
         if let Some(run) = self.run.as_ref().filter(|_| !is_quarantined && self.holder_has_ended == Some(true)) {
-            found.push(Problem::new(
-                ProblemKind::Locked,
-                Some(run),
-                format!("locked by {run}, which has finished"),
-                vec![adviser.inspect()],
-            ));
+            let problem = Problem::new(ProblemKind::Locked, Some(run), format!("locked by {run}, which has finished"));
+            found.push(problem.with_step(workspace.release_lock(), reader));
         }
         // A freeze keeps an emptied workspace, such as that of `make try-out`, from being used.
         let is_retired = self.destroyed && open.is_empty();
         let is_frozen = self.frozen.contains(&FreezeScope::Workspace);
         if is_frozen && !is_retired {
-            found.push(Problem::new(ProblemKind::Frozen, None, FROZEN, adviser.frozen()));
+            found.push(Problem::new(ProblemKind::Frozen, None, FROZEN).with_step(workspace.lift_freeze(), reader));
         }
         if let Some(run) = self.failed_apply.as_ref().filter(|_| !is_quarantined) {
-            let back = if self.cannot_roll_back { "" } else { ", or roll back" };
-            let text = format!("the last apply has failed; propose a fix{back}");
-            let steps = unless_proposed(Run::is_rollback, adviser.failed_apply(!self.cannot_roll_back));
-            found.push(Problem::of_run(ProblemKind::ApplyFailed, run, &text, adviser, steps));
+            let steps = self.checklist.as_ref().map(|checklist| checklist.steps.as_slice()).unwrap_or_default();
+            let problem = of_run(ProblemKind::ApplyFailed, run, "the last apply has failed").with_steps(steps, reader);
+            found.push(Problem { checklist: self.checklist.clone(), ..problem });
         }
         if let Some(run) = &self.partial_apply {
-            let text = "the last apply was partial (`--target` or `--exclude`); propose the whole configuration";
-            found.push(Problem::of_run(ProblemKind::Partial, run, text, adviser, Vec::new()));
+            let problem = of_run(ProblemKind::Partial, run, "the last apply was partial (`--target` or `--exclude`)");
+            found.push(problem.with_step(workspace.apply_whole(), reader));
         }
         let is_merge = |run: &RunId| self.unapplied.iter().any(|merge| merge.run == *run);
         let failed = self
@@ -213,71 +194,50 @@ impl WorkspaceStatus {
             .filter(|last| last.status == Status::Failed && !last.is_obsolete && !(is_frozen && is_retired))
             .map(|last| &last.id);
         if let Some(run) = failed.filter(|run| self.failed_apply.as_ref() != Some(*run) && !is_merge(run)) {
-            found.push(Problem::of_run(ProblemKind::Failed, run, "the last run has failed", adviser, Vec::new()));
+            found.push(of_run(ProblemKind::Failed, run, "the last run has failed"));
         }
         if let Some(run) = self.renewable.as_ref().filter(|run| !is_merge(run) && failed != Some(*run)) {
-            let text = "the last plan expired before it was approved or rejected";
-            found.push(Problem::of_run(ProblemKind::Expired, run, text, adviser, adviser.renewable(run)));
+            let problem = of_run(ProblemKind::Expired, run, "the last plan expired before it was approved or rejected");
+            found.push(problem.with_step(workspace.renew(run), reader));
         }
         if let Some(holder) = &self.reserved_for {
-            let text = format!(
-                "reserved for #{}, which was applied but is not merged; merge it, or unlock the workspace",
-                holder.number
-            );
-            let problem = Problem::new(ProblemKind::Reserved, None, text, adviser.reserved(holder));
+            let text = format!("reserved for #{}, which was applied but is not merged", holder.number);
+            let problem =
+                Problem::new(ProblemKind::Reserved, None, text).with_step(workspace.end_reservation(holder), reader);
             found.push(Problem { pull_request: Some(holder.clone()), ..problem });
         }
-        found.extend(self.unapplied.iter().map(|merge| self.unapplied(merge, adviser)));
+        found.extend(self.unapplied.iter().map(|merge| self.unapplied(merge, workspace, reader)));
+        found.extend(self.standing_problem(&found, workspace, reader, &open));
         if let Some(run) = &self.drift {
-            let undo = adviser.undo_drift(self.current_pull_request.as_ref());
-            let mut steps = unless_proposed(Run::undoes_drift, adviser.spare(self.last_approver.as_ref(), undo));
-            steps.extend(adviser.accept_drift());
-            steps.dedup();
-            found.push(Problem::of_run(
-                ProblemKind::Drifted,
-                run,
-                "has drifted; undo the drift, or accept it",
-                adviser,
-                steps,
-            ));
+            let problem = of_run(ProblemKind::Drifted, run, "has drifted");
+            found.push(problem.with_step(self.drift_step(workspace, &open), reader));
         }
         if self.stops_unreadable {
-            let text = "the record of stopped (rejected, canceled or rolled-back) changes is damaged; an administrator \
-                 has to restore the DynamoDB item `STOPS` or `PAUSE`";
-            found.push(Problem::new(ProblemKind::Damaged, None, text, Vec::new()));
+            let text = "the record of stopped (rejected, canceled or rolled-back) changes is damaged";
+            let step =
+                Step::new(StepCode::Configure, "an administrator has to restore the DynamoDB item `STOPS` or `PAUSE`.");
+            found.push(Problem::new(ProblemKind::Damaged, None, text).with_step(step, reader));
         }
         for cause in &self.paused {
-            let text = format!(
-                "auto-approval is paused since {}; to resume, approve a full run of the newest commit, or revert",
-                cause.text
-            );
-            let dismiss = adviser.dismiss_cause(cause.run.as_ref(), cause.pull_request.as_ref());
-            let steps = Vec::from_iter(dismiss.filter(|_| cause.can_dismiss));
-            let problem = Problem::new(ProblemKind::Paused, cause.run.as_ref(), text, steps);
+            let text = format!("auto-approval is paused since {}", cause.text);
+            let step = workspace.resume(cause.run.as_ref(), cause.pull_request.as_ref(), cause.can_dismiss);
             found.push(Problem {
                 pull_request: cause.pull_request.clone(),
                 origin: Some(cause.origin.clone()),
-                ..problem
+                ..Problem::new(ProblemKind::Paused, cause.run.as_ref(), text).with_step(step, reader)
             });
         }
         for stop in &self.stops {
             let text = format!("each later run gets a finding if it may bring back {}", stop.text);
-            let dismiss = Vec::from_iter(stop.can_dismiss.then(|| adviser.dismiss(&stop.run)));
-            let problem = Problem::of_run(ProblemKind::Stop, &stop.run, &text, adviser, dismiss);
+            let problem = Problem::of_run(ProblemKind::Stop, &stop.run, &text, workspace);
             found.push(Problem {
                 pull_request: stop.pull_request.clone(),
                 origin: Some(stop.origin.clone()),
-                ..problem
+                ..problem.with_steps(&[workspace.end_stop(&stop.run, stop.can_dismiss)], reader)
             });
         }
         if let Some(run) = &self.failed_check {
-            found.push(Problem::of_run(
-                ProblemKind::DriftCheckFailed,
-                run,
-                "drift checks are failing",
-                adviser,
-                Vec::new(),
-            ));
+            found.push(of_run(ProblemKind::DriftCheckFailed, run, "drift checks are failing"));
         }
 
         for stop in self.stops.iter().filter(|stop| stop.origin.kind == StopKind::Upstream) {
@@ -297,106 +257,137 @@ impl WorkspaceStatus {
         all.any(|(origin, of)| origin.kind == StopKind::Canceled && of.as_ref().is_some_and(|of| of.is_same(id)))
     }
 
-    fn unapplied(&self, merge: &UnappliedMerge, adviser: &Adviser<'_>) -> Problem {
-        let UnappliedMerge { pull_request, run, why, is_unplanned, was_rolled_back, was_rejected, checklist } = merge;
-        // An expired run was proposed after the cancel, so someone wants the change again.
-        let is_canceled = self.is_canceled(pull_request) && self.renewable.as_ref() != Some(run);
-        let canceled = match self.last_run.as_ref().is_some_and(|last| last.id == *run && last.status == Status::Failed)
-        {
-            true => ", because its run has failed; it was also canceled, so revert or correct it",
-            false => ", because it was canceled; revert or correct it",
+    /// That the workspace is behind or ahead, unless a run is on its way or one of the `found` problems has the step already.
+    fn standing_problem(
+        &self,
+        found: &[Problem],
+        workspace: &AdvisedWorkspace,
+        reader: &StepReader<'_>,
+        open: &[&Run],
+    ) -> Option<Problem> {
+        use ProblemKind::{ApplyFailed, Expired, MergeRolledBack, Partial, Quarantined, Reserved};
+        let standing = self.standing.as_ref()?;
+        if self.lock == LockStatus::Held || open.iter().any(|run| run.kind == Kind::Applicable) {
+            return None;
+        }
+        let has = |kinds: &[ProblemKind]| found.iter().any(|problem| kinds.contains(&problem.kind));
+        let mut step = workspace.follow_branch(standing)?;
+
+        let (kind, run, pull_request) = match standing {
+            Standing::Ahead { run, pull_request, .. } if !has(&[Quarantined, Reserved, MergeRolledBack]) => {
+                (ProblemKind::Ahead, Some(run), pull_request)
+            }
+            Standing::Behind { cause, run, pull_request, .. } => {
+                // A merge that needs a person is among the unapplied ones. Any other continues by itself.
+                let is_merge = pull_request.is_some() && *cause != BehindCause::ChangedOutputs;
+                if is_merge || !self.unapplied.is_empty() || has(&[Quarantined, ApplyFailed, Partial, Expired]) {
+                    return None;
+                }
+                if self.last_run.as_ref().is_some_and(|last| last.status == Status::Rejected) {
+                    step = workspace.correct();
+                }
+                (ProblemKind::Behind, run.as_ref(), pull_request)
+            }
+            _ => return None,
         };
-        let (kind, remark, steps) = match why {
-            Unapplied::HeldBack {} if is_canceled => {
-                (ProblemKind::MergeCanceled, canceled.to_owned(), vec![adviser.open_pull_request()])
+        let problem = Problem::new(kind, run, standing.to_string()).with_step(step, reader);
+        Some(Problem { pull_request: pull_request.clone(), ..problem })
+    }
+
+    fn drift_step(&self, workspace: &AdvisedWorkspace, open: &[&Run]) -> Step {
+        if let Some(failed) = &self.failed_apply {
+            return workspace.fix_failed_apply_first(failed);
+        }
+        // A second proposal would only queue behind the first.
+        if let Some(undo) = open.iter().find(|run| run.kind == Kind::Applicable && run.undoes_drift()) {
+            return workspace.continue_with(&undo.id);
+        }
+        let ahead = self.standing.as_ref().filter(|standing| standing.is_ahead());
+        let step = ahead.and_then(|standing| workspace.follow_branch(standing));
+        step.unwrap_or_else(|| workspace.resolve_drift(self.current_pull_request.as_ref(), self.last_approver.as_ref()))
+    }
+
+    fn unapplied(&self, merge: &UnappliedMerge, workspace: &AdvisedWorkspace, reader: &StepReader<'_>) -> Problem {
+        let (kind, remark) = self.why_unapplied(merge);
+        let text = format!("#{} is merged but not applied{remark}", merge.pull_request.number);
+        let problem = Problem::of_run(kind, &merge.run, &text, workspace);
+        let problem = match &merge.checklist {
+            _ if kind == ProblemKind::MergeWaiting => problem,
+            _ if kind == ProblemKind::MergeUnplanned => {
+                problem.with_step(Step::new(StepCode::RunJob, "run that job again."), reader)
             }
-            _ if *is_unplanned => (
-                ProblemKind::MergeUnplanned,
-                ", because its CI job has not planned it; run that job again".to_owned(),
-                Vec::new(),
-            ),
-            Unapplied::Ready { is_later, last_approver } if *was_rolled_back => {
-                // A later merge may be the revert.
-                let mut steps =
-                    Vec::from_iter((self.unapplied.last() == Some(merge)).then(|| adviser.open_pull_request()));
-                steps.extend(adviser.spare(last_approver.as_ref(), adviser.unapplied(pull_request, !is_later)));
-                (
-                    ProblemKind::MergeRolledBack,
-                    ", because it was rolled back; revert it, or apply it again".to_owned(),
-                    steps,
-                )
+            Some(checklist) => {
+                let renewable = self.renewable.as_ref().filter(|run| **run == merge.run);
+                let steps = workspace.in_pull_request(checklist, &merge.pull_request, true, renewable);
+                Problem { checklist: Some(checklist.clone()), ..problem.with_steps(&steps, reader) }
             }
-            Unapplied::Ready { .. } if *was_rejected => (
-                ProblemKind::MergeRejected,
-                ", because it was rejected; revert or correct it".to_owned(),
-                vec![adviser.open_pull_request()],
-            ),
-            Unapplied::Ready { is_later, last_approver } if is_canceled => {
-                let apply = adviser.spare(last_approver.as_ref(), adviser.unapplied(pull_request, !is_later));
-                (ProblemKind::MergeCanceled, canceled.to_owned(), [vec![adviser.open_pull_request()], apply].concat())
+            None => problem.with_step(Step::see_comment(), reader),
+        };
+        Problem {
+            pull_request: Some(merge.pull_request.clone()),
+            is_downstream: matches!(merge.why, Unapplied::Ready { is_later: true, .. }) && !kind.is_withdrawn_merge(),
+            ..problem
+        }
+    }
+
+    fn why_unapplied(&self, merge: &UnappliedMerge) -> (ProblemKind, String) {
+        let because = |kind, why: &str| (kind, format!(", because {why}"));
+        let is_renewable = self.renewable.as_ref() == Some(&merge.run);
+        // An expired run was proposed after the cancel, so someone wants the change again.
+        let is_canceled = self.is_canceled(&merge.pull_request) && !is_renewable;
+        let has_failed =
+            self.last_run.as_ref().is_some_and(|last| last.id == merge.run && last.status == Status::Failed);
+        let canceled = if has_failed { "its run has failed; it was also canceled" } else { "it was canceled" };
+
+        match &merge.why {
+            Unapplied::HeldBack {} if is_canceled => because(ProblemKind::MergeCanceled, canceled),
+            _ if merge.is_unplanned => because(ProblemKind::MergeUnplanned, "its CI job has not planned it"),
+            Unapplied::Ready { .. } if merge.was_rolled_back => {
+                because(ProblemKind::MergeRolledBack, "it was rolled back")
             }
+            Unapplied::Ready { .. } if merge.was_rejected => because(ProblemKind::MergeRejected, "it was rejected"),
+            Unapplied::Ready { .. } if is_canceled => because(ProblemKind::MergeCanceled, canceled),
             // A later merge that waits for this one would send people in a circle.
             Unapplied::MissesRequirement {} => match self.unapplied.last().filter(|last| can_be_applied(&last.why)) {
-                Some(last) => (
-                    ProblemKind::MergeWaiting,
-                    format!("; the apply of #{} includes it", last.pull_request.number),
-                    Vec::new(),
-                ),
-                None => (
-                    ProblemKind::MergeMissesRequirement,
-                    ", because a required review or check is missing".to_owned(),
-                    vec![adviser.open_pull_request()],
-                ),
+                Some(last) => {
+                    (ProblemKind::MergeWaiting, format!("; the apply of #{} includes it", last.pull_request.number))
+                }
+                None => because(ProblemKind::MergeMissesRequirement, "a required review or check is missing"),
             },
-            Unapplied::HeldBack {} => (
-                ProblemKind::MergeHeldBack,
-                "; plangate's comment on the pull request gives the reason".to_owned(),
-                Vec::new(),
-            ),
-            _ if self.renewable.as_ref() == Some(run) => {
-                (ProblemKind::MergeExpired, ", because its plan has expired".to_owned(), adviser.renewable(run))
-            }
-            Unapplied::Ready { is_later, last_approver } => (
-                ProblemKind::MergeReady,
-                String::new(),
-                adviser.spare(last_approver.as_ref(), adviser.unapplied(pull_request, !is_later)),
-            ),
-            Unapplied::Behind { number } => {
-                (ProblemKind::MergeWaiting, format!("; #{number} has to be applied first"), Vec::new())
-            }
-            Unapplied::InProgress {} => (ProblemKind::MergeWaiting, String::new(), Vec::new()),
-        };
-        let text = format!("#{} is merged but not applied{remark}", pull_request.number);
-        Problem {
-            pull_request: Some(pull_request.clone()),
-            checklist: checklist.clone(),
-            is_downstream: matches!(why, Unapplied::Ready { is_later: true, .. }) && !kind.is_withdrawn_merge(),
-            ..Problem::of_run(kind, run, &text, adviser, steps)
+            Unapplied::HeldBack {} => (ProblemKind::MergeHeldBack, String::new()),
+            _ if is_renewable => because(ProblemKind::MergeExpired, "its plan has expired"),
+            Unapplied::Ready { .. } => (ProblemKind::MergeReady, String::new()),
+            Unapplied::Behind { number } => (ProblemKind::MergeWaiting, format!("; #{number} has to be applied first")),
+            Unapplied::InProgress {} => (ProblemKind::MergeWaiting, String::new()),
         }
     }
 }
 
-fn migration_problem(status: MigrationStatus) -> Option<Problem> {
-    let (kind, text) = match status {
+fn migration_problem(status: MigrationStatus, reader: &StepReader<'_>) -> Option<Problem> {
+    let (kind, text, action) = match status {
         MigrationStatus::Beside | MigrationStatus::Retired => return None,
         MigrationStatus::AwaitingState => (
             ProblemKind::AwaitingState,
-            "awaiting its state, so no run can be applied; an administrator must run `plangate repo adopt --verify`",
+            "awaiting its state, so no run can be applied",
+            "an administrator must run `plangate repo adopt --verify`.",
         ),
         MigrationStatus::Adopted => (
             ProblemKind::Adopted,
-            "its state is adopted but not verified; an administrator can continue with `plangate repo adopt --verify`",
+            "its state is adopted but not verified",
+            "an administrator can continue with `plangate repo adopt --verify`.",
         ),
         MigrationStatus::Verified => (
             ProblemKind::Verified,
-            "the old tool can still use the old state; an administrator can finish with `plangate repo retire`, or record that with `plangate state retire`",
+            "the old tool can still use the old state",
+            "an administrator can finish with `plangate repo retire`, or record that with `plangate state retire`.",
         ),
         MigrationStatus::Left => (
             ProblemKind::Left,
-            "has left plangate; once `plangate repo leave` has succeeded, an administrator can delete it, or come back with `plangate repo adopt --replace --verify`",
+            "has left plangate",
+            "once `plangate repo leave` has succeeded, an administrator can delete it, or come back with `plangate repo adopt --replace --verify`.",
         ),
     };
-    Some(Problem::new(kind, None, text, Vec::new()))
+    Some(Problem::new(kind, None, text).with_step(Step::new(StepCode::Configure, action), reader))
 }
 
 const fn can_be_applied(why: &Unapplied) -> bool {

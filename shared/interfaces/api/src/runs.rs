@@ -1,6 +1,5 @@
 //! Runs: proposing, reading and cancelling them.
 
-use crate::Checklist;
 use plangate_base::digest::Digest;
 use plangate_base::ids::{Person, RequestId, RunId, WorkspaceId};
 use plangate_base::purpose::{CommitId, Message, PullRequestId, Purpose};
@@ -8,7 +7,6 @@ use plangate_base::types::{Kind, PlanOptions};
 use plangate_base::{schema, schema_type};
 use plangate_overview::{Judgement, Waiting};
 use plangate_policy::Limits;
-use plangate_records::advice::NextStep;
 use plangate_records::run::approvers::MissingApproval;
 use plangate_records::run::upstream_comparison::UpstreamComparison;
 use plangate_records::run::{Origin, PurgeRecord, Run};
@@ -18,7 +16,10 @@ use serde::{Deserialize, Serialize};
 use serde_json::value::RawValue;
 
 use crate::credentials::RefusedCredential;
-use crate::{ApplyHoursView, ConfirmationView, FreezeView, MOST_WORKSPACES, QueueView};
+use crate::{
+    AdvisedWorkspace, ApplyHoursView, Checklist, ConfirmationView, FreezeView, MOST_WORKSPACES, NextStep, QueueView,
+    StepReader, either,
+};
 
 /// `POST /v1/runs`: a proposal.
 #[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
@@ -101,7 +102,7 @@ pub struct RunView {
     #[serde(flatten)]
     #[schemars(with = "RunFields")]
     pub run: Run,
-    /// What to do next, if the run did not succeed.
+    /// What to do next, if the run did not succeed, has found drift, or is urgent and waiting.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub next_step: Option<String>,
     /// What the caller can do next, if the run did not succeed, or is urgent and waiting. Omitted in lists.
@@ -240,7 +241,22 @@ impl RunView {
 
     /// The state of the run, and the steps that it needs.
     pub fn to_checklist(&self) -> Checklist {
-        self.checklist.clone().unwrap_or_else(|| Checklist::from_run(&self.run, &self.next_steps))
+        self.checklist.clone().unwrap_or_else(|| Checklist::from_run(&self.run, &[]))
+    }
+
+    /// Adds what the run needs, and the commands of `reader` for it.
+    pub fn set_steps(&mut self, checklist: Checklist, workspace: &AdvisedWorkspace, reader: &StepReader<'_>) {
+        self.next_steps = reader.commands(&checklist.steps);
+        if !self.run.has_ended_unwanted() || self.run.looks_for_drift() {
+            self.next_step = checklist.next();
+        } else if workspace.follows_branch() {
+            self.next_step = checklist.next();
+            self.checklist = Some(checklist);
+        } else if let Some(commands) = either(&self.next_steps) {
+            // The step has only the first sentence of the failure's advice.
+            let sentences: Vec<String> = self.next_step.take().into_iter().chain([commands]).collect();
+            self.next_step = Some(sentences.join("; "));
+        }
     }
 
     /// What the workspace waits for, if the run was asked for by itself.

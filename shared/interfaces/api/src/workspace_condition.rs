@@ -5,7 +5,7 @@ use plangate_records::migration::MigrationStatus;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::wording::State;
 
-use crate::{AdvisedWorkspace, Document, FreezeScope, LockStatus, ProblemKind, WorkspaceStatus};
+use crate::{AdvisedWorkspace, Document, FreezeScope, LockStatus, ProblemKind, StepReader, WorkspaceStatus};
 
 /// What matters most about a workspace now.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -25,7 +25,7 @@ impl WorkspaceCondition {
         let (Some(status), Some(workspace)) = (&document.status, AdvisedWorkspace::of(document)) else {
             return Self::from_problem(ProblemKind::Unknown, None);
         };
-        let mut problems = status.problems(&workspace.adviser(), &[]);
+        let mut problems = status.problems(&workspace, &StepReader::anybody(), &[]);
         problems.retain(|one| workspace.is_held_back_by(one.kind));
         let freeze = status.frozen.contains(&FreezeScope::Gate).then_some((ProblemKind::AllFrozen, None));
 

@@ -44,6 +44,10 @@ pub struct WorkspaceStatus {
     /// The last apply, if it has failed.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub failed_apply: Option<RunId>,
+    /// With `failed_apply`: the steps that this run needs.
+    #[serde(skip_serializing_if = "Option::is_none", default, deserialize_with = "crate::Checklist::if_known")]
+    #[schemars(with = "Option<crate::Checklist>")]
+    pub checklist: Option<crate::Checklist>,
     /// The last apply, if it has succeeded with a partial plan.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub partial_apply: Option<RunId>,

@@ -1,8 +1,7 @@
 //! Lays out a checklist on a card: the state, and the next step.
 
-use plangate_api::{ChangeState, Checklist, DecisionPlace, Role};
+use plangate_api::{ChangeState, Checklist, DecisionPlace, Role, Step, StepKind};
 use plangate_base::display::inert;
-use plangate_records::advice::StepKind;
 use serde_json::Value;
 
 use crate::facts::{prose, rich_text, text};
@@ -11,10 +10,19 @@ use crate::text::cut;
 
 const MAX_NEXT_CHARS: usize = 600;
 
-/// That of the run's pull request, or else its own. A renewal is a button, and needs no command.
+/// That of the run's pull request, or else its own.
 pub(crate) fn of(subject: &Subject<'_>, surroundings: &Surroundings) -> Checklist {
-    let commands = Vec::from_iter(subject.next.iter().filter(|step| step.action != StepKind::Renew).cloned());
-    surroundings.checklist.clone().unwrap_or_else(|| Checklist::from_run(subject.run, &commands))
+    if let Some(checklist) = &surroundings.checklist {
+        return checklist.clone();
+    }
+    let mut checklist = Checklist::from_run(subject.run, &[]);
+    // A renewal is a button, and a later run has a message of its own.
+    let is_renewal = |step: &Step| step.commands.iter().any(|one| one.action == StepKind::Renew);
+    let has_words = subject.next.first().is_some_and(|step| step.role != Role::Nobody && !is_renewal(step));
+    if has_words && subject.run.has_ended_unwanted() {
+        checklist.steps = subject.next.to_vec();
+    }
+    checklist
 }
 
 /// A line such as `Needs a review. Next: …`. It leaves the state out if the line `above` begins with it.

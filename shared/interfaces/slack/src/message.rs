@@ -1,13 +1,12 @@
 //! A message, what it is made from, and the parts that several kinds of messages have.
 
-use plangate_api::Checklist;
+use plangate_api::{Checklist, Step, StepKind};
 use plangate_base::digest::Digest;
 use plangate_base::display::{inert, list_some};
 use plangate_overview::{
     Fact, Finding, Judgement, Overview, RunContext, RunSummary, TextStyle, Waiting, Weight, settings, summary,
 };
 use plangate_policy::Limits;
-use plangate_records::advice::{NextStep, StepKind, either};
 use plangate_records::automated_review::verdict::Remark;
 use plangate_records::run::Run;
 use plangate_records::run::upstream_comparison::UpstreamComparison;
@@ -39,8 +38,8 @@ pub struct Subject<'a> {
     pub projection: Option<&'a [u8]>,
     /// The limits of the run's policy, if it could be read.
     pub limits: Option<Limits>,
-    /// What people can do next.
-    pub next: &'a [NextStep],
+    /// The open steps, if the run has ended badly, has found drift, or is urgent and waits.
+    pub next: &'a [Step],
 }
 
 impl Subject<'_> {
@@ -223,15 +222,14 @@ pub(crate) fn details(run: &Run) -> Value {
 
 /// The button that renews a run, which decides nothing and so does not need the change.
 pub(crate) fn renewal(subject: &Subject<'_>) -> Option<Value> {
-    let can_renew = subject.next.iter().any(|step| step.action == StepKind::Renew);
+    let can_renew = subject.next.iter().flat_map(|step| &step.commands).any(|one| one.action == StepKind::Renew);
     can_renew.then(|| buttons::renew(&About::ended(subject.run)))
 }
 
-/// The commands for what a run has found, such as drift.
+/// The step for what a run has found, such as drift.
 pub(crate) fn next_steps(subject: &Subject<'_>) -> Vec<Value> {
-    // Another run has a message of its own.
-    let steps = Vec::from_iter(subject.next.iter().filter(|step| step.action != StepKind::Show).cloned());
-    Vec::from_iter(either(&steps).map(|text| section(&format!("Next: {}.", cut(&text, 600)))))
+    let block = |step: &Step| section(&format!("Next: {}", cut(&inert(&step.to_sentences()), 600)));
+    subject.next.first().map(block).into_iter().collect()
 }
 
 #[cfg(test)]

@@ -91,7 +91,7 @@ impl Message {
         let headline = "An urgent change needs an approver soon";
         let mut blocks = vec![header(headline), reason, json!({ "type": "section", "fields": fields })];
         if !subject.next.is_empty() {
-            blocks.push(section("Another run holds the workspace's lock until that run finishes. The urgent run is planned only after that, and cannot be approved before it has a plan. Wait, or cancel the other run."));
+            blocks.push(section("Another run holds the workspace's lock until that run finishes. The urgent run is planned only after that, and cannot be approved before it has a plan."));
         }
         blocks.extend(next_steps(subject));
         Some(Self { text: format!("{headline}: {}, {}", run.workspace, run.id), blocks })

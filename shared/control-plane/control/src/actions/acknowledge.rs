@@ -21,7 +21,6 @@ use crate::table::requests::IdempotentRequest;
 use crate::table::retry::{Attempt, commit};
 use crate::table::rows::{ChainRow, LockRow, RunRow};
 use crate::waiting::queue::{grant_to_next, wake_holder};
-use crate::workspaces::last_applied::last_applied;
 use crate::workspaces::outputs;
 use crate::workspaces::state_tracker::StateTrackerRow;
 use crate::written_text::to_words;
@@ -152,13 +151,9 @@ async fn remaining_steps(context: &StepContext<'_>, checked: &Run) -> Result<Vec
         && outputs::are_awaited(store, objects, workspace, &spec).await?
     {
         let wait = "workspaces that read this workspace's outputs cannot apply until a run in this workspace is approved and applied";
-        if spec.pull_requests.is_some_and(|rules| rules.only) {
+        if spec.pull_requests.is_some() {
             add(&format!("{wait}; plan a pull request again"), "/plangate plan");
             add("if the new plan has changes, comment `/plangate apply`; otherwise", "/plangate accept");
-        } else if let Some(applied) = last_applied(store, workspace).await? {
-            // The default of a rollback is another configuration than the interrupted one, which can be the current one.
-            let command = format!("plangate rollback {workspace} --to {} --watch", applied.id);
-            add(&format!("{wait}; propose a fix, or roll back"), &command);
         } else {
             add(
                 &format!("{wait}; propose the configuration"),

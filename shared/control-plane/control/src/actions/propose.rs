@@ -1,12 +1,11 @@
 //! Proposing a run: stores the run with its first event and an entry in the workspace's ledger, then starts its execution.
 
-use plangate_api::{ErrorCode, ProposeRequest};
+use plangate_api::{ErrorCode, NextStep, ProposeRequest};
 use plangate_base::digest::Digest;
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::purpose::PullRequestId;
 use plangate_base::time::Timestamp;
 use plangate_base::types::{Kind, PlanOptions, StoredObject};
-use plangate_records::advice::Adviser;
 use plangate_records::audit::Chain;
 use plangate_records::run::instance_keys::check_proposed_options;
 use plangate_records::run::lifecycle::Status;
@@ -172,7 +171,7 @@ pub fn require_allowed(
              `--urgent REASON`",
             rules.repository
         );
-        let steps = [Adviser::of(workspace, spec).open_pull_request()];
+        let steps = [NextStep::open_pull_request(workspace)];
         return Err(Refusal::new(ErrorCode::InvalidRequest, message).with(serde_json::json!({ "next_steps": steps })));
     }
     require_person(spec, proposer, is_bot)

@@ -1,7 +1,7 @@
 //! What could interrupt an apply is said before the approval, and a failure that plangate caused has its own advice.
 
+use plangate_api::{AdvisedWorkspace, Circumstances, StepKind, StepReader};
 use plangate_base::types::Kind;
-use plangate_records::advice::{Adviser, Circumstances, StepKind};
 use plangate_records::failure::{FailureCause, FailureReason};
 use plangate_records::protocol::receipt::{PhaseFailure, ShortLivedToken};
 use plangate_records::run::apply_warnings::ApplyWarnings;
@@ -113,12 +113,13 @@ async fn the_token_of_a_data_source_is_named_even_if_it_outlasts_the_plan() {
 async fn repeating_is_offered_only_where_it_can_help() {
     let world = World::new().await;
     let applied = world.run(&world.applied_run(1).await).await;
+    let spec = crate::documents::known_workspace(&world, &world.workspace).await.unwrap();
     let steps = |failure: PhaseFailure| {
-        let run = Run { failure: Some(failure), ..applied.clone() };
+        let run =
+            Run { status: plangate_records::run::lifecycle::Status::Failed, failure: Some(failure), ..applied.clone() };
         let now = Circumstances { can_roll_back: true, ..Circumstances::default() };
-        Vec::from_iter(
-            Adviser::new(&world.workspace, "shop", None).after(&run, now).into_iter().map(|step| step.action),
-        )
+        let checklist = AdvisedWorkspace::new(&world.workspace, &spec).after(&run, now);
+        Vec::from_iter(StepReader::anybody().commands(&checklist.steps).into_iter().map(|step| step.action))
     };
     let caused = |reason, cause| PhaseFailure { cause: Some(cause), ..failure(reason, "") };
 

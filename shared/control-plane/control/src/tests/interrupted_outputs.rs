@@ -76,8 +76,8 @@ async fn a_run_without_changes_is_applied_after_a_persons_approval_while_readers
         // The state can have changed since the run to which a rollback returns.
         world.write_state(&world.workspace, "half");
         let unlock = format!("plangate state unlock {} 4f0c --watch", world.workspace);
-        let back = format!("plangate rollback {} --to {applied} --watch", world.workspace);
-        assert_eq!(acknowledged(&world, true).await, [unlock, back]);
+        let propose = format!("plangate propose FOLDER --workspace {} --watch", world.workspace);
+        assert_eq!(acknowledged(&world, true).await, [unlock, propose], "no step has older files than the failed run");
 
         let request = if is_rollback { json!({ "rollback": true, "derived_from": applied }) } else { json!({}) };
         let (run, projected) = without_changes(&world, 21, request).await;

@@ -1,9 +1,8 @@
 //! Renewals of expired runs, and rollbacks that the first proposer may approve.
 
-use plangate_api::{CancelRequest, ErrorCode};
+use plangate_api::{AdvisedWorkspace, CancelRequest, ErrorCode, NextStep, StepReader};
 use plangate_base::ids::RunId;
 use plangate_base::types::Kind;
-use plangate_records::advice::{Adviser, NextStep};
 use plangate_records::audit::{Chain, EventKind};
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{Choice, Run};
@@ -13,7 +12,7 @@ use serde_json::{Value, json};
 use super::current_configuration::proposes;
 use super::world::{CREATES, World, at};
 use crate::actions::cancel::cancel;
-use crate::advice::next_steps;
+use crate::advice::{self, Audience};
 use crate::documents::{get, known_workspace};
 use crate::error::Error;
 use crate::ports::store::{Store, Write};
@@ -58,10 +57,20 @@ async fn grant(world: &World, person: &str, actions: Value) {
         .await;
 }
 
+/// The commands that `reader` is offered for a run.
+pub(super) async fn commands(
+    world: &World,
+    reader: &StepReader<'_>,
+    run: &RunId,
+    now: plangate_base::time::Timestamp,
+) -> Vec<NextStep> {
+    let workspace = AdvisedWorkspace::new(&world.workspace, &known_workspace(world, &world.workspace).await.unwrap());
+    let checklist = advice::checklist(world, &workspace, &world.run(run).await, Audience::Caller, now).await.unwrap();
+    checklist.map(|checklist| reader.commands(&checklist.steps)).unwrap_or_default()
+}
+
 async fn steps(world: &World, run: &RunId) -> Vec<String> {
-    let spec = known_workspace(world, &world.workspace).await.unwrap();
-    let steps = next_steps(world, &Adviser::of(&world.workspace, &spec), &world.run(run).await, at(LATE + 1)).await;
-    steps.unwrap().iter().map(NextStep::line).collect()
+    commands(world, &StepReader::anybody(), run, at(LATE + 1)).await.iter().map(NextStep::line).collect()
 }
 
 fn told(run: &Run, label: &str) -> String {
@@ -258,12 +267,10 @@ async fn the_last_approver_is_not_told_to_repeat_a_failed_run() {
     let run = proposes(&world, "ana", 1, "bundle", json!({})).await.unwrap();
     world.to_applying(&run).await;
     world.runner_applies(&run, 1);
-    let (run, spec) =
-        (world.conclude(&run, None).await.unwrap(), known_workspace(&world, &world.workspace).await.unwrap());
+    world.conclude(&run, None).await.unwrap();
     for (reader, by) in [("ana", None), ("bob", Some("somebody other than `bob`"))] {
         let caller = world.caller(reader).await;
-        let steps =
-            next_steps(&world, &crate::advice::adviser(&caller, &world.workspace, &spec), &run, at(11)).await.unwrap();
+        let steps = commands(&world, &advice::reader(&caller, &world.workspace), &run, at(11)).await;
         assert_eq!(Vec::from_iter(steps.iter().map(|step| step.by.as_deref())), [by]);
     }
 }

@@ -229,14 +229,13 @@ async fn without_the_option_each_reader_learns_who_can_cancel_the_holder() {
     world.to_approval(&holder).await;
     let fix = urgent(&world, 2).await;
     world.admit(&fix).await.unwrap();
-    let spec = crate::documents::known_workspace(&world, &world.workspace).await.unwrap();
     for (reader, line) in [
         ("bob", format!("plangate cancel {holder}")),
         ("ana", format!("`plangate cancel {holder}`, by an approver or `cleo`")),
     ] {
         let caller = world.caller(reader).await;
-        let adviser = crate::advice::adviser(&caller, &world.workspace, &spec);
-        let steps = crate::advice::next_steps(&world, &adviser, &world.run(&fix).await, at(8)).await.unwrap();
+        let reader = crate::advice::reader(&caller, &world.workspace);
+        let steps = super::renewals::commands(&world, &reader, &fix, at(8)).await;
         assert_eq!(Vec::from_iter(steps.iter().map(|step| step.line())), [line]);
     }
 }

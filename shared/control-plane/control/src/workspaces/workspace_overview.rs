@@ -127,6 +127,7 @@ pub(crate) async fn statuses(
             stops_unreadable: stopped.is_none(),
             refused_credentials: credentials.for_workspace(workspace),
             rate_limited: rate_limits.for_workspace(workspace),
+            checklist: None,
             renewable: None,
             last_approver: None,
             reserved_for,

@@ -2,15 +2,14 @@
 
 use plangate_base::display::inert;
 use plangate_base::types::Kind;
-use plangate_records::advice::{NextStep, StepKind, either};
 use plangate_records::failure::{FailureCause, FailureReason};
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
 
-use super::{ChangeState, Checklist, Step, StepCode};
+use super::{ChangeState, Checklist, NextStep, Step, StepCode, StepKind, either};
 
 impl Checklist {
-    /// `next` are the commands that the reader is offered. The record does not tell what else the merge of a pull request needs, so
+    /// `next` are the commands that try again. The record does not tell what else the merge of a pull request needs, so
     /// the result never says that it is ready.
     pub fn from_run(run: &Run, next: &[NextStep]) -> Self {
         // Another run has a checklist of its own.

@@ -88,12 +88,23 @@ impl Step {
         self
     }
 
+    /// Notes who must not take the step.
+    #[must_use]
+    pub fn excluding(self, person: Option<&Person>) -> Self {
+        Self { excluded: person.cloned().into_iter().collect(), ..self }
+    }
+
     /// The action, after the workspaces that need it.
     pub fn scoped_action(&self) -> String {
         match self.workspaces.as_slice() {
             [] => self.action.clone(),
             names => format!("for {}, {}", name_workspaces(names), self.action),
         }
+    }
+
+    /// Both sentences, as they follow "Next:".
+    pub fn to_sentences(&self) -> String {
+        Vec::from_iter([self.scoped_action()].into_iter().chain(self.detail.clone())).join(" ")
     }
 
     /// Both sentences as an item of a list.

@@ -1,6 +1,6 @@
 //! Situations from which a team has to find out by itself, and failures that it has to hear of.
 
-use plangate_records::advice::StepKind;
+use plangate_api::StepKind;
 use plangate_records::settings::DocumentKind;
 use serde_json::json;
 

@@ -1,13 +1,12 @@
 //! One incident is one entry of `plangate status`, and one cause is dismissed everywhere.
 
 use plangate_api::{
-    CauseName, Document, Hold, Incident, IncidentStep, PlacedProblem, ProblemKind, StopKind, StopOrigin,
-    find_dismissals, find_problems, group_incidents,
+    CauseName, Document, Hold, Incident, PlacedProblem, ProblemKind, StepKind, StopKind, StopOrigin, find_dismissals,
+    find_problems, group_incidents,
 };
 use plangate_base::ids::RunId;
 use plangate_control::advice::statuses;
 use plangate_control::documents::known_workspace;
-use plangate_records::advice::StepKind;
 use plangate_records::run::Choice;
 use serde_json::json;
 
@@ -62,11 +61,11 @@ fn only_incident(listed: &[Document]) -> Incident<'_> {
 #[tokio::test]
 async fn an_event_in_staging_is_one_incident_with_one_step_and_one_dismissal() {
     for (kind, hold, action) in [
-        (ProblemKind::ApplyFailed, Hold::Blocked, StepKind::RollBack),
+        (ProblemKind::ApplyFailed, Hold::Blocked, StepKind::Comment),
         (ProblemKind::MergeCanceled, Hold::NeedsApproval, StepKind::OpenPullRequest),
         (ProblemKind::MergeRejected, Hold::NeedsApproval, StepKind::OpenPullRequest),
         (ProblemKind::MergeRolledBack, Hold::NeedsApproval, StepKind::OpenPullRequest),
-        (ProblemKind::MergeExpired, Hold::NeedsApproval, StepKind::Renew),
+        (ProblemKind::MergeExpired, Hold::NeedsApproval, StepKind::Comment),
     ] {
         for is_automatic in [true, false] {
             let mut team = two_environments().await;
@@ -93,7 +92,8 @@ async fn an_event_in_staging_is_one_incident_with_one_step_and_one_dismissal() {
             let listed = team.listed_workspaces(DAN).await;
             let incident = only_incident(&listed);
             assert_eq!((incident.first.problem.kind, incident.hold()), (kind, hold));
-            let IncidentStep::InWorkspace(steps) = incident.next_step() else { panic!("{kind:?}") };
+            assert_eq!(incident.dismiss_everywhere(), None, "{kind:?}");
+            let steps = incident.commands();
             assert_eq!(Vec::from_iter(steps.iter().map(|step| step.action)), [action]);
 
             let stop = incident.problems.iter().find(|one| one.problem.origin.is_some()).unwrap();

@@ -1,16 +1,17 @@
 //! A person who knows nothing about plangate, and takes the steps that `plangate status` and `plangate show` offer.
 
-use plangate_api::{AcknowledgeRequest, CancelRequest, Problem, service_problems};
+use plangate_api::{
+    AcknowledgeRequest, AdvisedWorkspace, CancelRequest, NextStep, Problem, RunView, StepKind, service_problems,
+};
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::types::Kind;
 use plangate_control::actions::acknowledge::acknowledge;
 use plangate_control::actions::cancel::cancel;
 use plangate_control::actions::dismiss::dismiss_in;
-use plangate_control::advice::{adviser, next_steps, statuses};
+use plangate_control::advice::{self, Audience, statuses};
 use plangate_control::documents::known_workspace;
 use plangate_control::renewals::renew;
 use plangate_control::workspaces::dismissal::Dismissed;
-use plangate_records::advice::{NextStep, StepKind};
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
 
@@ -29,16 +30,28 @@ impl Team {
             let open: Vec<&Run> =
                 runs.iter().filter(|run| run.workspace == *place && !run.status.is_terminal()).collect();
             let spec = known_workspace(store, place).await.unwrap();
-            problems.extend(statuses[place].problems(&adviser(&caller, place, &spec), &open));
+            let (workspace, reader) = (AdvisedWorkspace::new(place, &spec), advice::reader(&caller, place));
+            problems.extend(statuses[place].problems(&workspace, &reader, &open));
         }
         problems
     }
 
-    /// The steps that `plangate show` offers to a person.
-    pub(super) async fn steps_of(&self, reader: u64, run: &RunId) -> Vec<NextStep> {
+    /// What `plangate show` and the run's page get for a person.
+    pub(super) async fn shown_to(&self, reader: u64, run: &RunId) -> RunView {
         let (store, caller, run) = (&self.world.store, self.caller(reader).await, self.run(run).await);
-        let spec = known_workspace(store, &run.workspace).await.unwrap();
-        next_steps(store, &adviser(&caller, &run.workspace, &spec), &run, self.world.now()).await.unwrap()
+        let workspace = AdvisedWorkspace::new(&run.workspace, &known_workspace(store, &run.workspace).await.unwrap());
+        let mut view = RunView::from(run.clone());
+        plangate_control::pull_requests::checklists::add_to(store, [&mut view]).await.unwrap();
+        let checklist = Box::pin(advice::checklist(store, &workspace, &run, Audience::Caller, self.world.now()));
+        if let Some(checklist) = checklist.await.unwrap() {
+            view.set_steps(checklist, &workspace, &advice::reader(&caller, &run.workspace));
+        }
+        view
+    }
+
+    /// The commands that `plangate show` offers to a person.
+    pub(super) async fn steps_of(&self, reader: u64, run: &RunId) -> Vec<NextStep> {
+        self.shown_to(reader, run).await.next_steps
     }
 
     /// Takes a step. The error is the refusal.
@@ -48,7 +61,12 @@ impl Team {
         let context = self.world.context();
         let result = match step.action {
             StepKind::Comment => {
-                let id = step.pull_request.as_ref().unwrap();
+                let merged = || {
+                    let repository = self.host.get();
+                    let pull = repository.pulls.values().rfind(|pull| pull.facts.merged_as.is_some()).unwrap();
+                    plangate_base::purpose::PullRequestId { number: pull.facts.number, ..crate::tests::world::id() }
+                };
+                let id = &step.pull_request.clone().unwrap_or_else(merged);
                 self.says(id.number, by, step.command.as_ref().unwrap().strip_prefix("/plangate ").unwrap()).await;
                 let record = plangate_control::pull_requests::records::find(&self.world.store, id).await.unwrap();
                 let answer =

@@ -7,10 +7,9 @@ mod team_of_two;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use plangate_api::{Problem, ProposeRequest};
+use plangate_api::{NextStep, Problem, ProposeRequest, StepKind};
 use plangate_base::time::Timestamp;
 use plangate_control::workspaces::stops::Cause;
-use plangate_records::advice::{NextStep, StepKind};
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{Choice, Run};
 use plangate_records::settings::DocumentKind;

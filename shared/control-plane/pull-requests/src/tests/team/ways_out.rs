@@ -1,10 +1,9 @@
 //! Stories in which a team was stuck. Each takes the steps that plangate offers.
 
-use plangate_api::Problem;
+use plangate_api::{AdvisedWorkspace, NextStep, Problem, StepKind};
 use plangate_control::documents::known_workspace;
 use plangate_control::renewals::renew;
 use plangate_control::table::keys::run_key;
-use plangate_records::advice::{Adviser, NextStep, StepKind, either};
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{Choice, Run};
 use serde_json::{Value, json};
@@ -62,7 +61,8 @@ async fn the_approver_renews_both_environments_in_the_morning_and_approves_alone
         let unapplied = problem(&team, BOB, "unapplied").await;
         assert_eq!(unapplied.text, "#1 is merged but not applied, because its plan has expired");
         assert_eq!(last(&unapplied).line(), format!("plangate renew {}", staging.id));
-        assert_eq!(team.steps_of(BOB, &staging.id).await, [last(&unapplied).clone()]);
+        assert_eq!(unapplied.steps[1].line(), "`/plangate renew` in #1");
+        assert_eq!(team.steps_of(BOB, &staging.id).await, unapplied.steps[1..]);
         shows(&team, 1, "`/plangate renew`");
         match is_comment {
             true => team.says(1, BOB, "renew").await,
@@ -239,7 +239,7 @@ async fn an_urgent_comment_needs_the_right_and_a_second_person_and_can_cancel_th
 
 #[tokio::test]
 async fn a_workspace_of_pull_requests_is_offered_no_rollback() {
-    for (rules, offered) in [(on_merge(), StepKind::RollBack), (only(), StepKind::OpenPullRequest)] {
+    for (rules, taken) in [(on_merge(), 1), (on_merge(), 2), (only(), 1), (only(), 2)] {
         let mut team = Team::new(rules).await;
         team.lands(ANA, DAN).await;
         assert!(team.approves(DAN).await);
@@ -247,8 +247,9 @@ async fn a_workspace_of_pull_requests_is_offered_no_rollback() {
         team.lands(BOB, DAN).await;
         assert!(team.approves(DAN).await);
         let failed = problem(&team, CLEO, "apply-failed").await;
-        assert_eq!(last(&failed).action, offered);
-        team.takes(CLEO, last(&failed)).await.unwrap();
+        let offered: Vec<StepKind> = failed.steps.iter().map(|step| step.action).collect();
+        assert_eq!(offered, [StepKind::Show, StepKind::Comment, StepKind::OpenPullRequest]);
+        team.takes(CLEO, &failed.steps[taken]).await.unwrap();
         while team.approves(DAN).await {}
         assert!(team.problems(CLEO).await.iter().all(|one| one.state != "apply-failed"));
     }
@@ -261,7 +262,7 @@ async fn a_failed_first_apply_is_offered_no_rollback() {
     team.lands(ANA, DAN).await;
     assert!(team.approves(DAN).await);
     let failed = problem(&team, BOB, "apply-failed").await;
-    assert_eq!((failed.text.as_str(), failed.steps.len()), ("the last apply has failed; propose a fix", 1));
+    assert!(failed.steps.iter().all(|step| step.action != StepKind::RollBack));
 }
 
 #[tokio::test]
@@ -305,11 +306,10 @@ async fn the_steps_against_drift_work_in_a_workspace_of_pull_requests() {
     assert!(team.approves(DAN).await);
     let wanted = std::mem::take(&mut team.estate);
     let spec = known_workspace(&team.world.store, &applied.workspace).await.unwrap();
-    let steps = Adviser::of(&applied.workspace, &spec).undo_drift(applied.pull_request_id().as_ref());
-    assert_eq!(either(&steps).unwrap(), "`/plangate plan test` in #1, then `/plangate apply test` in #1");
-    for step in &steps {
-        team.takes(BOB, step).await.unwrap();
-    }
+    let step = AdvisedWorkspace::new(&applied.workspace, &spec).resolve_drift(applied.pull_request_id().as_ref(), None);
+    let undo = step.commands.last().unwrap();
+    assert_eq!(undo.line(), "`/plangate apply test` in #1");
+    team.takes(BOB, undo).await.unwrap();
     assert!(team.approves(DAN).await);
     assert_eq!(team.estate, wanted);
 }

@@ -108,7 +108,8 @@ impl Team {
             let listed = problems.iter().filter(|problem| problem.run.as_ref() == Some(&alone.run.id));
             let shown = (!alone.run.status.is_terminal()).then(|| alone.to_checklist());
             for checklist in listed.filter_map(|problem| problem.checklist.clone()).chain(shown) {
-                assert_eq!(checklist, of_workspace.to_checklist(), "{all}");
+                let wanted = of_workspace.to_checklist();
+                assert_eq!((checklist.state, checklist.next()), (wanted.state, wanted.next()), "{all}");
             }
         }
     }
