@@ -75,6 +75,9 @@ pub(super) fn report(
     if let Some(url) = answer.run.console.as_ref().filter(|_| !console.json) {
         console.note(&format!("console: {}", inert(url)));
     }
+    if let Some(notice) = answer.run.run.branch_notice() {
+        console.note(&format!("note: {}", inert(&notice)));
+    }
     let Some((until, interval)) = followed else {
         if console.json {
             console.out_json(&answer)?;

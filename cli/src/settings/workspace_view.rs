@@ -1,8 +1,8 @@
 //! The state of a workspace for people: its lock, its last recorded state identity and its drift.
 
 use plangate_api::{
-    AdvisedWorkspace, ApplyHoursView, BaselineView, Document, DriftView, KnownView, LockStatus, LockView, Step,
-    SuggestedCommand,
+    AdvisedWorkspace, ApplyHoursView, BaselineView, Document, DriftView, KnownView, LockStatus, LockView, Standing,
+    Step, SuggestedCommand,
 };
 use plangate_records::run::change_counts::ChangeCounts;
 use plangate_records::run::state_tracker::ObservedState;
@@ -23,6 +23,11 @@ pub(crate) fn add_status(sheet: &mut Sheet, document: &Document) {
             sheet.row("reserved", &format!("for #{}, which was applied but not merged", holder.number));
             add_next(sheet, &workspace.end_reservation(holder));
         }
+    }
+    if let Some(standing) = &document.standing {
+        let tone = if *standing == Standing::UpToDate { Tone::Good } else { Tone::Bad };
+        let text = sheet.tone(tone, &inert(&standing.to_string()));
+        sheet.row("branch", &text);
     }
     if let Some(status) = document.migration {
         sheet.row("migration", status.in_words());

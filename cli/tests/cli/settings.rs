@@ -71,6 +71,7 @@ fn workspace() -> Document {
         drift: None,
         automatic_approvals: None,
         shadow_reviews: None,
+        standing: None,
     }
 }
 

@@ -22,7 +22,9 @@ use plangate_control::workspaces::apply_history::ApplyHistory;
 use plangate_control::workspaces::baseline;
 use plangate_control::workspaces::last_applied::last_applied;
 use plangate_control::workspaces::migration::MigrationRow;
+use plangate_control::workspaces::standing;
 use plangate_control::workspaces::state_tracker::StateTrackerRow;
+use plangate_records::migration::MigrationStatus;
 use plangate_records::run::freeze::FreezeCause;
 use plangate_records::settings::grant::Action;
 use plangate_records::settings::{DocumentKind, published_schema};
@@ -81,6 +83,10 @@ pub(crate) async fn read(
         let has_left = lock.frozen.iter().any(|freeze| freeze.cause == Some(FreezeCause::Left));
         let migration = MigrationRow::load(context.store, &workspace).await?;
         document.migration = migration.status(spec.beside.is_some(), has_left, &known);
+        let has_other_tool = matches!(document.migration, Some(MigrationStatus::Beside | MigrationStatus::Left));
+        if spec.pull_requests.is_some() && !has_other_tool {
+            document.standing = standing::find(context.store, &workspace).await?;
+        }
         document.lock = Some(lock);
         reassembly = policy.and_then(|policy| policy.reassembly);
         document.drift = workspace_status::drift(context, &workspace, &spec, &known).await?;

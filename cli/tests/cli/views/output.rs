@@ -160,6 +160,7 @@ fn configured(request: &Request) -> Reply {
         drift: None,
         automatic_approvals: None,
         shadow_reviews: None,
+        standing: None,
     };
     let documents = match (request.method.as_str(), request.path()) {
         ("GET", "/v1/policies") => vec![document(DocumentKind::Policy, "standard", json!({}))],

@@ -80,6 +80,7 @@ fn document(item: &Item, stored: StoredDocument) -> Document {
         drift: None,
         automatic_approvals: None,
         shadow_reviews: None,
+        standing: None,
     }
 }
 

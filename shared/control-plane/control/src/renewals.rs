@@ -28,6 +28,7 @@ use crate::table::retry::{Attempt, commit};
 use crate::table::rows::{ChainRow, RunRow};
 use crate::waiting::earlier_runs::later_runs;
 use crate::workspaces::apply_history::ApplyHistory;
+use crate::workspaces::older_files;
 use crate::workspaces::workspace_overview::last_applicable;
 use plangate_records::audit::Chain;
 
@@ -121,6 +122,7 @@ fn provenance(run: &Run, caller: &Caller) -> Provenance {
         repeats: Some(RepeatedRun::of(run)),
         makes_current: false,
         rollback: run.is_proposed_as_rollback(),
+        differs_from: run.differing_branch().map(str::to_owned),
         undoes_drift: run.undoes_drift(),
         urgent: None,
         cancels_waiting: false,
@@ -218,6 +220,9 @@ async fn require_newest(store: &dyn Store, run: &Run) -> Result<(), Error> {
         if is_later {
             return refuse(format!("{latest} was applied after {id} had finished, so {id} cannot be renewed"));
         }
+    }
+    if let Some(files) = Box::pin(older_files::replacing(store, run)).await? {
+        return refuse(format!("`{}` has newer files, from {}, so {id} cannot be renewed", files.branch, files.name()));
     }
     if let Some(source) = run.pull_request() {
         let record = records::find(store, &source.id).await?;

@@ -19,6 +19,7 @@ use crate::pull_requests::records;
 use crate::pull_requests::retries::{self, RetryRequest};
 use crate::table::rows::{ChainRow, RunRow};
 use crate::waiting::earlier_runs::later_runs;
+use crate::workspaces::older_files;
 use crate::workspaces::workspace_overview::last_applicable;
 
 /// What a retry has led to.
@@ -122,6 +123,7 @@ async fn retry_followers(
             || !has_waited_in_vain
             || run.is_from_forge()
             || permit(caller, &run.workspace, &run.options).is_err()
+            || Box::pin(older_files::replacing(store, &run)).await?.is_some()
         {
             continue;
         }

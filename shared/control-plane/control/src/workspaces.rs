@@ -13,6 +13,7 @@ pub mod kept_backend;
 pub mod last_applied;
 pub mod migration;
 pub mod news;
+pub(crate) mod older_files;
 pub(crate) mod only_copy;
 pub mod outputs;
 pub(crate) mod outside_changes;

@@ -17,7 +17,7 @@ use plangate_git_hosts::{CallError, GitHost};
 use plangate_records::settings::workspace::WorkspaceSpec;
 
 use crate::situation::Situation;
-use crate::survey::ReconcileError;
+use crate::survey::{ReconcileError, unless_refused};
 
 /// How many items one transaction writes. DynamoDB takes a hundred.
 const MAX_WRITES: usize = 50;
@@ -76,7 +76,7 @@ impl BranchFilesKeeper<'_> {
             // A preview only tells which workspaces to expect. Its files never count.
             let affected = preview.workspaces.into_iter().filter(|one| one.result != ReportedResult::Unaffected {});
             let expected = BranchFiles { pull_request: Some(number), ..self.files(merged_as) };
-            let sightings = affected.map(|one| (one.workspace, Sighting::Unreported(expected.clone())));
+            let sightings = affected.map(|one| (one.workspace, Sighting::Affected(Box::new(expected.clone()))));
             self.record(merged_as, sightings.collect()).await?;
         }
         record.recorded_files = Some(digest);
@@ -124,7 +124,7 @@ impl BranchFilesKeeper<'_> {
             };
             let pull_request = brought_by(&one.workspace);
             let files = BranchFiles { pull_request, upload, after: one.after.clone(), ..self.files(&report.commit) };
-            sightings.insert(one.workspace.clone(), Sighting::Reported(files));
+            sightings.insert(one.workspace.clone(), Sighting::Affected(Box::new(files)));
         }
         Ok(sightings)
     }
@@ -162,15 +162,17 @@ impl BranchFilesKeeper<'_> {
         }
 
         let Some(later) = self.commits_after(commit).await? else { return Ok(()) };
-        let overtaken = match open.iter().all(|(_, row)| row.has_report()) {
+        // Without an upload in the item, as after an upgrade, only the reports know of newer files.
+        let overtaken = match open.iter().all(|(_, row)| row.last_bundle().is_some()) {
             true => BTreeSet::new(),
             false => self.affected_by(&later).await?,
         };
         let position = |known: &CommitId| if later.contains(known) { Position::Later } else { Position::Earlier };
         let mut writes = Vec::new();
         for ((workspace, sighting), mut row) in open {
-            let is_overtaken =
-                !row.has_report() && overtaken.contains(workspace) && !matches!(sighting, Sighting::Unaffected(_));
+            let is_overtaken = row.last_bundle().is_none()
+                && overtaken.contains(workspace)
+                && matches!(sighting, Sighting::Affected(_));
             if !is_overtaken && row.take(sighting, position) {
                 writes.push(row.put()?);
             }
@@ -186,11 +188,11 @@ impl BranchFilesKeeper<'_> {
 
     /// The commits of the branch that came after `commit`. `None` if the branch does not have it, as after a force push.
     async fn commits_after(&self, commit: &CommitId) -> Result<Option<Vec<CommitId>>, CallError> {
-        let Some(head) = self.forge.branch_head(self.branch).await? else { return Ok(None) };
+        let Some(head) = unless_refused(self.forge.branch_head(self.branch).await)?.flatten() else { return Ok(None) };
         if head == *commit {
             return Ok(Some(Vec::new()));
         }
-        let later = self.forge.commits_between(commit, &head).await?.unwrap_or_default();
+        let later = unless_refused(self.forge.commits_between(commit, &head).await)?.flatten().unwrap_or_default();
         let has_commit = later.iter().any(|one| one.parents.contains(commit));
         Ok(has_commit.then(|| later.into_iter().map(|one| one.id).collect()))
     }

@@ -337,6 +337,7 @@ impl CommandExecutor<'_> {
             repeats: first.map(RepeatedRun::of).or(own_rejected).or_else(|| rejected.clone()),
             makes_current: accepts && has_no_changes,
             rollback: false,
+            differs_from: None,
             undoes_drift: false,
             cancels_waiting: urgency.as_ref().is_some_and(|urgency| urgency.cancels_waiting),
             urgent: urgency.map(|urgency| urgency.reason),

@@ -97,6 +97,9 @@ pub struct Document {
     /// The baseline of a workspace. Absent if it has none and can get none.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub baseline: Option<crate::BaselineView>,
+    /// Whether a workspace is up to date with its branch, behind it or ahead of it. In a list, `status` has that.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub standing: Option<crate::Standing>,
     /// The stage of a workspace's migration from another tool.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub migration: Option<MigrationStatus>,

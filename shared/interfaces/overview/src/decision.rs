@@ -187,6 +187,7 @@ fn provenance(run: &Run, overview: Option<&Overview>) -> Vec<Fact> {
             facts.push(on_merge::fact("planned again", format!("because {}", cause.clause()), Weight::Notice));
         }
     }
+    facts.extend(run.branch_notice().map(|notice| Fact::new("rollback", inert(&notice), Weight::Danger)));
     facts.extend(run.returns_to_unreviewed().then(|| Fact::new("unreviewed", UNREVIEWED, Weight::Notice)));
     if let Some(renewal) = run.renewal() {
         let (comparison, weight) = match &renewal.difference {

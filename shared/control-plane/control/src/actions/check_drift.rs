@@ -17,6 +17,7 @@ use crate::table::rows::RunRow;
 use crate::waiting::freeze_state::active_freeze_of;
 use crate::workspaces::drift_results::DriftCheckRow;
 use crate::workspaces::state_tracker::{StateTrackerRow, is_applying};
+use crate::workspaces::{branch_files, older_files};
 
 /// Proposes a drift check with the id `new`, or returns the one in progress.
 pub async fn check_drift(
@@ -52,10 +53,17 @@ pub async fn check_drift(
         let applied = applied.ok_or_else(|| refusal("the workspace has no applied configuration to compare with"))?;
         let applied = RunRow::load(store, &applied).await?.run;
 
+        let planned = match Box::pin(branch_files::find(store, workspace)).await? {
+            Some(files) => Box::pin(older_files::run_with(store, workspace, &files)).await?.ok_or_else(|| {
+                refusal(&format!("the CI job of `{}` has not planned {} yet", files.branch, files.name()))
+            })?,
+            None => applied.clone(),
+        };
+
         let options = Default::default();
-        let proposal = Proposal::drift_check(&applied, &options, &proposer, caller.actor());
+        let proposal = Proposal::drift_check(&applied, planned.bundle.digest, &options, &proposer, caller.actor());
         let check = row.put(workspace, &LastLook { run: new.clone(), at: now })?;
-        propose::record_again(context, &proposal, &applied, new, vec![check]).await
+        propose::record_again(context, &proposal, &planned, new, vec![check]).await
     })
     .await?;
 

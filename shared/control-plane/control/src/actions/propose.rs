@@ -32,6 +32,7 @@ use crate::table::requests::IdempotentRequest;
 use crate::table::retry::{Attempt, commit};
 use crate::table::rows::{ChainRow, RunRow};
 use crate::waiting::earlier_runs;
+use crate::workspaces::older_files;
 
 /// Gives the repetition of a partial run the instance keys that its proposer could not read.
 pub async fn restore_keys(store: &dyn Store, request: &mut ProposeRequest) -> Result<(), Error> {
@@ -313,6 +314,7 @@ pub(crate) async fn propose_as(
         }
         // In a pull request, the forge names the people behind a plan.
         if let Some(first) = first.filter(|_| !matches!(channel, Channel::PullRequest { .. })) {
+            provenance.differs_from = Box::pin(older_files::differing_branch(store, request, &first)).await?;
             let is_reviewed = request.rollback && is_reviewed_merge(store, &first).await?;
             inherit_proposers(&mut proposer, &first, request.rollback, is_reviewed);
             provenance.repeats = Some(RepeatedRun { reviewed: is_reviewed, ..RepeatedRun::of(&first) });

@@ -1,5 +1,5 @@
-//! The drift schedule: proposes an ordinary plan-only run of the last applied configuration for each workspace that is due
-//! (`R55`).
+//! The drift schedule: proposes an ordinary plan-only run for each workspace that is due (`R55`). It plans the newest files of
+//! the workspace's branch, or without a branch the last applied configuration.
 //!
 //! The time of the last check is written in the same transaction as the new run. Neither a crash nor two schedulers at once can
 //! create a second run.
@@ -26,6 +26,7 @@ use crate::table::retry::{Attempt, commit};
 use crate::table::rows::{self, RunRow};
 use crate::waiting::capacity::apply_waits_since;
 use crate::waiting::freeze_state::active_freeze_of;
+use crate::workspaces::branch_files;
 use crate::workspaces::drift_results::{DriftCheckRow, is_conclusive};
 use crate::workspaces::state_tracker::{StateTrackerRow, is_applying};
 
@@ -41,8 +42,8 @@ pub struct DriftSchedule {
     pub seen: u64,
     /// Proposed runs.
     pub proposed: u64,
-    /// Workspaces that are due and wait, because they are frozen, an apply is in progress, their last applied bundle was purged, or
-    /// others have waited longer.
+    /// Workspaces that are due and wait, because they are frozen, an apply is in progress, their bundle was purged or is not
+    /// uploaded yet, or others have waited longer.
     pub waiting: u64,
     /// Workspaces that could not be checked. The next call tries again.
     pub failed: u64,
@@ -179,14 +180,18 @@ pub(super) async fn propose_drift_check(
             return Ok(Attempt::Done(Turn::Waits));
         }
         let applied = RunRow::load(store, &applied).await?.run;
+        let newest = Box::pin(branch_files::find(store, workspace)).await?;
+        let Some(bundle) = newest.map_or(Some(applied.bundle.digest), |files| files.bundle()) else {
+            return Ok(Attempt::Done(Turn::Waits));
+        };
         let options = PlanOptions::default();
-        let proposal = Proposal::drift_check(&applied, &options, &proposer, &actor);
+        let proposal = Proposal::drift_check(&applied, bundle, &options, &proposer, &actor);
         let check = row.put(workspace, &LastLook { run: run.clone(), at: now })?;
         let proposed = propose::record(context, bucket, &proposal, run, vec![check]).await;
         if matches!(proposed, Err(Error::Refused(_)))
             && purged_bundle(store, workspace, &proposal.bundle).await?.is_some()
         {
-            // The next apply brings another bundle.
+            // The next merge or apply brings another bundle.
             return Ok(Attempt::Done(Turn::Purged));
         }
         Ok(proposed?.map(|run| Turn::Proposed(Box::new(run))))

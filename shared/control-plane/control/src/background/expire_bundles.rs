@@ -56,7 +56,7 @@ pub async fn expire_bundles(
     for (workspace, found) in by_workspace {
         let Some(since) = found.iter().map(|(_, version)| version.written_at).min() else { continue };
         let mut needed = needed_bundles(store, &workspace, since).await?;
-        needed.extend(BranchFilesRow::load(store, &workspace).await?.kept_bundle());
+        needed.extend(BranchFilesRow::load(store, &workspace).await?.last_bundle());
         for (bundle, version) in found {
             done.checked += 1;
             if !needed.contains(&bundle) {

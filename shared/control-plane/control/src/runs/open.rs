@@ -50,9 +50,10 @@ pub(crate) struct Proposal<'a> {
 }
 
 impl<'a> Proposal<'a> {
-    /// A plan of the configuration that `applied` has made the current one.
+    /// A plan of `bundle`. Its result counts while `applied` is the current run.
     pub(crate) fn drift_check(
         applied: &'a Run,
+        bundle: Digest,
         options: &'a PlanOptions,
         proposer: &'a Proposer,
         actor: &'a Actor,
@@ -61,7 +62,7 @@ impl<'a> Proposal<'a> {
             workspace: &applied.workspace,
             kind: Kind::PlanOnly,
             on_merge: None,
-            bundle: applied.bundle.digest,
+            bundle,
             origin: Origin::Drift,
             derived_from: Some(&applied.id),
             options,

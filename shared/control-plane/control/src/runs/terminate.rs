@@ -28,6 +28,7 @@ use crate::table::retry::Attempt;
 use crate::table::rows::{ChainRow, LockRow, RunRow};
 use crate::waiting::queue::{QueueEntry, grant_to_next};
 use crate::workspaces::drift_results;
+use crate::workspaces::older_files;
 use crate::workspaces::outside_changes;
 use crate::workspaces::pauses::{self, WorkspacePause};
 use crate::workspaces::state_tracker;
@@ -124,7 +125,9 @@ pub(crate) async fn terminate(
     row.run.step(status, now)?;
     row.run.failure = failure.clone();
     row.token = None;
-    let mut fresh = note_outdated(&mut row.run, outdated, note.as_deref(), &actor, now);
+    let is_overtaken = outdated.is_some() && Box::pin(is_overtaken(store, &row.run)).await?;
+    let mut fresh = note_outdated(&mut row.run, outdated, note.as_deref(), &actor, now).filter(|_| !is_overtaken);
+    row.run.renewed_as = fresh.as_ref().map(|fresh| fresh.id.clone());
     // An upgrade ends all runs of a workspace. If each went to the end of the queue, an older change could follow a newer one.
     let keeps_place = outdated == Some(Outdated::Upgraded);
     let id = row.run.id.clone();
@@ -268,9 +271,13 @@ fn note_outdated(
         return None;
     }
 
-    let fresh = fresh_run(run, cause, actor, now);
-    run.renewed_as = Some(fresh.id.clone());
-    Some(fresh)
+    Some(fresh_run(run, cause, actor, now))
+}
+
+/// Whether a fresh run would have older files than the branch. A pull request replaces its runs itself, and keeps their order.
+async fn is_overtaken(store: &dyn Store, run: &Run) -> Result<bool, Error> {
+    let is_own_to_end = !run.is_from_forge() && (!run.is_preview() || run.looks_for_drift());
+    Ok(is_own_to_end && older_files::replacing(store, run).await?.is_some())
 }
 
 /// The writes with which the end of `run` pauses or resumes its workspace.

@@ -17,7 +17,9 @@ use crate::actions::purge::{purge, purged_bundle};
 use crate::background::expire_bundles::{EXPIRY_DAYS, ExpiredBundles, expire_bundles};
 use crate::error::Error;
 use crate::ports::objects::{ObjectError, ObjectVersion, ObjectVersions, bundle_key};
+use crate::ports::store::Store as _;
 use crate::tests::approvals::decisions::reason;
+use crate::workspaces::branch_files::{BranchFiles, BranchFilesRow, Position, Sighting, Upload};
 
 const DAY: u32 = 86_400;
 
@@ -166,4 +168,30 @@ async fn the_bundle_of_a_run_that_ended_before_its_plan_expires() {
     let bucket = Bucket::with(&[(&bundle_key(&world.workspace, &Digest::of(b"bundle")), at(1))]);
     let expired = expire_bundles(&world, &bucket, at((EXPIRY_DAYS + 1) * DAY)).await.unwrap();
     assert_eq!((expired.expired, bucket.keys().len()), (1, 0));
+}
+
+#[tokio::test]
+async fn the_newest_files_of_a_branch_do_not_expire() {
+    let world = World::new().await;
+    let mut row = BranchFilesRow::load(&world, &world.workspace).await.unwrap();
+    // The job of the last commit has failed, and may still find that the commit does not affect the workspace.
+    for (commit, content) in [("a", Some("older")), ("b", Some("newest")), ("c", None)] {
+        let upload = content.map(|text| Digest::of(text.as_bytes()));
+        let files = BranchFiles {
+            repository: "github.com/acme/shop".parse().unwrap(),
+            branch: "main".to_owned(),
+            commit: commit.repeat(40).parse().unwrap(),
+            pull_request: None,
+            upload: upload.map(|bundle| Upload { bundle, purpose: None, uploader: None, run: None }),
+            after: Vec::new(),
+            since: at(1),
+        };
+        row.take(&Sighting::Affected(Box::new(files)), |_| Position::Earlier);
+    }
+    world.transact(vec![row.put().unwrap()]).await.unwrap();
+
+    let [older, newest] = ["older", "newest"].map(|text| bundle_key(&world.workspace, &Digest::of(text.as_bytes())));
+    let bucket = Bucket::with(&[(&older, at(1)), (&newest, at(1))]);
+    expire_bundles(&world, &bucket, at((EXPIRY_DAYS + 1) * DAY)).await.unwrap();
+    assert_eq!(bucket.keys(), [newest]);
 }

@@ -19,8 +19,8 @@ use crate::table::rows::{self, ChainRow, RunRow};
 use crate::workspaces::apply_history::ApplyHistory;
 use crate::workspaces::workspace_overview::last_applicable;
 
-/// So many merges whose jobs have not reported are kept. Only the newest one counts, until its job finds it irrelevant.
-const MAX_UNREPORTED: usize = 10;
+/// So many commits without an upload are kept. Only the newest one counts, until its job finds it irrelevant.
+const MAX_AWAITED: usize = 10;
 
 /// A commit of the branch that affects a workspace.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -77,6 +77,11 @@ impl BranchFiles {
         self.upload.as_ref().map(|upload| upload.bundle)
     }
 
+    /// Whether `run` has these files. `plan` is [`Upload::run`], by which another bundle with the same configuration counts too.
+    pub(crate) fn are_those_of(&self, run: &Run, plan: Option<&Run>) -> bool {
+        self.bundle() == Some(run.bundle.digest) || plan.is_some_and(|plan| run.has_configuration_of(plan))
+    }
+
     /// `#42`, or `commit 1a2b3c4d`.
     pub fn name(&self) -> String {
         self.pull_request.map_or_else(|| format!("commit {}", self.commit.short()), |number| format!("#{number}"))
@@ -91,10 +96,8 @@ pub async fn find(store: &dyn Store, workspace: &WorkspaceId) -> Result<Option<B
 /// What is said about one commit and one workspace.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Sighting {
-    /// The branch's job has reported that the commit affects the workspace.
-    Reported(BranchFiles),
-    /// The merge has affected the workspace as a pull request, and the branch's job has not reported yet.
-    Unreported(BranchFiles),
+    /// The commit affects the workspace: its job says so, or that of its pull request did.
+    Affected(Box<BranchFiles>),
     /// The branch's job has found that the push with these commits does not affect the workspace.
     Unaffected(Vec<CommitId>),
 }
@@ -110,10 +113,10 @@ pub enum Position {
 
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 struct Stored {
-    /// The newest commit that a job has reported.
-    reported: Option<BranchFiles>,
-    /// The merges after it, newest first.
-    unreported: Vec<BranchFiles>,
+    /// The newest commit that has an upload.
+    uploaded: Option<BranchFiles>,
+    /// The commits after it, newest first.
+    awaited: Vec<BranchFiles>,
     /// When the workspace last left a branch. Runs up to then say nothing about the present one.
     left_at: Option<Timestamp>,
 }
@@ -150,17 +153,12 @@ impl BranchFilesRow {
 
     /// The newest files, if any were recorded.
     pub fn recorded(&self) -> Option<&BranchFiles> {
-        self.stored.unreported.first().or(self.stored.reported.as_ref())
+        self.stored.awaited.first().or(self.stored.uploaded.as_ref())
     }
 
-    /// The bundle that is the newest one, or becomes that again if the unreported merges do not affect the workspace.
-    pub(crate) fn kept_bundle(&self) -> Option<Digest> {
-        self.stored.reported.as_ref()?.bundle()
-    }
-
-    /// Whether a job has reported since the item exists. Until then, reports from before it may be newer.
-    pub const fn has_report(&self) -> bool {
-        self.stored.reported.is_some()
+    /// The newest bundle. It counts again if the commits after it turn out not to affect the workspace.
+    pub fn last_bundle(&self) -> Option<Digest> {
+        self.stored.uploaded.as_ref()?.bundle()
     }
 
     /// See [`find`].
@@ -175,21 +173,21 @@ impl BranchFilesRow {
     /// order and more than once, so `position` decides.
     pub fn take(&mut self, sighting: &Sighting, position: impl Fn(&CommitId) -> Position) -> bool {
         let before = self.stored.clone();
-        let Stored { reported, unreported, .. } = &mut self.stored;
+        let Stored { uploaded, awaited, .. } = &mut self.stored;
         let is_later = |known: &BranchFiles| position(&known.commit) == Position::Later;
         match sighting {
-            Sighting::Unaffected(commits) => unreported.retain(|known| !commits.contains(&known.commit)),
-            Sighting::Reported(_) | Sighting::Unreported(_) if reported.as_ref().is_some_and(is_later) => {}
-            Sighting::Reported(new) => {
-                let same = reported.iter().chain(&*unreported).find(|known| known.commit == new.commit);
-                *reported = Some(same.map_or_else(|| new.clone(), |known| completed(known, new)));
-                unreported.retain(is_later);
-            }
-            Sighting::Unreported(new) => {
-                if reported.iter().chain(&*unreported).all(|known| known.commit != new.commit) {
-                    let place = unreported.iter().rposition(is_later).map_or(0, |last| last + 1);
-                    unreported.insert(place, new.clone());
-                    unreported.truncate(MAX_UNREPORTED);
+            Sighting::Unaffected(commits) => awaited.retain(|known| !commits.contains(&known.commit)),
+            Sighting::Affected(_) if uploaded.as_ref().is_some_and(is_later) => {}
+            Sighting::Affected(new) => {
+                let same = uploaded.iter().chain(awaited.iter()).find(|known| known.commit == new.commit);
+                let new = same.map_or_else(|| (**new).clone(), |known| completed(known, new));
+                if new.upload.is_some() {
+                    awaited.retain(is_later);
+                    *uploaded = Some(new);
+                } else {
+                    awaited.retain(|known| known.commit != new.commit);
+                    awaited.insert(awaited.iter().rposition(is_later).map_or(0, |last| last + 1), new);
+                    awaited.truncate(MAX_AWAITED);
                 }
             }
         }
@@ -253,12 +251,8 @@ impl BranchFilesRow {
 
 /// A further report about the same commit. A job that is repeated, or fails then, does not take its files back.
 fn completed(known: &BranchFiles, new: &BranchFiles) -> BranchFiles {
-    BranchFiles {
-        pull_request: new.pull_request.or(known.pull_request),
-        upload: new.upload.clone().or_else(|| known.upload.clone()),
-        since: known.since,
-        ..new.clone()
-    }
+    let kept = if new.upload.is_some() { new } else { known };
+    BranchFiles { pull_request: new.pull_request.or(known.pull_request), since: known.since, ..kept.clone() }
 }
 
 /// The write that ends the item, if the workspace is deleted (`new` is `None`) or leaves its repository or branch.

@@ -40,7 +40,7 @@ pub async fn is_ahead(store: &dyn Store, workspace: &WorkspaceId) -> Result<bool
 
 /// The standings for a list. A workspace with a damaged item is left out. Without recorded files a workspace costs several
 /// reads, so that is tried only where it `has_job`.
-pub(super) async fn find_all(
+pub async fn find_all(
     store: &dyn Store,
     workspaces: &[WorkspaceId],
     has_job: impl Fn(&WorkspaceId) -> bool,
@@ -189,8 +189,7 @@ impl Facts {
     }
 
     fn has_newest_files(&self, run: &Run) -> bool {
-        let plan_of_job = self.plan_of_job().and_then(|id| self.runs.get(id));
-        self.files.bundle() == Some(run.bundle.digest) || plan_of_job.is_some_and(|plan| run.has_configuration_of(plan))
+        self.files.are_those_of(run, self.plan_of_job().and_then(|id| self.runs.get(id)))
     }
 
     /// The last run that has applied the newest files or found no changes with them, unless something else was written since.
@@ -252,6 +251,6 @@ impl Facts {
             !purpose.uncommitted && purpose.branch.as_ref().is_some_and(|name| name.as_str() == self.files.branch)
         });
         let was_of_branch = is_clean_checkout || apply.origin == Origin::Ci || apply.undoes_drift();
-        if was_of_branch && apply.proposed_at <= self.files.since { None } else { Some(AheadCause::Unmerged) }
+        if was_of_branch && apply.first_proposed_at() <= self.files.since { None } else { Some(AheadCause::Unmerged) }
     }
 }

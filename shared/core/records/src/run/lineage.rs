@@ -131,6 +131,11 @@ impl Run {
         self.provenance.as_ref().is_some_and(|provenance| provenance.rollback)
     }
 
+    /// The branch that has newer files than those which the run repeats.
+    pub fn differing_branch(&self) -> Option<&str> {
+        self.provenance.as_ref()?.differs_from.as_deref()
+    }
+
     /// Whether the run was proposed or judged as a rollback.
     pub fn is_rollback(&self) -> bool {
         self.is_proposed_as_rollback()
@@ -193,6 +198,7 @@ impl Run {
     pub fn is_exception(&self) -> bool {
         self.urgent().is_some()
             || self.is_proposed_as_rollback()
+            || self.differing_branch().is_some()
             || self.undoes_drift()
             || self.is_side_run()
             || self.renewal().is_some()

@@ -28,6 +28,9 @@ pub struct Provenance {
     /// Whether the proposal, or a run that it repeats, is known to be older than the current configuration.
     #[serde(skip_serializing_if = "std::ops::Not::not", default)]
     pub rollback: bool,
+    /// The branch that the workspace follows, if the run repeats older files than the newest ones there.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub differs_from: Option<String>,
     /// Whether the run applies the current configuration again, to undo drift.
     #[serde(skip_serializing_if = "std::ops::Not::not", default)]
     pub undoes_drift: bool,

@@ -123,6 +123,14 @@ impl Run {
         }
     }
 
+    /// What people are told if the branch has newer files. The text is not escaped.
+    pub fn branch_notice(&self) -> Option<String> {
+        let branch = self.differing_branch()?;
+        Some(format!(
+            "{branch} differs from these older files. Next, revert its newer changes in a pull request, or a later merge applies them"
+        ))
+    }
+
     /// Whether the run is a rollback to a configuration that was neither applied nor reviewed.
     pub fn returns_to_unreviewed(&self) -> bool {
         let is_unreviewed = self.repeats().is_some_and(|first| first.status == Status::NoChanges && !first.reviewed);
