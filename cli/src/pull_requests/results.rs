@@ -455,6 +455,7 @@ impl Results<'_> {
             notice: Some(notice.as_str()).filter(|notice| !notice.is_empty()),
             warnings: &self.warnings(),
             procedures: &self.procedures(),
+            other_readers: &[],
         }))
     }
 }

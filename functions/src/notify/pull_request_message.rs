@@ -113,7 +113,8 @@ impl<C> Notifier<'_, C> {
         leased: &mut LeasedNotice<'_>,
     ) -> Result<Option<Update>, Error> {
         let notice = &mut leased.notice;
-        let recorded = records::find(self.store, id).await?.runs.into_values();
+        let record = records::find(self.store, id).await?;
+        let recorded = record.shown_runs().map(|(_, run)| run.clone());
         // A claim alone puts no run on the card. The record may not have the fresh run yet.
         let changed = (!changed.is_only_claimed()).then_some(&changed.id).into_iter().chain(changed.fresh_run());
         let checklists = Checklists::load(self.store, id).await?;

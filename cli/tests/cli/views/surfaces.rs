@@ -178,6 +178,7 @@ fn comment(runs: &[(&str, &Waiting)]) -> String {
         notice: None,
         warnings: &[],
         procedures: &[],
+        other_readers: &[],
         shows_last_answer: false,
     })
 }

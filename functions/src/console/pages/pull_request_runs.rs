@@ -23,7 +23,8 @@ pub(super) async fn find(
     id: &PullRequestId,
     linked_from: Option<RunId>,
 ) -> Result<Vec<RunView>, Error> {
-    let recorded: BTreeSet<RunId> = records::find(visit.api.store, id).await?.runs.into_values().collect();
+    let record = records::find(visit.api.store, id).await?;
+    let recorded: BTreeSet<RunId> = record.shown_runs().map(|(_, run)| run.clone()).collect();
     let mut all =
         run_list::with_ids(visit.api, visit.caller, recorded.iter().cloned().chain(linked_from).collect()).await?;
     // The record lacks the runs of `repo propose`, and there is none without a connection to the forge.

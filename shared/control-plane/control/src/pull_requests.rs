@@ -9,6 +9,7 @@ pub mod pushes;
 pub mod records;
 pub mod retries;
 pub mod shown_plans;
+pub mod side_runs;
 pub mod uploads;
 
 /// How long reports, and records without a run, are kept after their last change, in seconds. Some pull requests stay open for a year.

@@ -231,7 +231,7 @@ async fn require_newest(store: &dyn Store, run: &Run) -> Result<(), Error> {
         if let Some(by) = record.reverted.get(&run.workspace) {
             return refuse(format!("{by} has reverted #{}", source.id.number));
         }
-        if !record.runs.get(&run.workspace).is_some_and(is_own) {
+        if !record.shown_runs().any(|(_, shown)| is_own(shown)) {
             return refuse(format!(
                 "#{} has a newer commit or plan than {id}, so {id} cannot be renewed",
                 source.id.number
@@ -266,7 +266,7 @@ async fn require_proposable(store: &dyn Store, run: &Run, now: Timestamp) -> Res
         }
     }
     match (run.pull_request(), &spec.pull_requests) {
-        (Some(source), Some(rules)) if rules.repository.is_same(&source.id.repository) => {}
+        (Some(source), Some(rules)) if source.is_side_run || rules.repository.is_same(&source.id.repository) => {}
         (Some(source), _) => {
             return refuse(format!(
                 "the workspace is no longer connected to the repository `{}`",

@@ -50,9 +50,15 @@ pub async fn retry(
 
     // Any proposer can name a pull request. It counts only for the plans that plangate shows there.
     if let Some(id) = run.pull_request_id().filter(|_| run.is_from_forge() || run.is_preview()) {
-        let newest = records::find(context.store, &id).await?.runs.remove(&run.workspace);
-        if run.is_from_forge() || newest.is_some() {
-            if newest.as_ref() != Some(&run.id) {
+        let record = records::find(context.store, &id).await?;
+        if run.is_from_forge() || record.runs.contains_key(&run.workspace) {
+            if run.is_side_run() && run.pinned.is_some() && run.local_pull_request().is_none() {
+                let command = format!("/plangate apply {}", run.workspace_name());
+                return Err(invalid(format!(
+                    "to retry this run, comment `{command}` in a pull request of its own repository"
+                )));
+            }
+            if record.shown_runs().all(|(_, shown)| *shown != run.id) {
                 return Err(invalid(format!(
                     "#{} has a newer commit or run in this workspace, so this older run cannot be retried",
                     id.number

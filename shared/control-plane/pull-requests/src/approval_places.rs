@@ -68,7 +68,7 @@ impl ApprovalPlaces {
 
 impl Situation {
     pub(crate) fn waiting_runs(&self) -> impl Iterator<Item = &Run> {
-        let newest = self.newest.values().filter_map(|run| self.runs.get(run));
+        let newest = self.workspaces.keys().filter_map(|workspace| self.shown_run(workspace));
         newest.chain(self.survey.removals.values()).filter(|run| run.status == Status::AwaitingApproval)
     }
 }

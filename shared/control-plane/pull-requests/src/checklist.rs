@@ -5,6 +5,7 @@ mod causes;
 mod ended;
 mod newer_files;
 mod notes;
+mod side;
 mod whole;
 
 use plangate_api::{AdvisedWorkspace, ChangeState, Checklist, DecisionPlace, Step, StepCode};
@@ -18,6 +19,7 @@ use plangate_records::run::lifecycle::Status;
 
 use crate::approval_places::ApprovalPlaces;
 use crate::next_steps::PossibleComment;
+use crate::side_runs::Side;
 use crate::situation::{Situation, is_open};
 
 /// What the installation offers, so that no step names anything else.
@@ -208,12 +210,18 @@ impl Lister<'_> {
     /// All that keeps an apply from being proposed or approved.
     fn obstacles(&self) -> Vec<Step> {
         let Self { situation, workspace, .. } = *self;
+        if situation.shown_side(workspace).is_some() {
+            return Vec::from_iter(situation.reservation(workspace));
+        }
         let shortage = situation.lack_of_approvers(workspace).filter(|_| situation.has_too_few_approvers(workspace));
         shortage.into_iter().chain(situation.obstacles(workspace)).collect()
     }
 
     /// The comment that proposes the apply, and who must write it.
     fn apply_comment(&self) -> Option<(&str, String)> {
+        if let Some(Side { apply_command, .. }) = self.situation.shown_side(self.workspace) {
+            return Some((apply_command, format!("comment {}", listed(&[apply_command]))));
+        }
         let PossibleComment { text, last_approver } = self.next?;
         let who = last_approver.as_ref().map(|person| format!("have somebody other than `{person}` "));
         Some((text, format!("{}comment {}", who.unwrap_or_default(), listed(&[text]))))
@@ -246,7 +254,11 @@ impl Lister<'_> {
     }
 
     fn plan_again(&self) -> Step {
-        Step::new(StepCode::PlanAgain, "comment `/plangate plan`.").with_comment(Some("/plangate plan"))
+        let comment = match self.situation.shown_side(self.workspace) {
+            Some(side) => format!("/plangate plan {}", side.spec.name),
+            None => "/plangate plan".to_owned(),
+        };
+        Step::new(StepCode::PlanAgain, format!("comment {}.", listed(&[&comment]))).with_comment(Some(&comment))
     }
 
     /// Where people read why a run has failed.

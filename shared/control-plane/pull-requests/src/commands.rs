@@ -38,9 +38,12 @@ const MERGE_PROPOSES: &str = "This workspace can only be applied after the merge
 const OPTIONS_AFTER_MERGE: &str =
     "This workspace can only be applied after the merge, and a merge applies no options. Repeat this command then.";
 
-const STILL_PLANNING: &str = "The plan is still running. Try again when it finishes.";
+pub(crate) const ALREADY_PROPOSED: &str =
+    "An apply is already proposed. To cancel it before it starts: `/plangate cancel`.";
 
-const PLAN_HAS_OPTIONS: &str =
+pub(crate) const STILL_PLANNING: &str = "The plan is still running. Try again when it finishes.";
+
+pub(crate) const PLAN_HAS_OPTIONS: &str =
     "The latest plan has options. Repeat them, or make an ordinary plan with `/plangate plan`.";
 
 const NEEDS_REASON: &str =
@@ -51,7 +54,8 @@ const HELP: &str = "`/plangate plan` makes a new plan, `/plangate apply` propose
                     apply again. `/plangate accept` proposes to make a commit without changes the current configuration, and \
                     `/plangate unlock` frees workspaces that are reserved for this pull request, or proposes to remove a stale state lock. \
                     For one workspace, `plan` and `apply` take `--replace ADDRESS`, `--destroy`, `--refresh-only`, `--target ADDRESS` and `--exclude ADDRESS`. \
-                    Commands run in all affected workspaces unless you name some: `/plangate plan WORKSPACE`.";
+                    Commands run in all affected workspaces unless you name some: `/plangate plan WORKSPACE`. \
+                    In a workspace that the pull request does not affect, `plan` and `apply` use the newest files of its branch.";
 
 /// A comment or a pressed button that is a command.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -77,9 +81,21 @@ impl CommandMessage {
         self.is_apply() || Command::parse(&self.line).is_ok_and(|command| command.verb == Verb::Plan)
     }
 
+    /// The workspaces that it names, unless it is invalid.
+    pub(crate) fn named(&self, situation: &Situation) -> Vec<WorkspaceId> {
+        let named = Command::parse(&self.line).and_then(|command| command.workspaces(&situation.known()));
+        named.unwrap_or_default().iter().map(|one| one.id.clone()).collect()
+    }
+
     /// Whether its answer may need to know where people can approve.
     pub(crate) fn is_decision(&self) -> bool {
         Command::parse(&self.line).is_ok_and(|command| matches!(command.verb, Verb::Approve | Verb::Reject))
+    }
+}
+
+impl Situation {
+    fn known(&self) -> Vec<Named<'_>> {
+        self.workspaces.iter().map(|(id, spec)| Named { id, name: &spec.name }).collect()
     }
 }
 
@@ -187,7 +203,7 @@ impl CommandInterpreter<'_> {
         if self.situation.is_from_fork() && command.verb != Verb::Cancel {
             return Err(FORK.to_owned());
         }
-        let known = self.known();
+        let known = self.situation.known();
         let one = |workspace: &Named<'_>, action: Action| CommandResponse::Accept {
             actions: BTreeMap::from([(workspace.id.clone(), action)]),
             refused: BTreeMap::new(),
@@ -245,13 +261,11 @@ impl CommandInterpreter<'_> {
                 .any(|before| retried.iter().any(|one| one.id == before))
     }
 
-    fn known(&self) -> Vec<Named<'_>> {
-        self.situation.workspaces.iter().map(|(id, spec)| Named { id, name: &spec.name }).collect()
-    }
-
     /// Judges a command in the workspaces that it names, or in all that the commit affects.
     fn in_each(&self, caller: &Caller, command: &Command, named: &[Named<'_>], known: &[Named<'_>]) -> CommandResponse {
-        let is_affected = |one: &&Named<'_>| self.situation.is_affected(one.id) || self.situation.holds(one.id);
+        let is_behind = |id: &WorkspaceId| self.situation.side(id).is_some_and(|side| side.entry.is_behind);
+        let is_affected =
+            |one: &&Named<'_>| self.situation.is_affected(one.id) || self.situation.holds(one.id) || is_behind(one.id);
         let meant: Vec<&Named<'_>> =
             if named.is_empty() { known.iter().filter(is_affected).collect() } else { named.iter().collect() };
         if command.verb != Verb::Unlock && !command.options.is_default() && meant.len() > 1 {
@@ -307,7 +321,8 @@ impl CommandInterpreter<'_> {
             is_named && verb == Verb::Apply && (newer.is_some() || self.situation.survey.current.contains(workspace));
         let newest = self.situation.newest_run(workspace);
         let open_apply = newest.filter(|run| is_open_apply(run));
-        if verb == Verb::Renew && self.situation.superseded_by(workspace).is_none() {
+        let side = self.situation.side(workspace).filter(|side| is_named || side.entry.is_behind);
+        if verb == Verb::Renew && side.is_none() && self.situation.superseded_by(workspace).is_none() {
             return self.renewal(workspace);
         }
         if !caller.may(Permission::Propose, Some(workspace)) {
@@ -338,6 +353,9 @@ impl CommandInterpreter<'_> {
                 "This workspace is in side-by-side mode, so plangate only plans it. Apply with your usual tool.",
             ));
         }
+        if let Some(side) = side {
+            return Ok(self.situation.side_action(workspace, side, command)?);
+        }
         if let Some(by) = self.situation.survey.reverted.get(workspace).filter(|_| verb != Verb::Plan) {
             return Err(nothing_to_do(&format!("This change was reverted by {by}.")));
         }
@@ -361,7 +379,7 @@ impl CommandInterpreter<'_> {
             return Err(if proposes && verb == Verb::Apply { MERGE_PROPOSES } else { text }.into());
         }
         if open_apply.is_some() {
-            return Err("An apply is already proposed. To cancel it before it starts: `/plangate cancel`.".into());
+            return Err(ALREADY_PROPOSED.into());
         }
         let is_ordinary_apply = verb != Verb::Plan && command.options.is_default() && command.urgency.is_none();
         if let Some(other) = self.situation.survey.carried_by.get(workspace).filter(|_| is_ordinary_apply) {
@@ -507,7 +525,7 @@ impl CommandInterpreter<'_> {
 
     /// The run of a workspace that waits for a decision, if people may decide in pull requests.
     fn decidable(&self, caller: &Caller, workspace: &WorkspaceId) -> Result<&Run, String> {
-        let newest = self.situation.newest_run(workspace).filter(|run| run.status == Status::AwaitingApproval);
+        let newest = self.situation.shown_run(workspace).filter(|run| run.status == Status::AwaitingApproval);
         if !self.takes_decisions(workspace) {
             return Err(self.decide_elsewhere(caller, newest));
         }
@@ -521,7 +539,8 @@ impl CommandInterpreter<'_> {
 
     /// A rejection also stops an approved run whose apply has not begun.
     fn rejectable(&self, caller: &Caller, workspace: &WorkspaceId) -> Result<&Run, String> {
-        match self.situation.pending_apply(workspace) {
+        let is_pending = |run: &&Run| is_open_apply(run) && !self.situation.survey.claimed.contains(&run.id);
+        match self.situation.shown_run(workspace).filter(is_pending) {
             Some(run) if run.decision.is_some() && self.takes_decisions(workspace) => Ok(run),
             _ => self.decidable(caller, workspace),
         }

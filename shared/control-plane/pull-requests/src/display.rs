@@ -19,6 +19,7 @@ use serde_json::{Value, json};
 
 use crate::checklist::{Lister, Offers};
 use crate::commands::FORK;
+use crate::side_runs::Side;
 use crate::situation::Situation;
 use crate::statuses::{line, subject, subject_of_all};
 
@@ -55,6 +56,8 @@ pub(crate) struct Row<'a> {
     always_status: bool,
     /// Whether another tool applies the workspace.
     is_beside: bool,
+    /// Whether it only has a plan that somebody has asked for, which says nothing about the pull request.
+    is_aside: bool,
 }
 
 impl Row<'_> {
@@ -113,6 +116,8 @@ pub(crate) struct PullRequestView<'a> {
     pub(crate) warnings: Vec<String>,
     /// The commands that add or remove root modules.
     pub(crate) procedures: Vec<Procedure>,
+    /// The readers of changed outputs that have no row, each with its run.
+    pub(crate) other_readers: Vec<(&'a WorkspaceId, &'a Side)>,
     pub(crate) answers: &'a [CommandAnswer],
     /// Whether the last of them is a refusal or the help, and still concerns the pull request.
     pub(crate) shows_last_answer: bool,
@@ -168,7 +173,7 @@ impl<'a> PullRequestView<'a> {
             let lister = Lister { situation, workspace: id, offers, next: steps.get(id) };
             // Without a report that counts, no plan is to come.
             let instead = whole.as_ref().filter(|_| matches!(outcome, Outcome::Expected));
-            Some(Row {
+            let own = Row {
                 id,
                 name: &spec.name,
                 folder: situation.reported(id).map_or("", |one| one.folder.as_str()),
@@ -180,12 +185,23 @@ impl<'a> PullRequestView<'a> {
                 channel: spec.slack.as_ref().map(|slack| slack.channel.as_str()),
                 is_beside: spec.beside.is_some(),
                 always_status: rules.always_status == Some(true),
-            })
+                is_aside: false,
+            };
+            let Some((side, outcome)) = situation.shown_side(id).zip(situation.side_outcome(id)) else {
+                return Some(own);
+            };
+            let checklist = lister.of_side(side, &record.id);
+            let is_aside = !side.entry.is_reader && situation.side_run(id).is_some_and(Run::is_preview);
+            // Nothing in a workspace that the pull request does not change keeps it from being merged.
+            let state =
+                if stage == Stage::Merged && !is_aside { state_of_side(checklist.state) } else { State::Passed };
+            Some(Row { outcome, checklist, notes: lister.notes_of_side(side), state, is_aside, ..own })
         };
         let mut rows = Vec::from_iter(situation.workspaces.iter().filter_map(row));
         rows.sort_by_key(|row| row.name);
 
-        let affected = || rows.iter().filter(|row| row.is_affected());
+        let has_own = rows.iter().any(|row| row.is_affected() && !row.is_aside);
+        let affected = || rows.iter().filter(|row| row.is_affected() && !(has_own && row.is_aside));
         let mut checklist =
             whole.clone().unwrap_or_else(|| Checklist::combine(affected().map(|row| (row.name, &row.checklist))));
         let roots = situation.root_modules();
@@ -242,6 +258,7 @@ impl<'a> PullRequestView<'a> {
             notice,
             warnings: warnings(situation),
             procedures: roots.map(|roots| roots.procedures(&record.id.repository, exists)).unwrap_or_default(),
+            other_readers: situation.other_readers().collect(),
             answers,
             shows_last_answer,
             takes_commands,
@@ -278,7 +295,8 @@ impl<'a> PullRequestView<'a> {
     /// What the other interfaces show for each run. A run must not look ready there while the pull request is not.
     pub(crate) fn checklists(&self, situation: &'a Situation) -> Checklists {
         Checklists::new(self.rows.iter().filter(|row| row.is_affected()).filter_map(|row| {
-            let run = situation.newest_run(row.id).or_else(|| situation.run_for_merge(row.id))?;
+            let is_own = situation.shown_side(row.id).is_none();
+            let run = situation.shown_run(row.id).or_else(|| situation.run_for_merge(row.id).filter(|_| is_own))?;
             let mut checklist = row.checklist.clone();
             if checklist.is_ready() && checklist.first_open().is_some() && !self.checklist.is_ready() {
                 checklist.steps.retain(|step| step.is_done);
@@ -321,7 +339,7 @@ impl<'a> PullRequestView<'a> {
         has_plans || (self.is_from_fork && self.stage == Stage::Open) || !self.answers.is_empty()
     }
 
-    /// The warnings, the procedures and the notice, for digests.
+    /// The warnings, the procedures, the notice and the other readers, for digests.
     fn remarks(&self) -> Option<String> {
         let procedures = self.procedures.iter().map(ToString::to_string);
         self.warnings
@@ -329,6 +347,7 @@ impl<'a> PullRequestView<'a> {
             .chain(&self.notice)
             .cloned()
             .chain(procedures)
+            .chain(self.other_readers.iter().map(|(_, side)| format!("{} {:?}", side.spec.name, side.entry.run)))
             .reduce(|first, second| first + " " + &second)
     }
 
@@ -384,6 +403,16 @@ impl<'a> PullRequestView<'a> {
             self.begins_comment()
         ]);
         Digest::of(seen.to_string().as_bytes())
+    }
+}
+
+/// The status of a workspace with a side run, after the merge.
+const fn state_of_side(state: ChangeState) -> State {
+    match state {
+        _ if state.is_failure() => State::Failed,
+        ChangeState::Planning | ChangeState::Applying => State::Running,
+        ChangeState::Applied | ChangeState::NoChanges | ChangeState::PlanOnly | ChangeState::Dropped => State::Passed,
+        _ => State::Waiting,
     }
 }
 

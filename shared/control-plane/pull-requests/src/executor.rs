@@ -31,6 +31,7 @@ use plangate_records::run::{Choice, Run, Surface};
 
 use crate::commands::{sentence, with_names};
 use crate::inbox::identify_author;
+use crate::side_runs::SideProposal;
 use crate::situation::{Situation, is_open, reported_runs};
 use crate::survey::contents::Contents;
 
@@ -44,6 +45,8 @@ pub(crate) struct CommandExecutor<'a> {
     pub(crate) contents: &'a BTreeMap<WorkspaceId, Contents>,
     /// The files of each action that has newer ones than the pull request.
     pub(crate) bases: BTreeMap<WorkspaceId, Basis>,
+    /// The side runs that can be proposed.
+    pub(crate) sides: &'a BTreeMap<WorkspaceId, SideProposal>,
     /// Where a bot may propose the merge of its pull request: the facts of the branch make a person decide, or a person has merged for it.
     pub(crate) own_merges: BTreeSet<WorkspaceId>,
 }
@@ -72,19 +75,25 @@ impl CommandExecutor<'_> {
         let mut refused = command.refused.clone();
         let caller =
             match identify_author(self.context.store, self.id, &command.source, command.user, self.context.now).await {
-                Ok(caller) if command.source == (Source::Merge {}) => Ok(caller.for_own_merge(self.own_merges.clone())),
+                Ok(caller) if matches!(command.source, Source::Merge {} | Source::Outputs { .. }) => {
+                    Ok(caller.for_own_merge(self.own_merges.clone()))
+                }
                 Ok(caller) => Ok(caller),
                 Err(Error::Refused(refusal)) => Err(refusal),
                 Err(error) => return Err(error),
             };
         let applies =
             command.actions.values().any(|action| action.is_apply() || matches!(action, Action::Renew { .. }));
-        let unordered = || command.actions.keys().map(|workspace| (workspace.clone(), Vec::new())).collect();
-        let order = if applies { situation.order(command.actions.keys()) } else { Ok(unordered()) };
-        let order = order.unwrap_or_else(|cycle| {
-            refused.insert(sentence(&cycle), command.actions.keys().map(|id| situation.name(id).to_owned()).collect());
+        let (sides, own): (Vec<_>, Vec<_>) =
+            command.actions.keys().partition(|id| command.actions.get(*id).is_some_and(Action::is_side));
+        let unordered = |ids: &[&WorkspaceId]| Vec::from_iter(ids.iter().map(|id| ((*id).clone(), Vec::new())));
+        let order = if applies { situation.order(own.iter().copied()) } else { Ok(unordered(&own)) };
+        let mut order = order.unwrap_or_else(|cycle| {
+            refused.insert(sentence(&cycle), own.iter().map(|id| situation.name(id).to_owned()).collect());
             Vec::new()
         });
+        // A side run waits for no other run: it is proposed only when those before it have ended.
+        order.extend(unordered(&sides));
         for (workspace, earlier) in &order {
             let Some(action) = command.actions.get(workspace) else { continue };
             let name = situation.name(workspace).to_owned();
@@ -94,11 +103,9 @@ impl CommandExecutor<'_> {
                 situation.awaitable(id).is_some_and(is_open) && situation.superseded_by(id).is_none()
             };
             let missing = earlier.iter().find(|earlier| situation.awaitable(earlier).is_none());
-            if let Some(missing) = missing.or(lacking.clone().find(|id| !gets_them(id))) {
-                let text = format!(
-                    "The workspace depends on {}, which must be applied first.",
-                    listed(&[situation.name(missing)])
-                );
+            let missing = missing.or(lacking.clone().find(|id| !gets_them(id))).map(|id| situation.name(id));
+            if let Some(missing) = missing.or(self.sides.get(workspace).and_then(SideProposal::awaited)) {
+                let text = format!("The workspace depends on {}, which must be applied first.", listed(&[missing]));
                 refused.entry(text).or_default().push(name);
                 continue;
             }
@@ -111,6 +118,7 @@ impl CommandExecutor<'_> {
                 Ok(run) => {
                     done.entry(text(command, action, run.as_ref()).to_owned()).or_default().push(name);
                     match run {
+                        Some(run) if action.is_side() => situation.add_side_run(run),
                         Some(run) => situation.add(run),
                         None => situation.release(workspace, self.id),
                     }
@@ -194,6 +202,11 @@ impl CommandExecutor<'_> {
                 let basis = self.basis_of_branch(workspace, command)?;
                 let wanted = RequestedApply { basis, has_no_changes: false, earlier, request };
                 apply(context, bucket, caller, &self.apply_request(caller, wanted, command, situation).await?).await
+            }
+            Action::PlanSide { .. } | Action::ApplySide { .. } => {
+                let unknown =
+                    || Refusal::new(ErrorCode::BundleMissing, "the newest files of the workspace are not known");
+                Box::pin(self.sides.get(workspace).ok_or_else(unknown)?.propose(context, bucket, caller, request)).await
             }
             Action::Renew { run } => Box::pin(renew(context, caller, run)).await.map(|renewed| renewed.run),
             // Releases before 0.7 stored such commands.
@@ -447,8 +460,8 @@ fn text(command: &AcceptedCommand, action: &Action, run: Option<&Run>) -> &'stat
         }
         Action::Plan { .. } => "Started a new plan.",
         Action::Apply { .. } | Action::ApplyUpload { .. } => "An apply was proposed. It starts with a fresh plan.",
-        Action::PlanBranch { .. } => "Started a plan of the branch's newest files.",
-        Action::ApplyBranch { .. } => {
+        Action::PlanBranch { .. } | Action::PlanSide { .. } => "Started a plan of the branch's newest files.",
+        Action::ApplyBranch { .. } | Action::ApplySide { .. } => {
             "An apply of the branch's newest files was proposed. It starts with a fresh plan."
         }
         Action::Renew { .. } => "Planning the apply again. It will require manual approval.",

@@ -3,7 +3,6 @@
 //! They are read before everything else, so that no command is judged by facts that are older than it. For example, `/plangate apply`
 //! right after a review must find that review. A command that comes later has its own event, and so the next reconciliation.
 
-use plangate_base::ids::RunId;
 use plangate_base::time::Timestamp;
 use plangate_control::Error;
 use plangate_control::access::{Caller, identify_forge};
@@ -43,7 +42,7 @@ impl Inbox {
     ) -> Result<Self, ReconcileError> {
         // A cancellation counts for as long as its run can wait.
         let (id, usual) = (&record.id, now.minus_seconds(COMMENTS_SECONDS));
-        let oldest = record.runs.values().filter_map(RunId::proposed_at).fold(usual, Timestamp::min);
+        let oldest = record.shown_runs().filter_map(|(_, run)| run.proposed_at()).fold(usual, Timestamp::min);
         let comments = match forge.comments(id.number, oldest.max(now.minus_seconds(LONGEST_PLAN_EXPIRY))).await {
             Err(error @ CallError::Later { .. }) => return Err(error.into()),
             comments => comments,
@@ -85,7 +84,8 @@ pub(crate) fn from_press(press: Press) -> Option<CommandMessage> {
 
 /// The command that repeats the run of a retry. `None` if another run has replaced that one.
 pub(crate) fn from_retry(request: RetryRequest, situation: &Situation) -> Option<CommandMessage> {
-    let run = situation.runs.get(&request.run).filter(|run| situation.newest.get(&run.workspace) == Some(&run.id))?;
+    let run = situation.runs.get(&request.run)?;
+    situation.shown_run(&run.workspace).filter(|shown| shown.id == run.id)?;
     let verb = if run.is_preview() { Verb::Plan } else { Verb::Apply };
     Some(CommandMessage {
         source: Source::Console { request: request.id },
@@ -93,7 +93,10 @@ pub(crate) fn from_retry(request: RetryRequest, situation: &Situation) -> Option
         line: command_line(&format!("/plangate {} {}", verb.code(), situation.name(&run.workspace)))?,
         at: request.at,
         is_edited: false,
-        commit: run.commit().filter(|_| situation.facts.merged_as.is_none()).cloned(),
+        commit: run
+            .commit()
+            .filter(|_| situation.facts.merged_as.is_none() && situation.is_affected(&run.workspace))
+            .cloned(),
     })
 }
 

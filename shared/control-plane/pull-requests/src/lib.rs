@@ -14,6 +14,7 @@
 //!    `expected_approval` tell what a merge will lead to.
 //! 4. `executor` proposes, cancels and decides runs, through `plangate-control`. `withdrawal` cancels a commit and its merge, and `pauses` resumes workspaces.
 //!    `on_merge` looks after the runs that only the merge can apply, and `replacement` ends those for which the branch has newer files.
+//!    `side_runs` has the runs of readers and of other workspaces whose files the pull request does not change.
 //! 5. `checklist` lists what is missing. `display` and `statuses` make the comment and the commit statuses of that, and `publish` writes
 //!    those that changed.
 //!
@@ -70,6 +71,7 @@ mod requirements;
 mod reverts;
 mod second_reads;
 mod shown_plans;
+mod side_runs;
 mod situation;
 mod slack_cards;
 mod state_locks;

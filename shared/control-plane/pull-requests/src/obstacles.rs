@@ -112,18 +112,21 @@ impl Situation {
                     .with_detail("plangate does not apply a draft."),
             );
         }
-        if let Some(holder) =
-            self.holder(workspace).filter(|_| !self.holds(workspace) && self.enforces_reservation(workspace))
-        {
-            let number = holder.number;
-            let why = format!("The workspace is reserved for #{number}, which is applied but not merged.");
-            found.push(Step::merge_holder(holder).with_detail(why));
-        }
+        found.extend(self.reservation(workspace));
         found.extend(self.unmet(requirements).missed);
         if self.facts.is_open && rules.apply == ApplyTime::BeforeMerge {
             found.extend(self.until_merge(&requirements.require));
         }
         found
+    }
+
+    /// The step if the workspace is reserved for another pull request.
+    pub(crate) fn reservation(&self, workspace: &WorkspaceId) -> Option<Step> {
+        let holder =
+            self.holder(workspace).filter(|_| !self.holds(workspace) && self.enforces_reservation(workspace))?;
+        let number = holder.number;
+        let why = format!("The workspace is reserved for #{number}, which is applied but not merged.");
+        Some(Step::merge_holder(holder).with_detail(why))
     }
 
     /// The reasons against an apply that the merge takes away.

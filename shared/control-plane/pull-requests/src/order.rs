@@ -88,7 +88,7 @@ impl Situation {
     }
 
     /// Each workspace with those that it reads or comes after.
-    fn graph(&self) -> Graph<WorkspaceId> {
+    pub(crate) fn graph(&self) -> Graph<WorkspaceId> {
         let mut graph = Graph::new();
         for (id, spec) in &self.workspaces {
             graph.insert(id.clone(), spec.reads.iter().map(|read| read.workspace.clone()).collect());

@@ -3,9 +3,9 @@
 
 use plangate_api::{QueueView, RunView};
 use plangate_base::digest::Digest;
-use plangate_base::ids::RunId;
+use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::time::Timestamp;
-use plangate_comment::{PullRequestComment, Section, SectionContent, with_whole_plans};
+use plangate_comment::{OtherReader, PullRequestComment, Section, SectionContent, with_whole_plans};
 use plangate_control::console_urls::ConsoleUrls;
 use plangate_control::documents::judged_limits;
 use plangate_control::ports::objects::Objects;
@@ -26,6 +26,7 @@ use plangate_redacted_plan::RedactedPlanView;
 
 use crate::approval_places::ApprovalPlaces;
 use crate::display::PullRequestView;
+use crate::side_runs::Side;
 use crate::slack_cards::SlackCards;
 
 /// The largest change of which the comment has details, in bytes. A comment has room for much less.
@@ -136,10 +137,23 @@ impl Publisher<'_> {
             notice: display.notice.as_deref(),
             warnings: &display.warnings,
             procedures: &display.procedures,
+            other_readers: &Vec::from_iter(display.other_readers.iter().map(|(id, side)| self.other_reader(id, side))),
             console: self.console_url(display).as_deref(),
             help: self.console.map(ConsoleUrls::help).as_deref(),
             some_lack_credentials: self.some_lack_credentials,
         })
+    }
+
+    /// The link leads only to places that check who opens them. The page of a run does not.
+    fn other_reader(&self, workspace: &WorkspaceId, side: &Side) -> OtherReader {
+        let in_console = |urls: ConsoleUrls<'_>| match &side.entry.run {
+            Some(run) => urls.run(run),
+            None => urls.workspace(workspace),
+        };
+        let in_slack = side.spec.slack.as_ref().map(|slack| format!("https://slack.com/archives/{}", slack.channel));
+        let repository = side.spec.pull_requests.as_ref().map(|rules| format!("https://{}", rules.repository));
+        let url = self.open_console().map(in_console).or(in_slack).or(self.console.map(in_console)).or(repository);
+        OtherReader { name: side.spec.name.clone(), url }
     }
 
     /// Reads what the comment tells of a run. It is useful without what cannot be read. `room` is what is left for changes.

@@ -63,6 +63,7 @@ use crate::replacement::Replacer;
 use crate::repository_workspaces::RepositoryWorkspaces;
 use crate::requeue::requeue_at;
 use crate::reverts::notice_reverts;
+use crate::side_runs::SideKeeper;
 use crate::situation::{Situation, Survey, is_open, is_planning, reported_runs};
 use crate::slack_cards::SlackCards;
 use crate::stops::StopKeeper;
@@ -415,6 +416,8 @@ impl<'a> Reconciler<'a> {
         // The plans that await the merge follow the survey, and applies whose approval has lapsed end. `allowed` only notes the others.
         Box::pin(self.keeper().update()).await?;
         let allowed = Box::pin(self.follow_up()).await?;
+        let Self { worker, context, surveyor, leased, situation, .. } = self;
+        Box::pin(SideKeeper { worker, context, situation, record: &mut leased.record }.update(surveyor)).await?;
 
         // Withdrawals, first the known ones and then those in new comments.
         Box::pin(self.withdrawer().carry_out_held_cancels()).await?;
@@ -425,6 +428,7 @@ impl<'a> Reconciler<'a> {
         Box::pin(self.release_applies(allowed)).await?;
         Box::pin(self.propose_uploaded()).await?;
         Box::pin(self.propose_merged()).await?;
+        Box::pin(self.advance_side_runs()).await?;
         if self.is_recent_merge() {
             self.situation.note_turns(&self.leased.record);
         }
@@ -445,6 +449,25 @@ impl<'a> Reconciler<'a> {
         let Self { worker, context, surveyor, situation, leased, .. } = self;
         let (bucket, takes_decisions) = (worker.bucket, worker.decisions.pull_requests);
         UnmergedRunKeeper { context, bucket, takes_decisions, surveyor, situation, leased }
+    }
+
+    fn side_keeper(&mut self) -> SideKeeper<'_, 'a> {
+        let Self { worker, context, situation, leased, .. } = self;
+        SideKeeper { worker, context, situation, record: &mut leased.record }
+    }
+
+    /// Lets the approved side runs go on, and proposes those of the readers whose turn it is.
+    async fn advance_side_runs(&mut self) -> Result<(), ReconcileError> {
+        let is_reusing = self.is_reusing;
+        let is_put_off = Box::pin(self.side_keeper().follow_up(is_reusing)).await?;
+        let (commands, has_more) = self.side_keeper().due_commands().await?;
+        for command in commands {
+            Box::pin(self.accept(command)).await?;
+        }
+        if is_put_off || has_more {
+            self.look_again_at = Some(self.context.now);
+        }
+        Ok(())
     }
 
     /// Carries out the command at which an earlier process was interrupted. Only then is it known which runs a newer commit replaces.
@@ -695,6 +718,12 @@ impl<'a> Reconciler<'a> {
                     Box::pin(self.surveyor.read_newer_files(&mut self.situation, &workspace)).await?;
                 }
             }
+            if caller.is_some() && message.runs_files() {
+                let situation = &self.situation;
+                let mut named = message.named(situation);
+                named.retain(|id| !situation.is_affected(id) || situation.side(id).is_some());
+                Box::pin(self.side_keeper().survey_named(&named)).await?;
+            }
             let places = if caller.is_some() && message.is_decision() {
                 Box::pin(self.approval_places()).await?
             } else {
@@ -711,8 +740,7 @@ impl<'a> Reconciler<'a> {
             // Before the comment counts as read, so that an error has it read again.
             let response = match (response, &caller) {
                 (CommandResponse::Withdraw(named), Some(caller)) => {
-                    let (done, text) = Box::pin(self.withdrawer().cancel(caller, &message.author, &named)).await?;
-                    CommandResponse::Answer { done, text }
+                    Box::pin(self.cancel(caller, &message.author, named)).await?
                 }
                 (response, _) => response,
             };
@@ -722,7 +750,7 @@ impl<'a> Reconciler<'a> {
                 Source::Comment { id } => record.seen_comment = *id,
                 Source::Button { delivery } => record.seen_presses.push(delivery.clone()),
                 Source::Console { request } => record.seen_presses.push(request.clone()),
-                Source::Merge {} => {}
+                Source::Merge {} | Source::Outputs { .. } => {}
             }
             match response {
                 CommandResponse::Answer { done, text } => {
@@ -740,6 +768,27 @@ impl<'a> Reconciler<'a> {
             }
         }
         Ok(())
+    }
+
+    /// Cancels the side runs and withdraws the change, in the `named` workspaces or in all.
+    async fn cancel(
+        &mut self,
+        caller: &Caller,
+        account: &Account,
+        mut named: Vec<WorkspaceId>,
+    ) -> Result<CommandResponse, ReconcileError> {
+        let (sides, is_canceled, of_sides) = self.side_keeper().cancel(caller, &named).await?;
+        let is_for_all = named.is_empty();
+        named.retain(|workspace| !sides.contains(workspace));
+        if named.is_empty() && !is_for_all {
+            return Ok(CommandResponse::Answer { done: is_canceled, text: of_sides });
+        }
+
+        let (done, text) = self.withdrawer().cancel(caller, account, &named).await?;
+        if sides.is_empty() {
+            return Ok(CommandResponse::Answer { done, text });
+        }
+        Ok(CommandResponse::Answer { done: is_canceled && (done || is_for_all), text: format!("{of_sides} {text}") })
     }
 
     /// The commands that nobody has answered yet.
@@ -816,12 +865,15 @@ impl<'a> Reconciler<'a> {
                 own_merges.insert(workspace.clone());
             }
         }
+        let sides = Box::pin(self.side_keeper().prepare(command)).await?;
+        own_merges.extend(sides.keys().cloned());
         let executor = CommandExecutor {
             context: self.context,
             bucket: self.worker.bucket,
             id: self.id,
             contents: &contents,
             bases,
+            sides: &sides,
             own_merges,
         };
         let answer = Box::pin(executor.execute(command, &mut self.situation)).await?;
@@ -841,7 +893,11 @@ impl<'a> Reconciler<'a> {
         let record = &mut self.leased.record;
         record.runs.extend(self.situation.newest.clone());
         record.accepted = None;
-        self.answer(&command.source, answer).await;
+        self.side_keeper().note_result(command, &Vec::from_iter(sides.into_keys()), &answer);
+        // Nobody has asked, and the answer could tell of a workspace in another repository.
+        if !matches!(command.source, Source::Outputs { .. }) {
+            self.answer(&command.source, answer).await;
+        }
         Ok(())
     }
 

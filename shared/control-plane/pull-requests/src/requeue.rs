@@ -34,7 +34,7 @@ fn rest_seconds(number: u64) -> u32 {
 /// `is_listed` is whether the schedule asks the repository for its changed pull requests.
 pub(crate) fn requeue_at(situation: &Situation, record: &PullRequestRecord, is_listed: bool) -> Option<Timestamp> {
     let (stage, now) = (situation.stage(), situation.now);
-    let runs = || situation.newest.values().filter_map(|run| situation.runs.get(run));
+    let runs = || record.shown_runs().filter_map(|(_, run)| situation.runs.get(run));
     let since = record.newest.as_ref().map(|newest| newest.since);
     let answered = record.answers.last().map(|answer| answer.at);
     let last = runs().map(|run| run.updated_at).chain(since).chain(answered).max().unwrap_or(now);
@@ -56,7 +56,9 @@ pub(crate) fn requeue_at(situation: &Situation, record: &PullRequestRecord, is_l
                 || stage == Stage::Closed && is_applied(id)
                 || stage == Stage::Merged && situation.is_unapplied(id)
         };
-        return situation.workspaces.keys().any(is_left).then(|| now.plus_seconds(POLL_AFTER_MERGE_SECONDS));
+        let awaits_reader = stage == Stage::Merged && record.side_runs.values().any(|entry| entry.is_behind);
+        return (awaits_reader || situation.workspaces.keys().any(is_left))
+            .then(|| now.plus_seconds(POLL_AFTER_MERGE_SECONDS));
     }
     // No event tells this pull request that another one has given up a workspace.
     if situation.newest.keys().any(|id| situation.holder(id).is_some() && !situation.holds(id)) {

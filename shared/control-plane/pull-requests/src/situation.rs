@@ -29,6 +29,7 @@ use crate::expected_approval::ExpectedApproval;
 use crate::forecasts::{BranchForecast, MergeForecast};
 use crate::replacement::NewerFiles;
 use crate::requirements::ReviewState;
+use crate::side_runs::Side;
 use crate::targets::{ReportMismatch, has_new_target, is_for_other_target};
 
 /// What is known.
@@ -126,6 +127,8 @@ pub(crate) struct Survey {
     pub(crate) branch_forecasts: BTreeMap<WorkspaceId, BranchForecast>,
     /// What the merge is expected to do with each plan, where it can apply that or reviews can count.
     pub(crate) merge_forecasts: BTreeMap<WorkspaceId, MergeForecast>,
+    /// The workspaces that have a side run, or may get one.
+    pub(crate) sides: BTreeMap<WorkspaceId, Side>,
     /// The merges that share the push of this one.
     pub(crate) batch: Option<MergeBatch>,
 }
@@ -355,13 +358,15 @@ impl Situation {
         self.runs.get(self.newest.get(workspace)?)
     }
 
-    /// Makes a run the newest one of its workspace. The removal of a state lock stands beside that.
+    /// Makes a run the newest one of its workspace. The removal of a state lock stands beside that, and so does a side run.
     pub(crate) fn add(&mut self, run: Run) {
         if run.unlocks() {
             self.survey.removals.insert(run.workspace.clone(), run);
             return;
         }
-        self.newest.insert(run.workspace.clone(), run.id.clone());
+        if !run.is_side_run() {
+            self.newest.insert(run.workspace.clone(), run.id.clone());
+        }
         self.refresh(run);
     }
 

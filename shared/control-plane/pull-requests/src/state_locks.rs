@@ -19,9 +19,9 @@ pub(crate) async fn read_removals(store: &dyn Store, situation: &mut Situation) 
     // A run that has lent the workspace's lock no longer looks at the state lock.
     let has_lent = |run: &Run| run.recalls.is_some() && !run.status.is_terminal();
     let has_met_lock = |workspace: &&WorkspaceId| {
-        situation.seen_state_lock(workspace).is_some() || situation.newest_run(workspace).is_some_and(has_lent)
+        situation.seen_state_lock(workspace).is_some() || situation.shown_run(workspace).is_some_and(has_lent)
     };
-    for workspace in Vec::from_iter(situation.newest.keys().filter(has_met_lock).cloned()) {
+    for workspace in Vec::from_iter(situation.workspaces.keys().filter(has_met_lock).cloned()) {
         let lock = LockRow::load(store, &workspace).await?.lock;
         let Some(removal) = lock.lent_to.or(lock.last_unlock) else { continue };
         situation.survey.removals.extend(RunRow::find(store, &removal).await?.map(|row| (workspace, row.run)));
@@ -32,7 +32,7 @@ pub(crate) async fn read_removals(store: &dyn Store, situation: &mut Situation) 
 impl Situation {
     /// The newest run of the pull request, and the lock that it has found.
     fn seen_state_lock(&self, workspace: &WorkspaceId) -> Option<(&Run, &OrphanedLock)> {
-        let run = self.newest_run(workspace).filter(|_| self.stage() != Stage::Closed)?;
+        let run = self.shown_run(workspace).filter(|_| self.stage() != Stage::Closed)?;
         Some((run, run.state_lock_in_the_way()?))
     }
 
@@ -59,7 +59,10 @@ impl Situation {
     /// Splits the ID of a state lock off the end of `/plangate unlock WORKSPACE ID`.
     pub(crate) fn split_lock_id<'a>(&self, line: &'a str) -> (&'a str, Option<&'a str>) {
         let is_seen = |id: &str| {
-            self.newest.keys().filter_map(|workspace| self.seen_state_lock(workspace)).any(|(_, lock)| lock.id == id)
+            self.workspaces
+                .keys()
+                .filter_map(|workspace| self.seen_state_lock(workspace))
+                .any(|(_, lock)| lock.id == id)
         };
         match line.rsplit_once(' ') {
             Some((rest, id)) if is_seen(id) && Command::parse(rest).is_ok_and(|one| one.verb == Verb::Unlock) => {

@@ -135,16 +135,8 @@ impl<'a> Surveyor<'a> {
             self.find_earlier_inclusion(situation, workspace).await?;
             let Some(run) = situation.newest_run(workspace) else { continue };
             if matches!(run.status, Status::Queued | Status::Approved) {
-                let (own, lock) = (run.id.clone(), LockRow::load(self.store, workspace).await?);
-                situation.survey.frozen.extend(active_freeze(self.store, &lock).await?.map(|_| workspace.clone()));
-                match lock.lock.lock {
-                    LockState::Held { run } if run == own => {}
-                    LockState::Held { run } => {
-                        situation.survey.ahead.insert(workspace.clone(), RunRow::load(self.store, &run).await?.run);
-                    }
-                    LockState::Quarantined { .. } => drop(situation.survey.quarantined.insert(workspace.clone())),
-                    LockState::Free => {}
-                }
+                let own = run.id.clone();
+                self.read_lock(situation, workspace, &own).await?;
             } else if renewals::is_possible(self.store, run, situation.now).await? {
                 situation.survey.renewable.insert(run.id.clone());
             }
@@ -160,6 +152,26 @@ impl<'a> Surveyor<'a> {
             self.requirements(situation).await?;
             Box::pin(self.foresee_branch(situation)).await?;
             Box::pin(self.approvers(situation)).await?;
+        }
+        Ok(())
+    }
+
+    /// Reads what keeps the queued or approved run `own` back.
+    pub(crate) async fn read_lock(
+        &self,
+        situation: &mut Situation,
+        workspace: &WorkspaceId,
+        own: &RunId,
+    ) -> Result<(), Error> {
+        let lock = LockRow::load(self.store, workspace).await?;
+        situation.survey.frozen.extend(active_freeze(self.store, &lock).await?.map(|_| workspace.clone()));
+        match lock.lock.lock {
+            LockState::Held { run } if run == *own => {}
+            LockState::Held { run } => {
+                situation.survey.ahead.insert(workspace.clone(), RunRow::load(self.store, &run).await?.run);
+            }
+            LockState::Quarantined { .. } => drop(situation.survey.quarantined.insert(workspace.clone())),
+            LockState::Free => {}
         }
         Ok(())
     }
@@ -355,7 +367,8 @@ impl<'a> Surveyor<'a> {
         if self.is_own(run) || self.contains(commit, applied).await? {
             return Ok(true);
         }
-        let source = run.pull_request_id().filter(|id| id.repository.is_same(&self.id.repository));
+        let source =
+            run.pull_request_id().filter(|id| !run.is_side_run() && id.repository.is_same(&self.id.repository));
         let Some(source) = source else {
             return Ok(false);
         };
@@ -382,7 +395,7 @@ impl<'a> Surveyor<'a> {
     }
 
     fn is_own(&self, run: &Run) -> bool {
-        run.is_from_forge() && run.pull_request_id().is_some_and(|id| id.is_same(self.id))
+        run.is_from_forge() && !run.is_side_run() && run.pull_request_id().is_some_and(|id| id.is_same(self.id))
     }
 
     pub(crate) async fn run(&self, id: Option<&RunId>) -> Result<Option<Run>, Error> {

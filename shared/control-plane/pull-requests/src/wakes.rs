@@ -68,12 +68,17 @@ pub(crate) async fn concerned<'a>(
     let mut may_resume = BTreeMap::new();
     let mut changed_states = BTreeSet::new();
     let mut unlocked = BTreeSet::new();
+    let mut queued = BTreeMap::new();
     for runs in runs.chunks(MOST_KEYS) {
         let keys: Vec<Key> = runs.iter().map(|(run, _)| run_key(run)).collect();
         for ((run, position), item) in runs.iter().zip(store.get_all(&keys).await?) {
             let Some(item) = item else { continue };
             match RunRow::from_item(&item) {
                 Ok(RunRow { run, .. }) => {
+                    // A side run that holds the lock gives way to newer files.
+                    if run.status == Status::Queued && run.pull_request().is_some() {
+                        queued.entry(run.workspace.clone()).or_insert(*position);
+                    }
                     // The removal of a state lock is a step of each pull request that has met the lock.
                     unlocked.extend(run.unlocks().then(|| run.workspace.clone()));
                     if (run.status.is_terminal() && !run.is_preview()) || run.unlocks() {
@@ -119,8 +124,13 @@ pub(crate) async fn concerned<'a>(
         applied_after_merge.extend(rules.filter(|rules| rules.apply != ApplyTime::BeforeMerge).map(|_| workspace));
     }
 
-    if let Some(earliest) =
-        commits.values().chain(checked.values()).chain(applied.values()).chain(planned.values()).min()
+    if let Some(earliest) = commits
+        .values()
+        .chain(checked.values())
+        .chain(applied.values())
+        .chain(planned.values())
+        .chain(queued.values())
+        .min()
     {
         let has_news = |commit: &CommitId| commits.contains_key(commit) || planned_commits.contains(commit);
         for (record, is_leased) in followed(store).await? {
@@ -134,9 +144,16 @@ pub(crate) async fn concerned<'a>(
             let shows_apply = |workspace| {
                 applied.contains_key(workspace) && (record.merged || !applied_after_merge.contains(workspace))
             };
+            let concerns_side = record.side_runs.iter().any(|(workspace, entry)| {
+                let has_moved = applied.contains_key(workspace) || planned_workspaces.contains(workspace);
+                (entry.is_open() && has_moved)
+                    || (entry.is_running && queued.contains_key(workspace))
+                    || unlocked.contains(workspace)
+            });
             // A record that is being changed may be about to name the commit or the run.
             if is_leased
                 || may_be_reverted
+                || concerns_side
                 || record.newest.iter().map(|newest| &newest.commit).chain(&record.awaited_reports).any(has_news)
                 || record.runs.iter().any(|(workspace, run)| shows_apply(workspace) || planned.contains_key(run))
                 || record.runs.keys().any(|workspace| unlocked.contains(workspace))

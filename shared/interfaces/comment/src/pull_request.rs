@@ -3,6 +3,7 @@
 mod commands;
 mod model;
 mod procedures;
+mod readers;
 mod results;
 mod steps;
 mod table;
@@ -14,7 +15,7 @@ use plangate_overview::{FactKind, GroupSummary, RunSummary};
 use plangate_records::run::lifecycle::Status;
 
 use self::model::{Entry, TEXT};
-pub use self::model::{PullRequestComment, Section, SectionContent};
+pub use self::model::{OtherReader, PullRequestComment, Section, SectionContent};
 use crate::LIMIT;
 use crate::diffs::{DiffLayout, diffs, fold, is_short};
 use crate::facts::{fact_row, fold_comparisons, is_unfolded, settings_line, summarize};
@@ -71,6 +72,7 @@ pub fn with_whole_plans(comment: &PullRequestComment<'_>) -> (String, Vec<RunId>
         table::write(&entries, state, LIMIT / 8),
         results::write(comment.workspaces, LIMIT / 8),
         rows,
+        readers::write(comment),
         redaction_notice(comment),
     ]
     .concat();
@@ -133,6 +135,10 @@ fn summary<'a>(section: &Section<'a>) -> Option<RunSummary<'a>> {
     let run = &view.run;
     if run.is_preview() && !run.is_from_forge() && run.proposer.on_behalf_of.is_none() {
         summary.facts.retain(|fact| fact.kind != FactKind::Proposer);
+    }
+    // The comment has a line for the readers of all its plans.
+    if readers::of_plan(section).is_some() {
+        summary.facts.retain(|fact| fact.kind != FactKind::Readers || fact.needs_attention());
     }
     // The steps say what the merge will do, and know more than the run's record.
     if run.awaits_merge() {

@@ -147,7 +147,7 @@ fn dangers(run: &Run, judgement: &Judgement) -> Vec<Fact> {
     facts.extend(run.outside_write_notice().map(|notice| Fact::new("state", notice, Weight::Danger)));
     if let Some(readers) = &run.readers {
         let weight = if readers.effect == ReaderEffect::Removed { Weight::Danger } else { Weight::Notice };
-        facts.push(Fact::new("read by", readers::in_words(readers), weight).with_kind(FactKind::Background));
+        facts.push(Fact::new("read by", readers::in_words(readers), weight).with_kind(FactKind::Readers));
     }
     facts.extend(judgement.warnings.instance_refresh());
     facts

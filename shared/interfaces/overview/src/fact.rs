@@ -27,6 +27,8 @@ pub enum FactKind {
     Unchecked,
     /// Something that is good to know, and no part of the summary.
     Background,
+    /// The workspaces that read the outputs.
+    Readers,
     /// An entry of the policy's `forbid` matches, or may.
     Forbidden,
     /// A custom rule warns.
@@ -170,7 +172,7 @@ impl Fact {
     pub fn needs_attention(&self) -> bool {
         match self.kind {
             FactKind::Summary => false,
-            FactKind::Background => self.weight == Weight::Danger,
+            FactKind::Background | FactKind::Readers => self.weight == Weight::Danger,
             FactKind::Comparison => self.weight != Weight::Plain,
             _ => self.weight != Weight::Plain || self.is_prose(),
         }

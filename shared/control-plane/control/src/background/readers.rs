@@ -1,5 +1,5 @@
 //! Passes on what an apply has published. It indexes the objects of the workspace, and proposes a drift check in each workspace whose last
-//! apply has read other outputs.
+//! apply has read other outputs. Where a pull request has changed them, that gives its readers their runs instead.
 //!
 //! The end of an execution starts this for its run, and the schedule for all applies whose mark is still open.
 
@@ -8,7 +8,9 @@ use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::types::Kind;
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
+use plangate_records::settings::grant::Action;
 
+use crate::access::person_may;
 use crate::background::drift::{Turn, propose_drift_check};
 use crate::context::StepContext;
 use crate::documents::existing_workspace;
@@ -20,7 +22,7 @@ use crate::table::rows::RunRow;
 use crate::workspaces::drift_results::DriftCheckRow;
 use crate::workspaces::last_applied::last_applied;
 use crate::workspaces::owned_objects::Relation;
-use crate::workspaces::{outputs, owned_objects, search_index, workspace_overview};
+use crate::workspaces::{branch_files, outputs, owned_objects, search_index, workspace_overview};
 
 /// Checks the readers of all applies whose mark is open. Returns the number of proposed runs.
 pub async fn check_all(
@@ -73,6 +75,7 @@ pub async fn check(
             let run = RunId::new(now, random().ok_or_else(none)?);
             let is_due = async || last_check_if_due(store, reader, &source, head.current.digest).await;
             let turn = match is_due().await {
+                Ok(Some(_)) if is_left_to_pull_request(context, reader, &source).await? => Ok(Turn::NotDue),
                 Ok(Some(_)) if is_busy(store, reader).await? => Ok(Turn::Waits),
                 Ok(Some(_)) => propose_drift_check(context, bucket, reader, &run, is_due).await,
                 other => other.map(|_| Turn::NotDue),
@@ -141,6 +144,20 @@ async fn last_check_if_due(
     };
     let is_due = (is_behind || last.as_ref().is_some_and(saw_others)) && !last.as_ref().is_some_and(knows);
     Ok((is_due && existing_workspace(store, reader).await?.is_some()).then_some(row))
+}
+
+/// Whether the pull request of `source` can propose a run in `reader`. That needs the reader's files, and somebody's permission.
+async fn is_left_to_pull_request(context: &StepContext<'_>, reader: &WorkspaceId, source: &Run) -> Result<bool, Error> {
+    let StepContext { store, now, .. } = *context;
+    if source.pull_request().is_none() || Box::pin(branch_files::find(store, reader)).await?.is_none() {
+        return Ok(false);
+    }
+    for person in source.proposer.people() {
+        if person_may(store, person, Action::Propose, reader, now).await? {
+            return Ok(true);
+        }
+    }
+    Ok(false)
 }
 
 /// Whether the newest run of a workspace may still be applied, as a later run of the same change is.

@@ -16,6 +16,7 @@ use crate::ports::store::{Item, MOST_KEYS, Store, Write};
 use crate::pull_requests::KEPT_SECONDS;
 use crate::pull_requests::cancels::HeldCancels;
 use crate::pull_requests::shown_plans::ShownPlans;
+use crate::pull_requests::side_runs::SideEntry;
 use crate::table::keys::{DUE_PULL_REQUESTS, lock_key, pull_request_key, pull_request_of_key, run_key};
 use crate::table::retry::{Attempt, commit};
 use crate::table::rows::{self, RunRow};
@@ -43,6 +44,12 @@ pub struct PullRequestRecord {
     /// The newest run of each workspace.
     #[serde(default)]
     pub runs: BTreeMap<WorkspaceId, RunId>,
+    /// The readers of outputs that it has changed, and the workspaces in which a command has run their own branch's files.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty", default)]
+    pub side_runs: BTreeMap<WorkspaceId, SideEntry>,
+    /// Its applies whose readers are among those.
+    #[serde(skip_serializing_if = "BTreeSet::is_empty", default)]
+    pub passed_on: BTreeSet<RunId>,
     /// The workspaces in which the merge has asked for an apply.
     #[serde(skip_serializing_if = "BTreeSet::is_empty", default)]
     pub proposed: BTreeSet<WorkspaceId>,
@@ -102,6 +109,14 @@ pub struct PullRequestRecord {
     pub ended: bool,
 }
 
+impl PullRequestRecord {
+    /// The newest run of each workspace, and the side runs.
+    pub fn shown_runs(&self) -> impl Iterator<Item = (&WorkspaceId, &RunId)> {
+        let sides = self.side_runs.iter().filter_map(|(workspace, entry)| Some((workspace, entry.run.as_ref()?)));
+        self.runs.iter().chain(sides)
+    }
+}
+
 /// A commit of a draft.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -152,6 +167,8 @@ impl StoredPullRequest {
             written: None,
             newest: None,
             runs: BTreeMap::new(),
+            side_runs: BTreeMap::new(),
+            passed_on: BTreeSet::new(),
             proposed: BTreeSet::new(),
             decided_uploads: BTreeSet::new(),
             recorded_files: None,
@@ -191,7 +208,7 @@ impl StoredPullRequest {
         let mut item = Item::new(pull_request_key(&self.record.id), rows::write("a pull request", self)?);
         rows::write_attribute(&mut item, CANCELS_ATTRIBUTE, &self.record.cancels)?;
         // The permanent URL of a pull request finds its runs here.
-        let ttl = self.record.runs.is_empty().then_some(now.unix_seconds() + KEPT_SECONDS);
+        let ttl = self.record.shown_runs().next().is_none().then_some(now.unix_seconds() + KEPT_SECONDS);
         (item.version, item.lists, item.ttl) = (version, place, ttl);
         Ok(Write::Put(item))
     }
@@ -327,12 +344,13 @@ pub async fn concerns_approved_run(
     record: &PullRequestRecord,
     now: Timestamp,
 ) -> Result<bool, Error> {
-    let locks = Vec::from_iter(record.runs.keys().map(lock_key));
+    let locks = Vec::from_iter(BTreeSet::from_iter(record.shown_runs().map(|(workspace, _)| lock_key(workspace))));
     for locks in locks.chunks(MOST_KEYS) {
         let mut holders = Vec::new();
         for item in store.get_all(locks).await?.iter().flatten() {
             if let Ok(Lock { lock: LockState::Held { run }, workspace, .. }) = rows::read(item)
-                && (record.merged || record.runs.get(&workspace) == Some(&run))
+                && ((record.merged && record.runs.contains_key(&workspace))
+                    || record.shown_runs().any(|(_, own)| *own == run))
             {
                 holders.push(run_key(&run));
             }

@@ -12,7 +12,7 @@ use crate::table::retry::{Attempt, commit};
 use crate::table::rows;
 
 /// Returns `None` until a push is reported.
-pub(crate) async fn find(store: &dyn Store, repository: &RepositoryName) -> Result<Option<Graph<WorkspaceId>>, Error> {
+pub async fn find(store: &dyn Store, repository: &RepositoryName) -> Result<Option<Graph<WorkspaceId>>, Error> {
     Ok(store.get(&dependency_order_key(repository)).await?.as_ref().map(rows::read).transpose()?)
 }
 

@@ -25,13 +25,13 @@ const NAMED: usize = 10;
 
 /// A workspace that reads the outputs of another one.
 #[derive(Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) struct Reader {
-    pub(crate) name: String,
-    pub(crate) id: WorkspaceId,
+pub struct Reader {
+    pub name: String,
+    pub id: WorkspaceId,
 }
 
 /// The readers of `source`, by name. Both documents have to agree, so neither side alone learns a name or prevents a deletion.
-pub(crate) async fn of(store: &dyn Store, source: &WorkspaceId, spec: &WorkspaceSpec) -> Result<Vec<Reader>, Error> {
+pub async fn of(store: &dyn Store, source: &WorkspaceId, spec: &WorkspaceSpec) -> Result<Vec<Reader>, Error> {
     // DynamoDB refuses a request that has a key twice.
     let permitted = Vec::from_iter(BTreeSet::from_iter(&spec.output_readers));
     let mut readers = Vec::new();

@@ -11,7 +11,11 @@ use super::Lister;
 impl Lister<'_> {
     /// Adds them to the steps of a change that is still on its way.
     pub(super) fn with_causes(&self, mut checklist: Checklist) -> Checklist {
-        let Outcome::Run(run) = self.situation.outcome(self.workspace) else { return checklist };
+        let Outcome::Run(run) =
+            self.situation.side_outcome(self.workspace).unwrap_or_else(|| self.situation.outcome(self.workspace))
+        else {
+            return checklist;
+        };
         // A new plan can end a cause, and another obstacle needs its own step anyway.
         let is_affected = |step: &Step| {
             !step.is_done && step.code.state() > ChangeState::Blocked && step.code != StepCode::WaitForPlan
@@ -52,7 +56,10 @@ impl Lister<'_> {
     fn missing_permission(&self, run: &Run) -> Option<Step> {
         let step = Step::from_missing_permissions(run)?;
         Some(match run.is_preview() {
-            true => step.with_detail("Then comment `/plangate plan`.").with_comment(Some("/plangate plan")),
+            true => {
+                let replan = self.plan_again();
+                step.with_detail(format!("Then {}", replan.action)).with_comment(replan.comment.as_deref())
+            }
             false => step.with_detail("The plan can then be approved as it is."),
         })
     }

@@ -92,7 +92,7 @@ impl Surveyor<'_> {
     }
 
     /// The people with the `approve` permission in a workspace.
-    pub(super) async fn granted(
+    pub(crate) async fn granted(
         &mut self,
         situation: &Situation,
         workspace: &WorkspaceId,

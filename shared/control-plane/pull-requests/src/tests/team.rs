@@ -43,6 +43,7 @@ mod repository;
 mod rollbacks;
 mod root_modules;
 mod shop;
+mod side_runs;
 mod simulation;
 mod stacks;
 mod standing;

@@ -41,6 +41,14 @@ pub enum Source {
     },
     /// By the merge.
     Merge {},
+    /// By an apply that has changed outputs, for one of their readers.
+    Outputs {
+        /// The apply.
+        apply: RunId,
+        /// The run that the pull request has shown for the reader so far.
+        #[serde(skip_serializing_if = "Option::is_none", default)]
+        replaced: Option<RunId>,
+    },
     /// With a button of a status.
     Button {
         /// The id of the message about it.
@@ -60,6 +68,8 @@ impl fmt::Display for Source {
             Self::Comment { id } => write!(f, "comment {id}"),
             Self::Console { request } => write!(f, "console {request}"),
             Self::Merge {} => f.write_str("merge"),
+            Self::Outputs { apply, replaced: None } => write!(f, "outputs of {apply}"),
+            Self::Outputs { apply, replaced: Some(run) } => write!(f, "outputs of {apply} after {run}"),
             Self::Button { delivery } => write!(f, "button {delivery}"),
         }
     }
@@ -92,6 +102,16 @@ pub enum Action {
     /// Proposes an applicable run of such files.
     ApplyBranch {
         /// The files.
+        files: BranchBundle,
+    },
+    /// Proposes a plan-only run in a workspace that the pull request does not change.
+    PlanSide {
+        /// The newest files of the workspace's own branch.
+        files: BranchBundle,
+    },
+    /// Proposes an applicable run there.
+    ApplySide {
+        /// The newest files of the workspace's own branch.
         files: BranchBundle,
     },
     /// Renews an expired run.
@@ -130,7 +150,12 @@ pub enum Action {
 }
 
 impl Action {
-    /// Whether it proposes an applicable run that is no renewal.
+    /// Whether it proposes a run that has none of the pull request's files.
+    pub const fn is_side(&self) -> bool {
+        matches!(self, Self::PlanSide { .. } | Self::ApplySide { .. })
+    }
+
+    /// Whether it proposes an applicable run of the pull request's change that is no renewal.
     pub const fn is_apply(&self) -> bool {
         matches!(self, Self::Apply { .. } | Self::ApplyUpload { .. } | Self::ApplyBranch { .. })
     }

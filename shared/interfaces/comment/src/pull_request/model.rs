@@ -30,6 +30,8 @@ pub struct PullRequestComment<'a> {
     pub warnings: &'a [String],
     /// The commands that add or remove root modules.
     pub procedures: &'a [Procedure],
+    /// The readers of outputs that were changed, as far as they are not among the workspaces.
+    pub other_readers: &'a [OtherReader],
     /// The URL of the pull request in the console.
     pub console: Option<&'a str>,
     /// The URL of "Why is my change waiting?", which everybody can open.
@@ -43,6 +45,15 @@ impl PullRequestComment<'_> {
     pub(super) const fn credentials_note(&self) -> &'static str {
         if self.some_lack_credentials { " (needs AWS credentials)" } else { "" }
     }
+}
+
+/// A reader in another repository, or in none. The comment shows nothing of its runs.
+#[derive(Debug, Clone)]
+pub struct OtherReader {
+    /// The name of the workspace.
+    pub name: String,
+    /// Where those who may see its runs find them.
+    pub url: Option<String>,
 }
 
 /// A workspace in the comment.

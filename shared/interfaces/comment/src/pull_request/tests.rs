@@ -129,6 +129,7 @@ fn comment_for(workspaces: &[Section<'_>], some_lack_credentials: bool) -> (Stri
         notice: None,
         warnings: &[],
         procedures: &[],
+        other_readers: &[],
         console: None,
         help: None,
         some_lack_credentials,
@@ -247,6 +248,7 @@ proptest! {
                 notice: Some(&notice),
                 warnings: std::slice::from_ref(&notice),
                 procedures: &[],
+                other_readers: &[],
                 shows_last_answer: takes_commands,
             }))?;
         }

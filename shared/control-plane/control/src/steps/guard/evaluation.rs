@@ -250,7 +250,7 @@ pub(super) async fn refusal(
     }
     if let Some(pinned) = run.pinned.as_ref().filter(|pinned| pinned.spec.enforces_reservation())
         && let Some(holder) = history.reserved_for(&pinned.spec)
-        && run.pull_request().is_none_or(|source| !source.id.is_same(holder))
+        && run.pull_request().is_none_or(|source| source.is_side_run || !source.id.is_same(holder))
     {
         return Ok(Some(failure(
             FailureReason::WorkspaceReserved,

@@ -46,14 +46,19 @@ impl AffectedWorkspaces {
         };
         let (repository, branch) = (&source.id.repository, &source.branch);
 
-        let own = match unless_corrupt(find_push_report(store, repository, branch, &source.commit).await)? {
-            None => unless_corrupt(find_report(store, &source.id, &source.commit).await)?,
-            of_push => of_push,
-        };
-        self.add(own.as_ref());
+        // The commit of a side run can be applied long ago. What it brings is among the included changes.
+        if !source.is_side_run {
+            let own = match unless_corrupt(find_push_report(store, repository, branch, &source.commit).await)? {
+                None => unless_corrupt(find_report(store, &source.id, &source.commit).await)?,
+                of_push => of_push,
+            };
+            self.add(own.as_ref());
+        }
 
         let included = unless_corrupt(BranchFacts::find(store, run).await)?.unwrap_or_default().included;
-        for change in included.iter().filter(|change| change.pull_request != Some(source.id.number)) {
+        for change in
+            included.iter().filter(|change| source.is_side_run || change.pull_request != Some(source.id.number))
+        {
             self.add(unless_corrupt(find_push_report(store, repository, branch, &change.commit).await)?.as_ref());
         }
         Ok(())

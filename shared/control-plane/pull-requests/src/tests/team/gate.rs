@@ -200,7 +200,9 @@ impl Team {
     pub(super) fn upstream_of(&self, place: &WorkspaceId) -> Vec<WorkspaceId> {
         let pair = if self.shop.is_some() { (NETWORK, APP) } else { (STAGING, 1) };
         let (upstream, downstream) = (workspace(pair.0), workspace(pair.1));
-        if *place == downstream && self.places().contains(&upstream) { vec![upstream] } else { Vec::new() }
+        let further = self.shop.iter().flat_map(|shop| &shop.further_order).filter(|(_, later)| workspace(*later) == *place);
+        let usual = (*place == downstream && self.places().contains(&upstream)).then_some(upstream);
+        usual.into_iter().chain(further.map(|(earlier, _)| workspace(*earlier))).collect()
     }
 
     /// Adds the workspace that comes before the first.

@@ -50,6 +50,8 @@ pub(super) struct Shop {
     pub(super) written: Vec<Written>,
     /// Each change that plangate has not made.
     pub(super) outside: Vec<OutsideChange>,
+    /// Pairs of workspaces that the jobs report as earlier and later, besides `network` and `app`.
+    pub(super) further_order: Vec<(u8, u8)>,
     /// When the state machine starts an apply again that has found the state locked.
     retries: BTreeMap<RunId, Timestamp>,
 }
@@ -73,6 +75,17 @@ pub(super) struct OutsideChange {
 
 /// A team with the installer's settings, daily drift checks, and one applied pull request. Dan approves, and writes no code.
 pub(super) async fn shop_team(trusts_reviews: bool) -> Team {
+    let mut team = shop_before_first_apply(trusts_reviews).await;
+    team.lands_change(ANA, &PLACES.map(|place| (place, "owner", "platform"))).await;
+    while team.approves(DAN).await {}
+    team.waits(5).await;
+    team.assert_equal_to_main();
+    team.shop_mut().written.clear();
+    team
+}
+
+pub(super) /// The same team, whose states another tool has applied from the main branch.
+pub(super) async fn shop_before_first_apply(trusts_reviews: bool) -> Team {
     let mut team = Team::new(json!({})).await;
     team.world = World::new(0, json!({})).await;
     team.adds_job_roles().await;
@@ -86,16 +99,10 @@ pub(super) async fn shop_team(trusts_reviews: bool) -> Team {
     team.shop = Some(Shop { estates: estates.into(), ..Shop::default() });
     team.witness.note_existing(&team.host.get());
     team.reports_no_change().await;
-
-    team.lands_change(ANA, &PLACES.map(|place| (place, "owner", "platform"))).await;
-    while team.approves(DAN).await {}
-    team.waits(5).await;
-    team.assert_equal_to_main();
-    team.shop_mut().written.clear();
     team
 }
 
-pub(super) fn settings(place: u8, trusts_reviews: bool) -> Value {
+fn settings(place: u8, trusts_reviews: bool) -> Value {
     let state = |place: u8| json!({ "bucket": "states", "key": format!("{place}.tfstate") });
     let mut spec = spec(place, &on_merge_rules(trusts_reviews));
     spec["backend"] = state(place);
