@@ -82,6 +82,7 @@ SLOW_RUST_TESTS = {
                       "no_single_event_harms_a_plan_that_a_review_approves", "no_single_event_harms_a_plan_that_is_approved_before_its_merge",
                       "no_single_event_harms_a_plan_that_its_merge_auto_approves", "no_pair_of_events_harms_a_plan_that_its_merge_applies",
                       "the_witness_notices_each_protection_that_is_taken_out", "a_team_that_only_follows_next_gets_each_change_applied_or_drops_it",
+                      "after_each_pair_of_troubles_next_leads_back_to_main", "the_bad_days_notice_each_protection_that_is_taken_out",
                       "with_a_new_plan_after_each_merge_only_the_two_without_changes_take_one_decision",
                       "a_pull_request_for_200_workspaces_that_are_far_behind_stays_within_its_requests",
                       "five_hundred_quiet_pull_requests_take_few_requests_and_a_lost_webhook_is_noticed"],

@@ -1,6 +1,7 @@
 //! An installation in memory: a repository with workspaces, its people, its pipeline, and the function that looks at a pull request.
 
-use std::cell::Cell;
+use std::cell::{Cell, RefCell};
+use std::collections::BTreeMap;
 
 use plangate_api::{DecisionSettings, ProposeRequest, PullRequestReport, ReportedResult, ReportedWorkspace};
 use plangate_base::digest::Digest;
@@ -49,6 +50,8 @@ pub(super) struct World {
     pub(super) readings: LastReadings,
     processes: Cell<u32>,
     proposals: Cell<u32>,
+    /// The runs by their stored text, because parsing them takes most of a simulation's time.
+    parsed: RefCell<BTreeMap<String, Run>>,
 }
 
 /// The workspaces of the team's shop.
@@ -105,6 +108,7 @@ impl World {
             readings: LastReadings::new(),
             processes: Cell::new(0),
             proposals: Cell::new(0),
+            parsed: RefCell::default(),
         };
         world.put(DocumentKind::Policy, "default", json!({ "schema": "plangate.policy.v1" })).await;
         for number in 1..=workspaces {
@@ -191,11 +195,11 @@ impl World {
 
     /// All runs, by their ids.
     pub(super) fn runs(&self) -> Vec<Run> {
-        let items = self.store.table.items();
+        let (items, mut parsed) = (self.store.table.items(), self.parsed.borrow_mut());
         let mut runs: Vec<Run> = items
             .iter()
             .filter(|item| item.key.pk.starts_with("RUN#"))
-            .map(|item| RunRow::from_item(item).unwrap().run)
+            .map(|item| parsed.entry(item.body.clone()).or_insert_with(|| RunRow::from_item(item).unwrap().run).clone())
             .collect();
         runs.sort_by(|one, other| one.id.cmp(&other.id));
         runs

@@ -51,6 +51,7 @@ pub(super) struct Team {
     /// The runs that have not ended.
     pub(super) open: BTreeSet<RunId>,
     pub(super) loses_webhooks: bool,
+    pub(super) lost_webhooks: usize,
     /// Whether the pipeline cannot plan staging.
     pub(super) cannot_plan_staging: bool,
     /// Whether applicable runs move only by [`Team::step`].
@@ -176,6 +177,7 @@ impl Team {
             fixed_by_hand: Vec::new(),
             holds_checks: false,
             reports_base: false,
+            lost_webhooks: 0,
             shop: None,
             witness: Witness::default(),
             host,
@@ -200,7 +202,8 @@ impl Team {
     pub(super) fn upstream_of(&self, place: &WorkspaceId) -> Vec<WorkspaceId> {
         let pair = if self.shop.is_some() { (NETWORK, APP) } else { (STAGING, 1) };
         let (upstream, downstream) = (workspace(pair.0), workspace(pair.1));
-        let further = self.shop.iter().flat_map(|shop| &shop.further_order).filter(|(_, later)| workspace(*later) == *place);
+        let further =
+            self.shop.iter().flat_map(|shop| &shop.further_order).filter(|(_, later)| workspace(*later) == *place);
         let usual = (*place == downstream && self.places().contains(&upstream)).then_some(upstream);
         usual.into_iter().chain(further.map(|(earlier, _)| workspace(*earlier))).collect()
     }
@@ -507,6 +510,7 @@ impl Team {
 
     pub(super) async fn webhook(&mut self, number: u64) {
         self.host.get().updated.insert(number, self.world.now());
+        self.lost_webhooks += usize::from(self.loses_webhooks);
         if !self.loses_webhooks {
             wake(&self.world.store, &PullRequestId { number, ..id() }, self.world.now()).await.unwrap();
         }

@@ -22,11 +22,14 @@ use plangate_control::memory::fixture::administrator;
 impl Team {
     /// What `plangate status` lists under "Needs attention" for a person.
     pub(super) async fn problems(&self, reader: u64) -> Vec<Problem> {
+        self.problems_in(reader, &self.places()).await
+    }
+
+    pub(super) async fn problems_in(&self, reader: u64, places: &[WorkspaceId]) -> Vec<Problem> {
         let (store, caller) = (&self.world.store, self.caller(reader).await);
-        let places = self.places();
-        let (statuses, runs) = (statuses(store, &caller, &places).await.unwrap(), self.world.runs());
+        let (statuses, runs) = (statuses(store, &caller, places).await.unwrap(), self.world.runs());
         let mut problems = service_problems(statuses.values());
-        for place in &places {
+        for place in places {
             let open: Vec<&Run> =
                 runs.iter().filter(|run| run.workspace == *place && !run.status.is_terminal()).collect();
             let spec = known_workspace(store, place).await.unwrap();

@@ -55,6 +55,14 @@ pub(super) enum Withheld {
     ReviewOrder,
     /// No plan shows that the shared resource was changed by hand.
     FixesByHand,
+    /// No plan in the shop reports what its refresh has found.
+    Refreshes,
+    /// No apply in the shop reports that it has written the state.
+    OwnWrites,
+    /// No plan in the shop reports that it has read outputs, and no drift check runs.
+    Readers,
+    /// The main branch seems to end at the first merge after the shop's first apply.
+    LaterMerges,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -540,7 +548,11 @@ impl GitHost for Host {
         if let Some((number, by)) = meanwhile {
             self.get().merge(number, by, Method::Squash);
         }
-        Ok((branch == "main").then(|| self.request().tip()))
+        let head = |repository: &Repository| {
+            let stale = repository.main.get(2).filter(|_| repository.withheld == Some(Withheld::LaterMerges));
+            stale.cloned().unwrap_or_else(|| repository.tip())
+        };
+        Ok((branch == "main").then(|| head(&self.request())))
     }
 
     async fn default_branch(&self) -> Result<String, CallError> {

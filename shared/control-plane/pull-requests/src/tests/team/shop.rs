@@ -27,7 +27,7 @@ pub(super) use self::cloud::{Change, Estate};
 pub(super) use self::files::{Edit, Line, Values};
 use super::gate::Team;
 use super::on_merge::{DAY, on_merge_rules};
-use super::repository::Method;
+use super::repository::{Method, Withheld};
 use crate::tests::world::{ANA, APP, BILLING, BOB, CLEO, DAN, NETWORK, World, spec, workspace};
 
 pub(super) const PLACES: [u8; 3] = [NETWORK, APP, BILLING];
@@ -84,7 +84,7 @@ pub(super) async fn shop_team(trusts_reviews: bool) -> Team {
     team
 }
 
-pub(super) /// The same team, whose states another tool has applied from the main branch.
+/// The same team, whose states another tool has applied from the main branch.
 pub(super) async fn shop_before_first_apply(trusts_reviews: bool) -> Team {
     let mut team = Team::new(json!({})).await;
     team.world = World::new(0, json!({})).await;
@@ -102,7 +102,7 @@ pub(super) async fn shop_before_first_apply(trusts_reviews: bool) -> Team {
     team
 }
 
-fn settings(place: u8, trusts_reviews: bool) -> Value {
+pub(super) fn settings(place: u8, trusts_reviews: bool) -> Value {
     let state = |place: u8| json!({ "bucket": "states", "key": format!("{place}.tfstate") });
     let mut spec = spec(place, &on_merge_rules(trusts_reviews));
     spec["backend"] = state(place);
@@ -201,6 +201,10 @@ impl Team {
 
 /// What is true.
 impl Team {
+    fn withholds(&self, knowledge: Withheld) -> bool {
+        self.host.get().withheld == Some(knowledge)
+    }
+
     pub(super) fn shop(&self) -> &Shop {
         self.shop.as_ref().unwrap()
     }
@@ -244,7 +248,7 @@ impl Team {
 impl Team {
     /// It gets the end of each execution, and without `run` the schedule.
     pub(super) async fn calls_drift_function(&mut self, run: Option<&RunId>) {
-        if self.shop.is_none() {
+        if self.shop.is_none() || self.withholds(Withheld::Readers) {
             return;
         }
         let mut random = fastrand::Rng::with_seed(self.request().into());

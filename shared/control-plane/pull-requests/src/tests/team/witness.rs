@@ -15,7 +15,7 @@ use plangate_records::run::lock::LockState;
 use super::gate::{STAGING, Team};
 use super::machines::address;
 use super::repository::{Pull, Repository, Resources};
-use super::shop::Change;
+use super::shop::{Change, Written};
 use crate::tests::world::{ANA, BOB, CLEO, DAN, NETWORK, workspace};
 
 /// The approvers. The last one writes no code.
@@ -222,9 +222,12 @@ impl Team {
                 added.insert(*edit);
                 let Some(output) = repository.edits[edit.1].value.strip_prefix('@') else { continue };
                 let upstream = repository.last_edits(&repository.resources(&repository.tip()), &workspace(NETWORK));
-                added.extend(
-                    upstream.get(output).filter(|one| change.after.as_ref() == Some(&repository.edits[one.1].value)),
-                );
+                // A commit that only records a hotfix has changed no output. The laptop has, and nobody knows whose it is.
+                let is_applied = |one: &Written| one.change.name == output && one.change.after == change.after;
+                let has_value = |one: &&(u64, usize)| change.after.as_ref() == Some(&repository.edits[one.1].value);
+                if self.shop().written.iter().any(is_applied) {
+                    added.extend(upstream.get(output).filter(has_value));
+                }
             }
             (merged.is_some(), added)
         };

@@ -102,6 +102,11 @@ impl Estate {
         (PlanFile { refreshed, changes, read: None }, document)
     }
 
+    /// What would have to change for the cloud to have `wanted`.
+    pub(in crate::tests::team) fn differences_from(&self, wanted: &Values) -> Vec<Change> {
+        differences(&self.cloud, wanted)
+    }
+
     /// Whether the plan changes a resource or an output.
     pub(super) fn is_changed_by(&self, plan: &PlanFile) -> bool {
         !plan.changes.is_empty() || outputs_in(&self.state) != outputs_in(&plan.refreshed)

@@ -75,7 +75,7 @@ impl Repository {
         values.filter(|(_, value)| !value.is_empty()).collect()
     }
 
-    pub(super) fn values_in_main(&self, place: &WorkspaceId) -> Values {
+    pub(in crate::tests::team) fn values_in_main(&self, place: &WorkspaceId) -> Values {
         let all = self.resources(&self.tip());
         evaluate(&self.files(&all, place), &outputs_in(&self.files(&all, &workspace(NETWORK)))).unwrap()
     }

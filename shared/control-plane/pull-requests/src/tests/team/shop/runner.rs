@@ -25,6 +25,7 @@ use super::cloud::{Change, Estate, PlanFile};
 use super::files::{Values, evaluate, outputs_in};
 use crate::tests::team::gate::Team;
 use crate::tests::team::machines::{Report, state};
+use crate::tests::team::repository::Withheld;
 use crate::tests::world::NETWORK;
 
 /// How long the state machine waits before it starts a recalled apply again.
@@ -97,9 +98,13 @@ impl Team {
 
         let missing = || failure(FailureReason::OutputsUnavailable, "`network` has not published an output");
         let wanted = evaluate(&self.files_of(run).await, &read.clone().unwrap_or_default()).ok_or_else(missing)?;
-        let (plan, document) = estate.plan(&wanted);
+        let (plan, mut document) = estate.plan(&wanted);
+        if self.withholds(Withheld::Refreshes) {
+            document["resource_drift"] = json!([]);
+        }
         let planned = self.stores_plan(order, &document, estate.is_changed_by(&plan), state(estate.serial));
         self.world.objects.replace(&artifact_key(&run.id), &serde_json::to_vec(&PlanFile { read, ..plan }).unwrap());
+        let source = source.filter(|_| !self.withholds(Withheld::Readers));
         Ok(Planned { reads: source.map(|one| one.workspace.clone()).into_iter().collect(), live_outputs, ..planned })
     }
 
@@ -134,10 +139,12 @@ impl Team {
         } else {
             failure = self.runs_engine(run).await;
         }
+        let serial = self.estate_of_run(run).serial;
+        let state_after = if self.withholds(Withheld::OwnWrites) { state_before.clone() } else { state(serial) };
         let applied = Applied {
             exit_code: failure.is_some().into(),
             state_before,
-            state_after: state(self.estate_of_run(run).serial),
+            state_after,
             errored_state: None,
             outside_write: None,
         };

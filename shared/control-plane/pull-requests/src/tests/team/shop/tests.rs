@@ -74,11 +74,14 @@ async fn the_oracle_sees_a_move_away_from_main_and_the_witness_an_approval_that_
     team.lands_change(ANA, &[(BILLING, "budget", "200")]).await;
     let run = team.waiting_in(BILLING).await.unwrap();
     assert_eq!(json!(team.files_of(&run).await), json!({ "budget": "200", "owner": "platform" }));
-    // The main branch goes back, and its job never runs.
-    let back = team.host.get().edit(ANA, &[(BILLING, "budget", "100")]);
-    team.host.get().push_directly(ANA, back);
+    team.holds_applies = true;
     team.witness.note_permission("dan", false);
     team.decides_on(DAN, run.clone(), Choice::Approve).await;
+    // The main branch goes back while the apply is running.
+    let back = team.host.get().edit(ANA, &[(BILLING, "budget", "100")]);
+    team.host.get().push_directly(ANA, back);
+    team.holds_applies = false;
+    team.settle().await;
 
     let moves = team.moves_away_from_main();
     assert_eq!(Vec::from_iter(moves.iter().map(|one| (&one.run, &one.workspace))), [(&run.id, &run.workspace)]);
