@@ -6,6 +6,7 @@ use plangate_base::purpose::CommitId;
 use plangate_control::Error;
 use plangate_control::pull_requests::records;
 use plangate_control::table::reports::{StoredReport, find_push_report, find_stored_report};
+use plangate_control::workspaces::branch_files;
 use plangate_control::workspaces::workspace_overview::last_proposed;
 use plangate_records::pull_request::accepted::BranchBundle;
 use plangate_records::run::Run;
@@ -49,6 +50,24 @@ impl Surveyor<'_> {
         }
         if later.is_complete {
             situation.survey.current.insert(workspace.clone());
+            return Ok(());
+        }
+        self.read_recorded_files(situation, workspace).await
+    }
+
+    /// The history since the merge is too long to read, or a force push has removed the merge.
+    async fn read_recorded_files(&mut self, situation: &mut Situation, workspace: &WorkspaceId) -> Result<(), ReconcileError> {
+        let files = branch_files::find(self.store, workspace).await?;
+        let Some(files) = files.filter(|files| files.branch == situation.facts.target_branch) else { return Ok(()) };
+        if files.commit == *situation.commit() {
+            situation.survey.current.insert(workspace.clone());
+        } else if !self.contains(situation.commit(), &files.commit).await? {
+            let (name, commit) = (files.name(), files.commit);
+            let upload = files.upload.map_or(Upload::Awaited, |upload| {
+                Upload::Done(BranchBundle { commit: commit.clone(), bundle: upload.bundle, plan: upload.run })
+            });
+            let newer = NewerFiles { name, commit, upload, has_own_run: false, unapprovable: None };
+            situation.survey.newer.insert(workspace.clone(), newer);
         }
         Ok(())
     }

@@ -195,18 +195,18 @@ async fn a_merge_that_waits_hears_of_a_plan_that_names_another_pull_request() {
 }
 
 #[tokio::test]
-async fn a_waiting_run_says_that_a_part_of_it_is_reverted() {
+async fn a_part_that_a_later_merge_reverts_is_never_applied() {
     let mut team = Team::new(on_merge()).await;
     let first = team.opens(ANA).await;
     team.pushes(first, ANA).await;
     team.reviews(first, DAN).await;
     team.merges(&[first], ANA, Method::Squash).await;
     team.lands(CLEO, DAN).await;
-    assert!(!told(&team.waiting().await.unwrap()).contains("reverted"), "a later merge alone takes nothing back");
     let taken = team.host.get().pull(first).own.first().copied();
     team.host.get().removes = taken;
     team.lands(BOB, DAN).await;
-    has(&told(&team.waiting().await.unwrap()), "reverted: #3 reverts a part of this change");
+    assert!(team.approves(DAN).await && team.has_applied_main());
+    assert!(team.applies.len() == 1 && !team.estate.contains(&taken.unwrap()));
 }
 
 #[tokio::test]
