@@ -56,7 +56,11 @@ impl Surveyor<'_> {
     }
 
     /// The history since the merge is too long to read, or a force push has removed the merge.
-    async fn read_recorded_files(&mut self, situation: &mut Situation, workspace: &WorkspaceId) -> Result<(), ReconcileError> {
+    async fn read_recorded_files(
+        &mut self,
+        situation: &mut Situation,
+        workspace: &WorkspaceId,
+    ) -> Result<(), ReconcileError> {
         let files = branch_files::find(self.store, workspace).await?;
         let Some(files) = files.filter(|files| files.branch == situation.facts.target_branch) else { return Ok(()) };
         if files.commit == *situation.commit() {

@@ -55,7 +55,12 @@ impl Team {
 
     async fn grants(&mut self, person: &str, places: &[u8], actions: &[&str]) {
         let workspaces = Vec::from_iter(places.iter().copied().map(workspace));
-        self.put(DocumentKind::Grant, person, json!({ "person": person, "workspaces": workspaces, "actions": actions })).await;
+        self.put(
+            DocumentKind::Grant,
+            person,
+            json!({ "person": person, "workspaces": workspaces, "actions": actions }),
+        )
+        .await;
     }
 
     fn assert_all_is_well(&self) {
@@ -78,7 +83,9 @@ async fn a_reader_is_named_before_the_merge_and_gets_its_run_after_the_apply() {
     let above_folds = comment.split("<details").next().unwrap();
     assert!(above_folds.contains("`app`") && !comment.contains("billing"), "{comment}");
 
-    let checks = |team: &Team| team.world.runs().iter().filter(|run| run.looks_for_drift() && run.workspace == workspace(APP)).count();
+    let checks = |team: &Team| {
+        team.world.runs().iter().filter(|run| run.looks_for_drift() && run.workspace == workspace(APP)).count()
+    };
     let checks_before = checks(&team);
     team.reviews(number, BOB).await;
     team.merges(&[number], BOB, Method::Squash).await;
@@ -276,9 +283,14 @@ async fn a_later_merge_of_the_reader_replaces_its_waiting_run() {
 async fn readers_keep_their_order() {
     for choice in [Choice::Approve, Choice::Reject] {
         let mut team = shop_team(false).await;
-        let remote_state = json!({ "backend": "s3", "config": { "bucket": "states", "key": format!("{NETWORK}.tfstate") } });
+        let remote_state =
+            json!({ "backend": "s3", "config": { "bucket": "states", "key": format!("{NETWORK}.tfstate") } });
         team.configures(NETWORK, json!({ "output_readers": [workspace(APP), workspace(BILLING)] })).await;
-        team.configures(BILLING, json!({ "reads": [{ "workspace": workspace(NETWORK), "remote_state": remote_state }] })).await;
+        team.configures(
+            BILLING,
+            json!({ "reads": [{ "workspace": workspace(NETWORK), "remote_state": remote_state }] }),
+        )
+        .await;
         team.shop_mut().further_order.push((APP, BILLING));
         team.lands_change(ANA, &[(BILLING, "scope", "@subnets")]).await;
         assert!(team.decides_in(BILLING, DAN, Choice::Approve).await);
@@ -317,7 +329,10 @@ async fn nobody_proposes_in_a_reader_without_the_permission() {
         if !may_merger {
             team.says(number, ANA, "apply app").await;
             assert!(team.side_applies(APP).is_empty());
-            assert!(matches!(standing::find(&team.world.store, &workspace(APP)).await.unwrap(), Some(Standing::Behind { .. })));
+            assert!(matches!(
+                standing::find(&team.world.store, &workspace(APP)).await.unwrap(),
+                Some(Standing::Behind { .. })
+            ));
             shows(&team, number, "comment `/plangate apply app`");
             team.says(number, CLEO, "apply app").await;
         }

@@ -54,7 +54,8 @@ struct Day {
 
 /// Each pair of two different kinds.
 fn pairs() -> Vec<[Kind; 2]> {
-    let later = |(position, first): (usize, Kind)| Kind::ALL.into_iter().skip(position + 1).map(move |second| [first, second]);
+    let later =
+        |(position, first): (usize, Kind)| Kind::ALL.into_iter().skip(position + 1).map(move |second| [first, second]);
     Kind::ALL.into_iter().enumerate().flat_map(later).collect()
 }
 

@@ -62,7 +62,9 @@ async fn a_command_needs_the_permission_and_a_pull_request_that_is_not_closed() 
     let number = team.opens_change(ANA, &[(NETWORK, "size", "2")]).await;
     team.pushes_budget(CLEO, "200").await;
     team.grants("bob", &[NETWORK], &["read", "propose"]).await;
-    for (by, command) in [(EVE, "plan billing"), (BOB, "plan billing"), (BOB, "apply billing"), (ANA, "apply billing --destroy")] {
+    for (by, command) in
+        [(EVE, "plan billing"), (BOB, "plan billing"), (BOB, "apply billing"), (ANA, "apply billing --destroy")]
+    {
         team.says(number, by, command).await;
         assert!(!team.was_done(number).await && team.side_run(number, BILLING).await.is_none(), "{command}");
     }

@@ -73,12 +73,14 @@ async fn a_reader_in_another_repository_shows_only_its_name_and_a_link() {
     team.pushes_readme(CLEO).await;
 
     // The other repository has the same history.
-    team.configures(APP, json!({ "pull_requests": { "repository": "github.com/acme/apps", "apply": "on-merge" } })).await;
+    team.configures(APP, json!({ "pull_requests": { "repository": "github.com/acme/apps", "apply": "on-merge" } }))
+        .await;
     let request = team.request_for_main(APP, Kind::PlanOnly);
     let report = |result: ReportedResult| -> PullRequestReport {
         let push = json!({ "repository": "github.com/acme/apps", "branch": "main", "earlier": [] });
         let workspaces = json!([{ "workspace": workspace(APP), "folder": "", "result": result }]);
-        serde_json::from_value(json!({ "push": push, "commit": team.host.get().tip(), "workspaces": workspaces })).unwrap()
+        serde_json::from_value(json!({ "push": push, "commit": team.host.get().tip(), "workspaces": workspaces }))
+            .unwrap()
     };
     let report = report(ReportedResult::Uploaded { bundle: request.bundle, purpose: None });
     put_report(&team.world.context(), &team.world.with_role(BRANCH_JOB).await, &report).await.unwrap();
