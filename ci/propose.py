@@ -66,6 +66,10 @@ class Failure(Exception):
     """Something that keeps the job from its end; the message says what to do."""
 
 
+class Denied(Failure):
+    """The git host refuses the token, or hides from it what it may not see."""
+
+
 # What reading an answer of another form raises.
 ODD = (KeyError, TypeError, AttributeError, ValueError)
 
@@ -109,7 +113,7 @@ def ask(method, url, headers, body=None):
             if pause is not None:
                 said += f", rate limited for {pause} seconds"
             elif error.code < 500:
-                raise Failure(said) from None
+                raise (Denied if error.code in (401, 403, 404) else Failure)(said) from None
         except (OSError, ValueError) as error:
             said = f"{place}: {type(error).__name__}"
         if attempt == ATTEMPTS or (pause is None and method == "POST") or (pause or 0) > LONGEST:
@@ -303,7 +307,7 @@ def put_up(job, text, anew=True):
         job.comment(text, text.partition("\n")[0], anew)
     except (Failure, *ODD) as error:
         why = error if isinstance(error, Failure) else f"a response had an unexpected format ({type(error).__name__})"
-        refused = str(why).endswith((" 401", " 403", " 404"))
+        refused = isinstance(error, Denied)
         job.warn(f"the comment was not posted: {why}{'; the comment token needs the permission to write comments' if refused else ''}")
 
 

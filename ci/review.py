@@ -275,8 +275,8 @@ def run() -> int:
         command += acceptances(description_of(job))
     review = Review(command, expand_paths(propose.need("PLANGATE_PLANS")))
     with without_workflow_commands():
-        if not os.environ.get("GITHUB_STEP_SUMMARY") or "left out to fit a comment" in review.markdown:
-            print(review.files.get("review.txt", ""), end="")
+        # The comment and the summary can be shortened.
+        print(review.files.get("review.txt", ""), end="")
         print(review.errors, end="")
 
     publish(job, title + (review.markdown or NO_REVIEW), anew=not review.is_empty())
