@@ -22,6 +22,17 @@ fn workspace(number: u16, name: &str, reads: &[u16], mut status: Value) -> Value
     json!({ "kind": "workspace", "id": id(number), "namespace": "shop", "owner": "o", "etag": "1", "spec": { "name": name, "reads": reads }, "status": status })
 }
 
+/// The checklist of a failed apply.
+fn retry_or_rollback(name: &str, run: u8) -> Value {
+    let commands = json!([
+        { "action": "repeat", "workspace": id(0), "command": format!("plangate propose --again {}", numbered(run)) },
+        { "action": "roll-back", "workspace": id(0), "command": format!("plangate rollback {name}") },
+    ]);
+    let step =
+        json!({ "code": "fix-apply", "is_done": false, "role": "author", "action": "fix it.", "commands": commands });
+    json!({ "state": "apply-failed", "steps": [step] })
+}
+
 /// A run in the first workspace that waits for approval, with other fields.
 fn waiting(number: u8, fields: Value) -> Value {
     let mut record = json!(run(Status::AwaitingApproval));
@@ -67,9 +78,9 @@ fn a_list_marks_a_name_that_only_a_bot_gave() {
 
 #[test]
 fn no_next_step_would_be_refused_or_repeat_an_open_run() {
-    let back = waiting(1, json!({ "provenance": { "rollback": true } }));
+    let back = waiting(1, json!({ "provenance": { "undoes_drift": true } }));
     let show = json!(format!("plangate show {}", back["id"].as_str().unwrap()));
-    let shop = workspace(0, "shop", &[], json!({ "frozen": ["gate"], "failed_apply": run_id() }));
+    let shop = workspace(0, "shop", &[], json!({ "frozen": ["gate"], "drift": run_id() }));
     let status = gate(vec![shop], vec![back]).run(&["--json", "status"]).json();
     assert_eq!((&status["waiting"], &status["open"][0]["next"][0]), (&json!([]), &show));
     assert_eq!((&status["problems"][0]["next"], &status["problems"][1]["next"][1]), (&json!([]), &show));
@@ -92,7 +103,12 @@ fn each_problem_among_a_thousand_workspaces_has_a_next_step_after_four_requests(
             "workspace get b".to_owned(),
         ),
         ("c; rm", json!({ "frozen": ["workspace"] }), "frozen", "workspace get 'c; rm'".to_owned()),
-        ("d", json!({ "failed_apply": numbered(3), "last_run": last(3) }), "apply-failed", "rollback d".to_owned()),
+        (
+            "d",
+            json!({ "failed_apply": numbered(3), "checklist": retry_or_rollback("d", 3), "last_run": last(3) }),
+            "apply-failed",
+            "rollback d".to_owned(),
+        ),
         ("e", json!({ "last_run": last(4) }), "failed", format!("show {}", numbered(4))),
         ("f", json!({ "drift": numbered(5) }), "drifted", "drift accept f FOLDER".to_owned()),
         ("g", json!({ "failed_check": numbered(6) }), "drift-check-failed", format!("show {}", numbered(6))),
@@ -179,7 +195,7 @@ fn after_a_failed_apply() -> Gate {
         json!({ "origin": { "kind": "upstream", "upstream": upstream } })
     };
     with_statuses([
-        json!({ "failed_apply": numbered(1), "paused": [stopped(1, json!({})), stopped(9, json!({}))] }),
+        json!({ "failed_apply": numbered(1), "checklist": retry_or_rollback("shop-0", 1), "paused": [stopped(1, json!({})), stopped(9, json!({}))] }),
         json!({ "stops": [stopped(2, after(&[1]))], "paused": [stopped(9, json!({}))] }),
         json!({ "stops": [stopped(3, after(&[2]))] }),
         json!({ "paused": [stopped(1, json!({ "can_dismiss": false }))] }),
@@ -196,7 +212,7 @@ fn people_read_one_entry_and_one_step_for_each_incident_and_json_keeps_all() {
     let text = gate.run(&["status"]).out;
     let commands = Vec::from_iter(text.lines().map(str::trim).filter(|line| line.starts_with("plangate ")));
     let dismiss = format!("plangate dismiss {} --everywhere --reason TEXT", numbered(9));
-    assert_eq!(commands, ["plangate rollback shop-0", &dismiss]);
+    assert_eq!(commands, [&format!("plangate propose --again {}", numbered(1)), &dismiss]);
     assert!((0..6).all(|at| text.contains(&format!("shop-{at}"))), "{text}");
     for shown in [text, gate.run(&["status", "--html", "-"]).out] {
         assert_eq!(["blocked: ", "needs approval: "].map(|hold| shown.matches(hold).count()), [1, 1]);

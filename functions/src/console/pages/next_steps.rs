@@ -119,9 +119,10 @@ fn may_need_fix(failure: &PhaseFailure) -> bool {
         && failure.known_cause().is_none()
 }
 
-/// The button of a step that undoes drift, or the `failed` apply.
+/// The button of a step that undoes drift, or repeats or undoes the `failed` apply.
 fn recovery(step: &NextStep, failed: Option<&RunId>) -> Option<ConsoleAction> {
     match step.action {
+        StepKind::Repeat if step.run.as_ref() == failed => failed.cloned().map(ConsoleAction::Retry),
         StepKind::UndoDrift => Some(ConsoleAction::UndoDrift(step.workspace.clone())),
         StepKind::RollBack if step.run.is_none() => failed.cloned().map(ConsoleAction::RollBack),
         _ => None,

@@ -1,5 +1,6 @@
 //! All interfaces show one checklist, and a team gets on by following it.
 
+mod agreement;
 mod bad_days;
 mod causes;
 mod following;

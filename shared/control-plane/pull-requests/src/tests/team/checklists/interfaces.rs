@@ -121,7 +121,7 @@ pub(super) fn name(run: &Run) -> &'static str {
 }
 
 /// Only letters and digits, so that no markup counts.
-fn words(text: &str) -> String {
+pub(super) fn words(text: &str) -> String {
     let without_urls: String = text
         .split("](")
         .enumerate()
@@ -130,7 +130,7 @@ fn words(text: &str) -> String {
     without_urls.to_lowercase().chars().filter(char::is_ascii_alphanumeric).collect()
 }
 
-fn block_text(value: &Value) -> String {
+pub(super) fn block_text(value: &Value) -> String {
     let inner = || value["elements"].as_array().into_iter().flatten().map(block_text).collect::<String>();
     match (value["type"].as_str(), &value["text"]) {
         (Some("button"), label) => format!("[ {} ] ", block_text(label)),
