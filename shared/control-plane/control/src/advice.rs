@@ -3,7 +3,10 @@
 use std::collections::BTreeMap;
 
 use futures_util::future::try_join_all;
-use plangate_api::{AdvisedWorkspace, Checklist, Circumstances, Step, StepReader, UnappliedMerge, WorkspaceStatus};
+use plangate_api::{
+    AdvisedWorkspace, BehindCause, Checklist, Circumstances, Standing, Step, StepReader, UnappliedMerge,
+    WorkspaceStatus,
+};
 use plangate_base::ids::{Person, RunId, WorkspaceId};
 use plangate_base::time::Timestamp;
 use plangate_records::pull_request::Unapplied;
@@ -111,7 +114,7 @@ impl Reading<'_> {
         if !is_drift {
             return Ok(Some(workspace.apply_changes(&current)));
         }
-        let merge = current.pull_request().map(|source| &source.id);
+        let merge = current.local_pull_request();
         Ok(Some(workspace.resolve_drift(merge, self.last_approver(&current).await?.as_ref())))
     }
 
@@ -228,6 +231,13 @@ async fn look_closer(
         let run = RunRow::load(store, failed).await?.run;
         let advised = AdvisedWorkspace::new(workspace, &spec);
         status.checklist = Box::pin(checklist(store, &advised, &run, Audience::Caller, now)).await?;
+    }
+    // The pull request that has changed the outputs shows the reader's run.
+    if let Some(Standing::Behind { cause: BehindCause::ChangedOutputs, pull_request: Some(id), .. }) = &status.standing
+        && let Some(last) = status.last_run.as_ref().filter(|last| last.status.is_terminal())
+        && let Some(row) = RunRow::find(store, &last.id).await?
+    {
+        status.checklist = Checklists::load(store, id).await?.of(&row.run).cloned();
     }
     if let Some(last) = status.last_run.as_mut().filter(|last| last.status == Status::Failed) {
         last.is_obsolete = is_obsolete(store, workspace, &last.id).await?;

@@ -196,7 +196,10 @@ impl WorkspaceStatus {
         if let Some(run) = failed.filter(|run| self.failed_apply.as_ref() != Some(*run) && !is_merge(run)) {
             found.push(of_run(ProblemKind::Failed, run, "the last run has failed"));
         }
-        if let Some(run) = self.renewable.as_ref().filter(|run| !is_merge(run) && failed != Some(*run)) {
+        let has_reader_run = self.checklist.is_some() && self.failed_apply.is_none();
+        if let Some(run) =
+            self.renewable.as_ref().filter(|run| !is_merge(run) && failed != Some(*run) && !has_reader_run)
+        {
             let problem = of_run(ProblemKind::Expired, run, "the last plan expired before it was approved or rejected");
             found.push(problem.with_step(workspace.renew(run), reader));
         }
@@ -290,8 +293,14 @@ impl WorkspaceStatus {
             }
             _ => return None,
         };
-        let problem = Problem::new(kind, run, standing.to_string()).with_step(step, reader);
-        Some(Problem { pull_request: pull_request.clone(), ..problem })
+        let problem = Problem { pull_request: pull_request.clone(), ..Problem::new(kind, run, standing.to_string()) };
+        Some(match (kind, &self.checklist, pull_request) {
+            (ProblemKind::Behind, Some(checklist), Some(id)) => {
+                let steps = workspace.in_pull_request(checklist, id, true, self.renewable.as_ref());
+                Problem { checklist: Some(checklist.clone()), ..problem.with_steps(&steps, reader) }
+            }
+            _ => problem.with_step(step, reader),
+        })
     }
 
     fn drift_step(&self, workspace: &AdvisedWorkspace, open: &[&Run]) -> Step {

@@ -44,7 +44,7 @@ pub struct WorkspaceStatus {
     /// The last apply, if it has failed.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub failed_apply: Option<RunId>,
-    /// With `failed_apply`: the steps that this run needs.
+    /// The steps of `failed_apply`, or of the last run if that was to apply changed outputs.
     #[serde(skip_serializing_if = "Option::is_none", default, deserialize_with = "crate::Checklist::if_known")]
     #[schemars(with = "Option<crate::Checklist>")]
     pub checklist: Option<crate::Checklist>,

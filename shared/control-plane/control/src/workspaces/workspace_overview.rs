@@ -295,7 +295,7 @@ async fn problems(store: &dyn Store, workspaces: &[WorkspaceId]) -> Result<BTree
             partial_apply: partial.map(|run| run.id.clone()),
             cannot_roll_back: failed.is_some_and(|failed| !can_roll_back(failed, current.as_ref())),
             destroyed: current.is_none() && latest.as_ref().is_some_and(Run::was_fully_applied),
-            current_pull_request: drift.as_ref().and(current).and_then(|run| Some(run.pull_request()?.id.clone())),
+            current_pull_request: drift.as_ref().and(current).and_then(|run| run.local_pull_request().cloned()),
             reserved_for: history.holder().cloned(),
             drift,
             drift_checked_at: looked_at,

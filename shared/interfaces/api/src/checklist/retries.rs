@@ -117,7 +117,8 @@ impl AdvisedWorkspace {
         if !self.follows_branch() {
             return Some(self.on_run(StepKind::Repeat, &run.id));
         }
-        let id = run.pull_request_id();
+        // Comments in another repository cannot name this workspace.
+        let id = if run.is_side_run() { run.local_pull_request().cloned() } else { run.pull_request_id() };
         // A comment would lack the options, and bring the whole change.
         if run.is_from_forge() && !run.options.is_default() {
             return None;

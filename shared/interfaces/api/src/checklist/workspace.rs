@@ -116,7 +116,7 @@ impl AdvisedWorkspace {
     /// For changes that are no drift: the inputs of the apply `current` are different now.
     pub fn apply_changes(&self, current: &Run) -> Step {
         let command = if self.follows_branch {
-            self.comment(current.pull_request().map(|source| &source.id), Verb::Apply)
+            self.comment(current.local_pull_request(), Verb::Apply)
         } else {
             self.on_run(StepKind::Repeat, &current.id)
         };
