@@ -30,11 +30,16 @@ pub(crate) async fn read(context: &RequestContext<'_>, caller: &Caller, id: &str
         let message = "you do not have the `read-outputs` permission, or the workspace does not exist";
         return Err(Refusal::new(ErrorCode::NotPermitted, message).into());
     }
-    known_workspace(store, &workspace).await?;
+    let spec = known_workspace(store, &workspace).await?;
     let Some(Head { current, changing, .. }) = outputs::head(objects, &workspace).await? else {
-        let message = "the workspace has not published any outputs yet. Outputs are published by each apply of the whole \
-             configuration. If the plan has no changes, publish them with `plangate propose --again RUN \
-             --make-current`";
+        let command = match spec.pull_requests {
+            Some(_) => "the comment `/plangate accept`",
+            None => "`plangate propose --again RUN --make-current`",
+        };
+        let message = format!(
+            "the workspace has not published any outputs yet. Outputs are published by each apply of the whole \
+             configuration. If the plan has no changes, publish them with {command}"
+        );
         return Err(Refusal::new(ErrorCode::NotThereYet, message).into());
     };
     let key = resources_key(&workspace, &current.run);

@@ -29,7 +29,8 @@ pub(super) struct Failure {
 impl HtmlSafe for Failure {}
 
 impl Failure {
-    pub(super) fn new(run: &Run, log: Option<&PhaseLog>) -> Option<Self> {
+    /// `has_step` is whether the page shows the step of a checklist, which then is the advice.
+    pub(super) fn new(run: &Run, log: Option<&PhaseLog>, has_step: bool) -> Option<Self> {
         let failure = run.failure.as_ref()?;
         let log = log.filter(|log| failed_phase(run) == Some(log.phase));
         let (errors, further) = log.map(PhaseLog::errors).unwrap_or_default();
@@ -37,6 +38,7 @@ impl Failure {
         // The general advice is to read the log.
         let has_more_to_say = failure.known_cause().is_some()
             || errors.is_empty() && log.is_none_or(|log| log.access == LogAccess::Whole);
+        let advice = if has_step { failure.more_advice() } else { has_more_to_say.then(|| failure.next_step()) };
         let effect = match &run.apply {
             None => Some("Nothing was applied."),
             Some(_) if failure.reason != FailureReason::ApplyErrored => None,
@@ -49,8 +51,7 @@ impl Failure {
             errors,
             further,
             effect,
-            advice: (has_more_to_say && run.fresh_run().is_none())
-                .then(|| Prose::new(&format!("{}.", capital(failure.next_step())))),
+            advice: advice.filter(|_| run.fresh_run().is_none()).map(|text| Prose::new(&format!("{}.", capital(text)))),
             obstacle: log.and_then(|log| log.obstacle(run)).map(|why| Prose::new(&why)),
         })
     }

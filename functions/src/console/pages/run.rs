@@ -78,7 +78,7 @@ impl Record {
         Ok(Self {
             pull_request: Link::pull_request_of(run),
             related: related(view),
-            failure: Failure::new(run, log.as_ref()),
+            failure: Failure::new(run, log.as_ref(), view.checklist.is_some()),
             rejection: rejection(view),
             tail: log
                 .as_ref()

@@ -7,6 +7,7 @@ use plangate_base::types::{Kind, PlanOptions};
 use plangate_base::{schema, schema_type};
 use plangate_overview::{Judgement, Waiting};
 use plangate_policy::Limits;
+use plangate_records::protocol::receipt::PhaseFailure;
 use plangate_records::run::approvers::MissingApproval;
 use plangate_records::run::upstream_comparison::UpstreamComparison;
 use plangate_records::run::{Origin, PurgeRecord, Run};
@@ -247,10 +248,11 @@ impl RunView {
     /// Adds what the run needs, and the commands of `reader` for it.
     pub fn set_steps(&mut self, checklist: Checklist, workspace: &AdvisedWorkspace, reader: &StepReader<'_>) {
         self.next_steps = reader.commands(&checklist.steps);
-        if !self.run.has_ended_unwanted() || self.run.looks_for_drift() {
+        if !self.run.has_ended_unwanted() {
             self.next_step = checklist.next();
         } else if workspace.follows_branch() {
-            self.next_step = checklist.next();
+            let more = self.run.failure.as_ref().and_then(PhaseFailure::more_advice).map(|more| format!(" {more}."));
+            self.next_step = checklist.next().map(|next| next + &more.unwrap_or_default());
             self.checklist = Some(checklist);
         } else if let Some(commands) = either(&self.next_steps) {
             // The step has only the first sentence of the failure's advice.

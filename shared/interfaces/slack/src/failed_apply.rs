@@ -36,7 +36,7 @@ impl Message {
             }
             None => parts.extend(checklist::line(&checklist::of(subject, &Surroundings::default()), &lines)),
         }
-        let advice = failure.known_cause().and(failure.split_next_step().1);
+        let advice = failure.more_advice();
         parts.extend(advice.into_iter().flat_map(|advice| prose(&format!("\n{advice}."))));
 
         let mut blocks = vec![rich_text(&parts), footer(run, &[])];

@@ -118,6 +118,11 @@ impl PhaseFailure {
         cause.map_or(self.reason.next_step(), FailureCause::next_step)
     }
 
+    /// What else there is to know about a known cause, after its step.
+    pub fn more_advice(&self) -> Option<&'static str> {
+        self.known_cause().and(self.split_next_step().1)
+    }
+
     /// The first sentence of [`Self::next_step`] without its period, and the rest.
     pub fn split_next_step(&self) -> (&'static str, Option<&'static str>) {
         let advice = self.next_step();

@@ -78,7 +78,7 @@ fn failure(run: &Run, failure: &PhaseFailure, folder: &str) -> String {
         None if run.applied_state().is_some() => Some("Some changes may have been applied.".to_owned()),
         _ => None,
     };
-    let advice = failure.known_cause().and(failure.split_next_step().1).map(|rest| format!("{}.", sentences(rest)));
+    let advice = failure.more_advice().map(|rest| format!("{}.", sentences(rest)));
     effect.into_iter().chain(advice).fold(text, |text, line| format!("{text}  \n{line}"))
 }
 
