@@ -66,8 +66,9 @@ impl Situation {
     pub(crate) fn possible_comments(&self) -> BTreeMap<&WorkspaceId, PossibleComment> {
         let later = self.later_workspaces();
         // A merge that cannot be applied in one workspace cannot be in those after it, and their command is the one for all.
-        let is_any_blocked =
-            self.newest.keys().any(|workspace| self.is_blocked(workspace) || self.has_failed_plan(workspace));
+        let is_any_blocked = self.newest.keys().any(|workspace| {
+            self.is_blocked(workspace) || self.has_failed_plan(workspace) || self.included_in(workspace).is_some()
+        });
         let mut verbs = BTreeMap::new();
         for workspace in self.workspaces.keys() {
             if !self.is_time_for(workspace)

@@ -14,6 +14,7 @@ impl Situation {
         let is_coming = |workspace: &WorkspaceId| {
             self.survey.ahead.contains_key(workspace)
                 || self.awaited_in_batch(workspace).is_some()
+                || self.included_in(workspace).is_some()
                 || matches!(self.outcome(workspace), Outcome::Expected)
         };
         let waits = |workspace: &&WorkspaceId| {

@@ -34,6 +34,7 @@ fn is_replaceable(run: &Run) -> bool {
     run.status <= Status::AwaitingApproval
         && run.decision.is_none()
         && run.cancel.is_none()
+        && !run.unlocks()
         && run.fixes_urgently().is_none()
         && !has_collected_enough
 }
