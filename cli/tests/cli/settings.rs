@@ -31,6 +31,7 @@ fn workspace() -> Document {
             failed_apply: None,
             partial_apply: None,
             last_apply: None,
+            changed_inputs: None,
             drift_checked_at: None,
             drift: None,
             failed_check: None,

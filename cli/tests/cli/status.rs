@@ -274,6 +274,7 @@ fn a_workspace_is_listed_as_applied_only_if_nothing_else_matters() {
         (json!({ "lock": "held", "run": run_id(), "frozen": ["gate"] }), "frozen"),
         (json!({ "migration": "beside" }), "side by side"),
         (json!({ "drift": run_id() }), "drifted"),
+        (json!({ "changed_inputs": run_id() }), "behind its inputs"),
         (json!({ "destroyed": true }), "destroyed"),
     ] {
         status["last_apply"] = json!(numbered(1));

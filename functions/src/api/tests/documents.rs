@@ -65,6 +65,7 @@ async fn a_list_shows_lock_freezes_and_last_run() {
         failed_apply: None,
         partial_apply: None,
         last_apply: None,
+        changed_inputs: None,
         drift_checked_at: None,
         drift: None,
         failed_check: None,

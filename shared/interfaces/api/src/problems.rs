@@ -211,6 +211,13 @@ impl WorkspaceStatus {
         }
         found.extend(self.unapplied.iter().map(|merge| self.unapplied(merge, workspace, reader)));
         found.extend(self.standing_problem(&found, workspace, reader, &open));
+        // A failed apply, an open run or the standing has the next step already.
+        let is_told = self.failed_apply.is_some()
+            || open.iter().any(|run| run.kind == Kind::Applicable)
+            || self.standing.as_ref().is_some_and(|standing| *standing != Standing::UpToDate);
+        if let Some(run) = self.changed_inputs.as_ref().filter(|_| !is_told) {
+            found.push(of_run(ProblemKind::ChangedInputs, run, "has changes to apply, which are no drift"));
+        }
         if let Some(run) = &self.drift {
             let problem = of_run(ProblemKind::Drifted, run, "has drifted");
             found.push(problem.with_step(self.drift_step(workspace, &open), reader));

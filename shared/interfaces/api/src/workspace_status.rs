@@ -54,6 +54,10 @@ pub struct WorkspaceStatus {
     /// The drift check that found drift, unless a run was applied since the last check.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub drift: Option<RunId>,
+    /// The drift check whose changes are no drift, but come from changed outputs, variables or data sources, unless a run was applied
+    /// since the last check.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub changed_inputs: Option<RunId>,
     /// When drift was last checked.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub drift_checked_at: Option<Timestamp>,

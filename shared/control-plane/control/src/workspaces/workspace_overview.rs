@@ -84,6 +84,7 @@ pub(crate) async fn statuses(
             failed_apply,
             partial_apply,
             drift,
+            changed_inputs,
             drift_checked_at,
             failed_check,
             stopped,
@@ -120,6 +121,7 @@ pub(crate) async fn statuses(
             failed_apply,
             partial_apply,
             drift,
+            changed_inputs,
             drift_checked_at,
             failed_check,
             stops: stopped.iter().flat_map(|(stops, pause)| open_stops(stops, pause, caller)).collect(),
@@ -243,6 +245,7 @@ struct Problems {
     failed_apply: Option<RunId>,
     partial_apply: Option<RunId>,
     drift: Option<RunId>,
+    changed_inputs: Option<RunId>,
     drift_checked_at: Option<Timestamp>,
     failed_check: Option<RunId>,
     /// `None` if one of their items is damaged.
@@ -271,7 +274,7 @@ async fn problems(store: &dyn Store, workspaces: &[WorkspaceId]) -> Result<BTree
         let tracker = trackers.get(workspace).and_then(parsed::<StateTracker>);
         let history = ApplyHistory::of(histories.get(workspace), tracker.as_ref()).unwrap_or_default();
         let drift = drifts.get(workspace).and_then(parsed::<Drift>);
-        let has_finding = drift.as_ref().is_some_and(|drift| drift.finding.is_some());
+        let has_finding = drift.as_ref().is_some_and(|drift| drift.finding.is_some() || drift.behind.is_some());
         let latest = history.latest().filter(|latest| has_finding || history.current.as_ref() != Some(*latest));
         let current = latest.and(history.current.clone());
         suspects.push((workspace, [latest.cloned(), current], drift, history));
@@ -282,8 +285,8 @@ async fn problems(store: &dyn Store, workspaces: &[WorkspaceId]) -> Result<BTree
         let [latest, current] = runs.map(|run| Some(RunRow::from_item(applies.get(&run?)?).ok()?.run));
         let applied = latest.iter().chain(&current).filter(|run| run.status == Status::Applied);
         let applied_at = applied.filter_map(|run| run.ended_at).max();
-        let (looked_at, finding, failing) =
-            drift.map_or((None, None, None), |one| (one.looked_at, one.finding, one.failing));
+        let (looked_at, finding, behind, failing) =
+            drift.map_or((None, None, None, None), |one| (one.looked_at, one.finding, one.behind, one.failing));
         let failed = latest.as_ref().filter(|run| run.status == Status::Failed);
         let partial = latest.as_ref().filter(|run| run.status == Status::Applied && run.options.is_partial());
         let drift = finding.filter(|_| applied_at <= looked_at).map(|finding| finding.run);
@@ -298,6 +301,7 @@ async fn problems(store: &dyn Store, workspaces: &[WorkspaceId]) -> Result<BTree
             current_pull_request: drift.as_ref().and(current).and_then(|run| run.local_pull_request().cloned()),
             reserved_for: history.holder().cloned(),
             drift,
+            changed_inputs: behind.filter(|_| applied_at <= looked_at).map(|behind| behind.run),
             drift_checked_at: looked_at,
             failed_check: failing.map(|failing| failing.run),
             stopped: Stops::of(stops.get(workspace))

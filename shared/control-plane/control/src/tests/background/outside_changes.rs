@@ -11,6 +11,7 @@ use serde_json::{Value, json};
 use super::drift::{finds, watched};
 use crate::advice::statuses;
 use crate::ports::store::Store as _;
+use crate::table::rows::RunRow;
 use crate::tests::world::{CREATES, World, at};
 
 const DAY: u32 = 86_400;
@@ -82,6 +83,13 @@ impl World {
         OutsideChange::all_in(&events)
     }
 
+    /// The steps of this world have fixed times.
+    async fn has_ended_first(&self, run: &RunId) {
+        let mut row = RunRow::load(self, run).await.unwrap();
+        row.run.ended_at = Some(at(0));
+        self.transact(vec![row.put().unwrap()]).await.unwrap();
+    }
+
     async fn finders(&self) -> Vec<(RunId, bool)> {
         self.listed().await.into_iter().map(|one| (one.found_by, one.certain)).collect()
     }
@@ -106,15 +114,16 @@ impl World {
 
 #[tokio::test]
 async fn a_check_with_changes_that_no_refresh_explains_is_behind_and_no_outside_change() {
-    let (world, _) = watched().await;
+    let (world, applied) = watched().await;
+    world.has_ended_first(&applied).await;
     let first = finds(&world, at(100), Some(CREATES)).await;
     assert_eq!(first.drift, Some(DriftStatus::Behind { first: None, previous: None }));
     let again = finds(&world, at(100 + DAY), Some(CREATES)).await.drift.unwrap();
-    assert_eq!(again, DriftStatus::Behind { first: Some(first.id), previous: None });
+    assert_eq!(again, DriftStatus::Behind { first: Some(first.id.clone()), previous: None });
     assert!(!again.is_news());
 
     let all = statuses(&world, &world.caller("bob").await, std::slice::from_ref(&world.workspace)).await.unwrap();
-    assert_eq!(all[&world.workspace].drift, None);
+    assert_eq!((&all[&world.workspace].drift, &all[&world.workspace].changed_inputs), (&None, &Some(first.id)));
     assert_eq!(world.listed().await, []);
 }
 
@@ -226,13 +235,9 @@ async fn a_plan_during_an_apply_blames_nobody() {
 
 #[tokio::test]
 async fn a_check_that_would_undo_a_write_to_the_state_has_drift_and_the_write_is_listed_once() {
-    let (world, _) = watched().await;
+    let (world, applied) = watched().await;
+    world.has_ended_first(&applied).await;
     world.write_state(&world.workspace, "from a laptop");
-    // The steps of this world have fixed times, and the write has to come after the apply.
-    let applied = crate::workspaces::last_applied::last_applied(&world, &world.workspace).await.unwrap().unwrap();
-    let mut row = crate::table::rows::RunRow::load(&world, &applied.id).await.unwrap();
-    row.run.ended_at = Some(at(0));
-    world.transact(vec![row.put().unwrap()]).await.unwrap();
 
     assert_eq!(finds(&world, at(100), Some(CREATES)).await.drift, Some(DriftStatus::Found { previous: None }));
     assert_eq!(Vec::from_iter(world.listed().await.iter().map(|one| one.kind)), [OutsideKind::State]);
