@@ -45,8 +45,11 @@ impl Lister<'_> {
         let retry = retry.filter(|_| !needs_other_files).map(|words| format!("{words} to retry"));
 
         step.places.extend(see_why.as_ref().map(|_| self.log_place()));
-        let is_mended_outside =
-            matches!(failure.known_cause(), Some(FailureCause::PermissionDenied | FailureCause::StateLocked));
+        // Once the steps of its causes are taken, only the retry is left.
+        let is_mended_outside = match failure.known_cause() {
+            Some(FailureCause::PermissionDenied) => !failure.denied.is_empty(),
+            cause => cause == Some(FailureCause::StateLocked),
+        };
         match (see_why, retry) {
             (_, Some(retry)) if is_mended_outside => (step.action, step.detail) = (format!("{retry}."), None),
             (Some(see_why), Some(retry)) if is_in_configuration && !run.is_preview() => {
