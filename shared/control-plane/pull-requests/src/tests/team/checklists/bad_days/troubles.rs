@@ -55,7 +55,8 @@ impl Day {
     fn place_near(&mut self, focus: u8) -> u8 {
         match self.random.u8(..6) {
             0 => self.random.choice(PLACES).unwrap(),
-            1 if focus != BILLING => NETWORK + APP - focus,
+            1 if focus == NETWORK => APP,
+            1 if focus == APP => NETWORK,
             _ => focus,
         }
     }
