@@ -163,16 +163,14 @@ impl BranchFilesKeeper<'_> {
 
         let Some(later) = self.commits_after(commit).await? else { return Ok(()) };
         // Without an upload in the item, as after an upgrade, only the reports know of newer files.
-        let overtaken = match open.iter().all(|(_, row)| row.last_bundle().is_some()) {
-            true => BTreeSet::new(),
-            false => self.affected_by(&later).await?,
-        };
+        let needs_reports = open.iter().any(|(_, row)| row.last_bundle().is_none());
+        let unaffected = if needs_reports { self.unaffected_by(&later).await? } else { Vec::new() };
         let position = |known: &CommitId| if later.contains(known) { Position::Later } else { Position::Earlier };
         let mut writes = Vec::new();
         for ((workspace, sighting), mut row) in open {
             let is_overtaken = row.last_bundle().is_none()
-                && overtaken.contains(workspace)
-                && matches!(sighting, Sighting::Affected(_));
+                && matches!(sighting, Sighting::Affected(_))
+                && unaffected.iter().any(|by_one| !by_one.contains(workspace));
             if !is_overtaken && row.take(sighting, position) {
                 writes.push(row.put()?);
             }
@@ -197,13 +195,13 @@ impl BranchFilesKeeper<'_> {
         Ok(has_commit.then(|| later.into_iter().map(|one| one.id).collect()))
     }
 
-    /// The workspaces that the jobs of these commits have reported as affected.
-    async fn affected_by(&self, commits: &[CommitId]) -> Result<BTreeSet<WorkspaceId>, Error> {
-        let affected = |report: PullRequestReport| -> Vec<WorkspaceId> {
-            let affected = report.workspaces.into_iter().filter(|one| one.result != ReportedResult::Unaffected {});
-            affected.map(|one| one.workspace).collect()
+    /// For each report about these commits, the workspaces that it calls unaffected. It can have changed one that it omits.
+    async fn unaffected_by(&self, commits: &[CommitId]) -> Result<Vec<BTreeSet<WorkspaceId>>, Error> {
+        let unaffected = |report: PullRequestReport| -> BTreeSet<WorkspaceId> {
+            let unaffected = report.workspaces.into_iter().filter(|one| one.result == ReportedResult::Unaffected {});
+            unaffected.map(|one| one.workspace).collect()
         };
-        let reports = find_push_reports(self.store, self.repository, self.branch, commits, affected).await?;
-        Ok(reports.into_values().flatten().collect())
+        let reports = find_push_reports(self.store, self.repository, self.branch, commits, unaffected).await?;
+        Ok(reports.into_values().collect())
     }
 }

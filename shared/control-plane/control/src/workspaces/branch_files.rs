@@ -173,11 +173,13 @@ impl BranchFilesRow {
     /// order and more than once, so `position` decides.
     pub fn take(&mut self, sighting: &Sighting, position: impl Fn(&CommitId) -> Position) -> bool {
         let before = self.stored.clone();
-        let Stored { uploaded, awaited, .. } = &mut self.stored;
+        let Stored { uploaded, awaited, left_at } = &mut self.stored;
         let is_later = |known: &BranchFiles| position(&known.commit) == Position::Later;
         match sighting {
             Sighting::Unaffected(commits) => awaited.retain(|known| !commits.contains(&known.commit)),
             Sighting::Affected(_) if uploaded.as_ref().is_some_and(is_later) => {}
+            // The caller has read the settings before they changed.
+            Sighting::Affected(new) if left_at.is_some_and(|left| left > new.since) => {}
             Sighting::Affected(new) => {
                 let same = uploaded.iter().chain(awaited.iter()).find(|known| known.commit == new.commit);
                 let new = same.map_or_else(|| (**new).clone(), |known| completed(known, new));

@@ -5,6 +5,7 @@ use plangate_base::digest::Digest;
 use plangate_base::ids::RunId;
 use plangate_base::purpose::CommitId;
 use plangate_control::actions::check_drift::check_drift;
+use plangate_control::actions::report::put_report;
 use plangate_control::memory::fixture::administrator;
 use plangate_control::ports::store::{Store, Write};
 use plangate_control::renewals::renew;
@@ -23,7 +24,7 @@ use serde_json::json;
 use super::gate::Team;
 use super::repository::Method;
 use super::shop::{Line, Values, settings, shop_team};
-use crate::tests::world::{ANA, APP, BILLING, BOB, CLEO, DAN, NETWORK, workspace};
+use crate::tests::world::{ANA, APP, BILLING, BOB, CLEO, DAN, NETWORK, id, workspace};
 
 impl Team {
     async fn newest_files(&self, place: u8) -> Option<BranchFiles> {
@@ -271,6 +272,25 @@ async fn after_an_upgrade_the_last_merge_counts_and_an_old_job_does_not_replace_
     team.world.wait(60);
     team.repeats_job_of_merge(old).await;
     assert_eq!(team.newest_upload(BILLING).await, (Some(number), team.bundle_of_main(BILLING)));
+}
+
+#[tokio::test]
+async fn an_old_job_brings_no_files_if_a_later_one_has_left_the_workspace_out() {
+    let mut team = shop_team(false).await;
+    let old = team.host.get().tip();
+    team.configures(BILLING, json!({ "pull_requests": null })).await;
+    let edit = team.host.get().edit(CLEO, &[(BILLING, "budget", "400")]);
+    let commit = team.host.get().push_directly(CLEO, edit);
+    let push = json!({ "repository": id().repository, "branch": "main", "earlier": [] });
+    let others = [json!({ "workspace": workspace(APP), "folder": "", "result": { "kind": "unaffected" } })];
+    let report = serde_json::from_value(json!({ "push": push, "commit": commit, "workspaces": others })).unwrap();
+    put_report(&team.world.context(), &team.world.pipeline().await, &report).await.unwrap();
+    team.settle().await;
+
+    team.configures(BILLING, json!({ "pull_requests": settings(BILLING, false)["pull_requests"] })).await;
+    team.waits(5).await;
+    team.repeats_job_of_merge(old).await;
+    assert_eq!(team.newest_files(BILLING).await, None);
 }
 
 #[tokio::test]
