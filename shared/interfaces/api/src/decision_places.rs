@@ -77,7 +77,7 @@ impl DecisionSettings<'_> {
         let in_slack = self.slack && workspace.is_some_and(|one| one.slack.is_some()) && !principal.slack.is_empty();
         let takes_comments = workspace.and_then(|one| one.pull_requests.as_ref()).is_some_and(|rules| rules.decide);
         let planned_for = run.on_merge.as_ref().map(|on_merge| &on_merge.pull_request);
-        let mut repository = run.pull_request().map(|source| &source.id).or(planned_for).map(|id| &id.repository);
+        let mut repository = run.local_pull_request().or(planned_for).map(|id| &id.repository);
         if run.unlocks() && run.is_from_forge() {
             repository = workspace.and_then(|one| one.pull_requests.as_ref()).map(|rules| &rules.repository);
         }

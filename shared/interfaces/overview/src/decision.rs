@@ -211,6 +211,9 @@ fn provenance(run: &Run, overview: Option<&Overview>) -> Vec<Fact> {
     let has_pull_requests = run.pinned.as_ref().is_some_and(|pinned| pinned.spec.pull_requests.is_some());
     if let Some((source, cause)) = run.pull_request().and_then(|source| Some((source, source.outdated?))) {
         facts.push(planned_again(source, cause, overview));
+    } else if let Some(source) = run.pull_request().filter(|source| source.is_side_run) {
+        let text = format!("the newest of {}. No review counts for this run", inert(&source.branch));
+        facts.push(Fact::new("files", text, Weight::Plain));
     } else if let Some(source) = run.pull_request().filter(|_| run.projection.is_some()) {
         let place = format!("#{} into {}", source.id.number, inert(&source.branch));
         let (text, weight) = match &source.difference {

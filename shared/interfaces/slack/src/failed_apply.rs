@@ -30,10 +30,8 @@ impl Message {
         let mut parts = [vec![text("❌ ")], card::heading(run, &run_card::untitled(subject))].concat();
         parts.extend([card::proposer(run), text(&format!("\n{lines}{effect}"))]);
         // This message is never edited, and what a pull request needs can change.
-        match run.pull_request() {
-            Some(source) => {
-                parts.push(text(&format!("\nplangate's comment in #{} has the next step.", source.id.number)))
-            }
+        match run.local_pull_request() {
+            Some(id) => parts.push(text(&format!("\nplangate's comment in #{} has the next step.", id.number))),
             None => parts.extend(checklist::line(&checklist::of(subject, &Surroundings::default()), &lines)),
         }
         let advice = failure.more_advice();

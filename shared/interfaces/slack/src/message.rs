@@ -214,8 +214,8 @@ pub(crate) fn footer(run: &Run, findings: &[Finding]) -> Value {
 
 /// Where the errors and reasons of a run are. Whoever has opened a pull request need not have the CLI.
 pub(crate) fn details(run: &Run) -> Value {
-    match run.pull_request() {
-        Some(source) => field("Details", &format!("plangate's comment in #{}", source.id.number)),
+    match run.local_pull_request() {
+        Some(id) => field("Details", &format!("plangate's comment in #{}", id.number)),
         None => field("Details", &format!("plangate show {}", run.id)),
     }
 }

@@ -21,10 +21,9 @@ const MAX_REASON_CHARS: usize = 300;
 /// A run, and what people call its workspace.
 pub(crate) type NamedRun<'a> = (&'a Run, &'a str);
 
-/// The run that gives a card its title. A failed preview has that of its commit.
+/// The run that gives a card its title. A failed preview has that of its commit, and a side run can have one of its own.
 pub(crate) fn leading<'a>(runs: &[NamedRun<'a>]) -> Option<&'a Run> {
-    let runs = || runs.iter().map(|(run, _)| *run);
-    runs().find(|run| run.pull_request().is_some()).or_else(|| runs().next())
+    runs.iter().map(|(run, _)| *run).min_by_key(|run| (run.is_side_run(), run.pull_request().is_none()))
 }
 
 /// Returns the block with the title of the runs, or else `fallback`, and the results of all. `end` follows on their last line, and

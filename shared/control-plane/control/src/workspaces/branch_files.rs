@@ -221,12 +221,18 @@ impl BranchFilesRow {
 
         let history = ApplyHistory::load(store, workspace).await?;
         let last = last_applicable(&mut ChainRow::of_workspace(store, workspace).await?);
+        let mut of_side_run = None;
         for id in last.iter().chain(history.newest_first()).chain(&history.current) {
             let Some(run) = RunRow::find(store, id).await?.map(|row| row.run).filter(is_recent) else { continue };
             let Some(source) = run.pull_request() else { continue };
+            // It has the files that were found here before, and its apply ends a baseline.
+            if source.is_side_run {
+                of_side_run.get_or_insert_with(|| files(&run, &source.branch, &source.commit, None));
+                continue;
+            }
             let is_of_branch = source.id.repository.is_same(&rules.repository)
                 && rules.branch.as_ref().is_none_or(|branch| branch.as_str() == source.branch);
-            if !is_of_branch || run.is_proposed_as_rollback() || run.is_side_run() {
+            if !is_of_branch || run.is_proposed_as_rollback() {
                 continue;
             }
             if source.merged {
@@ -242,7 +248,7 @@ impl BranchFilesRow {
         }
 
         // Applies from the CLI can have brought any later commit.
-        let Some(baseline) = history.current_baseline() else { return Ok(None) };
+        let Some(baseline) = history.current_baseline() else { return Ok(of_side_run) };
         let Some(run) = RunRow::find(store, &baseline.run).await?.map(|row| row.run).filter(is_recent) else {
             return Ok(None);
         };

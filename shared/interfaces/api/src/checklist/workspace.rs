@@ -174,8 +174,8 @@ impl AdvisedWorkspace {
         let proposer = &holder.proposer.person;
         let by = Some(format!("an approver or `{proposer}`"));
         let cancel = NextStep { by, ..self.on_run(StepKind::Cancel, &holder.id) };
-        let way = match holder.pull_request() {
-            Some(source) => self.comment(Some(&source.id), Verb::Cancel).to_string(),
+        let way = match holder.local_pull_request() {
+            Some(id) => self.comment(Some(id), Verb::Cancel).to_string(),
             None if self.follows_branch => "its Reject button in Slack".to_owned(),
             None => cancel.to_string(),
         };

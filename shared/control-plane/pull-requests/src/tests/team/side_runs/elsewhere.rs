@@ -59,11 +59,14 @@ async fn a_reader_with_only_a_baseline_gets_its_run() {
     team.changes_network(ANA, (NETWORK, "size", "2")).await;
     assert!(team.side_applies(APP).is_empty());
 
-    let number = team.changes_network(ANA, NEW_SUBNET).await;
-    let run = team.side_run(number, APP).await.unwrap();
-    assert_eq!(run.findings(), []);
-    assert!(team.decides_on(CLEO, run, Choice::Approve).await);
-    team.assert_all_is_well();
+    // The second time, an apply has ended the baseline, and no job has uploaded the reader's files yet.
+    for subnets in ["a,b,c", "a,b,c,d"] {
+        let number = team.changes_network(ANA, (NETWORK, "subnets", subnets)).await;
+        let run = team.side_run(number, APP).await.unwrap();
+        assert_eq!(run.findings(), []);
+        assert!(team.decides_on(CLEO, run, Choice::Approve).await);
+        team.assert_all_is_well();
+    }
 }
 
 #[tokio::test]
@@ -98,7 +101,17 @@ async fn a_reader_in_another_repository_shows_only_its_name_and_a_link() {
     }
     assert_eq!(team.side_run(number, APP).await.unwrap(), run);
     assert!(!team.decides_on(ANA, run.clone(), Choice::Approve).await);
-    assert!(team.decides_on(DAN, run, Choice::Approve).await);
+    assert!(team.decides_on(DAN, run.clone(), Choice::Approve).await);
+    let run = team.run(&run.id).await;
+    assert_eq!(
+        run.status,
+        Status::Applied,
+        "{:?} {:?} {:?} {:?}",
+        run.failure,
+        run.cancel,
+        run.findings(),
+        run.pull_request()
+    );
     team.assert_equal_to_main();
     assert!(!team.comment_of(number).contains("placement"));
 }
