@@ -106,8 +106,9 @@ impl Surveyor<'_> {
                 }
                 (None, Some(false)) => false,
                 // A push whose job was skipped affects every workspace, but only when no report is to be expected any more.
-                (None, None) => match landing.update.as_ref().and_then(|update| update.at) {
-                    Some(at) => at.seconds_until(now) >= REPORT_SECONDS,
+                (None, None) => match &landing.update {
+                    Some(update) => update.at.is_none_or(|at| at.seconds_until(now) >= REPORT_SECONDS),
+                    // The git host lists neither the oldest updates, nor at once the newest.
                     None => newest_reported.is_some_and(|reported| reported < position),
                 },
             };

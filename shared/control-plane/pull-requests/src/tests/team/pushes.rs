@@ -297,7 +297,7 @@ async fn a_comment_claims_nothing_about_a_push_until_its_job_has_reported() {
         team.host.get().updates.last_mut().unwrap().at = Some(team.world.now());
         let number = team.host.get().open(ANA);
         team.pushes(number, ANA).await;
-        let is_named = |team: &Team| team.host.get().pull(number).shown.contains(&format!("commit {}", commit.short()));
+        let is_named = |team: &Team| team.host.get().pull(number).shown.contains(commit.short());
         assert!(!is_named(&team));
 
         if is_affected {
@@ -316,5 +316,5 @@ async fn a_comment_warns_of_a_push_whose_job_never_comes() {
     team.host.get().updates.last_mut().unwrap().at = Some(team.world.now());
     let number = team.opens(ANA).await;
     team.waits(20).await;
-    assert!(team.host.get().pull(number).shown.contains(&format!("commit {}", commit.short())));
+    assert!(team.host.get().pull(number).shown.contains(commit.short()));
 }
