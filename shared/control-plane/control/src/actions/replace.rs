@@ -13,14 +13,14 @@ use crate::table::rows::RunRow;
 use crate::waiting::earlier_runs::{self, Earlier};
 use crate::waiting::queue::wake;
 
-/// Cancels a run because `successor`, such as `#42`, includes its change. An approved or urgent run goes on. Returns the run as it is then.
+/// Cancels a run for the newer files of `successor`, such as `#42`. An approved or urgent run goes on. Returns the run as it is then.
 pub async fn replace_unapproved(context: &StepContext<'_>, run: &RunId, successor: &str) -> Result<Run, Error> {
     // The cancel is written on condition of the record that this has seen, so either an approval or the cancel comes too late.
     let permit = |run: &Run| match is_replaceable(run) {
         true => Ok(()),
         false => Err(Refusal::new(ErrorCode::AlreadyDecided, "the run is approved, urgent or finished")),
     };
-    let request = CancelRequest { reason: Some(format!("{successor} includes this change")) };
+    let request = CancelRequest { reason: Some(format!("{successor} has newer files for this workspace")) };
     match cancel_as(context, &Actor::branch(), run, &request, permit).await {
         Err(Error::Refused(_)) => Ok(RunRow::load(context.store, run).await?.run),
         replaced => replaced,

@@ -58,13 +58,13 @@ async fn an_older_merge_is_applied_with_the_newer_one_whose_approver_wrote_neith
 }
 
 #[tokio::test]
-async fn an_older_merge_that_waits_behind_a_newer_one_is_canceled() {
+async fn an_older_merge_follows_the_run_of_a_newer_one() {
     let mut team = two(json!({})).await;
     team.merges(&[1], ANA, Method::Merge).await;
     team.merges(&[2], BOB, Method::Merge).await;
     team.says(2, BOB, "apply").await;
     team.says(1, ANA, "apply").await;
-    shows(&team, 1, "wait for `#2` by bob");
+    shows(&team, 1, "follow `#2`");
     has(&team.host.get().status(1), "Waiting");
     assert!(team.approves(CLEO).await && !team.approves(CLEO).await);
     assert_eq!(team.host.get().status(1), "Applied: included in the apply of #2");
@@ -217,11 +217,11 @@ async fn a_team_of_two_is_warned_before_the_merge_and_gets_no_run_that_nobody_ca
 }
 
 #[tokio::test]
-async fn quick_merges_propose_their_runs_in_turn_and_a_batch_proposes_one() {
+async fn quick_merges_and_a_batch_end_in_one_run() {
     let mut team = two(json!({ "propose_on_merge": true })).await;
     team.merges(&[1], ANA, Method::Squash).await;
     team.merges(&[2], BOB, Method::Squash).await;
-    assert!(team.approves(BOB).await && team.approves(ANA).await && team.estate.len() == 2);
+    assert!(!team.approves(BOB).await && team.approves(ANA).await && team.estate.len() == 2);
 
     let mut team = two(json!({ "propose_on_merge": true })).await;
     team.merges(&[1, 2], BOB, Method::Rebase).await;
@@ -284,9 +284,11 @@ async fn a_pull_request_that_is_merged_while_its_apply_waits_reserves_nothing() 
     let mut team = two(before_merge()).await;
     team.says(1, ANA, "apply").await;
     team.merges(&[1], ANA, Method::Squash).await;
+    team.approves_without_task(CLEO).await;
     team.merges(&[2], BOB, Method::Squash).await;
     team.says(2, BOB, "apply").await;
-    assert!(team.approves(CLEO).await && !team.waiting().await.unwrap().is_rollback());
+    team.lets_apply_begin().await;
+    assert!(!team.waiting().await.unwrap().is_rollback());
     assert!(team.approves(CLEO).await && team.estate.len() == 2);
 }
 

@@ -70,9 +70,8 @@ async fn a_refresh_does_not_count_as_the_apply_of_its_pull_request() {
     team.says(2, ANA, "apply --refresh-only").await;
     assert!(team.approves(CLEO).await);
     team.webhook(1).await;
-    for number in [1, 2] {
-        has(&team.host.get().status(number), "Not applied");
-    }
+    has(&team.host.get().status(1), "Waiting");
+    has(&team.host.get().status(2), "Not applied");
 
     team.says(2, ANA, "apply").await;
     assert_eq!(Vec::from_iter(team.world.applies().iter().map(|run| run.options.is_default())), [false, true]);

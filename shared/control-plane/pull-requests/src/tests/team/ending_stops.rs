@@ -49,8 +49,9 @@ async fn approving_the_correction_of_a_rejected_merge_ends_its_stop() {
 async fn approving_an_older_commit_does_not_end_it() {
     let mut team = releasing_team(false).await;
     team.rejects_and_corrects().await;
+    team.approves_without_task(BOB).await;
     team.lands(ANA, BOB).await;
-    assert!(team.approves(BOB).await);
+    team.lets_apply_begin().await;
     assert_eq!(reasons(&team.waiting().await.unwrap()), ["stopped-change", PAUSED]);
 }
 

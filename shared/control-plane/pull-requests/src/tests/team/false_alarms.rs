@@ -143,8 +143,9 @@ async fn a_merge_that_only_waited_for_another_has_the_plan_that_was_reviewed() {
         team.lands(ANA, BOB).await;
         let number = team.reviewed_pull_request(CLEO).await;
         team.host.get().pull(number).own.extend(has_surprise.then_some((CLEO, 900)));
+        team.approves_without_task(DAN).await;
         team.merges(&[number], CLEO, Method::Squash).await;
-        assert!(team.approves(DAN).await);
+        team.lets_apply_begin().await;
 
         let run = team.waiting().await.unwrap();
         let difference = run.pull_request().unwrap().difference.as_ref().unwrap();

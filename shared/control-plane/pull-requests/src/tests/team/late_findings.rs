@@ -11,9 +11,18 @@ use serde_json::json;
 use super::auto_approval::{reasons, releasing_team};
 use super::cases::{has, shows};
 use super::gate::Team;
-use crate::tests::world::{BOB, CLEO, DAN};
+use crate::tests::world::{ANA, BOB, CLEO, DAN, spec};
 
 impl Team {
+    /// A direct push would replace any other waiting run.
+    async fn urgent_release_waits(&mut self) -> Run {
+        self.configures(1, json!({ "pull_requests": spec(1, &json!({}))["pull_requests"] })).await;
+        self.may_approve("ana", true).await;
+        let number = self.lands(ANA, BOB).await;
+        self.says(number, ANA, "apply --urgent the shop is down").await;
+        self.waiting().await.unwrap()
+    }
+
     async fn sends(&mut self, decision: Choice, run: &Run, projection: Digest) -> Result<(), Error> {
         let request = DecisionRequest { decision, projection, reason: Some("copied".to_owned()), signed: None };
         let caller = self.caller(DAN).await;
@@ -24,7 +33,7 @@ impl Team {
 #[tokio::test]
 async fn a_copied_command_is_refused_after_each_new_finding_and_the_refusal_has_the_one_that_works() {
     let mut team = releasing_team(false).await;
-    let run = team.release_waits_in(1).await;
+    let run = team.urgent_release_waits().await;
     let plan = run.projection.as_ref().unwrap().object.digest;
     let mut copied = plan;
     shows(&team, 2, &format!("--projection {copied}"));
@@ -47,7 +56,7 @@ async fn a_copied_command_is_refused_after_each_new_finding_and_the_refusal_has_
 #[tokio::test]
 async fn a_rejection_needs_no_new_digest() {
     let mut team = releasing_team(false).await;
-    let run = team.release_waits_in(1).await;
+    let run = team.urgent_release_waits().await;
     team.pushes_directly(CLEO).await;
     team.sends(Choice::Reject, &run, run.projection.as_ref().unwrap().object.digest).await.unwrap();
 }
@@ -58,7 +67,7 @@ async fn the_first_of_two_approvals_has_to_be_repeated_after_a_new_finding() {
     let policy = json!({ "schema": "plangate.policy.v1", "approvals": [{ "people": 2 }] });
     team.put(DocumentKind::Policy, "default", policy).await;
     team.breaks_glass(BOB);
-    team.release_waits_in(1).await;
+    team.urgent_release_waits().await;
     assert!(!team.approves(BOB).await);
 
     team.pushes_directly(CLEO).await;

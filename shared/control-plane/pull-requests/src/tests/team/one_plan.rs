@@ -104,7 +104,7 @@ async fn a_merge_behind_another_one_or_after_a_stop_is_planned_first() {
             assert!(team.decides(CLEO, Choice::Reject).await);
         }
         team.merges(&[2], BOB, Method::Merge).await;
-        assert_eq!(runs_of_tip(&team), (1, usize::from(is_rejected)));
+        assert_eq!(runs_of_tip(&team), (1, 1));
     }
 }
 

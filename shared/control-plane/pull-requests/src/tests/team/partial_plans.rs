@@ -103,7 +103,7 @@ async fn a_partial_apply_of_a_later_merge_does_not_count_for_an_earlier_one() {
     team.says(2, ANA, &format!("apply {TARGET}")).await;
     assert!(team.approves(CLEO).await);
     team.webhook(1).await;
-    has(&team.host.get().status(1), "Not applied");
+    has(&team.host.get().status(1), "Waiting");
     team.says(2, ANA, "apply").await;
     assert!(team.approves(CLEO).await);
     team.webhook(1).await;

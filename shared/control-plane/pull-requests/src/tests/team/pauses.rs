@@ -131,10 +131,11 @@ async fn an_expiry_or_the_rejection_of_an_unmerged_change_pauses_nothing() {
 #[tokio::test]
 async fn a_rollback_in_staging_holds_back_a_run_that_never_waited_for_staging() {
     let mut team = two_environments().await;
-    let earlier = team.release_waits_in(1).await;
+    team.release_waits_in(1).await;
     team.configures(1, auto_approval(false)).await;
+    team.approves_without_task(DAN).await;
     team.lands(ANA, BOB).await;
-    assert!(team.decides_on(DAN, earlier, Choice::Approve).await);
+    team.lets_apply_begin().await;
     assert_eq!(team.waiting().await.unwrap().after, []);
     team.rolls_back(STAGING).await;
 
@@ -161,7 +162,8 @@ async fn a_change_that_is_reverted_in_staging_only_does_not_reach_production_wit
 
 #[tokio::test]
 async fn a_pause_stops_a_run_during_its_review_and_after_its_auto_approval() {
-    for (steps, expected) in [(1, Status::AwaitingApproval), (2, Status::Failed)] {
+    // The first run needs a person, so the later merge replaces it.
+    for (steps, expected) in [(1, Status::Canceled), (2, Status::Failed)] {
         let mut team = releasing_team(false).await;
         team.is_stepping = true;
         team.lands(ANA, BOB).await;
@@ -234,13 +236,12 @@ async fn an_approved_run_resumes_only_if_it_has_the_head_and_has_shown_the_lates
     let mut team = two_environments().await;
     team.fixes_urgently(STAGING).await;
     team.lands(ANA, BOB).await;
+    team.approves_without_task(DAN).await;
     team.lands(ANA, BOB).await;
-    assert!(team.approves(DAN).await);
+    team.lets_apply_begin().await;
     assert_eq!(team.pauses().await, [true, true], "it was not the head");
 
-    for _ in 0..2 {
-        assert!(team.approves(DAN).await);
-    }
+    assert!(team.approves(DAN).await);
     team.is_stepping = true;
     assert!(team.approves(DAN).await && team.step(vec![team.last_production_run()]).await);
     team.may_approve("bob", true).await;

@@ -23,6 +23,7 @@ use crate::tests::world::{ANA, APP, BILLING, BOB, CLEO, DAN, NETWORK, name, work
 async fn approving_team(has_staging: bool) -> Team {
     let rules = json!({ "propose_on_merge": true });
     let mut team = Team::new(rules.clone()).await;
+    team.host.get().has_equal_environments = true;
     if has_staging {
         team.adds_staging(rules).await;
     }
@@ -36,6 +37,17 @@ fn number_of(run: &Run) -> u64 {
 }
 
 impl Team {
+    /// `by` approves the waiting run, and its apply waits for a task until [`Self::lets_apply_begin`]. No later merge replaces it.
+    pub(super) async fn approves_without_task(&mut self, by: u64) {
+        self.lacks_capacity = true;
+        assert!(self.approves(by).await);
+    }
+
+    pub(super) async fn lets_apply_begin(&mut self) {
+        self.lacks_capacity = false;
+        self.waits(1).await;
+    }
+
     async fn assert_nothing_is_stopped(&self) {
         for place in self.places() {
             assert_eq!(Stops::load(&self.world.store, &place).await.unwrap().open(), []);
@@ -83,7 +95,7 @@ async fn the_merge_of_a_hotfix_replaces_the_run_that_would_undo_it() {
 }
 
 #[tokio::test]
-async fn a_merge_elsewhere_or_with_the_same_files_replaces_nothing() {
+async fn a_merge_or_push_elsewhere_replaces_nothing() {
     let mut team = shop_team(false).await;
     team.lands_change(ANA, &[(BILLING, "budget", "200")]).await;
     let run = team.waiting_in(BILLING).await.unwrap();
@@ -93,8 +105,7 @@ async fn a_merge_elsewhere_or_with_the_same_files_replaces_nothing() {
     let mut team = approving_team(false).await;
     team.lands(ANA, BOB).await;
     let run = team.waiting().await.unwrap();
-    let commit = team.host.get().push_directly(CLEO, Default::default());
-    team.repeats_job_of_merge(commit).await;
+    team.pushes_readme(CLEO).await;
     assert_eq!(team.waiting().await.unwrap().id, run.id);
 }
 
@@ -102,13 +113,11 @@ async fn a_merge_elsewhere_or_with_the_same_files_replaces_nothing() {
 async fn an_approved_run_goes_on_and_the_later_one_follows_it() {
     let mut team = approving_team(false).await;
     let earlier = team.lands(ANA, BOB).await;
-    team.lacks_capacity = true;
-    assert!(team.approves(DAN).await);
+    team.approves_without_task(DAN).await;
     let later = team.lands(CLEO, BOB).await;
     assert_eq!(team.open_steps(later).await, [StepCode::Wait]);
 
-    team.lacks_capacity = false;
-    team.waits(1).await;
+    team.lets_apply_begin().await;
     assert!(team.estate.contains(&team.resource_of(earlier)) && !team.has_applied_main());
     // Her change is applied, so Ana may approve what is left.
     assert!(team.approves(ANA).await && team.has_applied_main());
@@ -169,6 +178,28 @@ async fn each_merge_keeps_its_run_if_nobody_could_approve_one_for_both() {
     team.merges(&[of_both], ANA, Method::Squash).await;
 
     assert_eq!(number_of(&team.waiting().await.unwrap()), earlier);
+    assert!(team.approves(BOB).await && team.has_applied_main());
+}
+
+#[tokio::test]
+async fn a_revert_of_the_merge_that_nobody_can_approve_frees_the_earlier_one() {
+    let mut team = approving_team(false).await;
+    for person in ["cleo", "dan"] {
+        team.may_approve(person, false).await;
+    }
+    let earlier = team.lands(ANA, BOB).await;
+    team.waits(61).await;
+    let of_both = team.opens(BOB).await;
+    team.reviews(of_both, ANA).await;
+    team.merges(&[of_both], ANA, Method::Squash).await;
+    assert_eq!(team.open_steps(earlier).await, [StepCode::AddApprover]);
+
+    let revert = team.host.get().open_with(BOB, Default::default());
+    team.reviews(revert, ANA).await;
+    let unwanted = team.resource_of(of_both);
+    team.host.get().removes = Some(unwanted);
+    team.merges(&[revert], BOB, Method::Squash).await;
+    team.says(earlier, ANA, "apply").await;
     assert!(team.approves(BOB).await && team.has_applied_main());
 }
 

@@ -157,7 +157,6 @@ async fn a_waiting_run_whose_merge_is_reverted_is_canceled() {
         team.lands(BOB, DAN).await;
         let run = team.run(&run.id).await;
         assert_eq!(run.status, Status::Canceled);
-        has(&told(&run), "canceled: by plangate: This change was reverted by #2.");
         shows(&team, 1, "Reverted by `#2`");
         assert_eq!(team.problems(DAN).await, []);
         team.loses_webhooks = false;
@@ -180,7 +179,8 @@ async fn a_revert_is_noticed_although_another_commit_follows_before_it_is_planne
     // Nothing plans this one, as if it concerned other workspaces.
     team.host.get().merge(next, CLEO, Method::Squash);
     team.repeats_job_of_merge(reverting).await;
-    has(&told(&team.run(&run.id).await), "canceled: by plangate: This change was reverted by #2.");
+    assert_eq!(team.run(&run.id).await.status, Status::Canceled);
+    shows(&team, 1, "Reverted by `#2`");
 }
 
 #[tokio::test]
@@ -216,6 +216,7 @@ async fn an_urgent_comment_needs_the_right_and_a_second_person_and_can_cancel_th
     team.lands(ANA, DAN).await;
     team.says(1, ANA, "apply").await;
     let holder = team.waiting().await.unwrap();
+    team.approves_without_task(DAN).await;
     team.lands(BOB, DAN).await;
     team.says(2, BOB, "apply --urgent the shop is down").await;
     shows(&team, 2, "requires the `urgent` permission");
@@ -224,8 +225,9 @@ async fn an_urgent_comment_needs_the_right_and_a_second_person_and_can_cancel_th
     team.says(2, BOB, "apply test --urgent the shop is down --cancel-waiting").await;
     let urgent = team.waiting().await.unwrap();
     assert_eq!(urgent.urgent().unwrap().as_str(), "the shop is down");
-    shows(&team, 1, "Canceled");
+    shows(&team, 1, "follow `#2`");
     assert!(team.run(&holder.id).await.has_made_way());
+    team.lacks_capacity = false;
     assert!(!team.approves(BOB).await && team.approves(DAN).await);
     assert_eq!(team.estate.len(), 2);
 

@@ -5,7 +5,6 @@ use plangate_base::types::Kind;
 use plangate_control::pull_requests::records;
 use plangate_records::failure::FailureReason;
 use plangate_records::pull_request::{CommandAnswer, PullRequestId};
-use plangate_records::run::Choice;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::settings::DocumentKind;
 use serde_json::json;
@@ -35,9 +34,8 @@ async fn a_merge_that_waits_for_its_turn_is_withdrawn_and_stays_a_stopped_change
     assert!(!team.host.get().passes(withdrawn));
 
     team.sets_night(false).await;
-    assert_eq!(reasons(&team.waiting().await.unwrap()), [PAUSED]);
-    assert!(team.approves(DAN).await);
-    assert!(team.estate.contains(&team.resource_of(earlier)) && !team.estate.contains(&team.resource_of(withdrawn)));
+    assert!(team.last_production_run().was_replaced());
+    assert!([earlier, withdrawn].iter().all(|number| !team.estate.contains(&team.resource_of(*number))));
     assert_eq!(team.waiting().await, None);
 
     team.lands(CLEO, BOB).await;
@@ -45,7 +43,7 @@ async fn a_merge_that_waits_for_its_turn_is_withdrawn_and_stays_a_stopped_change
 }
 
 #[tokio::test]
-async fn approving_an_earlier_merge_of_the_same_resources_leaves_the_later_one_stopped() {
+async fn a_command_in_an_earlier_merge_shows_that_the_later_one_is_stopped() {
     for is_reviewed in [true, false] {
         let mut team = releasing_team(false).await;
         team.configures(1, auto_approval(false)).await;
@@ -65,11 +63,10 @@ async fn approving_an_earlier_merge_of_the_same_resources_leaves_the_later_one_s
         assert!(team.cancels(later, ANA).await.done);
         team.webhook(first).await;
 
-        let (stops, earlier) = (team.listed_stops().await, team.run(&earlier).await);
-        has(&stops, "which ana canceled");
-        assert_eq!(reasons(&earlier).contains(&"stopped-change"), !is_reviewed);
-        assert!(team.decides_on(DAN, earlier.clone(), Choice::Approve).await);
-        assert_eq!((team.run(&earlier.id).await.status, team.listed_stops().await), (Status::Applied, stops));
+        has(&team.listed_stops().await, "which ana canceled");
+        assert!(team.run(&earlier).await.was_replaced());
+        team.says(first, CLEO, "apply").await;
+        assert!(reasons(&team.waiting().await.unwrap()).contains(&"stopped-change"));
     }
 }
 
