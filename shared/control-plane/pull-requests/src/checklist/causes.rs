@@ -72,7 +72,11 @@ impl Lister<'_> {
         }
         let (run, lock) = situation.state_lock(workspace)?;
         let step = Step::remove_state_lock(run, lock);
-        Some(if run.is_preview() { step.with_detail("If it was released, `/plangate plan` shows that.") } else { step })
+        Some(if run.is_preview() {
+            step.with_detail("If the lock is already gone, this needs no approval.")
+        } else {
+            step
+        })
     }
 
     fn of_removal(&self, removal: &Run) -> Step {

@@ -66,7 +66,7 @@ async fn can_stand_for(context: &StepContext<'_>, earlier: &Run, run: &Run) -> R
     };
     // What a plan has seen of a state lock is not worth an approval.
     let has_other_lock =
-        earlier.agreements.is_empty() && earlier.state_lock_in_the_way() != run.state_lock_in_the_way();
+        earlier.approvals().next().is_none() && earlier.state_lock_in_the_way() != run.state_lock_in_the_way();
     let is_stale = loses_reviews || has_other_lock || earlier.findings().iter().any(is_mended);
     if !earlier.collects_approvals() || !is_alike || is_stale || run.forbidden_by().is_some() {
         return Ok(false);

@@ -3,12 +3,14 @@
 use plangate_api::{ChangeState, Role, StepCode};
 use plangate_base::outside_call::Denial;
 use plangate_control::memory::fixture::edit_run;
+use plangate_control::workspaces::standing;
 use plangate_findings::{Detail, MissingPermission, PermissionObstacle};
 use plangate_records::failure::{FailureCause, FailureReason};
 use plangate_records::protocol::receipt::PhaseFailure;
 use plangate_records::run::{Choice, failure};
 use serde_json::json;
 
+use crate::tests::team::gate::Team;
 use crate::tests::team::repository::Method;
 use crate::tests::team::shop::shop_team;
 use crate::tests::world::{ANA, APP, BILLING, BOB, CLEO, DAN, NETWORK, workspace};
@@ -117,9 +119,20 @@ async fn a_hotfix_is_merged_before_any_approval_that_would_undo_it() {
         team.reviews(number, BOB).await;
         if !is_written_before_the_preview {
             team.applies_from_laptop((NETWORK, "size", "9"));
-            team.merges(&[number], ANA, Method::Squash).await;
         }
-        assert_eq!(team.open_steps(number).await[..2], [StepCode::MergeOrRevert, StepCode::Approve]);
+        let story = async |team: &Team| {
+            let standing = standing::find(&team.world.store, &workspace(NETWORK)).await.unwrap();
+            let findings = Vec::from_iter(team.views(number).await.iter().map(|view| view.run.findings().to_vec()));
+            format!("{is_written_before_the_preview} {standing:?} {findings:?}\n{}", team.host.get().pull(number).shown)
+        };
+        assert_ne!(team.open_steps(number).await[0], StepCode::Approve, "{}", story(&team).await);
+        team.merges(&[number], ANA, Method::Squash).await;
+        assert_eq!(
+            team.open_steps(number).await,
+            [StepCode::MergeOrRevert, StepCode::Approve],
+            "{}",
+            story(&team).await
+        );
         team.assert_same_everywhere(number, "the hotfix").await;
 
         // The pull request with the hotfix also changes something else, and is not sent after itself.

@@ -24,7 +24,8 @@ impl Team {
         let stored = Checklists::load(&self.world.store, &pull_request).await.unwrap();
         let mut runs = self.world.runs();
         runs.retain(|run| run.pull_request_id().as_ref() == Some(&pull_request));
-        runs.retain(|run| run.kept_run().is_none() && !run.is_only_claimed());
+        let has_failed_here = |run: &Run| run.status == Status::Failed && stored.runs().any(|(id, _)| *id == run.id);
+        runs.retain(|run| run.kept_run().is_none() && (!run.is_only_claimed() || has_failed_here(run)));
         runs.sort_by_key(|run| run.kind == Kind::Applicable || run.status == Status::Failed);
 
         let newest = BTreeMap::from_iter(runs.into_iter().map(|run| (run.workspace.clone(), run)));

@@ -2,6 +2,7 @@
 
 use plangate_api::{ChangeState, StepCode};
 use plangate_base::purpose::PullRequestId;
+use plangate_control::documents::known_workspace;
 use plangate_control::pull_requests::records;
 use plangate_control::table::rows::LockRow;
 use plangate_control::workspaces::apply_history::ApplyHistory;
@@ -71,16 +72,23 @@ async fn the_lock_that_a_preview_has_seen_is_removed_before_the_merge() {
 }
 
 #[tokio::test]
-async fn a_new_plan_shows_that_the_lock_was_released() {
-    let mut team = shop_team(true).await;
-    team.leaves_lock(BILLING);
-    let number = team.opens_change(ANA, &[(BILLING, "budget", "200")]).await;
-    team.reviews(number, BOB).await;
-    team.estate_mut(BILLING).lock = None;
+async fn a_lock_that_was_released_costs_neither_an_approval_nor_the_review() {
+    for is_reviewed in [false, true] {
+        let mut team = shop_team(true).await;
+        team.leaves_lock(BILLING);
+        let number = team.opens_change(ANA, &[(BILLING, "budget", "200")]).await;
+        if is_reviewed {
+            team.reviews(number, BOB).await;
+        }
+        team.estate_mut(BILLING).lock = None;
 
-    team.says(number, ANA, "plan").await;
-    assert_eq!(team.open_steps(number).await, [StepCode::Merge]);
-    assert!(!team.answer_to(number, ANA, "unlock").await.done);
+        team.says(number, ANA, "plan").await;
+        if is_reviewed {
+            assert_eq!(team.unlocks(number).await.status, Status::Failed);
+        }
+        assert_eq!(team.first_step(number).await, Some(if is_reviewed { StepCode::Merge } else { StepCode::Review }));
+        assert!(!team.answer_to(number, ANA, "unlock").await.done);
+    }
 }
 
 #[tokio::test]
@@ -189,7 +197,7 @@ async fn the_id_keeps_a_reservation_and_the_bare_command_ends_it() {
     team.leaves_lock(BILLING);
     team.pushes_change(number, ANA, &[(BILLING, "budget", "300")]).await;
     let is_reserved = async |team: &Team| {
-        let spec = plangate_control::documents::known_workspace(&team.world.store, &workspace(BILLING)).await.unwrap();
+        let spec = known_workspace(&team.world.store, &workspace(BILLING)).await.unwrap();
         ApplyHistory::load(&team.world.store, &workspace(BILLING)).await.unwrap().reserved_for(&spec).is_some()
     };
 
