@@ -58,14 +58,14 @@ async fn a_later_workspace_waits_for_the_one_before_it_without_a_plan_of_its_own
 }
 
 #[tokio::test]
-async fn an_older_job_a_repeated_one_and_one_that_is_ahead_of_the_webhook_keep_their_plans() {
+async fn an_older_job_and_a_repeated_one_keep_their_plans_and_one_that_is_ahead_of_the_webhook_makes_none() {
     for (plans_once, loses_webhooks) in [(false, false), (true, true)] {
         let mut team = reviewed(false).await;
         (team.plans_once, team.loses_webhooks) = (plans_once, loses_webhooks);
         team.merges(&[1], ANA, Method::Squash).await;
         team.loses_webhooks = false;
         team.webhook(1).await;
-        assert_eq!(runs_of_tip(&team), (1, 1));
+        assert_eq!(runs_of_tip(&team), (usize::from(!plans_once), 1));
     }
     let mut team = reviewed(false).await;
     team.merges(&[1], ANA, Method::Squash).await;
