@@ -8,21 +8,20 @@ use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::types::Kind;
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
-use plangate_records::settings::grant::Action;
 
-use crate::access::person_may;
 use crate::background::drift::{Turn, propose_drift_check};
 use crate::context::StepContext;
 use crate::documents::existing_workspace;
 use crate::error::Error;
 use crate::ports::store::{Item, Store, StoreError, Write};
+use crate::pull_requests::records;
 use crate::table::keys::{UNCHECKED_READERS, readers_key};
 use crate::table::retry::{Attempt, commit};
 use crate::table::rows::RunRow;
 use crate::workspaces::drift_results::DriftCheckRow;
 use crate::workspaces::last_applied::last_applied;
 use crate::workspaces::owned_objects::Relation;
-use crate::workspaces::{branch_files, outputs, owned_objects, search_index, workspace_overview};
+use crate::workspaces::{branch_files, outputs, owned_objects, search_index, unread_outputs, workspace_overview};
 
 /// Checks the readers of all applies whose mark is open. Returns the number of proposed runs.
 pub async fn check_all(
@@ -41,7 +40,8 @@ pub async fn check_all(
     Ok(proposed)
 }
 
-/// Checks the readers of one apply. Its mark stays open while one of them is frozen or busy. Returns the number of proposed runs.
+/// Checks the readers of one apply. Its mark stays open while one of them is frozen or busy, or its pull request has not seen it.
+/// Returns the number of proposed runs.
 ///
 /// # Errors
 /// There is no randomness, or AWS does not answer.
@@ -75,7 +75,9 @@ pub async fn check(
             let run = RunId::new(now, random().ok_or_else(none)?);
             let is_due = async || last_check_if_due(store, reader, &source, head.current.digest).await;
             let turn = match is_due().await {
-                Ok(Some(_)) if is_left_to_pull_request(context, reader, &source).await? => Ok(Turn::NotDue),
+                Ok(Some(_)) if let Some(turn) = Box::pin(left_to_pull_request(store, reader, &source)).await? => {
+                    Ok(turn)
+                }
                 Ok(Some(_)) if is_busy(store, reader).await? => Ok(Turn::Waits),
                 Ok(Some(_)) => propose_drift_check(context, bucket, reader, &run, is_due).await,
                 other => other.map(|_| Turn::NotDue),
@@ -146,18 +148,20 @@ async fn last_check_if_due(
     Ok((is_due && existing_workspace(store, reader).await?.is_some()).then_some(row))
 }
 
-/// Whether the pull request of `source` can propose a run in `reader`. That needs the reader's files, and somebody's permission.
-async fn is_left_to_pull_request(context: &StepContext<'_>, reader: &WorkspaceId, source: &Run) -> Result<bool, Error> {
-    let StepContext { store, now, .. } = *context;
-    if source.pull_request().is_none() || Box::pin(branch_files::find(store, reader)).await?.is_none() {
-        return Ok(false);
+/// What becomes of the check of `reader` because a pull request looks after it. `None` if none does, or it could not propose a run.
+async fn left_to_pull_request(store: &dyn Store, reader: &WorkspaceId, source: &Run) -> Result<Option<Turn>, Error> {
+    if Box::pin(branch_files::find(store, reader)).await?.is_none() {
+        return Ok(None);
     }
-    for person in source.proposer.people() {
-        if person_may(store, person, Action::Propose, reader, now).await? {
-            return Ok(true);
-        }
+    let Some(change) = unread_outputs::find(store, reader).await?.pop() else { return Ok(Some(Turn::NotDue)) };
+    let Some(pull_request) = change.pull_request() else { return Ok(None) };
+
+    let record = records::find(store, &pull_request.id).await?;
+    if !record.passed_on.contains(&change.id) {
+        return Ok((change.id == source.id).then_some(Turn::Waits));
     }
-    Ok(false)
+    let has_refusal = record.side_runs.get(reader).is_some_and(|entry| entry.refusal.is_some());
+    Ok((!has_refusal).then_some(Turn::NotDue))
 }
 
 /// Whether the newest run of a workspace may still be applied, as a later run of the same change is.

@@ -9,6 +9,7 @@ use plangate_api::{ChangeState, Checklist, RunView, Standing, StepCode};
 use plangate_base::purpose::PullRequestId;
 use plangate_control::pull_requests::checklists::add_to;
 use plangate_control::pull_requests::records::{self, PullRequestRecord};
+use plangate_control::renewals::renew;
 use plangate_control::workspaces::standing;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{Choice, Run};
@@ -230,6 +231,40 @@ async fn a_failed_or_canceled_reader_is_retried_with_the_comment_in_its_step() {
 }
 
 #[tokio::test]
+async fn an_expired_reader_is_renewed_outside_its_pull_request() {
+    let mut team = shop_team(false).await;
+    team.configures(APP, json!({ "plan_expiry_seconds": 3600 })).await;
+    let number = team.changes_network(ANA, NEW_SUBNET).await;
+    let expired = team.side_run(number, APP).await.unwrap();
+    team.waits(70).await;
+    assert_eq!((team.run(&expired.id).await.status, team.side_applies(APP).len()), (Status::Expired, 1));
+
+    Box::pin(renew(&team.world.context(), &team.caller(DAN).await, &expired.id)).await.unwrap();
+    team.settle().await;
+    let run = team.side_run(number, APP).await.unwrap();
+    assert!(run.renewal().is_some() && !team.decides_on(ANA, run.clone(), Choice::Approve).await);
+    assert!(team.decides_on(DAN, run, Choice::Approve).await);
+    team.assert_all_is_well();
+}
+
+#[tokio::test]
+async fn a_stale_lock_of_a_reader_is_removed_from_the_pull_request() {
+    let mut team = shop_team(false).await;
+    team.leaves_lock(APP);
+    let number = team.changes_network(ANA, NEW_SUBNET).await;
+    let step = team.checklist_of(team.side_run(number, APP).await.unwrap()).await.first_open().cloned().unwrap();
+    assert_eq!(step.code, StepCode::RemoveStateLock);
+
+    team.says(number, ANA, step.comment.unwrap().trim_start_matches("/plangate ")).await;
+    for _ in 0..3 {
+        while team.approves(DAN).await {}
+        team.waits(1).await;
+    }
+    team.assert_all_is_well();
+    assert_eq!(team.side_applies(APP).len(), 1);
+}
+
+#[tokio::test]
 async fn no_run_starts_in_a_reader_that_is_ahead() {
     let mut team = shop_team(false).await;
     team.applies_from_laptop((APP, "replicas", "9"));
@@ -334,6 +369,10 @@ async fn nobody_proposes_in_a_reader_without_the_permission() {
                 Some(Standing::Behind { .. })
             ));
             shows(&team, number, "comment `/plangate apply app`");
+            // The reader's own channel hears of it through a check.
+            team.waits(5).await;
+            let check = team.world.runs().into_iter().rfind(|run| run.workspace == workspace(APP)).unwrap();
+            assert!(check.looks_for_drift() && check.status == Status::Planned);
             team.says(number, CLEO, "apply app").await;
         }
         let run = team.side_run(number, APP).await.unwrap();
