@@ -33,6 +33,7 @@ mod on_merge;
 mod on_merge_reviews;
 mod one_plan;
 mod outdated_previews;
+mod outside_changes;
 mod partial_plans;
 mod pauses;
 mod pushes;
