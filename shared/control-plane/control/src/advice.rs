@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use futures_util::future::try_join_all;
 use plangate_api::{
-    AdvisedWorkspace, BehindCause, Checklist, Circumstances, Standing, Step, StepReader, UnappliedMerge,
+    AdvisedWorkspace, BehindCause, ChangeState, Checklist, Circumstances, Standing, Step, StepReader, UnappliedMerge,
     WorkspaceStatus,
 };
 use plangate_base::ids::{Person, RunId, WorkspaceId};
@@ -27,8 +27,8 @@ use crate::table::rows::{ChainRow, LockRow, RunRow};
 use crate::workspaces::apply_history::ApplyHistory;
 use crate::workspaces::branch_facts::contains_pull_request;
 use crate::workspaces::last_applied::last_applied;
-use crate::workspaces::standing;
 use crate::workspaces::workspace_overview::{self, can_roll_back, last_applicable};
+use crate::workspaces::{branch_files, standing};
 
 /// How many workspaces are read at once. One merge can leave hundreds of them with an expired plan.
 const TOGETHER: usize = 25;
@@ -232,12 +232,8 @@ async fn look_closer(
         let advised = AdvisedWorkspace::new(workspace, &spec);
         status.checklist = Box::pin(checklist(store, &advised, &run, Audience::Caller, now)).await?;
     }
-    // The pull request that has changed the outputs shows the reader's run.
-    if let Some(Standing::Behind { cause: BehindCause::ChangedOutputs, pull_request: Some(id), .. }) = &status.standing
-        && let Some(last) = status.last_run.as_ref().filter(|last| last.status.is_terminal())
-        && let Some(row) = RunRow::find(store, &last.id).await?
-    {
-        status.checklist = Checklists::load(store, id).await?.of(&row.run).cloned();
+    if status.failed_apply.is_none() {
+        status.checklist = Box::pin(checklist_behind(store, workspace, status)).await?;
     }
     if let Some(last) = status.last_run.as_mut().filter(|last| last.status == Status::Failed) {
         last.is_obsolete = is_obsolete(store, workspace, &last.id).await?;
@@ -260,6 +256,32 @@ async fn look_closer(
         }
     }
     Ok(())
+}
+
+/// The steps of a workspace that is behind, if a run of its newest files is not simply the next one.
+async fn checklist_behind(
+    store: &dyn Store,
+    workspace: &WorkspaceId,
+    status: &WorkspaceStatus,
+) -> Result<Option<Checklist>, Error> {
+    match &status.standing {
+        // The pull request that has changed the outputs shows the reader's run.
+        Some(Standing::Behind { cause: BehindCause::ChangedOutputs, pull_request: Some(id), .. }) => {
+            let Some(last) = status.last_run.as_ref().filter(|last| last.status.is_terminal()) else { return Ok(None) };
+            let Some(row) = RunRow::find(store, &last.id).await? else { return Ok(None) };
+            Ok(Checklists::load(store, id).await?.of(&row.run).cloned())
+        }
+        // No pull request tells the order of a direct push.
+        Some(Standing::Behind { cause: BehindCause::WaitingMerge, pull_request: None, .. }) => {
+            for upstream in branch_files::find(store, workspace).await?.map(|files| files.after).unwrap_or_default() {
+                if standing::find(store, &upstream).await?.is_some_and(|standing| standing != Standing::UpToDate) {
+                    return Ok(Some(Checklist::from_steps(vec![Step::wait_for_upstream()], ChangeState::Waiting)));
+                }
+            }
+            Ok(None)
+        }
+        _ => Ok(None),
+    }
 }
 
 /// Drops the unapplied merges that the run of a later merge is about to apply. Their own records learn only of its end.

@@ -195,7 +195,7 @@ impl Lister<'_> {
         let is_free = steps.is_empty();
         steps.extend(self.apply());
         if steps.is_empty() {
-            steps.push(Step::new(StepCode::Wait, "wait for the workspaces that come before this one."));
+            steps.push(Step::wait_for_upstream());
         }
 
         let ended = situation.newest_run(workspace).filter(|run| !run.is_preview() && !run.was_replaced());

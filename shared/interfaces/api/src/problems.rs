@@ -12,8 +12,8 @@ use plangate_records::run::lifecycle::Status;
 use plangate_records::settings::grant::Action;
 
 use crate::{
-    AdvisedWorkspace, BehindCause, Checklist, Document, FreezeScope, LockStatus, NextStep, ProblemKind, Standing, Step,
-    StepCode, StepKind, StepReader, StopKind, StopOrigin, UnappliedMerge, WorkspaceStatus,
+    AdvisedWorkspace, BehindCause, Checklist, Document, FreezeScope, LastRun, LockStatus, NextStep, ProblemKind,
+    Standing, Step, StepCode, StepKind, StepReader, StopKind, StopOrigin, UnappliedMerge, WorkspaceStatus,
 };
 
 /// The text of a freeze.
@@ -293,7 +293,10 @@ impl WorkspaceStatus {
                 if is_merge || !self.unapplied.is_empty() || has(&[Quarantined, ApplyFailed, Partial, Expired]) {
                     return None;
                 }
-                if self.last_run.as_ref().is_some_and(|last| last.status == Status::Rejected) {
+                let is_withdrawn = |last: &LastRun| {
+                    last.status == Status::Rejected || self.stops.iter().any(|stop| stop.run == last.id)
+                };
+                if self.last_run.as_ref().is_some_and(is_withdrawn) {
                     step = workspace.correct();
                 }
                 (ProblemKind::Behind, run.as_ref(), pull_request)
@@ -305,6 +308,9 @@ impl WorkspaceStatus {
             (ProblemKind::Behind, Some(checklist), Some(id)) => {
                 let steps = workspace.in_pull_request(checklist, id, true, self.renewable.as_ref());
                 Problem { checklist: Some(checklist.clone()), ..problem.with_steps(&steps, reader) }
+            }
+            (ProblemKind::Behind, Some(checklist), None) => {
+                Problem { checklist: Some(checklist.clone()), ..problem.with_steps(&checklist.steps, reader) }
             }
             _ => problem.with_step(step, reader),
         })

@@ -58,6 +58,11 @@ impl Step {
         Self::new(StepCode::SeeComment, "see what else plangate's comment in the pull request lists.")
     }
 
+    /// For a workspace whose upstream workspaces lack the change too.
+    pub fn wait_for_upstream() -> Self {
+        Self::new(StepCode::Wait, "wait for the workspaces that come before this one.")
+    }
+
     /// For a plan that is not finished.
     pub fn wait_for_plan() -> Self {
         Self::new(StepCode::WaitForPlan, "wait for the plan.")

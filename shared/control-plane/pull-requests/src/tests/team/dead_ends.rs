@@ -1,6 +1,6 @@
 //! Situations from which a team has to find out by itself, and failures that it has to hear of.
 
-use plangate_api::StepKind;
+use plangate_api::{ProblemKind, StepKind};
 use plangate_records::settings::DocumentKind;
 use serde_json::json;
 
@@ -147,7 +147,8 @@ async fn after_a_rollback_the_first_advice_is_a_revert() {
     let mut team = releasing_team(false).await;
     team.release_is_auto_approved().await;
     team.rolls_back(1).await;
-    let problem = team.problems(ANA).await.into_iter().find(|problem| problem.text.contains("revert it")).unwrap();
+    let problem =
+        team.problems(ANA).await.into_iter().find(|problem| problem.kind == ProblemKind::MergeRolledBack).unwrap();
     assert_eq!(
         Vec::from_iter(problem.steps.iter().map(|step| step.action)),
         [StepKind::Show, StepKind::OpenPullRequest, StepKind::Comment]

@@ -9,7 +9,7 @@ use plangate_records::run::{Choice, Run, failure};
 use plangate_slack::{Message, Subject};
 
 use super::interfaces::{block_text, name, words};
-use crate::tests::team::gate::Team;
+use crate::tests::team::gate::{STAGING, Team};
 use crate::tests::team::shop::shop_team;
 use crate::tests::world::{ANA, APP, BILLING, CLEO, DAN, NETWORK, workspace};
 
@@ -174,4 +174,25 @@ async fn a_reader_whose_run_was_rejected_is_not_told_to_apply_it() {
     let mut steps =
         problems.iter().filter(|one| one.origin.is_none()).map(|one| one.next.as_ref().unwrap().code).peekable();
     assert!(steps.peek().is_some() && steps.all(|code| code == StepCode::Correct), "{problems:#?}");
+}
+
+#[tokio::test]
+async fn a_direct_push_is_applied_by_comments_in_the_order_of_its_workspaces() {
+    let rules = serde_json::json!({ "propose_on_merge": true });
+    let mut team = Team::new(rules.clone()).await;
+    team.adds_staging(rules).await;
+    team.lands(ANA, DAN).await;
+    while team.approves(DAN).await {}
+    team.pushes_directly(ANA).await;
+
+    for (behind, place) in [(2, STAGING), (1, 1)] {
+        let mut problems = team.problems(CLEO).await;
+        problems.retain(|one| one.kind == ProblemKind::Behind);
+        let commands: Vec<&NextStep> = problems.iter().flat_map(|one| &one.steps).collect();
+        assert_eq!((problems.len(), commands.len()), (behind, 1), "{problems:#?}");
+        assert_eq!(commands[0].workspace, workspace(place));
+        team.takes(CLEO, commands[0]).await.unwrap();
+        assert!(team.approves(DAN).await);
+    }
+    assert_eq!((team.estate.len(), team.problems(CLEO).await), (2, Vec::new()));
 }
