@@ -46,7 +46,8 @@ def test_a_failed_merge_is_behind_and_its_rollback_ahead_until_the_revert(world,
     assert standing() == ("behind", "failed-apply", merge)
 
     check = author.cli("drift", "check", workspace.id, "--watch").json["run"]
-    assert (check["bundle"]["digest"], check["drift"]["word"]) == (failed.record["bundle"]["digest"], "behind")
+    # It plans what the merge has left undone, which is no drift.
+    assert (check["bundle"]["digest"], check["status"], check["drift"]["word"]) == (failed.record["bundle"]["digest"], "planned", "nothing")
     assert author.cli("drift", "undo", workspace.id, expect=3).json["error"]["reason"] == "invalid-request"
 
     proposed = author.cli("rollback", workspace.id)
