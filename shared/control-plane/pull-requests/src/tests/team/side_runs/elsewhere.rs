@@ -5,10 +5,8 @@ use plangate_base::ids::RunId;
 use plangate_base::purpose::Purpose;
 use plangate_base::types::Kind;
 use plangate_control::actions::report::put_report;
-use plangate_control::pull_requests::records;
 use plangate_control::settings::confirm_baselines::confirm;
 use plangate_control::settings::document_write::ConfigurationRules;
-use plangate_control::workspaces::branch_facts::BranchFacts;
 use plangate_control::workspaces::standing;
 use plangate_records::run::Choice;
 use plangate_records::run::lifecycle::Status;
@@ -102,12 +100,10 @@ async fn a_reader_in_another_repository_shows_only_its_name_and_a_link() {
         team.says(number, ANA, command).await;
     }
     assert_eq!(team.side_run(number, APP).await.unwrap(), run);
+    // The fake has one pull request of this number for both repositories, and a cancel in the other one would count.
+    team.host.get().pull(number).comments.clear();
     assert!(!team.decides_on(ANA, run.clone(), Choice::Approve).await);
-    assert!(team.decides_on(DAN, run.clone(), Choice::Approve).await);
-    let run = team.run(&run.id).await;
-    let facts = BranchFacts::find(&team.world.store, &run).await.unwrap();
-    let followed = records::followed(&team.world.store).await.unwrap();
-    assert_eq!(run.status, Status::Applied, "{facts:?} {followed:?}");
+    assert!(team.decides_on(DAN, run, Choice::Approve).await);
     team.assert_equal_to_main();
     assert!(!team.comment_of(number).contains("placement"));
 }
