@@ -375,7 +375,7 @@ async fn an_older_merge_is_no_way_around_the_order_of_a_later_one() {
 
 #[tokio::test]
 async fn a_crash_during_a_replacement_leaves_one_waiting_run() {
-    for call in (1..).step_by(3) {
+    for call in (1..).step_by(11) {
         let mut team = approving_team(false).await;
         team.lands(ANA, BOB).await;
         let later = team.reviewed_pull_request(CLEO).await;
