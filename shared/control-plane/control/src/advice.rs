@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 
 use futures_util::future::try_join_all;
 use plangate_api::{
-    AdvisedWorkspace, BehindCause, ChangeState, Checklist, Circumstances, Standing, Step, StepReader, UnappliedMerge,
-    WorkspaceStatus,
+    AdvisedWorkspace, AheadCause, BehindCause, ChangeState, Checklist, Circumstances, Standing, Step, StepReader,
+    UnappliedMerge, WorkspaceStatus,
 };
 use plangate_base::ids::{Person, RunId, WorkspaceId};
 use plangate_base::time::Timestamp;
@@ -233,7 +233,7 @@ async fn look_closer(
         status.checklist = Box::pin(checklist(store, &advised, &run, Audience::Caller, now)).await?;
     }
     if status.failed_apply.is_none() {
-        status.checklist = Box::pin(checklist_behind(store, workspace, status)).await?;
+        status.checklist = Box::pin(checklist_of_standing(store, workspace, status)).await?;
     }
     if let Some(last) = status.last_run.as_mut().filter(|last| last.status == Status::Failed) {
         last.is_obsolete = is_obsolete(store, workspace, &last.id).await?;
@@ -258,8 +258,8 @@ async fn look_closer(
     Ok(())
 }
 
-/// The steps of a workspace that is behind, if a run of its newest files is not simply the next one.
-async fn checklist_behind(
+/// The steps of a workspace that is behind or ahead, if a run of its newest files is not simply the next one.
+async fn checklist_of_standing(
     store: &dyn Store,
     workspace: &WorkspaceId,
     status: &WorkspaceStatus,
@@ -273,15 +273,27 @@ async fn checklist_behind(
         }
         // No pull request tells the order of a direct push.
         Some(Standing::Behind { cause: BehindCause::WaitingMerge, pull_request: None, .. }) => {
-            for upstream in branch_files::find(store, workspace).await?.map(|files| files.after).unwrap_or_default() {
-                if standing::find(store, &upstream).await?.is_some_and(|standing| standing != Standing::UpToDate) {
-                    return Ok(Some(Checklist::from_steps(vec![Step::wait_for_upstream()], ChangeState::Waiting)));
-                }
-            }
-            Ok(None)
+            unless_upstream_is_ready(store, workspace, Step::wait_for_upstream()).await
+        }
+        Some(Standing::Ahead { cause, pull_request, .. }) if *cause != AheadCause::Rollback => {
+            unless_upstream_is_ready(store, workspace, Step::merge_to_keep(workspace, pull_request.as_ref())).await
         }
         _ => Ok(None),
     }
+}
+
+/// `step`, if a run of the newest files could be refused, because a workspace before this one is not up to date.
+async fn unless_upstream_is_ready(
+    store: &dyn Store,
+    workspace: &WorkspaceId,
+    step: Step,
+) -> Result<Option<Checklist>, Error> {
+    for upstream in branch_files::find(store, workspace).await?.map(|files| files.after).unwrap_or_default() {
+        if standing::find(store, &upstream).await?.is_some_and(|standing| standing != Standing::UpToDate) {
+            return Ok(Some(Checklist::from_steps(vec![step], ChangeState::Waiting)));
+        }
+    }
+    Ok(None)
 }
 
 /// Drops the unapplied merges that the run of a later merge is about to apply. Their own records learn only of its end.

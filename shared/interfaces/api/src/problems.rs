@@ -196,7 +196,8 @@ impl WorkspaceStatus {
         if let Some(run) = failed.filter(|run| self.failed_apply.as_ref() != Some(*run) && !is_merge(run)) {
             found.push(of_run(ProblemKind::Failed, run, "the last run has failed"));
         }
-        let has_reader_run = self.checklist.is_some() && self.failed_apply.is_none();
+        let has_reader_run = self.checklist.is_some()
+            && matches!(self.standing, Some(Standing::Behind { cause: BehindCause::ChangedOutputs, .. }));
         if let Some(run) =
             self.renewable.as_ref().filter(|run| !is_merge(run) && failed != Some(*run) && !has_reader_run)
         {
@@ -309,7 +310,7 @@ impl WorkspaceStatus {
                 let steps = workspace.in_pull_request(checklist, id, true, self.renewable.as_ref());
                 Problem { checklist: Some(checklist.clone()), ..problem.with_steps(&steps, reader) }
             }
-            (ProblemKind::Behind, Some(checklist), None) => {
+            (_, Some(checklist), _) if self.failed_apply.is_none() => {
                 Problem { checklist: Some(checklist.clone()), ..problem.with_steps(&checklist.steps, reader) }
             }
             _ => problem.with_step(step, reader),

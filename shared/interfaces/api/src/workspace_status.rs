@@ -44,7 +44,7 @@ pub struct WorkspaceStatus {
     /// The last apply, if it has failed.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub failed_apply: Option<RunId>,
-    /// The steps of `failed_apply`. Without one, those of a workspace that is behind, if they are not just a new run.
+    /// The steps of `failed_apply`. Without one, those of a workspace that is behind or ahead, if they do not follow from `standing` alone.
     #[serde(skip_serializing_if = "Option::is_none", default, deserialize_with = "crate::Checklist::if_known")]
     #[schemars(with = "Option<crate::Checklist>")]
     pub checklist: Option<crate::Checklist>,
