@@ -9,6 +9,7 @@ use plangate_api::{
 };
 use plangate_base::ids::{Person, RunId, WorkspaceId};
 use plangate_base::time::Timestamp;
+use plangate_records::migration::MigrationStatus;
 use plangate_records::pull_request::Unapplied;
 use plangate_records::run::Run;
 use plangate_records::run::drift::DriftStatus;
@@ -174,6 +175,7 @@ pub async fn statuses(
     workspaces: &[WorkspaceId],
 ) -> Result<BTreeMap<WorkspaceId, WorkspaceStatus>, Error> {
     let mut statuses = workspace_overview::statuses(store, caller, workspaces).await?;
+    Box::pin(add_standings(store, &mut statuses)).await?;
     let mut all = followed(store).await?;
     all.sort_by_key(|(record, _)| record.newest.as_ref().map(|newest| newest.since));
     for (record, _) in all.into_iter().filter(|(record, _)| record.merged) {
@@ -205,6 +207,19 @@ pub async fn statuses(
         try_join_all(Vec::from_iter(looks)).await?;
     }
     Ok(statuses)
+}
+
+/// A workspace that was emptied, or that another tool applies, has no standing.
+async fn add_standings(store: &dyn Store, statuses: &mut BTreeMap<WorkspaceId, WorkspaceStatus>) -> Result<(), Error> {
+    let is_managed = |status: &WorkspaceStatus| {
+        !status.destroyed && !matches!(status.migration, Some(MigrationStatus::Beside | MigrationStatus::Left))
+    };
+    let ids: Vec<WorkspaceId> = statuses.iter().filter(|(_, one)| is_managed(one)).map(|(id, _)| id.clone()).collect();
+    let mut found = standing::find_all(store, &ids, |id| statuses.get(id).is_some_and(|one| one.has_ci_job)).await?;
+    for (workspace, status) in statuses {
+        status.standing = found.remove(workspace);
+    }
+    Ok(())
 }
 
 /// Reads what matters for the problems of one workspace. One without problems causes no request.

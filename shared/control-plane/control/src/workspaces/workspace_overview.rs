@@ -34,7 +34,6 @@ use crate::workspaces::ci_jobs;
 use crate::workspaces::dismissal::Dismissed;
 use crate::workspaces::migration::{MigrationRow, has_leave_freeze};
 use crate::workspaces::pauses::WorkspacePause;
-use crate::workspaces::standing;
 use crate::workspaces::stops::Stops;
 
 /// The attribute of a ledger's head that has the last run. The transaction of a proposal writes the head anyway.
@@ -76,7 +75,6 @@ pub(crate) async fn statuses(
     let credentials = RefusedCredentials::load(store).await?;
     let (rate_limits, _) = RateLimits::load(store).await?;
     let with_jobs = ci_jobs::load(store).await?;
-    let mut standings = Box::pin(standing::find_all(store, workspaces, |id| with_jobs.contains(id))).await?;
     let mut found = BTreeMap::new();
     for workspace in workspaces {
         let Problems {
@@ -115,7 +113,7 @@ pub(crate) async fn statuses(
             holder_status: holders.get(workspace).copied(),
             run,
             frozen: own.into_iter().chain(gate_is_frozen.then_some(FreezeScope::Gate)).collect(),
-            standing: standings.remove(workspace).filter(|_| !destroyed && migration != Some(MigrationStatus::Left)),
+            standing: None,
             last_run: last_runs.get(workspace).cloned(),
             last_apply,
             failed_apply,
@@ -149,7 +147,6 @@ pub(crate) async fn statuses(
         let is_beside = document.is_ok_and(|one| one.spec.get("beside").is_some_and(|beside| !beside.is_null()));
         if let Some(status) = found.get_mut(workspace).filter(|_| is_beside) {
             status.migration = Some(MigrationStatus::Beside);
-            status.standing = None;
         }
     }
     add_failed_upstream_runs(store, &mut found).await?;
