@@ -28,6 +28,7 @@ use crate::table::rows::{ChainRow, LockRow, RunRow};
 use crate::workspaces::apply_history::ApplyHistory;
 use crate::workspaces::branch_facts::contains_pull_request;
 use crate::workspaces::last_applied::last_applied;
+use crate::workspaces::unread_outputs::last_reading;
 use crate::workspaces::workspace_overview::{self, can_roll_back, last_applicable};
 use crate::workspaces::{branch_files, standing};
 
@@ -235,6 +236,12 @@ async fn look_closer(
         status.paused.clear();
     }
     drop_merges_in_progress(store, status).await?;
+    if let Some(checked_at) =
+        status.drift_checked_at.filter(|_| status.drift.is_some() || status.changed_inputs.is_some())
+        && Box::pin(has_matched_since(store, workspace, checked_at)).await?
+    {
+        (status.drift, status.changed_inputs) = (None, None);
+    }
     if let Some(failed) = &status.failed_apply
         && is_made_good(store, workspace, failed).await?
     {
@@ -323,6 +330,16 @@ async fn drop_merges_in_progress(store: &dyn Store, status: &mut WorkspaceStatus
         }
     }
     Ok(())
+}
+
+/// Whether a later plan has found nothing to change. A merge that keeps a change from outside ends like that, without an apply.
+async fn has_matched_since(store: &dyn Store, workspace: &WorkspaceId, at: Timestamp) -> Result<bool, Error> {
+    let of_job = match branch_files::find(store, workspace).await?.and_then(|files| files.upload?.run) {
+        Some(plan) => RunRow::find(store, &plan).await?.map(|row| row.run),
+        None => None,
+    };
+    let mut runs = of_job.into_iter().chain(last_reading(store, workspace).await?);
+    Ok(runs.any(|run| run.status == Status::NoChanges && run.options.is_default() && run.plan_ordered_at > Some(at)))
 }
 
 /// Whether a run after the `failed` apply has found that the infrastructure matches its configuration.

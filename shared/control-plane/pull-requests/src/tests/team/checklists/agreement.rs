@@ -144,6 +144,19 @@ async fn drift_after_a_failed_apply_leads_to_that_apply() {
 }
 
 #[tokio::test]
+async fn drift_ends_with_the_merge_that_keeps_it_and_with_no_other() {
+    let mut team = shop_team(false).await;
+    team.changes_by_hand((APP, "owner", "ana"));
+    team.checks_drift().await;
+
+    for (line, has_drift) in [((APP, "#provider", "2"), true), ((APP, "owner", "ana"), false)] {
+        team.lands_change(ANA, &[line]).await;
+        let problems = team.problems(DAN).await;
+        assert_eq!(problems.iter().any(|problem| problem.kind == ProblemKind::Drifted), has_drift, "{problems:#?}");
+    }
+}
+
+#[tokio::test]
 async fn a_hotfix_from_a_laptop_is_merged_or_undone() {
     for is_kept in [true, false] {
         let mut team = shop_team(false).await;
