@@ -66,6 +66,11 @@ impl Side {
         self.unread.last().is_some_and(|newest| self.entry.outputs_of.as_ref() != Some(&newest.id))
     }
 
+    /// Whether the run of another pull request is about to bring the outputs that it lacks.
+    pub(crate) const fn has_other_apply(&self) -> bool {
+        self.entry.is_behind && self.other_apply.is_some()
+    }
+
     fn missing_files(&self) -> Step {
         let why = match &self.files {
             Some(files) => format!("It has not uploaded the files of {} for this workspace.", files.name()),

@@ -75,8 +75,8 @@ pub(crate) async fn concerned<'a>(
             let Some(item) = item else { continue };
             match RunRow::from_item(&item) {
                 Ok(RunRow { run, .. }) => {
-                    // A side run that holds the lock gives way to newer files.
-                    if run.status == Status::Queued && run.pull_request().is_some() {
+                    // A side run that holds the lock gives way to newer files, and a failed one needs no retry beside them.
+                    if matches!(run.status, Status::Queued | Status::AwaitingApproval) && run.pull_request().is_some() {
                         queued.entry(run.workspace.clone()).or_insert(*position);
                     }
                     // The removal of a state lock is a step of each pull request that has met the lock.
@@ -146,9 +146,7 @@ pub(crate) async fn concerned<'a>(
             };
             let concerns_side = record.side_runs.iter().any(|(workspace, entry)| {
                 let has_moved = applied.contains_key(workspace) || planned_workspaces.contains(workspace);
-                (entry.is_open() && has_moved)
-                    || (entry.is_running && queued.contains_key(workspace))
-                    || unlocked.contains(workspace)
+                (entry.is_open() && (has_moved || queued.contains_key(workspace))) || unlocked.contains(workspace)
             });
             // A record that is being changed may be about to name the commit or the run.
             if is_leased

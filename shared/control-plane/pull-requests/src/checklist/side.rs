@@ -26,7 +26,10 @@ impl Lister<'_> {
             Some(run) if run.status == Status::Applied && !is_behind => without_steps(ChangeState::Applied),
             _ if situation.stage() == Stage::Closed => without_steps(ChangeState::Dropped),
             Some(run) if run.forbidden_by().is_some() => Checklist::from_run(run, &[]),
-            Some(run) if run.status == Status::Failed => self.of_failure(run),
+            // A retry would be refused while another run has the newest files.
+            Some(run) if run.status == Status::Failed && (run.is_preview() || !side.has_other_apply()) => {
+                self.of_failure(run)
+            }
             Some(run) if let Some(checklist) = of_stopped(run, side) => checklist,
             _ if is_behind => only(situation.side_hold(workspace, side, id).unwrap_or_else(|| apply_step(side))),
             Some(run) if run.status == Status::NoChanges => without_steps(ChangeState::NoChanges),

@@ -231,6 +231,22 @@ async fn a_failed_or_canceled_reader_is_retried_with_the_comment_in_its_step() {
 }
 
 #[tokio::test]
+async fn a_failed_reader_waits_for_the_run_of_a_later_merge() {
+    let mut team = shop_team(false).await;
+    let number = team.changes_network(ANA, NEW_SUBNET).await;
+    team.fails_halfway(APP);
+    assert!(team.decides_in(APP, DAN, Choice::Approve).await);
+    assert_eq!(team.open_steps(number).await, [StepCode::FixApply]);
+
+    team.lands_change(ANA, &[(APP, "image", "v2")]).await;
+    assert_eq!(team.open_steps(number).await, [StepCode::Wait]);
+
+    while team.approves(DAN).await {}
+    assert_eq!(team.open_steps(number).await, []);
+    team.assert_all_is_well();
+}
+
+#[tokio::test]
 async fn an_expired_reader_is_renewed_outside_its_pull_request() {
     let mut team = shop_team(false).await;
     team.configures(APP, json!({ "plan_expiry_seconds": 3600 })).await;
