@@ -5,16 +5,19 @@ import secrets
 
 import pytest
 
+import test_job_roles as roles
 import test_pull_requests as shared
 from gate import wait_until
 from local.slack import CHANNEL
 from local.stack import next_second
 from pull_requests import Pipeline, TeamRepository
-from test_pull_requests import APPROVER, AUTHOR, GRANTS, REVIEWER
+from test_job_roles import BRANCH
+from test_on_merge import JOB_GRANTS
+from test_pull_requests import APPROVER, AUTHOR, REVIEWER
 from test_slack import APPROVE, press_as
 
 pytestmark = pytest.mark.xdist_group("readers")
-world, secrets_stay_where_they_belong = shared.world, shared.secrets_stay_where_they_belong
+world, secrets_stay_where_they_belong, branch_role = shared.world, shared.secrets_stay_where_they_belong, roles.branch_role
 
 NETWORK = 'resource "terraform_data" "net" {\n  input = "main"\n}\n\noutput "ranges" {\n  value = [%s]\n}\n'
 READER = """data "terraform_remote_state" "below" {
@@ -45,7 +48,7 @@ class Chain(TeamRepository):
             if below:
                 state = {"backend": "s3", "config": {"bucket": "acme-states", "key": f"{below}.tfstate"}}
                 spec["reads"] = [{"workspace": self.workspaces[below].id, "remote_state": state}]
-            self.workspaces[layer] = world.workspace(folder / layer, spec=spec, grants=GRANTS)
+            self.workspaces[layer] = world.workspace(folder / layer, spec=spec, grants=JOB_GRANTS)
             if below:
                 self.workspaces[below].change(output_readers=[self.workspaces[layer].id])
 
@@ -63,11 +66,11 @@ class Chain(TeamRepository):
         return self.world.slack.wait(lambda: next(filter(asks, self.world.slack.messages), None), f"a button for {layer}")
 
 
-def test_a_new_range_reaches_each_reader_in_the_pull_request_that_adds_it(world, tmp_path):
+def test_a_new_range_reaches_each_reader_in_the_pull_request_that_adds_it(world, branch_role, tmp_path):
     chain, github = Chain(world, tmp_path), world.github
     first = chain.opens(AUTHOR, "layers", {"network/main.tf": NETWORK % '"one"', "app/main.tf": READER % "network", "web/main.tf": READER % "app"})
     github.review(first, REVIEWER)
-    chain.merges_and_plans_once(AUTHOR, first)
+    chain.merges_and_plans_once(AUTHOR, first, role=BRANCH)
     for layer in chain.workspaces:
         run = chain.waiting(layer)
         world.person(APPROVER).cli("approve", run.id, "--yes")
@@ -79,14 +82,15 @@ def test_a_new_range_reaches_each_reader_in_the_pull_request_that_adds_it(world,
     assert f"`{chain.name}-app`" in above_folds
     next_second()
     github.review(change, REVIEWER)
-    chain.merges_and_plans_once(AUTHOR, change)
+    merged, = chain.merges_and_plans_once(AUTHOR, change, role=BRANCH)
 
     # The review has approved the network alone.
+    chain.workspaces["network"].run(merged["run"]).ended_well("applied")
     for layer in ("app", "web"):
+        chain.comment(change, f"/plangate approve {chain.name}-{layer}", "Needs approval")
         run = chain.waiting(layer)
         source = run.record["provenance"]["pull_request"]
         assert (run.record["purpose"]["message"], source["commit"], source["is_side_run"]) == (change.title, first.merge_commit, True)
-        chain.comment(change, run.id, "Needs approval")
         world.person(AUTHOR).cli("approve", run.id, "--yes", expect=3)
         press_as(world, chain.card(change, layer), world.slack.user(REVIEWER))
         run.ended_well("applied")

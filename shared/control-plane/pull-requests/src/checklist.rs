@@ -19,7 +19,7 @@ use plangate_records::run::lifecycle::Status;
 
 use crate::approval_places::ApprovalPlaces;
 use crate::next_steps::PossibleComment;
-use crate::side_runs::Side;
+use crate::side::Side;
 use crate::situation::{Situation, is_open};
 
 /// What the installation offers, so that no step names anything else.

@@ -19,7 +19,7 @@ use serde_json::{Value, json};
 
 use crate::checklist::{Lister, Offers};
 use crate::commands::FORK;
-use crate::side_runs::Side;
+use crate::side::Side;
 use crate::situation::Situation;
 use crate::statuses::{line, subject, subject_of_all};
 

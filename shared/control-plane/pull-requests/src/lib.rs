@@ -71,6 +71,7 @@ mod requirements;
 mod reverts;
 mod second_reads;
 mod shown_plans;
+mod side;
 mod side_runs;
 mod situation;
 mod slack_cards;

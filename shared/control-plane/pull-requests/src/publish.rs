@@ -26,7 +26,7 @@ use plangate_redacted_plan::RedactedPlanView;
 
 use crate::approval_places::ApprovalPlaces;
 use crate::display::PullRequestView;
-use crate::side_runs::Side;
+use crate::side::Side;
 use crate::slack_cards::SlackCards;
 
 /// The largest change of which the comment has details, in bytes. A comment has room for much less.

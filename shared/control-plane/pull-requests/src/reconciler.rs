@@ -417,7 +417,17 @@ impl<'a> Reconciler<'a> {
         Box::pin(self.keeper().update()).await?;
         let allowed = Box::pin(self.follow_up()).await?;
         let Self { worker, context, surveyor, leased, situation, .. } = self;
-        Box::pin(SideKeeper { worker, context, situation, record: &mut leased.record }.update(surveyor)).await?;
+        Box::pin(
+            SideKeeper {
+                forges: worker.forges,
+                workspaces: worker.workspaces,
+                context,
+                situation,
+                record: &mut leased.record,
+            }
+            .update(surveyor),
+        )
+        .await?;
 
         // Withdrawals, first the known ones and then those in new comments.
         Box::pin(self.withdrawer().carry_out_held_cancels()).await?;
@@ -453,7 +463,13 @@ impl<'a> Reconciler<'a> {
 
     fn side_keeper(&mut self) -> SideKeeper<'_, 'a> {
         let Self { worker, context, situation, leased, .. } = self;
-        SideKeeper { worker, context, situation, record: &mut leased.record }
+        SideKeeper {
+            forges: worker.forges,
+            workspaces: worker.workspaces,
+            context,
+            situation,
+            record: &mut leased.record,
+        }
     }
 
     /// Lets the approved side runs go on, and proposes those of the readers whose turn it is.

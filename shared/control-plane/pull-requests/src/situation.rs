@@ -29,7 +29,7 @@ use crate::expected_approval::ExpectedApproval;
 use crate::forecasts::{BranchForecast, MergeForecast};
 use crate::replacement::NewerFiles;
 use crate::requirements::ReviewState;
-use crate::side_runs::Side;
+use crate::side::Side;
 use crate::targets::{ReportMismatch, has_new_target, is_for_other_target};
 
 /// What is known.

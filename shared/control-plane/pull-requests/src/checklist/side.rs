@@ -8,7 +8,7 @@ use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
 
 use super::{Lister, only, without_steps};
-use crate::side_runs::Side;
+use crate::side::Side;
 use crate::situation::is_planning;
 
 impl Lister<'_> {

@@ -12,7 +12,8 @@ use plangate_control::workspaces::dependency_order;
 use plangate_git_hosts::{Account, CallError, GitHost, PullRequestFacts};
 use plangate_records::pull_request::PullRequestId;
 
-use crate::reconciler::Worker;
+use crate::git_hosts::GitHosts;
+use crate::repository_workspaces::RepositoryWorkspaces;
 use crate::situation::{Situation, Survey};
 use crate::survey::{ReconcileError, Surveyor};
 
@@ -25,15 +26,16 @@ pub(super) struct SideBranch {
 
 impl SideBranch {
     pub(super) async fn load(
-        worker: &Worker<'_>,
+        forges: &dyn GitHosts,
+        workspaces: &RepositoryWorkspaces,
         context: &StepContext<'_>,
         repository: &RepositoryName,
         branch: &str,
         commit: &CommitId,
     ) -> Result<Self, ReconcileError> {
         let not_connected = || CallError::Never { code: "not_connected".to_owned() };
-        let forge = worker.forges.client(repository).await?.ok_or_else(not_connected)?;
-        let workspaces = worker.workspaces.load(context.store, repository).await?;
+        let forge = forges.client(repository).await?.ok_or_else(not_connected)?;
+        let workspaces = workspaces.load(context.store, repository).await?;
         let order = dependency_order::find(context.store, repository).await?.unwrap_or_default();
 
         // The surveyor keeps only what the jobs have reported about affected workspaces.

@@ -20,10 +20,11 @@ use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::settings::grant::Action as Permission;
 
-use super::Side;
 use super::branch::SideBranch;
 use crate::commands::with_names;
-use crate::reconciler::Worker;
+use crate::git_hosts::GitHosts;
+use crate::repository_workspaces::RepositoryWorkspaces;
+use crate::side::Side;
 use crate::situation::{Situation, is_open, is_open_apply};
 use crate::state_locks::read_removals;
 use crate::survey::{ReconcileError, Surveyor};
@@ -38,7 +39,8 @@ const NOBODY_PROPOSES: &str = "Neither the author nor the person who merged has 
 
 /// Looks after the side runs of a pull request.
 pub(crate) struct SideKeeper<'a, 'b> {
-    pub(crate) worker: &'a Worker<'b>,
+    pub(crate) forges: &'b dyn GitHosts,
+    pub(crate) workspaces: &'b RepositoryWorkspaces,
     pub(crate) context: &'a StepContext<'b>,
     pub(crate) situation: &'a mut Situation,
     pub(crate) record: &'a mut PullRequestRecord,
@@ -135,7 +137,7 @@ impl SideKeeper<'_, '_> {
     ) -> Result<bool, ReconcileError> {
         let Some(commit) = runs.first().and_then(Run::commit) else { return Ok(false) };
         let context = self.context;
-        let branch = SideBranch::load(self.worker, context, repository, name, commit).await?;
+        let branch = SideBranch::load(self.forges, self.workspaces, context, repository, name, commit).await?;
         let (mut surveyor, mut withdrawals) = (branch.surveyor(context), UnreadWithdrawals::default());
 
         let mut is_put_off = false;

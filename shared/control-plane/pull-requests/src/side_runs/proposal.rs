@@ -20,7 +20,8 @@ use plangate_records::run::provenance::{Provenance, PullRequestSource, RepeatedR
 use plangate_records::run::{EarlierRun, Run};
 
 use super::branch::SideBranch;
-use super::{Side, SideKeeper};
+use super::keeper::SideKeeper;
+use crate::side::Side;
 use crate::situation::Situation;
 use crate::survey::ReconcileError;
 use crate::survey::contents::Contents;
@@ -87,7 +88,9 @@ impl SideKeeper<'_, '_> {
         files: &BranchBundle,
     ) -> Result<(Contents, Option<String>), ReconcileError> {
         let context = self.context;
-        let branch = SideBranch::load(self.worker, context, &newest.repository, &newest.branch, &files.commit).await?;
+        let branch =
+            SideBranch::load(self.forges, self.workspaces, context, &newest.repository, &newest.branch, &files.commit)
+                .await?;
         let mut surveyor = branch.surveyor(context);
 
         // Who has made a bundle matters only until the workspace runs it.

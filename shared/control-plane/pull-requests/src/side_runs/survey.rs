@@ -16,7 +16,8 @@ use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::lock::LockState;
 
-use super::{Side, SideKeeper};
+use super::keeper::SideKeeper;
+use crate::side::Side;
 use crate::situation::is_open_apply;
 
 /// How long after an apply its readers are looked for, in seconds. An upgrade must not start runs for old pull requests.
