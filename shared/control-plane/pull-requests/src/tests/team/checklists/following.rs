@@ -40,6 +40,13 @@ impl Team {
         }
     }
 
+    /// The pull request whose merge is the newest commit of the main branch.
+    fn last_merge(&self) -> Option<u64> {
+        let repository = self.host.get();
+        let tip = Some(repository.tip());
+        repository.pulls.values().find(|pull| pull.facts.merged_as == tip).map(|pull| pull.facts.number)
+    }
+
     /// What nobody can know before the merge.
     fn has_surprise(&self) -> bool {
         self.drifted_at.is_some() || !self.fixed_by_hand.is_empty() || !self.mishaps.is_empty()
@@ -87,6 +94,11 @@ impl Team {
                 // Whoever is ahead has a "Next" too.
                 if self.waiting().await.is_some_and(|run| run.pull_request_id().is_some_and(|id| id.number != number)) {
                     self.approves_all().await;
+                } else if let Some(later) = self.last_merge().filter(|last| *last != number)
+                    && step.action.contains(&format!("#{later}"))
+                    && let Some(step) = self.checklist(later).await.first_open()
+                {
+                    Box::pin(self.takes_step(later, step, random)).await;
                 }
                 self.waits(5).await;
             }
