@@ -8,7 +8,10 @@ use plangate_records::pull_request::command::{PREFIX, Verb, listed};
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
 
-use super::{AdvisedWorkspace, Checklist, NextStep, Step, StepKind};
+use super::commands::{NextStep, StepKind};
+use super::list::Checklist;
+use super::step::Step;
+use super::workspace::AdvisedWorkspace;
 
 /// What matters after the end of a run, as far as its record does not show it.
 #[derive(Debug, Clone, Copy, Default)]

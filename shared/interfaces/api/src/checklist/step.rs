@@ -5,8 +5,8 @@ use plangate_base::ids::Person;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use super::NextStep;
 use super::codes::{Role, StepCode};
+use super::commands::NextStep;
 use crate::DecisionPlace;
 
 const MAX_NAMED_WORKSPACES: usize = 3;

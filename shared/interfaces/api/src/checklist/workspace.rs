@@ -12,7 +12,10 @@ use plangate_records::run::lifecycle::Status;
 use plangate_records::settings::workspace::WorkspaceSpec;
 use serde_json::Value;
 
-use super::{Checklist, NextStep, Role, Step, StepCode, StepKind};
+use super::codes::{Role, StepCode};
+use super::commands::{NextStep, StepKind};
+use super::list::Checklist;
+use super::step::Step;
 use crate::{AheadCause, BehindCause, Document, ProblemKind, Standing};
 
 /// What steps need of the document of a workspace. A client can read this much also from a newer release.
