@@ -295,8 +295,11 @@ impl<'a> PullRequestView<'a> {
     /// What the other interfaces show for each run. A run must not look ready there while the pull request is not.
     pub(crate) fn checklists(&self, situation: &'a Situation) -> Checklists {
         Checklists::new(self.rows.iter().filter(|row| row.is_affected()).filter_map(|row| {
-            let is_own = situation.shown_side(row.id).is_none();
-            let run = situation.shown_run(row.id).or_else(|| situation.run_for_merge(row.id).filter(|_| is_own))?;
+            // An ended run stands for its row elsewhere, and would give advice of its own there.
+            let run = situation.shown_run(row.id).or_else(|| match situation.shown_side(row.id) {
+                Some(side) => situation.runs.get(side.entry.run.as_ref().or(side.entry.overtaken.as_ref())?),
+                None => situation.run_for_merge(row.id),
+            })?;
             let mut checklist = row.checklist.clone();
             if checklist.is_ready() && checklist.first_open().is_some() && !self.checklist.is_ready() {
                 checklist.steps.retain(|step| step.is_done);

@@ -10,6 +10,9 @@ pub struct SideEntry {
     /// The newest run that the pull request shows there.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub run: Option<RunId>,
+    /// The run that had ended without success when another one brought the outputs. Slack and the console still list it.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub overtaken: Option<RunId>,
     /// Whether an apply of the pull request has changed outputs that it reads.
     #[serde(skip_serializing_if = "std::ops::Not::not", default)]
     pub is_reader: bool,

@@ -77,6 +77,9 @@ impl SideKeeper<'_, '_> {
             entry.run = Some(run.id.clone());
             self.situation.refresh(run);
         }
+        if let Some(id) = entry.overtaken.as_ref().filter(|_| entry.run.is_none()) {
+            self.situation.refresh(RunRow::load(store, id).await?.run);
+        }
         let side = Side {
             entry,
             apply_command: format!("{PREFIX} apply {}", spec.name),
@@ -186,7 +189,7 @@ impl SideKeeper<'_, '_> {
         if has_caught_up
             && run.is_some_and(|run| run.status.is_terminal() && (run.is_preview() || !run.has_succeeded()))
         {
-            entry.run = None;
+            entry.overtaken = entry.run.take();
         }
         if entry.run.is_none() && !lacks_outputs && self.situation.reported(workspace).is_some() {
             entry.is_reader &= !self.situation.is_affected(workspace);
