@@ -23,7 +23,7 @@ use serde_json::json;
 
 use crate::approval_places::ApprovalPlaces;
 use crate::merge_effect::MergeEffect;
-use crate::replacement::{NewerFiles, Upload};
+use crate::newer_files::{NewerFiles, Upload};
 use crate::situation::{Situation, is_open_apply, is_planning};
 
 /// An older command has no effect, because its author may not expect it any more.

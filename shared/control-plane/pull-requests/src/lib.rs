@@ -54,6 +54,7 @@ mod known_commits;
 mod locks;
 mod merge_batch;
 mod merge_effect;
+mod newer_files;
 mod next_steps;
 mod obstacles;
 mod on_merge;

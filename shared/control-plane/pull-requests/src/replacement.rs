@@ -13,45 +13,14 @@ use plangate_control::actions::replace::{follow_instead, replace_unapproved};
 use plangate_control::pull_requests::records::PullRequestRecord;
 use plangate_control::table::rows::RunRow;
 use plangate_control::{Error, StepContext};
-use plangate_records::pull_request::accepted::BranchBundle;
 use plangate_records::pull_request::requirements::Stage;
 use plangate_records::pull_request::status::Outcome;
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
-use plangate_records::run::merges::IncludedMerge;
 
+use crate::newer_files::NewerFiles;
 use crate::situation::Situation;
 use crate::survey::{ReconcileError, Surveyor};
-
-/// The newest merge or push that is known to affect a workspace, if it came after the pull request.
-#[derive(Debug, Clone)]
-pub(crate) struct NewerFiles {
-    /// `#42`, or `commit 1a2b3c4d`.
-    pub(crate) name: String,
-    pub(crate) commit: CommitId,
-    pub(crate) upload: Upload,
-    /// Whether its own pull request leads to their run.
-    pub(crate) has_own_run: bool,
-    /// A merge in them that too few people can approve. Each merge then keeps a run of its own, which may need nobody.
-    pub(crate) unapprovable: Option<IncludedMerge>,
-}
-
-/// How far the branch's job is with the files of a commit.
-#[derive(Debug, Clone)]
-pub(crate) enum Upload {
-    Done(BranchBundle),
-    Awaited,
-    Failed,
-}
-
-impl Upload {
-    pub(crate) const fn bundle(&self) -> Option<&BranchBundle> {
-        match self {
-            Self::Done(files) => Some(files),
-            Self::Awaited | Self::Failed => None,
-        }
-    }
-}
 
 impl Situation {
     /// The digest of the bundle that the pipeline has reported for the newest commit.

@@ -27,7 +27,7 @@ use plangate_records::settings::workspace::WorkspaceSpec;
 
 use crate::expected_approval::ExpectedApproval;
 use crate::forecasts::{BranchForecast, MergeForecast};
-use crate::replacement::NewerFiles;
+use crate::newer_files::NewerFiles;
 use crate::requirements::ReviewState;
 use crate::side::Side;
 use crate::targets::{ReportMismatch, has_new_target, is_for_other_target};

@@ -3,7 +3,7 @@
 use plangate_api::{Step, StepCode};
 
 use super::Lister;
-use crate::replacement::Upload;
+use crate::newer_files::Upload;
 
 impl Lister<'_> {
     /// `None` if a command in this pull request is the way on.

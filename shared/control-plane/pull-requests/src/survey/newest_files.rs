@@ -14,7 +14,7 @@ use plangate_records::run::merges::IncludedMerge;
 
 use super::history::Landing;
 use super::{ReconcileError, Surveyor, has_no_changes};
-use crate::replacement::{NewerFiles, Upload};
+use crate::newer_files::{NewerFiles, Upload};
 use crate::situation::{Situation, is_open_apply};
 
 impl Surveyor<'_> {
