@@ -76,6 +76,7 @@ impl Situation {
                 || self.survey.ahead.contains_key(workspace)
                 || self.awaited_in_batch(workspace).is_some()
                 || self.included_in(workspace).is_some()
+                || self.survey.carried_by.contains_key(workspace)
             {
                 continue;
             }
