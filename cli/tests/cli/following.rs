@@ -128,14 +128,15 @@ fn the_command_that_approves_is_named_only_if_an_approver_has_the_cli() {
 }
 
 #[test]
-fn a_run_without_changes_is_not_to_be_made_current_where_that_is_refused() {
+fn a_run_without_changes_is_not_to_be_made_current_beside_another_tool_or_a_branch() {
     use serde_json::json;
     let examples: Vec<serde_json::Value> =
         serde_json::from_str(include_str!("../../../docs/schemas/examples/run.v1.json")).unwrap();
     let pinned = examples.iter().find_map(|run| run.get("pinned")).unwrap();
 
     for (field, value, is_advised) in [
-        ("pull_requests", json!({ "repository": "github.com/acme/shop" }), true),
+        ("pull_requests", json!(null), true),
+        ("pull_requests", json!({ "repository": "github.com/acme/shop" }), false),
         ("pull_requests", json!({ "repository": "github.com/acme/shop", "only": true }), false),
         ("beside", json!({ "bucket": "old", "key": "shop", "region": "eu-central-1" }), false),
     ] {
