@@ -1,6 +1,6 @@
 //! The merge applies the plan that the pull request showed, with the approvals that it collected. Otherwise a fresh run follows.
 
-use plangate_api::{CancelRequest, ErrorCode, ProposeRequest, PullRequestCommit};
+use plangate_api::{CancelRequest, ErrorCode, ProblemKind, ProposeRequest, PullRequestCommit};
 use plangate_auto_approval::is_auto_approved;
 use plangate_base::ids::WorkspaceId;
 use plangate_base::types::Kind;
@@ -523,7 +523,8 @@ async fn a_failed_merge_stays_settled_once_a_later_apply_has_included_it() {
     assert!(team.approves(DAN).await);
     team.webhook(failed).await;
     assert!(!team.offers_apply(failed) && team.host.get().passes(failed));
-    assert_eq!(team.problems(DAN).await.len(), 0);
+    let problems: Vec<_> = team.problems(DAN).await.iter().map(|problem| problem.kind).collect();
+    assert_eq!(problems, [ProblemKind::Ahead]);
 }
 
 #[tokio::test]
