@@ -1,7 +1,6 @@
 """Auto-approval of merges with real git histories, the real engine and the roles of the gate. The rules themselves are tested in memory."""
 
 import dataclasses
-import re
 
 import pytest
 
@@ -126,7 +125,7 @@ def test_a_merge_without_a_run_is_announced_withdrawn_and_dismissed(world, team)
     apply_of(shop, merge(shop, "third", resource("logs", "30 days"))).ended_well("applied")
 
 
-def test_a_copied_command_does_not_approve_a_later_finding(world, team):
+def test_a_copied_command_does_not_approve_a_later_push(world, team):
     shop, reviewer = team(environments=("test",), rules=RULES), world.person(REVIEWER)
     change = merge(shop, "first", resource("app", "v1"))
     run = apply_of(shop, change).wait("awaiting_approval")
@@ -134,9 +133,12 @@ def test_a_copied_command_does_not_approve_a_later_finding(world, team):
 
     pushed = world.github.push(shop.repository, APPROVER, resource("logs", "1 day"))
     shop.pipeline.plans(dataclasses.replace(change, merge_commit=pushed))
-    shop.comment(change, "was pushed without a pull request")
-    refusal = str(reviewer.cli("approve", run.id, "--projection", copied, expect=3))
-    assert "merge-outdated" in refusal
+    run.ended_well("canceled")
+    assert reviewer.cli("approve", run.id, "--projection", copied, expect=None).code != 0
 
-    reviewer.cli("approve", run.id, "--projection", re.search(r"To approve it anyway.*?(sha256:\w+)", refusal)[1])
-    run.ended_well("applied")
+    world.github.comment(change, AUTHOR, "/plangate apply")
+    newest = wait_until(lambda: [one for one in shop.runs("test") if one.record["kind"] == "applicable" and one.id != run.id], "the run of the push")[0]
+    shop.comment(change, "was pushed without a pull request", newest.wait("awaiting_approval").id)
+    assert reviewer.cli("approve", newest.id, "--projection", copied, expect=None).code != 0
+    newest.approve(REVIEWER)
+    newest.ended_well("applied")
