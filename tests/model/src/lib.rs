@@ -1,4 +1,4 @@
-//! Models of the protocols of a run, of a task that is started ahead, of a merge that applies its plan, of a restored state, of the
+//! Models of the protocols of a run, of a task that is started ahead, of a lent lock, of a merge that applies its plan, of a restored state, of the
 //! configuration and of signed approvals, and a checker that explores all of them.
 //! See `README.md` for what is modelled and what is left out.
 
@@ -9,6 +9,7 @@ mod checker;
 mod claims;
 mod conclude;
 mod freeze;
+pub mod lending;
 mod mistake;
 pub mod on_merge;
 mod people;

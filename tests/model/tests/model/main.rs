@@ -2,6 +2,7 @@
 
 mod ahead;
 mod holds;
+mod lending;
 mod mistakes;
 mod names;
 mod on_merge;

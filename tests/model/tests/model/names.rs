@@ -136,7 +136,7 @@ fn the_steps_are_functions_of_the_code() {
 }
 
 /// The files that change the status of a run, each of which a model knows.
-const MODELLED: [&str; 20] = [
+const MODELLED: [&str; 21] = [
     "actions/acknowledge.rs",
     "actions/apply_check.rs",
     "actions/cancel.rs",
@@ -144,6 +144,7 @@ const MODELLED: [&str; 20] = [
     "actions/freeze.rs",
     "actions/on_merge.rs",
     "actions/on_merge/merge.rs",
+    "actions/unlock.rs",
     "background/sweep.rs",
     "runs/claims.rs",
     "runs/terminate.rs",
