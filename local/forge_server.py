@@ -146,7 +146,12 @@ def _handler(server: ForgeServer) -> type[http.server.BaseHTTPRequestHandler]:
         wbufsize = -1  # head and body in one packet
 
         def _serve(self) -> None:
-            content = self.rfile.read(int(self.headers.get("Content-Length") or 0))
+            length = int(self.headers.get("Content-Length") or 0)
+            content = self.rfile.read(length)
+            # Its sender was stopped between head and body. No git host acts on half a request.
+            if len(content) < length:
+                self.close_connection = True
+                return
             url = urllib.parse.urlsplit(self.path)
             try:
                 body = json.loads(content) if content else None
