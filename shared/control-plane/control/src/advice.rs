@@ -95,6 +95,9 @@ impl Reading<'_> {
         let is_drift = match run.drift {
             Some(DriftStatus::Found { .. } | DriftStatus::Standing { .. }) => true,
             Some(DriftStatus::Behind { .. }) => false,
+            Some(DriftStatus::Failing | DriftStatus::StillFailing { .. }) => {
+                return Ok(Checklist::from_run(run, &[]).first_open().cloned());
+            }
             _ => return Ok(None),
         };
         let current = last_applied(store, &run.workspace).await?;

@@ -136,9 +136,9 @@ impl Message {
             }
         };
         if let (Some(DriftStatus::Failing), Some(failure)) = (&run.drift, &run.failure) {
-            let why = field("Reason", &format!("{}. Next: {}", failure.reason.code(), failure.next_step()));
-            let fields = [workspace(subject), field("Run", run.id.as_str()), why];
-            let blocks = vec![header(headline), json!({ "type": "section", "fields": fields })];
+            let fields = [workspace(subject), field("Run", run.id.as_str()), field("Reason", failure.reason.code())];
+            let mut blocks = vec![header(headline), json!({ "type": "section", "fields": fields })];
+            blocks.extend(next_steps(subject));
             return Some(Self { text: format!("{headline}: {}, {}", run.workspace, run.id), blocks });
         }
         // Such a plan also has a merge that waits, or would undo a hotfix. Neither is drift.

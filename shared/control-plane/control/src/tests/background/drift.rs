@@ -1,6 +1,6 @@
 //! The schedule that looks for drift: who is due, what a run of it is, and what is told of what it finds.
 
-use plangate_api::{ErrorCode, FreezeRequest};
+use plangate_api::{AdvisedWorkspace, ErrorCode, FreezeRequest, StepCode};
 use plangate_base::ids::RunId;
 use plangate_base::time::Timestamp;
 use plangate_base::types::{Kind, PlanOptions};
@@ -15,6 +15,7 @@ use serde_json::json;
 use super::outside_changes::Refresh;
 use crate::actions::check_drift::check_drift;
 use crate::actions::freeze::{freeze, lift};
+use crate::advice::{self, Audience};
 use crate::background::drift::{DriftSchedule, propose_drift_checks};
 use crate::error::Error;
 use crate::ports::store::Store;
@@ -240,6 +241,11 @@ async fn that_drift_cannot_be_looked_for_any_more_is_told_once() {
     let still = DriftStatus::StillFailing { first: run.clone() };
     assert_eq!(told, [DriftStatus::Failing, still.clone(), still]);
     assert_eq!(last_result(&world, &world.workspace).await.unwrap().unwrap().failing.unwrap().run, *run);
+
+    let spec = crate::documents::known_workspace(&world, &world.workspace).await.unwrap();
+    let (workspace, run) = (AdvisedWorkspace::new(&world.workspace, &spec), world.run(run).await);
+    let checklist = advice::checklist(&world, &workspace, &run, Audience::Channel, run.updated_at).await.unwrap();
+    assert_eq!(checklist.unwrap().first_open().map(|step| step.code), Some(StepCode::FixPlan));
 }
 
 #[tokio::test]
