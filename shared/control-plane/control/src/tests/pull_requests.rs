@@ -10,6 +10,7 @@ use plangate_records::audit::{Chain, EventKind};
 use plangate_records::pull_request::PullRequestId;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::lock::LockState;
+use plangate_records::run::provenance::Provenance;
 use plangate_records::run::{Actor, Choice, Run, Surface};
 use plangate_records::settings::DocumentKind;
 use serde_json::{Value, json};
@@ -32,6 +33,7 @@ use crate::steps::guard::Route;
 use crate::table::keys::{REPORTS, pull_request_of_key};
 use crate::table::reports::find_report;
 use crate::tests::approvals::decisions::reason;
+use crate::workspaces::branch_facts::{Arrival, BranchChange, BranchFacts, contains_pull_request};
 
 const COMMIT: &str = "0123456789abcdef0123456789abcdef01234567";
 const HOST: &str = "github.com";
@@ -637,4 +639,22 @@ async fn a_plan_without_changes_can_be_applied() {
     let plan = world.ends_planned(&run).await;
     assert_eq!(plan.status, Status::NoChanges);
     apply_plan(&world, &plan, &[], false).await.unwrap();
+}
+
+#[tokio::test]
+async fn the_run_of_a_reader_in_another_repository_contains_the_merges_of_its_own_branch() {
+    let world = World::new().await;
+    let mut run = world.run(&world.propose(Kind::Applicable, 1).await).await;
+    let id = json!({ "repository": "github.com/acme/network", "number": 3 });
+    let source =
+        json!({ "id": id, "commit": COMMIT, "branch": "main", "merged": true, "includes": [], "is_side_run": true });
+    let source = Some(serde_json::from_value(source).unwrap());
+    run.provenance = Some(Box::new(Provenance { pull_request: source, ..Provenance::default() }));
+
+    let merge = BranchChange { commit: COMMIT.parse().unwrap(), pull_request: Some(7), arrival: Arrival::Reviewed };
+    let facts = BranchFacts { included: vec![merge], ..BranchFacts::default() };
+    facts.record(&world, &run.workspace, &COMMIT.parse().unwrap(), at(0)).await.unwrap();
+    for (number, is_contained) in [(7, true), (3, false)] {
+        assert_eq!(contains_pull_request(&world, &run, &pull_request(number)).await.unwrap(), is_contained);
+    }
 }

@@ -8,6 +8,7 @@ use plangate_base::ids::WorkspaceId;
 use plangate_base::purpose::{CommitId, PullRequestId};
 use plangate_base::time::Timestamp;
 use plangate_records::run::Run;
+use plangate_records::run::provenance::PullRequestSource;
 use serde::{Deserialize, Serialize};
 
 use crate::error::Error;
@@ -160,10 +161,10 @@ impl BranchFacts {
 
 /// Whether the run of a pull request would apply the pull request `id`, as its own or as an earlier merge.
 pub(crate) async fn contains_pull_request(store: &dyn Store, run: &Run, id: &PullRequestId) -> Result<bool, Error> {
-    let Some(source) = run.pull_request().filter(|source| source.id.repository.is_same(&id.repository)) else {
-        return Ok(false);
-    };
-    if source.id.number == id.number {
+    // A side run has the merges of its workspace's branch, whichever repository it is shown in.
+    let is_of_branch = |source: &&PullRequestSource| source.is_side_run || source.id.repository.is_same(&id.repository);
+    let Some(source) = run.pull_request().filter(is_of_branch) else { return Ok(false) };
+    if source.id.is_same(id) {
         return Ok(true);
     }
     let included = BranchFacts::find(store, run).await?.unwrap_or_default().included;
