@@ -150,12 +150,13 @@ impl BranchFilesKeeper<'_> {
         }
 
         let named = |workspace: &WorkspaceId| self.workspaces.get(workspace)?.pull_requests.as_ref()?.branch.as_ref();
-        let needs_default =
-            open.iter().any(|((workspace, _), row)| named(workspace).is_none() && row.recorded().is_none());
+        // The default branch can have been renamed since the last files were recorded.
+        let is_new = |row: &BranchFilesRow| row.recorded().is_none_or(|files| files.branch != self.branch);
+        let needs_default = open.iter().any(|((workspace, _), row)| named(workspace).is_none() && is_new(row));
         let default = if needs_default { Some(self.forge.default_branch().await?) } else { None };
         open.retain(|((workspace, _), row)| {
             let followed = named(workspace).map(|name| name.as_str());
-            followed.or(row.recorded().map(|files| files.branch.as_str())).or(default.as_deref()) == Some(self.branch)
+            followed.or(default.as_deref()).or(row.recorded().map(|files| files.branch.as_str())) == Some(self.branch)
         });
         if open.is_empty() {
             return Ok(());

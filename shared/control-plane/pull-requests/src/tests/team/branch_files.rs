@@ -12,7 +12,7 @@ use plangate_control::renewals::renew;
 use plangate_control::settings::change_document;
 use plangate_control::settings::document_write::ConfigurationRules;
 use plangate_control::upgrade::migrate;
-use plangate_control::workspaces::branch_files::{self, BranchFiles};
+use plangate_control::workspaces::branch_files::{self, BranchFiles, BranchFilesRow, Position, Sighting};
 use plangate_control::workspaces::last_applied::last_applied;
 use plangate_control::{Error, documents};
 use plangate_records::run::lifecycle::Status;
@@ -326,4 +326,16 @@ async fn the_files_end_with_the_branch_the_repository_or_the_workspace() {
         .unwrap();
     team.world.put(DocumentKind::Workspace, id.as_str(), settings(BILLING, false)).await;
     assert_eq!(team.newest_files(BILLING).await, None);
+}
+
+#[tokio::test]
+async fn the_files_follow_a_default_branch_that_was_renamed() {
+    let mut team = shop_team(false).await;
+    let former = BranchFiles { branch: "master".to_owned(), ..team.newest_files(BILLING).await.unwrap() };
+    let mut row = BranchFilesRow::load_all(&team.world.store, &[&workspace(BILLING)]).await.unwrap().remove(0);
+    assert!(row.take(&Sighting::Affected(Box::new(former)), |_| Position::Earlier));
+    team.world.store.transact(vec![row.put().unwrap()]).await.unwrap();
+
+    let number = team.lands_change(ANA, &[(BILLING, "budget", "200")]).await;
+    assert_eq!(team.newest_upload(BILLING).await, (Some(number), team.bundle_of_main(BILLING)));
 }
