@@ -1,6 +1,7 @@
 //! What drift checks have found in each workspace, and when each workspace was last checked (`R55`).
 //! `background/drift.rs` proposes the runs.
 
+use plangate_api::{BehindCause, Standing};
 use plangate_base::ids::WorkspaceId;
 use plangate_base::time::Timestamp;
 use plangate_records::audit::EventKind;
@@ -14,6 +15,7 @@ use crate::error::Error;
 use crate::ports::store::{Item, Store, Write};
 use crate::table::keys::{drift_check_key, drift_key};
 use crate::table::rows::{RunRow, read, write};
+use crate::workspaces::standing;
 use crate::workspaces::state_origin::is_written_outside;
 use crate::workspaces::state_tracker::StateTrackerRow;
 
@@ -104,12 +106,19 @@ pub(crate) async fn record_result(store: &dyn Store, run: &mut Run, now: Timesta
         return Ok(DriftResult::default());
     }
     let has_changes = run.status == Status::Planned && !run.configuration_notes.only_recurring_changes;
-    let has_other_files = applied.is_some_and(|applied| applied.bundle.digest != run.bundle.digest);
+    // A merge without changes has no apply, so the last one keeps its older files.
+    let has_other_files = applied.is_some_and(|applied| applied.bundle.digest != run.bundle.digest)
+        && !Box::pin(has_newest_files(store, &run.workspace)).await?;
     let cause = if let Some(edits) = run.outside_edits.as_mut().filter(|edits| edits.undone) {
         edits.other_files = has_other_files;
         Some(DriftCause::Refresh)
-    } else if has_changes && !has_other_files && Box::pin(is_written_outside(store, &run.workspace)).await? {
-        Some(DriftCause::StateWrite)
+    } else if has_changes && Box::pin(is_written_outside(store, &run.workspace)).await? {
+        // This plan has a waiting merge too, so it cannot tell what is left of the drift.
+        if let Some(known) = before.as_ref().and_then(|drift| drift.finding.as_ref()).filter(|_| has_other_files) {
+            run.drift = Some(DriftStatus::Standing { first: known.run.clone() });
+            return Ok(DriftResult::default());
+        }
+        (!has_other_files).then_some(DriftCause::StateWrite)
     } else {
         None
     };
@@ -132,4 +141,10 @@ pub(crate) async fn record_result(store: &dyn Store, run: &mut Run, now: Timesta
     let writes = vec![state.check(), put(&after)?];
     run.drift = Some(status);
     Ok(DriftResult { writes, event })
+}
+
+/// Whether a run has shown that the workspace matches the newest files of its branch.
+async fn has_newest_files(store: &dyn Store, workspace: &WorkspaceId) -> Result<bool, Error> {
+    let standing = standing::find(store, workspace).await?;
+    Ok(matches!(standing, Some(Standing::UpToDate | Standing::Behind { cause: BehindCause::ChangedOutputs, .. })))
 }

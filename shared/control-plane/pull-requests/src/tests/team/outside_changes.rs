@@ -68,3 +68,22 @@ async fn a_hotfix_from_a_laptop_is_listed_once_and_no_check_offers_to_undo_it_be
     assert_eq!(checks(&mut team, APP).await.drift, Some(DriftStatus::Nothing));
     assert_eq!(listed(&team, APP).await, [OutsideKind::State]);
 }
+
+#[tokio::test]
+async fn a_waiting_merge_does_not_resolve_the_drift_of_a_hotfix() {
+    let mut team = shop_team(false).await;
+    team.applies_from_laptop((APP, "replicas", "9"));
+    let first = checks(&mut team, APP).await;
+    assert_eq!(first.drift, Some(DriftStatus::Found { previous: None }));
+
+    team.lands_change(ANA, &[(APP, "image", "v2")]).await;
+    assert_eq!(checks(&mut team, APP).await.drift, Some(DriftStatus::Standing { first: first.id }));
+}
+
+#[tokio::test]
+async fn changed_inputs_are_reported_after_a_merge_without_changes() {
+    let mut team = shop_team(false).await;
+    team.lands_change(ANA, &[(APP, "#note", "only a comment")]).await;
+    team.applies_from_laptop((NETWORK, "subnets", "a,b,c"));
+    assert_eq!(checks(&mut team, APP).await.drift, Some(DriftStatus::Behind { first: None, previous: None }));
+}
