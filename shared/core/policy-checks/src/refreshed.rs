@@ -90,7 +90,9 @@ pub fn find(
             let is_undone = next.is_some_and(|next| !is_same_value(next, read));
             let is_ignored = block.as_ref().is_some_and(|block| block.ignores(name));
             let is_left_to_provider = !is_undone && !is_ignored && !harmful.contains(address);
-            let is_configured = block.as_ref().map(|block| block.has_argument(name));
+            // A removed block no longer tells what it has set or ignored.
+            let is_removed = planned.is_some_and(|one| one.actions.destroys() && !one.actions.creates());
+            let is_configured = block.as_ref().map(|block| block.has_argument(name)).or(is_removed.then_some(false));
             if is_left_to_provider && is_configured != Some(true) && is_filled_in(old, read) {
                 continue;
             }

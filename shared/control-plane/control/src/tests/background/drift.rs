@@ -274,7 +274,7 @@ async fn repaired_drift_does_not_return_to_the_status_with_a_failed_apply() {
     finds(&world, at(100), Some(&undoes("one"))).await;
     let caller = world.caller("bob").await;
     let drift = async || {
-        let statuses = crate::advice::statuses(&world, &caller, std::slice::from_ref(&world.workspace)).await;
+        let statuses = advice::statuses(&world, &caller, std::slice::from_ref(&world.workspace)).await;
         statuses.unwrap()[&world.workspace].drift.is_some()
     };
     assert!(drift().await);

@@ -187,6 +187,15 @@ async fn a_value_that_the_provider_fills_in_is_nobodys_change_and_one_that_it_ma
 }
 
 #[tokio::test]
+async fn a_change_of_a_resource_whose_block_is_removed_is_unclear() {
+    let (world, _) = watched().await;
+    let mut removal = Refresh::default().reads(QUEUE, seconds(1), seconds(2));
+    removal.changes.push(row(QUEUE, "delete", &seconds(2), &Value::Null));
+    let run = world.previews(2, &removal).await;
+    assert_eq!(world.finders().await, [(run.id, false)]);
+}
+
+#[tokio::test]
 async fn a_port_that_was_opened_by_hand_is_certain_although_no_plan_closes_it() {
     const GROUP: &str = "aws_security_group.web";
     let (world, _) = watched().await;
