@@ -354,6 +354,9 @@ impl CommandInterpreter<'_> {
             ));
         }
         if let Some(side) = side {
+            if !is_named && verb != Verb::Plan && self.situation.needs_own_command(workspace, side) {
+                return Err(nothing_to_do(&format!("To apply this workspace, name it: `{}`.", side.apply_command)));
+            }
             return Ok(self.situation.side_action(workspace, side, command)?);
         }
         if let Some(by) = self.situation.survey.reverted.get(workspace).filter(|_| verb != Verb::Plan) {

@@ -115,6 +115,15 @@ impl Situation {
         }
     }
 
+    /// Whether its apply could undo something, or a person has stopped it. A command for all workspaces does not mean such a one.
+    pub(crate) fn needs_own_command(&self, workspace: &WorkspaceId, side: &Side) -> bool {
+        let is_stopped = |run: &Run| {
+            run.rejected_by().is_some() || run.cancel.as_ref().is_some_and(|cancel| cancel.by.person().is_some())
+        };
+        side.standing.as_ref().is_some_and(Standing::is_ahead)
+            || self.current_side_run(workspace).is_some_and(is_stopped)
+    }
+
     /// Why a reader that is behind gets no run by itself, with the step that ends that.
     pub(crate) fn side_hold(&self, workspace: &WorkspaceId, side: &Side, own: &PullRequestId) -> Option<Step> {
         let name_of = |id: &PullRequestId| match id.repository.is_same(&own.repository) {

@@ -202,7 +202,7 @@ impl<'a> Surveyor<'a> {
     }
 
     /// Reads where an approval could undo a change that the branch lacks.
-    async fn read_undoing(&self, situation: &mut Situation) -> Result<(), Error> {
+    pub(crate) async fn read_undoing(&self, situation: &mut Situation) -> Result<(), Error> {
         let mut found = BTreeMap::new();
         for run in situation.waiting_runs() {
             found.extend(undoing::find(self.store, self.objects, run).await?.map(|one| (run.workspace.clone(), one)));

@@ -145,7 +145,10 @@ pub(crate) async fn concerned<'a>(
                 applied.contains_key(workspace) && (record.merged || !applied_after_merge.contains(workspace))
             };
             let concerns_side = record.side_runs.iter().any(|(workspace, entry)| {
-                let has_moved = applied.contains_key(workspace) || planned_workspaces.contains(workspace);
+                // A push whose job fails has no plan, and still replaces the run.
+                let may_be_replaced = entry.is_running && !commits.is_empty();
+                let has_moved =
+                    applied.contains_key(workspace) || planned_workspaces.contains(workspace) || may_be_replaced;
                 (entry.is_open() && (has_moved || queued.contains_key(workspace))) || unlocked.contains(workspace)
             });
             // A record that is being changed may be about to name the commit or the run.

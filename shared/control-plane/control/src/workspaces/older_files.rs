@@ -15,7 +15,7 @@ use crate::workspaces::branch_files::{self, BranchFiles};
 use crate::workspaces::workspace_overview::last_applicable;
 
 /// The newest files of the branch, if `run` has others.
-async fn other_than(store: &dyn Store, run: &Run) -> Result<Option<BranchFiles>, Error> {
+pub(super) async fn other_than(store: &dyn Store, run: &Run) -> Result<Option<BranchFiles>, Error> {
     let Some(files) = branch_files::find(store, &run.workspace).await? else { return Ok(None) };
     let plan = match files.upload.as_ref().and_then(|upload| upload.run.as_ref()) {
         Some(plan) => RunRow::find(store, plan).await?.map(|row| row.run),

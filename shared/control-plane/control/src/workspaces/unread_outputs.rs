@@ -12,12 +12,17 @@ use crate::ports::store::{Item, Store, Write};
 use crate::table::keys::last_match_key;
 use crate::table::rows::{self, RunRow};
 use crate::workspaces::apply_history::ApplyHistory;
+use crate::workspaces::older_files;
 
 /// The write for the end of a run that has found no changes with its files and the outputs that it has read. No apply records that.
 pub(crate) async fn record_match(store: &dyn Store, run: &Run) -> Result<Option<Write>, Error> {
     // The files of any other plan-only run may never be merged.
     let counts = !run.is_preview() || run.looks_for_drift();
     if run.status != Status::NoChanges || !counts || !run.options.is_default() {
+        return Ok(None);
+    }
+    // It would take the place of the run which shows that the workspace matches its branch.
+    if !run.is_from_forge() && Box::pin(older_files::other_than(store, run)).await?.is_some() {
         return Ok(None);
     }
     let key = last_match_key(&run.workspace);

@@ -63,6 +63,7 @@ impl SideKeeper<'_, '_> {
         }
         if !self.situation.survey.sides.is_empty() {
             read_removals(self.context.store, self.situation).await?;
+            Box::pin(surveyor.read_undoing(self.situation)).await?;
         }
         Ok(())
     }

@@ -7,6 +7,7 @@ use std::time::{Duration, Instant};
 
 use plangate_api::{ChangeState, Checklist, RunView, Standing, StepCode};
 use plangate_base::purpose::PullRequestId;
+use plangate_control::actions::report::put_report;
 use plangate_control::pull_requests::checklists::add_to;
 use plangate_control::pull_requests::records::{self, PullRequestRecord};
 use plangate_control::renewals::renew;
@@ -17,7 +18,7 @@ use plangate_records::settings::DocumentKind;
 use serde_json::json;
 
 use super::cases::shows;
-use super::gate::{Team, has_stop};
+use super::gate::{BRANCH_JOB, Team, has_stop};
 use super::repository::Method;
 use super::shop::{Line, shop_team};
 use crate::Worker;
@@ -199,6 +200,7 @@ async fn a_rejected_reader_stays_stopped_until_somebody_asks_again() {
     let number = team.changes_network(ANA, NEW_SUBNET).await;
     assert!(team.decides_in(APP, DAN, Choice::Reject).await);
     team.waits(60).await;
+    team.says(number, CLEO, "apply").await;
     assert_eq!(team.side_applies(APP).len(), 1);
     assert_eq!(team.checklist_of(team.side_run(number, APP).await.unwrap()).await.state, ChangeState::Rejected);
 
@@ -287,6 +289,7 @@ async fn no_run_starts_in_a_reader_that_is_ahead() {
     team.checks_drift().await;
     let number = team.changes_network(ANA, NEW_SUBNET).await;
     team.waits(30).await;
+    team.says(number, ANA, "renew").await;
     assert!(team.side_applies(APP).is_empty());
     shows(&team, number, "ahead of");
 
@@ -294,6 +297,42 @@ async fn no_run_starts_in_a_reader_that_is_ahead() {
     assert!(team.decides_in(APP, DAN, Choice::Approve).await);
     team.assert_all_is_well();
     assert!(team.side_applies(APP).is_empty() && !team.record_of(number).await.side_runs[&workspace(APP)].is_open());
+}
+
+#[tokio::test]
+async fn a_reader_whose_plan_finds_a_hotfix_is_not_to_be_approved_first() {
+    let mut team = shop_team(false).await;
+    let number = team.lands_change(ANA, &[NEW_SUBNET]).await;
+    team.applies_from_laptop((APP, "replicas", "9"));
+    assert!(team.decides_in(NETWORK, DAN, Choice::Approve).await);
+
+    let checklist = team.checklist_of(team.side_run(number, APP).await.unwrap()).await;
+    assert_eq!(Vec::from_iter(checklist.open().map(|step| step.code)), [StepCode::MergeOrRevert, StepCode::Approve]);
+}
+
+#[tokio::test]
+async fn a_push_whose_job_fails_replaces_the_waiting_run_of_a_reader() {
+    let mut team = shop_team(false).await;
+    let number = team.changes_network(ANA, NEW_SUBNET).await;
+    let edits = team.host.get().edit(CLEO, &[(APP, "image", "v2")]);
+    let commit = team.host.get().push_directly(CLEO, edits);
+
+    let push = json!({ "repository": id().repository, "branch": "main", "earlier": [] });
+    let failed = json!({ "kind": "failed", "message": "a module is missing" });
+    let workspaces = json!([{ "workspace": workspace(APP), "folder": "", "result": failed }]);
+    let report = serde_json::from_value(json!({ "push": push, "commit": commit, "workspaces": workspaces })).unwrap();
+    put_report(&team.world.context(), &team.world.with_role(BRANCH_JOB).await, &report).await.unwrap();
+    team.settle().await;
+    assert!(team.side_run(number, APP).await.unwrap().was_replaced());
+}
+
+#[tokio::test]
+async fn other_files_without_changes_do_not_make_a_reader_behind_again() {
+    let mut team = shop_team(false).await;
+    team.changes_network(CLEO, (NETWORK, "zones", "3")).await;
+    let run = team.proposes_line((APP, "#note", "only a comment"), |_| {}).await;
+    assert_eq!(team.run(&run).await.status, Status::NoChanges);
+    assert_eq!(standing::find(&team.world.store, &workspace(APP)).await.unwrap(), Some(Standing::UpToDate));
 }
 
 #[tokio::test]
