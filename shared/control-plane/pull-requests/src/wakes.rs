@@ -145,8 +145,9 @@ pub(crate) async fn concerned<'a>(
                 applied.contains_key(workspace) && (record.merged || !applied_after_merge.contains(workspace))
             };
             let concerns_side = record.side_runs.iter().any(|(workspace, entry)| {
-                // A push whose job fails has no plan, and still replaces the run.
-                let may_be_replaced = entry.is_running && !commits.is_empty();
+                // A push whose job fails has no plan, and still replaces the run. A plan of its source can end its wait.
+                let has_source_plan = record.runs.keys().any(|source| planned_workspaces.contains(source));
+                let may_be_replaced = entry.is_running && (!commits.is_empty() || has_source_plan);
                 let has_moved =
                     applied.contains_key(workspace) || planned_workspaces.contains(workspace) || may_be_replaced;
                 (entry.is_open() && (has_moved || queued.contains_key(workspace))) || unlocked.contains(workspace)

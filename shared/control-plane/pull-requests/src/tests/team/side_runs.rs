@@ -311,6 +311,25 @@ async fn a_reader_whose_plan_finds_a_hotfix_is_not_to_be_approved_first() {
 }
 
 #[tokio::test]
+async fn a_reader_waits_while_its_source_lacks_a_later_merge() {
+    for (line, is_reverted) in [((NETWORK, "subnets", "a,b"), true), ((NETWORK, "size", "2"), false)] {
+        let mut team = shop_team(false).await;
+        let number = team.changes_network(ANA, NEW_SUBNET).await;
+        let next = async |team: &Team| {
+            let checklist = team.checklist_of(team.side_run(number, APP).await?).await;
+            checklist.first_open().map(|step| step.code)
+        };
+        team.lands_change(CLEO, &[line]).await;
+        assert_eq!(next(&team).await, Some(StepCode::Wait));
+
+        assert!(team.decides_in(NETWORK, DAN, Choice::Approve).await);
+        assert_eq!(next(&team).await == Some(StepCode::Approve), !is_reverted);
+        while team.approves(DAN).await {}
+        team.assert_all_is_well();
+    }
+}
+
+#[tokio::test]
 async fn a_push_whose_job_fails_replaces_the_waiting_run_of_a_reader() {
     let mut team = shop_team(false).await;
     let number = team.changes_network(ANA, NEW_SUBNET).await;
