@@ -72,7 +72,7 @@ pub(crate) fn status(api: &Api<'_>, console: &Console, html: Option<&Path>) -> R
     let reader = Reader::new(&me, &workspaces, &findings, clock::now()?);
 
     let (mine, others): (Vec<_>, Vec<_>) = undecided.iter().partition(|view| reader.can_approve(&view.run));
-    let mut waiting: Vec<Entry> = mine.into_iter().map(|view| reader.run(view, StepKind::Approve)).collect();
+    let mut waiting: Vec<Entry> = mine.into_iter().map(|view| reader.run_to_decide(view)).collect();
     let listed = Vec::from_iter(undecided.iter().chain(&moving.runs).map(|view| &view.run));
     let mut open: Vec<Entry> = others.into_iter().map(|view| reader.run(view, StepKind::Show)).collect();
     for view in &moving.runs {

@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 
 use plangate_api::{
-    AdvisedWorkspace, ChangeStatus, ChangeView, Checklist, Document, Incident, NextStep, PlacedProblem, Problem,
-    ProblemKind, RunView, StepKind, StepReader, WhoamiAnswer, find_problems,
+    AdvisedWorkspace, ChangeState, ChangeStatus, ChangeView, Checklist, Document, Incident, NextStep, PlacedProblem,
+    Problem, ProblemKind, RunView, StepKind, StepReader, WhoamiAnswer, find_problems,
 };
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::time::Timestamp;
@@ -141,6 +141,12 @@ impl<'a> Reader<'a> {
     /// A run, with the command that does `action` with it.
     pub(super) fn run(&self, view: &RunView, action: StepKind) -> Entry {
         self.run_with(view, NextStep::on_run(action, &view.run.workspace, &view.run.id))
+    }
+
+    /// A run that the caller can approve. While its checklist has an obstacle first, the command only shows it.
+    pub(super) fn run_to_decide(&self, view: &RunView) -> Entry {
+        let is_held = |checklist: &Checklist| matches!(checklist.state, ChangeState::Blocked | ChangeState::Waiting);
+        self.run(view, if view.checklist.as_ref().is_some_and(is_held) { StepKind::Show } else { StepKind::Approve })
     }
 
     /// A run, with any command.

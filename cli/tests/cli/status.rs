@@ -69,6 +69,18 @@ fn a_run_waits_for_me_only_if_my_approval_counts() {
 }
 
 #[test]
+fn a_run_with_an_obstacle_before_its_approval_is_only_shown() {
+    use plangate_api::{ChangeState, Checklist, Step, StepCode};
+    for (first, verb) in [(StepCode::MergeOrRevert, "show"), (StepCode::Approve, "approve")] {
+        let mut run = waiting(1, json!({}));
+        run["checklist"] = json!(Checklist::from_steps(vec![Step::new(first, "do it.")], ChangeState::Waiting));
+        let command = format!("plangate {verb} {}", run["id"].as_str().unwrap());
+        let status = gate(vec![workspace(0, "shop", &[], json!({}))], vec![run]).run(&["--json", "status"]).json();
+        assert_eq!(status["waiting"][0]["next"][0], command);
+    }
+}
+
+#[test]
 fn a_list_marks_a_name_that_only_a_bot_gave() {
     let claimed = json!({ "proposer": { "person": "ci", "arn": "arn", "on_behalf_of": "bob" } });
     let said = gate(vec![workspace(0, "shop", &[], json!({}))], vec![waiting(1, json!({})), waiting(2, claimed)])
