@@ -34,6 +34,8 @@ impl Step {
         let words = Vec::from_iter(places.iter().map(|place| match place {
             // "In the pull request" would read as a review.
             DecisionPlace::PullRequest => "with `/plangate approve`",
+            // The card of the pull request names this step too, and its buttons are for the plan.
+            DecisionPlace::Slack | DecisionPlace::SlackMessage if run.unlocks() => "on its own Slack card",
             place => place.in_words(),
         }));
 
