@@ -63,12 +63,12 @@ def test_the_printed_commands_remove_the_lock_and_free_the_readers(world, worksp
     left = typed(world.admin, acknowledge.replace("RUN", printed(r"run-\w{26}", plan)).replace("TEXT", "looked"))
     assert unlock in left
     typed(world.person("bob"), printed(r"plangate approve \S+ --projection \S+", typed(alice, unlock, expect=8)) + " --watch")
-    question = typed(alice, printed(r"plangate rollback .*", left), expect=8)
+    question = typed(alice, printed(r"plangate propose FOLDER .*", left).replace("FOLDER", str(network.folder)), expect=8)
     assert app.name in question
-    rollback = network.run(printed(r"(?<=plangate approve )run-\w+", question))
+    repair = network.run(printed(r"(?<=plangate approve )run-\w+", question))
     fails(app.propose("--urgent", "down"), "outputs-changed")
     typed(world.person("bob"), printed(r"plangate approve \S+ --projection \S+", question))
-    rollback.ended_well("applied")
+    repair.ended_well("applied")
     network.no_lock_left()
 
     urgent = app.propose("--urgent", "down").wait("awaiting_approval")

@@ -338,9 +338,8 @@ def test_a_secret_that_an_apply_leaves_unmarked_in_the_teams_bucket_is_not_shown
 
     # No entry in `reads` maps the block, so the plan role reads the state itself.
     team.write({"user/copy.tf": team.reader("issuer") + 'resource "terraform_data" "copy" { input = data.terraform_remote_state.issuer.outputs.plain }\n'})
-    run = team.plans("user")
-    assert "terraform_data.copy" in team.types(f"plangate show {run['id']}", by="alice").out
-    assert "matches no entry in the workspace's `reads`" in team.types(f"plangate logs {run['id']}", by="alice").out
+    shown = team.types(f"plangate show {team.plans('user')['id']}", by="alice").out
+    assert "terraform_data.copy" in shown and "input = (sensitive value)" in shown
     world.scan_for_secrets()
 
 
