@@ -150,6 +150,11 @@ impl Situation {
             _ if side.bundle().is_none() => return Some(side.missing_files()),
             Some(Standing::Behind { cause: BehindCause::ChangedOutputs, .. } | Standing::UpToDate) => None,
             Some(Standing::Behind { cause: BehindCause::FailedApply, .. }) if side.has_failed_side_run => None,
+            Some(Standing::Behind { cause: BehindCause::FailedApply, pull_request: Some(merge), .. }) => {
+                let step =
+                    Step::new(StepCode::MergeOther, format!("fix or retry the failed apply of {}.", name_of(merge)));
+                return Some(step.with_detail("That also brings the new outputs."));
+            }
             Some(Standing::Behind { pull_request: Some(merge), .. }) => {
                 return wait(format!("{}, whose apply also brings the new outputs", name_of(merge)));
             }

@@ -82,6 +82,8 @@ pub(crate) struct Survey {
     pub(crate) awaits_turn: BTreeSet<WorkspaceId>,
     /// The workspaces that are ahead of the branch, where the plan that awaits approval may undo that.
     pub(crate) undoing: BTreeMap<WorkspaceId, Standing>,
+    /// The rejected or canceled merge that the plan which awaits approval may apply too.
+    pub(crate) refused: BTreeMap<WorkspaceId, PullRequestId>,
     /// The newest run that removes a state lock, where a run of the pull request has met one.
     pub(crate) removals: BTreeMap<WorkspaceId, Run>,
     /// Where the branch has changed the workspace since the merge. Only read where that matters.

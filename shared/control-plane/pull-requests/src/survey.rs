@@ -38,6 +38,7 @@ use plangate_control::table::rows::{LockRow, RunRow};
 use plangate_control::waiting::freeze_state::active_freeze;
 use plangate_control::workspaces::apply_history::ApplyHistory;
 use plangate_control::workspaces::pauses::WorkspacePause;
+use plangate_control::workspaces::stops::refused_merge;
 use plangate_control::workspaces::undoing;
 use plangate_control::{Error, StepContext, renewals};
 use plangate_git_hosts::{CallError, GitHost, PullRequestFacts, RateLimit, Readiness};
@@ -203,11 +204,12 @@ impl<'a> Surveyor<'a> {
 
     /// Reads where an approval could undo a change that the branch lacks.
     pub(crate) async fn read_undoing(&self, situation: &mut Situation) -> Result<(), Error> {
-        let mut found = BTreeMap::new();
+        let (mut found, mut refused) = (BTreeMap::new(), BTreeMap::new());
         for run in situation.waiting_runs() {
             found.extend(undoing::find(self.store, self.objects, run).await?.map(|one| (run.workspace.clone(), one)));
+            refused.extend(refused_merge(self.store, run).await?.map(|id| (run.workspace.clone(), id)));
         }
-        situation.survey.undoing = found;
+        (situation.survey.undoing, situation.survey.refused) = (found, refused);
         Ok(())
     }
 

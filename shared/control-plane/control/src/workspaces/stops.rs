@@ -18,6 +18,7 @@ use serde::{Deserialize, Serialize};
 pub(crate) use self::changes::end_overruled;
 pub use self::changes::{end_absent, end_recovered, note_merge};
 pub(crate) use self::findings::ComparedStop;
+pub use self::findings::refused_merge;
 pub(crate) use self::rejections::ComparedRejections;
 use self::rejections::Rejections;
 pub(crate) use self::run_end::{overrules, record_end};

@@ -30,7 +30,8 @@ impl Lister<'_> {
         let has_lent = self.situation.open_removal(self.workspace).is_some();
         let lock = self.state_lock().filter(|_| is_undecided || has_lent || run.state_lock_wait().is_some());
         let permission = self.missing_permission(run).filter(|_| is_undecided);
-        let causes = Vec::from_iter(self.merge_or_revert().into_iter().chain(permission).chain(lock));
+        let refused = self.revert_refused().filter(|_| checklist.open().any(|step| step.code == StepCode::Approve));
+        let causes = Vec::from_iter(self.merge_or_revert().into_iter().chain(refused).chain(permission).chain(lock));
         if causes.is_empty() {
             return checklist;
         }
@@ -51,6 +52,13 @@ impl Lister<'_> {
         };
         let step = Step::new(StepCode::MergeOrRevert, format!("merge {what} into {}.", listed(&[branch])));
         Some(step.with_detail("Approve this plan only if it keeps that, or should undo it."))
+    }
+
+    fn revert_refused(&self) -> Option<Step> {
+        let number = self.situation.survey.refused.get(self.workspace)?.number;
+        let step =
+            Step::new(StepCode::MergeOther, format!("merge a revert or a correction of #{number}, which was stopped."));
+        Some(step.with_detail("Approve this plan only if that change is wanted after all."))
     }
 
     fn missing_permission(&self, run: &Run) -> Option<Step> {

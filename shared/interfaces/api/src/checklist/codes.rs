@@ -129,7 +129,8 @@ coded_enum! {
         MarkReady = "mark-ready" => (State::Draft, Author),
         /// The workspace applies only pull requests into its own branch.
         ChangeTarget = "change-target" => (State::Blocked, Author),
-        /// Another pull request comes first: this one is stacked on it, or the workspace is reserved for it.
+        /// Another pull request comes first: this one is stacked on it, the workspace is reserved for it, or its merge has failed
+        /// or was stopped.
         MergeOther = "merge-other" => (State::Blocked, Author),
         /// Too few people are allowed to approve, or none of them has a way to sign in.
         AddApprover = "add-approver" => (State::Blocked, Administrator),

@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use plangate_base::ids::RunId;
+use plangate_base::purpose::PullRequestId;
 use plangate_base::types::Kind;
 use plangate_findings::{Detail, Finding, FindingCode};
 use plangate_records::run::Run;
@@ -13,6 +14,7 @@ use super::stop::{Cause, Stop, can_be_stored};
 use crate::context::StepContext;
 use crate::error::Error;
 use crate::ports::store::Store;
+use crate::pull_requests::records;
 use crate::table::rows::RunRow;
 use crate::workspaces::branch_facts::{BranchFacts, BranchHead};
 use crate::workspaces::plan_comparison::{Touched, may_return};
@@ -167,6 +169,30 @@ pub(super) async fn planned(store: &dyn Store, id: &RunId) -> Result<Option<Run>
 pub(super) fn contains_fix(run: &Run, stop: &Stop) -> bool {
     let is_fix_of_pull_request = stop.cause == Cause::UrgentFix && !stop.has_older && stop.pull_request.is_some();
     is_fix_of_pull_request && run.pull_request().is_some_and(|source| source.includes.contains(&stop.run))
+}
+
+/// A merged pull request that a person has rejected or canceled, and whose change the `run` of another one may bring back.
+pub async fn refused_merge(store: &dyn Store, run: &Run) -> Result<Option<PullRequestId>, Error> {
+    // Most plans need no request.
+    if !run.findings().iter().any(|one| FindingCode::of_code(&one.reason) == Some(FindingCode::StoppedChange)) {
+        return Ok(None);
+    }
+    let is_repeated = |stop: &&Stop| {
+        let relations = [Detail::RepeatsStopped, Detail::RepeatsPartOfStopped];
+        matches!(stop.cause, Cause::Rejected | Cause::Canceled)
+            && relations.into_iter().any(|relation| run.findings().contains(&(&finding(relation, stop)).into()))
+    };
+
+    let stops = Stops::load(store, &run.workspace).await?;
+    for id in stops.open().iter().filter(is_repeated).filter_map(|stop| stop.pull_request.as_ref()) {
+        let is_other = |own: PullRequestId| own.repository.is_same(&id.repository) && own.number != id.number;
+        let record = records::find(store, id).await?;
+        if run.pull_request_id().is_some_and(is_other) && record.merged && record.unapplied.contains_key(&run.workspace)
+        {
+            return Ok(Some(id.clone()));
+        }
+    }
+    Ok(None)
 }
 
 fn finding(relation: fn(String) -> Detail, stop: &Stop) -> Finding {

@@ -143,3 +143,39 @@ async fn a_hotfix_is_merged_before_any_approval_that_would_undo_it() {
         assert_eq!(team.open_steps(fix).await, [StepCode::Approve]);
     }
 }
+
+#[tokio::test]
+async fn a_rejected_merge_is_reverted_before_a_later_one_is_approved() {
+    let revert = (BILLING, "budget", "100");
+    for is_rejected_before_the_merge in [false, true] {
+        let mut team = shop_team(false).await;
+        let rejected = team.opens_change(CLEO, &[(BILLING, "budget", "200")]).await;
+        team.reviews(rejected, BOB).await;
+        if is_rejected_before_the_merge {
+            assert!(team.decides_on(DAN, team.run_for_merge(rejected, &workspace(BILLING)), Choice::Reject).await);
+        }
+        team.merges(&[rejected], CLEO, Method::Squash).await;
+        assert!(is_rejected_before_the_merge || team.decides_in(BILLING, DAN, Choice::Reject).await);
+
+        let later = team.lands_change(ANA, &[(BILLING, "alarm", "on")]).await;
+        assert_eq!(team.open_steps(later).await, [StepCode::MergeOther, StepCode::Approve]);
+        team.assert_same_everywhere(later, "the later merge").await;
+
+        let reverting = team.lands_change(CLEO, &[revert]).await;
+        assert_eq!(team.open_steps(reverting).await, [StepCode::Approve]);
+        while team.approves(DAN).await {}
+        team.assert_equal_to_main();
+    }
+}
+
+#[tokio::test]
+async fn nobody_is_told_to_wait_for_a_readers_failed_merge() {
+    let mut team = shop_team(false).await;
+    team.fails_halfway(APP);
+    team.lands_change(CLEO, &[(APP, "image", "v2"), (APP, "replicas", "3")]).await;
+    assert!(team.decides_in(APP, DAN, Choice::Approve).await);
+
+    let upstream = team.lands_change(ANA, &[(NETWORK, "subnets", "a,b,c")]).await;
+    assert!(team.decides_in(NETWORK, DAN, Choice::Approve).await);
+    assert!(team.host.get().pull(upstream).shown.contains(ChangeState::Blocked.in_words()));
+}
