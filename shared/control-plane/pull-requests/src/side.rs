@@ -29,8 +29,6 @@ pub(crate) struct Side {
     pub(crate) other_apply: Option<Run>,
     /// The workspaces that have to be applied first, with their names.
     pub(crate) awaited: BTreeMap<WorkspaceId, String>,
-    /// The name of a workspace whose unread outputs are not those of its branch yet, because it lacks a later change.
-    pub(crate) behind_source: Option<String>,
     /// `/plangate apply NAME`
     pub(crate) apply_command: String,
 }

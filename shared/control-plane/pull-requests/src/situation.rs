@@ -84,6 +84,8 @@ pub(crate) struct Survey {
     pub(crate) undoing: BTreeMap<WorkspaceId, Standing>,
     /// The rejected or canceled merge that the plan which awaits approval may apply too.
     pub(crate) refused: BTreeMap<WorkspaceId, PullRequestId>,
+    /// The name of a workspace whose new outputs that plan brings, although it lacks a later change to its files.
+    pub(crate) behind_sources: BTreeMap<WorkspaceId, String>,
     /// The newest run that removes a state lock, where a run of the pull request has met one.
     pub(crate) removals: BTreeMap<WorkspaceId, Run>,
     /// Where the branch has changed the workspace since the merge. Only read where that matters.

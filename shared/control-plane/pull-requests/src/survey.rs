@@ -22,10 +22,11 @@ mod update_scope;
 mod updaters;
 mod upstream;
 
-use std::collections::{BTreeMap, HashMap};
+use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
 
+use plangate_api::{BehindCause, Standing};
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::purpose::CommitId;
 use plangate_control::approvals::candidates::Candidates;
@@ -39,7 +40,7 @@ use plangate_control::waiting::freeze_state::active_freeze;
 use plangate_control::workspaces::apply_history::ApplyHistory;
 use plangate_control::workspaces::pauses::WorkspacePause;
 use plangate_control::workspaces::stops::refused_merge;
-use plangate_control::workspaces::undoing;
+use plangate_control::workspaces::{standing, undoing, unread_outputs};
 use plangate_control::{Error, StepContext, renewals};
 use plangate_git_hosts::{CallError, GitHost, PullRequestFacts, RateLimit, Readiness};
 use plangate_records::pull_request::PullRequestId;
@@ -202,15 +203,32 @@ impl<'a> Surveyor<'a> {
         Ok(())
     }
 
-    /// Reads where an approval could undo a change that the branch lacks.
+    /// Reads where an approval could lead away from the branch.
     pub(crate) async fn read_undoing(&self, situation: &mut Situation) -> Result<(), Error> {
-        let (mut found, mut refused) = (BTreeMap::new(), BTreeMap::new());
+        let (mut found, mut refused, mut sources) = (BTreeMap::new(), BTreeMap::new(), BTreeMap::new());
         for run in situation.waiting_runs() {
             found.extend(undoing::find(self.store, self.objects, run).await?.map(|one| (run.workspace.clone(), one)));
-            refused.extend(refused_merge(self.store, run).await?.map(|id| (run.workspace.clone(), id)));
+            refused.extend(refused_merge(self.store, self.objects, run).await?.map(|id| (run.workspace.clone(), id)));
+            sources.extend(Box::pin(self.behind_source(run)).await?.map(|name| (run.workspace.clone(), name)));
         }
-        (situation.survey.undoing, situation.survey.refused) = (found, refused);
+        (situation.survey.undoing, situation.survey.refused, situation.survey.behind_sources) =
+            (found, refused, sources);
         Ok(())
+    }
+
+    /// The name of a workspace whose branch may have changed the outputs again that `run` brings.
+    async fn behind_source(&self, run: &Run) -> Result<Option<String>, Error> {
+        if run.reads().is_empty() {
+            return Ok(None);
+        }
+        let unread = unread_outputs::in_plan(self.store, run).await?;
+        let sources = Vec::from_iter(BTreeSet::from_iter(unread.iter().map(|apply| apply.workspace.clone())));
+        let standings = standing::find_all(self.store, &sources, |_| true).await?;
+        let lacks_files = |apply: &&Run| {
+            let standing = standings.get(&apply.workspace);
+            matches!(standing, Some(Standing::Behind { cause, .. }) if *cause != BehindCause::ChangedOutputs)
+        };
+        Ok(unread.iter().find(lacks_files).map(|apply| apply.workspace_name().to_owned()))
     }
 
     /// Reads which of the workspaces that a merge affects are paused.

@@ -139,6 +139,8 @@ details! {
     RepeatsStopped(String) = "" for StoppedChange,
     /// The plan has the outputs of this workspace, whose state was written outside plangate.
     OutsideOutputs(String) = "the outputs of " for StateWrittenOutside,
+    /// The plan is the first to bring outputs that another pull request has changed in this workspace.
+    OutputsOfOther(String) = "the new outputs of " for UpstreamChanged,
     /// What has happened, in words for people. No decision depends on it. Runs of old record formats have the last two codes in place of others.
     Cause(String) = "" for StateWrittenOutside | UpstreamChanged | MergeOutdated | CommitUnreviewed | MergedByBot
         | PullRequestBypassed | WorkspacePaused | EngineChanged | LocksChanged | DriftPresent | ProviderNotAllowed,

@@ -90,7 +90,7 @@ coded_enum! {
         /// See docs/guides/merges.md.
         StateWrittenOutside = "state-written-outside" => None,
         /// A workspace that had to apply this change first, such as staging, may no longer have it, for example after a
-        /// rollback there. See docs/guides/merges.md.
+        /// rollback there. Or the run is the first to bring outputs that another pull request has changed. See docs/guides/merges.md.
         UpstreamChanged = "upstream-changed" => None,
         /// Since the merge that this run applies, the target branch has received a revert or an unreviewed change for
         /// this workspace, or plangate cannot rule that out. See docs/guides/merges.md.

@@ -101,6 +101,10 @@ fn from_detail(finding: &Finding, general: Headline) -> Option<Headline> {
         (_, Detail::OutsideOutputs(workspace)) => {
             general.saying(format!("The outputs of {} come from a state that plangate did not write", code(workspace)))
         }
+        (_, Detail::OutputsOfOther(workspace)) => {
+            let text = format!("This also brings outputs of {} that another pull request has changed", code(workspace));
+            Headline { severity: Severity::Medium, ..general.saying(text) }
+        }
         (_, Detail::DefaultRegion(region)) => {
             let text = format!(
                 "New resources go to the default region {}, but provider {} has all its other resources elsewhere. Set the provider's `region`",

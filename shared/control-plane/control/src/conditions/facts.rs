@@ -1,5 +1,7 @@
 //! Reads the facts of the rule from the table and from stored redacted plans.
 
+use std::collections::BTreeSet;
+
 use futures_util::future::try_join_all;
 use plangate_base::types::Kind;
 use plangate_records::migration::MigrationStatus;
@@ -8,7 +10,7 @@ use plangate_records::run::Run;
 use super::rule::{RecordedFacts, Violation, violations};
 use crate::context::StepContext;
 use crate::error::Error;
-use crate::ports::store::Store as _;
+use crate::ports::store::Store;
 use crate::table::keys::{apply_history_key, migration_key, state_tracker_key, upstream_changes_key};
 use crate::table::prefetch::PrefetchedStore;
 use crate::workspaces::apply_history::ApplyHistory;
@@ -17,6 +19,7 @@ use crate::workspaces::migration::MigrationRow;
 use crate::workspaces::outputs;
 use crate::workspaces::state_origin::{StateOrigin, state_origin};
 use crate::workspaces::state_tracker::StateTrackerRow;
+use crate::workspaces::unread_outputs;
 use crate::workspaces::upstream::state_of_change;
 use crate::workspaces::upstream_changes::{self, UpstreamChange};
 
@@ -71,5 +74,16 @@ async fn load(context: &StepContext<'_>, run: &Run) -> Result<RecordedFacts, Err
     let is_waiting =
         run.pull_request().is_some() && branch.as_ref().is_some_and(|facts| facts.awaited(run, now).is_some());
     let outside_outputs = outputs::written_outside(store, run).await?;
-    Ok(RecordedFacts { state, outside_outputs, upstream, branch, is_waiting })
+    let outputs_of_others = Box::pin(outputs_of_others(store, run)).await?;
+    Ok(RecordedFacts { state, outside_outputs, outputs_of_others, upstream, branch, is_waiting })
+}
+
+/// A side run needs a person anyway.
+async fn outputs_of_others(store: &dyn Store, run: &Run) -> Result<Vec<String>, Error> {
+    let is_own_change = (run.is_from_forge() || run.on_merge.is_some()) && !run.is_side_run();
+    let Some(own) = run.pull_request_id().filter(|_| is_own_change) else { return Ok(Vec::new()) };
+    let unread = unread_outputs::in_plan(store, run).await?;
+    let of_others = unread.iter().filter(|apply| unread_outputs::is_of_other(apply, &own));
+    let names: BTreeSet<&str> = of_others.map(Run::workspace_name).collect();
+    Ok(names.into_iter().map(str::to_owned).collect())
 }

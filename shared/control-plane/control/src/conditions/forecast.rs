@@ -79,6 +79,7 @@ pub fn finding_of_branch(branch: BranchFacts) -> Option<String> {
         state: StateOrigin::Plangate,
         upstream: Vec::new(),
         outside_outputs: Vec::new(),
+        outputs_of_others: Vec::new(),
         branch: Some(branch),
         is_waiting: true,
     };

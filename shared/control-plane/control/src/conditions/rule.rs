@@ -19,6 +19,8 @@ pub(crate) struct RecordedFacts {
     pub(crate) state: StateOrigin,
     /// The workspaces whose outputs the plan has read, and whose states were written outside plangate, by name.
     pub(crate) outside_outputs: Vec<String>,
+    /// The workspaces in which another pull request has changed outputs that the plan is the first to bring, by name.
+    pub(crate) outputs_of_others: Vec<String>,
     /// The upstream workspaces that the run's merges affect, and those that it waited for, by name.
     pub(crate) upstream: Vec<(String, UpstreamState)>,
     /// `None` if no pull request proposed the run.
@@ -34,6 +36,7 @@ pub(crate) enum Violation {
     OutsideWrite(RunId),
     StateOfUnknownOrigin,
     OutsideOutputs(String),
+    OutputsOfOther(String),
     Upstream(String, UpstreamState),
     /// This later change of the branch was not reviewed.
     Superseded(BranchChange),
@@ -55,7 +58,9 @@ pub(crate) fn violations(facts: &RecordedFacts) -> Vec<Violation> {
     let sources = facts.outside_outputs.iter().take(MAX_VIOLATIONS_PER_CONDITION);
     found.extend(sources.cloned().map(Violation::OutsideOutputs));
 
-    // 2. Each upstream workspace still has the change.
+    // 2. Each upstream workspace still has the change, and the run brings the outputs of no other change.
+    let sources = facts.outputs_of_others.iter().take(MAX_VIOLATIONS_PER_CONDITION);
+    found.extend(sources.cloned().map(Violation::OutputsOfOther));
     let lacking = facts.upstream.iter().filter(|(_, state)| *state != UpstreamState::Applied);
     found.extend(
         lacking
@@ -121,7 +126,7 @@ impl Violation {
             Self::OutsideWrite(_) | Self::StateOfUnknownOrigin | Self::OutsideOutputs(_) => {
                 FindingCode::StateWrittenOutside
             }
-            Self::Upstream(..) => FindingCode::UpstreamChanged,
+            Self::Upstream(..) | Self::OutputsOfOther(_) => FindingCode::UpstreamChanged,
             Self::Superseded(_) | Self::Reverted(_) | Self::UnknownHead => FindingCode::MergeOutdated,
             Self::Included(change) if change.arrival == Arrival::ByBot => FindingCode::MergedByBot,
             Self::Included(_) | Self::UnknownHistory => FindingCode::CommitUnreviewed,
@@ -130,6 +135,7 @@ impl Violation {
             Self::StateOfUnknownOrigin => Detail::UnknownStateOrigin,
             Self::UnknownHistory => Detail::UnknownHistory,
             Self::OutsideOutputs(name) => Detail::OutsideOutputs(name.clone()),
+            Self::OutputsOfOther(name) => Detail::OutputsOfOther(name.clone()),
             _ => Detail::Cause(self.to_string()),
         })
     }
@@ -141,6 +147,7 @@ impl fmt::Display for Violation {
             Self::OutsideWrite(run) => write!(f, "{run} found a state that plangate did not write"),
             Self::StateOfUnknownOrigin => f.write_str("no full run has been applied to this state yet"),
             Self::OutsideOutputs(name) => write!(f, "it reads `{name}`, whose state was written outside plangate"),
+            Self::OutputsOfOther(name) => write!(f, "another pull request has changed the outputs of `{name}`"),
             Self::Upstream(name, state) => match state {
                 UpstreamState::RolledBack(run) => write!(f, "the change was rolled back in `{name}` by {run}"),
                 UpstreamState::Overwritten(run) => write!(f, "{run} has since changed the same resources in `{name}`"),

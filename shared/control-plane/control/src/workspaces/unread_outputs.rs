@@ -4,8 +4,10 @@
 
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::outputs::{OutputsRead, ReaderEffect};
+use plangate_base::purpose::PullRequestId;
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
+use plangate_records::settings::workspace::WorkspaceSpec;
 
 use crate::error::Error;
 use crate::ports::store::{Item, Store, Write};
@@ -49,17 +51,50 @@ pub async fn find(store: &dyn Store, reader: &WorkspaceId) -> Result<Vec<Run>, E
     since(store, &reading).await
 }
 
+/// The same, and the applies that have published nothing, if the plans of `reader` read the state itself.
+pub async fn in_next_plan(store: &dyn Store, reader: &WorkspaceId, spec: &WorkspaceSpec) -> Result<Vec<Run>, Error> {
+    // Most workspaces need no request.
+    if spec.reads.is_empty() {
+        return Ok(Vec::new());
+    }
+    let Some(reading) = last_reading(store, reader).await? else { return Ok(Vec::new()) };
+    applies_since(store, &reading, spec.shared_state().is_some()).await
+}
+
+/// The applies whose outputs the plan of `run` is the first to bring into its workspace.
+pub async fn in_plan(store: &dyn Store, run: &Run) -> Result<Vec<Run>, Error> {
+    let Some(pinned) = &run.pinned else { return Ok(Vec::new()) };
+    let mut unread = in_next_plan(store, &run.workspace, &pinned.spec).await?;
+    let planned_at = run.plan.as_ref().map(|plan| plan.received_at);
+    unread.retain(|apply| apply.ended_at <= planned_at);
+    Ok(unread)
+}
+
+/// Whether `apply` belongs to another pull request than `own`. That one has its own runs in the readers, with their own approvals.
+pub fn is_of_other(apply: &Run, own: &PullRequestId) -> bool {
+    apply.pull_request().is_some_and(|source| !source.id.is_same(own))
+}
+
 /// The applies that have changed what the run `reading` has read, oldest first.
 pub(super) async fn since(store: &dyn Store, reading: &Run) -> Result<Vec<Run>, Error> {
+    applies_since(store, reading, false).await
+}
+
+async fn applies_since(store: &dyn Store, reading: &Run, reads_states: bool) -> Result<Vec<Run>, Error> {
     let mut unread = Vec::new();
     for read in reading.reads() {
-        unread.extend(of_source(store, reading, read).await?);
+        unread.extend(of_source(store, reading, read, reads_states).await?);
     }
     unread.sort_by(|one, other| (one.ended_at, &one.id).cmp(&(other.ended_at, &other.id)));
     Ok(unread)
 }
 
-async fn of_source(store: &dyn Store, reading: &Run, read: &OutputsRead) -> Result<Vec<Run>, Error> {
+async fn of_source(
+    store: &dyn Store,
+    reading: &Run,
+    read: &OutputsRead,
+    reads_states: bool,
+) -> Result<Vec<Run>, Error> {
     let history = ApplyHistory::load(store, &read.workspace).await?;
     let (mut unread, mut is_published) = (Vec::new(), false);
     for id in history.newest_first().take_while(|id| **id != read.outputs.run) {
@@ -71,7 +106,7 @@ async fn of_source(store: &dyn Store, reading: &Run, read: &OutputsRead) -> Resu
         is_published |= run.was_fully_applied();
         // Who has read the state itself gets nothing new from its publication.
         let is_news = run.readers.as_ref().is_some_and(|one| one.effect != ReaderEffect::Published || !read.live);
-        if is_published && is_news {
+        if (is_published || reads_states) && is_news {
             unread.push(run);
         }
     }

@@ -30,8 +30,10 @@ impl Lister<'_> {
         let has_lent = self.situation.open_removal(self.workspace).is_some();
         let lock = self.state_lock().filter(|_| is_undecided || has_lent || run.state_lock_wait().is_some());
         let permission = self.missing_permission(run).filter(|_| is_undecided);
-        let refused = self.revert_refused().filter(|_| checklist.open().any(|step| step.code == StepCode::Approve));
-        let causes = Vec::from_iter(self.merge_or_revert().into_iter().chain(refused).chain(permission).chain(lock));
+        let needs_approval = checklist.open().any(|step| step.code == StepCode::Approve);
+        let refused = self.revert_refused().filter(|_| needs_approval);
+        let source = self.wait_for_source().filter(|_| needs_approval);
+        let causes = Vec::from_iter([self.merge_or_revert(), refused, permission, lock, source].into_iter().flatten());
         if causes.is_empty() {
             return checklist;
         }
@@ -56,9 +58,17 @@ impl Lister<'_> {
 
     fn revert_refused(&self) -> Option<Step> {
         let number = self.situation.survey.refused.get(self.workspace)?.number;
-        let step =
-            Step::new(StepCode::MergeOther, format!("merge a revert or a correction of #{number}, which was stopped."));
+        let step = Step::new(
+            StepCode::MergeOther,
+            format!("merge a revert or a correction of what was stopped in #{number}."),
+        );
         Some(step.with_detail("Approve this plan only if that change is wanted after all."))
+    }
+
+    fn wait_for_source(&self) -> Option<Step> {
+        let source = self.situation.survey.behind_sources.get(self.workspace)?;
+        let action = format!("wait for {}, which lacks a later change to its files.", listed(&[source]));
+        Some(Step::new(StepCode::Wait, action).with_detail("That can change these outputs again."))
     }
 
     fn missing_permission(&self, run: &Run) -> Option<Step> {

@@ -21,15 +21,6 @@ impl Lister<'_> {
         let is_behind = side.entry.is_behind;
         let run = situation.current_side_run(workspace);
         match run {
-            Some(run)
-                if run.status == Status::AwaitingApproval
-                    && let Some(source) = &side.behind_source =>
-            {
-                let action = format!("wait for {}, which lacks a later change to its files.", listed(&[source]));
-                let wait = Step::new(StepCode::Wait, action).with_detail("That can change these outputs again.");
-                let steps = [wait].into_iter().chain(self.of_open_apply(run).steps);
-                Checklist::from_steps(steps.collect(), ChangeState::Waiting)
-            }
             Some(run) if !run.is_preview() && !run.status.is_terminal() => self.of_open_apply(run),
             Some(run) if is_planning(run) => only(Step::wait_for_plan()),
             Some(run) if run.status == Status::Applied && !is_behind => without_steps(ChangeState::Applied),

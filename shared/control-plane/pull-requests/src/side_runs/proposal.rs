@@ -1,6 +1,6 @@
 //! Proposes a side run. Whoever is behind its files or behind the outputs that it brings counts as a proposer.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use plangate_base::ids::{RequestId, WorkspaceId};
 use plangate_base::purpose::{Message, Purpose};
@@ -24,7 +24,7 @@ use super::keeper::SideKeeper;
 use crate::side::Side;
 use crate::situation::Situation;
 use crate::survey::ReconcileError;
-use crate::survey::contents::Contents;
+use crate::survey::contents::{Contents, merges_of};
 
 /// All that the proposal of a side run needs besides its proposer.
 pub(crate) struct SideProposal {
@@ -214,15 +214,6 @@ fn purpose(situation: &Situation, side: &Side, newest: &BranchFiles, files: &Bra
         pull_request: facts.address.as_ref().and_then(|address| address.parse().ok()),
         ..newest.upload.as_ref().and_then(|upload| upload.purpose.clone()).unwrap_or_default()
     }
-}
-
-/// Those who could not approve an apply cannot approve what its outputs do either.
-fn merges_of(apply: &Run) -> Vec<IncludedMerge> {
-    if !apply.merges().is_empty() {
-        return apply.merges().to_vec();
-    }
-    let people = BTreeSet::from_iter(apply.proposer.people().cloned());
-    vec![IncludedMerge { name: apply.short_name(), people, unknown_person: apply.proposer.unknown_person }]
 }
 
 fn own_name(id: &PullRequestId) -> String {

@@ -2,7 +2,6 @@
 
 use std::collections::{BTreeMap, BTreeSet, btree_map::Entry};
 
-use plangate_api::{BehindCause, Standing};
 use plangate_base::ids::WorkspaceId;
 use plangate_base::ordering::Graph;
 use plangate_control::Error;
@@ -92,7 +91,6 @@ impl SideKeeper<'_, '_> {
             successor: None,
             other_apply: None,
             awaited: BTreeMap::new(),
-            behind_source: None,
         };
         self.situation.survey.sides.insert(workspace.clone(), side);
         Ok(())
@@ -140,7 +138,6 @@ impl SideKeeper<'_, '_> {
             self.situation.survey.sides.insert(workspace.clone(), side);
         }
         Box::pin(self.read_order(workspaces)).await?;
-        Box::pin(self.read_sources()).await?;
         self.save();
         Ok(())
     }
@@ -196,24 +193,6 @@ impl SideKeeper<'_, '_> {
         }
         if entry.run.is_none() && !lacks_outputs && self.situation.reported(workspace).is_some() {
             entry.is_reader &= !self.situation.is_affected(workspace);
-        }
-        Ok(())
-    }
-
-    /// Finds the readers whose run would bring outputs that the branch may have changed again.
-    async fn read_sources(&mut self) -> Result<(), Error> {
-        let sides = &mut self.situation.survey.sides;
-        let unread = sides.values().filter(|side| side.entry.is_running).flat_map(|side| &side.unread);
-        let sources: BTreeSet<WorkspaceId> = unread.map(|apply| apply.workspace.clone()).collect();
-        let sources: Vec<WorkspaceId> = sources.into_iter().collect();
-        let standings = Box::pin(standing::find_all(self.context.store, &sources, |_| true)).await?;
-
-        let lacks_files = |apply: &&Run| {
-            let standing = standings.get(&apply.workspace);
-            matches!(standing, Some(Standing::Behind { cause, .. }) if *cause != BehindCause::ChangedOutputs)
-        };
-        for side in sides.values_mut() {
-            side.behind_source = side.unread.iter().find(lacks_files).map(|apply| apply.workspace_name().to_owned());
         }
         Ok(())
     }

@@ -1,4 +1,4 @@
-//! What else an apply of the pull request brings into a workspace: earlier merges and direct pushes.
+//! What else an apply of the pull request brings into a workspace: earlier merges, direct pushes, and outputs that others have changed.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -12,6 +12,7 @@ use plangate_control::workspaces::apply_history::ApplyHistory;
 use plangate_control::workspaces::branch_facts::Arrival;
 use plangate_control::workspaces::plan_comparison::reverts;
 use plangate_control::workspaces::stops::{Cause, StoppedMerge, UpstreamGap};
+use plangate_control::workspaces::unread_outputs;
 use plangate_control::workspaces::upstream::{UpstreamState, upstream_state};
 use plangate_git_hosts::PullRequestFacts;
 use plangate_records::pull_request::PullRequestId;
@@ -51,6 +52,15 @@ struct ContainedPullRequest {
     /// Its newest run in the workspace, if it has one.
     plan: Option<RunId>,
     pushed_as: Option<CommitId>,
+}
+
+/// Those who could not approve an apply cannot approve what its outputs do either.
+pub(crate) fn merges_of(apply: &Run) -> Vec<IncludedMerge> {
+    if !apply.merges().is_empty() {
+        return apply.merges().to_vec();
+    }
+    let people = BTreeSet::from_iter(apply.proposer.people().cloned());
+    vec![IncludedMerge { name: apply.short_name(), people, unknown_person: apply.proposer.unknown_person }]
 }
 
 impl Surveyor<'_> {
@@ -120,6 +130,10 @@ impl Surveyor<'_> {
             }
         }
 
+        let unread = self.unread_merges(situation, workspace).await?;
+        contents.has_others |= !unread.is_empty();
+        contents.earlier.extend(unread);
+
         if let Some(maker) = self.maker_of_bundle(situation, workspace).await? {
             for merge in &mut contents.earlier {
                 merge.people.insert(maker.clone());
@@ -127,6 +141,26 @@ impl Surveyor<'_> {
             contents.people.insert(Some(maker));
         }
         Ok(contents)
+    }
+
+    /// The other pull requests whose outputs a workspace has not applied. Its next apply brings them, whatever files it has.
+    pub(super) async fn unread_merges(
+        &self,
+        situation: &Situation,
+        workspace: &WorkspaceId,
+    ) -> Result<Vec<IncludedMerge>, Error> {
+        let Some(spec) = situation.workspaces.get(workspace) else { return Ok(Vec::new()) };
+        let unread = Box::pin(unread_outputs::in_next_plan(self.store, workspace, spec)).await?;
+        let mut merges = Vec::new();
+        for apply in unread.iter().filter(|apply| unread_outputs::is_of_other(apply, self.id)) {
+            // A number would mean a pull request of this repository.
+            let is_foreign = apply.pull_request_id().is_some_and(|id| !id.repository.is_same(&self.id.repository));
+            merges.extend(merges_of(apply).into_iter().map(|merge| match is_foreign {
+                true => IncludedMerge { name: apply.id.to_string(), ..merge },
+                false => merge,
+            }));
+        }
+        Ok(merges)
     }
 
     /// The pull requests of `landings`, and those that came another way: in a stack, or in a part of the history that is unknown.

@@ -62,10 +62,10 @@ impl Surveyor<'_> {
             });
 
             // Usually the workspace has all of the branch, and that must cost no further request.
-            let mut earlier = Vec::new();
-            if landings.list.iter().any(|landing| !landing.has_no_changes) {
-                earlier = Box::pin(self.contents_of(situation, &workspace, applies, landings)).await?.earlier;
-            }
+            let earlier = match landings.list.iter().all(|landing| landing.has_no_changes) {
+                true => self.unread_merges(situation, &workspace).await?,
+                false => Box::pin(self.contents_of(situation, &workspace, applies, landings)).await?.earlier,
+            };
             situation.survey.branch_forecasts.insert(workspace, BranchForecast { earlier, finding, commits });
         }
 

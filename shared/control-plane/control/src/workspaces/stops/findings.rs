@@ -13,11 +13,12 @@ use super::Stops;
 use super::stop::{Cause, Stop, can_be_stored};
 use crate::context::StepContext;
 use crate::error::Error;
+use crate::ports::objects::Objects;
 use crate::ports::store::Store;
 use crate::pull_requests::records;
 use crate::table::rows::RunRow;
 use crate::workspaces::branch_facts::{BranchFacts, BranchHead};
-use crate::workspaces::plan_comparison::{Touched, may_return};
+use crate::workspaces::plan_comparison::{Touched, keeps, may_return};
 
 /// How much of a stopped change a run may bring back.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -171,8 +172,13 @@ pub(super) fn contains_fix(run: &Run, stop: &Stop) -> bool {
     is_fix_of_pull_request && run.pull_request().is_some_and(|source| source.includes.contains(&stop.run))
 }
 
-/// A merged pull request that a person has rejected or canceled, and whose change the `run` of another one may bring back.
-pub async fn refused_merge(store: &dyn Store, run: &Run) -> Result<Option<PullRequestId>, Error> {
+/// A merged pull request that a person has rejected or canceled, and whose whole change the `run` of another one may bring back. Once
+/// a part is reverted, people have answered the stop, and the approver judges the rest by its finding.
+pub async fn refused_merge(
+    store: &dyn Store,
+    objects: &dyn Objects,
+    run: &Run,
+) -> Result<Option<PullRequestId>, Error> {
     // Most plans need no request.
     if !run.findings().iter().any(|one| FindingCode::of_code(&one.reason) == Some(FindingCode::StoppedChange)) {
         return Ok(None);
@@ -184,11 +190,19 @@ pub async fn refused_merge(store: &dyn Store, run: &Run) -> Result<Option<PullRe
     };
 
     let stops = Stops::load(store, &run.workspace).await?;
-    for id in stops.open().iter().filter(is_repeated).filter_map(|stop| stop.pull_request.as_ref()) {
+    for stop in stops.open().iter().filter(is_repeated) {
+        let Some(id) = &stop.pull_request else { continue };
         let is_other = |own: PullRequestId| own.repository.is_same(&id.repository) && own.number != id.number;
         let record = records::find(store, id).await?;
-        if run.pull_request_id().is_some_and(is_other) && record.merged && record.unapplied.contains_key(&run.workspace)
-        {
+        let is_unapplied = record.merged && record.unapplied.contains_key(&run.workspace);
+        if !is_unapplied || !run.pull_request_id().is_some_and(is_other) {
+            continue;
+        }
+        let is_kept = match planned(store, &stop.run).await? {
+            Some(stopped) => keeps(objects, &stopped, run).await,
+            None => None,
+        };
+        if is_kept != Some(false) {
             return Ok(Some(id.clone()));
         }
     }

@@ -17,6 +17,7 @@ use plangate_records::run::{Choice, Run};
 use plangate_records::settings::DocumentKind;
 use serde_json::json;
 
+use super::auto_approval::{auto_approval, reasons};
 use super::cases::shows;
 use super::gate::{BRANCH_JOB, Team, has_stop};
 use super::repository::Method;
@@ -386,6 +387,41 @@ async fn a_later_merge_of_the_reader_replaces_its_waiting_run() {
     assert!(team.decides_on(DAN, run, Choice::Approve).await);
     team.assert_all_is_well();
     assert!(team.side_applies(APP).len() == 1 && !team.record_of(upstream).await.side_runs[&workspace(APP)].is_open());
+}
+
+#[tokio::test]
+async fn a_later_merge_of_the_reader_takes_over_the_approval_that_the_new_outputs_need() {
+    for (trusts_reviews, approves_automatically) in [(true, false), (false, true)] {
+        let mut team = shop_team(trusts_reviews).await;
+        team.configures(APP, auto_approval(approves_automatically)).await;
+        team.lands_change(ANA, &[NEW_SUBNET]).await;
+        team.decides_in(NETWORK, DAN, Choice::Approve).await;
+
+        team.lands_change(CLEO, &[(APP, "image", "v2")]).await;
+        assert_eq!(reasons(&team.waiting_in(APP).await.unwrap()), ["upstream-changed"]);
+        team.decides_in(APP, ANA, Choice::Approve).await;
+        assert_eq!(team.value(APP, "image"), "v1", "the author of the outputs has approved them");
+        assert!(team.decides_in(APP, DAN, Choice::Approve).await);
+        team.assert_all_is_well();
+
+        team.lands_change(CLEO, &[(APP, "image", "v3")]).await;
+        assert_eq!(team.value(APP, "image"), "v3");
+    }
+}
+
+#[tokio::test]
+async fn a_merge_of_the_reader_waits_while_its_source_lacks_a_revert() {
+    let mut team = shop_team(false).await;
+    team.changes_network(ANA, NEW_SUBNET).await;
+    team.lands_change(ANA, &[(NETWORK, "subnets", "a,b")]).await;
+    let own = team.lands_change(CLEO, &[(APP, "image", "v2")]).await;
+    assert_eq!(team.open_steps(own).await, [StepCode::Wait, StepCode::Approve]);
+
+    assert!(team.decides_in(NETWORK, DAN, Choice::Approve).await);
+    team.waits(5).await;
+    assert_eq!(team.open_steps(own).await, [StepCode::Approve]);
+    while team.approves(DAN).await {}
+    team.assert_all_is_well();
 }
 
 #[tokio::test]

@@ -15,7 +15,7 @@ use super::judge::{Harm, needs_credentials};
 use super::troubles::EDITED_BY_HAND;
 use crate::tests::team::checklists::interfaces;
 use crate::tests::team::repository::Method;
-use crate::tests::team::shop::PLACES;
+use crate::tests::team::shop::{Change, Line, PLACES};
 use crate::tests::team::witness::PEOPLE;
 use crate::tests::world::{ANA, BOB, DAN, id, name, workspace};
 
@@ -184,6 +184,7 @@ impl Day {
             (StepCode::RunJob, Some(number)) => self.team.reruns_job(number).await,
             (StepCode::Correct, Some(number)) => self.corrects_or_closes(number).await,
             (StepCode::Correct, None) if let Some(number) = number => return self.reverts(*number).await,
+            (StepCode::MergeOther, None) => return self.reverts_rejected(advice.places[0]).await,
             (StepCode::MergeOrRevert | StepCode::Correct, _) => {
                 let keeps = self.random.bool();
                 if !keeps && self.undoes(advice).await {
@@ -270,6 +271,15 @@ impl Day {
         }
     }
 
+    /// Merges a revert of the rejected values that the main branch still has. Returns whether it has any.
+    async fn reverts_rejected(&mut self, place: u8) -> bool {
+        let main = self.team.main_says(place);
+        let is_left = |(at, change): &(u8, Change)| *at == place && main.get(&change.name) == change.after.as_ref();
+        let left = Vec::from_iter(self.rejected.iter().filter(|one| is_left(one)).map(|(_, change)| change.clone()));
+        let lines = left.iter().map(|change| (place, &*change.name, change.before.as_deref().unwrap_or_default()));
+        self.merges_reviewed(&Vec::from_iter(lines)).await
+    }
+
     /// Merges what laptops and hands have changed in a workspace. Returns whether the main branch has lacked any of it.
     async fn commits_outside_changes(&mut self, place: u8) -> bool {
         let (cloud, main) = (self.team.estate_in(place).cloud.clone(), self.team.main_says(place));
@@ -280,10 +290,15 @@ impl Day {
             .iter()
             .filter(|(resource, value)| main.get(*resource) != Some(value) && is_from_outside(resource, value));
         let lines = Vec::from_iter(kept.map(|(resource, value)| (place, resource.as_str(), value.as_str())));
+        self.merges_reviewed(&lines).await
+    }
+
+    /// Returns whether there was anything to merge.
+    async fn merges_reviewed(&mut self, lines: &[Line<'_>]) -> bool {
         if lines.is_empty() {
             return false;
         }
-        let number = self.opens(&lines).await;
+        let number = self.opens(lines).await;
         self.team.reviews(number, BOB).await;
         self.merges(number, ANA).await;
         true
