@@ -15,6 +15,7 @@ pub mod migration;
 pub mod news;
 pub(crate) mod older_files;
 pub(crate) mod only_copy;
+pub mod output_authors;
 pub mod outputs;
 pub(crate) mod outside_changes;
 pub mod owned_objects;

@@ -479,13 +479,17 @@ fn has_known_content(run: &Run) -> bool {
     applied_commit(run).is_some() || run.is_rollback() || run.options.destroy
 }
 
-/// Whether `plan` has found no changes in a state that `applied` has replaced since.
+/// Whether `plan` has found no changes in what `applied` has changed since.
 fn is_overtaken(plan: &Run, applied: &Run) -> bool {
-    let after = applied.apply.as_ref().and_then(|apply| apply.state_after.as_ref());
+    let apply = applied.apply.as_ref();
+    let after = apply.and_then(|apply| apply.state_after.as_ref());
+    // An apply that undoes a change by hand can leave the state as it was. Only a preview can have run beside it.
+    let has_kept_state = apply.is_some_and(|apply| apply.state_before == apply.state_after);
+    let may_have_run_beside = has_kept_state && plan.is_preview() && plan.plan_ordered_at <= applied.ended_at;
     plan.status == Status::NoChanges
         && plan.options.is_default()
         && applied.ended_at >= Some(plan.proposed_at)
-        && plan.plan.as_ref().map(|plan| &plan.state) != after
+        && (may_have_run_beside || plan.plan.as_ref().map(|plan| &plan.state) != after)
 }
 
 /// Whether a full plan has no changes.

@@ -16,12 +16,12 @@ use crate::table::prefetch::PrefetchedStore;
 use crate::workspaces::apply_history::ApplyHistory;
 use crate::workspaces::branch_facts::BranchFacts;
 use crate::workspaces::migration::MigrationRow;
-use crate::workspaces::outputs;
 use crate::workspaces::state_origin::{StateOrigin, state_origin};
 use crate::workspaces::state_tracker::StateTrackerRow;
 use crate::workspaces::unread_outputs;
 use crate::workspaces::upstream::state_of_change;
 use crate::workspaces::upstream_changes::{self, UpstreamChange};
+use crate::workspaces::{output_authors, outputs};
 
 const MAX_CONCURRENT_READS: usize = 25;
 
@@ -83,7 +83,7 @@ async fn outputs_of_others(store: &dyn Store, run: &Run) -> Result<Vec<String>, 
     let is_own_change = (run.is_from_forge() || run.on_merge.is_some()) && !run.is_side_run();
     let Some(own) = run.pull_request_id().filter(|_| is_own_change) else { return Ok(Vec::new()) };
     let unread = unread_outputs::in_plan(store, run).await?;
-    let of_others = unread.iter().filter(|apply| unread_outputs::is_of_other(apply, &own));
+    let of_others = unread.iter().filter(|apply| output_authors::is_of_other(apply, &own));
     let names: BTreeSet<&str> = of_others.map(Run::workspace_name).collect();
     Ok(names.into_iter().map(str::to_owned).collect())
 }

@@ -34,6 +34,7 @@ use crate::table::retry::{Attempt, commit};
 use crate::table::rows::{self, ChainRow, RunRow};
 use crate::waiting::apply_check::{ApplyCheck, CheckResult, causes};
 use crate::workspaces::apply_history::ApplyHistory;
+use crate::workspaces::output_authors;
 use crate::workspaces::{outputs, outside_changes};
 
 /// The most bytes of a plan document that a function reads.
@@ -123,6 +124,7 @@ pub async fn project(context: &StepContext<'_>, run: &RunId) -> Result<Projected
                 if makes_current {
                     row.run.provenance.get_or_insert_default().makes_current = true;
                 }
+                Box::pin(output_authors::add_to(&store, &mut row.run)).await?;
                 if let Some(source) = row.run.pull_request_mut() {
                     source.difference.clone_from(&from_reviewed);
                 }

@@ -4,7 +4,6 @@
 
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::outputs::{OutputsRead, ReaderEffect};
-use plangate_base::purpose::PullRequestId;
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::settings::workspace::WorkspaceSpec;
@@ -68,11 +67,6 @@ pub async fn in_plan(store: &dyn Store, run: &Run) -> Result<Vec<Run>, Error> {
     let planned_at = run.plan.as_ref().map(|plan| plan.received_at);
     unread.retain(|apply| apply.ended_at <= planned_at);
     Ok(unread)
-}
-
-/// Whether `apply` belongs to another pull request than `own`. That one has its own runs in the readers, with their own approvals.
-pub fn is_of_other(apply: &Run, own: &PullRequestId) -> bool {
-    apply.pull_request().is_some_and(|source| !source.id.is_same(own))
 }
 
 /// The applies that have changed what the run `reading` has read, oldest first.

@@ -89,7 +89,7 @@ impl Lister<'_> {
             return Some(self.of_removal(removal));
         }
         let (run, lock) = situation.state_lock(workspace)?;
-        let step = Step::remove_state_lock(run, lock);
+        let step = Step::remove_state_lock(run, lock, true);
         Some(if run.is_preview() {
             step.with_detail("If the lock is already gone, this needs no approval.")
         } else {

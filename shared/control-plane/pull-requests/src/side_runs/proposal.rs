@@ -7,6 +7,7 @@ use plangate_base::purpose::{Message, Purpose};
 use plangate_control::access::Caller;
 use plangate_control::actions::pull_request_runs::{ApplyRequest, Basis, apply, plan_only};
 use plangate_control::workspaces::branch_files::BranchFiles;
+use plangate_control::workspaces::output_authors::merges_of;
 use plangate_control::workspaces::stops::note_merge;
 use plangate_control::workspaces::unread_outputs::last_reading;
 use plangate_control::workspaces::upstream_comparisons::MAX_UPSTREAM_WORKSPACES;
@@ -24,7 +25,7 @@ use super::keeper::SideKeeper;
 use crate::side::Side;
 use crate::situation::Situation;
 use crate::survey::ReconcileError;
-use crate::survey::contents::{Contents, merges_of};
+use crate::survey::contents::Contents;
 
 /// All that the proposal of a side run needs besides its proposer.
 pub(crate) struct SideProposal {

@@ -12,8 +12,8 @@ use plangate_control::workspaces::apply_history::ApplyHistory;
 use plangate_control::workspaces::branch_facts::Arrival;
 use plangate_control::workspaces::plan_comparison::reverts;
 use plangate_control::workspaces::stops::{Cause, StoppedMerge, UpstreamGap};
-use plangate_control::workspaces::unread_outputs;
 use plangate_control::workspaces::upstream::{UpstreamState, upstream_state};
+use plangate_control::workspaces::{output_authors, unread_outputs};
 use plangate_git_hosts::PullRequestFacts;
 use plangate_records::pull_request::PullRequestId;
 use plangate_records::run::Run;
@@ -52,15 +52,6 @@ struct ContainedPullRequest {
     /// Its newest run in the workspace, if it has one.
     plan: Option<RunId>,
     pushed_as: Option<CommitId>,
-}
-
-/// Those who could not approve an apply cannot approve what its outputs do either.
-pub(crate) fn merges_of(apply: &Run) -> Vec<IncludedMerge> {
-    if !apply.merges().is_empty() {
-        return apply.merges().to_vec();
-    }
-    let people = BTreeSet::from_iter(apply.proposer.people().cloned());
-    vec![IncludedMerge { name: apply.short_name(), people, unknown_person: apply.proposer.unknown_person }]
 }
 
 impl Surveyor<'_> {
@@ -151,16 +142,7 @@ impl Surveyor<'_> {
     ) -> Result<Vec<IncludedMerge>, Error> {
         let Some(spec) = situation.workspaces.get(workspace) else { return Ok(Vec::new()) };
         let unread = Box::pin(unread_outputs::in_next_plan(self.store, workspace, spec)).await?;
-        let mut merges = Vec::new();
-        for apply in unread.iter().filter(|apply| unread_outputs::is_of_other(apply, self.id)) {
-            // A number would mean a pull request of this repository.
-            let is_foreign = apply.pull_request_id().is_some_and(|id| !id.repository.is_same(&self.id.repository));
-            merges.extend(merges_of(apply).into_iter().map(|merge| match is_foreign {
-                true => IncludedMerge { name: apply.id.to_string(), ..merge },
-                false => merge,
-            }));
-        }
-        Ok(merges)
+        Ok(output_authors::merges_of_others(&unread, self.id))
     }
 
     /// The pull requests of `landings`, and those that came another way: in a stack, or in a part of the history that is unknown.

@@ -16,7 +16,8 @@ impl Step {
     /// What has to happen before the change of a failed run can be applied, in that order.
     pub fn from_causes(run: &Run) -> Vec<Self> {
         let Some(failure) = &run.failure else { return Vec::new() };
-        let mut steps = Vec::from_iter(run.state_lock_in_the_way().map(|lock| Self::remove_state_lock(run, lock)));
+        let mut steps =
+            Vec::from_iter(run.state_lock_in_the_way().map(|lock| Self::remove_state_lock(run, lock, false)));
 
         let cause = failure.known_cause();
         // Any other cause has ended the run before its calls could succeed, and has advice of its own.
@@ -55,7 +56,9 @@ impl Step {
     }
 
     /// For a `lock` that `run` has seen. Only a person can tell whether its holder is still running.
-    pub fn remove_state_lock(run: &Run, lock: &OrphanedLock) -> Self {
+    ///
+    /// The plan of a push names no pull request, but one can show it: then `is_in_pull_request`.
+    pub fn remove_state_lock(run: &Run, lock: &OrphanedLock, is_in_pull_request: bool) -> Self {
         let step = |how: String| {
             let action = format!("if the state lock {} is stale, {how}.", Self::describe_lock(lock));
             let step = Self::new(StepCode::RemoveStateLock, action);
@@ -69,7 +72,8 @@ impl Step {
         };
 
         let spec = run.pinned.as_ref().map(|pinned| &pinned.spec);
-        let has_comments = run.pull_request_id().is_some() && (run.is_preview() || run.is_from_forge());
+        let has_comments =
+            is_in_pull_request || (run.pull_request_id().is_some() && (run.is_preview() || run.is_from_forge()));
         if let Some(spec) = spec.filter(|spec| has_comments && spec.pull_requests.is_some() && is_lock_id(&lock.id)) {
             let comment = format!("{PREFIX} unlock {} {}", spec.name, lock.id);
             return step(format!("comment {}", listed(&[&comment]))).with_comment(Some(&comment));

@@ -106,7 +106,7 @@ impl Step {
     fn progress(run: &Run) -> Self {
         let wait = |what: &str| Self::new(StepCode::Wait, format!("wait for {what}."));
         if let Some(wait) = run.state_lock_wait() {
-            return Self::remove_state_lock(run, &wait.lock);
+            return Self::remove_state_lock(run, &wait.lock, false);
         }
         match run.status {
             Status::Applying => Self::new(StepCode::WaitForApply, "wait for the apply."),

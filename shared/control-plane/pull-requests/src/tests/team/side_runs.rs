@@ -410,6 +410,22 @@ async fn a_later_merge_of_the_reader_takes_over_the_approval_that_the_new_output
 }
 
 #[tokio::test]
+async fn a_fresh_plan_with_new_outputs_is_not_approved_by_their_author() {
+    let mut team = shop_team(false).await;
+    team.lands_change(ANA, &[NEW_SUBNET]).await;
+    team.lands_change(CLEO, &[(APP, "image", "v2")]).await;
+    let outdated = team.waiting_in(APP).await.unwrap();
+    assert!(team.decides_in(NETWORK, DAN, Choice::Approve).await);
+    team.decides_on(DAN, outdated.clone(), Choice::Approve).await;
+    assert_ne!(team.waiting_in(APP).await.unwrap().id, outdated.id);
+
+    team.decides_in(APP, ANA, Choice::Approve).await;
+    assert_eq!(team.value(APP, "image"), "v1");
+    assert!(team.decides_in(APP, DAN, Choice::Approve).await);
+    team.assert_all_is_well();
+}
+
+#[tokio::test]
 async fn a_merge_of_the_reader_waits_while_its_source_lacks_a_revert() {
     let mut team = shop_team(false).await;
     team.changes_network(ANA, NEW_SUBNET).await;

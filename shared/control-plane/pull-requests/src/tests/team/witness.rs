@@ -209,6 +209,10 @@ impl Team {
     pub(super) async fn judge_apply_in_shop(&mut self, run: &Run) {
         let changes = self.changes_of(run).await;
         let files = if run.unlocks() { None } else { Some(self.files_of(run).await) };
+        let mut written = Vec::new();
+        for one in self.shop().written.clone() {
+            written.push((self.run(&one.run).await.commit().cloned(), one));
+        }
         let (is_merged, added) = {
             let repository = self.host.get();
             let has_files = |all: &Resources| Some(repository.files(all, &run.workspace)) == files;
@@ -221,13 +225,12 @@ impl Team {
                 let Some(edit) = own.get(&change.name) else { continue };
                 added.insert(*edit);
                 let Some(output) = repository.edits[edit.1].value.strip_prefix('@') else { continue };
-                let upstream = repository.last_edits(&repository.resources(&repository.tip()), &workspace(NETWORK));
-                // A commit that only records a hotfix has changed no output. The laptop has, and nobody knows whose it is.
+                // A commit that only records a hotfix, or repeats a value, has changed no output. Nobody knows whose the laptop is.
                 let is_applied = |one: &Written| one.change.name == output && one.change.after == change.after;
+                let Some((Some(commit), _)) = written.iter().rfind(|(_, one)| is_applied(one)) else { continue };
+                let upstream = repository.last_edits(&repository.resources(commit), &workspace(NETWORK));
                 let has_value = |one: &&(u64, usize)| change.after.as_ref() == Some(&repository.edits[one.1].value);
-                if self.shop().written.iter().any(is_applied) {
-                    added.extend(upstream.get(output).filter(has_value));
-                }
+                added.extend(upstream.get(output).filter(has_value));
             }
             (merged.is_some(), added)
         };

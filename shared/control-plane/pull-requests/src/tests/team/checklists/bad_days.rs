@@ -211,6 +211,8 @@ async fn after_each_pair_of_troubles_next_leads_back_to_main() {
         return;
     }
     meet(&pairs()).await;
+    // A plan beside an apply that leaves the state as it was, and a lock that only the plan of a push has seen.
+    play_all([191, 121]).await;
     if std::env::var_os("PLANGATE_DEEP").is_some() {
         play_all(0..300).await;
     }
