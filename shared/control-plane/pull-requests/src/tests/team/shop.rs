@@ -69,6 +69,7 @@ pub(super) struct Written {
 pub(super) struct OutsideChange {
     pub(super) workspace: WorkspaceId,
     pub(super) at: Timestamp,
+    pub(super) value: String,
     /// A laptop writes the state too. A change by hand leaves it as it is.
     pub(super) writes_state: bool,
 }
@@ -170,7 +171,8 @@ impl Team {
 
     fn changes_outside(&mut self, (place, name, value): Line<'_>, writes_state: bool) {
         self.world.wait(2);
-        let change = OutsideChange { workspace: workspace(place), at: self.world.now(), writes_state };
+        let change =
+            OutsideChange { workspace: workspace(place), at: self.world.now(), value: value.to_owned(), writes_state };
         self.shop_mut().outside.push(change);
         self.estate_mut(place).cloud.insert(name.to_owned(), value.to_owned());
         self.world.wait(2);

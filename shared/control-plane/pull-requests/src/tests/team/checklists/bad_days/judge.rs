@@ -122,9 +122,24 @@ impl Day {
             };
             unlisted.remove(position);
         }
-        match unlisted.iter().find(|one| !listed.iter().any(|entry| tells(entry, one))) {
-            Some(one) => self.harm(Harm::OutsideChangeMissing, format!("{one:?} is none of {listed:?}")),
-            None => Ok(()),
+        for one in unlisted.iter().filter(|one| !listed.iter().any(|entry| tells(entry, one))) {
+            if !self.is_hidden_second_edit(one, &real).await {
+                return self.harm(Harm::OutsideChangeMissing, format!("{one:?} is none of {listed:?}"));
+            }
         }
+        Ok(())
+    }
+
+    /// A value that no plan shows could be a secret, so plangate keeps no digest of it. Before an apply, it looks like the first edit.
+    async fn is_hidden_second_edit(&self, edit: &OutsideChange, all: &[OutsideChange]) -> bool {
+        let Some(first) = all.iter().rfind(|one| one.at < edit.at && !one.writes_state) else { return false };
+        for run in self.team.world.runs().iter().filter(|run| run.workspace == edit.workspace && run.plan.is_some()) {
+            let is_between = run.status == Status::Applied && (Some(first.at)..Some(edit.at)).contains(&run.ended_at);
+            let changes = self.team.changes_of(run).await;
+            if is_between || changes.iter().any(|change| change.before.as_ref() == Some(&edit.value)) {
+                return false;
+            }
+        }
+        !edit.writes_state
     }
 }
