@@ -319,7 +319,8 @@ async fn a_downstream_run_waits_for_the_successor_of_a_replaced_one() {
 
     assert!(team.decides_in(NETWORK, DAN, Choice::Approve).await);
     let run = team.waiting_in(APP).await.unwrap();
-    assert_eq!((number_of(&run), reasons(&run)), (earlier, vec![]));
+    // `zones` is an output.
+    assert_eq!((number_of(&run), reasons(&run)), (earlier, vec!["upstream-changed"]));
     assert!(team.decides_in(APP, DAN, Choice::Approve).await);
     team.assert_equal_to_main();
 }
