@@ -13,7 +13,7 @@ from local import deploy
 from local.github import GitHub
 from local.search import written
 from local.slack import Slack
-from local.stack import REGION, Stack
+from local.stack import PATIENCE, REGION, Stack, wait_for
 from team import Team
 from test_connect_repository import AGREES, check_out, written_by_the_installer
 from test_default_installation import PASSWORD, first_answers
@@ -145,6 +145,9 @@ def test_eight_commands_lead_to_an_applied_merge_and_uninstalling_leaves_every_v
     pipeline.has_no_changes()
 
     apply_merge(team, "third", pipeline.edit("network", "vpc-second", "vpc-third"))
+    # The reader gets a run, and the old tool can still do its work.
+    reader = wait_for(lambda: [each["id"] for each in team.runs("app") if each["status"] == "awaiting_approval"], PATIENCE, "the run of `app`")
+    team.clone.plangate(f"cancel {reader[0]}")
     pipeline.runs("app", "apply -auto-approve")
 
     versions = pipeline.versions()

@@ -114,6 +114,9 @@ impl Worker<'_> {
             self.workspaces.forget();
         }
         self.workspaces.forget_unless_listed(pull_requests.iter().map(|(_, id)| &id.repository));
+        if pull_requests.iter().any(|(_, id)| !progressed.contains(id)) {
+            self.workspaces.forget_unless_complete(self.store).await?;
+        }
 
         let mut left = Vec::new();
         for (position, pushed) in pushes {

@@ -17,7 +17,8 @@ use serde_json::{Value, json};
 use super::gate::{STAGING, Team};
 use super::on_merge::on_merge_team;
 use super::repository::{Method, Resources};
-use crate::tests::world::{ANA, BOB, CLEO, DAN, World, id, workspace};
+use super::shop::shop_team;
+use crate::tests::world::{ANA, APP, BOB, CLEO, DAN, World, id, workspace};
 use crate::{RepositoryWorkspaces, Worker};
 
 const DIRECT: PushOrigin = PushOrigin::Direct {};
@@ -246,6 +247,24 @@ async fn the_first_event_of_a_repository_counts_although_the_cached_list_lacks_i
     }))
     .await;
     assert_eq!(team.host.get().readings, [number]);
+}
+
+#[tokio::test]
+async fn a_review_can_count_in_a_workspace_that_the_cached_list_lacks() {
+    let team = shop_team(true).await;
+    let id = PullRequestId { number: team.host.get().open(ANA), ..id() };
+    let earlier = World::new(1, json!({})).await;
+    let cached = RepositoryWorkspaces::new();
+    assert_eq!(cached.load(&earlier.store, &id.repository).await.unwrap().len(), 1);
+
+    let (event, deadline) = (format!("EVENT#{id}"), Instant::now() + Duration::from_secs(60));
+    Box::pin(team.world.with_worker(async |worker| {
+        let worker = Worker { forges: &team.host, workspaces: &cached, ..*worker };
+        worker.reconcile_changed(&[(0, event.as_str())], team.world.now(), deadline).await.unwrap();
+    }))
+    .await;
+    let shown = find(&team.world.store, &id).await.unwrap().shown_plans.unwrap();
+    assert!(shown.workspaces.contains_key(&workspace(APP)));
 }
 
 #[tokio::test]
