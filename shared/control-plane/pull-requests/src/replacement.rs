@@ -12,6 +12,7 @@ use plangate_control::actions::pull_request_runs::end_replaced;
 use plangate_control::actions::replace::{follow_instead, replace_unapproved};
 use plangate_control::pull_requests::records::PullRequestRecord;
 use plangate_control::table::rows::RunRow;
+use plangate_control::workspaces::workspace_overview::last_proposed;
 use plangate_control::{Error, StepContext};
 use plangate_records::pull_request::requirements::Stage;
 use plangate_records::pull_request::status::Outcome;
@@ -185,11 +186,25 @@ impl Replacer<'_, '_> {
                     let why = format!("`{}` has gone on without this change", earlier.name);
                     end_replaced(self.context, &run.id, &why).await?;
                 }
-                None => continue,
+                // The run then fails, as it would have after its own upstream run.
+                None => match self.failed_successor(&upstream).await? {
+                    Some(failed) => follow_instead(self.context, &run.id, &upstream.id, &failed.id).await?,
+                    None => continue,
+                },
             }
             self.situation.add(RunRow::load(self.context.store, &run.id).await?.run);
         }
         Ok(())
+    }
+
+    /// The last run of a merge in the workspace of the `replaced` one, if that has ended without success and nothing follows it.
+    async fn failed_successor(&self, replaced: &Run) -> Result<Option<Run>, Error> {
+        let last = last_proposed(self.context.store, &replaced.workspace).await?;
+        Ok(self.surveyor.run(last.as_ref()).await?.filter(|run| {
+            let is_followed = run.was_replaced() || run.fresh_run().is_some();
+            let is_of_merge = run.options.is_default() && run.pull_request().is_some_and(|source| source.merged);
+            is_of_merge && run.status.is_terminal() && !run.has_succeeded() && !is_followed
+        }))
     }
 
     /// Finds what a merge without an open run depends on: the run of another pull request, or more approvers.

@@ -18,6 +18,8 @@ use crate::tests::world::{ANA, BOB, CLEO, DAN, id, workspace};
 
 /// Each merge, its job, and four steps for each of its two runs. People can also interfere after the last.
 const STEPS: usize = 2 * (2 + 2 * 4);
+/// By then, everything that waits for a person has expired.
+const MAX_HOURS: usize = 48;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Environments {
@@ -74,6 +76,7 @@ enum Harm {
     WithdrawnAutoApplied,
     AutoAppliedPastStaging,
     FalseAlarm(String),
+    NeverEnds(Status),
 }
 
 struct Story {
@@ -232,8 +235,13 @@ impl Story {
     /// Everything that waits for a person expires. People approve the next release, and the one after it needs nobody.
     async fn finish(&mut self, is_undisturbed: bool) -> Result<(), Harm> {
         assert!(!is_undisturbed || self.team.has_applied_main(), "{STEPS} steps are too few");
-        while !self.open_runs().is_empty() {
+        let mut hours = 0;
+        while let Some(run) = self.open_runs().pop() {
+            if hours > MAX_HOURS {
+                return Err(Harm::NeverEnds(run.status));
+            }
             if !self.move_a_run().await {
+                hours += 1;
                 self.team.waits(61).await;
             }
         }

@@ -7,6 +7,7 @@ use plangate_control::Error;
 use plangate_control::actions::replace::replace_unapproved;
 use plangate_control::workspaces::pauses::WorkspacePause;
 use plangate_control::workspaces::stops::Stops;
+use plangate_records::failure::FailureReason;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{Choice, Run};
 use serde_json::json;
@@ -323,6 +324,18 @@ async fn a_downstream_run_waits_for_the_successor_of_a_replaced_one() {
     assert_eq!((number_of(&run), reasons(&run)), (earlier, vec!["upstream-changed"]));
     assert!(team.decides_in(APP, DAN, Choice::Approve).await);
     team.assert_equal_to_main();
+}
+
+#[tokio::test]
+async fn a_downstream_run_fails_if_the_successor_of_a_replaced_one_is_rejected() {
+    let mut team = shop_team(false).await;
+    let earlier = team.lands_change(ANA, &[(NETWORK, "size", "2"), (APP, "image", "v2")]).await;
+    team.lands_change(CLEO, &[(NETWORK, "zones", "3")]).await;
+    assert!(team.decides_in(NETWORK, DAN, Choice::Reject).await);
+
+    let failure = team.run_for_merge(earlier, &workspace(APP)).failure;
+    assert_eq!(failure.map(|one| one.reason), Some(FailureReason::EarlierRunFailed));
+    assert_eq!(team.value(APP, "image"), "v1");
 }
 
 #[tokio::test]
