@@ -164,7 +164,7 @@ impl Replacer<'_, '_> {
     }
 
     /// Lets a run that waits for a replaced one wait for what has taken its place.
-    async fn follow_upstream(&mut self, workspace: &WorkspaceId) -> Result<(), Error> {
+    async fn follow_upstream(&mut self, workspace: &WorkspaceId) -> Result<(), ReconcileError> {
         let Some(run) = self.situation.pending_apply(workspace).cloned() else { return Ok(()) };
         for earlier in run.awaited() {
             let mut upstream = RunRow::load(self.context.store, &earlier.run).await?.run;
@@ -187,10 +187,17 @@ impl Replacer<'_, '_> {
                     end_replaced(self.context, &run.id, &why).await?;
                 }
                 // The run then fails, as it would have after its own upstream run.
-                None => match self.failed_successor(&upstream).await? {
-                    Some(failed) => follow_instead(self.context, &run.id, &upstream.id, &failed.id).await?,
-                    None => continue,
-                },
+                None if let Some(failed) = self.failed_successor(&upstream).await? => {
+                    follow_instead(self.context, &run.id, &upstream.id, &failed.id).await?;
+                }
+                // No successor comes by itself after a push. The command that proposes one proposes this run again.
+                None if situation.superseded_by(&upstream.workspace).is_some_and(|newer| !newer.has_own_run)
+                    && self.surveyor.carrying_run(situation, &upstream.workspace).await?.is_none() =>
+                {
+                    let why = format!("`{}` has newer files, which have to be applied first", earlier.name);
+                    end_replaced(self.context, &run.id, &why).await?;
+                }
+                None => continue,
             }
             self.situation.add(RunRow::load(self.context.store, &run.id).await?.run);
         }

@@ -7,6 +7,7 @@ use plangate_control::Error;
 use plangate_control::pull_requests::records;
 use plangate_control::table::reports::{StoredReport, find_push_report, find_stored_report};
 use plangate_control::workspaces::branch_files;
+use plangate_control::workspaces::pauses::WorkspacePause;
 use plangate_control::workspaces::workspace_overview::last_proposed;
 use plangate_records::pull_request::accepted::BranchBundle;
 use plangate_records::run::Run;
@@ -103,9 +104,14 @@ impl Surveyor<'_> {
         })
     }
 
-    /// Whether a landing has a pull request that says what its files need. One without changes has nothing to say.
+    /// Whether a landing has a pull request that says what its files need. One without changes has nothing to say, and
+    /// a canceled one gets no run.
     async fn leads_to_run(&self, landing: &Landing, workspace: &WorkspaceId) -> Result<bool, Error> {
         let Some(number) = landing.number() else { return Ok(false) };
+        let pauses = WorkspacePause::load_paused(self.store, &[workspace]).await?;
+        if pauses.iter().any(|pause| pause.cancellation_of(number).is_some()) {
+            return Ok(false);
+        }
         let record = records::find(self.store, &self.sibling(number)).await?;
         let run = match self.run(record.runs.get(workspace).filter(|_| !self.predates_merge(&record))).await? {
             None => self.plan_of_landing(landing, workspace).await?,

@@ -326,3 +326,10 @@ async fn the_oracle_notices_a_withdrawal_that_plangate_forgets() {
     let story = play(Schedule::OldestFirst, &[(1, Interference::Cancel(0))], Some(Withheld::Withdrawals));
     assert_eq!(Box::pin(story).await, Some(Err(Harm::WithdrawnAutoApplied)));
 }
+
+#[tokio::test]
+async fn no_run_waits_for_a_successor_that_never_comes() {
+    let stories =
+        [(2, Interference::Push), (12, Interference::Push), (4, Interference::Cancel(1)), (5, Interference::Cancel(1))];
+    assert_eq!(play_all(stories.into_iter().map(|one| (Schedule::OldestFirst, vec![one]))).await, 4);
+}

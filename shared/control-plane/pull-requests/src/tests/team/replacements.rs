@@ -339,6 +339,22 @@ async fn a_downstream_run_fails_if_the_successor_of_a_replaced_one_is_rejected()
 }
 
 #[tokio::test]
+async fn after_a_push_to_the_upstream_workspace_one_command_proposes_both_again() {
+    let mut team = shop_team(false).await;
+    let number = team.lands_change(ANA, &[(NETWORK, "size", "2"), (APP, "image", "v2")]).await;
+    let edits = team.host.get().edit(CLEO, &[(NETWORK, "size", "3")]);
+    let commit = team.host.get().push_directly(CLEO, edits);
+    team.repeats_job_of_merge(commit).await;
+    assert!(team.open_runs().await.is_empty());
+    assert_eq!(team.open_steps(number).await.first(), Some(&StepCode::Apply));
+
+    team.says(number, ANA, "apply").await;
+    assert!(team.waiting_in(APP).await.is_none());
+    while team.approves(DAN).await {}
+    team.assert_equal_to_main();
+}
+
+#[tokio::test]
 async fn a_later_merge_does_not_overtake_the_upstream_run_of_an_earlier_one() {
     let mut team = shop_team(false).await;
     team.lands_change(ANA, &[(NETWORK, "size", "2"), (APP, "image", "v2")]).await;
