@@ -12,7 +12,6 @@ use plangate_control::actions::pull_request_runs::end_replaced;
 use plangate_control::actions::replace::{follow_instead, replace_unapproved};
 use plangate_control::pull_requests::records::PullRequestRecord;
 use plangate_control::table::rows::RunRow;
-use plangate_control::workspaces::workspace_overview::last_proposed;
 use plangate_control::{Error, StepContext};
 use plangate_records::pull_request::requirements::Stage;
 use plangate_records::pull_request::status::Outcome;
@@ -194,7 +193,7 @@ impl Replacer<'_, '_> {
                 None if situation.superseded_by(&upstream.workspace).is_some_and(|newer| !newer.has_own_run)
                     && self.surveyor.carrying_run(situation, &upstream.workspace).await?.is_none() =>
                 {
-                    let why = format!("`{}` has newer files, which have to be applied first", earlier.name);
+                    let why = format!("`{}` has to apply its newer files before this run", earlier.name);
                     end_replaced(self.context, &run.id, &why).await?;
                 }
                 None => continue,
@@ -206,11 +205,9 @@ impl Replacer<'_, '_> {
 
     /// The last run of a merge in the workspace of the `replaced` one, if that has ended without success and nothing follows it.
     async fn failed_successor(&self, replaced: &Run) -> Result<Option<Run>, Error> {
-        let last = last_proposed(self.context.store, &replaced.workspace).await?;
-        Ok(self.surveyor.run(last.as_ref()).await?.filter(|run| {
+        Ok(self.surveyor.last_merge_run(&replaced.workspace).await?.filter(|run| {
             let is_followed = run.was_replaced() || run.fresh_run().is_some();
-            let is_of_merge = run.options.is_default() && run.pull_request().is_some_and(|source| source.merged);
-            is_of_merge && run.status.is_terminal() && !run.has_succeeded() && !is_followed
+            run.status.is_terminal() && !run.has_succeeded() && !is_followed
         }))
     }
 

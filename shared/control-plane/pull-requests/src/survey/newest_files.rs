@@ -7,7 +7,6 @@ use plangate_control::Error;
 use plangate_control::pull_requests::records;
 use plangate_control::table::reports::{StoredReport, find_push_report, find_stored_report};
 use plangate_control::workspaces::branch_files;
-use plangate_control::workspaces::pauses::WorkspacePause;
 use plangate_control::workspaces::workspace_overview::last_proposed;
 use plangate_records::pull_request::accepted::BranchBundle;
 use plangate_records::run::Run;
@@ -43,7 +42,7 @@ impl Surveyor<'_> {
                 name: landing.name(),
                 commit: commit_of(landing).clone(),
                 upload,
-                has_own_run: self.leads_to_run(landing, workspace).await?,
+                has_own_run: self.leads_to_run(situation, landing, workspace).await?,
                 unapprovable: None,
             };
             situation.survey.newer.insert(workspace.clone(), newer);
@@ -106,10 +105,14 @@ impl Surveyor<'_> {
 
     /// Whether a landing has a pull request that says what its files need. One without changes has nothing to say, and
     /// a canceled one gets no run.
-    async fn leads_to_run(&self, landing: &Landing, workspace: &WorkspaceId) -> Result<bool, Error> {
+    async fn leads_to_run(
+        &self,
+        situation: &Situation,
+        landing: &Landing,
+        workspace: &WorkspaceId,
+    ) -> Result<bool, Error> {
         let Some(number) = landing.number() else { return Ok(false) };
-        let pauses = WorkspacePause::load_paused(self.store, &[workspace]).await?;
-        if pauses.iter().any(|pause| pause.cancellation_of(number).is_some()) {
+        if situation.survey.pauses.get(workspace).is_some_and(|pause| pause.cancellation_of(number).is_some()) {
             return Ok(false);
         }
         let record = records::find(self.store, &self.sibling(number)).await?;
@@ -214,13 +217,17 @@ impl Surveyor<'_> {
         situation: &Situation,
         workspace: &WorkspaceId,
     ) -> Result<Option<Run>, ReconcileError> {
-        let last = last_proposed(self.store, workspace).await?;
-        let Some(run) = self.run(last.as_ref()).await?.filter(is_open_apply) else { return Ok(None) };
-        let is_whole = run.options.is_default() && !self.is_own(&run);
-        let Some(source) = run.pull_request().filter(|source| is_whole && source.merged) else { return Ok(None) };
+        let Some(run) = self.last_merge_run(workspace).await?.filter(is_open_apply) else { return Ok(None) };
+        let Some(source) = run.pull_request().filter(|_| !self.is_own(&run)) else { return Ok(None) };
 
         let has_files = self.contains(&source.commit, situation.commit()).await?;
         Ok(has_files.then_some(run))
+    }
+
+    /// The last apply that was proposed in a workspace, if it is a whole one of merged files.
+    pub(crate) async fn last_merge_run(&self, workspace: &WorkspaceId) -> Result<Option<Run>, Error> {
+        let last = self.run(last_proposed(self.store, workspace).await?.as_ref()).await?;
+        Ok(last.filter(|run| run.options.is_default() && run.pull_request().is_some_and(|source| source.merged)))
     }
 }
 
