@@ -301,7 +301,15 @@ async fn checklist_of_standing(
             unless_upstream_is_ready(store, workspace, Step::wait_for_upstream()).await
         }
         Some(Standing::Ahead { cause, pull_request, .. }) if *cause != AheadCause::Rollback => {
-            unless_upstream_is_ready(store, workspace, Step::merge_to_keep(workspace, pull_request.as_ref())).await
+            let keep = |until: &str| {
+                Step::merge_to_keep(workspace, pull_request.as_ref()).with_detail(format!("It can be undone {until}."))
+            };
+            // The newest files include each unapplied merge, so only its own step says whether they can be applied.
+            if let Some(merge) = status.unapplied.last().filter(|merge| !matches!(merge.why, Unapplied::Ready { .. })) {
+                let step = keep(&format!("once #{} can be applied", merge.pull_request.number));
+                return Ok(Some(Checklist::from_steps(vec![step], ChangeState::Waiting)));
+            }
+            unless_upstream_is_ready(store, workspace, keep("once the workspaces before this one are up to date")).await
         }
         _ => Ok(None),
     }

@@ -263,11 +263,10 @@ impl Step {
         Self::new(StepCode::LiftFreeze, "ask an administrator to lift the freeze.")
     }
 
-    /// For a workspace that is ahead, while a run of its newest files would have to wait for upstream workspaces.
+    /// For a workspace that is ahead, while a run of its newest files would be refused.
     pub fn merge_to_keep(workspace: &WorkspaceId, applied: Option<&PullRequestId>) -> Self {
         let what = applied.map_or("the change".to_owned(), |id| format!("#{}", id.number));
         Self::new(StepCode::MergeOrRevert, format!("merge {what} to keep it."))
-            .with_detail("It can be undone once the workspaces before this one are up to date.")
             .with_commands(applied.is_none().then(|| NextStep::open_pull_request(workspace)))
     }
 

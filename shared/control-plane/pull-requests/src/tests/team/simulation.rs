@@ -22,9 +22,9 @@ use super::repository::{Method, Resources, Withheld};
 use super::witness::{Breach, PEOPLE};
 use crate::tests::world::{ANA, BOB, CLEO, DAN, RENOVATE, workspace};
 
-/// Further seeds that reach rare cases: a repeated rollback after a killed one, two stops that one run names, and
-/// merges whose authors are all the approvers.
-const RARE_SEEDS: [u64; 4] = [74, 237, 106, 232];
+/// Further seeds that reach rare cases: a repeated rollback after a killed one, two stops that one run names,
+/// merges whose authors are all the approvers, and an unmerged apply beside a merge that cannot be applied.
+const RARE_SEEDS: [u64; 5] = [74, 237, 106, 232, 65];
 
 /// More steps than this count as a dead end.
 const MAX_STEPS: usize = 40;
@@ -534,7 +534,8 @@ async fn play_days(mode: Mode, kind: DayKind, usual_seeds: impl Iterator<Item = 
 async fn the_simulation_notices_each_protection_that_is_taken_out() {
     let stops = |causes: &'static [Cause], how| (Withheld::Stops(causes), Harm::StoppedUntold(how));
     'protections: for ((withheld, harm), first) in [
-        ((Withheld::Order, Harm::UndoneUntold), 128),
+        // No run has older files, so a wrong order undoes nothing. It leaves a merge that is never applied.
+        ((Withheld::Order, Harm::DeadEnd(String::new())), 128),
         ((Withheld::Reservations, Harm::UndoneBeforeItsMerge), 65),
         ((Withheld::Pushers, Harm::OwnCodeApproved), 288),
         (stops(&[Cause::RolledBack], Stopped::RolledBack), 422),
@@ -554,7 +555,8 @@ async fn the_simulation_notices_each_protection_that_is_taken_out() {
         };
         // The search begins at a seed that is known to show the harm. Seeds that differ by 32 have the same settings.
         for seed in (first..first + 32 * 60).step_by(32) {
-            if Box::pin(play(seed, Mode::NewPlan, kind, Some(withheld))).await.as_ref() == Err(&harm) {
+            let found = Box::pin(play(seed, Mode::NewPlan, kind, Some(withheld))).await;
+            if matches!((&found, &harm), (Err(Harm::DeadEnd(_)), Harm::DeadEnd(_))) || found.as_ref() == Err(&harm) {
                 assert!(
                     Box::pin(play(seed, Mode::NewPlan, kind, None)).await.is_ok(),
                     "seed {seed} does harm with all protections"
