@@ -1,5 +1,8 @@
 //! Files that came to the branch after a merge.
 
+use std::collections::BTreeSet;
+
+use plangate_base::ids::WorkspaceId;
 use plangate_base::purpose::CommitId;
 use plangate_records::pull_request::accepted::BranchBundle;
 use plangate_records::run::merges::IncludedMerge;
@@ -15,6 +18,15 @@ pub(crate) struct NewerFiles {
     pub(crate) has_own_run: bool,
     /// A merge in them that too few people can approve. Each merge then keeps a run of its own, which may need nobody.
     pub(crate) unapprovable: Option<IncludedMerge>,
+    /// The workspaces that come first, and lack a merge in them.
+    pub(crate) lacking_upstream: BTreeSet<WorkspaceId>,
+}
+
+impl NewerFiles {
+    /// Before anything is known of the merges in them.
+    pub(crate) const fn new(name: String, commit: CommitId, upload: Upload, has_own_run: bool) -> Self {
+        Self { name, commit, upload, has_own_run, unapprovable: None, lacking_upstream: BTreeSet::new() }
+    }
 }
 
 /// How far the branch's job is with the files of a commit.

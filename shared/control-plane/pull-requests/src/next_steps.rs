@@ -149,7 +149,8 @@ impl Situation {
     fn is_blocked(&self, workspace: &WorkspaceId) -> bool {
         let has_no_approver = self.has_too_few_approvers(workspace);
         let is_forbidden = self.newest_run(workspace).is_some_and(|run| run.forbidden_by().is_some());
-        self.is_unapplied(workspace) && (has_no_approver || is_forbidden || !self.obstacles(workspace).is_empty())
+        let has_obstacle = self.awaits_other_merges_upstream(workspace) || !self.obstacles(workspace).is_empty();
+        self.is_unapplied(workspace) && (has_no_approver || is_forbidden || has_obstacle)
     }
 
     fn has_failed_plan(&self, workspace: &WorkspaceId) -> bool {

@@ -49,6 +49,11 @@ impl Situation {
         (!self.newest_run(workspace).is_some_and(has_them)).then_some(newer)
     }
 
+    /// Whether the newer files have to be applied upstream first, where no command in this pull request does that.
+    pub(crate) fn awaits_other_merges_upstream(&self, workspace: &WorkspaceId) -> bool {
+        self.superseded_by(workspace).is_some_and(|newer| newer.lacking_upstream.iter().any(|id| self.is_settled(id)))
+    }
+
     /// The newer files to which the merge leaves its apply.
     fn gives_way_to(&self, workspace: &WorkspaceId) -> Option<&NewerFiles> {
         let successor = |id: &WorkspaceId| self.superseded_by(id).filter(|newer| newer.unapprovable.is_none());
@@ -136,10 +141,8 @@ impl Replacer<'_, '_> {
         let is_decided = situation.pending_apply(workspace).is_some_and(|run| run.decision.is_some());
         let Some(newer) = situation.superseded_by(workspace).filter(|_| !is_decided) else { return Ok(()) };
 
-        let unapprovable = surveyor.unapprovable_merge(situation, workspace, newer).await?;
-        if let Some(newer) = situation.survey.newer.get_mut(workspace) {
-            newer.unapprovable = unapprovable;
-        }
+        let newer = surveyor.with_obstacles(situation, workspace, newer).await?;
+        situation.survey.newer.insert(workspace.clone(), newer);
         Ok(())
     }
 

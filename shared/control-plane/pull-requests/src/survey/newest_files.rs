@@ -38,13 +38,8 @@ impl Surveyor<'_> {
                 return Ok(());
             }
 
-            let newer = NewerFiles {
-                name: landing.name(),
-                commit: commit_of(landing).clone(),
-                upload,
-                has_own_run: self.leads_to_run(situation, landing, workspace).await?,
-                unapprovable: None,
-            };
+            let has_own_run = self.leads_to_run(situation, landing, workspace).await?;
+            let newer = NewerFiles::new(landing.name(), commit_of(landing).clone(), upload, has_own_run);
             situation.survey.newer.insert(workspace.clone(), newer);
             return Ok(());
         }
@@ -70,8 +65,7 @@ impl Surveyor<'_> {
             let upload = files.upload.map_or(Upload::Awaited, |upload| {
                 Upload::Done(BranchBundle { commit: commit.clone(), bundle: upload.bundle, plan: upload.run })
             });
-            let newer = NewerFiles { name, commit, upload, has_own_run: false, unapprovable: None };
-            situation.survey.newer.insert(workspace.clone(), newer);
+            situation.survey.newer.insert(workspace.clone(), NewerFiles::new(name, commit, upload, false));
         }
         Ok(())
     }
@@ -186,16 +180,13 @@ impl Surveyor<'_> {
         Ok(view)
     }
 
-    /// A merge or push that too few people could approve in one run of the newer files.
-    pub(crate) async fn unapprovable_merge(
+    /// The newer files, with what would keep one run of them from being proposed or approved.
+    pub(crate) async fn with_obstacles(
         &mut self,
         situation: &Situation,
         workspace: &WorkspaceId,
         newer: &NewerFiles,
-    ) -> Result<Option<IncludedMerge>, ReconcileError> {
-        if situation.workspaces.get(workspace).is_none_or(|spec| !spec.distinct_approver) {
-            return Ok(None);
-        }
+    ) -> Result<NewerFiles, ReconcileError> {
         let mut view = match newer.upload.bundle() {
             Some(files) => self.with_files(situation, workspace, files).await?,
             None => self.at_commit(situation, workspace, &newer.commit).await?,
@@ -207,8 +198,13 @@ impl Surveyor<'_> {
         }
 
         let contents = Box::pin(self.contents(&view, workspace)).await?;
-        let own = IncludedMerge::new(format!("#{}", self.id.number), contents.people);
-        self.first_without_approvers(&view, workspace, contents.earlier.into_iter().chain([own]).collect()).await
+        let mut newer = NewerFiles { lacking_upstream: contents.lacking_upstream, ..newer.clone() };
+        if situation.workspaces.get(workspace).is_some_and(|spec| spec.distinct_approver) {
+            let own = IncludedMerge::new(format!("#{}", self.id.number), contents.people);
+            let merges = contents.earlier.into_iter().chain([own]).collect();
+            newer.unapprovable = self.first_without_approvers(&view, workspace, merges).await?;
+        }
+        Ok(newer)
     }
 
     /// The open apply of another pull request that has the files of this merge, or newer ones.
