@@ -1,5 +1,7 @@
 //! What a workspace tells about its resources besides their addresses: the id and the ARN of each, and the identifiers that they use.
 
+mod references;
+
 use std::collections::BTreeSet;
 
 use plangate_base::digest::Digest;
@@ -15,6 +17,7 @@ use plangate_secrets::{SecretSearch, is_generated};
 use crate::changes::{Attribute, Shown};
 use crate::excerpts::Excerpts;
 use crate::identifiers::{add_used, of_object};
+use crate::inventory::references::ReferenceIndex;
 use crate::publication::redact_address;
 use crate::users::{MAX_NAMED_USERS, Names};
 
@@ -61,19 +64,20 @@ impl Excerpts<'_, '_> {
                     identifiers: of_object(&object.kind, &attributes, account),
                     ..PublishedResource::default()
                 });
-                managed.push(attributes);
+                managed.push((object.address.as_str(), attributes));
             }
         }
         for own in inventory.resources.iter().flat_map(|resource| &resource.identifiers) {
             inventory.uses.remove(own);
         }
 
-        let Some(search) = names.into_search() else { return inventory };
-        for (position, attributes) in managed.iter().enumerate() {
+        let search = names.into_search();
+        let references = ReferenceIndex::new(self.plan, managed.iter().map(|(address, _)| *address));
+        for (position, (address, attributes)) in managed.iter().enumerate() {
             let Some(user) = inventory.resources.get(position).map(|user| user.address.clone()) else { continue };
-            for used in
-                search.used_in(attributes, |one| one.before.as_ref()).into_iter().filter(|used| *used != position)
-            {
+            let mut all_used = references.used_by(address);
+            all_used.extend(search.iter().flat_map(|search| search.used_in(attributes, |one| one.before.as_ref())));
+            for used in all_used.into_iter().filter(|used| *used != position) {
                 match inventory.resources.get_mut(used) {
                     Some(used) if used.used_by.len() < MAX_NAMED_USERS => used.used_by.push(user.clone()),
                     Some(used) => *used.more_users.get_or_insert(0) += 1,

@@ -136,3 +136,46 @@ fn a_plan_predicts_the_uses_of_what_stays_and_of_its_data_sources() {
     let uses = Excerpts::new(&plan, &policy, SecretSearch::from_plan(&plan, &policy)).planned_uses(ACCOUNT);
     assert_eq!(uses, BTreeSet::from([GROUP, "subnet-00000001"].map(|id| Digest::of(id.as_bytes()))));
 }
+
+#[test]
+fn a_reference_to_any_attribute_is_a_use_also_through_modules() {
+    let refers = |references: &[&str]| json!({ "references": references });
+    let block = |address: &str, input: Json| json!({"address": address, "expressions": {"input": input}});
+    let module = json!({
+        "resources": [block("t.inner", refers(&["var.name"]))],
+        "outputs": {"size": {"expression": refers(&["t.inner.size", "t.inner"])}}});
+    let root = json!({
+        "resources": [
+            block("t.direct", refers(&["t.source.output", "t.source"])),
+            block("t.nested", json!([{"rule": refers(&["t.many[1].name", "t.many[1]", "t.many"])}])),
+            block("t.paired", refers(&["t.many", "count.index"])),
+            block("t.all", refers(&["t.many"])),
+            block("t.outer", refers(&["module.m.size", "module.m"])),
+            block("t.constant", json!({"constant_value": {"references": ["t.source"]}})),
+            {"address": "t.ordered", "depends_on": ["t.source"]}],
+        "module_calls": {"m": {"expressions": {"name": refers(&["t.source.name", "t.source"])}, "module": module}}});
+    let plan = json!({"format_version": "1.2", "resource_changes": [], "configuration": {"root_module": root}});
+
+    let single = ["source", "direct", "nested", "all", "outer", "constant", "ordered", "inner"];
+    let mut resources = Vec::from_iter(single.map(|name| resource(&format!("t.{name}"), json!({}), &[])));
+    resources[7]["module"] = json!("module.m");
+    let instances = [0, 1].map(|key| json!({"index_key": key, "attributes": {}}));
+    resources.extend(
+        ["many", "paired"].map(|name| json!({"mode": "managed", "type": "t", "name": name, "instances": instances})),
+    );
+
+    let (plan, state) = (plan.to_string(), json!({"lineage": "l", "resources": resources}).to_string());
+    let (plan, policy) = (PlanDocument::parse_untrusted(plan.as_bytes()).unwrap(), RedactionPolicy::default());
+    let excerpts = Excerpts::new(&plan, &policy, SecretSearch::from_plan(&plan, &policy));
+    let inventory = excerpts.inventory(&State::parse(state.as_bytes()), excerpts.secrets(), &|_| false, ACCOUNT);
+    let used = inventory.resources.iter().filter(|one| !one.used_by.is_empty());
+    assert_eq!(
+        Vec::from_iter(used.map(|one| format!("{}: {}", one.address, one.used_by.join(" ")))),
+        [
+            "t.source: t.direct module.m.t.inner",
+            "module.m.t.inner: t.outer",
+            "t.many[0]: t.all t.paired[0]",
+            "t.many[1]: t.nested t.all t.paired[1]"
+        ]
+    );
+}
