@@ -193,6 +193,8 @@ impl<'a> Reader<'a> {
         let more = change.documents.len().saturating_sub(NAMED) as u64;
         let documents = Vec::from_iter(documents.chain((more > 0).then(|| count(more, "more document")))).join(", ");
         let effect = change.effects.first().map(|effect| format!(": {}", effect.text)).unwrap_or_default();
+        let more = change.effects.len().saturating_sub(1) as u64;
+        let effect = if more > 0 { format!("{effect}, and {}", count(more, "more effect")) } else { effect };
         (change.status == ChangeStatus::Waiting && !is_own).then(|| Entry {
             name: "configuration".to_owned(),
             state: "change-waiting",

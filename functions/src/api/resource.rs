@@ -180,7 +180,7 @@ impl History {
             status: run.status,
             at: run.ended_at.unwrap_or(run.updated_at),
             message: run.title().map(str::to_owned),
-            pull_request: run.pull_request_id(),
+            pull_request: run.listed_pull_request(),
             proposer: run.proposer.to_string(),
             approvers: approvers.into_iter().collect(),
             projection: text.and_then(|text| RawValue::from_string(text).ok()),

@@ -48,6 +48,8 @@ pub(crate) struct Filter {
     pub(crate) severity: Option<Severity>,
     /// Words in lower case that the message of the run has, or one of its headlines.
     pub(crate) words: Vec<String>,
+    /// Whether the run is a check that has found drift.
+    pub(crate) has_found_drift: Option<bool>,
 }
 
 impl Filter {
@@ -90,6 +92,7 @@ impl Filter {
             && self.allows_workspace(&run.workspace, caller)
             && self.allows_proposer(&run.proposer.person, run.proposer.on_behalf_of.as_ref())
             && self.contributor.as_ref().is_none_or(|person| run.proposer.includes(person))
+            && self.has_found_drift.is_none_or(|wanted| run.has_found_drift() == wanted)
             && (self.allows_message(run) || run.findings_total() > 0)
             && self.severity.is_none_or(|least| {
                 Judgement::of_run(run, None, RunContext::default())
@@ -112,7 +115,10 @@ impl Filter {
 
     /// Whether it asks for something that the entries of lists do not have.
     const fn needs_records(&self) -> bool {
-        self.contributor.is_some() || self.severity.is_some() || !self.words.is_empty()
+        self.contributor.is_some()
+            || self.severity.is_some()
+            || !self.words.is_empty()
+            || self.has_found_drift.is_some()
     }
 
     /// Whether the record of a listed run may be one that is wanted.

@@ -24,6 +24,7 @@ pub(super) mod reader;
 pub(super) mod resource;
 pub(super) mod retry;
 pub(super) mod run;
+pub(super) mod run_facts;
 mod run_lines;
 pub(super) mod runs;
 pub(super) mod search;

@@ -2,7 +2,9 @@
 
 mod actions;
 mod advice;
+mod configuration;
 mod decisions;
+mod drift;
 mod failure_links;
 mod failures;
 mod findings;
@@ -11,6 +13,7 @@ mod growth;
 mod id_tokens;
 mod linking;
 mod logs;
+mod next_step;
 mod on_merge;
 mod pages;
 mod recovery;

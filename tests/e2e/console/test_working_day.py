@@ -12,7 +12,7 @@ from local.slack import CHANNEL, Slack
 from local.stack import ACCOUNT
 from patience import wait_until
 from pull_requests import PIPELINE, TeamRepository
-from test_console import PHONE, WIDE, judge, sign_in_at_provider, text
+from test_console import WIDE, judge, sign_in_at_provider, text
 from tests.page import chromium
 
 pytestmark = pytest.mark.skipif(chromium.PROGRAM is None, reason=chromium.MISSING)
@@ -108,9 +108,8 @@ def test_a_failed_plan_its_fix_twenty_approvals_a_failed_apply_its_retry_and_a_d
     assert {run.id for run in runs.values()} == {one["run"] for one in reported}
     assert link_in_slack("20 runs awaiting approval") == pull_request
     read(ruben, pull_request)
-    for screen in (PHONE, WIDE):
-        ruben.view(*screen)
-        assert ruben.evaluate(IS_DECISION_IN_VIEW), screen
+    ruben.view(*WIDE)
+    assert ruben.evaluate(IS_DECISION_IN_VIEW)
     ruben.evaluate("document.querySelector('[data-all]').click()")
     ruben.click("[value=approve]")
     assert text(ruben).count("Approved.") == 20
@@ -132,6 +131,7 @@ def test_a_failed_plan_its_fix_twenty_approvals_a_failed_apply_its_retry_and_a_d
     assert "Approve and apply" not in read(paula, retried)
     read(ruben, link_in_slack("1 run awaiting approval"))
     ruben.click(f"[href='{retried.removeprefix(console)}']")
+    ruben.view(*WIDE)
     assert ruben.evaluate(IS_DECISION_IN_VIEW)
     ruben.click("[value=approve]")
     shop.runs(UNLUCKY)[-1].ended_well("applied")

@@ -1,32 +1,65 @@
-//! Lays out a checklist: the state as a badge, and the next step.
+//! Lays out a checklist: the state as a badge, and the next step. A step that the reader takes on this page names no other place.
 
 use askama::Template;
 use askama::filters::HtmlSafe;
-use plangate_api::{ChangeState, Checklist, RunView};
+use plangate_api::{ChangeState, Checklist, RunView, Step, StepCode};
 use plangate_base::display::inert;
+use plangate_base::ids::Person;
 use plangate_page::{Badge, Prose};
 use plangate_records::run::wording::State;
 
 #[derive(Template)]
-#[template(
-    ext = "html",
-    source = r#"{% if let Some(next) = next %}<p class="hint" id="next"><strong>Next:</strong> {{ next }}</p>{% endif %}"#
-)]
+#[template(path = "checklist.html")]
 pub(super) struct ChecklistBar {
     pub(super) badge: Badge,
-    next: Option<Prose>,
+    next: Next,
+    step: Option<Step>,
 }
 
 impl HtmlSafe for ChecklistBar {}
 
+enum Next {
+    Nothing,
+    Step(Prose),
+    /// With why the approval is needed.
+    Decide(Option<Prose>),
+    /// With the comment that retries.
+    ReadError(Option<String>),
+}
+
 impl ChecklistBar {
     pub(super) fn new(checklist: &Checklist) -> Self {
-        Self { badge: badge(checklist.state), next: checklist.next().map(|text| Prose::new(&inert(&text))) }
+        let next = checklist.next().map_or(Next::Nothing, |text| Next::Step(Prose::new(&inert(&text))));
+        Self { badge: badge(checklist.state), next, step: checklist.first_open().cloned() }
     }
 
     /// A run without a pull request has its own buttons for what comes next.
     pub(super) fn of_run(view: &RunView) -> Self {
-        view.checklist.as_ref().map_or_else(|| Self { badge: Badge::from_run(&view.run), next: None }, Self::new)
+        match &view.checklist {
+            Some(checklist) => Self::new(checklist),
+            // Its record cannot tell whether only the merge is missing.
+            None if view.run.collects_approvals() => Self::new(&view.to_checklist()),
+            None => Self { badge: Badge::from_run(&view.run), next: Next::Nothing, step: None },
+        }
+    }
+
+    /// For a page on which `reader` can approve.
+    pub(super) fn lead_to_form(&mut self, reader: &Person) {
+        let is_for_reader =
+            |step: &Step| step.code == StepCode::Approve && (step.people.is_empty() || step.people.contains(reader));
+        if self.step.as_ref().is_none_or(is_for_reader) {
+            let why = self.step.as_ref().and_then(|step| step.detail.as_deref());
+            self.next = Next::Decide(why.map(|why| Prose::new(&inert(why))));
+        }
+    }
+
+    /// For a page that shows the errors of its run. Returns whether the step was to read them.
+    pub(super) fn lead_to_errors(&mut self) -> bool {
+        let names_log =
+            |step: &&Step| matches!(step.code, StepCode::FixPlan | StepCode::FixApply) && !step.places.is_empty();
+        let Some(step) = self.step.as_ref().filter(names_log) else { return false };
+        self.next = Next::ReadError(step.comment.as_deref().map(inert));
+        true
     }
 }
 

@@ -38,10 +38,14 @@ struct Home {
     /// The pull requests with several of these runs, each with their number.
     pull_requests: Vec<(Link, usize)>,
     changes: Vec<PendingChange>,
+    /// The changes of the configuration that the person has asked for.
+    own_changes: Vec<PendingChange>,
     problems: Problems,
     open: RunLines,
-    /// Whether there are further open runs.
-    has_more: bool,
+    /// How many further open runs were read.
+    unlisted: usize,
+    /// Whether there are open runs that were not even read.
+    has_unread: bool,
 }
 
 pub(in crate::console) async fn page(visit: &Visit<'_>) -> Result<Answer, Error> {
@@ -64,14 +68,18 @@ pub(in crate::console) async fn page(visit: &Visit<'_>) -> Result<Answer, Error>
     open.extend(moving);
     // Open pull requests can be many, and must not push an apply off the page.
     open.sort_by_key(|view| view.run.awaits_merge());
+    let (own_changes, changes) =
+        pending_changes::waiting(visit, &workspaces).await?.into_iter().partition(|change| change.is_own);
     let home = Home {
         is_guest: matches!(visit.entry, Entry::SignedIn(Session { identity: SignedInAs::Guest { .. }, .. })),
         workspaces: workspaces.len(),
         pull_requests: pull_requests(&mine),
         waiting: RunLines::new(by_gravity(visit, mine).await, &workspaces, api.now),
-        changes: pending_changes::waiting(visit, &workspaces).await?,
+        changes,
+        own_changes,
         problems,
-        has_more: has_more_waiting || has_more_moving || open.len() > IN_PROGRESS,
+        unlisted: open.len().saturating_sub(IN_PROGRESS),
+        has_unread: has_more_waiting || has_more_moving,
         open: RunLines::new(described(visit, open.into_iter().take(IN_PROGRESS).collect()).await, &workspaces, api.now),
     };
     Ok(Page::of("Inbox", Area::Waiting, &home)?.into())
@@ -87,7 +95,7 @@ fn can_approve(caller: &Caller, groups: &[DocumentId], workspace: &Document, run
 
 fn pull_requests(runs: &[RunView]) -> Vec<(Link, usize)> {
     let mut found: BTreeMap<String, (Link, usize)> = BTreeMap::new();
-    for id in runs.iter().filter_map(|view| view.run.pull_request_id()) {
+    for id in runs.iter().filter_map(|view| view.run.listed_pull_request()) {
         found.entry(id.to_string().to_ascii_lowercase()).or_insert_with(|| (Link::pull_request(&id), 0)).1 += 1;
     }
     found.into_values().filter(|(_, runs)| *runs > 1).collect()

@@ -40,10 +40,10 @@ struct Advice {
 impl HtmlSafe for NextSteps {}
 
 impl NextSteps {
-    /// The steps for a problem of a workspace. Its line links to the `shown` run.
+    /// The steps for a problem of a workspace. Its line links to the `shown` run, and says what to merge.
     pub(super) fn for_problem(visit: &Visit<'_>, steps: &[NextStep], shown: Option<&RunId>) -> Result<Self, Refusal> {
         let mut next = Self::default();
-        for step in steps {
+        for step in steps.iter().filter(|step| step.action != StepKind::OpenPullRequest) {
             let merge = step.pull_request.as_ref().map(|id| Dismissed::Merge(id.number));
             let name = step.run.clone().map(Dismissed::Run).or(merge).filter(|_| step.action == StepKind::Dismiss);
             let dismiss = name.map(|name| ConsoleAction::Dismiss(step.workspace.clone(), name));
@@ -61,7 +61,9 @@ impl NextSteps {
     pub(super) async fn for_run(visit: &Visit<'_>, view: &RunView) -> Result<Self, Refusal> {
         let run = &view.run;
         let mut next = Self::default();
-        for step in &view.next_steps {
+        // The step of a checklist says what to merge.
+        let is_new = |step: &&NextStep| view.checklist.is_none() || step.action != StepKind::OpenPullRequest;
+        for step in view.next_steps.iter().filter(is_new) {
             let retry = is_retry(step, run).then(|| ConsoleAction::Retry(run.id.clone()));
             next.add(visit, step, retry.or_else(|| recovery(step, Some(&run.id))))?;
         }

@@ -34,6 +34,10 @@ pub(super) enum Offer {
 }
 
 impl Offer {
+    pub(super) const fn can_approve(&self) -> bool {
+        matches!(self, Self::Decide { obstacle: None, .. })
+    }
+
     /// `shown` is the projection on the page.
     pub(super) async fn of(
         visit: &Visit<'_>,
@@ -93,11 +97,8 @@ impl Offer {
 async fn obstacle(visit: &Visit<'_>, view: &RunView) -> Result<Option<String>, Error> {
     let (run, person) = (&view.run, visit.caller.person());
     if run.agreed().any(|name| name == person.as_str()) {
-        let next = match run.is_ready_for_merge() {
-            true => "",
-            false => " It still needs approval from other people.",
-        };
-        return Ok(Some(format!("You have approved this run.{next}")));
+        let next = if run.is_ready_for_merge() { "" } else { " It still needs approval from other people." };
+        return Ok(Some(format!("Your approval is recorded.{next}")));
     }
     if run.approvers().is_some() {
         return Ok(Some(format!(

@@ -1,4 +1,4 @@
-//! Changes of the configuration that wait for this person, with their old and new values.
+//! Changes of the configuration that wait for a second administrator, with all that they allow, and their old and new values.
 
 use std::collections::BTreeSet;
 
@@ -9,8 +9,9 @@ use plangate_base::display::inert;
 use plangate_base::ids::ChangeId;
 use plangate_control::Error;
 use plangate_control::settings::pending_changes;
-use plangate_page::Prose;
+use plangate_page::{Prose, Time};
 use plangate_records::settings::grant::Action;
+use plangate_records::settings::published_schema::with_defaults;
 use serde_json::Value;
 
 use super::reader::has_cli;
@@ -19,15 +20,20 @@ use crate::console::visit::Visit;
 /// Further changes have only their effects.
 const MAX_DETAILED_CHANGES: usize = 10;
 const MAX_LISTED_FIELDS: usize = 50;
-const MAX_LISTED_EFFECTS: usize = 3;
 
 #[derive(Template)]
 #[template(path = "held_change.html")]
 pub(super) struct PendingChange {
     id: ChangeId,
     by: String,
+    /// Whether the reader has asked for it.
+    pub(super) is_own: bool,
+    until: Time,
+    alone_at: Option<Time>,
     effects: Vec<Prose>,
     fields: Vec<ChangedField>,
+    /// How many documents lack their `fields`.
+    unread_documents: usize,
     has_cli: bool,
 }
 
@@ -43,30 +49,29 @@ struct ChangedField {
 /// Values name those of `workspaces` that they refer to.
 pub(super) async fn waiting(visit: &Visit<'_>, workspaces: &[Document]) -> Result<Vec<PendingChange>, Error> {
     let caller = visit.caller;
-    if !caller.grants().any(|grant| grant.actions.contains(&Action::Administer)) {
+    let may_write = |action: &Action| matches!(action, Action::Administer | Action::Configure);
+    if !caller.grants().any(|grant| grant.actions.iter().any(may_write)) {
         return Ok(Vec::new());
     }
     let me = Some(caller.person());
-    let is_for_me = |change: &ChangeView| {
-        change.status == ChangeStatus::Waiting && change.by.person() != me && change.on_behalf_of.as_ref() != me
-    };
+    let is_waiting = |change: &ChangeView| change.status == ChangeStatus::Waiting;
 
     let step = visit.api.step();
     let mut found = Vec::new();
-    let changes = Vec::from_iter(pending_changes::list(&step, caller).await?.into_iter().filter(is_for_me));
+    let changes = Vec::from_iter(pending_changes::list(&step, caller).await?.into_iter().filter(is_waiting));
     let has_cli = !changes.is_empty() && has_cli(visit).await;
     for mut change in changes {
-        if found.len() < MAX_DETAILED_CHANGES {
+        let is_detailed = found.len() < MAX_DETAILED_CHANGES;
+        if is_detailed {
             change = pending_changes::read(&step, caller, &change.id).await?;
         }
         found.push(PendingChange {
             by: change.by.name().to_owned(),
-            effects: change
-                .effects
-                .iter()
-                .take(MAX_LISTED_EFFECTS)
-                .map(|effect| Prose::new(&inert(&effect.text)))
-                .collect(),
+            is_own: change.by.person() == me || change.on_behalf_of.as_ref() == me,
+            until: Time::from_now(change.until, visit.api.now),
+            alone_at: change.alone_at.filter(|at| *at > visit.api.now).map(|at| Time::from_now(at, visit.api.now)),
+            unread_documents: if is_detailed { 0 } else { change.documents.len() },
+            effects: change.effects.iter().map(|effect| Prose::new(&inert(&effect.text))).collect(),
             fields: change.documents.iter().flat_map(|document| changed_fields(document, workspaces)).collect(),
             id: change.id,
             has_cli,
@@ -82,6 +87,12 @@ fn changed_fields(document: &ChangedDocumentView, workspaces: &[Document]) -> Ve
         None => "not set".to_owned(),
     };
 
+    // In a document that stays, a field that is left out has its default.
+    let stays = document.before.is_some() && document.after.is_some();
+    let content = |one: &FolderDocument| {
+        let spec = if stays { with_defaults(one.kind, &one.spec) } else { one.spec.clone() };
+        serde_json::json!({ "namespace": one.namespace, "owner": one.owner, "spec": spec })
+    };
     let [before, after] = [&document.before, &document.after].map(|one| one.as_ref().map(content));
     let mut fields = Vec::new();
     compare("", before.as_ref(), after.as_ref(), &mut |path, old, new| {
@@ -90,10 +101,6 @@ fn changed_fields(document: &ChangedDocumentView, workspaces: &[Document]) -> Ve
         fields.push(ChangedField { place, old: text(old), new: text(new) });
     });
     fields
-}
-
-fn content(document: &FolderDocument) -> Value {
-    serde_json::json!({ "namespace": document.namespace, "owner": document.owner, "spec": document.spec })
 }
 
 /// Calls `found` for each innermost field that differs. A list counts as one value.

@@ -8,7 +8,8 @@ use plangate_base::display::{inert, list_some};
 use plangate_control::Error;
 use plangate_control::settings::document_pages::Listed;
 use plangate_records::settings::DocumentKind;
-use plangate_records::settings::grant::Action;
+use plangate_records::settings::grant::{Action, GrantSpec};
+use serde::Deserialize as _;
 use serde_json::Value;
 
 use crate::api::document_list;
@@ -34,7 +35,8 @@ struct PersonRow {
     is_bot: bool,
     identities: Vec<&'static str>,
     groups: Vec<String>,
-    grants: Vec<String>,
+    /// Each in words, and whether it has expired.
+    grants: Vec<(String, bool)>,
 }
 
 pub(in crate::console) async fn page(visit: &Visit<'_>) -> Result<Answer, Error> {
@@ -50,6 +52,8 @@ pub(in crate::console) async fn page(visit: &Visit<'_>) -> Result<Answer, Error>
     let people = BTreeSet::from_iter(principals.iter().chain(&grants).filter_map(|one| text(one, "person")));
     let found = Vec::from_iter(people.into_iter().filter(|name| name.to_lowercase().contains(&search.to_lowercase())));
 
+    let has_expired =
+        |grant: &Document| GrantSpec::deserialize(&grant.spec).is_ok_and(|spec| spec.has_ended(visit.api.now));
     let row = |name: &&str| {
         let own = Vec::from_iter(principals.iter().filter(|one| text(one, "person") == Some(name)));
         let has = |field: &str| own.iter().any(|one| items(one, field).next().is_some());
@@ -62,7 +66,7 @@ pub(in crate::console) async fn page(visit: &Visit<'_>) -> Result<Answer, Error>
             name: inert(name),
             is_bot: own.iter().any(|one| one.spec.get("bot") == Some(&Value::Bool(true))),
             identities: IDENTITIES.iter().filter(|(field, _)| has(field)).map(|(_, words)| *words).collect(),
-            grants: grants.iter().filter(is_own).map(|grant| describe(grant, &names)).collect(),
+            grants: grants.iter().filter(is_own).map(|grant| (describe(grant, &names), has_expired(grant))).collect(),
             groups,
         }
     };

@@ -4,7 +4,7 @@ use askama::Template;
 use futures_util::future::try_join_all;
 use plangate_api::{Checklist, RunView};
 use plangate_base::digest::Digest;
-use plangate_base::display::list_some;
+use plangate_base::display::{inert, list_some};
 use plangate_base::ids::RunId;
 use plangate_base::purpose::PullRequestId;
 use plangate_control::Error;
@@ -20,6 +20,7 @@ use super::change::{self, RedactedPlan};
 use super::checklist::ChecklistBar;
 use super::offer::Offer;
 use super::pull_request_runs;
+use super::run_facts::is_approved_by;
 use super::run_lines::{Ranked, RunLines, by_gravity};
 use super::words::title;
 use crate::api::reading::run_view;
@@ -40,6 +41,8 @@ struct PullRequestPage<'a> {
     id: Option<PullRequestId>,
     heading: String,
     checklist: Option<ChecklistBar>,
+    /// The workspaces whose runs are in progress with the reader's approval.
+    approved: String,
     /// How many runs are queued, planning or applying.
     in_progress: usize,
     group: &'a GroupSummary,
@@ -57,6 +60,7 @@ struct Shown<'a> {
     summary: RunSummary<'a>,
     projection: Option<Digest>,
     offer: Offer,
+    badge: Badge,
 }
 
 impl PullRequestPage<'_> {
@@ -65,7 +69,7 @@ impl PullRequestPage<'_> {
     }
 
     fn can_approve(&self) -> bool {
-        self.shown.iter().any(|one| matches!(one.offer, Offer::Decide { obstacle: None, .. }))
+        self.shown.iter().any(|one| one.offer.can_approve())
     }
 
     /// Whether no approval on this page starts an apply.
@@ -132,6 +136,9 @@ async fn of_runs(visit: &Visit<'_>, id: Option<PullRequestId>, runs: Vec<RunView
 
     let mut group = GroupSummary::new(&Vec::from_iter(shown.iter().map(|one| &one.summary)));
     group.facts.retain(|fact| fact.needs_attention() || fact.text != title);
+    let all = loaded.iter().map(|one| &one.view.run).chain(others.iter().map(|one| &one.view.run));
+    let approved = all.filter(|run| is_approved_by(run, visit.caller.person())).map(|run| inert(run.workspace_name()));
+    let approved = list_some(approved, MAX_NAMED_WORKSPACES);
     let workspaces = document_list::workspaces(visit.api, visit.caller).await?;
     let (failed, others): (Vec<_>, Vec<_>) = others.into_iter().partition(|one| one.view.run.status == Status::Failed);
     // An address can be in several sections, and has its finding only in those of some runs.
@@ -148,11 +155,12 @@ async fn of_runs(visit: &Visit<'_>, id: Option<PullRequestId>, runs: Vec<RunView
     }));
     let diffs =
         group.sections.iter().zip(&links_of_sections).map(|(section, links)| GroupedDiff::new(section).linked(links));
-    let content = PullRequestPage {
+    let mut content = PullRequestPage {
         visit,
         heading: id.as_ref().map_or_else(|| title.clone(), |id| format!("#{}: {title}", id.number)),
         id,
         checklist,
+        approved,
         in_progress,
         group: &group,
         findings: Findings::new(&group.facts).linked(&links),
@@ -162,6 +170,11 @@ async fn of_runs(visit: &Visit<'_>, id: Option<PullRequestId>, runs: Vec<RunView
         failed: RunLines::new(failed, &workspaces, visit.api.now).within(visit),
         others: RunLines::new(others, &workspaces, visit.api.now).within(visit),
     };
+    if content.can_approve()
+        && let Some(checklist) = &mut content.checklist
+    {
+        checklist.lead_to_form(visit.caller.person());
+    }
 
     let mut page = Page::of(&content.heading, Area::Runs, &content)?;
     // A page never changes while a person decides on it, and one with plans is too costly to read every few seconds.
@@ -216,5 +229,5 @@ async fn show<'a>(
     let summary = change::summarize(&run.view, plan);
     let projection = run.projection.as_ref().map(|projection| projection.digest);
     let offer = Offer::of(visit, &run.view, &summary, projection).await?;
-    Ok(Shown { summary, projection, offer })
+    Ok(Shown { summary, projection, offer, badge: ChecklistBar::of_run(&run.view).badge })
 }

@@ -31,7 +31,8 @@ pub(super) async fn find(
     all.extend(newest(visit, vec![Status::AwaitingApproval], MAX_WAITING_PAGES).await?.0);
     all.extend(newest(visit, Vec::new(), MAX_RECENT_PAGES).await?.0);
 
-    let belongs = |run: &Run| recorded.contains(&run.id) || run.pull_request_id().is_some_and(|own| own.is_same(id));
+    let belongs =
+        |run: &Run| recorded.contains(&run.id) || run.listed_pull_request().is_some_and(|own| own.is_same(id));
     let by_id: BTreeMap<RunId, RunView> =
         all.into_iter().filter(|view| belongs(&view.run)).map(|view| (view.run.id.clone(), view)).collect();
 

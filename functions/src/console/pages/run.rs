@@ -4,7 +4,7 @@ use askama::Template;
 use plangate_api::{RunView, Step};
 use plangate_base::digest::Digest;
 use plangate_base::display::{capital, inert};
-use plangate_base::ids::RunId;
+use plangate_base::ids::{Person, RunId};
 use plangate_base::types::Phase;
 use plangate_control::Error;
 use plangate_control::console_urls::ConsoleUrls;
@@ -25,6 +25,7 @@ use super::next_steps::NextSteps;
 use super::offer::Offer;
 use super::phase_log::PhaseLog;
 use super::progress::Progress;
+use super::run_facts::{is_approved_by, starter_of, telling_verdict};
 use super::timeline::{self, Moment};
 use super::words::{Link, name, title};
 use crate::api::reading::run_view;
@@ -39,9 +40,14 @@ struct RunPage<'a> {
     summary: &'a RunSummary<'a>,
     title: String,
     checklist: ChecklistBar,
+    /// Whether the reader's approval has not reached the checklist of the pull request yet.
+    awaits_checklist: bool,
+    is_approved_by_reader: bool,
+    starter: Option<Person>,
     proposed: Time,
     expires: Option<Time>,
     workspace: Link,
+    verdict: Option<VerdictBar>,
     findings: Findings<'a>,
     diff: Option<Diff<'a>>,
     is_purged: bool,
@@ -69,16 +75,25 @@ struct Record {
 }
 
 impl Record {
-    async fn read(visit: &Visit<'_>, view: &RunView, plan: Option<&RedactedPlanView<'_>>) -> Result<Self, Error> {
+    async fn read(
+        visit: &Visit<'_>,
+        view: &RunView,
+        plan: Option<&RedactedPlanView<'_>>,
+        checklist: &mut ChecklistBar,
+    ) -> Result<Self, Error> {
         let run = &view.run;
         let log = match shown_phase(visit, run) {
             Some(phase) => Some(PhaseLog::read(visit, run, phase, None).await?),
             None => None,
         };
+        let shows_errors =
+            log.as_ref().is_some_and(|log| failed_phase(run) == Some(log.phase) && !log.errors().0.is_empty());
+        let leads_to_errors = shows_errors && checklist.lead_to_errors();
+
         Ok(Self {
             pull_request: Link::pull_request_of(run),
             related: related(view),
-            failure: Failure::new(run, log.as_ref(), view.checklist.is_some()),
+            failure: Failure::new(run, log.as_ref(), view.checklist.is_some() && !leads_to_errors),
             rejection: rejection(view),
             tail: log
                 .as_ref()
@@ -119,12 +134,17 @@ pub(in crate::console) async fn page(visit: &Visit<'_>, id: &str) -> Result<Answ
         .unwrap_or_default();
 
     let name = view.workspace_name.as_deref().unwrap_or(run.workspace_name());
+    let is_approved_by_reader = is_approved_by(run, visit.caller.person());
     let mut content = RunPage {
         visit,
         run,
         summary: &summary,
         title,
         checklist: ChecklistBar::of_run(&view),
+        awaits_checklist: is_approved_by_reader && run.collects_approvals() && view.checklist.is_none(),
+        is_approved_by_reader,
+        starter: starter_of(visit, run).await,
+        verdict: summary.verdict().and_then(|verdict| telling_verdict(run, verdict)).map(VerdictBar::new),
         proposed: Time::from_now(run.proposed_at, visit.api.now),
         expires: run.plan.as_ref().map(|plan| Time::from_now(plan.expires_at, visit.api.now)),
         workspace: Link::workspace(run.workspace.as_str(), name),
@@ -137,13 +157,16 @@ pub(in crate::console) async fn page(visit: &Visit<'_>, id: &str) -> Result<Answ
         context: ContextFacts::new(&summary.facts),
         record: Record::default(),
     };
+    if content.offer.can_approve() {
+        content.checklist.lead_to_form(visit.caller.person());
+    }
     if !visit.is_review() {
-        content.record = Box::pin(Record::read(visit, &view, plan.as_ref())).await?;
+        content.record = Box::pin(Record::read(visit, &view, plan.as_ref(), &mut content.checklist)).await?;
     }
 
     let mut page = Page::of(&format!("{name}: {}", content.title), Area::Runs, &content)?;
     // A page never changes while a person decides on it.
-    page.is_live = !run.status.is_terminal() && run.status != Status::AwaitingApproval;
+    page.is_live = content.awaits_checklist || (!run.status.is_terminal() && run.status != Status::AwaitingApproval);
     Ok(page.into())
 }
 

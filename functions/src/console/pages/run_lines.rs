@@ -1,15 +1,17 @@
 //! Runs in a list.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use askama::Template;
 use askama::filters::HtmlSafe;
 use futures_util::future::join_all;
 use plangate_api::{Document, MOST_RUNS_OF_A_PAGE, RunView};
-use plangate_base::ids::RunId;
+use plangate_base::display::inert;
+use plangate_base::ids::{Person, RunId};
 use plangate_base::time::Timestamp;
 use plangate_control::Error;
 use plangate_control::console_urls::ConsoleUrls;
+use plangate_control::documents::find_workspace;
 use plangate_control::runs::judgements;
 use plangate_overview::{TopFinding, VerdictLine};
 use plangate_page::{Badge, FindingLine, Time, VerdictBar};
@@ -17,6 +19,7 @@ use plangate_records::run::change_counts::ChangeCounts;
 use plangate_records::run::lifecycle::Status;
 
 use super::checklist::ChecklistBar;
+use super::run_facts::{has_seen_outside_write, starter_of, telling_verdict};
 use super::words::{Link, title};
 use crate::api::run_list::{self, Filter};
 use crate::console::visit::Visit;
@@ -49,12 +52,13 @@ pub(super) struct Ranked {
     pub(super) view: RunView,
     gravest: Option<TopFinding>,
     verdict: Option<VerdictLine>,
+    starter: Option<Person>,
 }
 
 impl From<RunView> for Ranked {
     /// The finding has the words of the record.
     fn from(view: RunView) -> Self {
-        Self { gravest: view.top_finding(None), verdict: None, view }
+        Self { gravest: view.top_finding(None), verdict: None, starter: None, view }
     }
 }
 
@@ -77,6 +81,12 @@ pub(super) async fn described(visit: &Visit<'_>, runs: Vec<RunView>) -> Vec<Rank
 
 /// Any other run keeps the words of its record: a list decides nothing.
 async fn describe_first(visit: &Visit<'_>, runs: &mut [Ranked]) {
+    let starters = join_all(Vec::from_iter(runs.iter().map(|one| starter_of(visit, &one.view.run)))).await;
+    for (one, starter) in runs.iter_mut().zip(starters) {
+        one.starter = starter;
+    }
+    add_workspace_names(visit, runs).await;
+
     let objects = visit.api.objects;
     judgements::add_briefs(objects, runs.iter_mut().take(MOST_JUDGEMENTS).map(|one| &mut one.view).collect()).await;
 
@@ -86,6 +96,18 @@ async fn describe_first(visit: &Visit<'_>, runs: &mut [Ranked]) {
     let all = join_all(Vec::from_iter(described.iter().map(|one| judgements::for_list(objects, &one.view)))).await;
     for (one, judgement) in described.into_iter().zip(all) {
         (one.gravest, one.verdict) = (TopFinding::new(&judgement), Some(judgement.verdict));
+    }
+}
+
+/// A run that has ended before its plan has no name of its workspace, which may be deleted by now.
+async fn add_workspace_names(visit: &Visit<'_>, runs: &mut [Ranked]) {
+    let lacks_name = |view: &RunView| view.run.pinned.is_none() && view.run.status == Status::Canceled;
+    let ids = runs.iter().filter(|one| lacks_name(&one.view)).map(|one| one.view.run.workspace.clone());
+    for id in BTreeSet::from_iter(ids) {
+        let name = find_workspace(visit.api.store, &id).await.ok().flatten().map(|spec| spec.name);
+        for one in runs.iter_mut().filter(|one| one.view.run.workspace == id) {
+            one.view.workspace_name.clone_from(&name);
+        }
     }
 }
 
@@ -105,6 +127,9 @@ struct RunLine {
     is_frozen: bool,
     status: Badge,
     workspace: Option<Link>,
+    /// The name of a workspace that has no page any more.
+    deleted_workspace: Option<String>,
+    has_seen_outside_write: bool,
     pull_request: Option<Link>,
     proposer: String,
     proposed: Time,
@@ -116,12 +141,14 @@ struct RunLine {
 }
 
 impl RunLines {
-    /// A line names the workspace of its run if that is among `workspaces`.
+    /// `workspaces` are all that the person may read.
     pub(super) fn new(runs: impl IntoIterator<Item = Ranked>, workspaces: &[Document], now: Timestamp) -> Self {
         let names: BTreeMap<&str, &str> = workspaces.iter().map(|one| (one.id.as_str(), one.name())).collect();
-        let line = |Ranked { view, gravest, verdict }: Ranked| {
+        let line = |Ranked { view, gravest, verdict, starter }: Ranked| {
             let run = &view.run;
             let waits = run.status == Status::AwaitingApproval;
+            let workspace = names.get_key_value(run.workspace.as_str()).map(|(id, name)| Link::workspace(id, name));
+            let last_name = || inert(view.workspace_name.as_deref().unwrap_or(run.workspace_name()));
             RunLine {
                 id: run.id.clone(),
                 path: ConsoleUrls::RELATIVE.run(&run.id),
@@ -129,19 +156,27 @@ impl RunLines {
                 is_urgent: run.urgent().is_some(),
                 is_frozen: !view.frozen.is_empty(),
                 status: ChecklistBar::of_run(&view).badge,
-                workspace: names.get_key_value(run.workspace.as_str()).map(|(id, name)| Link::workspace(id, name)),
+                deleted_workspace: workspace.is_none().then(last_name),
+                workspace,
+                has_seen_outside_write: has_seen_outside_write(run),
                 pull_request: Link::pull_request_of(run),
-                proposer: run.listed_author(),
+                proposer: starter.map_or_else(|| run.listed_author(), |person| person.to_string()),
                 proposed: Time::from_now(run.proposed_at, now),
                 counts: run.change_counts(),
                 finding: gravest.as_ref().map(FindingLine::new),
-                verdict: verdict.map(VerdictBar::small),
+                verdict: verdict.and_then(|verdict| telling_verdict(run, verdict)).map(VerdictBar::small),
                 missing_approvals: (!view.missing_approvals.is_empty())
                     .then(|| view.run.missing_in_words(&view.missing_approvals).replace('`', "")),
                 expires: run.plan.as_ref().filter(|_| waits).map(|plan| Time::from_now(plan.expires_at, now)),
             }
         };
         Self { lines: runs.into_iter().map(line).collect() }
+    }
+
+    /// For the page of one workspace, which the lines need not name.
+    pub(super) fn of_workspace(runs: Vec<Ranked>, now: Timestamp) -> Self {
+        let lines = Self::new(runs, &[], now).lines.into_iter();
+        Self { lines: lines.map(|line| RunLine { deleted_workspace: None, ..line }).collect() }
     }
 
     /// Makes all links lead to pages that the visit reaches.

@@ -17,6 +17,7 @@ use crate::console::request::Fields;
 use crate::console::visit::Visit;
 
 const PAGE_RUNS: usize = 50;
+const DRIFT_FOUND: &str = "drift-found";
 
 #[derive(Template)]
 #[template(path = "runs.html")]
@@ -63,6 +64,10 @@ fn parse_filter(visit: &Visit<'_>, workspaces: &[Document]) -> Result<Filter, &'
             Some(found.and_then(|one| one.id.parse().ok()).ok_or("No workspace that you can read has this name.")?);
     }
     if let Some(text) = given("status") {
+        // A check that has found drift has the status of any plan-only run, but not its label.
+        let is_drift = text == DRIFT_FOUND;
+        let text = if is_drift { Status::Planned.as_str() } else { text };
+        filter.has_found_drift = (text == Status::Planned.as_str()).then_some(is_drift);
         let is_meant = |status: &Status| status.as_str() == text || text == "open" && !status.is_terminal();
         filter.statuses = Status::ALL.iter().copied().filter(is_meant).collect();
         filter.statuses.first().ok_or("Choose a status from the list.")?;

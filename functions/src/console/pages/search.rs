@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use askama::Template;
-use plangate_api::Document;
+use plangate_api::{Document, RunsAnswer};
 use plangate_base::display::inert;
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_control::Error;
@@ -34,6 +34,9 @@ struct SearchPage {
 
 struct Results {
     workspaces: Vec<Link>,
+    more_workspaces: usize,
+    /// The list of all workspaces with these words.
+    all_workspaces: String,
     resources: Vec<FoundResource>,
     total: usize,
     /// How many workspaces the person may read, but not their resources.
@@ -41,6 +44,7 @@ struct Results {
     /// The query that searches the remaining workspaces.
     further: Option<String>,
     runs: RunLines,
+    has_older_runs: bool,
     /// The list of all runs with these words.
     all_runs: String,
 }
@@ -82,14 +86,17 @@ async fn search(visit: &Visit<'_>, text: &str) -> Result<Results, Error> {
     };
 
     let filter = Filter { words: words(text), ..Filter::default() };
-    let runs = match text.parse::<RunId>() {
-        Ok(id) => run_list::with_ids(api, caller, [id].into()).await?,
-        Err(_) => run_list::page(api, caller, &filter, None, LISTED_RUNS).await?.runs,
+    let RunsAnswer { runs, cursor } = match text.parse::<RunId>() {
+        Ok(id) => RunsAnswer { runs: run_list::with_ids(api, caller, [id].into()).await?, cursor: None },
+        Err(_) => run_list::page(api, caller, &filter, None, LISTED_RUNS).await?,
     };
     let is_named = |one: &&Document| filter.words.iter().all(|word| one.name().to_lowercase().contains(word));
-    let named = workspaces.iter().filter(is_named).take(LISTED_WORKSPACES);
+    let named = Vec::from_iter(workspaces.iter().filter(is_named));
     Ok(Results {
-        workspaces: named.map(|one| Link::workspace(&one.id, one.name())).collect(),
+        workspaces: named.iter().take(LISTED_WORKSPACES).map(|one| Link::workspace(&one.id, one.name())).collect(),
+        more_workspaces: named.len().saturating_sub(LISTED_WORKSPACES),
+        all_workspaces: format!("/workspaces?search={}", encoded(text)),
+        has_older_runs: cursor.is_some(),
         resources: resources.into_iter().map(resource).collect(),
         total,
         closed: closed.len(),

@@ -97,6 +97,7 @@ fn words<'e>(event: &'e AuditEvent, run: &Run, is_merged: bool) -> Option<(Strin
         }
         EventKind::BundlePurged { reason, .. } => (format!("Configuration purged by {by}"), Some(reason)),
         EventKind::RunEnded { note, .. } if run.outdated().is_some() => ("Outdated".to_owned(), note.as_ref()),
+        EventKind::RunEnded { .. } if run.has_found_drift() => plain("Drift found"),
         EventKind::RunEnded { status, note, .. } => (capital(status.in_words()), note.as_ref()),
         _ => return None,
     })

@@ -7,8 +7,8 @@ use plangate_control::console_urls::ConsoleUrls;
 use plangate_http::address::encoded;
 use plangate_records::run::{Actor, Run, Surface};
 
-/// A longer title is among the facts of its run's page too.
-const MAX_TITLE_CHARS: usize = 200;
+/// A heading must leave room for critical findings on a phone's first screen. A longer title is among the facts of its page too.
+const MAX_TITLE_CHARS: usize = 100;
 
 /// A link to a page of the console.
 pub(super) struct Link {
@@ -23,7 +23,7 @@ impl Link {
 
     /// Names the run too. Otherwise the page could not find an old run that the pull request has not recorded.
     pub(super) fn pull_request_of(run: &Run) -> Option<Self> {
-        Some(Self::pull_request_with(&run.pull_request_id()?, &run.id))
+        Some(Self::pull_request_with(&run.listed_pull_request()?, &run.id))
     }
 
     pub(super) fn pull_request_with(id: &PullRequestId, run: &RunId) -> Self {

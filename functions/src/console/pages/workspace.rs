@@ -196,7 +196,7 @@ async fn history(visit: &Visit<'_>, id: &str) -> Result<Answer, Error> {
         id: workspace,
         condition,
         problems,
-        runs: RunLines::new(described(visit, page.runs).await, &[], api.now),
+        runs: RunLines::of_workspace(described(visit, page.runs).await, api.now),
         older: page.cursor.map(|cursor| visit.query.query_with("before", &cursor)),
     };
     Ok(Page::of(&content.head.link.text, Area::Workspaces, &content)?.into())
@@ -249,7 +249,13 @@ async fn published(visit: &Visit<'_>, workspace: &WorkspaceId, answer: OutputsAn
 async fn settings(visit: &Visit<'_>, id: &str) -> Result<Answer, Error> {
     let (workspace, head, answer) = read(visit, id, "/settings").await?;
     let written = answer.document.spec;
-    let effective = answer.effective.unwrap_or_default();
+    let mut effective = answer.effective.unwrap_or_default();
+    // `state` is required, but has no effect beside `backend`.
+    if let Some(fields) = effective.as_object_mut()
+        && fields.get("backend").is_some_and(Value::is_object)
+    {
+        fields.remove("state");
+    }
     let workspaces = document_list::workspaces(visit.api, visit.caller).await?;
     let policy = effective.get("policy").and_then(Value::as_str).filter(|_| visit.caller.may(Action::Administer, None));
     let may_edit =

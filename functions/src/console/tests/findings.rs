@@ -8,7 +8,7 @@ use super::*;
 const TABLE: &str = "aws_dynamodb_table.ledger";
 
 /// A run in `payments` that deletes a table, and a harmless one of the same pull request in `shop`.
-async fn two_runs(world: &World) -> [RunId; 2] {
+pub(super) async fn two_runs(world: &World) -> [RunId; 2] {
     let critical = world
         .waiting(1, &workspace(), |run| {
             in_pull_request(run);

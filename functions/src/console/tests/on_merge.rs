@@ -20,7 +20,7 @@ fn source() -> Value {
 
 impl World {
     /// A workspace with `on-merge`, whose lock is free, and the run of its open pull request.
-    async fn with_open_pull_request() -> (Self, RunId) {
+    pub(super) async fn with_open_pull_request() -> (Self, RunId) {
         Self::with_edited_pull_request(|_| ()).await
     }
 

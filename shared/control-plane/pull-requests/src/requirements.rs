@@ -142,7 +142,7 @@ impl<'a> Requirements<'a> {
 
 /// The review that the requirement `approved-review` asks for, while there is none.
 pub(crate) fn plain_review() -> Step {
-    Step::new(StepCode::Review, "ask a colleague who is not an author to review the latest commit.")
+    Step::new(StepCode::Review, "someone who is not an author reviews the latest commit.")
 }
 
 fn missing_review(readiness: &plangate_git_hosts::Readiness) -> Option<Step> {

@@ -72,9 +72,20 @@ impl Incident<'_> {
 
     /// The problems besides the first, each once with its workspaces. The texts are not escaped.
     pub fn details(&self) -> Vec<String> {
+        // A step is named once: by the first problem, by the checklist, or else by the first detail that needs it.
+        let with_checklist = self.problems.iter().find(|one| one.problem.checklist.is_some());
+        let advising = [&self.first].into_iter().chain(with_checklist);
+        let advising = advising.filter(|one| one.problem.checklist.is_some() || one.problem.has_advice_in_text());
+        let mut advised = BTreeSet::from_iter(advising.filter_map(|one| Some(one.problem.next.as_ref()?.code)));
+
         let mut groups = BTreeMap::new();
         for one in self.problems.iter().skip(1) {
-            let places = groups.entry(fact(&one.problem)).or_insert_with(|| (&one.problem.text, BTreeSet::new()));
+            let places = groups.entry(fact(&one.problem)).or_insert_with(|| {
+                let problem = &one.problem;
+                let is_new =
+                    problem.has_advice_in_text() && problem.next.as_ref().is_some_and(|step| advised.insert(step.code));
+                (if is_new { &problem.text } else { &problem.fact }, BTreeSet::new())
+            });
             places.1.insert(one.place());
         }
 

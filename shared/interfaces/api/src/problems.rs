@@ -34,6 +34,8 @@ pub struct Problem {
     pub origin: Option<StopOrigin>,
     /// Whether it only follows from a problem of an upstream workspace.
     pub is_downstream: bool,
+    /// What is wrong. It is not escaped.
+    pub fact: String,
     /// What is wrong, and the action of `next` unless there is a `checklist`. It is not escaped.
     pub text: String,
     /// The step that comes next.
@@ -46,6 +48,7 @@ pub struct Problem {
 
 impl Problem {
     fn new(kind: ProblemKind, run: Option<&RunId>, text: impl Into<String>) -> Self {
+        let text = text.into();
         Self {
             checklist: None,
             kind,
@@ -54,7 +57,8 @@ impl Problem {
             pull_request: None,
             origin: None,
             is_downstream: false,
-            text: text.into(),
+            fact: text.clone(),
+            text,
             next: None,
             steps: Vec::new(),
         }
@@ -63,6 +67,10 @@ impl Problem {
     /// A problem whose first command shows its run.
     fn of_run(kind: ProblemKind, run: &RunId, text: &str, workspace: &AdvisedWorkspace) -> Self {
         Self { steps: vec![workspace.on_run(StepKind::Show, run)], ..Self::new(kind, Some(run), text) }
+    }
+
+    pub(crate) fn has_advice_in_text(&self) -> bool {
+        self.text != self.fact
     }
 
     fn with_step(mut self, step: Step, reader: &StepReader<'_>) -> Self {

@@ -322,7 +322,9 @@ fn people(run: &Run) -> Vec<Fact> {
             source(purpose, run.proposer.person.as_str())
                 .map(|text| Fact::new("from", text, Weight::Plain).with_kind(FactKind::Source)),
         );
-        if let Some(request) = &purpose.pull_request {
+        if let Some(request) = &purpose.pull_request
+            && !run.restores_earlier_files()
+        {
             facts.push(Fact {
                 is_link: true,
                 ..Fact::new("pull request", inert(request.as_str()), Weight::Plain).with_kind(FactKind::Source)

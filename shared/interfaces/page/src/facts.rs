@@ -2,12 +2,13 @@
 
 use askama::Template;
 use askama::filters::HtmlSafe;
-use plangate_overview::{Fact, FactKind, Finding};
+use plangate_overview::{Fact, FactKind, Finding, Severity, Weight};
 
 use crate::inline::{Pill, Prose, Time};
 use crate::resource_links::{NO_LINKS, ResourceLinks};
 
-/// What changes, the findings, and whatever else needs attention.
+/// The findings, what changes, and whatever else needs attention. A page shows the [`critical`](Self::critical) part right below
+/// its heading, and the [`others`](Self::others) wherever they fit.
 #[derive(Debug, Template)]
 #[template(path = "findings.html")]
 pub struct Findings<'a> {
@@ -31,6 +32,20 @@ impl<'a> Findings<'a> {
     #[must_use]
     pub fn linked(self, links: &'a ResourceLinks) -> Self {
         Self { links, ..self }
+    }
+
+    /// The critical findings, and then what the policy forbids.
+    #[must_use]
+    pub fn critical(&self) -> Self {
+        let mut facts = Vec::from_iter(self.facts.iter().copied().filter(|fact| is_critical(fact)));
+        facts.sort_by_key(|fact| !fact.is_finding());
+        Self { summary: Vec::new(), facts, links: self.links }
+    }
+
+    #[must_use]
+    pub fn others(&self) -> Self {
+        let facts = self.facts.iter().copied().filter(|fact| !is_critical(fact)).collect();
+        Self { summary: self.summary.clone(), facts, links: self.links }
     }
 
     pub const fn is_empty(&self) -> bool {
@@ -59,6 +74,13 @@ impl<'a> Findings<'a> {
         };
         fact.resources.split(", ").map(link).collect()
     }
+}
+
+const fn is_critical(fact: &Fact) -> bool {
+    matches!(
+        (fact.kind, fact.weight),
+        (FactKind::Finding(Severity::Critical), _) | (FactKind::Forbidden, Weight::Danger)
+    )
 }
 
 /// The facts that say only what a run is about.

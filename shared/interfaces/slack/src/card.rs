@@ -48,6 +48,7 @@ fn pull_request(run: &Run) -> Option<Value> {
         Some(id) => name(id).split_once('/')?.1.to_owned(),
         // Its commit only happens to be that of a merge.
         None if run.makes_current() => return None,
+        None if run.restores_earlier_files() => return None,
         // The proposer names this URL, so the text shows where it leads.
         None => match run.pull_request_id() {
             Some(id) => name(&id),

@@ -1,6 +1,7 @@
 //! The status of a run in words for people. Every surface uses these words, and adds its own details and markup.
 
 use plangate_base::display::list_some;
+use plangate_base::purpose::PullRequestId;
 
 use crate::run::Run;
 use crate::run::drift::DriftStatus;
@@ -72,6 +73,21 @@ impl Run {
         }
     }
 
+    /// Whether it is a rollback or undoes drift. Such a run has the purpose of the files that it restores.
+    pub fn restores_earlier_files(&self) -> bool {
+        (self.is_proposed_as_rollback() || self.undoes_drift()) && !self.is_from_forge()
+    }
+
+    /// The pull request under which people see the run.
+    pub fn listed_pull_request(&self) -> Option<PullRequestId> {
+        if self.restores_earlier_files() { None } else { self.pull_request_id() }
+    }
+
+    /// Whether it is a check that has found drift, whatever has become of that since.
+    pub const fn has_found_drift(&self) -> bool {
+        matches!(self.drift, Some(DriftStatus::Found { .. } | DriftStatus::Standing { .. }))
+    }
+
     /// Words about the run, which begin with `partial: ` if its plan targets or excludes addresses.
     pub fn qualified(&self, words: &str) -> String {
         if self.options.is_partial() { format!("partial: {words}") } else { words.to_owned() }
@@ -105,9 +121,7 @@ impl Run {
             }
             Status::Approved if self.state_lock_wait().is_some() => "approved, waiting for the state lock".to_owned(),
             Status::Proposed if !self.after.is_empty() => format!("waiting for {}", self.earlier_names()),
-            Status::Planned if matches!(self.drift, Some(DriftStatus::Found { .. } | DriftStatus::Standing { .. })) => {
-                "drift found".to_owned()
-            }
+            Status::Planned if self.has_found_drift() => "drift found".to_owned(),
             Status::Planned if matches!(self.drift, Some(DriftStatus::Behind { .. })) => {
                 "no drift, but behind".to_owned()
             }
@@ -128,6 +142,7 @@ impl Run {
     pub fn state(&self) -> State {
         match self.status.state() {
             _ if self.outdated().is_some() || self.is_ready_for_merge() => State::Running,
+            State::Passed if self.has_found_drift() => State::Waiting,
             state => state,
         }
     }

@@ -2,6 +2,7 @@
 
 use askama::Template;
 use askama::filters::HtmlSafe;
+use plangate_base::display::list_some;
 use plangate_overview::{Content, Effect, Group, Line, Member, Verdict};
 
 use super::lines::{LineValue, Lines};
@@ -75,8 +76,7 @@ impl ResourceGroup<'_> {
 
     fn changed_paths(&self) -> String {
         let lines = &self.group.lines;
-        let named = lines.iter().take(MAX_NAMED_PATHS).map(|line| line.path.as_str());
-        Vec::from_iter(named.chain((lines.len() > MAX_NAMED_PATHS).then_some("…"))).join(", ")
+        list_some(lines.iter().map(|line| line.path.as_str()), MAX_NAMED_PATHS)
     }
 
     /// The listed members, and the folded ones. Only a long list of mere addresses is folded.
