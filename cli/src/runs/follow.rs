@@ -299,9 +299,9 @@ fn ended(run: &Run, paint: Paint) -> Option<String> {
             let failure = run.failure.as_ref()?;
             format!("{}: {}", paint.tone(Tone::Bad, failure.reason.code()), inert(&failure.detail))
         }
-        Status::Rejected => {
-            let decision = run.decision.as_ref()?;
-            format!("{status} by {}{}", actor(&decision.by), after_colon(decision.reason.as_deref()))
+        _ if let Some((by, reason)) = run.rejection() => {
+            let status = paint.tone(Tone::of(Status::Rejected), &run.qualified(Status::Rejected.as_str()));
+            format!("{status} by {}{}", actor(by), after_colon(reason))
         }
         Status::Canceled => match &run.cancel {
             Some(cancel) => format!("{status} by {}{}", actor(&cancel.by), after_colon(cancel.reason.as_deref())),

@@ -1,18 +1,19 @@
-//! Private messages to proposers: their run was rejected, has failed, or has made way for an urgent one. Each is sent once.
+//! Private messages to proposers and authors: their run was rejected, has failed, or has made way for an urgent one. Each is sent once.
 
-use std::collections::BTreeSet;
-
+use plangate_base::digest::Digest;
 use plangate_base::ids::Person;
 use plangate_control::Error;
-use plangate_control::background::notices::{self, Topic};
+use plangate_control::background::notices::{self, Announcement, Notice, Topic};
 use plangate_control::documents::find_workspace;
 use plangate_control::principals::slack_users;
+use plangate_control::runs::direct_messages::{self, proposer, recipients};
 use plangate_records::run::Run;
-use plangate_records::run::lifecycle::Status;
 use plangate_slack::{CallError, Message, Subject};
+use serde_json::json;
 
 use crate::notify::Notifier;
 use crate::notify::messenger::Messenger;
+use crate::notify::pull_request_runs::pull_request_of;
 
 /// Slack's answer if the app does not allow private messages.
 const SWITCHED_OFF: &str = "messages_tab_disabled";
@@ -31,7 +32,7 @@ impl<C> Notifier<'_, C> {
             return Ok(());
         }
         let Some(workspace) = find_workspace(self.store, &run.workspace).await? else { return Ok(()) };
-        if !workspace.slack.as_ref().is_some_and(|slack| slack.private_messages) {
+        if !direct_messages::are_enabled(&workspace) {
             return Ok(());
         }
         let next = &self.next_steps(run, &workspace).await?;
@@ -39,8 +40,13 @@ impl<C> Notifier<'_, C> {
         let message = Message::failed_apply(&subject, self.has_failure_links)
             .or_else(|| Message::for_proposer(&subject, self.has_failure_links));
         let Some(message) = message.map(|message| self.link_to(run, message)) else { return Ok(()) };
+        let shared = shared_rejection(run);
         for person in recipients {
-            let topic = if person == proposer(run) { Topic::Proposer(&run.id) } else { Topic::Author(&run.id, person) };
+            let topic = match &shared {
+                Some(shared) => Topic::Rejection { run: &run.id, person, shared },
+                None if person == proposer(run) => Topic::Proposer(&run.id),
+                None => Topic::Author(&run.id, person),
+            };
             self.tell(run, person, topic, &message).await?;
         }
         Ok(())
@@ -56,15 +62,28 @@ impl<C> Notifier<'_, C> {
     where
         C: AsyncFn() -> Result<M, CallError>,
     {
-        if notices::find(self.store, topic).await?.is_some_and(|notice| notice.shown.is_some()) {
+        if notices::find(self.store, topic)
+            .await?
+            .is_some_and(|notice| notice.shown.is_some() && notice.runs.contains_key(&run.id))
+        {
             return Ok(());
         }
         let users = slack_users(self.store, person, &run.workspace, self.now).await?;
         let Some(first) = users.first() else { return Ok(()) };
-        let mut leased = notices::acquire(self.store, topic, &first.user, self.lease()).await?;
-        if leased.notice.shown.is_some() {
+
+        let mut leased = self.wait_for_lease(topic, &first.user).await?;
+        let notice = &mut leased.notice;
+        let was_told = is_told(notice, run);
+        if !was_told {
+            notice.shown = None;
+            notice.workspaces.clear();
+        }
+        notice.runs.insert(run.id.clone(), Announcement::Announced);
+        notice.workspaces.insert(run.workspace.to_string());
+        if was_told {
             return notices::release(self.store, leased, None, self.now).await;
         }
+
         let called = match (self.connect)().await {
             Err(error) => Err(error),
             Ok(messenger) => {
@@ -88,20 +107,14 @@ impl<C> Notifier<'_, C> {
     }
 }
 
-/// The person behind a bot, otherwise the proposer.
-fn proposer(run: &Run) -> &Person {
-    run.proposer.on_behalf_of.as_ref().unwrap_or(&run.proposer.person)
+/// What the runs of a pull request share that one person rejects for one reason. `None` for any other end of a run.
+fn shared_rejection(run: &Run) -> Option<Digest> {
+    let (by, reason) = run.rejection()?;
+    let shared = json!([pull_request_of(run)?.to_string().to_ascii_lowercase(), run.commit(), by.name(), reason]);
+    Some(Digest::of(shared.to_string().as_bytes()))
 }
 
-/// The people to inform: all proposers of a run that has made way for an urgent one, otherwise the first, unless that person has
-/// rejected it. The results of previews are where they were proposed: in a terminal or a pull request. An outdated plan has its fresh run.
-fn recipients(run: &Run) -> BTreeSet<&Person> {
-    if run.has_made_way() {
-        return run.proposer.changed_by.iter().chain([proposer(run)]).collect();
-    }
-    let knows = run.status == Status::Rejected
-        && run.decision.as_ref().is_some_and(|decision| decision.by.person() == Some(proposer(run)));
-    let is_bad_news =
-        matches!(run.status, Status::Rejected | Status::Failed) && !run.is_preview() && run.fresh_run().is_none();
-    BTreeSet::from_iter((is_bad_news && !knows).then(|| proposer(run)))
+/// Whether a message that was sent stands for `run` too. A workspace that is rejected a second time is news.
+fn is_told(notice: &Notice, run: &Run) -> bool {
+    notice.shown.is_some() && (notice.runs.contains_key(&run.id) || !notice.workspaces.contains(run.workspace.as_str()))
 }

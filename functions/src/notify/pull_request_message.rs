@@ -128,7 +128,11 @@ impl<C> Notifier<'_, C> {
         }
 
         // A run counts as announced only when Slack has accepted that.
-        let announcements = pull_request_runs::announcements(&runs, &notice.runs, self.now);
+        let mut announcements = pull_request_runs::announcements(&runs, &notice.runs, self.now);
+        // While a push is planned, the card must not forget that it has asked, or each push would repeat the reply in its thread.
+        if announcements.is_empty() {
+            announcements.clone_from(&notice.runs);
+        }
         let known = |id: &RunId| notice.runs.get(id).copied().unwrap_or(Announcement::Held);
         notice.runs = announcements.keys().map(|id| (id.clone(), known(id))).collect();
         let is_held = |run: &Run| match run.status {
@@ -255,7 +259,12 @@ impl<C> Notifier<'_, C> {
                 // Somebody has deleted the message, or it is too old to edit.
                 (Err(CallError::Never { .. }), Some(_)) => show(None).await,
                 (Ok(posted), Some(news)) => {
-                    self.backoff.retry(async || messenger.broadcast(channel, &posted, news).await).await?;
+                    let reply = async || match messenger.broadcast(channel, &posted, news).await {
+                        // Slack has just accepted the edit, so a reply whose response is late has most likely arrived too.
+                        Err(error) if error.code() == "timeout" => Ok(()),
+                        result => result,
+                    };
+                    self.backoff.retry(reply).await?;
                     Ok(posted)
                 }
                 (result, _) => result,

@@ -47,6 +47,8 @@ fn at(seconds: u32) -> Timestamp {
 #[derive(Clone, Default)]
 struct Wall {
     answers: Arc<Mutex<Vec<CallError>>>,
+    /// The response to the next reply in a thread, if it is an error.
+    next_broadcast: Arc<Mutex<Option<CallError>>>,
     calls: Arc<Mutex<Vec<String>>>,
     /// Whether the last message had buttons.
     buttons: Arc<Mutex<bool>>,
@@ -90,7 +92,8 @@ impl Messenger for Wall {
         self.asked(format!("update {channel}/{posted}: {}", headline(message)))
     }
     async fn broadcast(&self, channel: &str, thread: &str, message: &Message) -> Result<(), CallError> {
-        self.asked(format!("broadcast {channel}/{thread}: {}", message.text))
+        self.asked(format!("broadcast {channel}/{thread}: {}", message.text))?;
+        self.next_broadcast.lock().unwrap().take().map_or(Ok(()), Err)
     }
     async fn reply(&self, channel: &str, user: &str, text: &str) -> Result<(), CallError> {
         self.asked(format!("tell {channel}/{user}: {text}"))
@@ -494,7 +497,9 @@ async fn a_person_is_told_and_what_cannot_be_told_is_recorded() {
     };
     store_reply(&world.store, &action, &said("no"), at(1)).await.unwrap();
     world.replied(&action.hex(), 1).await;
-    assert_eq!(world.wall.calls(), ["tell C0CHANGES/U0BOB: no"]);
+    world.replied(&action.hex(), 1).await;
+    assert_eq!(world.wall.calls(), ["tell C0CHANGES/U0BOB: no"], "the stream has delivered it twice");
+    store_reply(&world.store, &action, &said("no"), at(2)).await.unwrap();
     world.wall.fails(3, &later());
     world.replied(&action.hex(), 2).await;
     assert_eq!(world.recorded().await, ["timeout"]);

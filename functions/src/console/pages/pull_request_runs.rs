@@ -6,6 +6,7 @@ use plangate_api::RunView;
 use plangate_base::ids::RunId;
 use plangate_base::purpose::PullRequestId;
 use plangate_control::Error;
+use plangate_control::pull_requests::checklists::Checklists;
 use plangate_control::pull_requests::records;
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
@@ -24,7 +25,10 @@ pub(super) async fn find(
     linked_from: Option<RunId>,
 ) -> Result<Vec<RunView>, Error> {
     let record = records::find(visit.api.store, id).await?;
-    let recorded: BTreeSet<RunId> = record.shown_runs().map(|(_, run)| run.clone()).collect();
+    let checklists = Checklists::load(visit.api.store, id).await?;
+    let rejected: BTreeSet<&RunId> = checklists.rejected_runs().map(|(run, _)| run).collect();
+    let recorded: BTreeSet<RunId> =
+        record.shown_runs().map(|(_, run)| run).chain(rejected.iter().copied()).cloned().collect();
     let mut all =
         run_list::with_ids(visit.api, visit.caller, recorded.iter().cloned().chain(linked_from).collect()).await?;
     // The record lacks the runs of `repo propose`, and there is none without a connection to the forge.
@@ -44,6 +48,11 @@ pub(super) async fn find(
 
     let mut seen = BTreeSet::new();
     let mut runs = Vec::from_iter(by_id.into_values().rev().filter(|view| is_current(&view.run)));
+    // A rejected run says more than a later plan of the same change.
+    let with_rejection: BTreeSet<_> = checklists.rejected_runs().map(|(_, workspace)| workspace).collect();
+    runs.retain(|RunView { run, .. }| {
+        !run.is_preview() || rejected.contains(&run.id) || !with_rejection.contains(&run.workspace)
+    });
     runs.retain(|RunView { run, .. }| {
         seen.insert(run.workspace.clone()) || !run.is_preview() && !run.status.is_terminal()
     });

@@ -189,9 +189,9 @@ fn linked_logs(visit: &Visit<'_>, run: &Run) -> Vec<Phase> {
 }
 
 fn rejection(view: &RunView) -> Option<Rejection> {
-    let decision = view.run.decision.as_ref().filter(|_| view.run.status == Status::Rejected)?;
+    let (by, reason) = view.run.rejection()?;
     let remedy = view.to_checklist().first_open().filter(|_| view.checklist.is_none()).map(Step::to_item);
-    Some(Rejection { by: name(&decision.by).to_owned(), reason: decision.reason.as_deref().map(inert), remedy })
+    Some(Rejection { by: name(by).to_owned(), reason: reason.map(inert), remedy })
 }
 
 /// The runs that this one waits for, its renewal, and the outdated plan that it replaces.

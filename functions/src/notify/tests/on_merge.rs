@@ -3,7 +3,7 @@
 use plangate_control::pull_requests::records;
 use plangate_control::table::keys::pull_request_key;
 use plangate_records::run::on_merge::Outdated;
-use plangate_records::run::{Agreement, DecisionRecord, failure};
+use plangate_records::run::{Agreement, CancelRecord, DecisionRecord, failure};
 
 use super::pull_requests::pull_request;
 use super::*;
@@ -167,7 +167,9 @@ async fn an_open_pull_request_has_no_reminder_and_no_end_of_its_run_is_news() {
         assert_eq!(world.edit(&runs[0], late, |_| {}).await, NOTHING);
 
         edit_run(&world.store, &runs[0], |run| run.ended_at = Some(at(late))).await;
-        assert_eq!(world.edit(&runs[0], late, end).await, UPDATE);
+        let mut calls = world.edit(&runs[0], late, end).await;
+        calls.retain(|call| call != "post U0ANA");
+        assert_eq!(calls, UPDATE);
         assert!(!world.wall.text().contains(r#""actions""#), "{}", world.wall.text());
     }
 }
@@ -230,5 +232,82 @@ async fn an_outdated_plan_is_no_bad_news_and_its_fresh_run_asks_on_the_same_card
         assert_eq!(world.edit(&fresh, 60, |run| run.status = Status::AwaitingApproval).await, NEWS);
         let text = world.wall.text();
         assert!(text.contains(cause.clause()) && text.contains(&format!("v1 {fresh}")), "{text}");
+    }
+}
+
+fn reject(reason: &str) -> impl Fn(&mut Run) {
+    move |run| {
+        let rejection = DecisionRecord { reason: Some(reason.to_owned()), ..decision("reject") };
+        (run.status, run.decision, run.ended_at) = (Status::Rejected, Some(rejection), Some(at(2)));
+    }
+}
+
+fn by_job(run: &mut Run) {
+    (run.proposer.person, run.proposer.changed_by) = ("job".parse().unwrap(), vec!["ana".parse().unwrap()]);
+}
+
+#[tokio::test]
+async fn the_author_gets_each_reason_once_however_many_workspaces_it_is_for() {
+    let (world, runs) = World::with_open_pull_request(3).await;
+    for id in &runs {
+        edit_run(&world.store, id, by_job).await;
+        world.edit(id, 1, confirm).await;
+    }
+    let is_told = async |id, reason| world.edit(id, 2, reject(reason)).await.contains(&"post U0ANA".to_owned());
+
+    assert!(is_told(&runs[0], "too large").await);
+    assert!(world.wall.text().contains("bob rejected it: too large") && world.wall.text().contains("#42"));
+    assert!(!is_told(&runs[0], "too large").await, "the same event again");
+    assert!(!is_told(&runs[1], "too large").await && !is_told(&runs[1], "too large").await);
+    assert!(is_told(&runs[2], "not on a Friday").await);
+
+    let again = world.another(&runs[0], 50, |run| run.on_merge = Some(claim_for_merge('a'))).await;
+    assert!(is_told(&again, "too large").await, "a second rejection in the same workspace");
+}
+
+#[tokio::test]
+async fn the_author_gets_the_reason_if_the_merger_rejects_an_approved_run() {
+    let (world, runs) = World::with_open_pull_request(1).await;
+    let rejects = |run: &mut Run| {
+        by_job(run);
+        merge(run);
+        let cancel = CancelRecord { by: decision("reject").by, reason: Some("wait".into()), at: at(2), rejects: true };
+        (run.proposer.person, run.decision) = ("bob".parse().unwrap(), Some(decision("approve")));
+        (run.status, run.cancel, run.ended_at) = (Status::Canceled, Some(cancel), Some(at(2)));
+    };
+    assert_eq!(world.edit(&runs[0], 2, rejects).await, ["post U0ANA"]);
+    assert!(world.wall.text().contains("bob rejected it: wait"));
+}
+
+#[tokio::test]
+async fn a_push_repeats_no_reply_in_the_thread() {
+    let (world, runs) = World::with_open_pull_request(1).await;
+    let follow = async |id: &RunId, edit: &dyn Fn(&mut Run)| {
+        edit_run(&world.store, id, edit).await;
+        let run = RunRow::load(&world.store, id).await.unwrap().run;
+        let notifier =
+            Notifier { has_failure_links: true, ..world.notifier("call", 60, async || Ok(world.wall.clone())) };
+        Box::pin(notifier.follow_run(&run)).await.unwrap();
+    };
+    follow(&runs[0], &confirm).await;
+
+    let new = world.another(&runs[0], 50, |run| run.on_merge = Some(claim_for_merge('b'))).await;
+    world.recorded_runs(&[&new]).await;
+    follow(&runs[0], &set_aside(Outdated::Replaced)).await;
+    follow(&new, &confirm).await;
+    let calls = world.wall.calls();
+    assert!(calls.len() == 3 && calls.iter().all(|call| !call.starts_with("broadcast")), "{calls:?}");
+}
+
+#[tokio::test]
+async fn a_reply_in_the_thread_is_repeated_only_if_slack_has_refused_it() {
+    for (code, replies) in [("timeout", 1), ("ratelimited", 2)] {
+        let (world, runs) = World::with_open_pull_request(1).await;
+        world.edit(&runs[0], 1, confirm).await;
+        world.edit(&runs[0], 2, merge).await;
+        *world.wall.next_broadcast.lock().unwrap() = Some(CallError::later(code));
+        let calls = world.edit(&runs[0], 3, |run| run.status = Status::AwaitingApproval).await;
+        assert_eq!(calls.iter().filter(|call| call.starts_with("broadcast")).count(), replies, "{code}");
+        assert_eq!(world.edit(&runs[0], 4, |_| {}).await, NOTHING);
     }
 }

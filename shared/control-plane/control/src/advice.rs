@@ -273,8 +273,13 @@ async fn look_closer(
         let Some(RunRow { run, .. }) = RunRow::find(store, &id).await? else { continue };
         for merge in status.unapplied.iter_mut().filter(|merge| merge.run == id) {
             merge.was_rolled_back = run.was_fully_applied();
-            merge.was_rejected = run.rejected_by().is_some();
-            merge.checklist = Checklists::load(store, &merge.pull_request).await?.of(&run).cloned();
+            let stored = Checklists::load(store, &merge.pull_request).await?;
+            merge.checklist = stored.of(&run).cloned();
+            let rejected = stored.rejected_runs().find(|(_, of)| *of == workspace && merge.checklist.is_some());
+            merge.was_rejected = run.rejected_by().is_some() || rejected.is_some();
+            if let Some((rejected, _)) = rejected {
+                merge.run.clone_from(rejected);
+            }
         }
         if status.renewable.is_none() && renewals::is_possible(store, &run, now).await? {
             status.renewable = Some(id);

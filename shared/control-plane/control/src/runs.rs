@@ -2,6 +2,7 @@
 
 pub mod claims;
 pub mod confirmations;
+pub mod direct_messages;
 pub mod judgements;
 pub(crate) mod open;
 pub(crate) mod open_runs;

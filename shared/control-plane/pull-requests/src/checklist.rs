@@ -195,7 +195,7 @@ impl Lister<'_> {
         let is_free = steps.is_empty();
         steps.extend(self.apply());
         if steps.is_empty() {
-            steps.push(Step::wait_for_upstream());
+            steps.push(self.step_of_stalled_upstream().unwrap_or_else(Step::wait_for_upstream));
         }
 
         let ended = situation.newest_run(workspace).filter(|run| !run.is_preview() && !run.was_replaced());

@@ -1,12 +1,13 @@
 //! What a pull request shows: a status for each workspace, one for all together, and the content of the comment. It only computes.
 
-use plangate_api::{Caveat, ChangeState, Checklist, Procedure, Step};
+use plangate_api::{Caveat, ChangeState, Checklist, Procedure, Step, StepCode};
 use plangate_base::digest::Digest;
 use plangate_base::ids::WorkspaceId;
 use plangate_base::purpose::CommitId;
 use plangate_base::time::Timestamp;
 use plangate_control::pull_requests::checklists::Checklists;
 use plangate_control::pull_requests::records::PullRequestRecord;
+use plangate_control::runs::direct_messages;
 use plangate_git_hosts as forge;
 use plangate_records::pull_request::CommandAnswer;
 use plangate_records::pull_request::command::{Command, PREFIX, Verb};
@@ -46,6 +47,10 @@ pub(crate) struct Row<'a> {
     pub(crate) outcome: Outcome<'a>,
     pub(crate) checklist: Checklist,
     pub(crate) notes: Vec<String>,
+    /// The rejected run, which can be older than that of the outcome.
+    pub(crate) rejected: Option<&'a Run>,
+    /// Whether the workspace sends direct messages.
+    pub(crate) has_direct_messages: bool,
     /// Whether its status lets the pull request merge.
     state: State,
     /// Whether people can decide about a run in a comment.
@@ -79,6 +84,13 @@ impl Row<'_> {
 
     pub(crate) const fn is_affected(&self) -> bool {
         !matches!(self.outcome, Outcome::Unaffected | Outcome::Unassigned)
+    }
+
+    /// For example `approved by bob`, if the plan has every approval that its merge needs.
+    pub(crate) fn approval(&self) -> Option<&str> {
+        let mut approvals = self.checklist.steps.iter().filter(|step| step.code == StepCode::Approve);
+        let done = approvals.next().filter(|step| step.is_done && approvals.next().is_none())?;
+        self.run().is_some_and(Run::is_ready_for_merge).then_some(done.action.as_str())
     }
 
     const fn outcome_is_known(&self) -> bool {
@@ -180,6 +192,8 @@ impl<'a> PullRequestView<'a> {
                 outcome,
                 checklist: instead.cloned().unwrap_or_else(|| lister.checklist()),
                 notes: lister.notes(),
+                rejected: situation.rejection(id).filter(|_| stage != Stage::Closed),
+                has_direct_messages: direct_messages::are_enabled(spec),
                 state: situation.status_state(id, outcome),
                 can_decide: rules.decide && offers.decisions,
                 channel: spec.slack.as_ref().map(|slack| slack.channel.as_str()),
@@ -195,7 +209,8 @@ impl<'a> PullRequestView<'a> {
             // Nothing in a workspace that the pull request does not change keeps it from being merged.
             let state =
                 if stage == Stage::Merged && !is_aside { state_of_side(checklist.state) } else { State::Passed };
-            Some(Row { outcome, checklist, notes: lister.notes_of_side(side), state, is_aside, ..own })
+            let rejected = situation.current_side_run(id).filter(|_| checklist.state == ChangeState::Rejected);
+            Some(Row { outcome, checklist, notes: lister.notes_of_side(side), rejected, state, is_aside, ..own })
         };
         let mut rows = Vec::from_iter(situation.workspaces.iter().filter_map(row));
         rows.sort_by_key(|row| row.name);
@@ -285,7 +300,12 @@ impl<'a> PullRequestView<'a> {
             is_optional: !row.is_affected() && !row.always_status
                 || self.corrects_rows && row.run().is_none()
                 || self.has_few_statuses && !row.always_status,
-            ..wanted(format!("{OVERALL}/{}", row.name), &row.status(), row.is_affected() && !row.is_beside, row.run())
+            ..wanted(
+                format!("{OVERALL}/{}", row.name),
+                &row.status(),
+                row.is_affected() && !row.is_beside,
+                row.rejected.or(row.run()),
+            )
         });
         let has_actions = self.has_rows && !self.rows.iter().all(|row| row.is_beside);
         let overall = wanted(OVERALL.to_owned(), &self.overall, has_actions, None);
@@ -294,7 +314,12 @@ impl<'a> PullRequestView<'a> {
 
     /// What the other interfaces show for each run. A run must not look ready there while the pull request is not.
     pub(crate) fn checklists(&self, situation: &'a Situation) -> Checklists {
-        Checklists::new(self.rows.iter().filter(|row| row.is_affected()).filter_map(|row| {
+        let is_older = |row: &Row<'_>, run: &Run| situation.shown_run(row.id).is_some_and(|shown| shown.id != run.id);
+        let rejected = self
+            .rows
+            .iter()
+            .filter_map(|row| Some((row.rejected.filter(|run| is_older(row, run))?, row.checklist.clone())));
+        let shown = self.rows.iter().filter(|row| row.is_affected()).filter_map(|row| {
             // An ended run stands for its row elsewhere, and would give advice of its own there.
             let run = situation.shown_run(row.id).or_else(|| match situation.shown_side(row.id) {
                 Some(side) => situation.runs.get(side.entry.run.as_ref().or(side.entry.overtaken.as_ref())?),
@@ -307,7 +332,8 @@ impl<'a> PullRequestView<'a> {
                 checklist.state = ChangeState::Waiting;
             }
             Some((run, checklist))
-        }))
+        });
+        Checklists::new(shown.chain(rejected))
     }
 
     /// Whether a merge queue can have taken the pull request.

@@ -170,7 +170,8 @@ impl CommandExecutor<'_> {
                 return end_reservation(context, workspace, self.id, Some(caller)).await.map(|()| None);
             }
             Action::RemoveStateLock { lock } => {
-                Box::pin(remove_state_lock(context, bucket, caller, (workspace, lock), &request)).await
+                let asked_in = situation.facts.address.as_ref().and_then(|url| url.parse().ok());
+                Box::pin(remove_state_lock(context, bucket, caller, (workspace, lock), asked_in, &request)).await
             }
             Action::Plan { bundle_of } => {
                 let plan = self.plan(bundle_of, command, situation).await?;

@@ -65,6 +65,7 @@ mod progress;
 mod publish;
 mod pushes;
 mod reconciler;
+mod rejections;
 mod replacement;
 mod repository_workspaces;
 mod requeue;

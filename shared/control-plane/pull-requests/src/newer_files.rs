@@ -20,12 +20,22 @@ pub(crate) struct NewerFiles {
     pub(crate) unapprovable: Option<IncludedMerge>,
     /// The workspaces that come first, and lack a merge in them.
     pub(crate) lacking_upstream: BTreeSet<WorkspaceId>,
+    /// One of those whose last apply has ended without success, and the pull request of that apply, such as `#42`.
+    pub(crate) stalled_upstream: Option<(WorkspaceId, String)>,
 }
 
 impl NewerFiles {
     /// Before anything is known of the merges in them.
     pub(crate) const fn new(name: String, commit: CommitId, upload: Upload, has_own_run: bool) -> Self {
-        Self { name, commit, upload, has_own_run, unapprovable: None, lacking_upstream: BTreeSet::new() }
+        Self {
+            name,
+            commit,
+            upload,
+            has_own_run,
+            unapprovable: None,
+            lacking_upstream: BTreeSet::new(),
+            stalled_upstream: None,
+        }
     }
 }
 

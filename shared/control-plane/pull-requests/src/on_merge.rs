@@ -1,4 +1,4 @@
-//! Looks after the runs that only the merge can apply: ends those that no merge will, turns a rejection into a cancel of its commit,
+//! Looks after the runs that only the merge can apply: ends those that no merge will, makes a rejection hold for its commit,
 //! and keeps the authors and the reviews of the others up to date. `executor` proposes the merge itself.
 
 use plangate_api::PullRequestCommit;
@@ -85,11 +85,15 @@ impl UnmergedRunKeeper<'_, '_> {
             else {
                 continue;
             };
-            // A branch that builds on this one has the change too.
-            let change = WithdrawnChange::canceled(record.id.number, &run.id, person, self.context.now);
-            if record.cancels.hold(&on_merge.commit, by, [run.workspace.clone()].into()) {
+            let rejected = run.rejected_by().map(|_| run.id.clone());
+            if !record.cancels.hold(&on_merge.commit, by, [run.workspace.clone()].into(), rejected) {
+                continue;
+            }
+            has_held = true;
+            // A branch that builds on this one has the change too. A rejected run has recorded that itself.
+            if run.rejected_by().is_none() {
+                let change = WithdrawnChange::canceled(record.id.number, &run.id, person, self.context.now);
                 remember_withdrawn(self.context, &run.workspace, &change).await?;
-                has_held = true;
             }
         }
         self.situation.survey.cancels.clone_from(&self.leased.record.cancels);

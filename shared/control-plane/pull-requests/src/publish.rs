@@ -1,17 +1,19 @@
 //! Showing a pull request's state on its forge: one comment, and the statuses of the newest commit. Nothing is written that is there
 //! already.
 
+use std::collections::BTreeMap;
+
 use plangate_api::{QueueView, RunView};
 use plangate_base::digest::Digest;
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::time::Timestamp;
-use plangate_comment::{OtherReader, PullRequestComment, Section, SectionContent, with_whole_plans};
+use plangate_comment::{OtherReader, PullRequestComment, Rejection, Section, SectionContent, with_whole_plans};
 use plangate_control::console_urls::ConsoleUrls;
 use plangate_control::documents::judged_limits;
 use plangate_control::ports::objects::Objects;
 use plangate_control::ports::store::Store;
-use plangate_control::runs::judgements;
 use plangate_control::runs::page_links::PageLinks;
+use plangate_control::runs::{direct_messages, judgements};
 use plangate_control::table::metered::emit;
 use plangate_control::table::rows::LockRow;
 use plangate_control::waiting::{apply_hours, queue};
@@ -25,7 +27,7 @@ use plangate_records::run::lifecycle::Status as RunStatus;
 use plangate_redacted_plan::RedactedPlanView;
 
 use crate::approval_places::ApprovalPlaces;
-use crate::display::PullRequestView;
+use crate::display::{PullRequestView, Row};
 use crate::side::Side;
 use crate::slack_cards::SlackCards;
 
@@ -34,6 +36,9 @@ const MAX_PLAN_BYTES: u64 = 1_000_000;
 
 /// How many bytes of changes a comment is made of.
 const MAX_TOTAL_PLAN_BYTES: u64 = 10_000_000;
+
+/// Finding the recipients of a rejection costs several reads, and those of one pull request are mostly the same.
+const MAX_READ_REJECTIONS: usize = 3;
 
 /// After so many statuses that the forge refuses for good, it will refuse the others, too.
 const MAX_REFUSED_STATUSES: usize = 3;
@@ -52,6 +57,8 @@ pub(crate) struct Publisher<'a> {
     pub(crate) console: Option<ConsoleUrls<'a>>,
     /// Whether the console needs AWS credentials, which some people do not have.
     pub(crate) some_lack_credentials: bool,
+    /// Whether the installation has a Slack app.
+    pub(crate) has_slack: bool,
     pub(crate) id: &'a PullRequestId,
     pub(crate) now: Timestamp,
 }
@@ -107,6 +114,7 @@ impl Publisher<'_> {
                 None => None,
             });
         }
+        let rejections = self.rejections(&affected).await;
         let changes: Vec<Option<RedactedPlanView<'_>>> = told.iter().map(|told| told.as_ref()?.change()).collect();
         let sections: Vec<Section<'_>> = affected
             .iter()
@@ -125,6 +133,8 @@ impl Publisher<'_> {
                 can_decide: row.can_decide,
                 approvers: row.run().and_then(|run| places.of(run).1),
                 card: cards.url(row.id),
+                approval: row.approval(),
+                rejection: rejections.get(row.id),
             })
             .collect();
         with_whole_plans(&PullRequestComment {
@@ -142,6 +152,21 @@ impl Publisher<'_> {
             help: self.console.map(ConsoleUrls::help).as_deref(),
             some_lack_credentials: self.some_lack_credentials,
         })
+    }
+
+    /// Where people read the reasons of the rejections.
+    async fn rejections<'r>(&self, rows: &[&Row<'r>]) -> BTreeMap<&'r WorkspaceId, Rejection> {
+        let mut rejections = BTreeMap::new();
+        for row in rows {
+            let Some(run) = row.rejected else { continue };
+            let mut informed = Vec::new();
+            if self.has_slack && row.has_direct_messages && rejections.len() < MAX_READ_REJECTIONS {
+                informed = direct_messages::reachable(self.store, run, self.now).await.unwrap_or_default();
+            }
+            let console = self.open_console().map(|urls| urls.run(&run.id));
+            rejections.insert(row.id, Rejection { run: run.id.clone(), console, informed });
+        }
+        rejections
     }
 
     /// The link leads only to places that check who opens them. The page of a run does not.

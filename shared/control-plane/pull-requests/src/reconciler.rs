@@ -983,7 +983,8 @@ impl<'a> Reconciler<'a> {
         if cards.is_one_due {
             self.look_again_at.get_or_insert(now);
         }
-        let publisher = Publisher { forge, store, objects, pages, console, some_lack_credentials, id, now };
+        let has_slack = decisions.slack;
+        let publisher = Publisher { forge, store, objects, pages, console, some_lack_credentials, has_slack, id, now };
         let facts = &self.situation.facts;
         if display.may_merge() {
             for head in self.forge.queued_as(facts).await? {

@@ -82,6 +82,7 @@ impl Situation {
         };
         self.newest_run(workspace).is_some_and(is_ended_by_person)
             || self.withdrawn_by(workspace).is_some()
+            || self.rejection(workspace).is_some()
             || self.survey.undone_by.contains_key(workspace)
     }
 

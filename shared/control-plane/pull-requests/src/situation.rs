@@ -13,7 +13,7 @@ use plangate_control::pull_requests::shown_plans::ShownPlans;
 use plangate_control::runs::unmerged::UnmergedRuns;
 use plangate_control::workspaces::apply_history::ApplyHistory;
 use plangate_control::workspaces::branch_facts::BranchChange;
-use plangate_control::workspaces::pauses::WorkspacePause;
+use plangate_control::workspaces::pauses::{PauseCause, WorkspacePause};
 use plangate_git_hosts::{CallError, PullRequestFacts};
 use plangate_records::failure::FailureReason;
 use plangate_records::pull_request::PullRequestId;
@@ -60,6 +60,10 @@ pub(crate) struct Survey {
     pub(crate) claimed: BTreeSet<RunId>,
     /// The cancels that the record holds.
     pub(crate) cancels: HeldCancels,
+    /// The rejected runs that the record, a stop or a pause names for the newest commit.
+    pub(crate) rejected: BTreeMap<WorkspaceId, Run>,
+    /// Who has rejected the change that the merged plan which awaits approval may repeat.
+    pub(crate) repeats_rejection: BTreeMap<WorkspaceId, String>,
     /// Why a report about the newest commit does not count.
     pub(crate) mismatch: Option<ReportMismatch>,
     /// The plans of the last commit before the merge.
@@ -330,14 +334,19 @@ impl Situation {
         expected.is_some_and(|one| !one.is_possible() && (self.needs_approver(workspace) || one.needs_people()))
     }
 
-    /// Who has canceled the merge in a workspace before it had an apply there.
+    /// The cause by which the pause of a workspace says that the merge was rejected or canceled there.
+    pub(crate) fn withdrawal_in_pause(&self, workspace: &WorkspaceId) -> Option<&PauseCause> {
+        self.survey.pauses.get(workspace)?.withdrawal_of(self.facts.number)
+    }
+
+    /// Who has rejected or canceled the merge in a workspace before it had an apply there.
     pub(crate) fn withdrawn_by(&self, workspace: &WorkspaceId) -> Option<&str> {
-        let cause = self.survey.pauses.get(workspace)?.cancellation_of(self.facts.number)?;
+        let cause = self.withdrawal_in_pause(workspace)?;
         let has_no_apply = self.newest_run(workspace).is_none_or(|run| run.is_preview() || run.was_replaced());
         (has_no_apply && self.is_unapplied(workspace)).then_some(&cause.by)
     }
 
-    /// Who has canceled the last commit in a workspace, until its merge is withdrawn there.
+    /// Who has rejected or canceled the last commit in a workspace, until its merge is withdrawn there.
     pub(crate) fn canceled_by(&self, workspace: &WorkspaceId) -> Option<&Actor> {
         self.survey.cancels.by(&self.facts.head, workspace)
     }

@@ -29,6 +29,7 @@ impl Situation {
             _ if self.survey.mismatch.is_some() && matches!(outcome, Outcome::Expected) => State::Waiting,
             (State::Passed, Stage::Open) if self.missing_lock(workspace).is_some() => State::Waiting,
             _ if !self.is_unapplied(workspace) => state,
+            (State::Passed, Stage::Open | Stage::Merged) if self.rejection(workspace).is_some() => State::Failed,
             _ if self.survey.overtaken.contains(workspace) => State::Waiting,
             (State::Passed, Stage::Open) if self.blocks_merge(workspace) => State::Waiting,
             (State::Passed, Stage::Merged) => self.state_of_unapplied_merge(workspace),

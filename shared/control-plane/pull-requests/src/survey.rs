@@ -39,7 +39,7 @@ use plangate_control::table::rows::{LockRow, RunRow};
 use plangate_control::waiting::freeze_state::active_freeze;
 use plangate_control::workspaces::apply_history::ApplyHistory;
 use plangate_control::workspaces::pauses::WorkspacePause;
-use plangate_control::workspaces::stops::refused_merge;
+use plangate_control::workspaces::stops::{refused_merge, repeated_rejection};
 use plangate_control::workspaces::{standing, undoing, unread_outputs};
 use plangate_control::{Error, StepContext, renewals};
 use plangate_git_hosts::{CallError, GitHost, PullRequestFacts, RateLimit, Readiness};
@@ -56,7 +56,7 @@ use self::kept_history::KeptHistory;
 use self::update_scope::UpdateScope;
 use crate::requirements::ReviewState;
 use crate::situation::{Situation, is_open_apply, reported_runs};
-use crate::{second_reads, state_locks};
+use crate::{rejections, second_reads, state_locks};
 
 /// Why a reconciliation has not come to its end.
 #[derive(Debug, thiserror::Error)]
@@ -206,13 +206,18 @@ impl<'a> Surveyor<'a> {
     /// Reads where an approval could lead away from the branch.
     pub(crate) async fn read_undoing(&self, situation: &mut Situation) -> Result<(), Error> {
         let (mut found, mut refused, mut sources) = (BTreeMap::new(), BTreeMap::new(), BTreeMap::new());
+        let mut repeated = BTreeMap::new();
         for run in situation.waiting_runs() {
+            if situation.stage() == Stage::Merged && !run.is_preview() && !run.is_side_run() {
+                repeated.extend(repeated_rejection(self.store, run).await?.map(|by| (run.workspace.clone(), by)));
+            }
             found.extend(undoing::find(self.store, self.objects, run).await?.map(|one| (run.workspace.clone(), one)));
             refused.extend(refused_merge(self.store, self.objects, run).await?.map(|id| (run.workspace.clone(), id)));
             sources.extend(Box::pin(self.behind_source(run)).await?.map(|name| (run.workspace.clone(), name)));
         }
         (situation.survey.undoing, situation.survey.refused, situation.survey.behind_sources) =
             (found, refused, sources);
+        situation.survey.repeats_rejection = repeated;
         Ok(())
     }
 
@@ -231,13 +236,13 @@ impl<'a> Surveyor<'a> {
         Ok(unread.iter().find(lacks_files).map(|apply| apply.workspace_name().to_owned()))
     }
 
-    /// Reads which of the workspaces that a merge affects are paused.
+    /// Reads which of the workspaces that a merge affects are paused, and where its change was rejected.
     pub(crate) async fn read_pauses(&self, situation: &mut Situation) -> Result<(), Error> {
         let is_concerned = |id: &&WorkspaceId| situation.stage() == Stage::Merged && situation.is_affected(id);
         let ids = Vec::from_iter(situation.workspaces.keys().filter(is_concerned));
         let pauses = WorkspacePause::load_paused(self.store, &ids).await?;
         situation.survey.pauses = pauses.into_iter().map(|pause| (pause.workspace.clone(), pause)).collect();
-        Ok(())
+        Box::pin(rejections::read(self.store, self.id, situation)).await
     }
 
     /// The workspaces that a merge changes and that no job has planned since, each with its plan before the merge.

@@ -1,4 +1,4 @@
-//! `/plangate cancel`. Every step can be repeated, so a crash only has the comment read again.
+//! `/plangate cancel`, and the merge of a rejected commit. Every step can be repeated, so a crash only has the comment read again.
 //!
 //! Only the job of the merge can tell which workspaces a change affects. Until then, the pull request's record holds the cancel
 //! for all of them.
@@ -84,7 +84,7 @@ impl Withdrawer<'_, '_> {
         let permitted = BTreeSet::from_iter(meant.iter().filter(|id| self.may_cancel(caller, account, id)).cloned());
         let is_held = !is_merged || self.situation.report.is_none();
         let has_room =
-            !is_held || self.record.cancels.hold(&self.situation.facts.head, caller.actor(), permitted.clone());
+            !is_held || self.record.cancels.hold(&self.situation.facts.head, caller.actor(), permitted.clone(), None);
 
         let report = self.report().await?;
         meant.retain(|id| !named.is_empty() || self.is_affected(id, report.as_ref()));
@@ -109,7 +109,7 @@ impl Withdrawer<'_, '_> {
         Ok((is_done, if text.is_empty() { Effect::NothingToApply.text().to_owned() } else { text }))
     }
 
-    /// Withdraws a merge wherever its last commit was canceled.
+    /// Withdraws a merge wherever its last commit was rejected or canceled.
     pub(crate) async fn carry_out_held_cancels(&mut self) -> Result<(), ReconcileError> {
         let situation = &*self.situation;
         // An apply that is pending was asked for after the cancel, and needs a person. But where the merge applies its plan, people
@@ -172,6 +172,7 @@ impl Withdrawer<'_, '_> {
         // A branch that builds on this one has the change too. A canceled apply records that itself.
         if let Some(plan) =
             situation.newest_run(workspace).filter(|run| run.is_preview() && run.status != Status::NoChanges)
+            && situation.rejection(workspace).is_none()
         {
             let change = WithdrawnChange::canceled(record.id.number, &plan.id, caller.person(), context.now);
             remember_withdrawn(context, workspace, &change).await?;
@@ -197,12 +198,18 @@ impl Withdrawer<'_, '_> {
         }
 
         let facts = &situation.facts;
+        // A cancel adds nothing to a rejection that still holds, unless somebody has proposed the apply after all.
+        let rejected = match situation.survey.cancels.rejected_run(&facts.head, workspace) {
+            Some(_) => situation.earlier_rejection(workspace),
+            None => situation.rejection(workspace).filter(|_| situation.withdrawal_in_pause(workspace).is_some()),
+        };
         let merge = MergeToWithdraw {
             id: &self.record.id,
             workspace,
             report,
             pending_apply,
             plan: situation.newest.get(workspace).or(situation.survey.reviewed.get(workspace)),
+            rejected,
             people: &self.surveyor.own_people(facts).await?,
         };
         let effect = match withdraw(self.context, by, &merge).await? {

@@ -588,9 +588,14 @@ impl Run {
 
     /// Who has ended the run with a rejection, before or after its approval.
     pub fn rejected_by(&self) -> Option<&Actor> {
+        self.rejection().map(|(by, _)| by)
+    }
+
+    /// The same with the reason, which is only for those who may read the run.
+    pub fn rejection(&self) -> Option<(&Actor, Option<&str>)> {
         match self.status {
-            Status::Rejected => self.decision.as_ref().map(|decision| &decision.by),
-            _ => self.cancel.as_ref().filter(|cancel| cancel.rejects).map(|cancel| &cancel.by),
+            Status::Rejected => self.decision.as_ref().map(|decision| (&decision.by, decision.reason.as_deref())),
+            _ => self.cancel.as_ref().filter(|one| one.rejects).map(|cancel| (&cancel.by, cancel.reason.as_deref())),
         }
     }
 

@@ -371,12 +371,14 @@ impl WorkspaceStatus {
         let canceled = if has_failed { "its run has failed; it was also canceled" } else { "it was canceled" };
 
         match &merge.why {
+            Unapplied::HeldBack {} | Unapplied::Ready { .. } if merge.was_rejected => {
+                because(ProblemKind::MergeRejected, "it was rejected")
+            }
             Unapplied::HeldBack {} if is_canceled => because(ProblemKind::MergeCanceled, canceled),
             _ if merge.is_unplanned => because(ProblemKind::MergeUnplanned, "its CI job has not planned it"),
             Unapplied::Ready { .. } if merge.was_rolled_back => {
                 because(ProblemKind::MergeRolledBack, "it was rolled back")
             }
-            Unapplied::Ready { .. } if merge.was_rejected => because(ProblemKind::MergeRejected, "it was rejected"),
             Unapplied::Ready { .. } if is_canceled => because(ProblemKind::MergeCanceled, canceled),
             // A later merge that waits for this one would send people in a circle.
             Unapplied::MissesRequirement {} => match self.unapplied.last().filter(|last| can_be_applied(&last.why)) {

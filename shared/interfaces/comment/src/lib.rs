@@ -9,7 +9,9 @@ mod review;
 mod run;
 mod variant;
 
-pub use pull_request::{OtherReader, PullRequestComment, Section, SectionContent, of_pull_request, with_whole_plans};
+pub use pull_request::{
+    OtherReader, PullRequestComment, Rejection, Section, SectionContent, of_pull_request, with_whole_plans,
+};
 pub use review::of_review;
 pub use run::of_run;
 pub use variant::{SuggestedChange, of_variant};

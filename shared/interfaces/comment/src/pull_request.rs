@@ -4,6 +4,7 @@ mod commands;
 mod model;
 mod procedures;
 mod readers;
+mod rejections;
 mod results;
 mod steps;
 mod table;
@@ -15,7 +16,7 @@ use plangate_overview::{FactKind, GroupSummary, RunSummary};
 use plangate_records::run::lifecycle::Status;
 
 use self::model::{Entry, TEXT};
-pub use self::model::{OtherReader, PullRequestComment, Section, SectionContent};
+pub use self::model::{OtherReader, PullRequestComment, Rejection, Section, SectionContent};
 use crate::LIMIT;
 use crate::diffs::{DiffLayout, diffs, fold, is_short};
 use crate::facts::{fact_row, fold_comparisons, is_unfolded, settings_line, summarize};
@@ -72,6 +73,7 @@ pub fn with_whole_plans(comment: &PullRequestComment<'_>) -> (String, Vec<RunId>
         table::write(&entries, state, LIMIT / 8),
         results::write(comment.workspaces, LIMIT / 8),
         rows,
+        rejections::write(comment),
         readers::write(comment),
         redaction_notice(comment),
     ]

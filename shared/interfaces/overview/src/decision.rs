@@ -57,7 +57,7 @@ pub fn facts(run: &Run, overview: Option<&Overview>, judgement: &Judgement, wait
     facts.extend(apply_warnings::facts(run));
     facts.extend(configuration_notes::facts(run));
     facts.extend(run.guardrails.iter().flat_map(|outcome| Fact::from_rule_warnings(&outcome.rule_warnings)));
-    facts.extend(run.cancel.as_ref().filter(|_| run.outdated().is_none()).map(canceled));
+    facts.extend(run.cancel.as_ref().filter(|_| run.outdated().is_none()).map(|cancel| canceled(run, cancel)));
     facts.extend(interruption(run));
     facts.extend(provenance(run, overview));
     facts.extend(on_merge::facts(run));
@@ -154,13 +154,18 @@ fn dangers(run: &Run, judgement: &Judgement) -> Vec<Fact> {
 }
 
 /// Who has canceled a run. As with a rejection, only those who may read the run get the words of a person.
-fn canceled(cancel: &CancelRecord) -> Fact {
+fn canceled(run: &Run, cancel: &CancelRecord) -> Fact {
     let text = match (cancel.by.person(), &cancel.reason) {
-        (None, Some(reason)) => format!("by plangate: {}", inert(reason)),
-        (None, None) => "by plangate".to_owned(),
+        (None, Some(reason)) => format!("plangate has ended the run ({})", inert(reason.trim_end_matches('.'))),
+        (None, None) => "plangate has ended the run".to_owned(),
         (Some(person), _) => format!("by {person}"),
     };
-    Fact::new("canceled", text, Weight::Notice)
+    let label = match run.rejected_by() {
+        Some(_) => "rejected",
+        None if run.was_replaced() => "replaced",
+        None => "canceled",
+    };
+    Fact::new(label, text, Weight::Notice)
 }
 
 /// The request to interrupt the apply.

@@ -50,7 +50,7 @@ fn pull_request(run: &Run) -> Option<Value> {
         None if run.makes_current() => return None,
         None if run.restores_earlier_files() => return None,
         // The proposer names this URL, so the text shows where it leads.
-        None => match run.pull_request_id() {
+        None => match run.pull_request_id().or_else(|| PullRequestId::of(url?)) {
             Some(id) => name(&id),
             None => inert(url?.as_str().split_once("://")?.1),
         },

@@ -214,7 +214,7 @@ pub(crate) fn footer(run: &Run, findings: &[Finding]) -> Value {
 
 /// Where the errors and reasons of a run are. Whoever has opened a pull request need not have the CLI.
 pub(crate) fn details(run: &Run) -> Value {
-    match run.local_pull_request() {
+    match run.local_pull_request().or(run.on_merge.as_ref().map(|on_merge| &on_merge.pull_request)) {
         Some(id) => field("Details", &format!("plangate's comment in #{}", id.number)),
         None => field("Details", &format!("plangate show {}", run.id)),
     }

@@ -86,6 +86,7 @@ fn has_failed(run: &Run) -> bool {
 
 fn status(run: &Run) -> String {
     run.qualified(match run.status {
+        _ if run.rejected_by().is_some() => Status::Rejected.in_words(),
         Status::Proposed if !run.after.is_empty() => "waiting for an upstream workspace",
         Status::Expired if run.renewed_as.is_some() => "expired and planned again",
         Status::Queued => Status::Queued.in_words(),
@@ -115,8 +116,8 @@ fn cause(run: &Run) -> String {
 
 /// The people who have approved the run, who are none if it was auto-approved.
 fn approvers(run: &Run) -> Option<Vec<String>> {
-    let is_decided =
-        run.decision.is_some() && !matches!(run.status, Status::Rejected | Status::Failed) && run.outdated().is_none();
+    let is_void = run.rejected_by().is_some() || run.status == Status::Failed || run.outdated().is_some();
+    let is_decided = run.decision.is_some() && !is_void;
     let name = |approval: &DecisionRecord| {
         let is_review = run.on_merge.iter().flat_map(|one| &one.reviews).any(|review| review.decision == *approval);
         Some(format!("{}{}", approval.by.person()?, if is_review { " (review)" } else { "" }))

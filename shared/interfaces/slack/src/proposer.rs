@@ -16,10 +16,9 @@ impl Message {
     pub fn for_proposer(subject: &Subject<'_>, has_failure_links: bool) -> Option<Self> {
         let run = subject.run;
         let (headline, text) = match (run.status, &run.decision, &run.failure) {
-            (Status::Rejected, Some(decision), _) => {
-                let reason = decision.reason.as_deref().unwrap_or("without a reason");
-                let reason: String = inert(reason).chars().take(REASON).collect();
-                ("your change was rejected", format!("{} rejected it: {reason}", decision.by.name()))
+            _ if let Some((by, reason)) = run.rejection() => {
+                let reason: String = inert(reason.unwrap_or("without a reason")).chars().take(REASON).collect();
+                ("your change was rejected", format!("{} rejected it: {reason}", by.name()))
             }
             (Status::Failed, None, Some(failure)) => {
                 ("your change failed before a decision", format!("Reason: {}.", failure_reason::describe(run, failure)))
@@ -41,8 +40,9 @@ impl Message {
         let title = header(&format!("{}: {headline}", subject.workspace));
         let mut blocks = vec![title, json!({ "type": "section", "fields": fields }), section(&text)];
         // What a pull request needs is in its comment, which can change.
+        let has_comment = run.pull_request().is_some() || run.awaits_merge();
         let steps = checklist::of(subject, &Surroundings::default());
-        blocks.extend(checklist::block(&steps, steps.state.in_words()).filter(|_| run.pull_request().is_none()));
+        blocks.extend(checklist::block(&steps, steps.state.in_words()).filter(|_| !has_comment));
         blocks.push(footer(run, &[]));
         blocks.extend(run_card::buttons_after_end(subject, has_failure_links));
         Some(Self { text: format!("{place}: {headline}"), blocks })

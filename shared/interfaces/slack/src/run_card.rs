@@ -24,7 +24,8 @@ impl Message {
         let run = subject.run;
         let name = truncate(subject.workspace, MAX_NAME_CHARS);
         if run.status != Status::AwaitingApproval || run.is_ready_for_merge() {
-            let words = on_merge::status(run).map_or(run.status.in_words(), |(status, _)| status);
+            let status = if run.rejected_by().is_some() { Status::Rejected } else { run.status };
+            let words = on_merge::status(run).map_or(status.in_words(), |(status, _)| status);
             let status = format!("{name}: {}", run.qualified(words));
             return Self { text: card::notification(None, Some(run), &status), blocks: result(subject, surroundings) };
         }

@@ -159,7 +159,8 @@ pub async fn store_reply(
     .await
 }
 
-/// The reply to an action, if there is one.
-pub async fn find_reply(store: &dyn Store, action: &str) -> Result<Option<PrivateReply>, Error> {
-    Ok(store.get(&reply_key(action)).await?.as_ref().map(rows::read).transpose()?)
+/// The reply to an action, if there is one, and how often it was stored.
+pub async fn find_reply(store: &dyn Store, action: &str) -> Result<Option<(PrivateReply, u64)>, Error> {
+    let Some(item) = store.get(&reply_key(action)).await? else { return Ok(None) };
+    Ok(Some((rows::read(&item)?, item.version)))
 }

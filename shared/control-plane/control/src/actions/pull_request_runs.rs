@@ -3,7 +3,7 @@
 use plangate_api::{ErrorCode, ProposeRequest, PullRequestCommit};
 use plangate_base::digest::Digest;
 use plangate_base::ids::{Person, RequestId, RunId, WorkspaceId};
-use plangate_base::purpose::Purpose;
+use plangate_base::purpose::{PullRequest, Purpose};
 use plangate_base::time::Timestamp;
 use plangate_base::types::{Kind, PlanOptions};
 use plangate_records::audit::EventKind;
@@ -282,13 +282,14 @@ pub async fn remove_state_lock(
     bucket: &str,
     caller: &Caller,
     (workspace, lock): (&WorkspaceId, &str),
+    asked_in: Option<PullRequest>,
     request: &RequestId,
 ) -> Result<Run, Error> {
     let basis = Basis {
         workspace: workspace.clone(),
         bundle: Digest::of(b""),
         options: PlanOptions::unlocking(lock),
-        purpose: None,
+        purpose: asked_in.map(|url| Purpose { pull_request: Some(url), ..Purpose::default() }),
         derived_from: None,
     };
     let (proposer, provenance) = (caller.to_proposer(), Provenance::default());

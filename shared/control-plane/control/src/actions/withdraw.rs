@@ -17,8 +17,8 @@ use crate::runs::claims::hold_back;
 use crate::table::retry::{Attempt, commit};
 use crate::table::rows::{ChainRow, LockRow, RunRow};
 use crate::workspaces::branch_facts::contains_pull_request;
-use crate::workspaces::pauses::{self, AffectedWorkspaces, PauseCause, PauseEvent, WorkspacePause};
-use crate::workspaces::stops::{StoppedMerge, Stops};
+use crate::workspaces::pauses::{self, AffectedWorkspaces, PauseCause, PauseEvent, PauseKind, WorkspacePause};
+use crate::workspaces::stops::{Cause, StoppedMerge, Stops};
 
 /// A merged pull request, as one workspace sees it.
 #[derive(Debug)]
@@ -33,6 +33,8 @@ pub struct MergeToWithdraw<'a> {
     pub pending_apply: Option<&'a Run>,
     /// The run that shows its change.
     pub plan: Option<&'a RunId>,
+    /// The run of its change that was rejected, if the withdrawal only carries that out.
+    pub rejected: Option<&'a Run>,
     /// The people behind it. `None` has no principal.
     pub people: &'a BTreeSet<Option<Person>>,
 }
@@ -59,7 +61,13 @@ pub async fn withdraw(context: &StepContext<'_>, by: &Actor, merge: &MergeToWith
     // `authorize` orders an apply on condition that the pause has not changed. So one that is not ordered after this write never will be.
     Box::pin(pause_and_stop(context, by, merge)).await?;
     if let Some(run) = merge.pending_apply {
-        let why = format!("canceled in the pull request {}", merge.id);
+        // In the name of a person, the end of this run would count the rejection a second time, as a cancel.
+        let (by, why) = match merge.rejected {
+            Some(rejected) => {
+                (&Actor::gate("pull-requests"), format!("{} of the same commit was rejected", rejected.id))
+            }
+            None => (by, format!("canceled in the pull request {}", merge.id)),
+        };
         Box::pin(cancel_if_open(context, by, &run.id, &why)).await?;
     }
 
@@ -83,10 +91,16 @@ async fn holder_with(store: &dyn Store, merge: &MergeToWithdraw<'_>) -> Result<O
 async fn pause_and_stop(context: &StepContext<'_>, by: &Actor, merge: &MergeToWithdraw<'_>) -> Result<(), Error> {
     let StepContext { store, now, .. } = *context;
     let MergeToWithdraw { id, workspace, people, .. } = *merge;
-    let run = merge.pending_apply.map(|run| &run.id).or(merge.plan).cloned();
+    let (kind, stop_cause, stopped_run) = match merge.rejected {
+        Some(rejected) => (PauseKind::Rejected, Cause::Rejected, Some(&rejected.id)),
+        // A run that is canceled records its stop itself.
+        None => (PauseKind::Canceled, Cause::Canceled, merge.plan.filter(|_| merge.pending_apply.is_none())),
+    };
+    let by = merge.rejected.and_then(Run::rejected_by).unwrap_or(by);
+    let run = stopped_run.or(merge.pending_apply.map(|run| &run.id)).cloned();
     let mut affected = AffectedWorkspaces::default();
     affected.add(merge.report);
-    let cause = PauseCause::canceled_merge(id, run, people.clone(), by.name(), now);
+    let cause = PauseCause::withdrawn_merge(id, (kind, by.name()), run, people.clone(), now);
     let event = PauseEvent { cause, affected, by: by.clone() };
 
     commit(store, workspace.as_str(), async || {
@@ -95,11 +109,10 @@ async fn pause_and_stop(context: &StepContext<'_>, by: &Actor, merge: &MergeToWi
         let mut writes = pauses::begin(context, pause, &mut ledger, &event).await?;
         writes.extend(ledger.writes()?);
 
-        // A run that is canceled records its stop itself.
-        if let Some(plan) = merge.plan.filter(|_| merge.pending_apply.is_none()) {
+        if let Some(plan) = stopped_run {
             let stopped = StoppedMerge { plan: plan.clone(), people: people.clone(), gaps: Vec::new(), push: None };
             let mut stops = Stops::load(store, workspace).await?;
-            if stops.add_canceled_merge(id, &stopped, by.name(), now) {
+            if stops.add_withdrawn_merge(id, (stop_cause, by.name()), &stopped, now) {
                 writes.push(stops.put(workspace)?);
             }
         }

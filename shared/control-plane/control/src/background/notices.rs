@@ -36,10 +36,10 @@ pub struct Notice {
     /// Since when posting the next content has failed, if it has.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub failing_since: Option<Timestamp>,
-    /// The runs of a pull request's message that have awaited approval.
+    /// The runs of a pull request's message that have awaited approval, or those whose rejection a private message tells.
     #[serde(skip_serializing_if = "BTreeMap::is_empty", default)]
     pub runs: BTreeMap<RunId, Announcement>,
-    /// The workspaces that a message with news names.
+    /// The workspaces that a message with news names, or for which a rejection was told.
     #[serde(skip_serializing_if = "BTreeSet::is_empty", default)]
     pub workspaces: BTreeSet<String>,
 }
@@ -55,6 +55,9 @@ pub enum Announcement {
     /// Also that its plan expires soon.
     Reminded,
 }
+
+/// How long a sent reply is remembered: longer than the table's stream can deliver it again.
+const REPLY_SECONDS: i64 = 2 * 24 * 3600;
 
 /// How long a run is held back for the other plans of its pull request.
 const MAX_HOLD_SECONDS: u32 = 300;
@@ -118,6 +121,17 @@ pub enum Topic<'a> {
     Proposer(&'a RunId),
     /// The same to a further person behind the run.
     Author(&'a RunId, &'a Person),
+    /// The rejection of runs of a pull request, as a private message to one of its people.
+    Rejection {
+        /// The run that has ended. A failure is recorded in its chain.
+        run: &'a RunId,
+        /// The recipient.
+        person: &'a Person,
+        /// The digest of what the runs share that are rejected together.
+        shared: &'a Digest,
+    },
+    /// One version of the private reply to an action.
+    Reply(&'a str, u64),
     /// A change of the configuration with this digest, from its request for a second person to its end. The same change again has the same
     /// id and another digest.
     Change(&'a ChangeId, &'a Digest),
@@ -145,8 +159,9 @@ impl<'a> Topic<'a> {
             | Self::Reminder(run)
             | Self::Urgent(run)
             | Self::Author(run, _)
+            | Self::Rejection { run, .. }
             | Self::Proposer(run) => Some(run),
-            Self::Change(..) | Self::News { .. } => None,
+            Self::Change(..) | Self::News { .. } | Self::Reply(..) => None,
         }
     }
 
@@ -165,6 +180,8 @@ impl<'a> Topic<'a> {
             Self::Urgent(run) => notice_key(run.as_str(), "URGENT"),
             Self::Author(run, person) => notice_key(run.as_str(), &format!("AUTHOR#{person}")),
             Self::Proposer(run) => notice_key(run.as_str(), "PROPOSER"),
+            Self::Rejection { person, shared, .. } => notice_key(&shared.hex(), &format!("AUTHOR#{person}")),
+            Self::Reply(action, version) => notice_key(action, &format!("REPLY#{version}")),
             Self::Change(change, digest) => notice_key(change.as_str(), &digest.hex()),
             Self::News { topic, channel } => notice_key(topic, channel),
         }
@@ -192,9 +209,10 @@ pub struct LeasedNotice<'a> {
     pub notice: Notice,
 }
 
-fn put(key: Key, stored: &StoredNotice, version: u64) -> Result<Write, Error> {
-    let mut item = Item::new(key, rows::write("a notice", stored)?);
+fn put(topic: Topic<'_>, stored: &StoredNotice, version: u64, now: Timestamp) -> Result<Write, Error> {
+    let mut item = Item::new(topic.key(), rows::write("a notice", stored)?);
     item.version = version;
+    item.ttl = matches!(topic, Topic::Reply(..)).then(|| now.unix_seconds() + REPLY_SECONDS);
     Ok(Write::Put(item))
 }
 
@@ -263,7 +281,7 @@ pub async fn acquire<'a>(
         }
         let new = StoredLease { by: lease.by.to_owned(), until: lease.at.plus_seconds(lease.seconds) };
         let stored = StoredNotice { notice: notice.clone(), lease: Some(new) };
-        Ok(Attempt::Write(vec![put(topic.key(), &stored, version)?], leased(version + 1)))
+        Ok(Attempt::Write(vec![put(topic, &stored, version, lease.at)?], leased(version + 1)))
     })
     .await
 }
@@ -293,7 +311,7 @@ pub async fn release(
                 _ => {}
             }
         }
-        let mut writes = vec![put(key.clone(), &stored, version)?];
+        let mut writes = vec![put(topic, &stored, version, now)?];
         if let (Some(problem), Some(run)) = (problem, topic.run()) {
             let mut chain = ChainRow::of_run(store, run).await?;
             chain.append(now, &Actor::gate("notify"), notification_failed(problem))?;

@@ -1,8 +1,8 @@
-//! The cancels of a pull request that wait for its merge, or for the report of what the merge affects.
+//! The cancels and rejections of a pull request that wait for its merge, or for the report of what the merge affects.
 
 use std::collections::BTreeSet;
 
-use plangate_base::ids::WorkspaceId;
+use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::purpose::CommitId;
 use plangate_records::run::Actor;
 use serde::{Deserialize, Serialize};
@@ -17,6 +17,9 @@ struct HeldCancel {
     commit: CommitId,
     by: Actor,
     workspaces: BTreeSet<WorkspaceId>,
+    /// The run, if it was rejected and not canceled.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    rejected: Option<RunId>,
 }
 
 /// Who has canceled which commit in which workspaces.
@@ -26,18 +29,33 @@ pub struct HeldCancels(Vec<HeldCancel>);
 impl HeldCancels {
     /// Who has canceled `commit` in `workspace`, if anybody.
     pub fn by(&self, commit: &CommitId, workspace: &WorkspaceId) -> Option<&Actor> {
-        self.0.iter().find(|one| one.commit == *commit && one.workspaces.contains(workspace)).map(|one| &one.by)
+        self.find(commit, workspace).map(|one| &one.by)
     }
 
-    /// Adds a cancel. Returns `false` if there is no room for it.
-    pub fn hold(&mut self, commit: &CommitId, by: &Actor, mut workspaces: BTreeSet<WorkspaceId>) -> bool {
+    /// The run by whose rejection that has happened, if so.
+    pub fn rejected_run(&self, commit: &CommitId, workspace: &WorkspaceId) -> Option<&RunId> {
+        self.find(commit, workspace)?.rejected.as_ref()
+    }
+
+    fn find(&self, commit: &CommitId, workspace: &WorkspaceId) -> Option<&HeldCancel> {
+        self.0.iter().find(|one| one.commit == *commit && one.workspaces.contains(workspace))
+    }
+
+    /// Adds a cancel, or the rejection of a run. Returns `false` if there is no room for it.
+    pub fn hold(
+        &mut self,
+        commit: &CommitId,
+        by: &Actor,
+        mut workspaces: BTreeSet<WorkspaceId>,
+        rejected: Option<RunId>,
+    ) -> bool {
         workspaces.retain(|workspace| self.by(commit, workspace).is_none());
         if workspaces.is_empty() {
             return true;
         }
         let held: usize = self.0.iter().map(|one| one.workspaces.len()).sum();
         let has_room = self.0.len() < MAX_CANCELS && held + workspaces.len() <= MAX_CANCELED_WORKSPACES;
-        self.0.extend(has_room.then(|| HeldCancel { commit: commit.clone(), by: by.clone(), workspaces }));
+        self.0.extend(has_room.then(|| HeldCancel { commit: commit.clone(), by: by.clone(), workspaces, rejected }));
         has_room
     }
 
@@ -59,7 +77,7 @@ mod tests {
         let commit = |number: usize| format!("{number:040}").parse::<CommitId>().unwrap();
         let workspace = WorkspaceId::new([1; 10]);
         let mut cancels = HeldCancels::default();
-        let mut hold = |number| cancels.hold(&commit(number), &Actor::Automatic, [workspace.clone()].into());
+        let mut hold = |number| cancels.hold(&commit(number), &Actor::Automatic, [workspace.clone()].into(), None);
 
         assert!((0..MAX_CANCELS).all(&mut hold));
         assert!(!hold(MAX_CANCELS) && hold(0));

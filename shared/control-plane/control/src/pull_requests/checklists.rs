@@ -123,6 +123,18 @@ impl Checklists {
         checklist.is_some_and(|checklist| checklist.state == ChangeState::OutOfDate)
     }
 
+    /// The rejected runs that stand for their workspaces, also where a later plan shows the same change.
+    pub fn rejected_runs(&self) -> impl Iterator<Item = (&RunId, &WorkspaceId)> {
+        let is_rejected = |entry: &Entry| {
+            let (status, awaits_merge, ..) = entry.seen;
+            let state = self.distinct.get(entry.checklist).map(|checklist| checklist.state);
+            // The rejection of an approved run ends it as canceled.
+            let has_ended_so = status == Status::Rejected || (status == Status::Canceled && !awaits_merge);
+            has_ended_so && state == Some(ChangeState::Rejected)
+        };
+        self.runs.iter().filter(move |(_, entry)| is_rejected(entry)).map(|(run, entry)| (run, &entry.workspace))
+    }
+
     /// Whether a step sends people to Slack for the log of a failed run.
     pub fn names_log(&self) -> bool {
         let mut steps = self.distinct.iter().flat_map(Checklist::open);

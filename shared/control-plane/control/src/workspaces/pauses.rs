@@ -15,6 +15,7 @@ mod record;
 
 pub(crate) use self::begin::{PauseEvent, begin};
 pub use self::cause::PauseCause;
+pub(crate) use self::cause::PauseKind;
 pub(crate) use self::downstream::AffectedWorkspaces;
 pub use self::end::{merges_to_reconcile, resume_by_plan};
 pub(crate) use self::end::{resume_by_cli_run, resume_by_ended_run};

@@ -8,7 +8,7 @@ mod run_end;
 mod stop;
 mod withdrawn;
 
-use plangate_base::ids::WorkspaceId;
+use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::purpose::PullRequestId;
 use plangate_base::time::Timestamp;
 use plangate_findings::Finding;
@@ -21,6 +21,7 @@ pub(crate) use self::findings::ComparedStop;
 pub use self::findings::refused_merge;
 pub(crate) use self::rejections::ComparedRejections;
 use self::rejections::Rejections;
+pub use self::rejections::repeated_rejection;
 pub(crate) use self::run_end::{overrules, record_end};
 pub use self::stop::{Cause, Stop, StoppedMerge, UpstreamGap};
 pub(crate) use self::stop::{change_name, people_behind, permit_approver, permit_dismissal, rolls_back};
@@ -149,21 +150,28 @@ impl Stops {
         is_new
     }
 
-    /// Adds the stop of a merge that `by` has canceled without a run, unless it is canceled already. Returns whether it is new.
-    pub(crate) fn add_canceled_merge(
+    /// Adds the stop of a merge that `by` has rejected or canceled without an apply, unless it has one. Returns whether it is new.
+    pub(crate) fn add_withdrawn_merge(
         &mut self,
         id: &PullRequestId,
+        (cause, by): (Cause, &str),
         merge: &StoppedMerge,
-        by: &str,
         now: Timestamp,
     ) -> bool {
-        let is_new = !self.open().iter().any(|stop| stop.cancels(id.number));
+        let is_known = |stop: &Stop| stop.cancels(id.number) || (stop.cause == cause && stop.run == merge.plan);
+        let is_new = !self.open().iter().any(is_known);
         if is_new {
-            let mut stop = Stop::of_merge(id, Cause::Canceled, merge, now);
+            let mut stop = Stop::of_merge(id, cause, merge, now);
             by.clone_into(&mut stop.by);
             self.add(stop);
         }
         is_new
+    }
+
+    /// The rejected runs of a pull request that have an open stop, newest first.
+    pub fn rejected_runs<'a>(&'a self, id: &'a PullRequestId) -> impl Iterator<Item = &'a RunId> {
+        let is_own = |stop: &&Stop| stop.pull_request.as_ref().is_some_and(|own| own.is_same(id));
+        self.open().iter().rev().filter(|stop| stop.cause == Cause::Rejected).filter(is_own).map(|stop| &stop.run)
     }
 
     /// Takes back the stop of a merge whose cause is gone, such as a missing review. Returns whether it was open.

@@ -2,7 +2,8 @@
 
 use plangate_api::{ChangeState, Checklist, Step, StepCode};
 use plangate_base::display::{inert, list_some};
-use plangate_base::ids::Person;
+use plangate_base::ids::{Person, WorkspaceId};
+use plangate_records::pull_request::command::listed;
 use plangate_records::run::Run;
 
 use super::{Lister, without_steps};
@@ -11,6 +12,7 @@ use crate::merge_effect::MergeEffect;
 use crate::requirements::plain_review;
 
 const MAX_NAMED_PEOPLE: usize = 3;
+const MAX_NAMED_WORKSPACES: usize = 3;
 
 impl Lister<'_> {
     pub(super) fn before_merge(&self) -> Checklist {
@@ -54,8 +56,48 @@ impl Lister<'_> {
         let approved = counted.and_then(Step::approved);
         let is_by_review = counted.is_some_and(|run| run.agreements.is_empty()) && approved.is_some();
         let reviewed = (has_review && !is_by_review).then(|| Step::done(StepCode::Review, self.reviewed_by()));
-        let steps = reviewed.into_iter().chain(approved).chain(open).chain([self.merge(forecast, run)]);
+        let upstream = self.withdrawn_upstream(workspace).map(|upstream| {
+            let name = listed(&[situation.name(&upstream)]);
+            let why = "The change was stopped there, so the merge of this commit starts no apply after it either.";
+            Step::new(StepCode::Correct, format!("correct the change in {name}, or drop it.")).with_detail(why)
+        });
+        let merge = upstream.is_none().then(|| self.merge(forecast, run));
+        let steps = reviewed.into_iter().chain(approved).chain(upstream).chain(open).chain(merge);
         Checklist::from_steps(steps.collect(), ChangeState::ReadyToMerge)
+    }
+
+    /// A workspace before this one in which a person has rejected or canceled the commit. The merge holds both back.
+    fn withdrawn_upstream(&self, workspace: &WorkspaceId) -> Option<WorkspaceId> {
+        let situation = self.situation;
+        let is_withdrawn = |id: &WorkspaceId| situation.canceled_by(id).is_some() && situation.is_unapplied(id);
+        // The order costs time in a wide pull request.
+        if !situation.newest.keys().any(is_withdrawn) {
+            return None;
+        }
+        situation.workspaces_before(workspace).into_iter().find(is_withdrawn)
+    }
+
+    /// Continues "the merge starts no apply" with the workspaces in which it does.
+    pub(super) fn applies_elsewhere(&self) -> String {
+        let situation = self.situation;
+        let goes_on = |id: &&WorkspaceId| {
+            situation.merge_effect(id) == MergeEffect::Proposes
+                && situation.is_unapplied(id)
+                && self.withdrawn_upstream(id).is_none()
+        };
+        let others: Vec<&WorkspaceId> =
+            situation.newest.keys().filter(|id| *id != self.workspace).filter(goes_on).collect();
+        if others.is_empty() {
+            return String::new();
+        }
+
+        let is_ready = |id: &&WorkspaceId| {
+            situation.survey.merge_forecasts.get(*id) == Some(&MergeForecast::Approved)
+                && situation.obstacles(id).is_empty()
+        };
+        let verb = if others.iter().all(is_ready) { "still applies" } else { "can still apply" };
+        let names = list_some(others.iter().map(|id| listed(&[situation.name(id)])), MAX_NAMED_WORKSPACES);
+        format!(" there, but {verb} {names}")
     }
 
     fn reviewed_by(&self) -> String {

@@ -57,7 +57,12 @@ impl Lister<'_> {
     }
 
     fn revert_refused(&self) -> Option<Step> {
-        let number = self.situation.survey.refused.get(self.workspace)?.number;
+        let survey = &self.situation.survey;
+        let Some(number) = survey.refused.get(self.workspace).map(|id| id.number) else {
+            let by = survey.repeats_rejection.get(self.workspace)?;
+            let why = format!("It was rejected by {by}, so approve this plan only if the change is wanted after all.");
+            return Some(Step::correct(true).with_detail(why));
+        };
         let step = Step::new(
             StepCode::MergeOther,
             format!("merge a revert or a correction of what was stopped in #{number}."),

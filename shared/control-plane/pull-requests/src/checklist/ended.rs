@@ -53,7 +53,13 @@ impl Lister<'_> {
         match (see_why, retry) {
             (_, Some(retry)) if is_mended_outside => (step.action, step.detail) = (format!("{retry}."), None),
             (Some(see_why), Some(retry)) if is_in_configuration && !run.is_preview() => {
-                (step.action, step.detail) = (format!("{see_why}."), Some(format!("Then {fix}, or {retry}.")));
+                let then = match run.repeats().map(|first| first.status) {
+                    Some(Status::Failed) => {
+                        format!("The retry has failed too, so {fix}, or remove the cause and only then {retry}.")
+                    }
+                    _ => format!("Then {fix}, or {retry}."),
+                };
+                (step.action, step.detail) = (format!("{see_why}."), Some(then));
             }
             (Some(see_why), _) if is_in_configuration => step.action = format!("{see_why}, and {fix}."),
             (see_why, retry) => {
@@ -82,8 +88,7 @@ impl Lister<'_> {
         let Self { situation, workspace, .. } = *self;
         let run = situation.newest_run(workspace);
         let is_merged = situation.stage() == Stage::Merged;
-        let rejection = run.and_then(Run::rejected_by);
-        let was_rejected = situation.runs_for_merge(workspace).any(|run| run.rejected_by().is_some());
+        let rejection = situation.rejection(workspace).or(run).and_then(Run::rejected_by);
         let canceled_run =
             run.filter(|run| !run.is_preview() && !run.has_made_way()).and_then(|run| run.cancel.as_ref()?.by.person());
         let canceled_commit = situation.canceled_by(workspace).filter(|_| situation.awaits_merge(workspace));
@@ -91,7 +96,6 @@ impl Lister<'_> {
 
         let (state, what) = match (rejection, canceler.or(canceled_run.filter(|_| is_merged).map(|by| by.as_str()))) {
             (Some(by), _) => (ChangeState::Rejected, format!("It was rejected by {}", by.name())),
-            (None, Some(by)) if was_rejected => (ChangeState::Rejected, format!("It was rejected by {by}")),
             (None, Some(by)) => (ChangeState::Canceled, format!("It was stopped by {by}")),
             _ if is_merged && situation.survey.undone_by.contains_key(workspace) => {
                 (ChangeState::NotApplied, "It was undone".to_owned())
@@ -99,9 +103,11 @@ impl Lister<'_> {
             (None, None) => return None,
         };
         let effect = match situation.stage() {
-            Stage::Merged => ", but the branch still has it",
-            _ if situation.awaits_merge(workspace) => ", so the merge of this commit starts no apply",
-            _ => "",
+            Stage::Merged => ", but the branch still has it".to_owned(),
+            _ if situation.awaits_merge(workspace) => {
+                format!(", so the merge of this commit starts no apply{}", self.applies_elsewhere())
+            }
+            _ => String::new(),
         };
 
         let (comment, words) = self.apply_comment().unzip();

@@ -98,7 +98,7 @@ impl Surveyor<'_> {
     }
 
     /// Whether a landing has a pull request that says what its files need. One without changes has nothing to say, and
-    /// a canceled one gets no run.
+    /// a rejected or canceled one gets no run.
     async fn leads_to_run(
         &self,
         situation: &Situation,
@@ -106,7 +106,7 @@ impl Surveyor<'_> {
         workspace: &WorkspaceId,
     ) -> Result<bool, Error> {
         let Some(number) = landing.number() else { return Ok(false) };
-        if situation.survey.pauses.get(workspace).is_some_and(|pause| pause.cancellation_of(number).is_some()) {
+        if situation.survey.pauses.get(workspace).is_some_and(|pause| pause.withdrawal_of(number).is_some()) {
             return Ok(false);
         }
         let record = records::find(self.store, &self.sibling(number)).await?;
@@ -199,6 +199,14 @@ impl Surveyor<'_> {
 
         let contents = Box::pin(self.contents(&view, workspace)).await?;
         let mut newer = NewerFiles { lacking_upstream: contents.lacking_upstream, ..newer.clone() };
+        for upstream in &newer.lacking_upstream {
+            let has_stalled = |run: &Run| run.status.is_terminal() && !run.has_delivered() && !run.was_replaced();
+            if let Some(run) = self.last_merge_run(upstream).await?.filter(has_stalled).filter(|run| !self.is_own(run))
+            {
+                newer.stalled_upstream = Some((upstream.clone(), run.short_name()));
+                break;
+            }
+        }
         if situation.workspaces.get(workspace).is_some_and(|spec| spec.distinct_approver) {
             let own = IncludedMerge::new(format!("#{}", self.id.number), contents.people);
             let merges = contents.earlier.into_iter().chain([own]).collect();

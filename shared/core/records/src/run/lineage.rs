@@ -86,6 +86,10 @@ impl Run {
 
     /// The pull request, by the forge or else by the proposer's claim.
     pub fn pull_request_id(&self) -> Option<PullRequestId> {
+        // The removal of a state lock names where it was asked for, and has none of that pull request's change.
+        if self.unlocks() {
+            return None;
+        }
         let claimed = || PullRequestId::of(self.purpose.as_ref()?.pull_request.as_ref()?);
         let planned_for = || Some(self.on_merge.as_ref()?.pull_request.clone());
         self.pull_request().map(|source| source.id.clone()).or_else(planned_for).or_else(claimed)

@@ -128,6 +128,7 @@ impl Run {
             Status::Planned if self.drift.is_some() && self.configuration_notes.only_recurring_changes => {
                 "no drift".to_owned()
             }
+            _ if self.rejected_by().is_some() => Status::Rejected.in_words().to_owned(),
             _ if self.pending_check().is_some() => "approved, being checked".to_owned(),
             _ if self.is_ready_for_merge() => "approved, waiting for the merge".to_owned(),
             _ if self.collects_approvals() => "awaiting approval and merge".to_owned(),

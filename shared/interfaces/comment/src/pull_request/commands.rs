@@ -36,7 +36,7 @@ pub(super) fn of_workspaces(
         let (id, note) = (&view.run.id, comment.credentials_note());
         line += &match (entry.position, failed_phase(&view.run)) {
             (_, Some(phase)) => format!("  - Log: `plangate log {id} {phase}`{note}\n"),
-            _ if view.run.status == Status::Rejected => format!("  - Reason: `plangate show {id}`{note}\n"),
+            _ if view.run.rejected_by().is_some() => String::new(),
             (Some(position), _) if change.is_some() && is_shown(position) => decisions(entry.section, view),
             (Some(_), _) if view.page.is_none() => format!("  - Whole plan: `plangate show {id}`{note}\n"),
             _ => String::new(),

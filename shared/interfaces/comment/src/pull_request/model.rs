@@ -1,6 +1,7 @@
 //! What the comment on a pull request is made from.
 
 use plangate_api::{ApproversAnswer, ChangeState, Checklist, Procedure, RunView};
+use plangate_base::ids::{Person, RunId};
 use plangate_base::purpose::CommitId;
 use plangate_overview::RunSummary;
 use plangate_records::pull_request::CommandAnswer;
@@ -77,6 +78,21 @@ pub struct Section<'a> {
     pub approvers: Option<&'a ApproversAnswer>,
     /// The URL of its card in Slack.
     pub card: Option<&'a str>,
+    /// For example `approved by bob`, if its plan has every approval that it needs for the merge.
+    pub approval: Option<&'a str>,
+    /// The rejection that holds for its change.
+    pub rejection: Option<&'a Rejection>,
+}
+
+/// Where people read why a change was rejected. The comment never has the reason, because its readers can be others than the run's.
+#[derive(Debug, Clone)]
+pub struct Rejection {
+    /// The rejected run, which can be older than the one that the comment shows.
+    pub run: RunId,
+    /// Its URL in a console in which everybody can sign in.
+    pub console: Option<String>,
+    /// The people who get the reason in a direct message.
+    pub informed: Vec<Person>,
 }
 
 impl<'a> Section<'a> {
@@ -92,6 +108,8 @@ impl<'a> Section<'a> {
             can_decide: false,
             approvers: None,
             card: None,
+            approval: None,
+            rejection: None,
         }
     }
 

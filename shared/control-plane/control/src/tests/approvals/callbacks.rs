@@ -174,6 +174,6 @@ async fn a_word_left_again_is_another_change_of_the_table() {
         let item = world.store.items().into_iter().find(|item| item.key.pk.starts_with("WORD#")).unwrap();
         assert_eq!(item.version, version);
     }
-    assert_eq!(find_reply(&world, &action.hex()).await.unwrap(), Some(said));
+    assert_eq!(find_reply(&world, &action.hex()).await.unwrap(), Some((said, 2)));
     assert_eq!(find_reply(&world, "another").await.unwrap(), None);
 }

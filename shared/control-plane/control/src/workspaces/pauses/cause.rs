@@ -65,17 +65,17 @@ pub struct PauseCause {
 }
 
 impl PauseCause {
-    /// A person has canceled a merge in its pull request.
-    pub(crate) fn canceled_merge(
+    /// A person has canceled a merge in its pull request, or has rejected its plan.
+    pub(crate) fn withdrawn_merge(
         id: &PullRequestId,
+        (kind, by): (PauseKind, &str),
         run: Option<RunId>,
         proposers: BTreeSet<Option<Person>>,
-        by: &str,
         at: Timestamp,
     ) -> Self {
         Self {
             number: 0,
-            kind: PauseKind::Canceled,
+            kind,
             run,
             pull_request: Some(id.clone()),
             upstream: None,
@@ -102,6 +102,11 @@ impl PauseCause {
     /// Whether the merge with this number was canceled, here or upstream.
     pub(crate) fn cancels(&self, number: u64) -> bool {
         self.kind == PauseKind::Canceled && self.pull_request.as_ref().is_some_and(|id| id.number == number)
+    }
+
+    /// The run, if the cause is its rejection.
+    pub fn rejected_run(&self) -> Option<&RunId> {
+        self.run.as_ref().filter(|_| self.kind == PauseKind::Rejected)
     }
 
     /// Whether both tell of one event. A single `/plangate cancel` reaches a workspace as a command, by its run, and from upstream.

@@ -76,9 +76,10 @@ impl WorkspacePause {
         self.stored.causes.last()
     }
 
-    /// The open cause that says that the merge with this number was canceled in this very workspace.
-    pub fn cancellation_of(&self, number: u64) -> Option<&PauseCause> {
-        self.causes().iter().find(|cause| cause.cancels(number) && cause.upstream.is_none())
+    /// The open cause that says that the merge with this number was rejected or canceled in this very workspace.
+    pub fn withdrawal_of(&self, number: u64) -> Option<&PauseCause> {
+        let is_own = |cause: &&PauseCause| cause.pull_request.as_ref().is_some_and(|id| id.number == number);
+        self.causes().iter().filter(is_own).find(|cause| cause.kind.is_withdrawal() && cause.upstream.is_none())
     }
 
     pub(super) const fn count(&self) -> u64 {

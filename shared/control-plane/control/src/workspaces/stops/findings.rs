@@ -76,9 +76,9 @@ pub(super) async fn compare(
         return Ok(Vec::new());
     }
 
-    if new.iter().any(|stop| stop.cause == Cause::Canceled) {
+    if new.iter().any(|stop| stop.cause.is_withdrawal()) {
         let facts = BranchFacts::find(context.store, run).await?;
-        new.retain(|stop| stop.cause != Cause::Canceled || !is_of_later_merge(facts.as_ref(), stop));
+        new.retain(|stop| !stop.cause.is_withdrawal() || !is_of_later_merge(facts.as_ref(), stop));
     }
 
     let touched = Touched::by_run(context.objects, run).await;
@@ -185,7 +185,7 @@ pub async fn refused_merge(
     }
     let is_repeated = |stop: &&Stop| {
         let relations = [Detail::RepeatsStopped, Detail::RepeatsPartOfStopped];
-        matches!(stop.cause, Cause::Rejected | Cause::Canceled)
+        stop.cause.is_withdrawal()
             && relations.into_iter().any(|relation| run.findings().contains(&(&finding(relation, stop)).into()))
     };
 

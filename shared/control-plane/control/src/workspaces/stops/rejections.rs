@@ -10,10 +10,12 @@ use plangate_findings::{Detail, Finding, FindingCode};
 use plangate_records::run::{Actor, Run};
 use serde::{Deserialize, Serialize};
 
+use super::Stops;
 use super::findings::{ComparedStop, Overlap, planned, touched_by};
 use super::stop::{Cause, Stop, can_be_stored};
 use crate::context::StepContext;
 use crate::error::Error;
+use crate::ports::store::Store;
 use crate::workspaces::plan_comparison::{Touched, rejected_values_in};
 
 /// Each costs a run the reading of a redacted plan.
@@ -104,6 +106,21 @@ impl Rejections {
         }
         Ok(findings)
     }
+}
+
+/// Who has rejected a change that `run` may bring back whole, and that has no stop because it was not on the branch then.
+pub async fn repeated_rejection(store: &dyn Store, run: &Run) -> Result<Option<String>, Error> {
+    // Most plans need no request.
+    if !run.findings().iter().any(|one| one.reason == FindingCode::StoppedChange.code()) {
+        return Ok(None);
+    }
+    let stops = Stops::load(store, &run.workspace).await?;
+    let is_repeated = |rejection: &&Stop| {
+        let finding = Finding::plan(FindingCode::StoppedChange).with(Detail::RepeatsStopped(rejection.to_string()));
+        let has_stop = stops.open().iter().any(|stop| stop.run == rejection.run);
+        !rejection.has_older && !has_stop && run.findings().contains(&(&finding).into())
+    };
+    Ok(stops.rejected.0.iter().rfind(is_repeated).map(|rejection| rejection.by.clone()))
 }
 
 async fn overlap(context: &StepContext<'_>, rejection: &Stop, run: &Run) -> Result<Overlap, Error> {

@@ -40,6 +40,11 @@ pub enum Cause {
 }
 
 impl Cause {
+    /// Whether a person has refused the change before its apply.
+    pub(super) const fn is_withdrawal(self) -> bool {
+        matches!(self, Self::Rejected | Self::Canceled)
+    }
+
     /// The stop that the end of an applicable run makes, if any. `by` has ended it.
     pub(super) fn of(run: &Run, by: &Actor) -> Option<Self> {
         let has_changed_something = run.applied_state().is_some();

@@ -3,8 +3,10 @@
 mod agreement;
 mod bad_days;
 mod causes;
+mod claims;
 mod following;
 mod interfaces;
 mod layouts;
 mod recovery;
+mod rejections;
 mod state_locks;

@@ -108,6 +108,8 @@ pub(super) struct Team {
     /// The cloud of the workspaces with values. They take the place of all others.
     pub(super) shop: Option<Shop>,
     pub(super) witness: Witness,
+    /// The approvals and rejections that plangate has taken, oldest first, each with its run as it was before.
+    pub(super) decisions: Vec<(Choice, Run, Timestamp)>,
     requests: u32,
 }
 
@@ -180,6 +182,7 @@ impl Team {
             lost_webhooks: 0,
             shop: None,
             witness: Witness::default(),
+            decisions: Vec::new(),
             host,
             estate,
             applies,
@@ -453,6 +456,9 @@ impl Team {
         };
         let decided = Box::pin(decide(&self.world.context(), &caller, &run.id, &request, Surface::Api)).await;
         let is_collected = matches!(&decided, Err(Error::Refused(one)) if one.reason == ErrorCode::ApprovalsMissing);
+        if decided.is_ok() || is_collected {
+            self.decisions.push((decision, run.clone(), self.world.now()));
+        }
         match decision {
             _ if decided.is_err() && !is_collected => {}
             Choice::Approve => self.witness.note_approval(by, run),

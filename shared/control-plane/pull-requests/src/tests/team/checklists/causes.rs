@@ -179,3 +179,36 @@ async fn nobody_is_told_to_wait_for_a_readers_failed_merge() {
     assert!(team.decides_in(NETWORK, DAN, Choice::Approve).await);
     assert!(team.host.get().pull(upstream).shown.contains(ChangeState::Blocked.in_words()));
 }
+
+#[tokio::test]
+async fn a_failed_retry_does_not_advise_the_same_retry() {
+    let mut team = shop_team(false).await;
+    team.fails_halfway(APP);
+    let number = team.lands_change(ANA, &[(APP, "image", "v2"), (APP, "replicas", "3")]).await;
+    assert!(team.decides_in(APP, DAN, Choice::Approve).await);
+    let first = team.checklist(number).await.next();
+
+    team.fails_halfway(APP);
+    team.says(number, ANA, "apply app").await;
+    assert!(team.decides_in(APP, DAN, Choice::Approve).await);
+    let second = team.checklist(number).await.next();
+    let says_so = |next: &Option<String>| next.as_ref().unwrap().contains("The retry has failed too");
+    assert!(!says_so(&first) && says_so(&second), "{first:?} {second:?}");
+}
+
+#[tokio::test]
+async fn an_earlier_merge_leads_to_the_later_one_whose_upstream_apply_has_failed() {
+    let mut team = shop_team(false).await;
+    let earlier = team.lands_change(ANA, &[(APP, "image", "v2")]).await;
+    team.fails_halfway(NETWORK);
+    let later =
+        team.lands_change(CLEO, &[(NETWORK, "size", "2"), (NETWORK, "zones", "3"), (APP, "replicas", "3")]).await;
+    assert_ne!(team.open_steps(earlier).await, [StepCode::MergeOther]);
+    assert!(team.decides_in(NETWORK, DAN, Choice::Approve).await);
+    team.waits(61).await;
+
+    let checklist = team.checklist(earlier).await;
+    let next = checklist.next().unwrap();
+    assert_eq!(team.open_steps(earlier).await, [StepCode::MergeOther], "{next}");
+    assert!(next.contains(&format!("#{later}")) && next.contains("`network`"), "{next}");
+}

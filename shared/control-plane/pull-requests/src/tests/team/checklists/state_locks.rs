@@ -35,7 +35,11 @@ impl Team {
         assert_eq!(step.code, StepCode::RemoveStateLock);
         let answer = self.answer_to(number, ANA, step.comment.unwrap().strip_prefix("/plangate ").unwrap()).await;
         assert!(answer.done, "{answer:?}");
-        self.world.runs().into_iter().rfind(Run::unlocks).unwrap()
+        let removal = self.world.runs().into_iter().rfind(Run::unlocks).unwrap();
+        // The card and the audit report read it there.
+        let asked_in = removal.purpose.as_ref().and_then(|purpose| purpose.pull_request.as_ref());
+        assert_eq!((asked_in.unwrap().number(), removal.pull_request_id()), (number.to_string().as_str(), None));
+        removal
     }
 }
 
