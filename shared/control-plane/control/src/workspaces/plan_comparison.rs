@@ -1,10 +1,12 @@
 //! Compares the redacted plans of two runs: whether they touch the same resources, and whether one reverts the other.
 
+mod moves;
 mod reverts;
 mod stopped_values;
 mod touched;
 
+pub(crate) use self::moves::{Move, Moves};
 pub(crate) use self::reverts::{is_carried_out, is_full, undoes};
 pub use self::reverts::{keeps, reverts};
-pub(crate) use self::stopped_values::{StoppedSide, may_return, rejected_values_in};
+pub(crate) use self::stopped_values::{Likeness, StoppedSide, likeness};
 pub(crate) use self::touched::Touched;

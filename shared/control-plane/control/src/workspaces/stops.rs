@@ -3,6 +3,7 @@
 
 mod changes;
 mod findings;
+mod moves;
 mod rejections;
 mod run_end;
 mod stop;
@@ -33,6 +34,7 @@ use crate::error::Error;
 use crate::ports::store::{Item, MOST_KEYS, Store, Write};
 use crate::table::keys::stops_key;
 use crate::table::rows;
+use crate::workspaces::plan_comparison::Moves;
 
 /// How many open stops are told apart. Each costs a run the reading of a projection.
 const MOST_OPEN: usize = 20;
@@ -42,6 +44,7 @@ const MOST_ENDED: usize = 200;
 
 const WITHDRAWN_ATTRIBUTE: &str = "withdrawn";
 const REJECTED_ATTRIBUTE: &str = "rejected";
+const MOVES_ATTRIBUTE: &str = "moves";
 
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -67,7 +70,7 @@ pub(crate) async fn compare(
     compared: &mut Compared,
 ) -> Result<Vec<Finding>, Error> {
     let mut found = findings::compare(context, stops, run, &mut compared.stops).await?;
-    found.extend(stops.rejected.compare(context, &compared.stops, run, &mut compared.rejections).await?);
+    found.extend(stops.rejected.compare(context, &stops.moves, &compared.stops, run, &mut compared.rejections).await?);
     Ok(found)
 }
 
@@ -77,6 +80,7 @@ pub struct Stops {
     stored: Stored,
     withdrawn: WithdrawnChanges,
     rejected: Rejections,
+    moves: Moves,
     version: u64,
 }
 
@@ -85,7 +89,8 @@ impl Stops {
         let Some(item) = item else { return Ok(Self::default()) };
         let withdrawn = rows::read_attribute(item, WITHDRAWN_ATTRIBUTE)?;
         let rejected = rows::read_attribute(item, REJECTED_ATTRIBUTE)?;
-        Ok(Self { stored: rows::read(item)?, withdrawn, rejected, version: item.version })
+        let moves = rows::read_attribute(item, MOVES_ATTRIBUTE)?;
+        Ok(Self { stored: rows::read(item)?, withdrawn, rejected, moves, version: item.version })
     }
 
     /// Reads the stops of a workspace.
@@ -190,6 +195,7 @@ impl Stops {
         let mut item = Item::new(stops_key(workspace), rows::write("the stops", &self.stored)?);
         rows::write_attribute(&mut item, WITHDRAWN_ATTRIBUTE, &self.withdrawn)?;
         rows::write_attribute(&mut item, REJECTED_ATTRIBUTE, &self.rejected)?;
+        rows::write_attribute(&mut item, MOVES_ATTRIBUTE, &self.moves)?;
         Ok(Write::Put(Item { version: self.version, ..item }))
     }
 }

@@ -28,6 +28,7 @@ mod machines;
 mod merge_batches;
 mod merge_effects;
 mod mergers;
+mod moves;
 mod next_steps;
 mod on_merge;
 mod on_merge_reviews;

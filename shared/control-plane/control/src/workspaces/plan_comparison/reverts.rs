@@ -91,7 +91,7 @@ pub(super) async fn compare<T>(
     objects: &dyn Objects,
     one: &Run,
     other: &Run,
-    test: for<'a> fn(&RedactedPlanView<'a>, &RedactedPlanView<'a>) -> T,
+    test: impl for<'a> FnOnce(&RedactedPlanView<'a>, &RedactedPlanView<'a>) -> T,
 ) -> Option<T> {
     let one = read(objects, one).await?;
     let other = read(objects, other).await?;

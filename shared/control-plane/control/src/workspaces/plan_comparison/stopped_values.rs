@@ -6,11 +6,12 @@ use plangate_plan::actions::Actions;
 use plangate_plan::value::Value;
 use plangate_policy_checks::revisions::is_revision;
 use plangate_records::run::Run;
-use plangate_redacted_plan::{RedactedPlanView, ResourceChange, Shown};
+use plangate_redacted_plan::{Attribute, RedactedPlanView, ResourceChange, Shown};
 use serde::{Deserialize, Serialize};
 
+use super::moves::Moves;
 use super::reverts::{attribute, compare};
-use super::touched::{HIDDEN_KEY, Touched, addresses};
+use super::touched::{HIDDEN_KEY, Touched, may_be_same};
 use crate::ports::objects::Objects;
 
 /// Which values of a plan people have stopped.
@@ -28,86 +29,118 @@ type Side<'v, 'a> = Option<&'v Shown<Value<'a>>>;
 /// The scalars of a value, each with its path. Positions in lists are no part of a path.
 type Leaves = BTreeSet<(String, String)>;
 
-/// Returns `false` only if `run` is known to set none of the stopped values.
-pub(crate) async fn may_return(objects: &dyn Objects, stopped: &Run, side: StoppedSide, run: &Run) -> bool {
-    let test: for<'a> fn(&RedactedPlanView<'a>, &RedactedPlanView<'a>) -> bool = match side {
-        StoppedSide::Before => |stopped, plan| in_plan(stopped, StoppedSide::Before, plan),
-        StoppedSide::After => |stopped, plan| in_plan(stopped, StoppedSide::After, plan),
-    };
-    compare(objects, stopped, run, test).await.unwrap_or(true)
+/// How a plan relates to a stopped one. Its resources count under each address that they have had.
+#[derive(Debug)]
+pub(crate) struct Likeness {
+    /// What the plan changes. A resource that only moves is not changed, unless a move was stopped.
+    pub(crate) changed: Touched,
+    /// Those of them that it may give the stopped values.
+    pub(crate) returning: Touched,
 }
 
-/// The resources and outputs to which `run` may give the values of the `rejected` plan. `None` if the plans cannot be compared.
-pub(crate) async fn rejected_values_in(objects: &dyn Objects, rejected: &Run, run: &Run) -> Option<Touched> {
-    compare(objects, rejected, run, returning_addresses).await.map(Touched::These)
+impl Likeness {
+    /// For a plan of which only the addresses are known.
+    pub(crate) fn by_addresses(touched: Touched) -> Self {
+        Self { changed: touched.clone(), returning: touched }
+    }
 }
 
-fn returning_addresses<'a>(rejected: &RedactedPlanView<'a>, plan: &RedactedPlanView<'a>) -> BTreeSet<String> {
+/// Compares the plan of `run` with the `stopped` one. `None` if one of them cannot be read.
+pub(crate) async fn likeness(
+    objects: &dyn Objects,
+    (stopped, side): (&Run, StoppedSide),
+    run: &Run,
+    moves: &Moves,
+) -> Option<Likeness> {
+    compare(objects, stopped, run, |stopped, plan| of_plans(stopped, side, plan, moves)).await
+}
+
+fn of_plans<'a>(
+    stopped: &RedactedPlanView<'a>,
+    side: StoppedSide,
+    plan: &RedactedPlanView<'a>,
+    moves: &Moves,
+) -> Likeness {
     let mut by_address: BTreeMap<&str, Vec<&Resource<'a>>> = BTreeMap::new();
-    for resource in &rejected.resources {
-        by_address.entry(&resource.address).or_default().push(resource);
+    for resource in stopped.resources.iter().filter(|one| !one.actions.only_reads()) {
+        addresses(resource).for_each(|address| by_address.entry(address).or_default().push(resource));
     }
-    let is_other_change = |new: &Resource<'a>| match by_address.get(&*new.address).map(Vec::as_slice) {
-        Some([old]) if !cannot_be_paired(old) && !cannot_be_paired(new) => match old.actions {
-            Actions::Delete if new.actions == Actions::Update => true,
-            Actions::Update if new.actions.replaces() => !in_attributes(old, StoppedSide::After, new),
-            _ => !in_resource(old, StoppedSide::After, new),
-        },
-        _ => false,
-    };
+    let stopped_moves = stopped.resources.iter().filter(|one| is_moved(one)).flat_map(addresses);
+    let (hidden_moves, plain_moves): (BTreeSet<&str>, _) = stopped_moves.partition(|one| one.contains(HIDDEN_KEY));
+    let was_moved = |name: &str| plain_moves.contains(name) || hidden_moves.iter().any(|one| may_be_same(one, name));
 
-    // Whatever is not known to be another change stays in.
-    let mut addresses = addresses(plan);
-    for resource in plan.resources.iter().filter(|resource| is_other_change(resource)) {
-        addresses.remove(&*resource.address);
-    }
-    addresses.extend(plan.resources.iter().filter(|one| cannot_be_paired(one)).map(|one| one.address.to_string()));
-    for new in &plan.outputs {
-        let old = rejected.outputs.iter().find(|old| old.name == new.name);
-        // An unknown output follows from the resources.
-        let returns = old.is_some_and(|old| {
-            old.after != Shown::Unknown
-                && in_value([old.before.as_ref(), Some(&old.after)], StoppedSide::After, Some(&new.after))
-        });
-        let is_only_change = rejected.resources.is_empty() && old.is_some_and(|old| old.after == Shown::Unknown);
-        if !returns && !is_only_change {
-            addresses.remove(&format!("output.{}", new.name));
+    let (mut changed, mut returning) = (BTreeSet::new(), BTreeSet::new());
+    for new in plan.resources.iter().filter(|one| !one.actions.only_reads()) {
+        let names: Vec<&str> = addresses(new).flat_map(|own| moves.former(own).chain([own])).collect();
+        let repeats_move = is_moved(new) && names.iter().any(|name| was_moved(name));
+        let only_moves = is_moved(new) && new.actions.is_no_op() && new.details.import.is_none();
+        if only_moves && !repeats_move && can_be_paired(new) {
+            continue;
         }
+
+        // Whatever is not known to be another change stays in. An action can do anything to a resource.
+        let olds: Vec<&Resource<'a>> =
+            names.iter().filter_map(|name| by_address.get(name)).flatten().copied().collect();
+        let is_other = |old: &&Resource<'a>| {
+            let is_renamed = new.actions == Actions::Delete && in_new_resource(old, side, plan);
+            can_be_paired(old) && !in_resource(old, side, new) && !is_renamed
+        };
+        let can_tell = can_be_paired(new) && !repeats_move && !olds.is_empty() && plan.plan.invocations.is_empty();
+        if !(can_tell && olds.iter().all(is_other)) {
+            returning.extend(names.iter().copied().map(str::to_owned));
+        }
+        changed.extend(names.into_iter().map(str::to_owned));
     }
-    addresses
+
+    let outputs: BTreeMap<_, _> = stopped.outputs.iter().map(|output| (&output.name, output)).collect();
+    for new in plan.outputs.iter().filter(|one| !one.actions.is_no_op()) {
+        // An unknown output follows from the resources, if there are any.
+        let returns = outputs.get(&new.name).is_some_and(|old| match old.after {
+            Shown::Unknown => stopped.resources.is_empty(),
+            _ => in_value([old.before.as_ref(), Some(&old.after)], side, Some(&new.after)),
+        });
+        let name = format!("output.{}", new.name);
+        returning.extend(returns.then(|| name.clone()));
+        changed.insert(name);
+    }
+    for invocation in &plan.plan.invocations {
+        changed.insert(invocation.address.to_string());
+        returning.insert(invocation.address.to_string());
+    }
+    Likeness { changed: Touched::These(changed), returning: Touched::These(returning) }
 }
 
-fn cannot_be_paired(resource: &Resource<'_>) -> bool {
-    resource.address.contains(HIDDEN_KEY)
-        || resource.details.previous_address.is_some()
-        || resource.details.deposed.is_some()
+fn addresses<'r>(resource: &'r Resource<'_>) -> impl Iterator<Item = &'r str> {
+    resource.details.previous_address.as_deref().into_iter().chain([&*resource.address])
 }
 
-fn in_plan<'a>(stopped: &RedactedPlanView<'a>, side: StoppedSide, plan: &RedactedPlanView<'a>) -> bool {
-    if stopped.resources.iter().chain(&plan.resources).any(cannot_be_paired) || !plan.plan.invocations.is_empty() {
-        return true;
-    }
-
-    let resources: BTreeMap<_, _> = plan.resources.iter().map(|resource| (&resource.address, resource)).collect();
-    let changed = stopped.resources.iter().filter(|resource| !resource.actions.only_reads());
-    let mut results =
-        Vec::from_iter(changed.filter_map(|old| Some(in_resource(old, side, resources.get(&old.address)?))));
-
-    let outputs: BTreeMap<_, _> = plan.outputs.iter().map(|output| (&output.name, output)).collect();
-    for old in stopped.outputs.iter().filter(|output| !output.actions.is_no_op() && output.after != Shown::Unknown) {
-        let new = outputs.get(&old.name);
-        results.extend(new.map(|new| in_value([old.before.as_ref(), Some(&old.after)], side, Some(&new.after))));
-    }
-    results.is_empty() || results.contains(&true)
+const fn is_moved(resource: &Resource<'_>) -> bool {
+    resource.details.previous_address.is_some()
 }
 
+fn can_be_paired(resource: &Resource<'_>) -> bool {
+    resource.details.deposed.is_none() && addresses(resource).all(|address| !address.contains(HIDDEN_KEY))
+}
+
+/// Whether `new` may do to a resource what was stopped. That can be its values, or its creation or deletion itself.
 fn in_resource<'a>(stopped: &Resource<'a>, side: StoppedSide, new: &Resource<'a>) -> bool {
-    // What was stopped can be the creation or the deletion itself.
     let is_edit = |resource: &Resource<'_>| resource.actions == Actions::Update || is_revision(resource);
-    if !is_edit(new) || !(is_edit(stopped) || stopped.actions.replaces()) || new.details.import.is_some() {
-        return true;
+    let was_refused = side == StoppedSide::After;
+    match (&stopped.actions, &new.actions) {
+        _ if new.details.import.is_some() => true,
+        // No value is left of a deleted resource.
+        (Actions::Create | Actions::Update, Actions::Delete) if was_refused => false,
+        (Actions::Delete, Actions::Update) if was_refused => false,
+        (Actions::Update, creation) if creation.creates() => in_attributes(stopped, side, new),
+        _ if is_edit(new) && (is_edit(stopped) || stopped.actions.replaces()) => in_attributes(stopped, side, new),
+        _ => true,
     }
-    in_attributes(stopped, side, new)
+}
+
+/// Whether the plan may create a resource with the stopped values, as a rename without a `moved` block does.
+fn in_new_resource<'a>(stopped: &Resource<'a>, side: StoppedSide, plan: &RedactedPlanView<'a>) -> bool {
+    let mut created = plan.resources.iter().filter(|new| new.actions == Actions::Create && new.kind == stopped.kind);
+    created.any(|new| in_attributes(stopped, side, new))
 }
 
 fn in_attributes<'a>(stopped: &Resource<'a>, side: StoppedSide, new: &Resource<'a>) -> bool {
@@ -117,8 +150,16 @@ fn in_attributes<'a>(stopped: &Resource<'a>, side: StoppedSide, new: &Resource<'
         .iter()
         .filter(|one| !one.stays() && (one.after != Some(Shown::Unknown) || one.origin.is_some()));
     let results = changed.map(|old| {
-        attribute(new, &old.path)
-            .is_none_or(|new| in_value([old.before.as_ref(), old.after.as_ref()], side, new.after.as_ref()))
+        let values = [old.before.as_ref(), old.after.as_ref()];
+        // Another path of the same attribute can have the value, for example at another position in a list.
+        let may_have_it = |one: &Attribute<_>| one.path.is_empty() || one.name() == old.name();
+        match attribute(new, &old.path) {
+            Some(new) => in_value(values, side, new.after.as_ref()),
+            None if new.actions == Actions::Create && !new.attributes.iter().any(may_have_it) => {
+                old.path.is_empty() || in_value(values, side, None)
+            }
+            None => true,
+        }
     });
     results.reduce(|one, other| one || other).unwrap_or(true)
 }
@@ -165,18 +206,51 @@ fn collect(value: &Value<'_>, path: &str, leaves: &mut Leaves) {
 
 #[cfg(test)]
 mod tests {
+    use plangate_base::time::Timestamp;
     use plangate_plan::document::PlanDocument;
     use plangate_redacted_plan::RedactedPlan;
     use serde_json::{Value as Json, json};
 
+    use super::super::moves::Move;
     use super::*;
 
+    fn plan(resource: Json) -> RedactedPlan {
+        let resources = if resource.is_array() { resource } else { json!([resource]) };
+        let plan = json!({"format_version": "1.2", "resource_changes": resources}).to_string();
+        RedactedPlan::from_plan(&PlanDocument::parse_untrusted(plan.as_bytes()).unwrap(), &Default::default())
+    }
+
+    fn at(address: &str, previous: Option<&str>, change: Json) -> Json {
+        let mut resource = json!({"address": address, "type": "a", "change": change});
+        if let Some(previous) = previous {
+            resource["previous_address"] = json!(previous);
+        }
+        resource
+    }
+
+    /// Whether `new` changes the stopped resource, and whether it may bring back what was stopped.
+    fn relation(stopped: Json, side: StoppedSide, new: Json, moves: &Moves) -> (bool, bool) {
+        let [stopped, new] = [stopped, new].map(plan);
+        let (stopped, new) = (stopped.view().unwrap(), new.view().unwrap());
+        let (found, concerned) = (of_plans(&stopped, side, &new, moves), Touched::by_plan(&stopped));
+        (found.changed.may_overlap(&concerned), found.returning.may_overlap(&concerned))
+    }
+
     fn returns(stopped: Json, side: StoppedSide, new: Json) -> bool {
-        let [stopped, new] = [stopped, new].map(|change| {
-            let plan = json!({"format_version": "1.2", "resource_changes": [{"address": "a.b", "type": "a", "change": change}]});
-            RedactedPlan::from_plan(&PlanDocument::parse_untrusted(plan.to_string().as_bytes()).unwrap(), &Default::default())
-        });
-        in_plan(&stopped.view().unwrap(), side, &new.view().unwrap())
+        relation(at("a.b", None, stopped), side, at("a.b", None, new), &Moves::default()).1
+    }
+
+    fn with_actions(mut change: Json, actions: &[&str]) -> Json {
+        change["actions"] = json!(actions);
+        change
+    }
+
+    fn deletion() -> Json {
+        json!({"actions": ["delete"], "before": {"v": 2}, "after": null})
+    }
+
+    fn unchanged() -> Json {
+        json!({"actions": ["no-op"], "before": {"v": 2}, "after": {"v": 2}})
     }
 
     fn update(before: &Json, after: &Json) -> Json {
@@ -213,11 +287,73 @@ mod tests {
         for (field, value) in [
             ("after_sensitive", json!({"v": true})),
             ("after_unknown", json!({"v": true})),
-            ("actions", json!(["delete", "create"])),
+            ("importing", json!({"id": "other"})),
         ] {
             let mut new = update(&json!(2), &json!(3));
             new[field] = value;
             assert!(returns(update(&json!(2), &json!(30)), StoppedSide::After, new), "{field}");
+        }
+    }
+
+    #[test]
+    fn a_deletion_brings_back_only_a_rejected_destruction() {
+        let edit = || update(&json!(2), &json!(30));
+        let creation = json!({"actions": ["create"], "before": null, "after": {"v": 30}});
+        let replacement = || with_actions(edit(), &["delete", "create"]);
+        let other_replacement = || with_actions(update(&json!(2), &json!(3)), &["delete", "create"]);
+        for (rejected, new, expected) in [
+            (edit(), deletion(), false),
+            (creation.clone(), deletion(), false),
+            (deletion(), deletion(), true),
+            (replacement(), deletion(), true),
+            (deletion(), other_replacement(), true),
+            (replacement(), other_replacement(), true),
+            (edit(), other_replacement(), false),
+            (edit(), replacement(), true),
+            (edit(), creation.clone(), true),
+        ] {
+            assert_eq!(returns(rejected.clone(), StoppedSide::After, new.clone()), expected, "{rejected} {new}");
+        }
+        // The rollback of a deletion creates the resource.
+        assert!(returns(creation, StoppedSide::Before, deletion()));
+    }
+
+    #[test]
+    fn a_rename_without_a_move_does_not_remove_the_rejected_values() {
+        for (value, expected) in
+            [(json!({"v": 30}), true), (json!({"v": [30]}), true), (json!({"v": 3}), false), (json!({"w": 30}), false)]
+        {
+            let creation = json!({"actions": ["create"], "before": null, "after": value});
+            let new = json!([at("a.b", None, deletion()), at("a.new", None, creation)]);
+            let rejected = at("a.b", None, update(&json!(2), &json!(30)));
+            assert_eq!(relation(rejected, StoppedSide::After, new, &Moves::default()).1, expected, "{value}");
+        }
+    }
+
+    #[test]
+    fn a_move_brings_nothing_back_and_hides_nothing() {
+        let edit = |value| update(&json!(2), &json!(value));
+        let moved = |change| at("a.new", Some("a.b"), change);
+        let hidden = at(r#"a.new["(sensitive key 1)"]"#, Some("a.b"), unchanged());
+        for (rejected, new, expected) in [
+            (at("a.b", None, edit(30)), moved(unchanged()), (false, false)),
+            (at("a.b", None, deletion()), moved(unchanged()), (false, false)),
+            (at("a.b", None, edit(30)), moved(edit(3)), (true, false)),
+            (at("a.b", None, edit(30)), moved(edit(30)), (true, true)),
+            (at("a.b", None, deletion()), moved(deletion()), (true, true)),
+            (moved(unchanged()), moved(unchanged()), (true, true)),
+            (at("a.b", None, edit(30)), hidden, (true, true)),
+        ] {
+            let found = relation(rejected.clone(), StoppedSide::After, new.clone(), &Moves::default());
+            assert_eq!(found, expected, "{rejected} {new}");
+        }
+
+        let mut moves = Moves::default();
+        let applied = Move::in_plan(&plan(moved(unchanged())).view().unwrap());
+        moves.add(applied, &[Touched::These(["a.b".to_owned()].into())], Timestamp::EPOCH);
+        for (value, expected) in [(30, (true, true)), (3, (true, false))] {
+            let new = at("a.new", None, edit(value));
+            assert_eq!(relation(at("a.b", None, edit(30)), StoppedSide::After, new, &moves), expected, "{value}");
         }
     }
 }

@@ -12,7 +12,7 @@ use crate::ports::objects::{Objects, read_to_compare};
 pub(super) const HIDDEN_KEY: &str = "[\"(sensitive";
 
 /// The resources, outputs and actions that a plan changes.
-#[derive(Debug)]
+#[derive(Debug, Clone)]
 pub(crate) enum Touched {
     These(BTreeSet<String>),
     /// There is no plan, or it cannot be read.
@@ -59,7 +59,7 @@ impl Touched {
     }
 }
 
-pub(super) fn addresses(view: &RedactedPlanView<'_>) -> BTreeSet<String> {
+fn addresses(view: &RedactedPlanView<'_>) -> BTreeSet<String> {
     let mut found = BTreeSet::new();
     for resource in view.resources.iter().filter(|one| !one.actions.only_reads()) {
         found.insert(resource.address.to_string());
@@ -68,6 +68,15 @@ pub(super) fn addresses(view: &RedactedPlanView<'_>) -> BTreeSet<String> {
     found.extend(view.outputs.iter().filter(|one| !one.actions.is_no_op()).map(|one| format!("output.{}", one.name)));
     found.extend(view.plan.invocations.iter().map(|one| one.address.to_string()));
     found
+}
+
+/// Whether two addresses can name one object.
+pub(super) fn may_be_same(one: &str, other: &str) -> bool {
+    let stands_for = |hidden: &str, plain: &str| {
+        let rest = hidden.split_once(HIDDEN_KEY).and_then(|(start, _)| plain.strip_prefix(start));
+        rest.is_some_and(|rest| rest.starts_with('['))
+    };
+    one == other || stands_for(one, other) || stands_for(other, one)
 }
 
 /// `aws_iam_user.all["(sensitive key 1)"]` can be any instance of `aws_iam_user.all`.

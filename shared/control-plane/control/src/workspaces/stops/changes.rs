@@ -6,7 +6,7 @@ use plangate_records::audit::EventKind;
 use plangate_records::run::{Actor, Run};
 
 use super::Stops;
-use super::findings::{ComparedStop, Overlap, shown_overlap, touched_by};
+use super::findings::{ComparedStop, Overlap, likeness_to, shown_overlap, touched_by};
 use super::run_end::{overruled, overrules};
 use super::stop::{Cause, Stop, StoppedMerge};
 use super::withdrawn::WithdrawnChange;
@@ -46,9 +46,12 @@ pub async fn note_merge(
 /// Ends those of `candidates` whose change `plan` does not have. The caller knows that it has planned the newest commit of the target branch.
 pub async fn end_absent(context: &StepContext<'_>, plan: &Run, candidates: &[&Stop]) -> Result<(), Error> {
     let touched = Touched::by_run(context.objects, plan).await;
+    let moves = Stops::load(context.store, &plan.workspace).await?.moves;
     let mut absent = Vec::new();
     for stop in candidates.iter().copied().filter(|stop| stop.can_end_by(plan)) {
-        if !touched.may_overlap(&touched_by(context, stop).await?) {
+        let stopped = touched_by(context, stop).await?;
+        let found = Box::pin(likeness_to(context, &moves, (stop, &stopped), (plan, &touched))).await?;
+        if !found.changed.may_overlap(&stopped) {
             absent.push(stop.clone());
         }
     }

@@ -18,7 +18,7 @@ use crate::ports::store::Store;
 use crate::pull_requests::records;
 use crate::table::rows::RunRow;
 use crate::workspaces::branch_facts::{BranchFacts, BranchHead};
-use crate::workspaces::plan_comparison::{Touched, keeps, may_return};
+use crate::workspaces::plan_comparison::{Likeness, Moves, Touched, keeps, likeness};
 
 /// How much of a stopped change a run may bring back.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -85,12 +85,14 @@ pub(super) async fn compare(
     let mut findings = Vec::new();
     for stop in new {
         let stopped = touched_by(context, stop).await?;
-        let remaining = stopped.without(&touched);
+        let Likeness { changed, returning } =
+            Box::pin(likeness_to(context, &stops.moves, (stop, &stopped), (run, &touched))).await?;
+        let remaining = stopped.without(&changed);
         // Other runs may have applied the rest since, and the pull request itself has all that is left of its change.
         let is_own = !stop.has_older
             && run.pull_request().zip(stop.pull_request.as_ref()).is_some_and(|(own, id)| own.id.is_same(id));
 
-        let overlap = if !touched.may_overlap(&stopped) {
+        let overlap = if !changed.may_overlap(&stopped) {
             Overlap::Nothing
         } else if is_own || remaining.is_empty() {
             Overlap::Whole
@@ -99,7 +101,7 @@ pub(super) async fn compare(
         };
         findings.extend(match overlap {
             Overlap::Nothing => None,
-            _ if Box::pin(is_correction(context, stop, run)).await? => Some(finding(Detail::CorrectsStopped, stop)),
+            _ if !returning.may_overlap(&stopped) => Some(finding(Detail::CorrectsStopped, stop)),
             Overlap::Whole => Some(finding(Detail::RepeatsStopped, stop)),
             Overlap::Part(_) => Some(finding(Detail::RepeatsPartOfStopped, stop)),
         });
@@ -125,10 +127,23 @@ pub(super) fn is_of_later_merge(facts: Option<&BranchFacts>, stop: &Stop) -> boo
         && facts.later.iter().any(|change| change.pull_request == Some(id.number))
 }
 
-/// Whether `run` is known to set none of the stopped values.
-async fn is_correction(context: &StepContext<'_>, stop: &Stop, run: &Run) -> Result<bool, Error> {
-    let Some(stopped) = planned(context.store, &stop.run).await?.filter(|_| !stop.has_older) else { return Ok(false) };
-    Ok(!may_return(context.objects, &stopped, stop.side(), run).await)
+/// Compares a run with a stop. Each comes with the addresses that it touches.
+pub(super) async fn likeness_to(
+    context: &StepContext<'_>,
+    moves: &Moves,
+    (stop, stopped): (&Stop, &Touched),
+    (run, touched): (&Run, &Touched),
+) -> Result<Likeness, Error> {
+    let touched = moves.with_former(touched, stop.at);
+    if touched.may_overlap(stopped)
+        && !stop.has_older
+        && moves.are_known_since(stop.at)
+        && let Some(plan) = planned(context.store, &stop.run).await?
+        && let Some(found) = likeness(context.objects, (&plan, stop.side()), run, moves).await
+    {
+        return Ok(found);
+    }
+    Ok(Likeness::by_addresses(touched))
 }
 
 /// How much of `stop` the approvers of `run` were shown.

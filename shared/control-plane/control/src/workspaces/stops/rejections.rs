@@ -11,12 +11,12 @@ use plangate_records::run::{Actor, Run};
 use serde::{Deserialize, Serialize};
 
 use super::Stops;
-use super::findings::{ComparedStop, Overlap, planned, touched_by};
+use super::findings::{ComparedStop, Overlap, likeness_to, touched_by};
 use super::stop::{Cause, Stop, can_be_stored};
 use crate::context::StepContext;
 use crate::error::Error;
 use crate::ports::store::Store;
-use crate::workspaces::plan_comparison::{Touched, rejected_values_in};
+use crate::workspaces::plan_comparison::{Moves, Touched};
 
 /// Each costs a run the reading of a redacted plan.
 const MAX_REJECTIONS: usize = 20;
@@ -56,6 +56,10 @@ impl Rejections {
         }
     }
 
+    pub(super) fn all(&self) -> &[Stop] {
+        &self.0
+    }
+
     pub(super) fn has(&self, run: &RunId) -> bool {
         self.0.iter().any(|rejection| rejection.run == *run)
     }
@@ -82,6 +86,7 @@ impl Rejections {
     pub(super) async fn compare(
         &self,
         context: &StepContext<'_>,
+        moves: &Moves,
         reported: &[ComparedStop],
         run: &Run,
         compared: &mut ComparedRejections,
@@ -94,7 +99,7 @@ impl Rejections {
             if compared.overlap(rejection).is_some() {
                 continue;
             }
-            let overlap = Box::pin(overlap(context, rejection, run)).await?;
+            let overlap = Box::pin(overlap(context, moves, rejection, run)).await?;
             let detail = match overlap {
                 Overlap::Nothing => None,
                 _ if reported.iter().any(|stop| stop.reports(rejection)) => None,
@@ -123,18 +128,10 @@ pub async fn repeated_rejection(store: &dyn Store, run: &Run) -> Result<Option<S
     Ok(stops.rejected.0.iter().rfind(is_repeated).map(|rejection| rejection.by.clone()))
 }
 
-async fn overlap(context: &StepContext<'_>, rejection: &Stop, run: &Run) -> Result<Overlap, Error> {
+async fn overlap(context: &StepContext<'_>, moves: &Moves, rejection: &Stop, run: &Run) -> Result<Overlap, Error> {
     let concerned = touched_by(context, rejection).await?;
     let touched = Touched::by_run(context.objects, run).await;
-    if !touched.may_overlap(&concerned) {
-        return Ok(Overlap::Nothing);
-    }
-
-    let rejected = planned(context.store, &rejection.run).await?.filter(|_| !rejection.has_older);
-    let returning = match &rejected {
-        Some(rejected) => rejected_values_in(context.objects, rejected, run).await.unwrap_or(touched),
-        None => touched,
-    };
+    let returning = likeness_to(context, moves, (rejection, &concerned), (run, &touched)).await?.returning;
     if !returning.may_overlap(&concerned) {
         return Ok(Overlap::Nothing);
     }

@@ -41,6 +41,7 @@ pub(crate) async fn record_end(
         return stops.put(&run.workspace).map(Some);
     }
     let compared = &compared.stops;
+    Box::pin(stops.follow_moves(context, run)).await?;
 
     if run.has_succeeded() {
         let brings_merge = run.has_delivered() && run.pull_request().is_some_and(|source| source.merged);

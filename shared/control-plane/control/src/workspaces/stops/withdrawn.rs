@@ -15,7 +15,7 @@ use crate::table::retry::{Attempt, commit};
 use crate::table::rows::RunRow;
 use crate::workspaces::apply_history::ApplyHistory;
 use crate::workspaces::branch_facts::BranchFacts;
-use crate::workspaces::plan_comparison::{StoppedSide, Touched, may_return, undoes};
+use crate::workspaces::plan_comparison::{Moves, StoppedSide, Touched, likeness, undoes};
 
 const MAX_REMEMBERED_CHANGES: usize = 50;
 
@@ -77,22 +77,33 @@ impl WithdrawnChange {
         self.is_preview && self.pull_request.is_some_and(|number| stops.iter().any(|stop| stop.cancels(number)))
     }
 
-    async fn may_return_in(&self, context: &StepContext<'_>, run: &Run, touched: &Touched) -> Result<bool, Error> {
+    async fn may_return_in(
+        &self,
+        context: &StepContext<'_>,
+        moves: &Moves,
+        (run, touched): (&Run, &Touched),
+    ) -> Result<bool, Error> {
         let StepContext { store, objects, .. } = *context;
-        let Some(id) = &self.run else { return Ok(true) };
+        let Some(id) = self.run.as_ref().filter(|_| moves.are_known_since(self.at)) else { return Ok(true) };
         let Some(withdrawn) = planned(store, id).await? else {
             return Ok(!self.is_preview && self.approved_in.is_none());
         };
-        if !touched.may_overlap(&Touched::by_run(objects, &withdrawn).await) {
+        let concerned = Touched::by_run(objects, &withdrawn).await;
+        if !moves.with_former(touched, self.at).may_overlap(&concerned) {
             return Ok(false);
         }
+
+        let may_return = async |run: &Run| {
+            let found = likeness(objects, (&withdrawn, self.side), run, moves).await;
+            found.is_none_or(|found| found.returning.may_overlap(&concerned))
+        };
         if let Some(approved) = &self.approved_in
             && let Some(approved) = planned(store, approved).await?
-            && may_return(objects, &withdrawn, self.side, &approved).await
+            && may_return(&approved).await
         {
             return Ok(false);
         }
-        Ok(may_return(objects, &withdrawn, self.side, run).await)
+        Ok(may_return(run).await)
     }
 }
 
@@ -113,6 +124,21 @@ impl WithdrawnChanges {
                 oldest.description = format!("a change that was withdrawn on {} or earlier", oldest.at.day());
             }
         }
+    }
+
+    pub(super) const fn is_empty(&self) -> bool {
+        self.0.is_empty()
+    }
+
+    /// The addresses of each change that has a plan.
+    pub(super) async fn touched(&self, context: &StepContext<'_>) -> Result<Vec<Touched>, Error> {
+        let mut all = Vec::new();
+        for id in self.0.iter().filter_map(|change| change.run.as_ref()) {
+            if let Some(run) = planned(context.store, id).await? {
+                all.push(Touched::by_run(context.objects, &run).await);
+            }
+        }
+        Ok(all)
     }
 
     pub(super) fn forget_cancels_of(&mut self, ended: &[Stop]) {
@@ -180,7 +206,7 @@ async fn withdrawn_since(
     let mut changes = Vec::new();
     for change in later.into_iter().rev() {
         if change.pull_request.is_none_or(|number| !named.contains(&number))
-            && Box::pin(change.may_return_in(context, run, &touched)).await?
+            && Box::pin(change.may_return_in(context, &stops.moves, (run, &touched))).await?
         {
             named.extend(change.pull_request);
             changes.push(change.description.clone());
