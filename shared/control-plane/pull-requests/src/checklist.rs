@@ -92,7 +92,10 @@ impl Lister<'_> {
             _ if situation.is_unapplied(workspace) => self.of_unapplied(),
             _ if situation.survey.outdated_previews.contains(workspace) => only(self.update_branch()),
             Status::Applied => self.of_applied(),
-            Status::NoChanges => without_steps(ChangeState::NoChanges),
+            Status::NoChanges => {
+                let missed = situation.survey.missed_without_changes.get(workspace);
+                Checklist::from_steps(missed.cloned().unwrap_or_default(), ChangeState::NoChanges)
+            }
             _ if run.has_preview() => without_steps(ChangeState::PlanOnly),
             _ => Checklist { state: ChangeState::Canceled, steps: vec![self.plan_again()] },
         }

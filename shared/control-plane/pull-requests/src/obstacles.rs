@@ -1,9 +1,12 @@
 //! What keeps a pull request from being applied in a workspace, each with the step that removes it. It only computes.
 
+use std::collections::BTreeMap;
+
 use plangate_api::{Step, StepCode};
 use plangate_base::ids::WorkspaceId;
 use plangate_records::pull_request::command::listed;
 use plangate_records::pull_request::requirements::Stage;
+use plangate_records::run::lifecycle::Status;
 use plangate_records::settings::pull_requests::{ApplyTime, Requirement};
 
 use crate::requirements::{Requirements, UnmetRequirements};
@@ -58,6 +61,38 @@ impl Situation {
         !self.unmet(&self.requirements(workspace)).missed.is_empty()
     }
 
+    /// The workspaces in which an open pull request has no changes, although its merge has to meet requirements.
+    pub(crate) fn unchanged_with_requirements(&self) -> impl Iterator<Item = &WorkspaceId> {
+        self.newest.keys().filter(|id| {
+            self.stage() == Stage::Open
+                && !self.requirements(id).require.is_empty()
+                && self.newest_run(id).is_some_and(|run| run.status == Status::NoChanges)
+                && !self.is_beside(id)
+                && !self.is_unapplied(id)
+        })
+    }
+
+    /// The requirements that are missed in those. Such a merge would count as unreviewed in the next apply, because its files
+    /// can still change what a later plan does.
+    pub(crate) fn find_missed_without_changes(&self) -> BTreeMap<WorkspaceId, Vec<Step>> {
+        let is_for_branch = |id: &&WorkspaceId| !self.is_for_other_branch(id);
+        let missed = |id: &WorkspaceId| self.unmet(&self.requirements(id).without(Requirement::UpToDate)).missed;
+        let changed = self.newest.keys().filter(is_for_branch).filter(|id| self.is_unapplied(id));
+        let mut asked: Vec<Step> = changed.flat_map(missed).collect();
+        asked.dedup();
+
+        let why = "The plan has no changes, but otherwise the next merge would need a manual approval.";
+        let explained = |step: Step| if step.detail.is_some() { step } else { step.with_detail(why) };
+        let mut found = BTreeMap::new();
+        for id in self.unchanged_with_requirements().filter(is_for_branch) {
+            let steps: Vec<Step> = missed(id).into_iter().filter(|step| !asked.contains(step)).map(explained).collect();
+            if !steps.is_empty() {
+                found.insert(id.clone(), steps);
+            }
+        }
+        found
+    }
+
     /// Whether a running check is among them.
     pub(crate) fn has_running_checks(&self, workspace: &WorkspaceId) -> bool {
         !self.unmet(&self.requirements(workspace)).running.is_empty()
@@ -68,7 +103,7 @@ impl Situation {
         let unmet = self.unmet(&self.requirements(workspace).only(Requirement::ChecksPassed));
         let has_apply = self.pending_apply(workspace).is_some();
         let awaits_running = has_apply || self.stage() == Stage::Merged;
-        (has_apply || self.is_unapplied(workspace))
+        (has_apply || self.is_unapplied(workspace) || self.survey.missed_without_changes.contains_key(workspace))
             && (!unmet.missed.is_empty() || awaits_running && !unmet.running.is_empty())
     }
 

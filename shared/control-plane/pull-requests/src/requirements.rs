@@ -68,6 +68,11 @@ impl<'a> Requirements<'a> {
         self
     }
 
+    pub(crate) fn without(mut self, dropped: Requirement) -> Self {
+        self.require.retain(|one| *one != dropped);
+        self
+    }
+
     pub(crate) fn counts_merge_checks(&self) -> bool {
         self.require.contains(&Requirement::ChecksPassed) && (self.counts_all_checks || !self.named_checks.is_empty())
     }

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use plangate_api::{PullRequestReport, ReportedResult, ReportedWorkspace, RootModules, Standing};
+use plangate_api::{PullRequestReport, ReportedResult, ReportedWorkspace, RootModules, Standing, Step};
 use plangate_base::ids::{Person, RunId, WorkspaceId};
 use plangate_base::purpose::CommitId;
 use plangate_base::time::Timestamp;
@@ -119,6 +119,8 @@ pub(crate) struct Survey {
     pub(crate) default_branch: Option<String>,
     /// Reviews and checks, or why the forge never shows them.
     pub(crate) reviews: Option<Result<ReviewState, CallError>>,
+    /// The reviews and checks that an open pull request misses where it has no changes, and that no other workspace asks for.
+    pub(crate) missed_without_changes: BTreeMap<WorkspaceId, Vec<Step>>,
     /// Who could approve the apply in each workspace that lacks the change.
     pub(crate) approvals: BTreeMap<WorkspaceId, ExpectedApproval>,
     /// The person or bot who has opened the pull request, unless the account has no principal.

@@ -28,6 +28,7 @@ impl Situation {
         match (state, self.stage()) {
             _ if self.survey.mismatch.is_some() && matches!(outcome, Outcome::Expected) => State::Waiting,
             (State::Passed, Stage::Open) if self.missing_lock(workspace).is_some() => State::Waiting,
+            (State::Passed, _) if self.survey.missed_without_changes.contains_key(workspace) => State::Waiting,
             _ if !self.is_unapplied(workspace) => state,
             (State::Passed, Stage::Open | Stage::Merged) if self.rejection(workspace).is_some() => State::Failed,
             _ if self.survey.overtaken.contains(workspace) => State::Waiting,

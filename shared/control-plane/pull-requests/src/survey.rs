@@ -155,6 +155,10 @@ impl<'a> Surveyor<'a> {
             Box::pin(self.foresee_branch(situation)).await?;
             Box::pin(self.approvers(situation)).await?;
         }
+        if situation.unchanged_with_requirements().next().is_some() {
+            self.requirements(situation).await?;
+            situation.survey.missed_without_changes = situation.find_missed_without_changes();
+        }
         Ok(())
     }
 

@@ -1,5 +1,6 @@
 //! Routine work that needs no person, and trouble that somebody has to hear of.
 
+use plangate_api::ChangeState;
 use plangate_auto_approval::is_auto_approved;
 use plangate_control::workspaces::news::NewsEvent;
 use plangate_git_hosts::{Check, CheckState, Checks};
@@ -58,6 +59,41 @@ async fn an_update_that_is_unreviewed_or_has_changes_still_requires_a_person() {
         team.lands(ANA, BOB).await;
         assert_eq!(reasons(&team.waiting().await.unwrap()), [expected]);
     }
+}
+
+#[tokio::test]
+async fn a_pull_request_without_changes_asks_for_the_review_that_the_next_merge_would_miss() {
+    for apply in ["on-merge", "after-merge", "before-merge"] {
+        let mut team = Team::new(json!({ "apply": apply })).await;
+        team.lands(ANA, DAN).await;
+        team.says(1, ANA, "apply").await;
+        while team.approves(DAN).await {}
+        let number = team.host.get().open_with(ANA, Resources::new());
+        team.reruns_job(number).await;
+        assert_eq!(team.world.runs().pop().unwrap().status, Status::NoChanges, "{apply}");
+        assert!(!team.host.get().passes(number), "{apply}");
+        let status = team.host.get().status(number);
+        let comment = team.host.get().pull(number).shown.clone();
+        let needs_review = ChangeState::NeedsReview.in_words();
+        assert!(status.starts_with(needs_review) && comment.contains(needs_review), "{status} {comment}");
+
+        team.reviews(number, DAN).await;
+        assert!(team.host.get().passes(number), "{apply}");
+        team.checks(number, Checks::Failed(vec!["lint".to_owned()])).await;
+        team.webhook(number).await;
+        assert!(!team.host.get().passes(number), "{apply}");
+        team.checks(number, Checks::Passed).await;
+        assert!(team.host.get().passes(number), "{apply}");
+    }
+}
+
+#[tokio::test]
+async fn a_pull_request_without_changes_passes_where_no_review_is_required() {
+    let mut team = Team::new(json!({ "apply": "after-merge", "require": [] })).await;
+    let number = team.host.get().open_with(ANA, Resources::new());
+    team.reruns_job(number).await;
+    assert_eq!(team.world.runs().pop().unwrap().status, Status::NoChanges);
+    assert!(team.host.get().passes(number));
 }
 
 #[tokio::test]
