@@ -200,5 +200,5 @@ fn a_long_page_begins_folded_but_hides_no_address() {
     assert!(!plan(3).contains("<details><summary>"));
     let long = plan(100);
     assert_eq!(long.matches("<details><summary>").count(), 100);
-    assert!(long.contains("<b>aws_x.r107</b> <small>k0, k1, k2, k3, …</small></summary>"), "{long}");
+    assert!(long.contains("<b>aws_x.r107</b> <small>k0, k1, k2, k3 and 2 more</small></summary>"), "{long}");
 }

@@ -1,5 +1,7 @@
 //! One incident is one entry of `plangate status`, and one cause is dismissed everywhere.
 
+use std::collections::BTreeSet;
+
 use plangate_api::{
     CauseName, Document, Hold, Incident, PlacedProblem, ProblemKind, StepKind, StopKind, StopOrigin, find_dismissals,
     find_problems, group_incidents,
@@ -95,6 +97,15 @@ async fn an_event_in_staging_is_one_incident_with_one_step_and_one_dismissal() {
             assert_eq!(incident.dismiss_everywhere(), None, "{kind:?}");
             let steps = incident.commands();
             assert_eq!(Vec::from_iter(steps.iter().map(|step| step.action)), [action]);
+
+            let details = incident.details().join("\n");
+            let is_told = |one: &&PlacedProblem<'_>| {
+                let action = one.problem.next.as_ref().map(|step| step.action.trim_end_matches('.'));
+                action.is_some_and(|action| details.contains(action))
+            };
+            let told = incident.problems.iter().filter(is_told).filter_map(|one| one.problem.next.as_ref());
+            let told = BTreeSet::from_iter(told.map(|step| (step.code, &step.action)));
+            assert_eq!(BTreeSet::from_iter(told.iter().map(|(code, _)| code)).len(), told.len(), "{details}");
 
             let stop = incident.problems.iter().find(|one| one.problem.origin.is_some()).unwrap();
             let name = CauseName::Run(stop.problem.run.clone().unwrap());
