@@ -139,7 +139,7 @@ pub(crate) enum Command {
     Cancel(Cancel),
     /// Plan an expired run again. You do not become a proposer of the new run, so you can still approve it
     Renew(Renew),
-    /// Dismiss a stopped (rejected, canceled or rolled-back) change, and the pause of auto-approval that it causes
+    /// Dismiss a stopped (rejected, canceled or rolled-back) change, and the pause of auto-approval that it causes, or a failed plan
     Dismiss(Dismiss),
     /// Add a note to a run's audit log, even after the run has finished
     Annotate(Annotate),

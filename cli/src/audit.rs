@@ -205,6 +205,7 @@ fn description(event: &EventKind, moment: fn(Timestamp) -> String) -> String {
             let corrects = corrects.map_or(String::new(), |place| format!(", corrects event {place}"));
             format!("annotated{corrects}: {}", inert(note))
         }
+        EventKind::RunDismissed { note, ended } => format!("{ended}: {}", inert(note)),
         EventKind::BundlePurged { bundle, reason, shown } => {
             let more = if *shown { ", with the run's redacted plan, summary and logs" } else { "" };
             format!("bundle {bundle} purged{more}: {}", inert(reason))

@@ -159,7 +159,7 @@ def a_run_ends_once(facts):
         if ends and (ends[0]["what"].get("failure") or {}).get("reason") != run.failure:
             yield run.id, f"its record failed by {run.failure}, its chain by {ends[0]['what'].get('failure')}"
         after = [event["what"]["type"] for event in run.events[ends[0]["seq"]:]] if ends else []
-        if set(after) - {"decision-without-effect", "run-annotated"}:
+        if set(after) - {"decision-without-effect", "run-annotated", "run-dismissed"}:
             yield run.id, f"after its end its chain goes on with {after}"
         events = [event["what"]["type"] for event in run.events]
         if events[:1] != ["run-proposed"] or events.count("run-proposed") != 1:

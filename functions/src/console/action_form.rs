@@ -1,61 +1,74 @@
-//! The buttons that act on a run or a workspace. A button gives no permission: its action is checked when it arrives.
+//! The buttons that act on a run or a workspace. A page has a button only if the checks of its action pass now. The button gives no
+//! permission: they are made again when it is pressed.
 
 use askama::Template;
 use askama::filters::HtmlSafe;
-use plangate_base::digest::Digest;
-use plangate_base::ids::{RunId, WorkspaceId};
-use plangate_control::Refusal;
+use plangate_api::ErrorCode;
+use plangate_base::ids::RunId;
+use plangate_control::actions::{check_drift, dismiss};
+use plangate_control::retry_run::{Recovery, check_recovery, check_retry};
 use plangate_control::workspaces::dismissal::Dismissed;
+use plangate_control::{Error, Refusal};
+use plangate_records::audit::DismissalEffect;
+use plangate_records::run::Run;
+use plangate_records::settings::grant::Action;
 
+use super::action_token::{ActionToken, ConsoleAction};
+use super::pages::words::title;
+use super::recovery::RecoveryTarget;
 use super::visit::Visit;
-use crate::secret::Secret;
+use crate::api::reading::readable;
 
-pub(super) enum ConsoleAction {
-    Cancel(RunId),
-    Interrupt(RunId),
-    Retry(RunId),
-    Dismiss(WorkspaceId, Dismissed),
-    CheckDrift(WorkspaceId),
-    UndoDrift(WorkspaceId),
-    /// Undoes this apply, unless another one has followed.
-    RollBack(RunId),
+/// What a page can offer for an action.
+pub(super) enum Offered {
+    Form(Box<ActionForm>),
+    /// A press would get this refusal.
+    Impossible(Refusal),
+    /// This console takes no actions.
+    Disabled,
 }
 
-impl ConsoleAction {
-    /// Reads a token of this session: `ACTION.TARGET.RANDOM.SIGNATURE`. Also returns what tells it from all other tokens.
-    pub(super) fn from_token(session: &Secret, token: &str) -> Option<(Self, Digest)> {
-        let (content, _) =
-            token.rsplit_once('.').filter(|(content, signature)| session.has_signed(content, signature))?;
-
-        let mut parts = content.split('.');
-        let action = match (parts.next()?, parts.next()?) {
-            ("cancel", run) => Self::Cancel(run.parse().ok()?),
-            ("interrupt", run) => Self::Interrupt(run.parse().ok()?),
-            ("retry", run) => Self::Retry(run.parse().ok()?),
-            ("dismiss", target) => {
-                let (workspace, name) = target.split_once('/')?;
-                let name = name.parse().map(Dismissed::Merge).or_else(|_| name.parse().map(Dismissed::Run));
-                Self::Dismiss(workspace.parse().ok()?, name.ok()?)
+impl Offered {
+    pub(super) async fn new(visit: &Visit<'_>, action: ConsoleAction) -> Self {
+        if !visit.takes_actions() {
+            return Self::Disabled;
+        }
+        match Box::pin(ActionForm::new(visit, action)).await {
+            Ok(form) => Self::Form(Box::new(form)),
+            Err(Error::Refused(refusal)) => Self::Impossible(refusal),
+            // A damaged record of one workspace must not take the inbox down.
+            Err(error) => {
+                tracing::error!(%error, "the checks of a button have failed");
+                Self::Impossible(Refusal::new(ErrorCode::Unavailable, "plangate cannot check the next step now"))
             }
-            ("check-drift", workspace) => Self::CheckDrift(workspace.parse().ok()?),
-            ("undo-drift", workspace) => Self::UndoDrift(workspace.parse().ok()?),
-            ("roll-back", run) => Self::RollBack(run.parse().ok()?),
-            _ => return None,
-        };
-        Some((action, Digest::of(content.as_bytes())))
+        }
     }
 
-    fn name_and_target(&self) -> (&'static str, String) {
+    pub(super) fn into_form(self) -> Option<ActionForm> {
         match self {
-            Self::Cancel(run) => ("cancel", run.to_string()),
-            Self::Interrupt(run) => ("interrupt", run.to_string()),
-            Self::Retry(run) => ("retry", run.to_string()),
-            Self::Dismiss(workspace, Dismissed::Run(run)) => ("dismiss", format!("{workspace}/{run}")),
-            Self::Dismiss(workspace, Dismissed::Merge(number)) => ("dismiss", format!("{workspace}/{number}")),
-            Self::CheckDrift(workspace) => ("check-drift", workspace.to_string()),
-            Self::UndoDrift(workspace) => ("undo-drift", workspace.to_string()),
-            Self::RollBack(run) => ("roll-back", run.to_string()),
+            Self::Form(form) => Some(*form),
+            Self::Impossible(_) | Self::Disabled => None,
         }
+    }
+}
+
+/// A run as a confirmation names it.
+#[derive(Template)]
+#[template(path = "named_run.html")]
+struct NamedRun {
+    id: RunId,
+    title: Option<String>,
+}
+
+impl HtmlSafe for NamedRun {}
+
+impl NamedRun {
+    fn new(run: &Run) -> Self {
+        Self { id: run.id.clone(), title: run.title().map(|_| title(run)) }
+    }
+
+    const fn from_id(id: RunId) -> Self {
+        Self { id, title: None }
     }
 }
 
@@ -64,6 +77,12 @@ impl ConsoleAction {
 pub(super) struct ActionForm {
     action: ConsoleAction,
     token: String,
+    /// The run that the action is about, or goes back to.
+    run: Option<NamedRun>,
+    /// The apply that a rollback undoes.
+    undone: Option<NamedRun>,
+    /// What a dismissal would end.
+    ends: DismissalEffect,
     /// Whether the configuration is the likely cause of the failure. A retry is then not the main button.
     pub(super) may_need_fix: bool,
 }
@@ -71,13 +90,41 @@ pub(super) struct ActionForm {
 impl HtmlSafe for ActionForm {}
 
 impl ActionForm {
-    /// Returns `None` if this console takes no actions.
-    pub(super) fn new(visit: &Visit<'_>, action: ConsoleAction) -> Result<Option<Self>, Refusal> {
-        if !visit.takes_actions() {
-            return Ok(None);
-        }
-        let (name, target) = action.name_and_target();
-        let content = format!("{name}.{target}.{}", Secret::random()?.reveal());
-        Ok(Some(Self { action, token: format!("{content}.{}", visit.session.sign(&content)), may_need_fix: false }))
+    async fn new(visit: &Visit<'_>, action: ConsoleAction) -> Result<Self, Error> {
+        let Visit { api, caller, .. } = *visit;
+        let mut shown = String::new();
+        let mut undone = None;
+        let mut ends = DismissalEffect::default();
+
+        let run = match &action {
+            // Their page has read the run, and has chosen between the two.
+            ConsoleAction::Cancel(run) | ConsoleAction::Interrupt(run) => Some(NamedRun::from_id(run.clone())),
+            ConsoleAction::Retry(run) => {
+                let run = readable(api, caller, run.as_str(), Action::Read).await?;
+                check_retry(api.store, caller, &run).await?;
+                Some(NamedRun::new(&run))
+            }
+            ConsoleAction::CheckDrift(workspace) => {
+                check_drift::require_possible(api.store, caller, workspace).await?;
+                None
+            }
+            ConsoleAction::Recover(recovery, workspace) => {
+                let target = RecoveryTarget::find(visit, *recovery, workspace).await?;
+                check_recovery(api.store, caller, &target.run).await?;
+                shown = target.key();
+                undone = target.undone.as_ref().map(NamedRun::new);
+                Some(NamedRun::new(&target.run))
+            }
+            ConsoleAction::Dismiss(workspace, name) => {
+                ends = dismiss::preview(api.store, caller, workspace, name).await?;
+                if ends.is_empty() {
+                    return Err(Refusal::new(ErrorCode::InvalidRequest, "there is nothing to dismiss").into());
+                }
+                name.run().cloned().map(NamedRun::from_id)
+            }
+        };
+
+        let token = ActionToken::issue(visit.session, &action, &shown)?;
+        Ok(Self { action, token, run, undone, ends, may_need_fix: false })
     }
 }

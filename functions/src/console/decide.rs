@@ -14,6 +14,7 @@ use plangate_records::run::batch::MAX_BATCH_RUNS;
 use plangate_records::settings::grant::Action;
 
 use super::answers::{Answer, Area, Page, sentence};
+use super::press::{once, press_id};
 use super::token::Token;
 use super::visit::{Console, Entry, Visit};
 use crate::api::reading::readable;
@@ -146,10 +147,21 @@ fn shown(token: &Token) -> Result<Digest, Refusal> {
     Ok(approval_digest(projection, token.findings))
 }
 
-/// Uses a token, and does what the API would do. Returns the run, or its renewal.
+/// Acts once for a token. Returns the run, or its renewal.
 async fn act(visit: &Visit<'_>, token: &Token, button: Button, reason: Option<&str>) -> Result<RunId, Error> {
+    let name = match button {
+        Button::Decide(Choice::Approve) => "approve",
+        Button::Decide(Choice::Reject) => "reject",
+        Button::Renew => "renew",
+    };
+    let action = async { Ok(Box::pin(carry_out(visit, token, button, reason)).await?.to_string()) };
+    let run = once(visit, press_id(&token.id, &[name, reason.unwrap_or_default()]), action).await?;
+    run.parse().map_err(|_| Error::RecordInvalid { what: "a press", error: run })
+}
+
+/// Does what the API would do.
+async fn carry_out(visit: &Visit<'_>, token: &Token, button: Button, reason: Option<&str>) -> Result<RunId, Error> {
     let (api, caller) = (visit.api, visit.caller);
-    visit.use_once(&token.id).await?;
     let Button::Decide(choice) = button else {
         return Ok(renewals::renew(&api.step(), caller, &token.run).await?.run.id);
     };

@@ -9,9 +9,11 @@
 
 mod act;
 mod action_form;
+mod action_token;
 mod answers;
 mod decide;
 mod pages;
+mod press;
 mod provider;
 mod recovery;
 mod request;

@@ -1,10 +1,10 @@
-//! The buttons that propose a rollback, or to undo drift. They choose the configuration as the commands do.
+//! The configuration that a rollback or an undo of drift proposes. It is chosen as the commands do, for the button and for its press.
 
 use plangate_api::ErrorCode;
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_control::actions::purge::purged_bundle;
 use plangate_control::pull_requests::merge_status::MergeStatus;
-use plangate_control::retry_run::{Recovery, recover};
+use plangate_control::retry_run::Recovery;
 use plangate_control::workspaces::last_applied::last_applied;
 use plangate_control::{Error, Refusal};
 use plangate_records::run::Run;
@@ -13,29 +13,39 @@ use plangate_records::run::rollback::{Applies, MAX_PAGES_WITHOUT_CHANGES, PAGE};
 use plangate_records::settings::grant::Action;
 
 use super::visit::Visit;
-use crate::api::reading::readable;
 use crate::api::run_list::{self, Filter};
 
 fn impossible(message: &str) -> Error {
     Refusal::new(ErrorCode::InvalidRequest, message).into()
 }
 
-/// Returns the new run.
-pub(super) async fn undo_drift(visit: &Visit<'_>, workspace: &WorkspaceId) -> Result<RunId, Error> {
-    visit.caller.require(Action::Propose, Some(workspace))?;
-    let current = last_applied(visit.api.store, workspace).await?;
-    let current = current.ok_or_else(|| impossible("the workspace has no applied configuration to restore"))?;
-    propose(visit, Recovery::UndoDrift, &current).await
+pub(super) struct RecoveryTarget {
+    /// The run with the configuration.
+    pub(super) run: Run,
+    /// The last apply, if that is rolled back.
+    pub(super) undone: Option<Run>,
 }
 
-/// Returns the new run. `shown` is the last apply when the page was made.
-pub(super) async fn roll_back(visit: &Visit<'_>, shown: &RunId) -> Result<RunId, Error> {
-    let shown = readable(visit.api, visit.caller, shown.as_str(), Action::Propose).await?;
-    let (runs, _) = list(visit, &shown.workspace, &[Status::Applied, Status::Failed], None).await?;
-    let applies = Applies::among(&runs).ok_or_else(|| impossible("no recent run was applied in this workspace"))?;
-    if applies.last.fence > shown.fence {
-        return Err(impossible("another run has been applied since this page was opened. Open the page again"));
+impl RecoveryTarget {
+    pub(super) async fn find(visit: &Visit<'_>, recovery: Recovery, workspace: &WorkspaceId) -> Result<Self, Error> {
+        visit.caller.require(Action::Propose, Some(workspace))?;
+        if recovery == Recovery::Rollback {
+            return before_last_apply(visit, workspace).await;
+        }
+        let current = last_applied(visit.api.store, workspace).await?;
+        let run = current.ok_or_else(|| impossible("the workspace has no applied configuration to restore"))?;
+        Ok(Self { run, undone: None })
     }
+
+    /// Names both runs, so that a press can tell whether they are still those of its confirmation.
+    pub(super) fn key(&self) -> String {
+        format!("{}/{}", self.run.id, self.undone.as_ref().map_or("", |run| run.id.as_str()))
+    }
+}
+
+async fn before_last_apply(visit: &Visit<'_>, workspace: &WorkspaceId) -> Result<RecoveryTarget, Error> {
+    let (runs, _) = list(visit, workspace, &[Status::Applied, Status::Failed], None).await?;
+    let applies = Applies::among(&runs).ok_or_else(|| impossible("no recent run was applied in this workspace"))?;
     if applies.last.is_proposed_as_rollback() {
         return Err(impossible(
             "the last apply was a rollback itself. Only the CLI can choose a run: `plangate rollback --to`",
@@ -48,7 +58,7 @@ pub(super) async fn roll_back(visit: &Visit<'_>, shown: &RunId) -> Result<RunId,
         let merged = MergeStatus::find(store, candidate).await?.map(|status| status != MergeStatus::Unmerged);
         let purged = purged_bundle(store, &candidate.workspace, &candidate.bundle.digest).await?;
         if candidate.can_be_default_of_rollback(merged, purged.is_some()) {
-            return propose(visit, Recovery::Rollback, candidate).await;
+            return Ok(RecoveryTarget { run: candidate.clone(), undone: Some(applies.last.clone()) });
         }
     }
     Err(impossible(
@@ -77,8 +87,4 @@ async fn list(
 ) -> Result<(Vec<Run>, Option<RunId>), Error> {
     let filter = Filter { workspace: Some(workspace.clone()), statuses: statuses.to_vec(), ..Filter::default() };
     run_list::records(visit.api, visit.caller, &filter, before, PAGE).await
-}
-
-async fn propose(visit: &Visit<'_>, recovery: Recovery, target: &Run) -> Result<RunId, Error> {
-    Ok(recover(&visit.api.step(), visit.caller, recovery, target, &visit.api.new_run_id()?).await?.id)
 }

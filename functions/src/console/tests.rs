@@ -4,6 +4,7 @@ mod actions;
 mod advice;
 mod configuration;
 mod decisions;
+mod dismissals;
 mod drift;
 mod failure_links;
 mod failures;
@@ -182,12 +183,16 @@ impl World {
         })
         .await;
 
-        // Lists read the status from the head of the run's chain.
+        self.list_status(&id).await;
+        id
+    }
+
+    /// Lists read the status from the head of the run's chain.
+    async fn list_status(&self, id: &RunId) {
         let is_head = |item: &Item| item.key.pk.contains(id.as_str()) && item.key.sk == "HEAD";
         let mut head = self.store.items().into_iter().find(is_head).unwrap();
-        head.attributes.insert("status".to_owned(), self.record(&id).await.status.as_str().to_owned());
+        head.attributes.insert("status".to_owned(), self.record(id).await.status.as_str().to_owned());
         self.store.transact(vec![Write::Put(head)]).await.unwrap();
-        id
     }
 
     /// Stores a policy with these fields as a run's step does, and returns its digest.

@@ -3,14 +3,12 @@
 use std::sync::OnceLock;
 
 use plangate_api::ErrorCode;
-use plangate_base::digest::Digest;
 use plangate_base::ids::RunId;
 use plangate_control::access::Caller;
 use plangate_control::console_urls::ConsoleUrls;
 use plangate_control::refused_callers::RefusedRequest;
-use plangate_control::sessions::{self, Session};
+use plangate_control::sessions::Session;
 use plangate_control::slack_links::LinkKind;
-use plangate_control::{Error, Refusal};
 
 use super::answers::Answer;
 use super::provider::Provider;
@@ -124,17 +122,5 @@ impl Visit<'_> {
     /// Sends the browser to a page of the console.
     pub(super) fn redirect(&self, path: &str) -> Answer {
         Answer::Redirect { address: format!("{}{path}", self.api.console), cookies: Vec::new() }
-    }
-
-    /// Records the use of a form's token, and refuses a second one.
-    pub(super) async fn use_once(&self, token: &Digest) -> Result<(), Error> {
-        if sessions::use_once(self.api.store, token, &Secret::random()?.digest(), self.api.now).await? {
-            return Ok(());
-        }
-        Err(Refusal::new(
-            ErrorCode::InvalidRequest,
-            "this form was already submitted, and works only once. Open the page again",
-        )
-        .into())
     }
 }

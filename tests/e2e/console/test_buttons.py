@@ -26,8 +26,9 @@ def test_every_button_works_with_the_permissions_of_console_actions_alone(tmp_pa
         run = shop.propose().wait("queued")
         bob.act(f"/runs/{canceled.id}", "cancel", "twice the same")
         assert canceled.end() == "canceled"
-        assert carol.act(f"/workspaces/{shop.name}", "dismiss", "it was a duplicate") == shop.id
-        assert "Dismiss" not in carol.page(f"/workspaces/{shop.name}")
+        assert carol.act(f"/workspaces/{shop.name}", "dismiss", "it was a duplicate") == f"{shop.id}#dismissals"
+        page = carol.page(f"/workspaces/{shop.name}")
+        assert "Dismiss…" not in page and "it was a duplicate" in page
 
         run.wait("awaiting_approval").approve()
         post.reached()

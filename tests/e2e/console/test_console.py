@@ -195,7 +195,7 @@ def test_a_person_without_a_terminal_signs_in_at_the_provider_and_only_a_fresh_o
         browser.open(f"{console}/workspaces")
         browser.evaluate(f"document.querySelector('main').innerHTML = {json.dumps(form)}")
         browser.click("[value=approve]")
-        assert "already submitted" in text(browser) and "decision-without-effect" not in run.happened()
+        assert browser.evaluate("location.pathname") == f"/runs/{run.id}" and "decision-without-effect" not in run.happened()
 
     found = world.search.places([client_secret, *secrets])
     assert {place for places in found.values() for place in places} == {f"ssm://{SECRET_PARAMETER}"}

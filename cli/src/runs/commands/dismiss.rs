@@ -51,8 +51,8 @@ pub(crate) fn dismiss(api: &Api<'_>, console: &Console, args: Dismiss) -> Result
 
     console.note(&match is_dismissed {
         true => format!(
-            "{subject} is dismissed: it no longer pauses auto-approval in that workspace, and later runs can make the \
-             same change without a finding about it; `plangate status` lists what remains"
+            "{subject} is dismissed: in that workspace, it no longer pauses auto-approval, causes a finding in later \
+             runs, or is listed as a failed plan; `plangate status` lists what remains"
         ),
         false => format!("nothing is dismissed for {subject}; `plangate status` lists each stopped change and pause"),
     });

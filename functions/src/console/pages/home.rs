@@ -55,7 +55,7 @@ pub(in crate::console) async fn page(visit: &Visit<'_>) -> Result<Answer, Error>
     let (undecided, has_more_waiting) = newest(visit, vec![Status::AwaitingApproval], WAITING_PAGES).await?;
     let is_moving = |status: &Status| *status != Status::AwaitingApproval && !status.is_terminal();
     let (moving, has_more_moving) = newest(visit, Status::ALL.iter().copied().filter(is_moving).collect(), 1).await?;
-    let problems = Problems::for_inbox(visit, &workspaces, &[undecided.as_slice(), &moving].concat()).await?;
+    let problems = Problems::for_inbox(visit, &workspaces, &[undecided.as_slice(), &moving].concat()).await;
 
     let groups = groups_of(api.store, caller.person()).await?;
     let by_id: BTreeMap<&str, &Document> = workspaces.iter().map(|one| (one.id.as_str(), one)).collect();

@@ -5,9 +5,9 @@ use askama::Template;
 use askama::filters::HtmlSafe;
 use plangate_api::{NextStep, RunView, StepKind};
 use plangate_base::display::{capital, inert};
-use plangate_base::ids::RunId;
-use plangate_control::Refusal;
+use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_control::actions::cancel::{may_cancel, may_interrupt};
+use plangate_control::retry_run::Recovery;
 use plangate_control::workspaces::dismissal::Dismissed;
 use plangate_records::failure::FailureReason;
 use plangate_records::protocol::receipt::PhaseFailure;
@@ -16,7 +16,9 @@ use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
 
 use super::reader::has_cli;
-use crate::console::action_form::{ActionForm, ConsoleAction};
+use crate::console::action_form::{ActionForm, Offered};
+use crate::console::action_token::ConsoleAction;
+use crate::console::answers::sentence;
 use crate::console::visit::Visit;
 
 #[derive(Default, Template)]
@@ -41,41 +43,47 @@ impl HtmlSafe for NextSteps {}
 
 impl NextSteps {
     /// The steps for a problem of a workspace. Its line links to the `shown` run, and says what to merge.
-    pub(super) fn for_problem(visit: &Visit<'_>, steps: &[NextStep], shown: Option<&RunId>) -> Result<Self, Refusal> {
+    pub(super) async fn for_problem(visit: &Visit<'_>, steps: &[NextStep], shown: Option<&RunId>) -> Self {
         let mut next = Self::default();
         for step in steps.iter().filter(|step| step.action != StepKind::OpenPullRequest) {
             let merge = step.pull_request.as_ref().map(|id| Dismissed::Merge(id.number));
             let name = step.run.clone().map(Dismissed::Run).or(merge).filter(|_| step.action == StepKind::Dismiss);
             let dismiss = name.map(|name| ConsoleAction::Dismiss(step.workspace.clone(), name));
-            next.add(visit, step, dismiss.or_else(|| recovery(step, shown)))?;
+            next.add(visit, step, dismiss.or_else(|| recovery(step, shown))).await;
         }
         next.runs.retain(|run| Some(run) != shown);
-        Ok(next)
+        next
     }
 
-    pub(super) fn for_command(sentence: &str, command: String) -> Self {
-        let advice = Advice { text: sentence.to_owned(), command: Some(command), needs_cli: true };
+    pub(super) fn for_command(text: &str, command: String) -> Self {
+        let advice = Advice { text: text.to_owned(), command: Some(command), needs_cli: true };
         Self { commands: vec![advice], ..Self::default() }
     }
 
-    pub(super) async fn for_run(visit: &Visit<'_>, view: &RunView) -> Result<Self, Refusal> {
+    pub(super) async fn for_run(visit: &Visit<'_>, view: &RunView) -> Self {
         let run = &view.run;
         let mut next = Self::default();
         // The step of a checklist says what to merge.
         let is_new = |step: &&NextStep| view.checklist.is_none() || step.action != StepKind::OpenPullRequest;
         for step in view.next_steps.iter().filter(is_new) {
             let retry = is_retry(step, run).then(|| ConsoleAction::Retry(run.id.clone()));
-            next.add(visit, step, retry.or_else(|| recovery(step, Some(&run.id))))?;
+            next.add(visit, step, retry.or_else(|| recovery(step, Some(&run.id)))).await;
         }
         for form in &mut next.forms {
             form.may_need_fix = run.failure.as_ref().is_some_and(may_need_fix);
         }
         if let Some(action) = way_to_stop(visit, run) {
-            next.forms.extend(ActionForm::new(visit, action)?);
+            next.forms.extend(Offered::new(visit, action).await.into_form());
         }
         next.runs.retain(|other| *other != run.id);
         next.lacks_cli = next.needs_cli() && !has_cli(visit).await;
-        Ok(next)
+        next
+    }
+
+    /// Adds the button that clears the failed plan of `run`, for a person who can.
+    pub(super) async fn offer_to_clear(&mut self, visit: &Visit<'_>, workspace: WorkspaceId, run: RunId) {
+        let action = ConsoleAction::Dismiss(workspace, Dismissed::FailedPlan(run));
+        self.forms.extend(Offered::new(visit, action).await.into_form());
     }
 
     pub(super) fn needs_cli(&self) -> bool {
@@ -90,28 +98,34 @@ impl NextSteps {
         self.forms.is_empty() && self.runs.is_empty() && self.commands.is_empty()
     }
 
-    fn add(&mut self, visit: &Visit<'_>, step: &NextStep, action: Option<ConsoleAction>) -> Result<(), Refusal> {
+    async fn add(&mut self, visit: &Visit<'_>, step: &NextStep, action: Option<ConsoleAction>) {
         let is_on_run_page = match step.action {
             StepKind::Show | StepKind::Watch => true,
             StepKind::Approve | StepKind::Renew => visit.takes_decisions(),
             StepKind::Cancel => visit.takes_actions() && step.by.is_none(),
             _ => false,
         };
-        match (action.map(|action| ActionForm::new(visit, action)).transpose()?.flatten(), &step.by) {
-            (Some(form), None) => self.forms.push(form),
-            (Some(_), Some(by)) => {
+        let offered = match action {
+            Some(action) => Some(Offered::new(visit, action).await),
+            None => None,
+        };
+        match (offered, &step.by) {
+            (Some(Offered::Form(form)), None) => self.forms.push(*form),
+            (Some(Offered::Impossible(refusal)), _) => {
+                self.commands.push(Advice { text: sentence(&refusal.message), command: None, needs_cli: false });
+            }
+            (Some(Offered::Form(_)), Some(by)) => {
                 let what = if step.action == StepKind::UndoDrift { "The undo of the drift" } else { "A retry" };
                 let text = format!("{what} has to come from {}, or nobody could approve the new run.", inert(by));
                 self.commands.push(Advice { text: text.replace('`', ""), command: None, needs_cli: false });
             }
-            (None, _) if is_on_run_page => self.runs.extend(step.run.clone()),
-            (None, _) => self.commands.push(Advice {
+            _ if is_on_run_page => self.runs.extend(step.run.clone()),
+            _ => self.commands.push(Advice {
                 text: describe(step),
                 command: step.command.as_deref().map(inert),
                 needs_cli: step.command.is_some() && step.action != StepKind::Comment,
             }),
         }
-        Ok(())
     }
 }
 
@@ -125,8 +139,10 @@ fn may_need_fix(failure: &PhaseFailure) -> bool {
 fn recovery(step: &NextStep, failed: Option<&RunId>) -> Option<ConsoleAction> {
     match step.action {
         StepKind::Repeat if step.run.as_ref() == failed => failed.cloned().map(ConsoleAction::Retry),
-        StepKind::UndoDrift => Some(ConsoleAction::UndoDrift(step.workspace.clone())),
-        StepKind::RollBack if step.run.is_none() => failed.cloned().map(ConsoleAction::RollBack),
+        StepKind::UndoDrift => Some(ConsoleAction::Recover(Recovery::UndoDrift, step.workspace.clone())),
+        StepKind::RollBack if step.run.is_none() => {
+            Some(ConsoleAction::Recover(Recovery::Rollback, step.workspace.clone()))
+        }
         _ => None,
     }
 }

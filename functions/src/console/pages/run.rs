@@ -101,7 +101,7 @@ impl Record {
                 .and_then(|log| tail(run, log)),
             logs: linked_logs(visit, run),
             progress: plan.and_then(|plan| Progress::of(visit, run, plan, log.as_ref())),
-            steps: NextSteps::for_run(visit, view).await?,
+            steps: NextSteps::for_run(visit, view).await,
             timeline: timeline::of(visit, run).await?,
         })
     }

@@ -92,6 +92,7 @@ fn words<'e>(event: &'e AuditEvent, run: &Run, is_merged: bool) -> Option<(Strin
         }
         EventKind::CancelRequested { note } => (format!("Asked to stop by {by}"), note.as_ref()),
         EventKind::RunAnnotated { note, .. } => (format!("Note by {by}"), Some(note)),
+        EventKind::RunDismissed { note, ended } => (format!("{by} {ended}"), Some(note)),
         EventKind::BundlePurged { reason, shown: true, .. } => {
             (format!("Configuration, plan and logs purged by {by}"), Some(reason))
         }

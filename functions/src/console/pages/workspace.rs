@@ -10,6 +10,7 @@ use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_control::access::not_permitted;
 use plangate_control::approvals::candidates::Candidates;
 use plangate_control::documents::workspace_named;
+use plangate_control::retry_run::Recovery;
 use plangate_control::{Error, Refusal};
 use plangate_page::Time;
 use plangate_plan::address::is_managed;
@@ -20,6 +21,7 @@ use plangate_records::settings::grant::Action;
 use serde_json::Value;
 
 use super::condition::ConditionBadge;
+use super::dismissals::Dismissals;
 use super::problems::Problems;
 use super::reader::has_cli;
 use super::run_lines::{RunLines, described};
@@ -28,7 +30,8 @@ use super::words::Link;
 use crate::api::run_list::Filter;
 use crate::api::{document_list, outputs, run_list, settings};
 use crate::browser::PROJECTION_LIMIT;
-use crate::console::action_form::{ActionForm, ConsoleAction};
+use crate::console::action_form::{ActionForm, Offered};
+use crate::console::action_token::ConsoleAction;
 use crate::console::answers::{Answer, Area, Page};
 use crate::console::visit::Visit;
 
@@ -67,6 +70,8 @@ struct History {
     has_drifted: bool,
     check_drift: Option<ActionForm>,
     roll_back: Option<ActionForm>,
+    open_rollback: Option<RunId>,
+    dismissals: Dismissals,
     approvers: Vec<String>,
     problems: Problems,
     runs: RunLines,
@@ -164,21 +169,24 @@ async fn history(visit: &Visit<'_>, id: &str) -> Result<Answer, Error> {
     let before: Option<RunId> = visit.query.get("before").parse().ok();
     let page = run_list::page(api, caller, &filter, before.as_ref(), RUNS).await?;
     let open = Vec::from_iter(page.runs.iter().filter(|view| !view.run.status.is_terminal()).cloned());
-    let problems = Problems::for_workspace(visit, &documents, &open).await?;
+    let problems = Problems::for_workspace(visit, &documents, &open).await;
     let [document] = documents;
     let condition = ConditionBadge::new(&document);
-    let Document { lock, known, drift, status, spec, .. } = document;
+    let Document { lock, known, drift, status, .. } = document;
     let (lock, current) = (lock.unwrap_or_default(), known.and_then(|known| known.current));
-    let can_check = current.is_some() && lock.frozen.is_empty() && caller.may(Action::Propose, Some(&workspace));
+    let open_rollback =
+        open.iter().map(|view| &view.run).find(|run| run.is_proposed_as_rollback() && !run.is_preview());
     // After a failed apply, its problem has the button.
-    let can_roll_back = can_check
-        && spec.pointer("/pull_requests/only") != Some(&Value::Bool(true))
-        && status.as_ref().is_some_and(|status| status.failed_apply.is_none());
-    let roll_back =
-        current.as_ref().filter(|_| can_roll_back).map(|current| ConsoleAction::RollBack(current.run.clone()));
+    let roll_back = if open_rollback.is_none() && status.as_ref().is_some_and(|status| status.failed_apply.is_none()) {
+        Offered::new(visit, ConsoleAction::Recover(Recovery::Rollback, workspace.clone())).await.into_form()
+    } else {
+        None
+    };
     let content = History {
-        roll_back: roll_back.map(|action| ActionForm::new(visit, action)).transpose()?.flatten(),
-        check_drift: ActionForm::new(visit, ConsoleAction::CheckDrift(workspace.clone()))?.filter(|_| can_check),
+        roll_back,
+        open_rollback: open_rollback.map(|run| run.id.clone()),
+        check_drift: Offered::new(visit, ConsoleAction::CheckDrift(workspace.clone())).await.into_form(),
+        dismissals: Dismissals::read(visit, &workspace).await?,
         head,
         current_pull_request: current
             .as_ref()

@@ -1,10 +1,12 @@
 //! The buttons for canceling, interrupting, retrying and dismissing.
 
 use plangate_control::ports::objects::Objects as _;
+use plangate_control::presses::Press;
 use plangate_records::audit::Chain;
 use plangate_records::protocol::keys::{claim_key, interruption_key};
 
 use super::*;
+use crate::console::press::press_id;
 
 impl World {
     /// The request that the button `name` on a page would send, if `role` gets one.
@@ -20,6 +22,19 @@ impl World {
         self.change(DocumentKind::Grant, person, |spec| spec["actions"] = json!(actions)).await;
     }
 
+    pub(super) async fn runner_claims(&self, run: &RunId) {
+        let claim = json!({ "schema": "plangate.claim.v1", "run": run, "workspace": workspace(), "holder": "runner", "fence": 1,
+                            "at": "2026-11-30T05:00:00Z" });
+        self.objects.put_new(&claim_key(&workspace(), run, 1), claim.to_string().into_bytes()).await.unwrap();
+    }
+
+    /// Sends a form, and returns the run that it leads to.
+    pub(super) async fn press(&self, request: Request) -> Run {
+        let answer = self.send(request).await;
+        assert_eq!(answer.status_code, 303, "{}", content(&answer));
+        self.record(&answer.headers["location"].rsplit('/').next().unwrap().parse().unwrap()).await
+    }
+
     /// A run of `ana` for which `bob` gets the button `name`, and the page with that button.
     async fn with_button(name: &str) -> (Self, RunId, String) {
         let world = Self::new().await;
@@ -33,9 +48,7 @@ impl World {
             .await;
 
         if name == "interrupt" {
-            let claim = json!({ "schema": "plangate.claim.v1", "run": run, "workspace": workspace(), "holder": "runner", "fence": 1,
-                                "at": "2026-11-30T05:00:00Z" });
-            world.objects.put_new(&claim_key(&workspace(), &run, 1), claim.to_string().into_bytes()).await.unwrap();
+            world.runner_claims(&run).await;
         }
 
         let mut place = format!("/runs/{run}");
@@ -73,9 +86,84 @@ async fn each_button_works_once_and_leaves_an_event_with_its_person() {
             name == "interrupt"
         );
 
-        assert!(content(&world.send(request).await).contains("already submitted"), "{name}");
+        // Carrying the action out again would now be refused.
+        edit_run(&world.store, &run, |run| run.status = Status::Applied).await;
+        assert_eq!(world.send(request).await.headers.get("location"), answer.headers.get("location"), "{name}");
         assert_eq!(world.events(&run).await, after);
     }
+}
+
+/// Claims the press of `request`, as a request does that has not finished yet.
+async fn begin_press(world: &World, request: &Request) -> Press {
+    let token = request.form.as_ref().unwrap().strip_prefix("act=").unwrap().rsplit_once('.').unwrap().0;
+    let id = press_id(&Digest::of(token.as_bytes()), &["a good reason"]);
+    let press = Press { id, attempt: Digest::of(b"first"), at: world.now() };
+    press.claim(&world.store).await.unwrap();
+    press
+}
+
+#[tokio::test]
+async fn a_second_press_waits_for_the_result_of_the_first() {
+    let (world, run, place) = World::with_button("retry").await;
+    let request = world.button("bob", &place, "retry").await.unwrap();
+    let first = begin_press(&world, &request).await;
+    let before = world.events(&run).await;
+
+    let finish = first.finish(&world.store, Some(Ok("/runs/first".to_owned())));
+    let (answer, finished) = futures_util::future::join(Box::pin(world.send(request)), finish).await;
+    finished.unwrap();
+    assert_eq!(answer.headers["location"], format!("{ORIGIN}/runs/first"));
+    assert_eq!(world.events(&run).await, before);
+}
+
+#[tokio::test]
+async fn a_press_that_has_crashed_or_met_an_outage_can_be_repeated() {
+    for has_crashed in [true, false] {
+        let (world, run, place) = World::with_button("retry").await;
+        let request = world.button("bob", &place, "retry").await.unwrap();
+        let first = begin_press(&world, &request).await;
+        if has_crashed {
+            world.wait(60);
+        } else {
+            first.finish(&world.store, None).await.unwrap();
+        }
+        assert_eq!(world.press(request).await.derived_from, Some(run));
+    }
+}
+
+#[tokio::test]
+async fn a_refused_form_works_with_a_corrected_reason() {
+    let (world, _, place) = World::with_button("dismiss").await;
+    let request = world.button("bob", &place, "dismiss").await.unwrap();
+    let form = request.form.as_ref().map(|form| form.replace("a+good+reason", "+"));
+    for _ in 0..2 {
+        assert_eq!(world.send(Request { form: form.clone(), ..request.clone() }).await.status_code, 400);
+    }
+    assert_eq!(world.send(request).await.status_code, 303);
+}
+
+#[tokio::test]
+async fn a_retry_from_another_page_leads_to_the_open_one() {
+    let (world, _, place) = World::with_button("retry").await;
+    let mut forms = Vec::new();
+    for role in ["ana", "bob", "ana"] {
+        forms.push(world.button(role, &place, "retry").await.unwrap());
+    }
+
+    let first = world.press(forms.remove(0)).await.id;
+    assert_eq!(world.press(forms.remove(0)).await.id, first);
+    edit_run(&world.store, &first, |run| fail(run, "plan-errored")).await;
+    assert_ne!(world.press(forms.remove(0)).await.id, first);
+}
+
+#[tokio::test]
+async fn a_retry_that_would_be_refused_is_not_offered() {
+    let (world, run, place) = World::with_button("retry").await;
+    edit_run(&world.store, &run, |run| run.options.destroy = true).await;
+    assert!(world.button("bob", &place, "retry").await.is_none());
+
+    world.allow("bob", &["read", "propose", "approve", "destroy"]).await;
+    assert!(world.button("bob", &place, "retry").await.is_some());
 }
 
 #[tokio::test]

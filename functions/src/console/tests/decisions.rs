@@ -42,7 +42,7 @@ async fn an_approval_names_the_shown_digest_and_the_surface_and_its_form_works_o
     let (content_of_token, signature) = token.rsplit_once('.').unwrap();
     for replayed in [token.clone(), format!("{content_of_token}.{}", signature.to_uppercase())] {
         let answer = world.send(approval(&session, &replayed)).await;
-        assert!(answer.status_code == 400 && content(&answer).contains("already submitted"), "{}", content(&answer));
+        assert_eq!(answer.headers["location"], format!("{ORIGIN}/runs/{run}"));
     }
     assert_eq!(world.store.events(&Chain::Run(run), 1, 100).await.unwrap(), events);
 }

@@ -1,64 +1,158 @@
 //! The buttons for a rollback and for undoing drift, and what the console says after a rejection.
 
-use std::sync::atomic::{AtomicU32, Ordering};
-
 use plangate_api::ProposeRequest;
 use plangate_base::types::Kind;
 use plangate_control::memory::MemoryTasks;
+use plangate_control::ports::store::Key;
+use plangate_control::retry_run::Recovery;
 use plangate_control::steps::conclude::conclude;
+use plangate_records::run::Actor;
+use plangate_records::run::state_tracker::StateTracker;
 
 use super::*;
+use crate::console::action_token::{ActionToken, ConsoleAction};
 use crate::secret::Secret;
 
-/// A token works only once, so each form gets its own.
-static SENT: AtomicU32 = AtomicU32::new(0);
+const PAGE: &str = "/workspaces/payments";
 
 impl World {
-    /// Sends a form with a token of this session, and returns the run that it has proposed, or the status of the refusal.
-    async fn act(&self, role: &str, action: &str) -> Result<Run, u16> {
+    /// An applied run that is the workspace's current configuration.
+    async fn current(&self, number: u8, message: &str) -> RunId {
+        let run = self.applied(number, message, json!([])).await;
+        self.list_status(&run).await;
+        let key = Key::new(format!("WS#{}", workspace()), "KNOWN");
+        let version = self.store.get(&key).await.unwrap().map_or(0, |item| item.version);
+        let mut tracker = StateTracker::new(workspace());
+        tracker.applied = Some(run.clone());
+        let item = Item { version, ..Item::new(key, serde_json::to_string(&tracker).unwrap()) };
+        self.store.transact(vec![Write::Put(item)]).await.unwrap();
+        run
+    }
+
+    /// The form that a page has for undoing the drift of `current`.
+    async fn undo_drift(&self, role: &str, current: &RunId) -> Request {
         let session = self.sign_in(role).await;
         let secret = Secret::parse(session.split_once('=').unwrap().1).unwrap();
-        let content = format!("{action}.random{}", SENT.fetch_add(1, Ordering::Relaxed));
-        let answer = self
-            .send(Request::post(&session, "/act", &[("act", &format!("{content}.{}", secret.sign(&content)))]))
-            .await;
-        match answer.headers.get("location") {
-            Some(address) => Ok(self.record(&address.rsplit('/').next().unwrap().parse().unwrap()).await),
-            None => Err(answer.status_code),
-        }
+        let action = ConsoleAction::Recover(Recovery::UndoDrift, workspace());
+        let token = ActionToken::issue(&secret, &action, &format!("{current}/")).unwrap();
+        Request::post(&session, "/act", &[("act", &token)])
     }
 }
 
 #[tokio::test]
-async fn a_rollback_proposes_the_former_configuration_with_the_checks_of_a_proposal() {
-    let mut world = World::new().await;
-    let first = world.applied(1, "Good", json!([])).await;
-    assert_eq!(world.act("ana", &format!("roll-back.{first}")).await.err(), Some(400), "there is nothing before it");
-    let last = world.applied(2, "Bad", json!([])).await;
+async fn a_rollback_names_its_runs_and_proposes_the_former_configuration() {
+    let world = World::new().await;
+    let first = world.current(1, "Good").await;
+    assert!(world.button("ana", PAGE, "roll-back").await.is_none(), "there is nothing before it");
+    let last = world.current(2, "Bad <b>").await;
+    assert!(world.button("bob", PAGE, "roll-back").await.is_none());
 
-    assert_eq!(world.act("bob", &format!("roll-back.{last}")).await.err(), Some(403));
-    assert_eq!(world.act("ana", &format!("roll-back.{first}")).await.err(), Some(400), "the page is outdated");
-    world.enabled.actions = false;
-    assert_eq!(world.act("ana", &format!("roll-back.{last}")).await.err(), Some(403));
-    world.enabled.actions = true;
+    let page = world.page(&world.sign_in("ana").await, PAGE).await;
+    let confirmation = page.split_once("Roll back…").unwrap().1;
+    assert!(confirmation.find(first.as_str()).unwrap() < confirmation.find(last.as_str()).unwrap());
+    assert!(confirmation.contains("Good") && !confirmation.contains("<b>"));
 
-    let run = world.act("ana", &format!("roll-back.{last}")).await.unwrap();
+    let run = world.press(world.button("ana", PAGE, "roll-back").await.unwrap()).await;
     assert!(run.is_proposed_as_rollback() && run.decision.is_none());
     assert_eq!(
         (run.kind, run.status, run.bundle),
         (Kind::Applicable, Status::Proposed, world.record(&first).await.bundle)
     );
+}
 
-    let only = json!({ "repository": "github.com/acme/shop", "only": true });
-    world.change(DocumentKind::Workspace, workspace().as_str(), |spec| spec["pull_requests"] = only).await;
-    assert_eq!(world.act("ana", &format!("roll-back.{last}")).await.err(), Some(400));
+#[tokio::test]
+async fn a_rollback_is_offered_exactly_where_its_press_works() {
+    for case in ["nothing", "rollback", "only", "purged", "frozen", "permission"] {
+        let world = World::new().await;
+        let first = world.current(1, "Good").await;
+        let last = world.current(2, "Bad").await;
+        let request = world.button("ana", PAGE, "roll-back").await.unwrap();
+
+        let only = json!({ "repository": "github.com/acme/shop", "only": true });
+        match case {
+            "rollback" => {
+                edit_run(&world.store, &last, |run| run.provenance.get_or_insert_default().rollback = true).await
+            }
+            "only" => {
+                world.change(DocumentKind::Workspace, workspace().as_str(), |spec| spec["pull_requests"] = only).await
+            }
+            "purged" => {
+                let digest = world.record(&first).await.bundle.digest;
+                let purge =
+                    json!({ "run": first, "by": Actor::gate("purge"), "reason": "a password", "at": world.now() });
+                let item = Item::new(Key::new(format!("PURGED#{}", workspace()), digest.hex()), purge.to_string());
+                world.store.transact(vec![Write::Put(item)]).await.unwrap();
+            }
+            "frozen" => {
+                let freeze = json!({ "request_id": "request-1", "reason": "an incident" });
+                assert_eq!(world.ask("administrator", "POST", "/v1/freeze", Some(freeze)).await.0, 200);
+            }
+            "permission" => world.allow("ana", &["read"]).await,
+            _ => {}
+        }
+
+        let is_offered = world.button("ana", PAGE, "roll-back").await.is_some();
+        let works = world.send(request).await.status_code == 303;
+        assert_eq!((is_offered, works), (case == "nothing", case == "nothing"), "{case}");
+    }
+}
+
+#[tokio::test]
+async fn a_recovery_is_refused_if_its_confirmation_has_named_other_runs() {
+    let world = World::new().await;
+    world.current(1, "Good").await;
+    let second = world.current(2, "Bad").await;
+    let forms = [world.button("ana", PAGE, "roll-back").await.unwrap(), world.undo_drift("ana", &second).await];
+    world.current(3, "Better").await;
+    for form in forms {
+        assert_eq!(world.send(form).await.status_code, 400);
+    }
+}
+
+#[tokio::test]
+async fn a_press_on_another_page_leads_to_the_open_rollback_or_undo() {
+    let world = World::new().await;
+    world.current(1, "Good").await;
+    let last = world.current(2, "Bad").await;
+    let mut rollbacks = Vec::new();
+    for _ in 0..3 {
+        rollbacks.push(world.button("ana", PAGE, "roll-back").await.unwrap());
+    }
+
+    let rollback = world.press(rollbacks.remove(0)).await.id;
+    assert!(world.button("ana", PAGE, "roll-back").await.is_none());
+    let undo = world.press(world.undo_drift("ana", &last).await).await;
+    assert!(undo.undoes_drift() && undo.derived_from == Some(last.clone()));
+
+    world.run(7).await;
+    assert_eq!(world.press(rollbacks.remove(0)).await.id, rollback);
+    assert_eq!(world.press(world.undo_drift("ana", &last).await).await.id, undo.id);
+
+    let cancel = world.button("ana", &format!("/runs/{rollback}"), "cancel").await.unwrap();
+    assert_eq!(world.press(cancel).await.status, Status::Canceled);
+    assert_ne!(world.press(rollbacks.remove(0)).await.id, rollback);
 }
 
 #[tokio::test]
 async fn undoing_drift_needs_propose_and_an_applied_configuration() {
     let world = World::new().await;
-    let action = format!("undo-drift.{}", workspace());
-    assert_eq!((world.act("bob", &action).await.err(), world.act("ana", &action).await.err()), (Some(403), Some(400)));
+    let run = world.run(1).await.id;
+    for (role, status) in [("bob", 403), ("ana", 400)] {
+        assert_eq!(world.send(world.undo_drift(role, &run).await).await.status_code, status);
+    }
+}
+
+#[tokio::test]
+async fn a_repeated_press_shows_the_first_drift_check_also_after_its_end() {
+    let world = World::new().await;
+    assert!(world.button("ana", PAGE, "check-drift").await.is_none(), "nothing is applied");
+    world.current(1, "Good").await;
+
+    let request = world.button("ana", PAGE, "check-drift").await.unwrap();
+    let check = world.press(request.clone()).await.id;
+    edit_run(&world.store, &check, |run| run.status = Status::NoChanges).await;
+    assert_eq!(world.press(request).await.id, check);
+    assert_ne!(world.press(world.button("ana", PAGE, "check-drift").await.unwrap()).await.id, check);
 }
 
 #[tokio::test]

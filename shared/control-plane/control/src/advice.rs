@@ -22,11 +22,12 @@ use crate::documents::find_workspace;
 use crate::error::Error;
 use crate::ports::store::Store;
 use crate::pull_requests::checklists::Checklists;
-use crate::pull_requests::records::{self, followed};
+use crate::pull_requests::records::followed;
 use crate::renewals;
 use crate::table::rows::{ChainRow, LockRow, RunRow};
 use crate::workspaces::apply_history::ApplyHistory;
 use crate::workspaces::branch_facts::contains_pull_request;
+use crate::workspaces::failed_runs;
 use crate::workspaces::last_applied::last_applied;
 use crate::workspaces::unread_outputs::last_reading;
 use crate::workspaces::workspace_overview::{self, can_roll_back, last_applicable};
@@ -260,8 +261,10 @@ async fn look_closer(
     if status.failed_apply.is_none() {
         status.checklist = Box::pin(checklist_of_standing(store, workspace, status)).await?;
     }
-    if let Some(last) = status.last_run.as_mut().filter(|last| last.status == Status::Failed) {
-        last.is_obsolete = is_obsolete(store, workspace, &last.id).await?;
+    if let Some(last) = status.last_run.as_mut().filter(|last| last.status == Status::Failed && !last.is_obsolete)
+        && let Some(row) = RunRow::find(store, &last.id).await?
+    {
+        last.is_obsolete = failed_runs::is_obsolete(store, &row.run).await?;
     }
     if let Some(candidates) = candidates.filter(|_| status.drift.is_some())
         && let Some(current) = last_applied(store, workspace).await?
@@ -364,18 +367,4 @@ async fn is_made_good(store: &dyn Store, workspace: &WorkspaceId, failed: &RunId
     let Some(last) = last.filter(|last| last > failed) else { return Ok(false) };
     let run = RunRow::load(store, &last).await?.run;
     Ok(run.status == Status::NoChanges && run.options.is_default())
-}
-
-/// Whether the last run is a plan that its pull request shows, or that pull request has nothing left to do in the workspace.
-async fn is_obsolete(store: &dyn Store, workspace: &WorkspaceId, id: &RunId) -> Result<bool, Error> {
-    let Some(RunRow { run, .. }) = RunRow::find(store, id).await? else { return Ok(false) };
-    if run.is_preview() {
-        return Ok(run.pull_request_id().is_some() && !run.looks_for_drift());
-    }
-    match run.pull_request() {
-        Some(source) if last_applicable(&mut ChainRow::of_workspace(store, workspace).await?).as_ref() == Some(id) => {
-            Ok(!records::find(store, &source.id).await?.unapplied.contains_key(workspace))
-        }
-        _ => Ok(false),
-    }
 }

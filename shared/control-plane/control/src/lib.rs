@@ -23,6 +23,7 @@ pub mod documents;
 mod error;
 mod limits;
 mod pause;
+pub mod presses;
 mod prices;
 pub mod principals;
 pub mod pull_requests;

@@ -5,20 +5,22 @@ use std::collections::{BTreeMap, VecDeque};
 use plangate_api::{ErrorCode, ProposeRequest};
 use plangate_base::digest::Digest;
 use plangate_base::ids::RunId;
-use plangate_base::purpose::{Message, Purpose};
+use plangate_base::purpose::{Message, PullRequestId, Purpose};
 use plangate_base::types::{Kind, PlanOptions};
 use plangate_records::failure::FailureReason;
 use plangate_records::run::{EarlierRun, Origin, Run};
 
 use crate::access::{Caller, hide_missing_run};
-use crate::actions::propose::{Channel, permit, propose_as, require_allowed, require_engine};
+use crate::actions::propose::{Channel, permit, propose_as, require_allowed, require_bundle, require_engine};
 use crate::context::StepContext;
 use crate::documents::known_workspace;
 use crate::error::{Error, Refusal};
+use crate::ports::store::Store;
 use crate::pull_requests::records;
 use crate::pull_requests::retries::{self, RetryRequest};
 use crate::table::rows::{ChainRow, RunRow};
 use crate::waiting::earlier_runs::later_runs;
+use crate::waiting::freeze_state::active_freeze_of;
 use crate::workspaces::older_files;
 use crate::workspaces::workspace_overview::last_applicable;
 
@@ -43,6 +45,19 @@ pub async fn retry(
     new: &RunId,
 ) -> Result<Retried, Error> {
     let run = RunRow::load(context.store, &request.run).await.map_err(hide_missing_run)?.run;
+    if let Some(id) = check_retry(context.store, caller, &run).await? {
+        retries::put(context.store, &id, request).await?;
+        return Ok(Retried::Requested);
+    }
+
+    let proposal = repetition(&run, &[], &request.id)?;
+    let proposed = Box::pin(submit(context, caller, &run, &proposal, &[], new)).await?;
+    Box::pin(retry_followers(context, caller, &run.id, &proposed.id)).await?;
+    Ok(Retried::Proposed(proposed.id))
+}
+
+/// Requires that `caller` can retry `run` now. Returns its pull request, if the retry is a command there.
+pub async fn check_retry(store: &dyn Store, caller: &Caller, run: &Run) -> Result<Option<PullRequestId>, Error> {
     permit(caller, &run.workspace, &run.options)?;
     if !run.status.is_terminal() || run.unlocks() {
         return Err(invalid("only a finished run can be retried, and not a run that removes a state lock"));
@@ -50,7 +65,7 @@ pub async fn retry(
 
     // Any proposer can name a pull request. It counts only for the plans that plangate shows there.
     if let Some(id) = run.pull_request_id().filter(|_| run.is_from_forge() || run.is_preview()) {
-        let record = records::find(context.store, &id).await?;
+        let record = records::find(store, &id).await?;
         if run.is_from_forge() || record.runs.contains_key(&run.workspace) {
             if run.is_side_run() && run.pinned.is_some() && run.local_pull_request().is_none() {
                 let command = format!("/plangate apply {}", run.workspace_name());
@@ -67,13 +82,11 @@ pub async fn retry(
             if !run.options.is_default() {
                 return Err(invalid("this run has plan options. To retry it, repeat its command in the pull request"));
             }
-            retries::put(context.store, &id, request).await?;
-            return Ok(Retried::Requested);
+            return Ok(Some(id));
         }
     }
-    let proposed = Box::pin(propose_again(context, caller, &run, &[], new)).await?;
-    Box::pin(retry_followers(context, caller, &run.id, &proposed.id)).await?;
-    Ok(Retried::Proposed(proposed.id))
+    check_proposal(store, caller, run, run.kind_to_repeat(), &run.options).await?;
+    Ok(None)
 }
 
 /// Why the configuration of an earlier run is proposed.
@@ -85,7 +98,16 @@ pub enum Recovery {
     UndoDrift,
 }
 
-/// Proposes the whole configuration of `target` as the applicable run `new`.
+/// Requires that `caller` can propose the whole configuration of `target` now.
+pub async fn check_recovery(store: &dyn Store, caller: &Caller, target: &Run) -> Result<(), Error> {
+    check_proposal(store, caller, target, Kind::Applicable, &PlanOptions::default()).await?;
+    match active_freeze_of(store, &target.workspace).await? {
+        Some(_) => Err(invalid("no run can be planned while the workspace is frozen")),
+        None => Ok(()),
+    }
+}
+
+/// Proposes the whole configuration of `target` as the applicable run `new`, or returns the open run that does the same.
 pub async fn recover(
     context: &StepContext<'_>,
     caller: &Caller,
@@ -104,9 +126,9 @@ pub async fn recover(
         purpose: Some(Purpose { message: Message::shortened(&message), ..former }),
         rollback: recovery == Recovery::Rollback,
         undo_drift: recovery == Recovery::UndoDrift,
-        ..repetition(target, &[], new)?
+        ..repetition(target, &[], new.as_str())?
     };
-    permit(caller, &request.workspace, &request.options)?;
+    check_recovery(context.store, caller, target).await?;
     submit(context, caller, target, &request, &[], new).await
 }
 
@@ -168,7 +190,25 @@ async fn propose_again(
     after: &[EarlierRun],
     new: &RunId,
 ) -> Result<Run, Error> {
-    submit(context, caller, run, &repetition(run, after, new)?, after, new).await
+    check_proposal(context.store, caller, run, run.kind_to_repeat(), &run.options).await?;
+    submit(context, caller, run, &repetition(run, after, new.as_str())?, after, new).await
+}
+
+/// The checks of the API for a proposal with the bundle of `first`.
+async fn check_proposal(
+    store: &dyn Store,
+    caller: &Caller,
+    first: &Run,
+    kind: Kind,
+    options: &PlanOptions,
+) -> Result<(), Error> {
+    permit(caller, &first.workspace, options)?;
+    let spec = known_workspace(store, &first.workspace).await?;
+    require_engine(&spec, options)?;
+    if kind == Kind::Applicable {
+        require_allowed(&first.workspace, &spec, &caller.to_proposer(), caller.is_bot())?;
+    }
+    require_bundle(store, first).await
 }
 
 async fn submit(
@@ -179,18 +219,13 @@ async fn submit(
     after: &[EarlierRun],
     new: &RunId,
 ) -> Result<Run, Error> {
-    let spec = known_workspace(context.store, &request.workspace).await?;
     let proposer = caller.to_proposer();
-    require_engine(&spec, &request.options)?;
-    if request.kind == Kind::Applicable {
-        require_allowed(&request.workspace, &spec, &proposer, caller.is_bot())?;
-    }
     propose_as(context, Channel::Console { first }, request, (&proposer, caller.actor()), after, new).await
 }
 
-fn repetition(run: &Run, after: &[EarlierRun], new: &RunId) -> Result<ProposeRequest, Error> {
+fn repetition(run: &Run, after: &[EarlierRun], request_id: &str) -> Result<ProposeRequest, Error> {
     Ok(ProposeRequest {
-        request_id: new.as_str().parse().map_err(|_| invalid("the run's id is not a valid request id"))?,
+        request_id: request_id.parse().map_err(|_| invalid("the request id is invalid"))?,
         workspace: run.workspace.clone(),
         kind: run.kind_to_repeat(),
         bundle: run.bundle.digest,

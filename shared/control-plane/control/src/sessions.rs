@@ -181,15 +181,6 @@ pub async fn end(store: &dyn Store, session: &Digest) -> Result<(), Error> {
     .await
 }
 
-/// Uses a token of a session. Returns whether this is its first use. `attempt` is random, and differs for each call.
-pub async fn use_once(store: &dyn Store, token: &Digest, attempt: &Digest, now: Timestamp) -> Result<bool, Error> {
-    commit(store, &attempt.hex(), async || match user_of(store, token).await? {
-        Some(user) => Ok(Attempt::Done(user == *attempt)),
-        None => Ok(Attempt::Write(vec![Write::Put(mark_used(token, attempt, now)?)], true)),
-    })
-    .await
-}
-
 async fn user_of(store: &dyn Store, secret: &Digest) -> Result<Option<Digest>, Error> {
     Ok(store.get(&used_key(secret)).await?.as_ref().map(rows::read).transpose()?)
 }

@@ -4,6 +4,7 @@
 pub mod announce;
 pub mod archive;
 mod chain;
+mod dismissal;
 mod event;
 pub mod history;
 pub mod measure;
@@ -13,6 +14,7 @@ mod shown;
 pub mod witness;
 
 pub use chain::{Chain, ChainHead, ChainNameError};
+pub use dismissal::DismissalEffect;
 pub use event::{AuditEvent, ChangedDocument, EVENT_LIMIT, EventKind, EventSchema, PolicyChecksStatus};
 pub use seal::{ChainError, SealedEvent, verify};
 pub use shown::{ShownFinding, ShownFindings};

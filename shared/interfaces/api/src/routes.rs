@@ -102,7 +102,7 @@ plangate_base::coded_enum! {
             .answers(201, of::<runs::RunAnswer>)
             .refuses(&[InvalidRequest, NotFound, NoSuchRoute, BundleMissing, LimitReached]),
         /// Dismisses the run's stopped (rejected, canceled or rolled-back) change, so that later runs get no finding
-        /// for bringing it back. See docs/guides/stops.md.
+        /// for bringing it back. A failed plan is cleared from the workspace's problems. See docs/guides/stops.md.
         DismissStop = "POST /v1/runs/{run}/dismiss-stop" => |_| iam("runs", "the `approve` permission")
             .takes(of::<stops::DismissRequest>)
             .answers(200, of::<stops::DismissAnswer>)

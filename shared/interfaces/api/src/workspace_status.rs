@@ -141,8 +141,8 @@ pub struct LastRun {
     pub status: Status,
     /// When it was proposed.
     pub proposed_at: Timestamp,
-    /// Whether the run's failure no longer matters, because it is only the plan of a pull request, or its pull request
-    /// was closed, reverted, or included in the apply of another one.
+    /// Whether the run's failure no longer matters, because an approver has cleared it, it is only the plan of a pull
+    /// request, or its pull request was closed, reverted, or included in the apply of another one.
     #[serde(skip_serializing_if = "std::ops::Not::not", default)]
     pub is_obsolete: bool,
 }

@@ -11,6 +11,7 @@ use crate::actions::propose;
 use crate::context::StepContext;
 use crate::documents::known_workspace;
 use crate::error::{Error, Refusal};
+use crate::ports::store::Store;
 use crate::runs::open::Proposal;
 use crate::table::retry::{Attempt, commit};
 use crate::table::rows::RunRow;
@@ -27,11 +28,7 @@ pub async fn check_drift(
     new: &RunId,
 ) -> Result<Run, Error> {
     let StepContext { store, workflow, now, .. } = *context;
-    caller.require(Action::Read, Some(workspace))?;
-    caller.require(Action::Propose, Some(workspace))?;
-    let name = known_workspace(store, workspace).await?.name;
-    let refusal =
-        |why: &str| Refusal::new(ErrorCode::InvalidRequest, format!("cannot check `{name}` for drift: {why}"));
+    permit(caller, workspace)?;
     let proposer = Proposer::drift();
 
     let run = commit(store, new.as_str(), async || {
@@ -43,23 +40,7 @@ pub async fn check_drift(
             }
         }
 
-        if active_freeze_of(store, workspace).await?.is_some() {
-            return Err(refusal("the workspace is frozen").into());
-        }
-        if is_applying(store, workspace).await? {
-            return Err(refusal("an apply is in progress").into());
-        }
-        let applied = StateTrackerRow::load(store, workspace).await?.tracker.applied;
-        let applied = applied.ok_or_else(|| refusal("the workspace has no applied configuration to compare with"))?;
-        let applied = RunRow::load(store, &applied).await?.run;
-
-        let planned = match Box::pin(branch_files::find(store, workspace)).await? {
-            Some(files) => Box::pin(older_files::run_with(store, workspace, &files)).await?.ok_or_else(|| {
-                refusal(&format!("the CI job of `{}` has not planned {} yet", files.branch, files.name()))
-            })?,
-            None => applied.clone(),
-        };
-
+        let (applied, planned) = find_runs(store, workspace).await?;
         let options = Default::default();
         let proposal = Proposal::drift_check(&applied, planned.bundle.digest, &options, &proposer, caller.actor());
         let check = row.put(workspace, &LastLook { run: new.clone(), at: now })?;
@@ -69,4 +50,40 @@ pub async fn check_drift(
 
     propose::start(workflow, &run).await;
     Ok(run)
+}
+
+/// Requires that `caller` can start a drift check now.
+pub async fn require_possible(store: &dyn Store, caller: &Caller, workspace: &WorkspaceId) -> Result<(), Error> {
+    permit(caller, workspace)?;
+    let (_, planned) = find_runs(store, workspace).await?;
+    propose::require_bundle(store, &planned).await
+}
+
+fn permit(caller: &Caller, workspace: &WorkspaceId) -> Result<(), Refusal> {
+    caller.require(Action::Read, Some(workspace))?;
+    caller.require(Action::Propose, Some(workspace))
+}
+
+/// The applied run, and the run whose files a check plans.
+async fn find_runs(store: &dyn Store, workspace: &WorkspaceId) -> Result<(Run, Run), Error> {
+    let name = known_workspace(store, workspace).await?.name;
+    let refusal =
+        |why: &str| Refusal::new(ErrorCode::InvalidRequest, format!("cannot check `{name}` for drift: {why}"));
+    if active_freeze_of(store, workspace).await?.is_some() {
+        return Err(refusal("the workspace is frozen").into());
+    }
+    if is_applying(store, workspace).await? {
+        return Err(refusal("an apply is in progress").into());
+    }
+    let applied = StateTrackerRow::load(store, workspace).await?.tracker.applied;
+    let applied = applied.ok_or_else(|| refusal("the workspace has no applied configuration to compare with"))?;
+    let applied = RunRow::load(store, &applied).await?.run;
+
+    let planned = match Box::pin(branch_files::find(store, workspace)).await? {
+        Some(files) => Box::pin(older_files::run_with(store, workspace, &files)).await?.ok_or_else(|| {
+            refusal(&format!("the CI job of `{}` has not planned {} yet", files.branch, files.name()))
+        })?,
+        None => applied.clone(),
+    };
+    Ok((applied, planned))
 }

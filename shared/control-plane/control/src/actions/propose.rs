@@ -25,7 +25,7 @@ use crate::ports::store::{Key, Store, Write};
 use crate::ports::workflow::Workflow;
 use crate::pull_requests::merge_status::MergeStatus;
 use crate::runs::open::{Proposal, open};
-use crate::runs::unmerged;
+use crate::runs::{open_runs, unmerged};
 use crate::table::keys::{chain_head_key, config_key};
 use crate::table::prefetch::PrefetchedStore;
 use crate::table::requests::IdempotentRequest;
@@ -339,7 +339,7 @@ pub(crate) async fn propose_as(
             Channel::Api { bucket } | Channel::PullRequest { bucket, .. } => {
                 record(context, bucket, &proposal, run, writes).await
             }
-            Channel::Console { first } => record_again(context, &proposal, first, run, writes).await,
+            Channel::Console { first } => Box::pin(record_unless_open(context, &proposal, first, run, writes)).await,
         }
     })
     .await?;
@@ -422,13 +422,39 @@ pub(crate) async fn record_again(
     run: &RunId,
     with: Vec<Write>,
 ) -> Result<Attempt<Run>, Error> {
-    let purged = purged_bundle(context.store, &first.workspace, &first.bundle.digest).await?;
+    require_bundle(context.store, first).await?;
+    record_with(context, proposal, first.bundle.clone(), run, with).await
+}
+
+/// As [`record_again`], unless an open run does the same already. That one is then the answer.
+async fn record_unless_open(
+    context: &StepContext<'_>,
+    proposal: &Proposal<'_>,
+    first: &Run,
+    run: &RunId,
+    with: Vec<Write>,
+) -> Result<Attempt<Run>, Error> {
+    // The search and the proposal read one version of the ledger, so a proposal in between makes the transaction fail.
+    let ledger = [chain_head_key(&Chain::Workspace(first.workspace.clone()))];
+    let mut store = PrefetchedStore::of(context.store, &ledger).await?;
+    store.reuse(ledger);
+
+    let new = proposal.to_run(first.bundle.clone(), run, context.now);
+    match open_runs::duplicate_of(&store, &new).await? {
+        Some(open) => Ok(Attempt::Done(open)),
+        None => record_again(&StepContext { store: &store, ..*context }, proposal, first, run, with).await,
+    }
+}
+
+/// Requires that the bundle of `first` is not purged.
+pub(crate) async fn require_bundle(store: &dyn Store, first: &Run) -> Result<(), Error> {
+    let purged = purged_bundle(store, &first.workspace, &first.bundle.digest).await?;
     // A run after the purge has uploaded the bundle again.
     if let Some(purged) = purged.filter(|purged| purged.at >= first.proposed_at) {
         let message = format!("the configuration of {} was purged at {}", first.id, purged.at);
         return Err(Refusal::new(ErrorCode::BundleMissing, message).into());
     }
-    record_with(context, proposal, first.bundle.clone(), run, with).await
+    Ok(())
 }
 
 /// As [`record`], for a bundle that an earlier run names. `admit` checks that it is still there.

@@ -166,6 +166,16 @@ pub(crate) fn pause_key(workspace: &WorkspaceId) -> Key {
     Key::new(workspace_partition(workspace), "PAUSE")
 }
 
+/// The key of how many dismissals a workspace has had.
+pub(crate) fn dismissals_key(workspace: &WorkspaceId) -> Key {
+    Key::new(workspace_partition(workspace), "DISMISSALS")
+}
+
+/// The key of one dismissal, by its number in the workspace.
+pub(crate) fn dismissal_key(workspace: &WorkspaceId, number: u64) -> Key {
+    Key::new(workspace_partition(workspace), format!("DISMISSAL#{number}"))
+}
+
 /// The key of the status of a workspace's migration.
 pub(crate) fn migration_key(workspace: &WorkspaceId) -> Key {
     Key::new(workspace_partition(workspace), "MIGRATION")

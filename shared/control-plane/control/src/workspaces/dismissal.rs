@@ -14,13 +14,32 @@ pub enum Dismissed {
     Run(RunId),
     /// The cancellation of the merged pull request with this number, which needs no run.
     Merge(u64),
+    /// Only the failure of this run's plan. A stop or a pause that the run has caused stays.
+    FailedPlan(RunId),
 }
 
 impl Dismissed {
+    /// The run that it names.
+    pub const fn run(&self) -> Option<&RunId> {
+        match self {
+            Self::Run(run) | Self::FailedPlan(run) => Some(run),
+            Self::Merge(_) => None,
+        }
+    }
+
+    /// The number of the pull request that it names.
+    pub const fn merge(&self) -> Option<u64> {
+        match self {
+            Self::Merge(number) => Some(*number),
+            Self::Run(_) | Self::FailedPlan(_) => None,
+        }
+    }
+
     pub(crate) fn names_stop(&self, stop: &Stop) -> bool {
         match self {
             Self::Run(run) => stop.run == *run,
             Self::Merge(number) => stop.cancels(*number),
+            Self::FailedPlan(_) => false,
         }
     }
 
@@ -28,6 +47,7 @@ impl Dismissed {
         match self {
             Self::Run(run) => cause.run.as_ref() == Some(run),
             Self::Merge(number) => cause.cancels(*number),
+            Self::FailedPlan(_) => false,
         }
     }
 

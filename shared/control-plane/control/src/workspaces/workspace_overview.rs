@@ -32,6 +32,7 @@ use crate::waiting::freeze_state::GlobalFreezeRow;
 use crate::workspaces::apply_history::ApplyHistory;
 use crate::workspaces::ci_jobs;
 use crate::workspaces::dismissal::Dismissed;
+use crate::workspaces::failed_runs;
 use crate::workspaces::migration::{MigrationRow, has_leave_freeze};
 use crate::workspaces::pauses::WorkspacePause;
 use crate::workspaces::stops::Stops;
@@ -49,6 +50,11 @@ pub(crate) fn last_applicable(ledger: &mut ChainRow) -> Option<RunId> {
 /// The same, by the workspace.
 pub async fn last_proposed(store: &dyn Store, workspace: &WorkspaceId) -> Result<Option<RunId>, Error> {
     Ok(last_applicable(&mut ChainRow::of_workspace(store, workspace).await?))
+}
+
+/// The last run that was proposed in the workspace of a ledger, other than a check.
+pub(crate) fn last_run(ledger: &mut ChainRow) -> Option<RunId> {
+    ledger.attributes().get(LAST_RUN)?.parse().ok()
 }
 
 /// Notes a new run in the ledger of its workspace. Checks for drift and before an apply do not count.
@@ -70,7 +76,8 @@ pub(crate) async fn statuses(
     let gate_is_frozen = GlobalFreezeRow::load(store).await?.freeze.frozen.is_some();
     let locks = read(store, workspaces, lock_key).await?;
     let Holders { statuses: holders, stuck } = holders(store, &locks).await?;
-    let last_runs = last_runs(store, workspaces).await?;
+    let mut last_runs = last_runs(store, workspaces).await?;
+    failed_runs::mark_cleared(store, &mut last_runs).await?;
     let mut problems = problems(store, workspaces).await?;
     let credentials = RefusedCredentials::load(store).await?;
     let (rate_limits, _) = RateLimits::load(store).await?;

@@ -17,7 +17,12 @@ async fn presses_retry(world: &World, person: &str, run: &RunId) -> Result<Retri
     let session: Session = serde_json::from_value(session).unwrap();
     let caller = session.caller(&world.store, "", world.now()).await.unwrap().unwrap();
 
-    let request = RetryRequest { id: world.now().to_string(), run: run.clone(), session, at: world.now() };
+    let request = RetryRequest {
+        id: format!("press-{}", world.now().unix_seconds()),
+        run: run.clone(),
+        session,
+        at: world.now(),
+    };
     retry(&world.context(), &caller, &request, &RunId::new(world.now(), [7; 10])).await
 }
 
@@ -99,6 +104,27 @@ async fn the_retry_of_a_failed_plan_only_plans() {
 
     assert_eq!((world.runs().len(), world.applies().len()), (2, 0));
     assert_eq!(world.record().await.runs[&workspace(1)], world.runs()[1].id);
+}
+
+#[tokio::test]
+async fn two_presses_that_are_read_together_start_one_run() {
+    let (applying, failed) = failed_apply().await;
+    let planning = World::new(1, before_merge()).await;
+    planning.reports(&commit('a'), 1, 1).await;
+    planning.all_become(Kind::PlanOnly, Status::Failed).await;
+    planning.reconcile().await.unwrap();
+    let plan = planning.runs()[0].id.clone();
+
+    for (world, run) in [(applying, failed), (planning, plan)] {
+        let before = world.runs().len();
+        for _ in 0..2 {
+            presses_retry(&world, "cleo", &run).await.unwrap();
+        }
+        for _ in 0..2 {
+            world.reconcile().await.unwrap();
+            assert_eq!(world.runs().len(), before + 1);
+        }
+    }
 }
 
 #[test]

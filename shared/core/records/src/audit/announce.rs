@@ -161,6 +161,7 @@ impl<'a> Announcer<'a> {
             | EventKind::NotificationFailed { .. }
             | EventKind::CancelRequested { .. }
             | EventKind::RunAnnotated { .. }
+            | EventKind::RunDismissed { .. }
             | EventKind::BundlePurged { .. }
             | EventKind::RunOpened { .. }
             | EventKind::RunMerged { .. }

@@ -12,6 +12,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::audit::chain::{Chain, ChainHead};
+use crate::audit::dismissal::DismissalEffect;
 use crate::audit::shown::ShownFindings;
 use crate::automated_review::ReviewRecord;
 use crate::failure::FailureReason;
@@ -261,6 +262,14 @@ pub enum EventKind {
         #[serde(skip_serializing_if = "Option::is_none", default)]
         #[schemars(range(min = 1))]
         corrects: Option<u64>,
+    },
+    /// An approver dismissed what the run had caused in its workspace. The run's record does not change.
+    RunDismissed {
+        /// The approver's reason.
+        #[schemars(with = "schema::Words")]
+        note: String,
+        /// What that has ended.
+        ended: DismissalEffect,
     },
     /// An administrator deleted the uploaded configuration of a finished run. The run's record keeps the digest.
     BundlePurged {
