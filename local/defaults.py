@@ -8,6 +8,8 @@ from .slack import CHANNEL
 from .stack import ACCOUNT, REGION
 
 PARAMETERS = new_installation.default_parameters()
+# The installer enables these only with single sign-on. `make up` has them, so that people can try the console.
+CONSOLE_BUTTONS = {"ConsoleDecisions": "ENABLED", "ConsoleActions": "ENABLED"}
 POLICY = new_installation.default_policy()
 # The parameters of a workspace's stack.
 ROLES = workspace_access.role_parameters("aws", ACCOUNT, workspace_access.aws_policy("aws", workspace_access.SUGGESTED_POLICY), [])

@@ -88,6 +88,11 @@ class Gate:
     administrator: str
     parameters: dict = dataclasses.field(default_factory=dict)
 
+    def read_parameters(self) -> None:
+        """Takes the parameters from the deployed stack, for a gate that another process has deployed."""
+        deployed = self.stack.client("cloudformation").describe_stacks(StackName=self.name)["Stacks"][0]["Parameters"]
+        self.parameters = {each["ParameterKey"]: each["ParameterValue"] for each in deployed}
+
     def update(self, **parameters):
         """Updates the gate's stack with other parameters; those that are not named stay. The outputs change in place."""
         self.parameters.update(parameters)

@@ -30,6 +30,7 @@ READ_ONLY, ADMINISTRATOR = "arn:aws:iam::aws:policy/ReadOnlyAccess", "arn:aws:ia
 # Those of the workspaces that people add. With more than the installer grants, a trial would hide what plans lack.
 ROLES = defaults.ROLES
 ADDITIONS = defaults.announcement(
+    "the console has its buttons, as with single sign-on (`ConsoleDecisions`, `ConsoleActions`)",
     "in workspaces that you add, the administrator can migrate states, and move them back (`AdoptPrincipalArns`, `BreakGlassPermissionSet`)",
     "in workspaces that you add, a provider without a region gets that of the sandbox (`default_region`)")
 
@@ -118,7 +119,7 @@ def up(with_sample=False):
         engine = deploy.confined_engine(stack)
         gate = deploy.deploy_gate(
             stack, engine=recorded.replaying(stack, engine) if with_sample else engine, provider_mirror=mirror and os.path.abspath(mirror), say=say, slack=slack,
-            github=github, settings=defaults.PARAMETERS)
+            github=github, settings=defaults.PARAMETERS | defaults.CONSOLE_BUTTONS)
         workspace = plangate(gate, "workspace", "new-id")["id"]
         say(f"deploying infra/workspace.yaml for the workspace {workspace}")
         outputs = gate.workspace(workspace, **defaults.ROLES)
@@ -156,6 +157,12 @@ def add_pipeline(gate):
     for name, action in ((github_beside.PIPELINE, "plan-pull-request"), (github_beside.BRANCH_PIPELINE, "report-push")):
         put(gate, "principal", name, {"person": name, "bot": True, "iam": [{"account": ACCOUNT, "role": name}]})
         put(gate, "grant", name, {"person": name, "workspaces": ["*"], "actions": ["read", action]})
+
+
+def note_outputs(gate: deploy.Gate) -> None:
+    """Keeps the outputs of an updated stack for later commands."""
+    file = gate.stack.directory / "gate.json"
+    file.write_text(json.dumps(json.loads(file.read_text()) | {"outputs": gate.outputs}))
 
 
 def running() -> deploy.Gate:
@@ -212,8 +219,7 @@ Resources are created in the AWS emulator, not in AWS. docs/reference/emulator.m
 def require_review() -> None:
     """Makes alice and bob administrators, and switches the review of the configuration on."""
     gate = running()
-    deployed = gate.stack.client("cloudformation").describe_stacks(StackName=gate.name)["Stacks"][0]["Parameters"]
-    gate.parameters = {each["ParameterKey"]: each["ParameterValue"] for each in deployed}
+    gate.read_parameters()
     if gate.parameters.get("ConfigurationReview") != "ENABLED":
         for person in shop.PEOPLE:
             put(gate, "grant", f"{person}-administers", {"person": person, "workspaces": ["*"], "actions": ["administer"]})

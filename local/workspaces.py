@@ -13,7 +13,7 @@ import tempfile
 from collections.abc import Iterator
 from typing import Any
 
-from deploy import DeployError, beside, dist, errors, secret, settings, template, workspace_fields
+from deploy import DeployError, beside, dist, errors, new_installation, secret, settings, template, workspace_fields
 from deploy.account import Account
 from deploy.install import backend_grants, checkout, first_plans, missing_values, renames, to_do, workspaces
 from deploy.install.installation import Installation
@@ -28,7 +28,9 @@ from .slack import CHANNEL
 from .stack import REGION, ROOT, StackError
 
 GRANTED = ["read", "read-logs", "read-outputs", "propose", "destroy", "approve"]
-IGNORED = ("people", "bots", "parameters")
+IGNORED = ("people", "bots")
+# Those of docs/guides/console.md. Most other parameters name something that the sandbox has chosen itself.
+CONSOLE_PARAMETERS = ("Console", "ConsoleLogs", "ConsoleErrors", "ConsoleDecisions", "ConsoleActions")
 
 
 @contextlib.contextmanager
@@ -109,12 +111,38 @@ def _for_sandbox(gate: deploy.Gate, path: pathlib.Path) -> settings.Settings:
     return dataclasses.replace(told, slack={"channel": CHANNEL}, workspace_defaults=defaults)
 
 
+def _update_console(gate: deploy.Gate, path: pathlib.Path, parameters: dict[str, Any]) -> None:
+    """A parameter that the settings do not name stays as it is."""
+    wanted = {name: parameters[name] for name in CONSOLE_PARAMETERS if name in parameters}
+    if invalid := [name for name, value in wanted.items() if value not in ("ENABLED", "DISABLED")]:
+        raise DeployError(f"{path}: the parameter `{invalid[0]}` must be ENABLED or DISABLED")
+    if not wanted:
+        return
+
+    if "Console" in wanted:
+        # The links from Slack lead to the console.
+        switches = new_installation.switches(has_slack=True, given=wanted)
+        wanted |= {name: switches[name] for name in (new_installation.REVIEW_LINKS, new_installation.FAILURE_LINKS)}
+    gate.read_parameters()
+    if changed := {name: value for name, value in wanted.items() if gate.parameters.get(name) != value}:
+        print(f"setting {', '.join(f'{name} to {value}' for name, value in changed.items())}")
+        gate.update(**changed)
+        play.note_outputs(gate)
+
+
 def _update_workspaces(gate: deploy.Gate, arguments: argparse.Namespace) -> None:
     if requested := request.parse(arguments):
         add_roots(_for_sandbox(gate, arguments.settings), arguments.settings, requested, arguments.yes)
         return
-    if ignored := [f"`{name}`" for name in IGNORED if _read(gate, arguments.settings)[0].get(name)]:
-        print(f"note: the sandbox takes only the workspaces of the settings, and ignores {', '.join(ignored)}")
+    written, _ = _read(gate, arguments.settings)
+    parameters = written.get("parameters") or {}
+    if not isinstance(parameters, dict):
+        raise DeployError(f"{arguments.settings}: `parameters` is not a JSON object")
+    if ignored := [*filter(written.get, IGNORED), *(name for name in parameters if name not in CONSOLE_PARAMETERS)]:
+        names = ", ".join(f"`{name}`" for name in ignored)
+        print(f"note: the sandbox takes only the workspaces and the console's parameters of the settings, and ignores {names}")
+    _update_console(gate, arguments.settings, parameters)
+
     asks = not arguments.yes and sys.stdin.isatty()
     one = deploy_workspaces(_for_sandbox(gate, arguments.settings), arguments.settings, asks)
     for person in (*shop.PEOPLE, "administrator"):
@@ -155,7 +183,7 @@ def main() -> None:
         request.add_arguments(parser)
     arguments, unknown = parser.parse_known_args(sys.argv[1 + is_secret:])
     if unknown:
-        parser.error(f"the sandbox has no `{unknown[0]}`: it only sets up workspaces, and stores their secrets")
+        parser.error(f"the sandbox has no `{unknown[0]}`: it only sets up workspaces and the console, and stores their secrets")
 
     try:
         gate = play.running()

@@ -116,7 +116,7 @@ def announced(screen):
 def test_make_up_announces_exactly_what_it_adds(sandbox, installed, tmp_path, capsys):
     play.up()
     screen = capsys.readouterr().out
-    assert differences(sandbox, installed) == set(), "the stack and the workspace `shop` have only defaults"
+    assert differences(sandbox, installed) == {"ConsoleDecisions", "ConsoleActions"}, "the rest of the stack and of `shop` has only defaults"
 
     found = set()
     for has_pull_requests in (False, True):
@@ -139,6 +139,7 @@ def test_make_demo_announces_exactly_what_it_adds(sandbox, installed, tmp_path, 
 
 
 def test_the_settings_of_the_tests_would_be_noticed(sandbox, installed, monkeypatch):
-    monkeypatch.setattr(defaults, "PARAMETERS", None)
+    monkeypatch.setattr(defaults, "PARAMETERS", {})
+    monkeypatch.setattr(defaults, "CONSOLE_BUTTONS", {})
     play.up()
     assert {"ConsoleDecisions", "ConsoleActions"} <= differences(sandbox, installed)

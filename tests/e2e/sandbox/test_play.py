@@ -16,6 +16,7 @@ from local.console_visit import Visit
 from local.deploy import find_engine
 from local.stack import ROOT, STATE
 from tests.manual.browser import fetch, showing
+from tests.page import chromium
 
 NAME = f"play-{os.getpid()}"
 
@@ -171,3 +172,28 @@ def test_a_new_root_module_gets_its_plan_after_the_command_of_its_comment(stack:
     showing(page, "Run the job again")
     fetch(page, action="rerun", person="alice")
     assert "--new-root" not in showing(f"{page}.md", "1 to add")
+
+
+@pytest.mark.skipif(chromium.PROGRAM is None, reason=chromium.MISSING)
+def test_the_console_has_its_buttons_and_follows_the_parameters_of_the_settings(stack: None, tmp_path: pathlib.Path) -> None:
+    def install(**parameters: str) -> subprocess.CompletedProcess[str]:
+        (tmp_path / "deploy.json").write_text(json.dumps({"parameters": parameters}))
+        return shell("administrator", f"cd {tmp_path} && plangate-install --yes")
+
+    play.up()
+    run = shell("alice", "plangate propose examples/shop --workspace shop --watch --interval 0.2").stdout.split()[0]
+    with chromium.Chromium() as browser:
+        def buttons() -> list[bool]:
+            browser.open(json.loads(shell("bob", "plangate --json console").stdout)["url"])
+            browser.open(f"{play.running().outputs['ConsoleUrl']}/runs/{run}")
+            return browser.evaluate("['[value=approve]', 'form.cancel'].map(one => document.querySelector(one) !== null)")
+
+        assert buttons() == [True, True]
+        assert "must be ENABLED or DISABLED" in install(ConsoleActions="off").stderr
+        done = install(ConsoleActions="DISABLED", ArchiveDays="7")
+        assert done.returncode == 0 and "ignores `ArchiveDays`" in done.stdout, done
+        assert buttons() == [True, False]
+
+        assert install(Console="DISABLED").returncode == 0 and shell("bob", "plangate --json console").returncode != 0
+        assert install(Console="ENABLED", ConsoleDecisions="DISABLED", ConsoleActions="ENABLED").returncode == 0
+        assert buttons() == [False, True]
