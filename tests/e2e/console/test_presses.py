@@ -91,3 +91,26 @@ def test_a_double_click_starts_nothing_twice_and_shows_the_result(tmp_path):
         phone.double_click("clear")
         assert phone.look("cleared").count("carol cleared the failed plan") == 1
         assert not phone.offers("/", "clear") and retried.happened().count("run-dismissed") == 1
+
+        shop.change(automatic_approval=True)
+        rollback = shop.run(world.person("alice").cli("rollback", shop.name).json["run"]["id"])
+        rollback.wait("awaiting_approval").approve()
+        rollback.ended_well("applied")
+        assert not phone.offers(page, "roll-back")
+        assert "ends the pause" in phone.confirmation(page, "dismiss")
+        phone.double_click("dismiss")
+        assert phone.look("dismissed").count("ended the pause") == 1
+        browser.open(f"{phone.console}/runs/{rollback.id}")
+        assert "it was <b>only</b> a trial" in phone.look("dismissed-run")
+
+        state = json.loads(shop.state()[0])
+        state["resources"] = [each for each in state["resources"] if each["name"] != "banner"]
+        shop.put_state(json.dumps(state | {"serial": state["serial"] + 1}))
+        phone.confirmation(page, "check-drift")
+        drifted = shop.run(phone.double_click("check-drift"))
+        drifted.ended_well("planned")
+        undos = set()
+        for place in (page, f"/runs/{drifted.id}"):
+            assert rollback.id in phone.confirmation(place, "undo-drift")
+            undos.add(phone.double_click("undo-drift"))
+        assert [*undos] == opened()[-1:]
