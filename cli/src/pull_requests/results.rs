@@ -446,6 +446,7 @@ impl Results<'_> {
             console: None,
             help: None,
             some_lack_credentials: false,
+            has_review_links: false,
             commit: &self.change.commit,
             checklist: &checklist,
             workspaces: &sections,

@@ -170,6 +170,7 @@ fn comment(runs: &[(&str, &Waiting)]) -> String {
         console: None,
         help: None,
         some_lack_credentials: false,
+        has_review_links: false,
         commit,
         workspaces,
         checklist,

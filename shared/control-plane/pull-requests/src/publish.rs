@@ -59,6 +59,8 @@ pub(crate) struct Publisher<'a> {
     pub(crate) some_lack_credentials: bool,
     /// Whether the installation has a Slack app.
     pub(crate) has_slack: bool,
+    /// Whether the cards in Slack have *Review*.
+    pub(crate) has_review_links: bool,
     pub(crate) id: &'a PullRequestId,
     pub(crate) now: Timestamp,
 }
@@ -151,6 +153,7 @@ impl Publisher<'_> {
             console: self.console_url(display).as_deref(),
             help: self.console.map(ConsoleUrls::help).as_deref(),
             some_lack_credentials: self.some_lack_credentials,
+            has_review_links: self.has_review_links,
         })
     }
 

@@ -983,8 +983,19 @@ impl<'a> Reconciler<'a> {
         if cards.is_one_due {
             self.look_again_at.get_or_insert(now);
         }
-        let has_slack = decisions.slack;
-        let publisher = Publisher { forge, store, objects, pages, console, some_lack_credentials, has_slack, id, now };
+        let (has_slack, has_review_links) = (decisions.slack, decisions.slack_review_links);
+        let publisher = Publisher {
+            forge,
+            store,
+            objects,
+            pages,
+            console,
+            some_lack_credentials,
+            has_slack,
+            has_review_links,
+            id,
+            now,
+        };
         let facts = &self.situation.facts;
         if display.may_merge() {
             for head in self.forge.queued_as(facts).await? {

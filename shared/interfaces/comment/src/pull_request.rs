@@ -194,24 +194,43 @@ fn change(entry: &Entry<'_>) -> Option<String> {
 /// The links that every reader can open, the commit, and when the first plan expires.
 fn footer(comment: &PullRequestComment<'_>) -> String {
     let views = || comment.workspaces.iter().filter_map(Section::view);
-    let of_only = match comment.workspaces {
-        [only] => only.view().and_then(|view| view.console.as_deref().or(view.page.as_deref()).zip(Some(view))),
-        _ => None,
-    };
-    let link = match of_only {
-        Some((url, view)) if view.run.projection.is_some() && !view.run.has_ended_unwanted() => link("Full plan", url),
-        Some((url, _)) => link("Details", url),
-        None => comment.console.filter(|_| !comment.some_lack_credentials).and_then(|url| link("Full plan", url)),
-    };
     let waiting = views().filter(|view| view.run.status == Status::AwaitingApproval);
     let expiry = waiting.filter_map(|view| view.run.plan.as_ref().map(|plan| plan.expires_at)).min();
 
-    let parts = link
+    let parts = plan_links(comment)
         .into_iter()
         .chain(help_link(comment))
         .chain([code(comment.commit.short())])
         .chain(expiry.map(|at| format!("expires {}", moment_utc(at))));
     format!("\n<sub>{}</sub>\n", Vec::from_iter(parts).join(" · "))
+}
+
+/// A way to the whole plan that needs no sign-in comes first: some approvers have only Slack.
+fn plan_links(comment: &PullRequestComment<'_>) -> Vec<String> {
+    let only = match comment.workspaces {
+        [only] => only.view(),
+        _ => None,
+    };
+    if let Some(view) = only {
+        let (page, console) = (view.page.as_deref(), view.console.as_deref());
+        let has_plan = view.run.projection.is_some() && !view.run.has_ended_unwanted();
+        let (label, url) = if has_plan { ("Full plan", page) } else { ("Details", console.or(page)) };
+        if let Some(url) = url {
+            return link(label, url).into_iter().collect();
+        }
+    }
+
+    let open_console = comment.console.filter(|_| !comment.some_lack_credentials);
+    let console = only.and_then(|view| view.console.as_deref()).or(open_console);
+    let waits = |section: &&Section<'_>| section.view().is_some_and(|view| view.run.status == Status::AwaitingApproval);
+    let card = comment.workspaces.iter().filter(waits).find_map(|section| link("in Slack", section.card?));
+    match card {
+        Some(card) if comment.has_review_links => {
+            let console = console.and_then(|url| link("Console", url));
+            [format!("Full plan: *Review* {card}")].into_iter().chain(console).collect()
+        }
+        _ => console.and_then(|url| link("Full plan", url)).into_iter().collect(),
+    }
 }
 
 /// Leads to the entry of the next step.

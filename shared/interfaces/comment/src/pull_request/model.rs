@@ -39,6 +39,8 @@ pub struct PullRequestComment<'a> {
     pub help: Option<&'a str>,
     /// Whether some people can use neither the CLI nor the console, because both need AWS credentials here.
     pub some_lack_credentials: bool,
+    /// Whether the cards in Slack have *Review*.
+    pub has_review_links: bool,
 }
 
 impl PullRequestComment<'_> {

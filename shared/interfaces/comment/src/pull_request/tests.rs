@@ -133,7 +133,30 @@ fn comment_for(workspaces: &[Section<'_>], some_lack_credentials: bool) -> (Stri
         console: None,
         help: None,
         some_lack_credentials,
+        has_review_links: true,
     })
+}
+
+#[test]
+fn full_plan_is_no_sign_in_page_if_there_is_a_page_link_or_a_review_button() {
+    let with_page = RunView {
+        console: Some("https://console.example/run".into()),
+        ..run(Kind::Applicable, Status::AwaitingApproval, "a")
+    };
+    let without_page = RunView { page: None, ..with_page.clone() };
+    let waiting = |view| Section {
+        card: Some("https://slack.example/card"),
+        ..section("a", SectionContent::Run { view, change: None })
+    };
+    let footer = |workspaces: &[Section<'_>]| comment(workspaces).rsplit("<sub>").next().unwrap().to_owned();
+
+    assert!(footer(&[waiting(&with_page)]).starts_with("[Full plan](https://pages.example.com/"));
+    for workspaces in [vec![waiting(&without_page)], vec![waiting(&with_page), waiting(&with_page)]] {
+        assert!(footer(&workspaces).starts_with("Full plan: *Review* [in Slack](https://slack.example/card)"));
+    }
+    assert!(
+        footer(&[Section { card: None, ..waiting(&without_page) }]).starts_with("[Full plan](https://console.example/")
+    );
 }
 
 /// Checks that a comment contains only the markup of plangate, and that its folds and blocks are whole.
@@ -240,6 +263,7 @@ proptest! {
                 console: None,
                 help: None,
                 some_lack_credentials: can_decide,
+                has_review_links: can_apply,
                 commit: &commit,
                 workspaces,
                 checklist: &checklist,
