@@ -248,8 +248,8 @@ Parameters:
     Default: DISABLED
     AllowedValues: [ENABLED, DISABLED]
     Description: >-
-      Whether a run's message in Slack is a short card whose Review button gives an approver a one-time link, to read the whole plan and decide in the web
-      console. It needs Slack and Console, but not ConsoleDecisions. `plangate-install` enables this for a new installation with Slack. See
+      Whether a run's message in Slack is a short card whose Review button gives an approver a one-time link, to read the whole plan in the web console, and a
+      dialog to decide in Slack. It needs Slack and Console, but not ConsoleDecisions. `plangate-install` enables this for a new installation with Slack. See
       docs/guides/slack.md#cards-and-buttons.
   SlackFailureLinks:
     Type: String
@@ -2283,13 +2283,6 @@ Resources:
               Resource: !Sub "${ExchangeBucket.Arn}/orders/*/apply.interrupt.json"
             - !Ref AWS::NoValue
           - !If
-            - HasReviewLinks
-            - Sid: PassOnDecisionsOfReviewLinks # slack decides only for somebody who shows the secret of a link
-              Effect: Allow
-              Action: lambda:InvokeFunction
-              Resource: !Sub arn:${AWS::Partition}:lambda:${AWS::Region}:${AWS::AccountId}:function:${GateName}-slack
-            - !Ref AWS::NoValue
-          - !If
             - HasConsoleSecret
             - Sid: ReadTheClientSecret
               Effect: Allow
@@ -2572,8 +2565,7 @@ Resources:
           PLANGATE_LOG_LEVEL: !Ref LogLevel
           PLANGATE_ADMINISTRATOR: !Ref AdministratorRoleArn
 
-  # slack: handles interactions in Slack, and the decisions of people who have opened a review link. The role reads the signing secrets, and
-  # the bot's token for the forms that ask for a reason, and for review links.
+  # slack: handles interactions in Slack. The role reads the signing secrets, and the bot's token for dialogs and review links.
   SlackRole:
     Type: AWS::IAM::Role
     Condition: HasSlack

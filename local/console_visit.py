@@ -38,9 +38,9 @@ class _Buttons(html.parser.HTMLParser):
 class Visit:
     """`page` is the HTML that is open."""
 
-    def __init__(self, url: str) -> None:
+    def __init__(self, url: str, form: dict[str, str] | None = None) -> None:
         self._cookies: dict[str, str] = {}
-        self._send(url)
+        self._send(url, form)
 
     @property
     def buttons(self) -> list[str]:

@@ -8,14 +8,13 @@ from typing import Any
 
 import boto3
 
-from . import forge_jobs, git_repository, recorded, shop, slack_blocks, terminal_comment
+from . import forge_jobs, git_repository, recorded, shop, slack_blocks, slack_review, terminal_comment
 from .console_visit import Visit
 from .github_data import PullRequest
 from .slack import Message
 from .stack import ACCOUNT, ROOT, next_second, second_after, wait_for
 
 SECONDS = 120
-APPROVE = "Approve"
 QUEUE = 'resource "terraform_data" "queue" {\n  input = { name = "orders", consumers = 2 }\n}\n'
 
 
@@ -95,11 +94,14 @@ class PullRequestChapters:
             raise NotAsTold("two critical findings need more than a review")
         if self.story.first_secret in message.text:
             raise NotAsTold("the card has no secret")
-        buttons = self.review(message, "alice").buttons
-        self.story.check("Reject" in buttons and APPROVE not in buttons, "alice cannot approve her own change")
+        api, alice = self.story.gate.api, self.slack.user("alice")
+        self.review(message, "alice")
+        dialog = self.slack.views.pop(slack_review.open_dialog(self.slack, api, alice))
+        self.story.check("submit" not in dialog, "alice cannot approve her own change")
 
-        self.narrator.tell("", "Bob presses Review, reads the plan, and accepts the findings. He also reviews the code, and alice merges.")
-        self.review(message, "bob").press(APPROVE)
+        self.narrator.tell("", "Bob presses Review, reads the plan, and accepts the findings in Slack. He reviews the code, and alice merges.")
+        self.review(message, "bob")
+        self.slack.decide(api, self.slack.user("bob"))
         self.github.review(pull, "bob")
         self.merge(pull)
         self.comment(pull, "✅ Applied")
@@ -150,11 +152,10 @@ class PullRequestChapters:
     def show_card(self, message: Message) -> None:
         self.narrator.tell(*terminal_comment.frame("Slack", slack_blocks.plain(message.blocks).strip().splitlines()))
 
-    def review(self, message: Message, name: str) -> Visit:
+    def review(self, message: Message, name: str) -> None:
         """Somebody presses Review, and opens the link in a browser."""
         if not (link := self.slack.review_link(self.story.gate.api, message, self.slack.user(name))):
             raise NotAsTold(f"{name} got no link: {self.slack.told[-1][1]}")
         visit = Visit(link)
         visit.press("Open the plan")
         self.story.heard(f"{name} in the console", visit.page)
-        return visit

@@ -34,6 +34,7 @@ APP, TRIGGER_SECONDS = "A0PLANGATE", 3
 # https://docs.slack.dev/reference/block-kit and chat.postMessage; the characters of all blocks together are not documented, and
 # `msg_blocks_too_long` comes from about 13,200 on.
 BLOCKS, CHARACTERS, FALLBACK = 50, 13_200, 40_000
+VIEW_BYTES, OPTIONS = 250_000, {"multi_static_select": 100, "checkboxes": 10}
 
 
 class Refused(Exception):
@@ -47,6 +48,7 @@ class Message:
     channel: str
     ts: str
     versions: list
+    reader: str | None = None  # the only user who sees it
 
     @property
     def blocks(self):
@@ -91,12 +93,13 @@ class Slack:
         self.channels, self.outsiders = {CHANNEL}, set()  # users who only preview them
         self.answered = lambda answer: None  # for who wants to see each of the gate's answers
         self.messages, self.told, self.views, self.calls, self.refusals = [], [], {}, [], []
-        self.ephemeral = []  # what `told` has, as a Message whose channel is the user
+        self.ephemeral = []  # what `told` has, as a Message
+        self.viewers, self.filled = {}, []  # the user of each view, and the views that were updated
         self.private, self.takes_private = [], True  # direct messages, and the tab of the app that they need
         self.profiles = {}  # what differs from an ordinary member of the team, by name
         self._lock, self._count, self._trouble = threading.Condition(), 0, None
         # The triggers of modals, with the seconds by which trouble has delayed them. What the machine takes for the work does not count: it may be busy.
-        self._triggers = {}
+        self._triggers, self._pressers = {}, {}
         self._server = http.server.ThreadingHTTPServer(("127.0.0.1", 0), _handler(self))
         self._server.daemon_threads = True
         self._thread = threading.Thread(target=self._server.serve_forever, daemon=True, name="slack")
@@ -122,7 +125,7 @@ class Slack:
     # -- trouble --------------------------------------------------------------------------------------------------
 
     @contextlib.contextmanager
-    def trouble(self, kind, seconds=0, only=("chat.postMessage", "chat.update", "chat.postEphemeral", "views.open")):
+    def trouble(self, kind, seconds=0, only=("chat.postMessage", "chat.update", "chat.postEphemeral", "views.open", "views.update")):
         """Within this block its API is `down` (503), `slow` by so many seconds, or `limited` (429, to be asked again after so many)."""
         self._trouble = (kind, seconds, only)
         try:
@@ -152,7 +155,8 @@ class Slack:
             request = json.loads(body) if body[:1] in (b"{", "{") else dict(urllib.parse.parse_qsl(body.decode()))
             with self._lock:
                 answer = {"chat.postMessage": self._post, "chat.update": self._update, "chat.postEphemeral": self._tell,
-                          "views.open": self._open, "auth.test": lambda _: {"team_id": TEAM}, "users.lookupByEmail": self._look_up}.get(method, self._unknown)(request)
+                          "views.open": self._open, "views.update": self._fill, "auth.test": lambda _: {"team_id": TEAM},
+                          "users.lookupByEmail": self._look_up}.get(method, self._unknown)(request)
                 traffic.tell(traffic.SlackCall(method, request))
                 self._lock.notify_all()
             return 200, {}, json.dumps({"ok": True, **answer}).encode()
@@ -190,7 +194,7 @@ class Slack:
         channel = request["channel"] if direct else self._channel(request)
         check_message(request)
         self._count += 1
-        message = Message(channel, f"{int(time.time())}.{self._count:06}", [request])
+        message = Message(channel, f"{int(time.time())}.{self._count:06}", [request], channel if direct else None)
         (self.private if direct else self.messages).append(message)
         return {"channel": channel, "ts": message.ts}
 
@@ -209,8 +213,9 @@ class Slack:
         if not re.fullmatch("[UW][A-Z0-9]{2,}", request.get("user", "")) or request["user"] in self.outsiders:
             raise Refused("user_not_in_channel")
         self.told.append((request["user"], "\n".join(text for _, text in texts(request["blocks"]))))
-        self.ephemeral.append(Message(request["user"], "", [request]))
-        return {"message_ts": f"{int(time.time())}.000000", "channel": channel}
+        self._count += 1
+        self.ephemeral.append(Message(channel, f"{int(time.time())}.{self._count:06}", [request], request["user"]))
+        return {"message_ts": self.ephemeral[-1].ts, "channel": channel}
 
     def _open(self, request):
         late = self._triggers.pop(request.get("trigger_id"), None)
@@ -220,9 +225,21 @@ class Slack:
             raise Refused("expired_trigger_id")
         view = request.get("view")
         check_modal(view)
+        if "external_id" in view and any(each.get("external_id") == view["external_id"] for each in self.views.values()):
+            raise Refused("duplicate_external_id")
         identity = f"V{secrets.token_hex(5).upper()}"
-        self.views[identity] = view
+        self.views[identity], self.viewers[identity] = view, self._pressers.pop(request["trigger_id"])
         return {"view": {"id": identity, **view}}
+
+    def _fill(self, request):
+        named = (key for key, view in self.views.items() if "external_id" in view and view["external_id"] == request.get("external_id"))
+        identity = request.get("view_id") or next(named, None)
+        if identity not in self.views:
+            raise Refused("not_found")
+        check_modal(request.get("view"))
+        self.views[identity] = request["view"]
+        self.filled.append(identity)
+        return {"view": {"id": identity, **request["view"]}}
 
     # -- what people see and do -----------------------------------------------------------------------------------
 
@@ -238,7 +255,8 @@ class Slack:
         first = lambda message: json.dumps(message.versions[0]) if run.startswith("run-") else ""
         return self.wait(lambda: next((each for each in self.messages if run in each.text + first(each)), None), f"a message about {run}", seconds)
 
-    review_link = slack_review.press_review
+    review_link = slack_review.follow_link
+    decide = slack_review.decide
 
     def press(self, api, message, action, user, **changes):
         """Presses a button of a message as a user."""
@@ -248,13 +266,14 @@ class Slack:
         """The payload of a press."""
         trigger = f"{secrets.randbelow(10**12)}.{secrets.randbelow(10**9)}.{secrets.token_hex(16)}"
         with self._lock:
-            self._triggers[trigger] = 0
+            self._triggers[trigger], self._pressers[trigger] = 0, user
+        is_ephemeral = message in self.ephemeral
         return {
             "type": "block_actions", "user": {"id": user, "username": "somebody", "name": "somebody", "team_id": team},
             "api_app_id": APP, "token": "deprecated", "trigger_id": trigger, "team": {"id": TEAM, "domain": "local"}, "enterprise": None,
             "is_enterprise_install": False, "channel": {"id": message.channel, "name": "changes"},
-            "container": {"type": "message", "message_ts": message.ts, "channel_id": message.channel, "is_ephemeral": False},
-            "message": {"type": "message", "ts": message.ts, "blocks": message.blocks}, "state": {"values": {}},
+            "container": {"type": "message", "message_ts": message.ts, "channel_id": message.channel, "is_ephemeral": is_ephemeral},
+            **({} if is_ephemeral else {"message": {"type": "message", "ts": message.ts, "blocks": message.blocks}}), "state": {"values": {}},
             "response_url": f"https://hooks.slack.com/actions/{TEAM}/1/x",
             "actions": [{**{key: button[key] for key in ("type", "action_id", "value", "text")}, "block_id": "decide",
                          "action_ts": f"{time.time():.6f}"}], **changes}
@@ -263,9 +282,18 @@ class Slack:
         """Submits the modal with a reason; `view` is its id."""
         return self.send(api, self.submitted(view, user, reason, **changes))
 
-    def submitted(self, view, user, reason, team=TEAM, **changes):
-        """The payload of a submission."""
-        values = {"reason": {"reason": {"type": "plain_text_input", "value": reason}}}
+    def submitted(self, view, user, reason, team=TEAM, chosen=None, **changes):
+        """The payload of a submission. `chosen` has the texts of the selected options by their block. Other blocks stay as they opened."""
+        values = {}
+        for block in (block for block in self.views[view]["blocks"] if block["type"] == "input"):
+            element, labels = block["element"], (chosen or {}).get(block["block_id"])
+            if element["type"] == "plain_text_input":
+                state = {"value": reason}
+            elif labels is None:
+                state = {"selected_options": element.get("initial_options", [])}
+            else:
+                state = {"selected_options": [option for option in element["options"] if option["text"]["text"] in labels]}
+            values[block["block_id"]] = {element["action_id"]: {"type": element["type"], **state}}
         return {
             "type": "view_submission", "team": {"id": TEAM, "domain": "local"},
             "user": {"id": user, "username": "somebody", "name": "somebody", "team_id": team}, "api_app_id": APP, "token": "deprecated",
@@ -338,7 +366,8 @@ def check_text(value, limit, kinds=("plain_text", "mrkdwn")):
 
 def check_button(value):
     """A button, with its dialogue."""
-    require(value.get("type") == "button" and set(value) <= {"type", "action_id", "value", "text", "style", "confirm"}, f"not a button: {value}")
+    require(value.get("type") == "button" and set(value) <= {"type", "action_id", "value", "text", "style", "confirm", "url"}, f"not a button: {value}")
+    require(len(value.get("url", "")) <= 3000, "a URL that is too long")
     check_text(value["text"], 75, ("plain_text",))
     require(1 <= len(value["action_id"]) <= 255 and len(value["value"]) <= 2000, "an action or a value that is too long")
     require(value.get("style", "primary") in ("primary", "danger"), "no such style")
@@ -418,18 +447,37 @@ def check_message(request):
 def check_modal(view):
     """A modal."""
     require(isinstance(view, dict) and view.get("type") == "modal", "no modal")
-    require(set(view) <= {"type", "callback_id", "private_metadata", "title", "submit", "close", "blocks"}, f"{set(view)} in a modal")
-    for part in ("title", "submit", "close"):
-        check_text(view[part], 24, ("plain_text",))
-    require(len(view["private_metadata"]) <= 3000 and len(view["callback_id"]) <= 255, "too long")
+    require(set(view) <= {"type", "callback_id", "external_id", "private_metadata", "title", "submit", "close", "blocks"}, f"{set(view)} in a modal")
+    if len(json.dumps(view, ensure_ascii=False, separators=(",", ":")).encode()) > VIEW_BYTES:
+        raise Refused("view_too_large")
+    for part in {"title", "submit", "close"} & {"title", *view}:
+        check_text(view.get(part), 24, ("plain_text",))
+    require(len(view["private_metadata"]) <= 3000 and len(view["callback_id"]) <= 255 and len(view.get("external_id", "")) <= 255, "too long")
     require(1 <= len(view["blocks"]) <= 100, "too many blocks")
     for block in view["blocks"]:
-        if block["type"] != "input":
+        if block["type"] == "input":
+            require("submit" in view, "an input in a modal that cannot be submitted")
+            check_input(block)
+        else:
             check_block(block)
-            continue
-        check_text(block["label"], 2000, ("plain_text",))
-        element = block["element"]
-        require(element["type"] == "plain_text_input" and 0 <= element.get("min_length", 0) <= element["max_length"] <= 3000, "no such input")
+
+
+def check_input(block):
+    """An input of a modal."""
+    for part in {"label", "hint"} & {"label", *block}:
+        check_text(block.get(part), 2000, ("plain_text",))
+    element = block["element"]
+    if element["type"] == "plain_text_input":
+        require(0 <= element.get("min_length", 0) <= element["max_length"] <= 3000, "no such length")
+        return
+
+    options = element.get("options", [])
+    require(1 <= len(options) <= OPTIONS.get(element["type"], 0), f"{len(options)} options in {element['type']}")
+    for option in options:
+        check_text(option["text"], 75, ("plain_text",))
+        require(1 <= len(option["value"]) <= 150, "the value of an option is too long")
+    initial = element.get("initial_options", options)
+    require(initial and all(option in options for option in initial), "initial options that are not among the options")
 
 
 def _handler(slack):
@@ -447,8 +495,7 @@ def _handler(slack):
         def do_POST(self):
             body = self.rfile.read(int(self.headers.get("Content-Length", 0)))
             if slack.page is not None and not self.path.startswith("/api/"):
-                slack.page.done(dict(urllib.parse.parse_qsl(body.decode())))
-                self.answer(303, {"Location": "/"}, b"")
+                self.answer(303, {"Location": slack.page.done(urllib.parse.parse_qsl(body.decode()))}, b"")
             else:
                 self.answer(*slack.serve(self.path.removeprefix("/api/"), self.headers.get("Authorization"), body))
 
@@ -474,19 +521,23 @@ class Page:
 
     def __init__(self, slack, people, api):
         self._slack, self._people, self._api = slack, people, api
+        self._refused = {}  # for a dialog: what was entered, and the errors by their block
 
     def shown(self):
         """The page."""
         parts = [f"<!doctype html><meta charset=utf-8><meta name=viewport content='width=device-width'><title>Slack, of a kind</title><style>{slack_blocks.STYLE}</style><h1>#changes</h1>"]
         names = {self._slack.user(person): person for person in self._people}
-        for view, modal in self._slack.views.items():
-            *texts, field = modal["blocks"]
-            reason = "<input name=reason>" if field.get("optional") else "<input name=reason required>"
-            parts.append(f"<div class=message>{slack_blocks.message(texts)}<p>{html.escape(field['label']['text'])}</p>")
-            parts += [_form(f"{modal['submit']['text']} as {person}", reason, view=view, person=person) for person in self._people] + ["</div>"]
+        for view, modal in list(self._slack.views.items()):
+            person = names.get(self._slack.viewers[view], "")
+            inputs = slack_blocks.dialog(modal, *self._refused.get(view, (None, {})))
+            submit = _form(f"{modal['submit']['text']} as {person}", inputs, view=view, person=person) if "submit" in modal else inputs
+            parts.append(f"<div class='message dialog'>{submit}{_form(modal['close']['text'], close=view)}</div>")
         for message in reversed(self._slack.private + self._slack.ephemeral):
-            reader = html.escape(names.get(message.channel, message.channel))
-            parts.append(f"<div class=message><p class=context>Only visible to {reader}</p>{slack_blocks.message(message.blocks)}</div>")
+            reader = names.get(message.reader, message.reader)
+            parts.append(f"<div class=message><p class=context>Only visible to {html.escape(reader)}</p>{slack_blocks.message(message.blocks)}")
+            for action, button in message.buttons.items():
+                parts.append(_form(button["text"]["text"], target="_blank" if "url" in button else "_self", ts=message.ts, action=action, person=reader))
+            parts.append("</div>")
         for message in reversed(self._slack.messages):
             parts.append(f"<div class=message>{slack_blocks.message(message.blocks)}")
             for person in self._people:
@@ -499,23 +550,36 @@ class Page:
         """The newest message as text, with its buttons in brackets."""
         return "".join(slack_blocks.plain(message.blocks) for message in self._slack.messages[-1:])
 
-    def done(self, form):
-        """Does what a form of the page says."""
-        user = self._slack.user(form.get("person", ""))
-        if "view" in form:
-            self._slack.submit(self._api(), form["view"], user, form.get("reason", ""))
-            self._slack.views.pop(form["view"], None)
-        for message in [each for each in self._slack.messages if each.ts == form.get("ts") and form["action"] in each.buttons]:
-            # The page that follows has to show the link.
-            if form["action"] in (slack_review.REVIEW, slack_review.SEE_WHY):
-                self._slack.review_link(self._api(), message, user, form["action"])
+    def done(self, fields):
+        """Does what a form of the page says. Returns where the browser goes then."""
+        slack, form = self._slack, dict(fields)
+        user, action = slack.user(form.get("person", "")), form.get("action")
+        slack.views.pop(form.get("close"), None)
+        if (view := form.get("view")) in slack.views:
+            entered = {block: [value for name, value in fields if name == block] for block in ("workspaces", "critical", "reason")}
+            answer = slack.submit(self._api(), view, user, form.get("reason", ""), chosen=entered)
+            if answer.status == 200 and not answer.json:
+                del slack.views[view]
             else:
-                self._slack.press(self._api(), message, form["action"], user)
+                self._refused[view] = entered, answer.json["errors"] if answer.status == 200 else {"reason": "We had some trouble connecting."}
+
+        for message in [each for each in slack.messages + slack.ephemeral if each.ts == form.get("ts") and action in each.buttons]:
+            # The page that follows has to show the link, or the dialog.
+            if action in (slack_review.REVIEW, slack_review.SEE_WHY):
+                slack_review.ask(slack, self._api(), message, user, action)
+            elif url := message.buttons[action].get("url"):
+                slack_review.press(slack, self._api(), message, action, user)
+                return url
+            elif message.reader:
+                slack_review.open_dialog(slack, self._api(), user, action, message)
+            else:
+                slack.press(self._api(), message, action, user)
+        return "/"
 
 
-def _form(label, inner="", **hidden):
+def _form(label, inner="", target="_self", **hidden):
     fields = "".join(f'<input type=hidden name={name} value="{html.escape(value, quote=True)}">' for name, value in hidden.items())
-    return f"<form method=post style='display:inline'>{fields}{inner}<button>{html.escape(label)}</button></form> "
+    return f"<form method=post target={target} style='display:inline'>{fields}{inner}<button>{html.escape(label)}</button></form> "
 
 
 def main():

@@ -8,6 +8,9 @@ from typing import Any
 STYLE = """
 body { font: 15px/1.46 system-ui, sans-serif; color: #1d1c1d; max-width: 640px; margin: 1em auto; padding: 0 1em }
 .message { border-bottom: 1px solid #ddd; padding: 0 0 1em }
+.dialog { border: 1px solid #bbb; border-radius: 8px; padding: 0 1em 1em }
+.dialog label { display: block; overflow-wrap: anywhere }
+.error { color: #e01e5a }
 .header { font-size: 18px; font-weight: 800; margin: .6em 0 .4em }
 .fields { display: grid; grid-template-columns: 1fr 1fr; gap: .4em 1em }
 .field, .section { white-space: pre-wrap; overflow-wrap: anywhere; margin: .4em 0 }
@@ -61,6 +64,27 @@ def drawn(block: dict[str, Any]) -> str:
 def message(blocks: list[dict[str, Any]]) -> str:
     """A message as HTML."""
     return "".join(drawn(block) for block in blocks)
+
+
+def dialog(view: dict[str, Any], entered: dict[str, list[str]] | None, errors: dict[str, str]) -> str:
+    """A modal as HTML, with the fields of a form. After a refusal, they keep what was `entered`, and have the `errors`."""
+    def field(block: dict[str, Any]) -> str:
+        element, name = block["element"], block["block_id"]
+        values = entered[name] if entered else [option["text"]["text"] for option in element.get("initial_options", [])]
+        if element["type"] == "plain_text_input":
+            return f'<input name={name} value="{html.escape("".join(values))}"{"" if block.get("optional") else " required"}>'
+        labels = (option["text"]["text"] for option in element["options"])
+        return "".join(f'<label><input type=checkbox name={name} value="{html.escape(label)}"{" checked" * (label in values)}> {html.escape(label)}</label>'
+                       for label in labels)
+
+    def part(block: dict[str, Any]) -> str:
+        if block["type"] != "input":
+            return drawn(block)
+        hint, error = block.get("hint", {}).get("text", ""), errors.get(block["block_id"], "")
+        return (f"<p><b>{html.escape(block['label']['text'])}</b></p>{field(block)}"
+                f"<p class=context>{html.escape(hint)}</p><p class=error>{html.escape(error)}</p>")
+
+    return f"<div class=header>{html.escape(view['title']['text'])}</div>" + "".join(part(block) for block in view["blocks"])
 
 
 def buttons(blocks: list[dict[str, Any]]) -> str:

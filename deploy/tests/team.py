@@ -6,7 +6,7 @@ import secrets
 import time
 
 from advice import Advice
-from local.slack_review import REVIEW
+from local.slack_review import REVIEW, open_dialog
 from local.stack import PATIENCE
 from test_connect_repository import run_on_github
 
@@ -116,6 +116,16 @@ class Team:
         link = self.slack.review_link(self.clone.stacks()["plangatetrial"]["ApiUrl"], card, self.slack.user(person), action)
         print(f"(in Slack, only for {person})\n{self.reads(self.slack.told[-1][1])}")
         return link
+
+    def approves_in_slack(self, person):
+        """In the dialog of the person's newest link."""
+        reply = self.slack.decide(self.clone.stacks()["plangatetrial"]["ApiUrl"], self.slack.user(person))
+        print(f"(in Slack, only for {person})\n{self.reads(reply)}")
+
+    def can_approve_in_slack(self, person):
+        """Whether that dialog offers a workspace."""
+        view = open_dialog(self.slack, self.clone.stacks()["plangatetrial"]["ApiUrl"], self.slack.user(person))
+        return "submit" in self.slack.views.pop(view)
 
     def everything_shown(self):
         """With each version of each message and comment."""

@@ -186,5 +186,5 @@ def test_four_commands_lead_from_an_empty_folder_to_a_change_approved_in_slack(r
         # The example does not fit on a card.
         visit = Visit(slack.review_link(gate["ApiUrl"], slack.about(run), slack.user("bob")))
         visit.press("Open the plan")
-        visit.press("Approve and apply")
+        slack.decide(gate["ApiUrl"], slack.user("bob"))
         assert clone.plangate(f"watch {run}")["run"]["status"] == "applied"

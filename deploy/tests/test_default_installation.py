@@ -171,9 +171,7 @@ def end_side_by_side_mode(team):
 def migrate(team, browser):
     def approve(_):
         open_link(team, browser, team.review_link(team.card("2 runs"), "bob"))
-        browser.evaluate("document.querySelector('[data-all]').click()")
-        browser.click("button[value=approve]")
-        page(team, browser)
+        team.approves_in_slack("bob")
 
     team.follows("plangate repo adopt --verify", [("can approve in Slack", approve)])
     team.follows("plangate repo retire", [("[y/N]", "y")])
@@ -239,7 +237,7 @@ def links_give_others_nothing(team, browser, run, card):
 
     # Alice can read her own change, but not approve it.
     assert open_link(team, browser, used := team.review_link(card, "alice")) == "awaiting_approval"
-    assert not browser.evaluate("!!document.querySelector('button[value=approve]')")
+    assert not browser.evaluate("!!document.querySelector('form[method]')") and not team.can_approve_in_slack("alice")
     open_link(team, browser, used)
     assert is_refused(), "in another browser"
 
@@ -257,14 +255,14 @@ def links_give_others_nothing(team, browser, run, card):
     assert is_refused(), "too late"
 
     unopened = team.review_link(card, "carol")
-    assert open_link(team, browser, team.review_link(card, "carol")) == "awaiting_approval"
+    assert open_link(team, browser, opened := team.review_link(card, "carol")) == "awaiting_approval"
     team.edits_settings(lambda settings: settings["people"].pop("carol"))
     result = json.loads(team.types("plangate-install --yes --json 2> ../screen"))
     team.reads((team.clone.folder.parent / "screen").read_text())
     assert (result["complete"], result["two_can_approve"], [each["code"] for each in result["to_do"]]) == (True, True, ["commit-files"])
     assert result["approvers"] == [{"person": "alice", "places": ["slack", "pull-request", "cli"], "workspaces": ["app", "network"]},
                                    {"person": "bob", "places": ["slack", "pull-request"], "workspaces": ["app", "network"]}]
-    browser.click("button[value=approve]")
+    browser.open(opened)
     assert is_refused(), "with the page that she had open"
     open_link(team, browser, unopened)
     assert is_refused(), "with a link from before"
@@ -275,11 +273,11 @@ def links_give_others_nothing(team, browser, run, card):
 def approve_200_resources(team, browser, pull, run, card):
     link = team.review_link(card, "bob")
     browser.open(link)  # as a preview does
+    assert not team.can_approve_in_slack("bob")
     assert open_link(team, browser, link) == "awaiting_approval"
     text = page(team, browser)
     assert not [address for address in QUEUES if f"input of {address}" not in text]
-    browser.click("button[value=approve]")
-    page(team, browser)
+    team.approves_in_slack("bob")
     approved = team.clone.plangate(f"show {run} --no-projection")["run"]
     assert (approved["status"], len(approved["agreements"])) == ("awaiting_approval", 1), "nothing is applied before the merge"
 

@@ -79,7 +79,7 @@ def test_an_empty_folder_leads_to_a_change_approved_in_slack(clone):
         with chromium.Chromium() as browser:
             browser.open(slack.review_link(gate["ApiUrl"], message, slack.user("bob")))
             browser.click("button#open")
-            browser.click("button[value=approve]")
+        slack.decide(gate["ApiUrl"], slack.user("bob"))
         assert clone.plangate(f"watch {run}")["run"]["status"] == "applied"
         assert not any(each in screen + (clone.folder / "deploy.json").read_text() for each in (slack.secret, slack.token, "open-sesame-42"))
     assert "second administrator" not in clone.types(f"{program} secret shop GITHUB_TOKEN --phase apply", [("Value of", "writes-42")])

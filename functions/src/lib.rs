@@ -15,7 +15,6 @@ pub mod notify;
 pub mod page;
 pub mod pull_requests;
 pub mod purge;
-mod review_decisions;
 pub mod runtime;
 mod secret;
 pub mod slack;

@@ -139,8 +139,7 @@ functions:
     variables: [PLANGATE_ADMINISTRATOR]
   slack:
     description: >-
-      handles interactions in Slack, and the decisions of people who have opened a review link. The role reads the signing secrets, and the
-      bot's token for the forms that ask for a reason, and for review links.
+      handles interactions in Slack. The role reads the signing secrets, and the bot's token for dialogs and review links.
     condition: HasSlack
     calls_out: true
     memory: 1024 # for processor time, which Lambda assigns by memory: a cold start must answer within Slack's three seconds

@@ -227,8 +227,8 @@ SlackReviewLinks:
   Default: DISABLED
   AllowedValues: [ENABLED, DISABLED]
   Description: >-
-    Whether a run's message in Slack is a short card whose Review button gives an approver a one-time link, to read the whole plan and decide in the web
-    console. It needs Slack and Console, but not ConsoleDecisions. `plangate-install` enables this for a new installation with Slack. See
+    Whether a run's message in Slack is a short card whose Review button gives an approver a one-time link, to read the whole plan in the web console, and a
+    dialog to decide in Slack. It needs Slack and Console, but not ConsoleDecisions. `plangate-install` enables this for a new installation with Slack. See
     docs/guides/slack.md#cards-and-buttons.
 SlackFailureLinks:
   Type: String

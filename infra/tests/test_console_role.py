@@ -28,7 +28,7 @@ def test_actions_and_decisions_each_need_their_own_parameter():
             assert right in acting and right not in deciding, right
 
 
-def test_review_links_let_slack_create_only_such_links_and_the_console_only_call_slack():
+def test_review_links_let_slack_create_only_such_links_and_give_the_console_nothing():
     def statements(choice, **parameters):
         slack = {"SlackSigningSecretParameter": "/s", "SlackBotTokenParameter": "/t"}
         resources = resolved(template("gate.yaml"), {"Console": "ENABLED", "SlackReviewLinks": choice, **slack, **parameters})["Resources"]
@@ -41,9 +41,8 @@ def test_review_links_let_slack_create_only_such_links_and_the_console_only_call
 
     for transactions in ("ITEM", "TABLE"):
         gained = added(TransactionKeys=transactions)
-        assert {name: statement["Action"] for name, statement in gained.items()} == {"SlackRole": "dynamodb:PutItem", "ConsoleRole": "lambda:InvokeFunction"}
+        assert {name: statement["Action"] for name, statement in gained.items()} == {"SlackRole": "dynamodb:PutItem"}
         assert gained["SlackRole"]["Condition"]["ForAllValues:StringLike"] == {"dynamodb:LeadingKeys": ["REVIEW#*"]}
-        assert "function:${GateName}-slack" in json.dumps(gained["ConsoleRole"]["Resource"])
     assert added(Console="DISABLED") == added(SlackBotTokenParameter="") == {}
     assert template("gate.yaml")["Parameters"]["SlackReviewLinks"]["Default"] == "DISABLED"
 

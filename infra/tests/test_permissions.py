@@ -343,11 +343,10 @@ def test_secrets_of_slack_and_the_forges_are_read_by_those_alone_who_need_them(g
     for parameter in [*SECRETS, "/slack/other"]:
         assert refused(ssm.get_parameter, Name=parameter, WithDecryption=True) == (name not in SECRETS.get(parameter, ())), parameter
     assert refused(ssm.put_parameter, Name="/slack/bot-token", Value="mine", Type="SecureString", Overwrite=True)
-    # Nobody but API Gateway, the table's stream and a schedule calls them. `slack` calls itself to decide a batch, and `console` passes it
-    # the decisions of review links.
+    # Nobody but API Gateway, the table's stream and a schedule calls them. `slack` calls itself to decide a batch.
     for function in ("slack", "notify", "webhook", "pull-requests"):
         is_refused = refused(gate.client(f"plangate-{name}", "lambda").invoke, FunctionName=f"plangate-{function}", InvocationType="DryRun")
-        assert is_refused == (function != "slack" or name not in ("slack", "console")), function
+        assert is_refused == (function != "slack" or name != "slack"), function
 
 
 @pytest.mark.parametrize("name", CONTROL)

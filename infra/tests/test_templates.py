@@ -138,8 +138,8 @@ def reviewers_are_asked_by_review_alone(found):
         if "lambda:InvokeFunction" in actions and not owner.startswith("Machine"):
             # api and authorize try policies, for which guard records nothing; slack starts configure, which ignores its input.
             harmless = (owner, texts(statement["Resource"])) in [("ApiRole", ["${GuardFunction.Arn}"]), ("AuthorizeRole", ["${GuardFunction.Arn}"]), ("SlackRole", ["${ConfigureFunction.Arn}"])]
-            # slack passes a signed request on to itself, and checks the signature again. From console it takes only the secrets of a review link.
-            harmless |= owner in ("SlackRole", "ConsoleRole") and arns(statement["Resource"]) == ["arn:aws:lambda:eu-central-1:111122223333:function:${GateName}-slack"]
+            # slack passes a signed request on to itself, and checks the signature again.
+            harmless |= owner == "SlackRole" and arns(statement["Resource"]) == ["arn:aws:lambda:eu-central-1:111122223333:function:${GateName}-slack"]
             if not harmless and (owner not in ("ReviewRole", "TestReviewerRole") or arns(statement["Resource"]) != ["arn:aws:lambda:eu-central-1:111122223333:function:plangate-review-ws-*"]):
                 yield f"{owner} calls {arns(statement['Resource'])}"
         if any(action.startswith("bedrock:") for action in actions):

@@ -10,6 +10,9 @@ import urllib.request
 import pytest
 
 from local.slack import CHANNEL, Page, Refused, Slack, check_message, check_modal, encoded
+from local.stack import ROOT
+from local.traffic import SlackCall
+from tests.judges import objections
 
 TEXT = {"type": "plain_text", "text": "x"}
 SECTION = {"type": "section", "text": TEXT}
@@ -19,6 +22,11 @@ MODAL = {"type": "modal", "callback_id": "c", "private_metadata": "m", "title": 
 
 def text(length):
     return {"type": "plain_text", "text": "x" * length}
+
+
+def choice(kind, count=1, label=1, value=1, **more):
+    options = [{"text": text(label), "value": f"{number:0{value}}"} for number in range(count)]
+    return {"blocks": [{"type": "input", "block_id": "b", "label": TEXT, "element": {"type": kind, "action_id": "a", "options": options, **more}}]}
 
 
 def preformatted(length):
@@ -56,9 +64,13 @@ def test_what_slack_refuses_is_refused(blocks):
         check_message({"text": "x", "blocks": blocks})
 
 
-@pytest.mark.parametrize("change", [{"title": text(25)}, {"private_metadata": "m" * 3001}, {"callback_id": "c" * 256}, {"blocks": []}, {"blocks": [SECTION] * 101}, {"type": "home"}])
+@pytest.mark.parametrize("change", [
+    {"title": text(25)}, {"private_metadata": "m" * 3001}, {"callback_id": "c" * 256}, {"blocks": []}, {"blocks": [SECTION] * 101},
+    {"type": "home"}, {"external_id": "e" * 256}, {"blocks": [{"type": "section", "text": text(3000)}] * 90},
+    choice("multi_static_select", 101), choice("checkboxes", 11), choice("checkboxes", label=76), choice("checkboxes", value=151),
+    choice("multi_static_select", initial_options=[]), choice("multi_static_select", initial_options=[{"text": TEXT, "value": "other"}])])
 def test_a_modal_keeps_its_limits(change):
-    check_modal(MODAL)
+    check_modal({**MODAL, **choice("multi_static_select", 100, 75, 150)})
     with pytest.raises(Refused):
         check_modal({**MODAL, **change})
 
@@ -110,8 +122,33 @@ def test_it_signs_as_slack_does(slack):
     assert before <= int(slack.sign(body)["X-Slack-Request-Timestamp"]) <= time.time()
 
 
-def test_the_page_labels_a_form_as_its_modal_does():
-    modal = {"submit": {"text": "Approve"}, "blocks": [{"type": "input", "optional": True, "label": {"text": "Why?"}}]}
-    with Slack() as slack:
-        slack.views["V1"] = modal
-        assert "<input name=reason><button>Approve as bob" in Page(slack, ["bob"], None).shown()
+def open_modal(slack, modal):
+    call(slack, "chat.postEphemeral", {"channel": CHANNEL, "user": slack.user("bob"), "text": "x", "blocks": [{"type": "actions", "elements": [BUTTON]}]})
+    trigger = slack.pressed(slack.ephemeral[0], BUTTON, slack.user("bob"))["trigger_id"]
+    return call(slack, "views.open", {"trigger_id": trigger, "view": modal})
+
+
+def test_a_modal_is_updated_by_its_external_id_which_no_other_has(slack):
+    modal = {**MODAL, "external_id": "e"}
+    view = open_modal(slack, modal)["view"]["id"]
+    assert open_modal(slack, modal)["error"] == "duplicate_external_id"
+    assert call(slack, "views.update", {"external_id": "other", "view": modal})["error"] == "not_found"
+    assert call(slack, "views.update", {"external_id": "e", "view": {**modal, **choice("checkboxes")}})["ok"]
+    assert slack.submitted(view, "U0BOB", None, chosen={"b": ["x"]})["view"]["state"]["values"]["b"]["a"]["selected_options"][0]["value"] == "0"
+
+
+def test_the_page_labels_a_form_as_its_modal_does_and_offers_it_only_to_its_user(slack):
+    open_modal(slack, {**MODAL, "submit": {**TEXT, "text": "Approve"}, **choice("checkboxes")})
+    page = Page(slack, ["alice", "bob"], None).shown()
+    assert "<input type=checkbox name=b" in page and "<button>Approve as bob" in page and "Approve as alice" not in page
+
+
+def test_the_dialogs_of_a_review_with_100_workspaces_and_30_critical_findings_are_what_slack_takes():
+    snapshot = ROOT / "shared/interfaces/slack/src/snapshots/plangate_slack__review_dialog__tests__largest.snap"
+    *views, message = (json.loads(line) for line in snapshot.read_text().splitlines() if line.startswith("{"))
+    assert len(views) == 3
+    for view in views:
+        check_modal(view)
+        assert objections(SlackCall("views.update", {"external_id": view["external_id"], "view": view})) == []
+    check_message(message)
+    assert objections(SlackCall("chat.postEphemeral", {"channel": CHANNEL, "user": "U0BOB", **message})) == []

@@ -7,9 +7,9 @@ import shlex
 
 from local.console_visit import Visit
 from local.deploy import find_engine
-from local.stack import PATIENCE, ROOT, STATE, wait_for
+from local.stack import ROOT, STATE
 from local.terminal_comment import without_folds
-from tests.manual.browser import fetch, review_and_merge, showing
+from tests.manual.browser import approve_in_slack, fetch, form_in_slack, review_and_merge, showing
 from tests.manual.examples import Examples
 from tests.manual.pages import blocks
 
@@ -45,23 +45,13 @@ def known(laptop):
     return json.loads((STATE / laptop.name / "gate.json").read_text())
 
 
-def open_from_slack(laptop, title, button):
-    """Presses a button on the card with this title, and opens the link in the reply."""
+def see_why(laptop, title):
+    """Presses See why on the card with this title, and returns the page behind the link in the reply."""
     slack = known(laptop)["slack"]
-
-    def form():
-        cards = (card for card in fetch(slack).split("<div class=message>") if title in card)
-        return next((each for card in cards for each in re.findall(r"<form.*?</form>", card) if f"<button>{button}<" in each), None)
-
-    def links():
-        return set(re.findall(r"http://[^\"'<> ]+\?link=[^\"'<> ]+", html.unescape(fetch(slack))))
-
-    earlier = links()
-    fetch(slack, **dict(re.findall(r'name=(\w+) value="([^"]*)"', wait_for(form, PATIENCE, f"`{button}` in Slack", 0.3))))
-    link, = links() - earlier
-    visit = Visit(link)
-    visit.press(visit.buttons[0])
-    return visit
+    page = fetch(slack, **form_in_slack(slack, title, "See why as alice"))
+    visit = Visit(html.unescape(re.search(r'href="([^"]+\?link=[^"]+)"', page)[1]))
+    visit.press("Open the errors")
+    return visit.page
 
 
 def test_the_sample_with_critical_findings_is_approved_in_slack_and_applied(laptop):
@@ -72,7 +62,7 @@ def test_the_sample_with_critical_findings_is_approved_in_slack_and_applied(lapt
     address, _, step = re.search(r"\[Help\]\((.+?)\)", comment)[1].partition("#")
     assert f'id="{step}"' in Visit(address).page
 
-    open_from_slack(laptop, "Key the ledger", "Review as bob").press("Approve")
+    approve_in_slack(known(laptop)["slack"], "Key the ledger")
     review_and_merge(page)
     showing(f"{page}.md", "✅ Applied")
 
@@ -104,11 +94,11 @@ def test_an_existing_state_gets_an_applied_merge_and_the_fix_of_a_failed_apply(l
     review_and_merge(page)
     with Examples("failure") as examples:
         examples.comment("apply", without_folds(showing(f"{page}.md", "see why [in Slack]")))
-    assert "The gateway is not ready." in open_from_slack(laptop, "Add a gateway", "See why as alice").page
+    assert "The gateway is not ready." in see_why(laptop, "Add a gateway")
 
     page = push("fix", "Repair the gateway", {"network/gateway.tf": GATEWAY.replace("==", "!=")})
     showing(f"{page}.md", "### Needs approval")
-    open_from_slack(laptop, "Repair the gateway", "Review as bob").press("Approve")
+    approve_in_slack(known(laptop)["slack"], "Repair the gateway")
     review_and_merge(page)
     showing(f"{page}.md", "✅ Applied")
     assert '"route"' in shell.output(f"{ROOT}/.venv/bin/aws s3 cp s3://acme-states/network.tfstate -")

@@ -7,7 +7,6 @@ use aws_config::SdkConfig;
 use plangate_api::{NotJudged, TrialAnswer};
 use plangate_aws::{LAMBDA, Post, Service};
 use plangate_base::ids::RunId;
-use plangate_control::Refusal;
 use plangate_control::ports::change_worker::ChangeWorker;
 use plangate_control::ports::trials::Trials;
 use plangate_control::ports::workflow::WorkflowError;
@@ -16,7 +15,6 @@ use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
 
 use crate::aws::error::kind;
-use crate::review_decisions::{ReviewDecider, ReviewDecision};
 
 /// The time for all attempts of a call. API Gateway gives the caller no answer after 30 seconds.
 const CALL_TIMEOUT: Duration = Duration::from_secs(24);
@@ -74,14 +72,6 @@ impl Trials for OwnFunction {
     async fn try_policy(&self, run: &RunId, policy: &Policy) -> Result<TrialAnswer, WorkflowError> {
         let answer = self.call(&json!({ "run": run, "policy": policy })).await?;
         Ok(answer.unwrap_or_else(|| TrialAnswer::not_judged(run.clone(), NotJudged::TimedOut)))
-    }
-}
-
-#[async_trait(?Send)]
-impl ReviewDecider for OwnFunction {
-    async fn decide(&self, decision: &ReviewDecision) -> Result<Vec<Option<Refusal>>, WorkflowError> {
-        let answer = self.call(&json!({ "review": decision })).await?;
-        answer.ok_or_else(|| WorkflowError { call: "Invoke", error: "no response in time".to_owned() })
     }
 }
 

@@ -3,10 +3,12 @@
 use std::sync::LazyLock;
 
 use askama::Template;
+use plangate_base::digest::Digest;
 use plangate_base::display::{capital, inert};
-use plangate_base::ids::Person;
+use plangate_base::ids::{Person, RunId};
 use plangate_control::Error;
 use plangate_control::access::Caller;
+use plangate_control::slack_links::reviews::ShownPlan;
 use plangate_page::hash_source;
 use plangate_records::settings::grant::Action;
 
@@ -66,6 +68,13 @@ pub(super) struct Page {
     /// Whether the page changes without a person, and so refreshes itself.
     pub(super) is_live: bool,
     pub(super) cookies: Vec<String>,
+    pub(super) shown: Option<ShownByLink>,
+}
+
+/// The plans on a page behind a review link. They are recorded once it is certain that the page can be sent.
+pub(super) struct ShownByLink {
+    pub(super) link: Digest,
+    pub(super) plans: Vec<(RunId, ShownPlan)>,
 }
 
 #[derive(Template)]
@@ -99,6 +108,7 @@ impl Page {
             content: rendered(content)?,
             is_live: false,
             cookies: Vec::new(),
+            shown: None,
         })
     }
 
@@ -113,7 +123,15 @@ impl Page {
 
     pub(super) fn notice_with_link(status: u16, heading: &str, text: &str, links_inbox: bool) -> Self {
         let content = rendered(&Notice { heading, text: sentence(text), links_inbox }).unwrap_or_default();
-        Self { status, title: heading.to_owned(), area: Area::None, content, is_live: false, cookies: Vec::new() }
+        Self {
+            status,
+            title: heading.to_owned(),
+            area: Area::None,
+            content,
+            is_live: false,
+            cookies: Vec::new(),
+            shown: None,
+        }
     }
 }
 

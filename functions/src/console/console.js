@@ -46,7 +46,9 @@ for (const every of all('[data-all]')) {
 }
 
 document.querySelector('[name=action][value=reject]')?.addEventListener('click', event => {
-  const reason = event.target.form.reason;
+  const { reason } = event.target.form;
+  // This button skips the checks of the form, because it need not accept critical findings.
+  if (event.target.form.querySelector('[data-all]')?.reportValidity() === false) return event.preventDefault();
   if (reason.value.trim()) return;
   event.preventDefault();
   reason.placeholder = 'A rejection needs a reason';

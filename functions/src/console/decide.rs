@@ -5,7 +5,6 @@ use futures_util::future::join_all;
 use plangate_api::{DecisionRequest, ErrorCode};
 use plangate_base::digest::Digest;
 use plangate_base::ids::RunId;
-use plangate_control::access::not_permitted;
 use plangate_control::actions::decide;
 use plangate_control::{Error, Refusal, renewals};
 use plangate_records::run::Choice;
@@ -16,12 +15,10 @@ use plangate_records::settings::grant::Action;
 use super::answers::{Answer, Area, Page, sentence};
 use super::press::{once, press_id};
 use super::token::Token;
-use super::visit::{Console, Entry, Visit};
+use super::visit::{Console, Visit};
 use crate::api::reading::readable;
 use crate::api::refusals::refusal;
 use crate::events::api_gateway::HttpRequest;
-use crate::review_decisions::{ReviewDecision, ShownRun};
-use crate::secret::Secret;
 
 /// The most runs of one form.
 pub(super) const MOST_RUNS: usize = MAX_BATCH_RUNS;
@@ -50,8 +47,6 @@ struct Outcome {
 struct Outcomes {
     heading: &'static str,
     outcomes: Vec<Outcome>,
-    /// The path of the page to return to, and its name.
-    back: (String, &'static str),
 }
 
 fn invalid(message: impl Into<String>) -> Refusal {
@@ -77,27 +72,24 @@ pub(super) async fn decide(console: &Console<'_>, visit: &Visit<'_>, request: &H
     // A reason that was typed for the other button is not the person's reason for this one.
     let field = if button == Button::Decide(Choice::Approve) { "approval_reason" } else { "reason" };
     let reason = Some(form.get(field).trim()).filter(|reason| !reason.is_empty());
+    let texts = form.all("token");
+    if texts.is_empty() {
+        // A browser does not always restore a form.
+        let typed = reason.map(|reason| format!(". Your reason was: “{reason}”")).unwrap_or_default();
+        let text = format!("nothing was done. Go back, and select at least one workspace{typed}");
+        return Ok(Page::notice(400, "No workspace is selected", &text).into());
+    }
+    if texts.len() > MOST_RUNS {
+        return Err(invalid(format!("nothing was done. Go back, and select at most {MOST_RUNS} workspaces")).into());
+    }
     if button == Button::Decide(Choice::Reject) && reason.is_none() {
         return Err(invalid("a rejection needs a reason. Go back, and write one").into());
-    }
-    let texts = form.all("token");
-    if !(1..=MOST_RUNS).contains(&texts.len()) {
-        return Err(invalid(format!("no decision was made. Go back, and choose 1 to {MOST_RUNS} runs")).into());
     }
     let tokens: Option<Vec<Token>> = texts.into_iter().map(|text| Token::verify(visit.session, text)).collect();
     let tokens = tokens.ok_or_else(|| invalid("this form belongs to another session. Open the run again"))?;
     let has_critical = tokens.iter().any(|token| token.critical > 0);
     if button == Button::Decide(Choice::Approve) && has_critical && form.get("critical") != "accepted" {
         return Err(invalid("nothing was approved. Go back, and confirm that you accept the critical findings").into());
-    }
-
-    if let Entry::ReviewLink { link, runs } = visit.entry {
-        if button == Button::Renew || tokens.iter().any(|token| !runs.contains(&token.run)) {
-            return Err(not_permitted().into());
-        }
-        let results = decide_in_slack(console, visit, link, &tokens, button, reason).await?;
-        let outcomes = tokens.iter().zip(results).map(|(token, done)| outcome(visit, token.run.clone(), button, done));
-        return answer(visit, join_all(outcomes).await);
     }
 
     let handle = async |token: &Token| {
@@ -115,28 +107,6 @@ pub(super) async fn decide(console: &Console<'_>, visit: &Visit<'_>, request: &H
         outcomes.extend(join_all(tokens.iter().map(&handle)).await);
     }
     answer(visit, outcomes)
-}
-
-/// Passes the decision on to the function that has authenticated the person.
-async fn decide_in_slack(
-    console: &Console<'_>,
-    visit: &Visit<'_>,
-    link: &Secret,
-    tokens: &[Token],
-    button: Button,
-    reason: Option<&str>,
-) -> Result<Vec<Result<RunId, Refusal>>, Error> {
-    let shown_run = |token: &Token| Ok(ShownRun { id: token.run.clone(), shown: shown(token)?, form: token.id });
-    let reason_to = |choice| reason.filter(|_| button == Button::Decide(choice)).map(str::to_owned);
-    let decision = ReviewDecision {
-        link: link.reveal(),
-        session: visit.session.reveal(),
-        runs: tokens.iter().map(shown_run).collect::<Result<_, Refusal>>()?,
-        rejection: reason_to(Choice::Reject),
-        approval_reason: reason_to(Choice::Approve),
-    };
-    let refusals = console.slack.decide(&decision).await?;
-    Ok(tokens.iter().zip(refusals).map(|(token, refusal)| refusal.map_or_else(|| Ok(token.run.clone()), Err)).collect())
 }
 
 /// The digest to approve for what the token's page has shown.
@@ -199,10 +169,10 @@ async fn outcome(visit: &Visit<'_>, asked: RunId, button: Button, done: Result<R
     }
 }
 
-/// A single run shows its success itself, beside the other runs of its review. Everything else gets a list.
+/// A single run shows its success itself. Everything else gets a list.
 fn answer(visit: &Visit<'_>, outcomes: Vec<Outcome>) -> Result<Answer, Error> {
     if let [Outcome { path, result: Ok(_), .. }] = outcomes.as_slice() {
-        return Ok(visit.redirect(&if visit.reviews_several() { visit.home_path() } else { path.clone() }));
+        return Ok(visit.redirect(path));
     }
     let refused = outcomes.iter().filter(|outcome| outcome.result.is_err()).count();
     let heading = match refused {
@@ -211,8 +181,7 @@ fn answer(visit: &Visit<'_>, outcomes: Vec<Outcome>) -> Result<Answer, Error> {
         _ => "Partly done",
     };
     let status = outcomes.iter().map(|outcome| outcome.status).min().unwrap_or(200);
-    let back = (visit.home_path(), if visit.is_review() { "review" } else { "inbox" });
-    let mut page = Page::of(heading, Area::Waiting, &Outcomes { heading, outcomes, back })?;
+    let mut page = Page::of(heading, Area::Waiting, &Outcomes { heading, outcomes })?;
     page.status = status;
     Ok(page.into())
 }

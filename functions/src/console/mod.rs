@@ -52,7 +52,6 @@ async fn handle(
     let installation = Installation::of(clients);
     let provider = OpenIdProvider::of_environment(clients);
     let is_enabled = |name| optional_env(name) == "ENABLED";
-    let slack = clients.slack_function();
     let console = Console {
         api: installation.context(Surface::Console, now),
         enabled: Enabled {
@@ -61,7 +60,6 @@ async fn handle(
             errors: is_enabled("PLANGATE_CONSOLE_ERRORS"),
             logs: is_enabled("PLANGATE_CONSOLE_LOGS"),
         },
-        slack: &slack,
         provider: provider.as_ref().map(|provider| provider as &dyn Provider),
     };
     Ok(routes::answer(&console, &request).await)

@@ -1,6 +1,6 @@
-//! The routes behind a link from Slack's buttons Review and See why. They are all that such a link reaches.
+//! The routes behind a link from Slack's buttons Review and See why. They are all that such a link reaches, and they only show.
 //!
-//! A `GET` changes nothing, because Slack, browsers and security tools fetch links that nobody has opened. The person presses a button,
+//! A `GET` does not use a link up, because Slack, browsers and security tools fetch links that nobody has opened. The person presses a button,
 //! which binds the link to a cookie of the browser. From then on the URL is worthless without that cookie. So the link can stay in the
 //! URL, and one browser can have several reviews open.
 
@@ -15,7 +15,6 @@ use plangate_control::sessions::SESSION_SECONDS;
 use plangate_control::slack_links::{self, LinkKind, LinkState, OPEN_MINUTES, ReviewSession};
 
 use super::answers::{Answer, Area, Page};
-use super::decide;
 use super::pages::{failure_link, pull_request, run};
 use super::sign_in::cookie;
 use super::visit::{Console, Enabled, Entry, Visit};
@@ -109,7 +108,7 @@ async fn visit(
 ) -> Result<Answer, Error> {
     let (enabled, entry) = match kind {
         LinkKind::Review => {
-            (Enabled { decisions: true, actions: false, errors: false, logs: false }, Entry::ReviewLink { link, runs })
+            (Enabled { decisions: false, actions: false, errors: false, logs: false }, Entry::ReviewLink { link, runs })
         }
         LinkKind::Failure => {
             (Enabled { decisions: false, actions: false, ..console.enabled }, Entry::FailureLink { link })
@@ -136,7 +135,6 @@ async fn visit(
         ("GET", [], _) if covered.is_some() => run::page(&visit, asked).await,
         ("GET", [], [only]) if asked.is_empty() => run::page(&visit, only.as_str()).await,
         ("GET", [], _) if asked.is_empty() => pull_request::review(&visit, runs).await,
-        ("POST", ["decide"], _) => decide::decide(console, &visit, request).await,
         _ => Err(not_permitted().into()),
     };
     if matches!(&answer, Err(Error::Refused(refusal)) if *refusal == not_permitted()) {

@@ -5,7 +5,7 @@ use std::sync::OnceLock;
 use plangate_api::ErrorCode;
 use plangate_control::access::{Caller, not_permitted};
 use plangate_control::sessions::SignedInAs;
-use plangate_control::slack_links::LinkKind;
+use plangate_control::slack_links::{LinkKind, reviews};
 use plangate_control::table::metered::emit;
 use plangate_control::{Error, Refusal};
 use plangate_records::audit::measure::Measurement;
@@ -24,16 +24,22 @@ use crate::events::api_gateway::HttpRequest;
 /// Answers a request.
 pub(super) async fn answer(console: &Console<'_>, request: &HttpRequest) -> BrowserAnswer {
     let mut caller = None;
-    let answer = match Box::pin(route(console, request, &mut caller)).await {
+    let mut answer = match Box::pin(route(console, request, &mut caller)).await {
         Ok(answer) => answer,
         Err(error) => refuse(console, request, caller.as_ref(), error).await.into(),
     };
+    let shown = if let Answer::Page(page) = &mut answer { page.shown.take() } else { None };
     let answer = answer.for_browser(caller.as_ref()).compressed_for(request);
-    if answer.fits() {
-        return answer;
+    if !answer.fits() {
+        let text = "the CLI has no size limit: use `plangate show`, `plangate output` or `plangate audit report`";
+        return Answer::from(Page::notice(413, "This is too large for a page", text)).for_browser(caller.as_ref());
     }
-    let text = "the CLI has no size limit: use `plangate show`, `plangate output` or `plangate audit report`";
-    Answer::from(Page::notice(413, "This is too large for a page", text)).for_browser(caller.as_ref())
+    if let Some(shown) = shown
+        && let Err(error) = reviews::record_shown(console.api.store, &shown.link, &shown.plans, console.api.now).await
+    {
+        return Answer::from(refuse(console, request, None, error).await).for_browser(None);
+    }
+    answer
 }
 
 /// `identified` gets the caller as soon as there is one, because the page of a refusal needs it too.

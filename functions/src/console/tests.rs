@@ -20,6 +20,7 @@ mod pages;
 mod recovery;
 mod resources;
 mod signing_in;
+mod slack_dialogs;
 mod slack_links;
 mod urls;
 
@@ -112,8 +113,7 @@ impl World {
             "requestContext": { "requestId": "r", "http": { "method": if request.form.is_some() { "POST" } else { "GET" } } },
         });
         let api = RequestContext { surface: Surface::Console, pages: None, ..self.request_context(step) };
-        let slack = &SlackFunction { context: *step, ..self.slack() };
-        let console = Console { api, slack, enabled: self.enabled, provider: self.provider.as_deref() };
+        let console = Console { api, enabled: self.enabled, provider: self.provider.as_deref() };
         routes::answer(&console, &serde_json::from_value(event).unwrap()).await
     }
 

@@ -3,19 +3,22 @@
 use std::sync::OnceLock;
 
 use plangate_api::ErrorCode;
+use plangate_base::digest::Digest;
 use plangate_base::ids::RunId;
 use plangate_control::access::Caller;
 use plangate_control::console_urls::ConsoleUrls;
 use plangate_control::refused_callers::RefusedRequest;
 use plangate_control::sessions::Session;
 use plangate_control::slack_links::LinkKind;
+use plangate_control::slack_links::reviews::ShownPlan;
+use plangate_overview::RunSummary;
+use plangate_records::run::lifecycle::Status;
 
-use super::answers::Answer;
+use super::answers::{Answer, Page, ShownByLink};
 use super::provider::Provider;
 use super::request::Fields;
 use crate::api::context::RequestContext;
 use crate::events::api_gateway::HttpRequest;
-use crate::review_decisions::ReviewDecider;
 use crate::secret::Secret;
 
 /// The parameters `ConsoleDecisions`, `ConsoleActions`, `ConsoleErrors` and `ConsoleLogs`.
@@ -32,8 +35,6 @@ pub(super) struct Console<'a> {
     /// What the code of the API needs.
     pub(super) api: RequestContext<'a>,
     pub(super) enabled: Enabled,
-    /// Makes the decisions behind review links.
-    pub(super) slack: &'a dyn ReviewDecider,
     /// The team's OpenID Connect provider, if there is one.
     pub(super) provider: Option<&'a dyn Provider>,
 }
@@ -111,12 +112,19 @@ impl Visit<'_> {
         }
     }
 
-    /// The path to which the form of a decision is sent.
-    pub(super) fn decision_path(&self) -> String {
-        match self.entry {
-            Entry::SignedIn(_) | Entry::FailureLink { .. } => "/decide".to_owned(),
-            Entry::ReviewLink { link, .. } => format!("/review/decide?link={}", link.reveal()),
-        }
+    /// Adds to a page what a review link shows with it: the `plans`, each with the digest of its redacted plan if that is on the page.
+    pub(super) fn note_shown<'s>(
+        &self,
+        page: &mut Page,
+        plans: impl IntoIterator<Item = (&'s RunSummary<'s>, Option<Digest>)>,
+    ) {
+        let Entry::ReviewLink { link, .. } = self.entry else { return };
+        let waiting = plans.into_iter().filter(|(summary, _)| summary.run.status == Status::AwaitingApproval);
+        let plans = waiting
+            .filter_map(|(summary, projection)| Some((summary.run.id.clone(), ShownPlan::new(summary, projection?))));
+        page.shown = Some(ShownByLink { link: link.digest(), plans: plans.collect() });
+        // A page that reloads itself would count as read.
+        page.is_live = false;
     }
 
     /// Sends the browser to a page of the console.

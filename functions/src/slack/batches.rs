@@ -17,7 +17,6 @@ use plangate_control::actions::callbacks::{PrivateReply, store_reply};
 use plangate_control::background::run_batches;
 use plangate_control::ports::workflow::WorkflowError;
 use plangate_records::run::approval_digest::approval_digest;
-use plangate_records::run::batch::BatchedRun;
 use plangate_slack::{About, Signed, Target};
 use serde_json::json;
 
@@ -25,7 +24,7 @@ use crate::aws::OwnFunction;
 use crate::slack::interactions::{BatchAction, Deferral, Interactions, Vote};
 use crate::slack::replies;
 
-pub(super) const MAX_CONCURRENT_DECISIONS: usize = 10;
+const MAX_CONCURRENT_DECISIONS: usize = 10;
 /// Slack allows 3,000 characters in a reply.
 const MAX_REPLY_BYTES: usize = 2_800;
 const NAMES_PER_LINE: usize = 10;
@@ -38,6 +37,12 @@ enum RunReply {
     /// The approval counts, and has not decided the run yet.
     Recorded(String),
     Refused(String),
+}
+
+/// A run of a batch or of a dialog, as it was shown.
+pub(super) struct NamedRun {
+    pub(super) workspace: String,
+    pub(super) about: About,
 }
 
 /// A request of Slack, and the function that will get it again.
@@ -72,8 +77,7 @@ impl Interactions<'_> {
         batch: &Digest,
         action: BatchAction<'_>,
     ) -> Result<Option<String>, Error> {
-        let store = self.context.store;
-        let Some(batch) = run_batches::find(store, batch).await? else {
+        let Some(batch) = run_batches::find(self.context.store, batch).await? else {
             return Ok(Some(replies::UNKNOWN_BATCH.to_owned()));
         };
         if let Some(deferral) = self.deferral {
@@ -82,14 +86,31 @@ impl Interactions<'_> {
             return Ok(deferred.err().map(|_| replies::UNAVAILABLE.to_owned()));
         }
 
+        let runs = batch.runs.into_iter().map(|run| NamedRun {
+            about: About { target: Target::Run(run.id), shown: approval_digest(run.projection, run.findings) },
+            workspace: run.workspace,
+        });
+        let texts = self.act_on_runs(caller, press, &runs.collect::<Vec<_>>(), action).await;
+        self.tell(&batch.channel, user, press, texts).await?;
+        Ok(None)
+    }
+
+    /// Acts on each run. Returns the replies about those that were not decided.
+    pub(super) async fn act_on_runs(
+        &self,
+        caller: &Caller,
+        press: &Digest,
+        all: &[NamedRun],
+        action: BatchAction<'_>,
+    ) -> Vec<String> {
         // A renewal also renews the runs that come after it.
         let at_once = if action == BatchAction::Renew { 1 } else { MAX_CONCURRENT_DECISIONS };
         let (mut recorded, mut refused) = (Replies::new(), Replies::new());
-        for runs in batch.runs.chunks(at_once) {
-            let results = join_all(runs.iter().map(|run| self.act_on_run(caller, press, run, action))).await;
+        for runs in all.chunks(at_once) {
+            let results = join_all(runs.iter().map(|run| self.act_on_run(caller, press, &run.about, action))).await;
             for (run, result) in runs.iter().zip(results) {
                 let reply = result.unwrap_or_else(|error| {
-                    tracing::error!(run = %run.id, %error, "a run of a batch was not decided");
+                    tracing::error!(run = %run.about.target, %error, "a run of a batch was not decided");
                     Some(RunReply::Refused(replies::UNAVAILABLE.to_owned()))
                 });
                 let names = match reply {
@@ -100,28 +121,38 @@ impl Interactions<'_> {
                 names.or_default().push(truncate(&inert(&run.workspace), 100));
             }
         }
+        report(action, all.len(), &recorded, &refused)
+    }
 
-        for (index, text) in report(action, batch.runs.len(), &recorded, &refused).into_iter().enumerate() {
-            let reply = PrivateReply { run: None, channel: batch.channel.clone(), user: user.to_owned(), text };
-            store_reply(store, &Digest::of(format!("{press} {index}").as_bytes()), &reply, self.context.now).await?;
+    /// Sends `user` the private replies to a press.
+    pub(super) async fn tell(
+        &self,
+        channel: &str,
+        user: &str,
+        press: &Digest,
+        texts: Vec<String>,
+    ) -> Result<(), Error> {
+        for (index, text) in texts.into_iter().enumerate() {
+            let reply = PrivateReply { run: None, channel: channel.to_owned(), user: user.to_owned(), text };
+            let name = Digest::of(format!("{press} {index}").as_bytes());
+            store_reply(self.context.store, &name, &reply, self.context.now).await?;
         }
-        Ok(None)
+        Ok(())
     }
 
     async fn act_on_run(
         &self,
         caller: &Caller,
         press: &Digest,
-        run: &BatchedRun,
+        about: &About,
         action: BatchAction<'_>,
     ) -> Result<Option<RunReply>, Error> {
-        let about = About { target: Target::Run(run.id.clone()), shown: approval_digest(run.projection, run.findings) };
         let press = Digest::of(format!("{press} {about}").as_bytes());
 
         let BatchAction::Decide(vote) = action else {
             return Ok(self.renew(caller, &about.target).await?.map(RunReply::Refused));
         };
-        let refusal = Box::pin(self.try_decision(caller, &press, &about, vote)).await?;
+        let refusal = Box::pin(self.try_decision(caller, &press, about, vote)).await?;
         Ok(refusal.map(|refusal| match refusal.reason {
             ErrorCode::ApprovalsMissing => RunReply::Recorded(refusal.message),
             _ => RunReply::Refused(refusal.message),

@@ -9,13 +9,14 @@ use plangate_control::console_urls::ConsoleUrls;
 use plangate_control::ports::workflow::WorkflowError;
 use plangate_control::refused_callers::{RefusedCallers, RefusedRequest};
 use plangate_control::settings::pending_changes;
-use plangate_control::slack_links::LinkKind;
+use plangate_control::slack_links::{LinkKind, reviews};
 use plangate_control::table::metered::emit;
 use plangate_control::table::rows::RunRow;
 use plangate_control::{Error, Refusal, StepContext, renewals};
 use plangate_records::audit::measure::{Doubt, Measurement};
 use plangate_records::run::Choice;
 use plangate_records::settings::grant::Action;
+use plangate_slack::interaction::REASON;
 use plangate_slack::signature::REMEMBERED_SECONDS;
 use plangate_slack::{About, Button, Interaction, Pressed, Sender, Submitted, Target, Verified, modal};
 
@@ -35,16 +36,6 @@ pub(crate) trait Deferral: Send + Sync {
 pub(super) enum Vote<'a> {
     Approve(Option<&'a str>),
     Reject(&'a str),
-}
-
-impl Vote<'_> {
-    /// The stored digest of an action contains this text, so it never changes.
-    pub(super) fn to_key(self) -> String {
-        match self {
-            Self::Approve(reason) => format!("Approve({reason:?})"),
-            Self::Reject(reason) => format!("Reject({reason:?})"),
-        }
-    }
 }
 
 /// What a person does with each run of a batch.
@@ -105,6 +96,16 @@ impl Interactions<'_> {
         tracing::info!(on = %about.target, button = ?pressed.button, "a button was pressed");
         let reply = match (self.identify(&pressed.sender).await?, pressed.button) {
             (None, _) => Some(replies::unknown(&pressed.sender)),
+            (Some(caller), Button::OpenLink) => {
+                reviews::record_press(self.context.store, &caller, &about.shown, self.context.now).await?;
+                None
+            }
+            (Some(caller), Button::Approve) if about.target == Target::Link => {
+                Box::pin(self.open_dialog(&caller, pressed, Choice::Approve)).await
+            }
+            (Some(caller), Button::Reject) if about.target == Target::Link => {
+                Box::pin(self.open_dialog(&caller, pressed, Choice::Reject)).await
+            }
             (Some(caller), Button::Approve) if pressed.confirmation.is_some() => {
                 self.ask_for_reason(&caller, pressed).await?
             }
@@ -127,7 +128,7 @@ impl Interactions<'_> {
         if let Some(text) = reply {
             let run = match &about.target {
                 Target::Run(run) => Some(run.clone()),
-                Target::Change(_) | Target::Batch => None,
+                Target::Change(_) | Target::Batch | Target::Link => None,
             };
             let (channel, user) = (pressed.channel.clone(), pressed.sender.user.clone());
             let reply = PrivateReply { run, channel, user, text };
@@ -151,17 +152,20 @@ impl Interactions<'_> {
     }
 
     async fn submitted(&self, submitted: &Submitted) -> Result<HttpAnswer, Error> {
-        let Submitted { sender, about, choice, reason, action } = submitted;
+        let Submitted { sender, about, choice, reason, selection, action } = submitted;
         let vote = match choice {
             Choice::Approve => Vote::Approve(Some(reason.trim()).filter(|reason| !reason.is_empty())),
             Choice::Reject => Vote::Reject(reason),
         };
-        let reply = match self.identify(sender).await? {
-            None => Some(replies::unknown(sender)),
-            Some(caller) if about.target == Target::Batch => {
+        let reply = match (self.identify(sender).await?, selection) {
+            (None, _) => Some(replies::unknown(sender)),
+            (Some(caller), Some(selection)) => {
+                return Box::pin(self.submit_dialog(&caller, submitted, selection, vote)).await;
+            }
+            (Some(caller), None) if about.target == Target::Batch => {
                 self.act_on_batch(&caller, &sender.user, action, &about.shown, BatchAction::Decide(vote)).await?
             }
-            Some(caller) => match self.try_decision(&caller, action, about, vote).await {
+            (Some(caller), None) => match self.try_decision(&caller, action, about, vote).await {
                 // An approval that waits for others is no error, and the card shows it.
                 Ok(refusal) => refusal.filter(|one| one.reason != ErrorCode::ApprovalsMissing).map(|one| one.message),
                 Err(error) => {
@@ -171,7 +175,7 @@ impl Interactions<'_> {
             },
         };
         // Without a text, Slack closes the modal.
-        Ok(reply.map_or_else(|| HttpAnswer::status(200), |text| HttpAnswer::modal(&modal::refused(&text))))
+        Ok(reply.map_or_else(|| HttpAnswer::status(200), |text| HttpAnswer::modal(&modal::refused(REASON, &text))))
     }
 
     /// Records an unauthorized request as the API does. Other refused decisions are in the chain of their run.
@@ -234,7 +238,7 @@ impl Interactions<'_> {
             Target::Change(change) => {
                 self.changes.decide(&self.context, caller, change, about.shown, rejection).await?
             }
-            Target::Batch => Some(not_permitted()),
+            Target::Batch | Target::Link => Some(not_permitted()),
         };
         let Some(refusal) = refusal else {
             tracing::info!(on = %target, approved = rejection.is_none(), %person, "decided");
@@ -262,6 +266,7 @@ impl Interactions<'_> {
             },
             // The form reveals nothing, and each run is checked when it is submitted.
             Target::Batch => true,
+            Target::Link => false,
         };
         if !may_decide {
             self.audit_refusal(caller.identity(), &format!("decide:{target}"), ErrorCode::NotPermitted).await;

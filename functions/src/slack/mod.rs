@@ -1,25 +1,24 @@
 //! The function `slack`: approving and rejecting runs and changes of the configuration in Slack. A request counts only with a valid signature, and once. The decision
-//! is made by the same function as in the API. The console calls this function too, with the decisions behind review links.
+//! is made by the same function as in the API.
 
 use std::sync::LazyLock;
 use std::time::Duration;
 
 use plangate_base::time::Timestamp;
+use plangate_control::Error;
 use plangate_control::console_urls::ConsoleUrls;
 use plangate_control::refused_callers::RefusedCallers;
 use plangate_control::table::metered::emit;
-use plangate_control::{Error, Refusal};
 use plangate_records::audit::measure::{Doubt, Measurement};
-use serde::{Deserialize, Serialize};
 use tokio::time::Instant;
 
 use crate::events::api_gateway::{HttpAnswer, HttpRequest};
-use crate::review_decisions::ReviewDecision;
 use crate::runtime::{Clients, FunctionError, add_request_to_log, optional_env, run_on_requests};
 
 mod batches;
 mod changes;
 mod decode;
+mod dialog;
 mod interactions;
 mod replies;
 mod review;
@@ -60,46 +59,16 @@ pub async fn serve() -> Result<(), lambda_runtime::Error> {
     run_on_requests(REQUIRED_ENV, handle).await
 }
 
-/// API Gateway never sends the field `review`.
-#[derive(Deserialize)]
-#[serde(untagged)]
-enum Event {
-    FromConsole { review: ReviewDecision },
-    FromSlack(Box<HttpRequest>),
-}
-
-#[derive(Serialize)]
-#[serde(untagged)]
-enum Response {
-    ToConsole(Vec<Option<Refusal>>),
-    ToSlack(HttpAnswer),
-}
-
-async fn handle(clients: &'static Clients, event: Event, now: Timestamp) -> Result<Response, FunctionError> {
-    match event {
-        Event::FromSlack(request) => Box::pin(handle_request(clients, *request, now)).await.map(Response::ToSlack),
-        Event::FromConsole { review } => {
-            let decide = async |interactions: Interactions<'_>| interactions.decide_review(&review).await;
-            let call_until = Instant::now() + PATIENT_CALL_TIMEOUT;
-            Ok(Response::ToConsole(Box::pin(with_interactions(clients, None, now, call_until, decide)).await?))
-        }
-    }
-}
-
-async fn handle_request(
-    clients: &'static Clients,
-    request: HttpRequest,
-    now: Timestamp,
-) -> Result<HttpAnswer, FunctionError> {
+async fn handle(clients: &'static Clients, request: HttpRequest, now: Timestamp) -> Result<HttpAnswer, FunctionError> {
     add_request_to_log(request.request_id());
     let call_until = Instant::now() + if request.deferred { PATIENT_CALL_TIMEOUT } else { CALL_TIMEOUT };
     if request.deferred {
-        let answer = answer(clients, &request, now, call_until).await;
+        let answer = Box::pin(answer(clients, &request, now, call_until)).await;
         // After an error, Lambda tries again. Each run is still decided only once.
         return if answer.status_code == 503 { Err(Error::Contended.into()) } else { Ok(answer) };
     }
 
-    let answered = tokio::time::timeout(TIMEOUT, answer(clients, &request, now, call_until)).await;
+    let answered = tokio::time::timeout(TIMEOUT, Box::pin(answer(clients, &request, now, call_until))).await;
     Ok(answered.unwrap_or_else(|_| {
         // A decision that was made is effective, and the run's message will show it.
         tracing::error!("the request took too long");
@@ -129,27 +98,16 @@ async fn answer(clients: &'static Clients, request: &HttpRequest, now: Timestamp
         request_id: request.request_id(),
     };
     let deferral = (!request.deferred).then_some(&second as &dyn Deferral);
-    let respond = async |interactions: Interactions<'_>| interactions.answer(&verified, request.request_id()).await;
-    with_interactions(clients, deferral, now, call_until, respond).await
-}
-
-async fn with_interactions<T>(
-    clients: &'static Clients,
-    deferral: Option<&dyn Deferral>,
-    now: Timestamp,
-    call_until: Instant,
-    work: impl AsyncFnOnce(Interactions<'_>) -> T,
-) -> T {
     let console = optional_env("PLANGATE_CONSOLE");
     let has_review_links = optional_env("PLANGATE_SLACK_REVIEW_LINKS") == "ENABLED";
-    work(Interactions {
+    let interactions = Interactions {
         deferral,
         has_failure_links: optional_env("PLANGATE_SLACK_FAILURE_LINKS") == "ENABLED",
         context: clients.context(now),
         refused_callers: &REFUSED_CALLERS,
-        web_api: &CLIENT.with(&clients.parameters(), call_until),
+        web_api: &CLIENT.with(parameters, call_until),
         review_console: ConsoleUrls::new(&console).filter(|_| has_review_links),
         changes: Changes { rules: clients.configuration_rules(), worker: &clients.configure_function(), call_until },
-    })
-    .await
+    };
+    interactions.answer(&verified, request.request_id()).await
 }

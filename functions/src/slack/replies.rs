@@ -94,7 +94,7 @@ pub(crate) async fn refused(
     refusal: &Refusal,
 ) -> Result<String, Error> {
     let what = match target {
-        Target::Run(_) | Target::Batch => "run",
+        Target::Run(_) | Target::Batch | Target::Link => "run",
         Target::Change(_) => "change",
     };
     let mut text = match refusal.reason {

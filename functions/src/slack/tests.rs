@@ -42,6 +42,8 @@ use crate::testing::{
 #[derive(Default)]
 struct Opened {
     views: Mutex<Vec<Value>>,
+    /// What the views were filled with.
+    filled: Mutex<Vec<Value>>,
     /// Messages for one user, each with the channel and the user.
     private: Mutex<Vec<(String, String, Message)>>,
     broken: bool,
@@ -55,6 +57,14 @@ impl WebApi for Opened {
             return Err(CallError::later("timeout"));
         }
         self.views.lock().unwrap().push(view);
+        Ok(())
+    }
+
+    async fn fill(&self, view: Value) -> Result<(), CallError> {
+        if !self.views.lock().unwrap().iter().any(|open| open["external_id"] == view["external_id"]) {
+            return Err(CallError::never("not_found"));
+        }
+        self.filled.lock().unwrap().push(view);
         Ok(())
     }
 

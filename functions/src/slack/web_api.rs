@@ -22,6 +22,8 @@ const TIMEOUT: Duration = Duration::from_secs(8);
 pub(crate) trait WebApi: Send + Sync {
     /// Opens a modal for the person whose press of a button has the id `trigger`.
     async fn open(&self, trigger: &str, view: Value) -> Result<(), CallError>;
+    /// Replaces the content of a modal that was opened with the same `external_id`.
+    async fn fill(&self, view: Value) -> Result<(), CallError>;
     /// Shows a message in a channel to one user alone.
     async fn post_privately(&self, channel: &str, user: &str, message: &Message) -> Result<(), CallError>;
 }
@@ -76,6 +78,10 @@ impl RequestClient<'_> {
 impl WebApi for RequestClient<'_> {
     async fn open(&self, trigger: &str, view: Value) -> Result<(), CallError> {
         self.in_time(self.client().await?.open(trigger, &view)).await
+    }
+
+    async fn fill(&self, view: Value) -> Result<(), CallError> {
+        self.in_time(self.client().await?.fill(&view)).await
     }
 
     async fn post_privately(&self, channel: &str, user: &str, message: &Message) -> Result<(), CallError> {

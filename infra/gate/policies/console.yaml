@@ -137,13 +137,6 @@
     Resource: !Sub "${ExchangeBucket.Arn}/orders/*/apply.interrupt.json"
   - !Ref AWS::NoValue
 - !If
-  - HasReviewLinks
-  - Sid: PassOnDecisionsOfReviewLinks # slack decides only for somebody who shows the secret of a link
-    Effect: Allow
-    Action: lambda:InvokeFunction
-    Resource: !Sub arn:${AWS::Partition}:lambda:${AWS::Region}:${AWS::AccountId}:function:${GateName}-slack
-  - !Ref AWS::NoValue
-- !If
   - HasConsoleSecret
   - Sid: ReadTheClientSecret
     Effect: Allow

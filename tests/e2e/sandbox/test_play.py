@@ -1,7 +1,6 @@
 """`make up`, `make workspace` and `make down`, as a newcomer uses them."""
 
 import collections.abc
-import html
 import json
 import os
 import pathlib
@@ -12,10 +11,9 @@ import sys
 import pytest
 
 from local import github_beside, play
-from local.console_visit import Visit
 from local.deploy import find_engine
 from local.stack import ROOT, STATE
-from tests.manual.browser import fetch, showing
+from tests.manual.browser import approve_in_slack, fetch, showing
 from tests.page import chromium
 
 NAME = f"play-{os.getpid()}"
@@ -117,12 +115,7 @@ def test_a_workspace_of_the_settings_gets_a_secret_is_approved_from_slack_and_ke
     waiting = propose("payments")
     assert waiting.returncode == 8, waiting
     slack = json.loads((STATE / NAME / "gate.json").read_text())["slack"]
-    page = showing(slack, "Review as bob")
-    assert "payments" in page
-    page = fetch(slack, ts=re.search(r'name=ts value="(.+?)"', page)[1], action="plangate.review", person="bob")
-    visit = Visit(html.unescape(re.search(r'href="([^"]+/review\?[^"]+)"', page)[1]))
-    visit.press("Open the plan")
-    visit.press("Approve and apply")
+    approve_in_slack(slack, "payments")
     assert shell("bob", f"plangate watch {waiting.stdout.split()[0]} --interval 0.2").returncode == 0
 
     # Through the API first, and then in the file alone.

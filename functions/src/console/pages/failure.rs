@@ -15,7 +15,7 @@ use super::phase_log::PhaseLog;
 #[template(path = "failure.html")]
 pub(super) struct Failure {
     code: &'static str,
-    detail: String,
+    detail: Prose,
     errors: Vec<String>,
     /// How many further errors the log has.
     further: usize,
@@ -47,7 +47,7 @@ impl Failure {
         };
         Some(Self {
             code: failure.reason.code(),
-            detail: capital(&inert(&failure.detail)),
+            detail: Prose::new(&capital(&inert(&failure.detail))),
             errors,
             further,
             effect,

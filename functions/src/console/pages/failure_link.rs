@@ -57,14 +57,16 @@ pub(in crate::console) async fn page(visit: &Visit<'_>, id: &RunId, all: &[RunId
         .iter()
         .map(|other| Link { path: visit.run_path(&other.run.id), text: other.run.workspace_name().to_owned() });
     let (page, pages) = log.position();
+    let mut checklist = ChecklistBar::new(&view.to_checklist());
+    let leads_to_errors = checklist.lead_to_errors();
     let content = FailurePage {
         visit,
         run,
         workspace: view.workspace_name.as_deref().unwrap_or(run.workspace_name()),
         title: title(run),
         others: others.collect(),
-        checklist: ChecklistBar::new(&view.to_checklist()),
-        failure: Failure::new(run, Some(&log), false),
+        checklist,
+        failure: Failure::new(run, Some(&log), !leads_to_errors),
         progress: plan.as_ref().and_then(|plan| Progress::of(visit, run, plan, Some(&log))),
         log: (pages > 0).then(|| LogText { phase, text: log.page_text(), page, pages }),
     };

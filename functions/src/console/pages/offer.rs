@@ -48,11 +48,10 @@ impl Offer {
         let (run, caller) = (&view.run, visit.caller);
         let id = &run.id;
         let takes_decisions = visit.takes_decisions();
-        // A renewal is another run, which a review link does not cover.
-        if takes_decisions && !visit.is_review() && view.next_steps.iter().any(|step| step.action == StepKind::Renew) {
+        if takes_decisions && view.next_steps.iter().any(|step| step.action == StepKind::Renew) {
             return Ok(Self::Renew { token: Token::issue(visit.session, run, None, 0)? });
         }
-        if run.status != Status::AwaitingApproval {
+        if run.status != Status::AwaitingApproval || visit.is_review() {
             return Ok(Self::Nothing);
         }
         if !caller.may(Action::Approve, Some(&run.workspace)) {
@@ -61,8 +60,7 @@ impl Offer {
                 commands: Vec::new(),
             });
         }
-        // Behind a review link, as with Slack's buttons, a rejection needs no signature.
-        let needs_signature = run.approvers().is_some() && !visit.is_review();
+        let needs_signature = run.approvers().is_some();
         let why = match shown {
             _ if needs_signature => "This workspace requires signed approvals.",
             _ if !takes_decisions => "Approving and rejecting are disabled in this console.",
@@ -99,12 +97,6 @@ async fn obstacle(visit: &Visit<'_>, view: &RunView) -> Result<Option<String>, E
     if run.agreed().any(|name| name == person.as_str()) {
         let next = if run.is_ready_for_merge() { "" } else { " It still needs approval from other people." };
         return Ok(Some(format!("Your approval is recorded.{next}")));
-    }
-    if run.approvers().is_some() {
-        return Ok(Some(format!(
-            "An approval in this workspace must be signed with the CLI: plangate approve {}",
-            run.id
-        )));
     }
     if !view.frozen.is_empty() {
         return Ok(Some(

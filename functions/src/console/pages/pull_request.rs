@@ -1,4 +1,4 @@
-//! The runs of one pull request or review link, with equal changes shown once and one form for all of them.
+//! The runs of one pull request or review link, with equal changes shown once. A person who has signed in gets one form for all of them.
 
 use askama::Template;
 use futures_util::future::try_join_all;
@@ -179,6 +179,7 @@ async fn of_runs(visit: &Visit<'_>, id: Option<PullRequestId>, runs: Vec<RunView
     let mut page = Page::of(&content.heading, Area::Runs, &content)?;
     // A page never changes while a person decides on it, and one with plans is too costly to read every few seconds.
     page.is_live = in_progress > 0 && content.shown.is_empty();
+    visit.note_shown(&mut page, content.shown.iter().map(|one| (&one.summary, one.projection)));
     Ok(page.into())
 }
 

@@ -167,6 +167,7 @@ pub(in crate::console) async fn page(visit: &Visit<'_>, id: &str) -> Result<Answ
     let mut page = Page::of(&format!("{name}: {}", content.title), Area::Runs, &content)?;
     // A page never changes while a person decides on it.
     page.is_live = content.awaits_checklist || (!run.status.is_terminal() && run.status != Status::AwaitingApproval);
+    visit.note_shown(&mut page, [(&summary, digest)]);
     Ok(page.into())
 }
 

@@ -26,6 +26,19 @@ fn approval(session: &str, token: &str) -> Request {
 }
 
 #[tokio::test]
+async fn a_rejection_without_a_workspace_says_so_and_gives_the_reason_back_as_text() {
+    let world = World::new().await;
+    let form = [("action", "reject"), ("reason", "keep <b>the ledger")];
+    let answer = world.send(Request::post(&world.sign_in("bob").await, "/decide", &form)).await;
+    let page = content(&answer);
+    assert_eq!(answer.status_code, 400);
+    assert!(
+        page.contains("No workspace is selected") && page.contains("the ledger") && !page.contains("<b>"),
+        "{page}"
+    );
+}
+
+#[tokio::test]
 async fn an_approval_names_the_shown_digest_and_the_surface_and_its_form_works_once() {
     let world = World::new().await;
     let run = world.waiting(1, &workspace(), |_| ()).await;

@@ -1,13 +1,12 @@
-//! What a link from Slack's See why reaches, and what it does not. `review_links.rs` has what both kinds of link share.
+//! What a link from Slack's See why reaches, and what it does not. `slack_links.rs` has what both kinds of link share.
 
 use plangate_base::types::Phase;
-use plangate_control::slack_links::LinkKind;
 use plangate_slack::{About, Target};
 
 use super::slack_links::{Browser, places};
 use super::*;
 use crate::console::token::Token;
-use crate::review_decisions::{ReviewDecider as _, ReviewDecision, ShownRun};
+use crate::slack::tests::review::url;
 
 const LOG: &str = "begun\nError: First typo\n  in a.tf\nError: Second <b>typo</b>\n  in b.tf\n";
 
@@ -28,7 +27,7 @@ impl World {
     /// `dan` presses See why.
     async fn failure_link(&self, run: &RunId) -> Option<String> {
         let about = About { target: Target::Run(run.clone()), shown: Digest::of(b"") };
-        Some(self.slack().link("dan", about, LinkKind::Failure).await?.strip_prefix(ORIGIN)?.to_owned())
+        Some(url(&self.slack().ask_for_link("dan", "see-why", &about).await?).strip_prefix(ORIGIN)?.to_owned())
     }
 
     async fn opened_failure(&self, run: &RunId) -> Browser {
@@ -59,6 +58,15 @@ async fn it_shows_the_errors_and_the_log_as_far_as_the_console_would() {
 }
 
 #[tokio::test]
+async fn it_says_what_comes_next_and_sets_names_as_code() {
+    let (world, run) = World::with_failed_run().await;
+    edit_run(&world.store, &run, |run| run.failure.as_mut().unwrap().detail = "`tofu plan` failed".to_owned()).await;
+    let browser = world.opened_failure(&run).await;
+    let page = world.page(&browser.cookie, &browser.link).await;
+    assert!(page.contains(r#"id="next""#) && page.contains("<code>tofu plan</code>") && !page.contains('`'), "{page}");
+}
+
+#[tokio::test]
 async fn it_needs_the_parameter_and_read_logs_when_it_is_made_and_whenever_it_is_used() {
     for is_turned_off in [true, false] {
         let (mut world, run) = World::with_failed_run().await;
@@ -83,7 +91,7 @@ async fn it_decides_nothing_and_reaches_no_other_run() {
     let browser = world.opened_failure(&failed).await;
     assert_eq!(world.status(&browser.cookie, &format!("{}&run={waiting}", browser.link)).await, 403);
 
-    let (session, link) = browser.secrets();
+    let (session, _) = browser.secrets();
     let record = world.record(&waiting).await;
     let shown = record.projection.as_ref().unwrap().object.digest;
     let token = Token::issue(&session, &record, Some(shown), 0).unwrap();
@@ -93,17 +101,6 @@ async fn it_decides_nothing_and_reaches_no_other_run() {
             world.send(Request::post(&browser.cookie, &place, &[("action", "approve"), ("token", &token)])).await;
         assert_eq!(answer.status_code, 403, "{route}");
     }
-
-    let runs = Vec::from([&waiting, &failed].map(|id| ShownRun { id: id.clone(), shown, form: shown }));
-    let (link, session) = (link.reveal(), session.reveal());
-    let refusals =
-        world.slack().decide(&ReviewDecision { link, session, runs, rejection: None, approval_reason: None }).await;
-    assert!(
-        refusals
-            .unwrap()
-            .iter()
-            .all(|refusal| refusal.as_ref().is_some_and(|one| one.reason.code() == "not-permitted"))
-    );
     assert_eq!(world.record(&waiting).await.status, Status::AwaitingApproval);
 }
 

@@ -1,66 +1,127 @@
-//! Who gets a link from the Review button. `console/tests/review_links.rs` has what the link then does.
+//! Who gets a link from the Review button. `console/tests/slack_links.rs` has what the link then does.
 
-use plangate_control::slack_links::LinkKind;
-use plangate_control::{Refusal, StepContext};
-use plangate_slack::{About, Button, Pressed, Sender};
+use plangate_control::StepContext;
+use plangate_slack::About;
 
 use super::*;
-use crate::review_decisions::{ReviewDecider, ReviewDecision};
 
-/// This function, for the tests of the console.
+/// This function and Slack, for the tests of the console. A person is the Slack user `U0PERSON`.
 pub(crate) struct SlackFunction<'a> {
     pub(crate) context: StepContext<'a>,
     pub(crate) has_review_links: bool,
     pub(crate) has_failure_links: bool,
 }
 
+/// What a person fills in.
+#[derive(Clone, Copy, Default)]
+pub(crate) struct Input<'a> {
+    /// The values of the chosen options. `None` leaves those that the dialog has selected.
+    pub(crate) chosen: Option<&'a [&'a Value]>,
+    pub(crate) accepts_critical: bool,
+    pub(crate) reason: Option<&'a str>,
+}
+
+/// Makes each press, view and request another one.
+static SERIAL: AtomicUsize = AtomicUsize::new(0);
+
+fn serial() -> String {
+    SERIAL.fetch_add(1, Ordering::SeqCst).to_string()
+}
+
+/// The input of a dialog with this id, or null.
+pub(crate) fn input<'a>(dialog: &'a Value, id: &str) -> &'a Value {
+    dialog["blocks"].as_array().unwrap().iter().find(|block| block["block_id"] == id).unwrap_or(&Value::Null)
+}
+
 impl SlackFunction<'_> {
-    async fn with<T>(&self, slack: &Opened, work: impl AsyncFnOnce(Interactions<'_>) -> T) -> T {
+    /// Sends a signed payload. What the function passes on to itself arrives twice, as it can in Lambda.
+    async fn send(&self, slack: &Opened, payload: &Value) -> HttpAnswer {
+        let mut event = signed(payload, 0);
+        event["requestContext"] = json!({ "requestId": serial() });
+        let event: HttpRequest = serde_json::from_value(event).unwrap();
+        let (body, parameters) = (event.body().unwrap(), MemoryParameters::holding(&[("current", "secret")]));
+        let secrets = SigningSecrets::new();
+        let verified = secrets.verify(&parameters, ("current", "previous"), event.signed(&body), now()).await.unwrap();
+
+        let (deferrals, worker, refused_callers) = (Calls::default(), Calls::default(), Default::default());
         let call_until = Instant::now() + Duration::from_secs(60);
-        work(Interactions {
+        let mut function = Interactions {
             context: self.context,
             web_api: slack,
             review_console: ConsoleUrls::new("https://console.example").filter(|_| self.has_review_links),
             has_failure_links: self.has_failure_links,
-            changes: Changes { rules: SECOND_PERSON, worker: &Calls::default(), call_until },
-            deferral: None,
-            refused_callers: &Default::default(),
-        })
-        .await
+            changes: Changes { rules: SECOND_PERSON, worker: &worker, call_until },
+            deferral: Some(&deferrals),
+            refused_callers: &refused_callers,
+        };
+        let answer = Box::pin(function.answer(&verified, event.request_id())).await;
+        assert_eq!(answer.status_code, 200);
+        assert!(slack.filled.lock().unwrap().is_empty(), "Slack does not wait for the content of a dialog");
+
+        function.deferral = None;
+        for _ in 0..2 * deferrals.0.load(Ordering::SeqCst) {
+            assert_eq!(Box::pin(function.answer(&verified, event.request_id())).await, HttpAnswer::status(200));
+        }
+        answer
     }
 
-    /// Presses Review or See why as the Slack user `U0PERSON`. Returns the URL, unless the press is refused.
-    pub(crate) async fn link(&self, person: &str, about: About, kind: LinkKind) -> Option<String> {
-        let sender = Sender { team: TEAM.to_owned(), user: format!("U0{}", person.to_uppercase()) };
-        let StepContext { store, now, .. } = self.context;
-        let caller = plangate_control::access::identify_slack(store, TEAM, &sender.user, now).await.unwrap();
-        let (channel, trigger) = ("C0CHANGES".to_owned(), String::new());
-        let pressed =
-            Pressed { sender, channel, trigger, button: Button::Review, about, confirmation: None, action: digest() };
-
+    async fn press(&self, person: &str, button: &str, value: &Value) -> Opened {
+        let mut payload = pressed(button, person, &serial());
+        payload["actions"][0]["value"] = value.clone();
         let slack = Opened::default();
-        let reply = self.with(&slack, async |function| function.send_link(&caller, &pressed, kind).await).await;
-        assert_eq!(reply.unwrap().is_some(), slack.links().is_empty());
-        slack.links().pop().map(|(_, url)| url)
+        self.send(&slack, &payload).await;
+        slack
+    }
+
+    /// Presses `review` or `see-why` on a card. Returns the private message with the link, unless the press is refused.
+    pub(crate) async fn ask_for_link(&self, person: &str, button: &str, about: &About) -> Option<Message> {
+        let slack = self.press(person, button, &about.to_string().into()).await;
+        slack.private.into_inner().unwrap().pop().map(|(_, _, message)| message)
+    }
+
+    /// Presses a button of the message with a review link. Returns the dialog that opens, once it is filled.
+    pub(crate) async fn press_in(&self, person: &str, message: &Message, button: &str) -> Option<Value> {
+        let buttons = message.blocks.last().unwrap()["elements"].as_array().unwrap();
+        let found = buttons.iter().find(|one| one["action_id"] == format!("plangate.{button}")).unwrap();
+        self.press(person, button, &found["value"]).await.filled.into_inner().unwrap().pop()
+    }
+
+    /// Submits a dialog. Returns the input beside which it is refused, and the text.
+    pub(crate) async fn submit(&self, person: &str, dialog: &Value, typed: Input<'_>) -> Result<(), (String, String)> {
+        let initial = input(dialog, "workspaces")["element"]["initial_options"].clone();
+        let chosen =
+            typed.chosen.map_or(initial, |values| values.iter().map(|value| json!({ "value": value })).collect());
+        let accepted = if typed.accepts_critical { json!([{ "value": "accepted" }]) } else { json!([]) };
+
+        let mut payload = submission(person, json!(typed.reason));
+        let view = &mut payload["view"];
+        view["id"] = serial().into();
+        for field in ["callback_id", "private_metadata"] {
+            view[field] = dialog[field].clone();
+        }
+        view["state"]["values"]["workspaces"] = json!({ "workspaces": { "selected_options": chosen } });
+        view["state"]["values"]["critical"] = json!({ "critical": { "selected_options": accepted } });
+
+        let answer = self.send(&Opened::default(), &payload).await;
+        if answer.body.is_empty() {
+            return Ok(());
+        }
+        let answer: Value = serde_json::from_str(&answer.body).unwrap();
+        assert_eq!(answer["response_action"], "errors");
+        let (block, text) = answer["errors"].as_object().unwrap().iter().next().unwrap();
+        Err((block.clone(), text.as_str().unwrap().to_owned()))
     }
 }
 
-#[async_trait(?Send)]
-impl ReviewDecider for SlackFunction<'_> {
-    async fn decide(&self, decision: &ReviewDecision) -> Result<Vec<Option<Refusal>>, WorkflowError> {
-        let Ok(crate::slack::Event::FromConsole { review }) = serde_json::from_value(json!({ "review": decision }))
-        else {
-            panic!("the function does not understand the console")
-        };
-        Ok(self.with(&Opened::default(), async |function| function.decide_review(&review).await).await.unwrap())
-    }
+/// The link in a private message.
+pub(crate) fn url(message: &Message) -> String {
+    let first = &message.blocks.last().unwrap()["elements"][0];
+    first["url"].as_str().or(first["elements"][0]["url"].as_str()).unwrap().to_owned()
 }
 
 impl Opened {
     /// The links that were sent, each with its recipient.
     pub(super) fn links(&self) -> Vec<(String, String)> {
-        let url =
-            |message: &Message| message.blocks[0]["elements"][0]["elements"][0]["url"].as_str().unwrap().to_owned();
         self.private.lock().unwrap().iter().map(|(_, user, message)| (user.clone(), url(message))).collect()
     }
 }
@@ -131,11 +192,4 @@ async fn a_link_that_slack_does_not_take_is_not_sent_another_way() {
     world.press_review("bob").await;
 
     assert_eq!(world.told(), [("U0BOB".to_owned(), crate::slack::replies::LINK_NOT_SENT.to_owned())]);
-}
-
-#[test]
-fn the_keys_of_votes_are_the_released_ones() {
-    use crate::slack::interactions::Vote;
-    let keys = [Vote::Approve(None), Vote::Approve(Some("ok")), Vote::Reject("no")].map(Vote::to_key);
-    assert_eq!(keys, ["Approve(None)", r#"Approve(Some("ok"))"#, r#"Reject("no")"#]);
 }

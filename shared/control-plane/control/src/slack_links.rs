@@ -1,10 +1,11 @@
-//! The links behind Slack's buttons Review and See why. With one, a Slack user decides on some runs in the console, or reads why they failed.
+//! The links behind Slack's buttons Review and See why. With one, a Slack user reads some plans in the console, or why they failed.
 //!
 //! A link names a Slack account and runs, and no permissions: those are read at each request. The first browser that opens it gets its
 //! session. That is no [`Session`](crate::sessions::Session), so no other page of the console accepts it.
 //!
-//! Only `slack` can write a link, and it records the decisions too. Each needs the link's secret, of which the table has only a digest. So
-//! the console cannot decide for anybody who has not just brought it a link.
+//! A link only shows, because it can be passed on. Its person decides with a signed press in Slack, on what [`reviews`] has recorded.
+
+pub mod reviews;
 
 use std::collections::BTreeMap;
 
@@ -44,14 +45,22 @@ struct StoredLink {
 /// What a link is for.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum LinkKind {
-    /// To read plans, and decide on them.
+    /// To read plans that the person may decide on.
     Review,
     /// To read the errors and logs of failed runs.
     Failure,
 }
 
 impl LinkKind {
-    /// The only permissions of its session. The person needs both.
+    /// The only permissions of its session.
+    const fn session_actions(self) -> &'static [Action] {
+        match self {
+            Self::Review => &[Action::Read],
+            Self::Failure => &[Action::Read, Action::ReadLogs],
+        }
+    }
+
+    /// The person needs both.
     const fn actions(self) -> [Action; 2] {
         match self {
             Self::Review => [Action::Read, Action::Approve],
@@ -59,8 +68,8 @@ impl LinkKind {
         }
     }
 
-    /// Under this name the table has a link. No release finds a link of one kind when it looks for the other, so one for a failure
-    /// can never decide.
+    /// Under this name the table has a link. No release finds a link of one kind when it looks for the other, so one for a plan
+    /// shows no log.
     fn name(self, link: &Digest) -> Digest {
         match self {
             Self::Review => *link,
@@ -76,9 +85,9 @@ impl LinkKind {
 /// What the session of a link allows now.
 #[derive(Debug)]
 pub struct ReviewSession {
-    /// The Slack user, with no other permissions than the link is for.
+    /// The Slack user, who can only read.
     pub caller: Caller,
-    /// The only runs that may be shown or decided. There is at least one.
+    /// The only runs that may be shown. There is at least one.
     pub runs: Vec<RunId>,
 }
 
@@ -164,7 +173,7 @@ pub async fn state(
     }
 
     let caller = match identify_slack(store, &stored.team, &stored.user, now).await {
-        Ok(caller) if *caller.person() == stored.person => caller.limited_to(&kind.actions()),
+        Ok(caller) if *caller.person() == stored.person => caller,
         Ok(_) | Err(Error::Refused(_)) => return Ok(LinkState::Invalid),
         Err(error) => return Err(error),
     };
@@ -174,9 +183,16 @@ pub async fn state(
     Ok(match opened_by {
         _ if runs.is_empty() => LinkState::Invalid,
         None => LinkState::Unopened,
-        Some(first) if first == *session => LinkState::Open(Box::new(ReviewSession { caller, runs })),
+        Some(first) if first == *session => {
+            LinkState::Open(Box::new(ReviewSession { caller: caller.limited_to(kind.session_actions()), runs }))
+        }
         Some(_) => LinkState::Taken,
     })
+}
+
+/// Who has a link whose session was ended. The secret of a session has 32 bytes, so none has this digest.
+fn nobody() -> Digest {
+    Digest::of(b"ended")
 }
 
 /// Gives an unopened link to the browser that has the secret of `session`. Returns whether that browser has the link now.
@@ -189,15 +205,13 @@ pub async fn open(
     session: &Digest,
     now: Timestamp,
 ) -> Result<bool, Error> {
-    // The secret of a session has 32 bytes, so none has this digest.
-    let nobody = Digest::of(b"ended");
     let name = &kind.name(link);
     commit(store, &session.hex(), async || match state(store, kind, link, session, now).await? {
         LinkState::Unopened => Ok(Attempt::Write(vec![Write::Put(mark_used(name, session, now)?)], true)),
         LinkState::Open(_) => Ok(Attempt::Done(true)),
         LinkState::Taken => {
             let version = store.get(&used_key(name)).await?.map_or(0, |item| item.version);
-            Ok(Attempt::Write(vec![Write::Put(Item { version, ..mark_used(name, &nobody, now)? })], false))
+            Ok(Attempt::Write(vec![Write::Put(Item { version, ..mark_used(name, &nobody(), now)? })], false))
         }
         LinkState::Invalid => Ok(Attempt::Done(false)),
     })

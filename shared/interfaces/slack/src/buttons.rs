@@ -6,7 +6,7 @@ use plangate_base::display::{count, inert};
 use plangate_overview::{Finding, Severity};
 use serde_json::{Value, json};
 
-use crate::interaction::{APPROVE, About, CONFIRMATION_SEPARATOR, REJECT, RENEW, REVIEW, SEE_WHY};
+use crate::interaction::{APPROVE, About, CONFIRMATION_SEPARATOR, OPEN_LINK, REJECT, RENEW, REVIEW, SEE_WHY};
 use crate::text::{fitted, plain};
 
 /// Slack allows 2,000 characters in the whole value of a button.
@@ -57,6 +57,15 @@ pub(crate) fn reject(about: &About, label: &str) -> Value {
 pub(crate) fn before_merge(about: &About, reject_label: &str, has_review: bool) -> Vec<Value> {
     let review = has_review.then(|| button(REVIEW, about, "Review", None));
     review.into_iter().chain([reject(about, reject_label)]).collect()
+}
+
+/// The buttons that come with a review link. Slack opens `url`, and also reports the press.
+pub(crate) fn of_link(about: &About, url: &str) -> [Value; 3] {
+    [
+        button(OPEN_LINK, about, "Read the plan", [("style", json!("primary")), ("url", json!(url))]),
+        button(APPROVE, about, "Approve…", None),
+        reject(about, "Reject…"),
+    ]
 }
 
 pub(crate) fn see_why(about: &About) -> Value {

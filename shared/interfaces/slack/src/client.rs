@@ -142,6 +142,14 @@ impl Client {
         self.call("views.open", &json!({ "trigger_id": trigger, "view": view })).await.map(drop)
     }
 
+    /// Replaces the content of the open modal that has the same `external_id` as `view`.
+    ///
+    /// # Errors
+    /// Slack did not, or nobody knows whether it did.
+    pub async fn fill(&self, view: &Value) -> Result<(), CallError> {
+        self.call("views.update", &json!({ "external_id": view.get("external_id"), "view": view })).await.map(drop)
+    }
+
     /// Makes a call, on a thread of its own: the client blocks.
     async fn call(&self, method: &str, body: &Value) -> Result<Answer, CallError> {
         let bytes = serde_json::to_vec(body).map_err(|_| CallError::never("unwritable"))?;

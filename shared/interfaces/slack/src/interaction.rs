@@ -4,6 +4,7 @@
 
 use plangate_base::digest::Digest;
 use plangate_base::ids::{ChangeId, RunId};
+use plangate_records::run::batch::MAX_BATCH_RUNS;
 use plangate_records::run::{Choice, Run};
 use plangate_records::settings::slack_id;
 use serde::Deserialize;
@@ -17,6 +18,8 @@ pub const APPROVE: &str = "plangate.approve";
 pub const REJECT: &str = "plangate.reject";
 /// The action of the button that asks for a link to the whole plan.
 pub const REVIEW: &str = "plangate.review";
+/// The action of the button that opens that link.
+pub const OPEN_LINK: &str = "plangate.open-link";
 /// The action of the button that sends a link to the errors of a failed run.
 pub const SEE_WHY: &str = "plangate.see-why";
 /// The action of the button that renews an expired run.
@@ -25,10 +28,15 @@ pub const RENEW: &str = "plangate.renew";
 pub const REASON_MODAL: &str = "plangate.reason";
 /// The modal that asks why critical findings are accepted.
 pub const APPROVAL_MODAL: &str = "plangate.accept";
-/// In the value of a button that approves, what follows this is the text of that modal.
+/// In the value of a button that approves, what follows this is the text of that modal. In the metadata of a review's
+/// dialog, it is the channel.
 pub(crate) const CONFIRMATION_SEPARATOR: char = '|';
 /// The block, and the action in it, in which the reason stands.
 pub const REASON: &str = "reason";
+/// The same for the workspaces that are chosen in the dialog of a review.
+pub const WORKSPACES: &str = "workspaces";
+/// The same for its checkbox, which accepts the critical findings.
+pub const CRITICAL: &str = "critical";
 
 /// What an interaction is about, and what was shown. Written into buttons and modals, and on its way back compared with the record and
 /// never believed.
@@ -49,6 +57,8 @@ pub enum Target {
     Change(ChangeId),
     /// The stored batch of runs with the digest [`About::shown`].
     Batch,
+    /// The runs of the review link with the digest [`About::shown`].
+    Link,
 }
 
 impl std::fmt::Display for Target {
@@ -57,6 +67,7 @@ impl std::fmt::Display for Target {
             Self::Run(run) => run.fmt(f),
             Self::Change(change) => change.fmt(f),
             Self::Batch => f.write_str("batch"),
+            Self::Link => f.write_str("link"),
         }
     }
 }
@@ -81,6 +92,7 @@ impl About {
         }
         let target = match target {
             "batch" => Target::Batch,
+            "link" => Target::Link,
             _ => target.parse().map(Target::Run).or_else(|_| target.parse().map(Target::Change)).ok()?,
         };
         Some(Self { target, shown: shown.parse().ok()? })
@@ -105,6 +117,8 @@ pub enum Button {
     Reject,
     /// Ask for a link to the whole plan.
     Review,
+    /// Open that link.
+    OpenLink,
     /// See why.
     SeeWhy,
     /// Plan an expired run again.
@@ -141,8 +155,21 @@ pub struct Submitted {
     pub choice: Choice,
     /// The reason, as it was typed.
     pub reason: String,
+    /// The further inputs, if it is the dialog of a review.
+    pub selection: Option<Selection>,
     /// Names this very submission, however often Slack tells of it.
     pub action: Digest,
+}
+
+/// What somebody has chosen in the dialog of a review.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Selection {
+    /// The channel in which the dialog was opened.
+    pub channel: String,
+    /// The chosen runs, each as the dialog has offered it.
+    pub runs: Vec<About>,
+    /// Whether the checkbox for the critical findings is selected.
+    pub accepts_critical: bool,
 }
 
 /// What somebody did.
@@ -223,6 +250,28 @@ struct State {
 #[derive(Deserialize)]
 struct Values {
     reason: ReasonBlock,
+    workspaces: Option<WorkspacesBlock>,
+    critical: Option<CriticalBlock>,
+}
+
+#[derive(Deserialize)]
+struct WorkspacesBlock {
+    workspaces: Options,
+}
+
+#[derive(Deserialize)]
+struct CriticalBlock {
+    critical: Options,
+}
+
+#[derive(Deserialize)]
+struct Options {
+    selected_options: Option<Vec<SelectedOption>>,
+}
+
+#[derive(Deserialize)]
+struct SelectedOption {
+    value: String,
 }
 
 #[derive(Deserialize)]
@@ -287,6 +336,7 @@ fn pressed(payload: BlockActions) -> Result<Pressed, InteractionError> {
         APPROVE => Button::Approve,
         REJECT => Button::Reject,
         REVIEW => Button::Review,
+        OPEN_LINK => Button::OpenLink,
         SEE_WHY => Button::SeeWhy,
         RENEW => Button::Renew,
         _ => return Err(InteractionError::NotOurs("action")),
@@ -323,14 +373,36 @@ fn submitted(payload: ViewSubmission) -> Result<Submitted, InteractionError> {
         APPROVAL_MODAL => Choice::Approve,
         _ => return Err(InteractionError::NotOurs("callback_id")),
     };
-    let about = About::parse(&view.private_metadata).ok_or(InteractionError::NotOurs("private_metadata"))?;
-    let reason = view.state.values.reason.reason.value.unwrap_or_default();
+    let (about, channel) =
+        view.private_metadata.split_once(CONFIRMATION_SEPARATOR).unwrap_or((&view.private_metadata, ""));
+    let about = About::parse(about).ok_or(InteractionError::NotOurs("private_metadata"))?;
+    let Values { reason, workspaces, critical } = view.state.values;
+    let selection = (about.target == Target::Link).then(|| selection(channel, workspaces, critical)).transpose()?;
+    let reason = reason.reason.value.unwrap_or_default();
     // Slack holds the text to the modal's bound; this one only keeps what is absurd out.
     if !(1..=255).contains(&view.id.len()) || reason.len() > 16 * 1024 {
         return Err(InteractionError::Malformed("`view` is too large".to_owned()));
     }
     let named = name(&["modal", &sender.team, &sender.user, &view.id, &view.private_metadata, &reason]);
-    Ok(Submitted { sender, about, choice, reason, action: named })
+    Ok(Submitted { sender, about, choice, reason, selection, action: named })
+}
+
+fn selection(
+    channel: &str,
+    workspaces: Option<WorkspacesBlock>,
+    critical: Option<CriticalBlock>,
+) -> Result<Selection, InteractionError> {
+    let options = workspaces.and_then(|block| block.workspaces.selected_options).unwrap_or_default();
+    if !slack_id(channel, "CGD") || options.len() > MAX_BATCH_RUNS {
+        return Err(InteractionError::Malformed("`view` has no channel, or too many options".to_owned()));
+    }
+    let runs: Option<Vec<About>> = options.iter().map(|option| About::parse(&option.value)).collect();
+    let accepted = critical.and_then(|block| block.critical.selected_options).unwrap_or_default();
+    Ok(Selection {
+        channel: channel.to_owned(),
+        runs: runs.ok_or(InteractionError::NotOurs("value"))?,
+        accepts_critical: !accepted.is_empty(),
+    })
 }
 
 #[cfg(test)]

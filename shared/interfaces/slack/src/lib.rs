@@ -20,6 +20,7 @@ mod on_merge;
 mod outcome;
 mod proposer;
 mod pull_request;
+pub mod review_dialog;
 mod run_card;
 mod settings;
 pub mod signature;
@@ -27,7 +28,7 @@ mod text;
 mod workspace_news;
 
 pub use client::{Client, ClientError, bot_token, is_message_refused, is_outside_channel, is_token_refused};
-pub use interaction::{About, Button, Interaction, InteractionError, Pressed, Sender, Submitted, Target};
+pub use interaction::{About, Button, Interaction, InteractionError, Pressed, Selection, Sender, Submitted, Target};
 pub use message::{ApprovalRoute, Message, Subject, Surroundings};
 pub use plangate_http::CallError;
 pub use pull_request::{ListedRun, PullRequestMessage, PullRequestRuns};

@@ -14,7 +14,7 @@ use plangate_redacted_plan::RedactedPlanView;
 use serde::Serialize;
 use serde_json::{Value, json};
 
-use crate::interaction::About;
+use crate::interaction::{About, Target};
 use crate::text::{cut, field, length, pieces, plain, preformatted, section};
 use crate::{buttons, facts};
 
@@ -100,28 +100,33 @@ impl Message {
         self
     }
 
-    /// Gives one person a review link to plans in `workspaces`, which can be opened for `minutes`.
-    pub fn review_link(url: &str, workspaces: &[String], minutes: u32) -> Self {
-        Self::private_link("Your link to the plan", (url, "Review the plan for"), workspaces, minutes)
-    }
-
-    /// The same for the errors of failed runs.
-    pub fn failure_link(url: &str, workspaces: &[String], minutes: u32) -> Self {
-        Self::private_link("Your link to the errors", (url, "Read the errors of"), workspaces, minutes)
-    }
-
+    /// Gives one person a review link to plans in `workspaces`, which can be opened for `minutes`, and the buttons to decide on them.
     /// Only the blocks have the link, because notifications are kept.
-    fn private_link(text: &str, (url, label): (&str, &str), workspaces: &[String], minutes: u32) -> Self {
-        let names = list_some(workspaces.iter().map(|name| cut(&inert(name), 60)), 3);
-        let note = format!(" This link is for you alone. It works once, within {minutes} minutes.");
-        let parts = [facts::link(url, &format!("{label} {names}")), facts::text(&format!(".{note}"))];
-        Self { text: text.to_owned(), blocks: vec![facts::rich_text(&parts)] }
+    pub fn review_link(url: &str, link: Digest, workspaces: &[String], minutes: u32) -> Self {
+        let note = format!(
+            "Read the plan for {}, and then decide here. The link works once, within {minutes} minutes.",
+            some_names(workspaces)
+        );
+        let row = buttons::row(&buttons::of_link(&About { target: Target::Link, shown: link }, url));
+        Self { text: "Your link to the plan".to_owned(), blocks: vec![section(&note), row] }
+    }
+
+    /// Gives one person a link to the errors of failed runs.
+    pub fn failure_link(url: &str, workspaces: &[String], minutes: u32) -> Self {
+        let link = facts::link(url, &format!("Read the errors of {}", some_names(workspaces)));
+        let note = facts::text(&format!(". This link is for you alone. It works once, within {minutes} minutes."));
+        Self { text: "Your link to the errors".to_owned(), blocks: vec![facts::rich_text(&[link, note])] }
     }
 
     /// Names exactly what is shown.
     pub fn digest(&self) -> Digest {
         Digest::of(serde_json::to_string(self).unwrap_or_default().as_bytes())
     }
+}
+
+/// Names the first three workspaces, and counts the others.
+pub(crate) fn some_names(workspaces: &[impl AsRef<str>]) -> String {
+    list_some(workspaces.iter().map(|name| cut(&inert(name.as_ref()), 60)), 3)
 }
 
 /// Whether Slack reads no markup, mention or link in a name.

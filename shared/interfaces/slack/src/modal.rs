@@ -11,7 +11,7 @@ pub fn reason(about: &About) -> Value {
     let effect = match &about.target {
         Target::Run(run) => format!("{run} will not be applied. The reason is stored with the run."),
         Target::Change(change) => format!("{change} will not take effect. The reason is stored with the change."),
-        Target::Batch => {
+        Target::Batch | Target::Link => {
             "None of the runs that await approval in this message will be applied. The reason is stored with each."
                 .to_owned()
         }
@@ -25,16 +25,20 @@ pub fn reason(about: &About) -> Value {
         "close": plain("Back"),
         "blocks": [
             section(&effect),
-            {
-                "type": "input",
-                "block_id": REASON,
-                "label": plain("Reason"),
-                "element": {
-                    "type": "plain_text_input", "action_id": REASON, "multiline": false, "min_length": 1,
-                    "max_length": WORDS_LIMIT, "focus_on_load": true
-                }
-            }
+            rejection_reason()
         ]
+    })
+}
+
+pub(crate) fn rejection_reason() -> Value {
+    json!({
+        "type": "input",
+        "block_id": REASON,
+        "label": plain("Reason"),
+        "element": {
+            "type": "plain_text_input", "action_id": REASON, "multiline": false, "min_length": 1,
+            "max_length": WORDS_LIMIT, "focus_on_load": true
+        }
     })
 }
 
@@ -61,9 +65,10 @@ pub fn approval(about: &About, confirmation: &str) -> Value {
     })
 }
 
-/// The answer that leaves the modal open and says beside the reason why nothing was decided. Its sender alone sees it.
-pub fn refused(why: &str) -> Value {
-    json!({ "response_action": "errors", "errors": { REASON: why } })
+/// The answer that leaves the modal open with all that was typed, and says beside the input `block` why nothing was decided. Its sender
+/// alone sees it.
+pub fn refused(block: &str, why: &str) -> Value {
+    json!({ "response_action": "errors", "errors": { block: why } })
 }
 
 #[cfg(test)]
@@ -84,6 +89,6 @@ mod tests {
         }
         assert_eq!(modal["private_metadata"], about.to_string());
         assert_eq!(modal["blocks"][1]["block_id"], REASON);
-        assert_eq!(refused("no")["errors"][REASON], "no");
+        assert_eq!(refused(REASON, "no")["errors"][REASON], "no");
     }
 }

@@ -13,6 +13,7 @@ use plangate_records::protocol::approvers::SignedApproval;
 use plangate_records::run::approval_rights::{ApprovalRights, Approver};
 use plangate_records::run::approvers::MissingApproval;
 use plangate_records::run::lifecycle::Status;
+use plangate_records::run::on_merge::Outdated;
 use plangate_records::run::{Actor, CancelRecord, Choice, DecisionRecord, Run, Surface};
 use plangate_records::settings::DocumentKind;
 use plangate_records::settings::grant::Action;
@@ -374,10 +375,7 @@ fn not_decidable(run: &Run, from: Status, projection: Digest, now: Timestamp) ->
         return Some(Refusal::new(ErrorCode::AlreadyDecided, message).with(details));
     }
     if run.status.is_terminal() {
-        return Some(Refusal::new(
-            ErrorCode::RunEnded,
-            format!("the run has already finished with the status `{}`", run.status),
-        ));
+        return Some(Refusal::new(ErrorCode::RunEnded, why_ended(run)));
     }
     if run.status != from {
         return Some(Refusal::new(
@@ -393,6 +391,25 @@ fn not_decidable(run: &Run, from: Status, projection: Digest, now: Timestamp) ->
         return Some(Refusal::new(ErrorCode::ProjectionMismatch, message));
     }
     None
+}
+
+/// The status of a run that plangate has ended itself would not tell why.
+fn why_ended(run: &Run) -> String {
+    let own_cancel = run.cancel.as_ref().filter(|cancel| cancel.by == Actor::gate("pull-requests"));
+    match (run.outdated(), own_cancel.and_then(|cancel| cancel.reason.as_ref())) {
+        (Some(Outdated::Replaced), _) => {
+            "a newer plan has replaced this one, or its pull request was closed".to_owned()
+        }
+        (Some(cause), _) => format!("this plan is out of date, because {}", cause.clause()),
+        (None, Some(reason)) => format!("plangate has ended this run: {reason}"),
+        (None, None) => format!("the run has already finished with the status `{}`", run.status),
+    }
+}
+
+/// Why nobody can approve or reject the plan of `run` now, if so.
+pub fn why_closed(run: &Run, now: Timestamp) -> Option<Refusal> {
+    let projection = run.projection.as_ref().map_or(run.bundle.digest, |recorded| recorded.object.digest);
+    not_decidable(run, Status::AwaitingApproval, projection, now)
 }
 
 /// Why this decision is not effective, if so.

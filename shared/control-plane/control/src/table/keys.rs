@@ -490,6 +490,16 @@ pub(crate) fn review_link_key(secret: &Digest) -> Key {
     Key::new(format!("REVIEW#{}", secret.hex()), "LINK")
 }
 
+/// The key of the mark that its person has pressed the button of such a link. IAM allows only `slack` to write it.
+pub(crate) fn link_press_key(secret: &Digest) -> Key {
+    Key::new(review_link_key(secret).pk, "PRESSED")
+}
+
+/// The key of what such a link has shown of a run. IAM allows only `console` to write it.
+pub(crate) fn shown_plan_key(secret: &Digest, run: &RunId) -> Key {
+    Key::new(used_key(secret).pk, format!("SHOWN#{run}"))
+}
+
 /// The key of a session of the console, by the digest of its secret. IAM allows only `console` to write it.
 pub(crate) fn session_key(secret: &Digest) -> Key {
     Key::new(format!("SESSION#{}", secret.hex()), "SESSION")
