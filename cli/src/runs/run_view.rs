@@ -171,6 +171,10 @@ fn add_status(sheet: &mut Sheet, view: &RunView, now: Timestamp) {
     if let Some(checklist) = &view.checklist {
         sheet.row("state", checklist.state.in_words());
     }
+    if let Some(clause) = view.describe_earlier_applies() {
+        let text = sheet.tone(Tone::Bad, &clause);
+        sheet.row("before", &text);
+    }
     if let Some((tone, text)) = confirmation::line(view) {
         let text = sheet.tone(tone, &text);
         sheet.row("confirmation", &text);

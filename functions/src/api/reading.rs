@@ -21,6 +21,7 @@ use plangate_control::runs::judgements;
 use plangate_control::runs::phase_logs::PART_LIMIT;
 use plangate_control::runs::projections;
 use plangate_control::table::rows::RunRow;
+use plangate_control::workspaces::apply_history::ApplyHistory;
 use plangate_control::workspaces::upstream_comparisons;
 use plangate_records::audit::Chain;
 use plangate_records::protocol::log_parts::{MAX_PARTS, names_next_part};
@@ -89,6 +90,7 @@ pub(crate) async fn run_view(context: &RequestContext<'_>, caller: &Caller, run:
     let mut run = context.view(run);
     waiting::add_to(context, &mut run, None).await?;
     checklists::add_to(context.store, [&mut run]).await?;
+    run.earlier_applies = Box::pin(ApplyHistory::unfinished_before(context.store, &run.run)).await?;
     next_steps::add_to(context, caller, &mut run).await;
     owners::add_to(context, caller, &mut run).await?;
     run.upstream = upstream_comparisons::find(context.store, &run.run).await?;

@@ -193,8 +193,13 @@ impl<C> Notifier<'_, C> {
         let waits = |run: &Run| run.status == Status::AwaitingApproval && !is_held(run);
         let (number, checklists) = pull_request.unzip();
         let mut details = self.read_details(runs, channel, |run| runs.len() == 1 || waits(run)).await?;
-        for (listed, details) in runs.iter().zip(&mut details) {
-            details.surroundings.checklist = checklists.and_then(|all| all.of_workspace(&listed.run)).cloned();
+        if let Some(checklists) = checklists {
+            let unshown = checklists.unshown(runs.iter().map(|listed| &listed.run));
+            for (ChannelRun { run, .. }, RunDetails { surroundings, .. }) in runs.iter().zip(&mut details) {
+                surroundings.checklist = checklists.of_workspace(run).cloned();
+                surroundings.unfinished = checklists.unfinished(run).to_vec();
+                surroundings.unshown = unshown;
+            }
         }
         let listed = Vec::from_iter(runs.iter().zip(&details).map(|(ChannelRun { run, workspace }, details)| {
             let RunDetails { projection, limits, next, surroundings } = details;

@@ -10,6 +10,7 @@ use plangate_control::documents::{find_workspace, judged_limits};
 use plangate_control::runs::judgements;
 use plangate_control::table::rows::{LockRow, RunRow};
 use plangate_control::waiting::decision::waiting;
+use plangate_control::workspaces::apply_history::ApplyHistory;
 use plangate_control::workspaces::upstream_comparisons;
 use plangate_overview::Waiting;
 use plangate_records::run::Run;
@@ -55,7 +56,8 @@ impl<C> Notifier<'_, C> {
         let next = &self.next_steps(&run, &workspace).await?;
         let subject =
             Subject { run: &run, workspace: &workspace.name, projection: projection.as_deref(), limits, next };
-        let surroundings = self.surroundings(&run, &channel).await?;
+        let unfinished = Box::pin(ApplyHistory::unfinished_before(self.store, &run)).await?;
+        let surroundings = Surroundings { unfinished, ..self.surroundings(&run, &channel).await? };
         let message_of = |subject: &Subject<'_>| Message::of(subject, &surroundings);
         let message = message_of(&subject);
         let decided_before = leased.notice.posted.is_none() && run.status != Status::AwaitingApproval;

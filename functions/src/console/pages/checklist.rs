@@ -2,8 +2,8 @@
 
 use askama::Template;
 use askama::filters::HtmlSafe;
-use plangate_api::{ChangeState, Checklist, RunView, Step, StepCode};
-use plangate_base::display::inert;
+use plangate_api::{ChangeState, Checklist, Heading, RunView, Step, StepCode};
+use plangate_base::display::{capital, inert};
 use plangate_base::ids::Person;
 use plangate_page::{Badge, Prose};
 use plangate_records::run::wording::State;
@@ -12,6 +12,7 @@ use plangate_records::run::wording::State;
 #[template(path = "checklist.html")]
 pub(super) struct ChecklistBar {
     pub(super) badge: Badge,
+    earlier_applies: Option<String>,
     next: Next,
     step: Option<Step>,
 }
@@ -29,18 +30,26 @@ enum Next {
 
 impl ChecklistBar {
     pub(super) fn new(checklist: &Checklist) -> Self {
+        Self::with_heading(checklist, &Heading::new(checklist.state, []))
+    }
+
+    /// For several workspaces.
+    pub(super) fn with_heading(checklist: &Checklist, heading: &Heading) -> Self {
         let next = checklist.next().map_or(Next::Nothing, |text| Next::Step(Prose::new(&inert(&text))));
-        Self { badge: badge(checklist.state), next, step: checklist.first_open().cloned() }
+        Self { badge: badge(heading), earlier_applies: None, next, step: checklist.first_open().cloned() }
     }
 
     /// A run without a pull request has its own buttons for what comes next.
     pub(super) fn of_run(view: &RunView) -> Self {
-        match &view.checklist {
+        let bar = match &view.checklist {
             Some(checklist) => Self::new(checklist),
             // Its record cannot tell whether only the merge is missing.
             None if view.run.collects_approvals() => Self::new(&view.to_checklist()),
-            None => Self { badge: Badge::from_run(&view.run), next: Next::Nothing, step: None },
-        }
+            None => Self { badge: Badge::from_run(&view.run), earlier_applies: None, next: Next::Nothing, step: None },
+        };
+        // The page of a failed run has them beside its error.
+        let earlier = view.describe_earlier_applies().filter(|_| view.run.failure.is_none());
+        Self { earlier_applies: earlier.as_deref().map(capital), ..bar }
     }
 
     /// For a page on which `reader` can approve.
@@ -63,7 +72,8 @@ impl ChecklistBar {
     }
 }
 
-fn badge(state: ChangeState) -> Badge {
+fn badge(heading: &Heading) -> Badge {
+    let state = heading.state();
     let color = match state {
         _ if state.is_failure() => State::Failed,
         ChangeState::Blocked => State::Failed,
@@ -73,5 +83,5 @@ fn badge(state: ChangeState) -> Badge {
         }
         _ => State::Running,
     };
-    Badge::new(color, state.in_words().to_lowercase())
+    Badge::new(color, heading.to_clause(inert, None))
 }

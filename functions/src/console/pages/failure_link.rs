@@ -66,7 +66,7 @@ pub(in crate::console) async fn page(visit: &Visit<'_>, id: &RunId, all: &[RunId
         title: title(run),
         others: others.collect(),
         checklist,
-        failure: Failure::new(run, Some(&log), !leads_to_errors),
+        failure: Failure::new(&view, Some(&log), !leads_to_errors),
         progress: plan.as_ref().and_then(|plan| Progress::of(visit, run, plan, Some(&log))),
         log: (pages > 0).then(|| LogText { phase, text: log.page_text(), page, pages }),
     };

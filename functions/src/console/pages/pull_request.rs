@@ -2,9 +2,9 @@
 
 use askama::Template;
 use futures_util::future::try_join_all;
-use plangate_api::{Checklist, RunView};
+use plangate_api::{Checklist, Heading, RunView, UnfinishedApply};
 use plangate_base::digest::Digest;
-use plangate_base::display::{inert, list_some};
+use plangate_base::display::{capital, inert, list_some};
 use plangate_base::ids::RunId;
 use plangate_base::purpose::PullRequestId;
 use plangate_control::Error;
@@ -43,6 +43,8 @@ struct PullRequestPage<'a> {
     checklist: Option<ChecklistBar>,
     /// The workspaces whose runs are in progress with the reader's approval.
     approved: String,
+    /// Sentences about what failed applies have done.
+    earlier_applies: Vec<String>,
     /// How many runs are queued, planning or applying.
     in_progress: usize,
     group: &'a GroupSummary,
@@ -117,10 +119,12 @@ async fn of_runs(visit: &Visit<'_>, id: Option<PullRequestId>, runs: Vec<RunView
         Some(id) => Checklists::load(visit.api.store, id).await?,
         None => Checklists::default(),
     };
-    let of_workspace = |view: &RunView| stored.of_workspace(&view.run).cloned().unwrap_or_else(|| view.to_checklist());
-    let checklists = Vec::from_iter(runs.iter().map(of_workspace));
-    let checklist = Checklist::combine(runs.iter().map(|view| view.run.workspace_name()).zip(&checklists));
-    let checklist = id.as_ref().map(|_| ChecklistBar::new(&checklist));
+    let checklist = id.as_ref().map(|_| checklist_bar(&stored, &runs));
+    let earlier_applies = runs.iter().filter_map(|RunView { run, .. }| {
+        let clause = UnfinishedApply::describe(stored.unfinished(run), Some(&run.id))?;
+        Some(format!("{} in {}.", capital(&clause), inert(run.workspace_name())))
+    });
+    let earlier_applies = earlier_applies.collect();
 
     let (ids, others) = choose(visit, by_gravity(visit, runs).await);
     let mut loaded = Vec::new();
@@ -161,6 +165,7 @@ async fn of_runs(visit: &Visit<'_>, id: Option<PullRequestId>, runs: Vec<RunView
         id,
         checklist,
         approved,
+        earlier_applies,
         in_progress,
         group: &group,
         findings: Findings::new(&group.facts).linked(&links),
@@ -181,6 +186,16 @@ async fn of_runs(visit: &Visit<'_>, id: Option<PullRequestId>, runs: Vec<RunView
     page.is_live = in_progress > 0 && content.shown.is_empty();
     visit.note_shown(&mut page, content.shown.iter().map(|one| (&one.summary, one.projection)));
     Ok(page.into())
+}
+
+fn checklist_bar(stored: &Checklists, runs: &[RunView]) -> ChecklistBar {
+    let of_workspace = |view: &RunView| stored.of_workspace(&view.run).cloned().unwrap_or_else(|| view.to_checklist());
+    let each: Vec<Checklist> = runs.iter().map(of_workspace).collect();
+    let named = || runs.iter().map(|view| view.run.workspace_name()).zip(&each);
+
+    let checklist = Checklist::combine(named());
+    let heading = Heading::new(checklist.state, named().map(|(name, one)| (name, one.state)));
+    ChecklistBar::with_heading(&checklist, &heading.beside(stored.unshown(runs.iter().map(|view| &view.run))))
 }
 
 /// Separates the runs whose change is shown. Those that wait for this person get the room first.

@@ -93,7 +93,7 @@ impl Record {
         Ok(Self {
             pull_request: Link::pull_request_of(run),
             related: related(view),
-            failure: Failure::new(run, log.as_ref(), view.checklist.is_some() && !leads_to_errors),
+            failure: Failure::new(view, log.as_ref(), view.checklist.is_some() && !leads_to_errors),
             rejection: rejection(view),
             tail: log
                 .as_ref()

@@ -1,7 +1,10 @@
 //! Who reads why a run failed.
 
+use plangate_api::{ChangeState, UnfinishedApply};
 use plangate_base::types::Phase;
 use plangate_control::ports::objects::log_part_key;
+use plangate_control::ports::store::Key;
+use plangate_control::pull_requests::checklists::Checklists;
 use plangate_records::protocol::log_parts::next_part_line;
 
 use super::*;
@@ -61,5 +64,34 @@ async fn a_failed_apply_shows_what_was_applied_also_from_a_log_in_parts() {
             "{page}"
         );
         assert_eq!(page.contains("got 45"), is_enabled);
+    }
+}
+
+#[tokio::test]
+async fn a_failed_retry_shows_what_the_apply_before_it_has_done() {
+    let world = World::new().await;
+    let first = world.waiting(1, &workspace(), begin_apply).await;
+    edit_run(&world.store, &first, |run| {
+        fail(run, "apply-errored");
+        run.failure.as_mut().unwrap().progress =
+            serde_json::from_value(json!({ "done": 1, "not_begun": 1, "total": 3 })).ok();
+    })
+    .await;
+    let first = world.record(&first).await;
+    let history = json!({ "applies": [{ "run": first.id, "bundle": first.bundle.digest }] });
+    let item = Item::new(Key::new(lock_key(&workspace()).pk, "APPLIES"), history.to_string());
+    world.store.transact(vec![Write::Put(item)]).await.unwrap();
+
+    let retry = world.waiting(2, &workspace(), in_pull_request).await;
+    edit_run(&world.store, &retry, |run| fail(run, "init-failed")).await;
+    let id = world.record(&retry).await.pull_request_id().unwrap();
+    let unfinished = [UnfinishedApply::from_run(&first).unwrap()];
+    let stored = Checklists::default().with_workspaces(&[(&workspace(), ChangeState::PlanFailed, &unfinished)]);
+    stored.store(&world.store, &id, first.updated_at).await.unwrap();
+
+    let session = world.sign_in("ana").await;
+    for place in [&format!("/runs/{retry}"), PULL_REQUEST] {
+        let page = world.page(&session, place).await;
+        assert!(page.contains("1 of 3 done") && !page.contains("Nothing was applied"), "{page}");
     }
 }

@@ -1,6 +1,8 @@
 //! Comparisons between workspaces use only the runs that the person may read.
 
+use plangate_api::ChangeState;
 use plangate_control::ports::store::{Item, Key, Write};
+use plangate_control::pull_requests::checklists::Checklists;
 use plangate_records::run::EarlierRun;
 use plangate_test_inputs::files::fifty_workspaces;
 
@@ -77,4 +79,25 @@ async fn plan_only_runs_are_grouped_and_those_of_an_older_commit_are_left_out() 
     assert!(page.contains("Same change in 2 workspaces") && !page.contains("shop-1"), "{page}");
     assert!(tokens(&page).is_empty());
     assert_eq!(world.status(&world.sign_in("cleo").await, PULL_REQUEST).await, 403);
+}
+
+#[tokio::test]
+async fn the_heading_counts_and_names_no_workspace_that_the_person_may_not_read() {
+    let world = World::new().await;
+    let staging = world.further_workspace(9, "staging", "bob", &["read"]).await;
+    let mut runs = Vec::new();
+    for (number, workspace, status) in [(1, &workspace(), Status::Applied), (9, &staging, Status::Expired)] {
+        let run = world.waiting(number, workspace, in_pull_request).await;
+        edit_run(&world.store, &run, |run| run.status = status).await;
+        runs.push(world.record(&run).await);
+    }
+    let states = [(&workspace(), ChangeState::Applied, &[][..]), (&staging, ChangeState::Expired, &[][..])];
+    let id = runs[0].pull_request_id().unwrap();
+    Checklists::default().with_workspaces(&states).store(&world.store, &id, runs[0].updated_at).await.unwrap();
+
+    for (person, rest) in [("bob", ", expired in "), ("cleo", ", not applied in 1 other workspace<")] {
+        let page = world.page(&world.sign_in(person).await, PULL_REQUEST).await;
+        assert!(page.contains(&format!(">applied in payments{rest}")), "{page}");
+        assert_eq!(page.contains("staging"), person == "bob");
+    }
 }

@@ -66,6 +66,10 @@ impl Lister<'_> {
 
     fn of_outcome(&self) -> Checklist {
         let Self { situation, workspace, .. } = *self;
+        let was_rejected = || {
+            let newest = situation.newest_run(workspace).and_then(Run::rejected_by);
+            newest.is_some() || situation.earlier_rejection(workspace).is_some()
+        };
         let run = match situation.outcome(workspace) {
             Outcome::Run(run) if !run.is_preview() && !run.status.is_terminal() => return self.of_open_apply(run),
             outcome if situation.stage() == Stage::Closed => return self.of_closed(outcome),
@@ -74,6 +78,7 @@ impl Lister<'_> {
             Outcome::NotPlanned(_) if situation.removes(workspace) => return only(Step::remove_root()),
             Outcome::NotPlanned(_) => return only(Step::fix_pipeline()),
             Outcome::AppliedWith(_) => return without_steps(ChangeState::Applied),
+            Outcome::Reverted(_) if was_rejected() => return without_steps(ChangeState::Rejected),
             Outcome::Reverted(_) => return without_steps(ChangeState::Dropped),
             Outcome::Undone(_) | Outcome::Deferred(_) | Outcome::IncludedIn(_) => return self.of_unapplied(),
             Outcome::Run(run) => run,

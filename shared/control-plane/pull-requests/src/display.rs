@@ -1,7 +1,8 @@
 //! What a pull request shows: a status for each workspace, one for all together, and the content of the comment. It only computes.
 
-use plangate_api::{Caveat, ChangeState, Checklist, Procedure, Step, StepCode};
+use plangate_api::{Caveat, ChangeState, Checklist, Heading, Procedure, Step, StepCode, UnfinishedApply};
 use plangate_base::digest::Digest;
+use plangate_base::display::capital;
 use plangate_base::ids::WorkspaceId;
 use plangate_base::purpose::CommitId;
 use plangate_base::time::Timestamp;
@@ -9,10 +10,10 @@ use plangate_control::pull_requests::checklists::Checklists;
 use plangate_control::pull_requests::records::PullRequestRecord;
 use plangate_control::runs::direct_messages;
 use plangate_git_hosts as forge;
-use plangate_records::pull_request::CommandAnswer;
 use plangate_records::pull_request::command::{Command, PREFIX, Verb};
 use plangate_records::pull_request::requirements::Stage;
 use plangate_records::pull_request::status::{Outcome, Summary, observing_notice};
+use plangate_records::pull_request::{CommandAnswer, PullRequestId};
 use plangate_records::run::Run;
 use plangate_records::run::wording::State;
 use plangate_records::settings::workspace::WorkspaceSpec;
@@ -22,7 +23,7 @@ use crate::checklist::{Lister, Offers};
 use crate::commands::FORK;
 use crate::side::Side;
 use crate::situation::Situation;
-use crate::statuses::{line, subject, subject_of_all};
+use crate::statuses::{StatusLine, earlier_applies_of_all, subject, subject_of_all};
 
 /// How long the pipeline has for its first report, in seconds. Then the pull request says what is missing.
 pub(crate) const REPORT_SECONDS: u32 = 15 * 60;
@@ -46,11 +47,13 @@ pub(crate) struct Row<'a> {
     pub(crate) folder: &'a str,
     pub(crate) outcome: Outcome<'a>,
     pub(crate) checklist: Checklist,
-    pub(crate) notes: Vec<String>,
     /// The rejected run, which can be older than that of the outcome.
     pub(crate) rejected: Option<&'a Run>,
     /// Whether the workspace sends direct messages.
     pub(crate) has_direct_messages: bool,
+    notes: Vec<String>,
+    /// What failed applies have done, while the workspace lacks the change.
+    pub(crate) unfinished: Vec<UnfinishedApply>,
     /// Whether its status lets the pull request merge.
     state: State,
     /// Whether people can decide about a run in a comment.
@@ -68,8 +71,14 @@ pub(crate) struct Row<'a> {
 impl Row<'_> {
     /// Returns what the forge shows. While plangate only observes, not even a pending status may block a merge.
     fn status(&self) -> Summary {
+        let line = || StatusLine {
+            heading: Heading::new(self.checklist.state, []),
+            checklist: &self.checklist,
+            subject: subject(self.outcome),
+            earlier_applies: self.earlier_applies(),
+        };
         let summary = match self.is_affected() {
-            true => line(self.state, &self.checklist, &subject(self.outcome)),
+            true => line().to_summary(self.state),
             false if matches!(self.outcome, Outcome::Unassigned) => {
                 Summary::new(self.state, "Not affected: no directory in `plangate.yaml`")
             }
@@ -80,6 +89,28 @@ impl Row<'_> {
         } else {
             summary
         }
+    }
+
+    fn earlier_applies(&self) -> Option<String> {
+        UnfinishedApply::describe(&self.unfinished, self.run().map(|run| &run.id))
+    }
+
+    /// What people should know, in sentences.
+    pub(crate) fn notes(&self) -> Vec<String> {
+        let earlier = self.earlier_applies().map(|clause| format!("{}.", capital(&clause)));
+        earlier.into_iter().chain(self.notes.iter().cloned()).collect()
+    }
+
+    /// Adds the applies of the pull request, and those of others that a failure here would seem to deny.
+    fn with_failed_applies(self, situation: &Situation, id: &PullRequestId) -> Self {
+        let state = self.checklist.state;
+        if !self.is_affected() || state.is_up_to_date() {
+            return self;
+        }
+        let failed_at = self.run().filter(|_| state.is_failure()).and_then(|run| run.ended_at);
+        let counts = |run: &&Run| run.pull_request_id().is_some_and(|of| of.is_same(id)) || run.ended_at <= failed_at;
+        let failed = situation.survey.failed_applies.get(self.id).into_iter().flatten();
+        Self { unfinished: failed.filter(counts).filter_map(UnfinishedApply::from_run).collect(), ..self }
     }
 
     pub(crate) const fn is_affected(&self) -> bool {
@@ -121,6 +152,7 @@ pub(crate) struct PullRequestView<'a> {
     pub(crate) rows: Vec<Row<'a>>,
     /// That of all workspaces together.
     pub(crate) checklist: Checklist,
+    heading: Heading,
     overall: Summary,
     /// What holds for the whole pull request.
     pub(crate) notice: Option<String>,
@@ -152,8 +184,8 @@ pub(crate) struct PullRequestView<'a> {
 pub(crate) struct WantedStatus<'a> {
     pub(crate) status: forge::Status,
     pub(crate) run: Option<&'a Run>,
-    /// For the status of all workspaces, the state that it names.
-    pub(crate) state: Option<ChangeState>,
+    /// For the status of all workspaces, the heading with which it begins.
+    pub(crate) heading: Option<String>,
     /// Whether it is only set to correct one that is there.
     pub(crate) is_optional: bool,
 }
@@ -194,6 +226,7 @@ impl<'a> PullRequestView<'a> {
                 notes: lister.notes(),
                 rejected: situation.rejection(id).filter(|_| stage != Stage::Closed),
                 has_direct_messages: direct_messages::are_enabled(spec),
+                unfinished: Vec::new(),
                 state: situation.status_state(id, outcome),
                 can_decide: rules.decide && offers.decisions,
                 channel: spec.slack.as_ref().map(|slack| slack.channel.as_str()),
@@ -212,7 +245,8 @@ impl<'a> PullRequestView<'a> {
             let rejected = situation.current_side_run(id).filter(|_| checklist.state == ChangeState::Rejected);
             Some(Row { outcome, checklist, notes: lister.notes_of_side(side), rejected, state, is_aside, ..own })
         };
-        let mut rows = Vec::from_iter(situation.workspaces.iter().filter_map(row));
+        let rows = situation.workspaces.iter().filter_map(row);
+        let mut rows: Vec<_> = rows.map(|row| row.with_failed_applies(situation, &record.id)).collect();
         rows.sort_by_key(|row| row.name);
 
         let has_own = rows.iter().any(|row| row.is_affected() && !row.is_aside);
@@ -230,13 +264,20 @@ impl<'a> PullRequestView<'a> {
         let state = overall_state(situation, &rows, has_waited);
         let leading = affected().filter(|row| whole.is_none() && is_reported && row.checklist.state == checklist.state);
         let leading = Vec::from_iter(leading.map(|row| (row.name, row.outcome)));
+        let shown = || rows.iter().filter(|row| row.is_affected());
+        let heading = Heading::new(checklist.state, shown().map(|row| (row.name, row.checklist.state)));
+        let earlier: Vec<_> = shown().filter_map(|row| Some((row.name, row.earlier_applies()?))).collect();
+        let line = |subject: String| {
+            let earlier_applies = earlier_applies_of_all(&earlier, shown().count());
+            StatusLine { heading: heading.clone(), checklist: &checklist, subject, earlier_applies }.to_summary(state)
+        };
         let overall = match affected().next() {
             _ if only_observes && !situation.survey.adds_settings => {
                 Summary::new(State::Passed, "Side-by-side mode: plangate only plans, and never blocks a merge")
             }
-            _ if let Some(effect) = &unmanaged => line(state, &checklist, effect),
-            None if whole.is_none() => line(state, &checklist, "no workspace is affected"),
-            _ => line(state, &checklist, &subject_of_all(checklist.state, &leading)),
+            _ if let Some(effect) = &unmanaged => line(effect.clone()),
+            None if whole.is_none() => line("no workspace is affected".to_owned()),
+            _ => line(subject_of_all(&heading, &leading)),
         };
 
         let notice = match stage {
@@ -269,6 +310,7 @@ impl<'a> PullRequestView<'a> {
             stage,
             rows,
             checklist,
+            heading,
             overall,
             notice,
             warnings: warnings(situation),
@@ -291,7 +333,7 @@ impl<'a> PullRequestView<'a> {
         let wanted = |name: String, summary: &Summary, has_actions: bool, run| {
             let (state, summary) = (summary.state, summary.text.clone());
             let status = forge::Status { name, state, summary, page: None, has_actions };
-            WantedStatus { status, run, state: None, is_optional: false }
+            WantedStatus { status, run, heading: None, is_optional: false }
         };
         let mut rows: Vec<&Row<'_>> =
             self.rows.iter().filter(|row| self.has_rows || self.corrects_rows || row.outcome_is_known()).collect();
@@ -309,7 +351,8 @@ impl<'a> PullRequestView<'a> {
         });
         let has_actions = self.has_rows && !self.rows.iter().all(|row| row.is_beside);
         let overall = wanted(OVERALL.to_owned(), &self.overall, has_actions, None);
-        std::iter::once(WantedStatus { state: Some(self.checklist.state), ..overall }).chain(of_each).collect()
+        let heading = Some(self.heading.to_words(str::to_owned));
+        std::iter::once(WantedStatus { heading, ..overall }).chain(of_each).collect()
     }
 
     /// What the other interfaces show for each run. A run must not look ready there while the pull request is not.
@@ -319,7 +362,10 @@ impl<'a> PullRequestView<'a> {
             .rows
             .iter()
             .filter_map(|row| Some((row.rejected.filter(|run| is_older(row, run))?, row.checklist.clone())));
-        let shown = self.rows.iter().filter(|row| row.is_affected()).filter_map(|row| {
+        let affected = || self.rows.iter().filter(|row| row.is_affected());
+        let workspaces: Vec<_> =
+            affected().map(|row| (row.id, row.checklist.state, row.unfinished.as_slice())).collect();
+        let of_runs = affected().filter_map(|row| {
             // An ended run stands for its row elsewhere, and would give advice of its own there.
             let run = situation.shown_run(row.id).or_else(|| match situation.shown_side(row.id) {
                 Some(side) => situation.runs.get(side.entry.run.as_ref().or(side.entry.overtaken.as_ref())?),
@@ -329,11 +375,13 @@ impl<'a> PullRequestView<'a> {
             if checklist.is_ready() && checklist.first_open().is_some() && !self.checklist.is_ready() {
                 checklist.steps.retain(|step| step.is_done);
                 checklist.steps.push(Step::see_comment());
-                checklist.state = ChangeState::Waiting;
+                if checklist.state != ChangeState::Applied {
+                    checklist.state = ChangeState::Waiting;
+                }
             }
             Some((run, checklist))
         });
-        Checklists::new(shown.chain(rejected))
+        Checklists::new(of_runs.chain(rejected)).with_workspaces(&workspaces)
     }
 
     /// Whether a merge queue can have taken the pull request.
@@ -406,7 +454,7 @@ impl<'a> PullRequestView<'a> {
             let run = row.run();
             if row.state == State::Running && run.is_none_or(Run::is_preview) {
                 // A plan has several states until its result. None of them is worth a call of the forge.
-                return json!([row.name, row.folder, row.notes]);
+                return json!([row.name, row.folder, row.notes()]);
             }
             let changed = run.filter(|_| row.state != State::Running).map(|run| run.updated_at);
             json!([
@@ -415,7 +463,7 @@ impl<'a> PullRequestView<'a> {
                 row.status().text,
                 row.state == State::Passed,
                 row.checklist,
-                row.notes,
+                row.notes(),
                 run.map(|run| &run.id),
                 changed
             ])

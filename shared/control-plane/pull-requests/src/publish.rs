@@ -112,16 +112,22 @@ impl Publisher<'_> {
         let (mut told, mut room) = (Vec::with_capacity(affected.len()), MAX_TOTAL_PLAN_BYTES);
         for row in &affected {
             told.push(match row.run() {
-                Some(run) => Some(self.tell(run, &mut room).await),
+                Some(run) => {
+                    let mut details = self.tell(run, &mut room).await;
+                    details.view.earlier_applies.clone_from(&row.unfinished);
+                    Some(details)
+                }
                 None => None,
             });
         }
         let rejections = self.rejections(&affected).await;
         let changes: Vec<Option<RedactedPlanView<'_>>> = told.iter().map(|told| told.as_ref()?.change()).collect();
+        let notes: Vec<Vec<String>> = affected.iter().map(|row| row.notes()).collect();
         let sections: Vec<Section<'_>> = affected
             .iter()
+            .zip(&notes)
             .zip(told.iter().zip(&changes))
-            .map(|(row, (told, change))| Section {
+            .map(|((row, notes), (told, change))| Section {
                 name: row.name,
                 folder: row.folder,
                 content: match (row.outcome, told) {
@@ -131,7 +137,7 @@ impl Publisher<'_> {
                 },
                 state: row.checklist.state,
                 remark: row.outcome.remark(),
-                notes: &row.notes,
+                notes,
                 can_decide: row.can_decide,
                 approvers: row.run().and_then(|run| places.of(run).1),
                 card: cards.url(row.id),
@@ -250,11 +256,11 @@ impl Publisher<'_> {
         let mut refused = 0;
         for wanted in display.statuses() {
             let present = shown.iter().find(|shown| shown.name == wanted.status.name);
-            // What is in progress can have any text, but a wait in the queue can be long. The one status for all keeps its state.
+            // What is in progress can have any text, but a wait in the queue can be long. The one status for all keeps its heading.
             let is_running = |present: &ShownStatus| {
                 let is_news = match wanted.run {
                     Some(run) => has_long_wait(run),
-                    None => wanted.state.is_some_and(|state| !present.summary.starts_with(state.in_words())),
+                    None => wanted.heading.as_ref().is_some_and(|heading| !present.summary.starts_with(heading)),
                 };
                 [present.state, wanted.status.state] == [State::Running; 2] && !is_news
             };

@@ -54,6 +54,8 @@ pub(crate) struct Situation {
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Survey {
     pub(crate) histories: BTreeMap<WorkspaceId, ApplyHistory>,
+    /// The failed applies of each workspace since its last successful one, oldest first.
+    pub(crate) failed_applies: BTreeMap<WorkspaceId, Vec<Run>>,
     /// The paused workspaces among those that a merge affects.
     pub(crate) pauses: BTreeMap<WorkspaceId, WorkspacePause>,
     /// The runs whose apply has passed the point of no return.

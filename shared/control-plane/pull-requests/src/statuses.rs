@@ -1,7 +1,7 @@
 //! Whether a commit status lets a pull request merge, and its line, which repeats the checklist. It only computes.
 
-use plangate_api::{ChangeState, Checklist};
-use plangate_base::display::{count, list_some, truncate};
+use plangate_api::{Checklist, Heading, Step};
+use plangate_base::display::{capital, count, list_some, truncate};
 use plangate_base::ids::WorkspaceId;
 use plangate_findings::{Severity, SeverityCounts};
 use plangate_records::pull_request::requirements::Stage;
@@ -17,6 +17,9 @@ use crate::situation::Situation;
 const MAX_NAMED_WORKSPACES: usize = 2;
 /// In a line that is too long, this leaves room for the next step.
 const MAX_SUBJECT_CHARS: usize = 70;
+const MAX_CHARS_BEFORE_NEXT: usize = 90;
+/// Less of a subject says nothing.
+const MIN_SUBJECT_CHARS: usize = 20;
 
 impl Situation {
     /// The state of a workspace's status.
@@ -59,17 +62,54 @@ impl Situation {
     }
 }
 
-/// `Needs approval: 2 critical findings in payments. Next: …`. `subject` says what the state is about.
-pub(crate) fn line(state: State, checklist: &Checklist, subject: &str) -> Summary {
-    let subject = if subject.is_empty() { String::new() } else { format!(": {}", subject.trim_end_matches('.')) };
-    let next = checklist.next().map(|next| format!(". Next: {next}")).unwrap_or_default();
-    let whole = format!("{}{subject}{next}", checklist.state.in_words());
-    if Summary::fits(&whole) {
-        return Summary::new(state, whole);
+/// `Needs approval: 2 critical findings in payments. Next: …`
+pub(crate) struct StatusLine<'a> {
+    pub(crate) heading: Heading,
+    pub(crate) checklist: &'a Checklist,
+    /// What the state is about.
+    pub(crate) subject: String,
+    /// What they have done, as a clause.
+    pub(crate) earlier_applies: Option<String>,
+}
+
+impl StatusLine<'_> {
+    /// The text has no influence on `state`.
+    pub(crate) fn to_summary(&self, state: State) -> Summary {
+        let subject = self.subject.trim_end_matches('.');
+        let whole = self.text(subject, self.checklist.next());
+        if Summary::fits(&whole) {
+            return Summary::new(state, whole);
+        }
+
+        let next = self.checklist.first_open().map(Step::scoped_action);
+        if next.is_none() && self.earlier_applies.is_none() {
+            return Summary::new(state, whole);
+        }
+        let room = MAX_CHARS_BEFORE_NEXT.saturating_sub(self.text("", None).chars().count()).min(MAX_SUBJECT_CHARS);
+        let is_useful = room >= MIN_SUBJECT_CHARS.min(subject.chars().count());
+        Summary::new(state, self.text(&if is_useful { truncate(subject, room) } else { String::new() }, next))
     }
-    let next = checklist.first_open().map(|step| format!(". Next: {}", step.scoped_action())).unwrap_or_default();
-    let subject = if next.is_empty() { subject } else { truncate(&subject, MAX_SUBJECT_CHARS) };
-    Summary::new(state, format!("{}{subject}{next}", checklist.state.in_words()))
+
+    fn text(&self, subject: &str, next: Option<String>) -> String {
+        let subject = Some(subject).filter(|subject| !subject.is_empty());
+        let mut text = capital(&self.heading.to_clause(str::to_owned, subject));
+        if !self.heading.is_mixed() {
+            text.extend(subject.map(|subject| format!(": {subject}")));
+        }
+        text.extend(self.earlier_applies.as_ref().map(|clause| format!(". {}", capital(clause))));
+        text.extend(next.map(|next| format!(". Next: {next}")));
+        text
+    }
+}
+
+/// One clause for the `earlier` applies of a pull request with so many `workspaces`. Each comes with its workspace's name.
+pub(crate) fn earlier_applies_of_all(earlier: &[(&str, String)], workspaces: usize) -> Option<String> {
+    match earlier {
+        [] => None,
+        [(_, clause)] if workspaces == 1 => Some(clause.clone()),
+        [(name, clause)] => Some(format!("{clause} in {name}")),
+        several => Some(format!("earlier applies failed partway in {} workspaces", several.len())),
+    }
 }
 
 /// What matters most about a workspace, in a few words.
@@ -85,8 +125,8 @@ pub(crate) fn subject(outcome: Outcome<'_>) -> String {
     }
 }
 
-/// The same for the workspaces that have the state of the whole pull request.
-pub(crate) fn subject_of_all(state: ChangeState, workspaces: &[(&str, Outcome<'_>)]) -> String {
+/// The same for the workspaces that have the state of the whole pull request. It names them unless the heading does.
+pub(crate) fn subject_of_all(heading: &Heading, workspaces: &[(&str, Outcome<'_>)]) -> String {
     let names = match workspaces.len() {
         ..=MAX_NAMED_WORKSPACES => list_some(workspaces.iter().map(|(name, _)| name), MAX_NAMED_WORKSPACES),
         many => count(many as u64, "workspace"),
@@ -95,8 +135,11 @@ pub(crate) fn subject_of_all(state: ChangeState, workspaces: &[(&str, Outcome<'_
         workspaces.iter().filter_map(|(_, outcome)| if let Outcome::Run(run) = outcome { Some(*run) } else { None });
     let subject = match workspaces {
         [(_, outcome @ Outcome::Run(_))] => Some(subject(*outcome)),
-        _ => severe_findings(runs).filter(|_| !state.is_failure()),
+        _ => severe_findings(runs).filter(|_| !heading.state().is_failure()),
     };
+    if heading.is_mixed() {
+        return subject.unwrap_or_default();
+    }
     subject.filter(|text| !text.is_empty()).map_or(names.clone(), |subject| format!("{subject} in {names}"))
 }
 

@@ -129,6 +129,10 @@ impl<'a> Surveyor<'a> {
         self.others.insert(self.id.number, Some(situation.facts.clone()));
         let ids: Vec<WorkspaceId> = situation.workspaces.keys().cloned().collect();
         let histories = ApplyHistory::load_all(self.store, &Vec::from_iter(&ids)).await?;
+        for (workspace, history) in ids.iter().zip(&histories) {
+            let failed = Box::pin(history.failed_since_success(self.store)).await?;
+            situation.survey.failed_applies.insert(workspace.clone(), failed);
+        }
         situation.survey.histories = ids.iter().cloned().zip(histories).collect();
         situation.survey.reviewed = self.plans_of(&situation.facts).await?;
         Box::pin(self.read_applied_commits(situation)).await?;

@@ -8,6 +8,7 @@ mod approval;
 mod causes;
 mod codes;
 mod commands;
+mod heading;
 mod help;
 mod list;
 mod reader;
@@ -18,6 +19,7 @@ mod workspace;
 
 pub use self::codes::{ChangeState, Role, StepCode};
 pub use self::commands::{NextStep, StepKind, either};
+pub use self::heading::{Heading, UnshownWorkspaces};
 pub use self::help::StepHelp;
 pub use self::list::Checklist;
 pub use self::reader::StepReader;

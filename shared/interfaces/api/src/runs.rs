@@ -19,7 +19,7 @@ use serde_json::value::RawValue;
 use crate::credentials::RefusedCredential;
 use crate::{
     AdvisedWorkspace, ApplyHoursView, Checklist, ConfirmationView, FreezeView, MOST_WORKSPACES, NextStep, QueueView,
-    StepReader, either,
+    StepReader, UnfinishedApply, either,
 };
 
 /// `POST /v1/runs`: a proposal.
@@ -113,6 +113,9 @@ pub struct RunView {
     #[serde(skip_serializing_if = "Option::is_none", default, deserialize_with = "Checklist::if_known")]
     #[schemars(with = "Option<Checklist>")]
     pub checklist: Option<Checklist>,
+    /// If the run did not succeed, the applies before it that have failed partway, oldest first. Omitted in lists.
+    #[serde(skip_serializing_if = "Vec::is_empty", default)]
+    pub earlier_applies: Vec<UnfinishedApply>,
     /// The name of the workspace, until the record has it in `pinned`. Omitted in lists.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub workspace_name: Option<String>,
@@ -212,6 +215,7 @@ impl From<Run> for RunView {
             next_step,
             next_steps: Vec::new(),
             checklist: None,
+            earlier_applies: Vec::new(),
             workspace_name: None,
             missing_approvals,
             frozen: Vec::new(),
@@ -238,6 +242,11 @@ impl RunView {
     /// Whether the redacted plan, the summary and the logs of the run were purged.
     pub fn is_shown_purged(&self) -> bool {
         self.bundle_purged.as_ref().is_some_and(|purge| purge.has_purged_shown(&self.run))
+    }
+
+    /// What [`Self::earlier_applies`] have done, as a clause.
+    pub fn describe_earlier_applies(&self) -> Option<String> {
+        UnfinishedApply::describe(&self.earlier_applies, Some(&self.run.id))
     }
 
     /// The state of the run, and the steps that it needs.

@@ -9,7 +9,7 @@ mod results;
 mod steps;
 mod table;
 
-use plangate_api::ChangeState;
+use plangate_api::{ChangeState, Heading};
 use plangate_base::display::{count, inert, moment_utc, truncate};
 use plangate_base::ids::RunId;
 use plangate_overview::{FactKind, GroupSummary, RunSummary};
@@ -168,8 +168,9 @@ fn head(comment: &PullRequestComment<'_>, entries: &[Entry<'_>]) -> String {
         text += &format!("**Warning:** {}\n\n", sentences(&truncate(&comment.warnings.join(" "), 3 * TEXT)));
     }
 
-    let state = comment.checklist.state;
+    let heading = Heading::new(comment.checklist.state, comment.workspaces.iter().map(|one| (one.name, one.state)));
     let subject = match entries {
+        _ if heading.is_mixed() => String::new(),
         [] => String::new(),
         [only] => format!(
             " · {}{}",
@@ -178,7 +179,8 @@ fn head(comment: &PullRequestComment<'_>, entries: &[Entry<'_>]) -> String {
         ),
         several => format!(" · {}", count(several.len() as u64, "workspace")),
     };
-    text += &format!("### {}{}{subject}\n\n", table::sign(state), state.in_words());
+    text +=
+        &format!("### {}{}{subject}\n\n", table::sign(heading.state()), heading.to_words(|name| code(&inert(name))));
     // A sentence must not begin a line.
     text.extend(comment.notice.map(|notice| format!("**Note:** {}\n\n", sentences(&truncate(notice, TEXT)))));
     text

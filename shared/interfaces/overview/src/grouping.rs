@@ -4,19 +4,21 @@
 //! 2. [`shared`] finds the equal items of plans that share addresses by hashing, so the work grows with the total size of the plans.
 //! 3. [`sections`] puts the items that the same workspaces have into one diff, with a table of the values that differ.
 //! 4. [`differences`] names what is unusual.
+//! 5. [`summaries`] merges the lines that say what changes.
 //!
-//! Only the text that a reader sees is compared. Two redacted or unknown values look equal, which proves nothing.
+//! Only the text that a reader sees is compared. Two redacted or unknown values look equal, which proves nothing, so changes with
+//! such values are only called similar.
 
 mod differences;
 mod input;
 mod sections;
 mod shared;
+mod summaries;
 mod workspace_names;
 
 use std::cmp::Reverse;
 use std::hash::Hash;
 
-use plangate_base::display::count;
 use plangate_findings::SeverityCounts;
 
 use crate::fact::{Fact, FactKind};
@@ -26,7 +28,7 @@ use crate::judgement::Judgement;
 use crate::plan_summary::PlanSummary;
 use crate::run_summary::RunSummary;
 use crate::verdict_line::VerdictLine;
-use crate::{cost, unchecked, what_changes};
+use crate::{cost, unchecked};
 use input::GroupInput;
 pub use sections::{DiffSection, ValueRow, ValueTable};
 use workspace_names::WorkspaceNames;
@@ -56,6 +58,9 @@ pub struct SharedFinding {
 }
 
 impl GroupSummary {
+    /// The most rows that say what changes. An interface that shows fewer can drop a destruction.
+    pub const MAX_SUMMARY_ROWS: usize = summaries::MAX_ROWS;
+
     /// Groups the runs.
     pub fn new(runs: &[&RunSummary<'_>]) -> Self {
         let runs = Vec::from_iter(runs.iter().map(|run| GroupInput::from_run(run)));
@@ -83,7 +88,7 @@ impl GroupSummary {
         let workspaces =
             |at: &[usize]| if runs.len() > 1 { names.list(at, MAX_NAMED_WORKSPACES) } else { String::new() };
 
-        let mut facts = merged_summaries(runs, &names);
+        let mut facts = summaries::merge(runs, &names);
         facts.extend(to_facts(rows.into_iter().map(|merged| (merged.finding, workspaces(&merged.runs))).collect()));
         facts.extend(Judgement::omitted_facts(omitted));
         let costs: Vec<_> = runs.iter().filter_map(|run| Some((run.workspace, run.judgement.cost.as_ref()?))).collect();
@@ -160,28 +165,6 @@ fn merged_findings<K: Eq + Hash>(runs: &[GroupInput<'_>], further_key: impl Fn(&
         Some(SharedFinding { finding: Finding::merge(findings)?, runs })
     });
     merged.collect()
-}
-
-/// Each line is that of the most workspaces, and counts those with another.
-fn merged_summaries(runs: &[GroupInput<'_>], names: &WorkspaceNames<'_>) -> Vec<Fact> {
-    let line = |(number, other): (usize, &str)| {
-        let lines =
-            runs.iter().enumerate().filter_map(|(index, run)| Some((index, run.judgement.what_changes.0.get(number)?)));
-        let lines: Vec<_> = lines.filter(|(_, line)| !line.is_empty()).collect();
-        let total = lines.len();
-        let common = split(lines, |&(_, line)| line).into_iter().min_by_key(|same| Reverse(same.len()))?;
-
-        let positions: Vec<usize> = common.iter().map(|(index, _)| *index).collect();
-        let mut text = common.first()?.1.clone();
-        if positions.len() < runs.len() {
-            text = format!("In {}: {text}", names.list(&positions, MAX_NAMED_WORKSPACES));
-        }
-        if let others @ 1.. = total - positions.len() {
-            text += &format!(" {other} in {} too.", count(others as u64, "other workspace"));
-        }
-        Some(what_changes::to_fact(&text))
-    };
-    ["Deletions or replacements", "Updates", "Additions"].into_iter().enumerate().filter_map(line).collect()
 }
 
 fn merged_facts(runs: &[GroupInput<'_>], names: &WorkspaceNames<'_>) -> Vec<Fact> {

@@ -2,7 +2,7 @@
 
 use plangate_base::display::{capital, inert, truncate};
 use plangate_base::purpose::PullRequestId;
-use plangate_overview::{Fact, FactKind, Severity, VerdictLine, Weight, describe_omitted, severity_sign};
+use plangate_overview::{Fact, FactKind, GroupSummary, Severity, VerdictLine, Weight, describe_omitted, severity_sign};
 use plangate_records::run::Run;
 use serde_json::Value;
 
@@ -151,7 +151,7 @@ impl RowKind {
         match self {
             Self::Severe => severe,
             Self::Warning => MAX_WARNING_ROWS,
-            Self::Summary => 3,
+            Self::Summary => GroupSummary::MAX_SUMMARY_ROWS,
             Self::Finding => 3_usize.saturating_sub(severe),
             Self::Unchecked | Self::Notice | Self::Context => 2,
         }

@@ -25,7 +25,7 @@ impl Message {
         let effect = match failure.progress {
             Some(_) => "",
             None if may_have_changed => " Some changes may have been applied.",
-            None => " Nothing was applied.",
+            None => " This run applied nothing.",
         };
         let mut parts = [vec![text("❌ ")], card::heading(run, &run_card::untitled(subject))].concat();
         parts.extend([card::proposer(run), text(&format!("\n{lines}{effect}"))]);

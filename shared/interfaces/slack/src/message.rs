@@ -1,6 +1,6 @@
 //! A message, what it is made from, and the parts that several kinds of messages have.
 
-use plangate_api::{Checklist, Step, StepKind};
+use plangate_api::{Checklist, Step, StepKind, UnfinishedApply, UnshownWorkspaces};
 use plangate_base::digest::Digest;
 use plangate_base::display::{inert, list_some};
 use plangate_overview::{
@@ -81,6 +81,10 @@ pub struct Surroundings {
     pub has_failure_links: bool,
     /// The checklist that its pull request has for it.
     pub checklist: Option<Checklist>,
+    /// The workspaces of its pull request that its card does not show.
+    pub unshown: UnshownWorkspaces,
+    /// What failed applies have done in its workspace.
+    pub unfinished: Vec<UnfinishedApply>,
 }
 
 /// A message: the text that notifications show, and its blocks.

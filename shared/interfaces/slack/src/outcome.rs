@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use plangate_api::Checklist;
+use plangate_api::ChangeState;
 use plangate_base::display::{capital, count, inert, list_some, truncate};
 use plangate_overview::SeverityCounts;
 use plangate_records::run::lifecycle::Status;
@@ -10,8 +10,9 @@ use plangate_records::run::wording::State;
 use plangate_records::run::{DecisionRecord, Run};
 use serde_json::Value;
 
+use crate::checklist::StateLine;
 use crate::facts::{rich_text, text};
-use crate::{card, checklist, failure_reason, on_merge};
+use crate::{card, failure_reason, on_merge};
 
 const MAX_LINES: usize = 6;
 const MAX_NAMED_WORKSPACES: usize = 5;
@@ -33,7 +34,7 @@ pub(crate) fn block(
     deferred: Option<String>,
     fallback: &str,
     end: Vec<Value>,
-    steps: &Checklist,
+    state: &StateLine,
 ) -> Value {
     let has = |test: fn(&Run) -> bool| runs.iter().any(|(run, _)| test(run));
     let sign = match (
@@ -44,13 +45,15 @@ pub(crate) fn block(
         (true, ..) => "❌ ",
         (_, true, _) => "⏳ ",
         (_, _, true) => "➖ ",
-        _ => "✅ ",
+        _ if state.heading.state().is_up_to_date() || state.heading.state() == ChangeState::PlanOnly => "✅ ",
+        _ if state.checklist.first_open().is_some() => "⏳ ",
+        _ => "➖ ",
     };
 
     let heading = leading(runs).map_or_else(|| vec![text(fallback)], |run| card::heading(run, fallback));
     let mut lines = lines(runs);
     lines.extend(deferred);
-    let next = checklist::line(steps, lines.first().map_or("", String::as_str));
+    let next = state.to_line(lines.first().map_or("", String::as_str));
     let lines = lines.into_iter().map(|line| text(&format!("\n{line}")));
     rich_text(&[vec![text(sign)], heading, lines.collect(), end, next].concat())
 }

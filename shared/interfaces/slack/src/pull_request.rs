@@ -3,7 +3,6 @@
 
 use std::collections::BTreeMap;
 
-use plangate_api::Checklist;
 use plangate_base::display::{capital, count, inert, list_some, truncate};
 use plangate_overview::{Fact, GroupSummary, RunSummary, Severity, TextStyle, VerdictLine};
 use plangate_records::run::Run;
@@ -12,11 +11,12 @@ use plangate_records::run::lifecycle::Status;
 use serde_json::Value;
 
 use crate::buttons::{self, Confirmation};
+use crate::checklist::StateLine;
 use crate::facts::{self, link, rich_text, text};
 use crate::interaction::{About, Target};
 use crate::message::{ApprovalRoute, Message, Subject, Surroundings, code_blocks, fits, summarize, view};
 use crate::text::{pieces, section};
-use crate::{card, checklist, outcome};
+use crate::{card, outcome};
 
 /// For the runs that Approve does not cover.
 const MAX_NAMED_RUNS: usize = 5;
@@ -146,17 +146,16 @@ impl PullRequestRuns<'_> {
             batches.push(batch);
         }
 
-        let mut blocks = vec![outcome::block(&all, self.deferred_line(), &self.about(), end, &self.checklist())];
+        let mut blocks = vec![outcome::block(&all, self.deferred_line(), &self.about(), end, &self.state_line())];
         blocks.extend((!row.is_empty()).then(|| buttons::row(&row)));
         let status = format!("{}: {}", self.about(), count(self.runs.len() as u64, "run"));
         let text = card::notification(None, outcome::leading(&all), &status);
         PullRequestMessage { message: Message { text, blocks }, batches }
     }
 
-    fn checklist(&self) -> Checklist {
-        let known = || self.runs.iter().filter(|run| !run.is_deferred() || run.surroundings.checklist.is_some());
-        let each = Vec::from_iter(known().map(|run| checklist::of(&run.subject, run.surroundings)));
-        Checklist::combine(known().map(|run| run.subject.workspace).zip(&each))
+    fn state_line(&self) -> StateLine {
+        let known = self.runs.iter().filter(|run| !run.is_deferred() || run.surroundings.checklist.is_some());
+        StateLine::new(&known.map(|run| (&run.subject, run.surroundings)).collect::<Vec<_>>())
     }
 
     fn failures(&self) -> Option<(Value, RunBatch)> {
@@ -269,7 +268,7 @@ impl Layout<'_> {
         let mut lines = [self.advice(&others), outcome::lines(&self.all.not_waiting())].concat();
         lines.extend(self.all.deferred_line());
         blocks.extend((!lines.is_empty()).then(|| rich_text(&Vec::from_iter(on_lines(lines)))));
-        blocks.extend(self.all.number.and_then(|_| checklist::block(&self.all.checklist(), "")));
+        blocks.extend(self.all.number.and_then(|_| self.all.state_line().to_block()));
         let console = self.all.console.filter(|_| self.route != ApprovalRoute::ReviewLink);
         blocks.extend(facts::links(&[(console, "Open in console")]));
         let (row, batches) = self.buttons(covered);

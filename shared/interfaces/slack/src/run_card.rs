@@ -10,11 +10,12 @@ use plangate_records::run::lifecycle::Status;
 use serde_json::Value;
 
 use crate::buttons::{self, Confirmation};
+use crate::checklist::StateLine;
 use crate::facts::{self, link, rich_text, text};
 use crate::interaction::{About, Target};
 use crate::message::{ApprovalRoute, Message, Subject, Surroundings, change, fits, footer, renewal, summarize, view};
 use crate::text::{date, section};
-use crate::{card, checklist, on_merge, outcome};
+use crate::{card, on_merge, outcome};
 
 const MAX_NAME_CHARS: usize = 150;
 
@@ -51,9 +52,9 @@ fn request(subject: &Subject<'_>, mut summary: RunSummary<'_>, surroundings: &Su
     let assemble = |body: Vec<Value>, is_whole: bool| {
         let mut blocks = [vec![head.clone()], body].concat();
         blocks.extend(advice(subject, route, is_whole).as_deref().map(section));
-        let steps =
-            (run.on_merge.is_some() || run.pull_request().is_some()).then(|| checklist::of(subject, surroundings));
-        blocks.extend(steps.and_then(|steps| checklist::block(&steps, "")));
+        if run.on_merge.is_some() || run.pull_request().is_some() {
+            blocks.extend(StateLine::new(&[(subject, surroundings)]).to_block());
+        }
         // An approver who followed one of these instead of Review could not decide there.
         if route != ApprovalRoute::ReviewLink {
             blocks.extend(facts::links(&[
@@ -151,10 +152,10 @@ fn result(subject: &Subject<'_>, surroundings: &Surroundings) -> Vec<Value> {
         Some(about) => Some(buttons::row(&buttons::before_merge(&about, "Reject…", has_review))),
         None => buttons_after_end(subject, surroundings.has_failure_links),
     };
-    let mut steps = checklist::of(subject, surroundings);
+    let mut state = StateLine::new(&[(subject, surroundings)]);
     // Without a pull request, the line about the run says all that there is to wait for.
-    steps.steps.retain(|step| surroundings.checklist.is_some() || step.role != Role::Nobody);
-    [outcome::block(&[(run, subject.workspace)], None, &untitled(subject), end, &steps)]
+    state.checklist.steps.retain(|step| surroundings.checklist.is_some() || step.role != Role::Nobody);
+    [outcome::block(&[(run, subject.workspace)], None, &untitled(subject), end, &state)]
         .into_iter()
         .chain(row)
         .collect()

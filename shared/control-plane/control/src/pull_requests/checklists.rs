@@ -3,9 +3,9 @@
 //!
 //! A run changes before its checklist does. So each entry names the run as it was, and counts only while the run is still like that.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
-use plangate_api::{ChangeState, Checklist, DecisionPlace, RunView, StepCode};
+use plangate_api::{ChangeState, Checklist, DecisionPlace, RunView, StepCode, UnfinishedApply, UnshownWorkspaces};
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::purpose::PullRequestId;
 use plangate_base::time::Timestamp;
@@ -21,7 +21,9 @@ use crate::table::retry::{Attempt, commit};
 use crate::table::rows;
 
 /// An item has at most 400 KB. Further runs show what their own records say.
-const MAX_BYTES: usize = 300_000;
+const MAX_BYTES: usize = 250_000;
+/// The same limit allows so many failed applies beside them.
+const MAX_UNFINISHED_APPLIES: usize = 800;
 
 /// The checklists of one pull request.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -29,6 +31,12 @@ pub struct Checklists {
     /// Each distinct one once, because the workspaces of a wide pull request mostly need the same.
     distinct: Vec<Checklist>,
     runs: BTreeMap<RunId, Entry>,
+    /// If the pull request changes several workspaces, whether each has the change. A card or a page can lack some of them.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty", default)]
+    is_applied: BTreeMap<WorkspaceId, bool>,
+    /// What failed applies have done in the workspaces that lack the change.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty", default)]
+    unfinished: BTreeMap<WorkspaceId, Vec<UnfinishedApply>>,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -68,6 +76,35 @@ impl Checklists {
             kept.distinct.extend(known.is_none().then_some(checklist));
         }
         kept
+    }
+
+    /// Adds what no run tells: the state of each affected workspace, and its failed applies.
+    #[must_use]
+    pub fn with_workspaces(mut self, all: &[(&WorkspaceId, ChangeState, &[UnfinishedApply])]) -> Self {
+        let mut applies = 0;
+        for &(id, state, unfinished) in all {
+            if all.len() > 1 && !matches!(state, ChangeState::NoChanges | ChangeState::PlanOnly) {
+                self.is_applied.insert(id.clone(), state == ChangeState::Applied);
+            }
+            applies += unfinished.len();
+            if !unfinished.is_empty() && applies <= MAX_UNFINISHED_APPLIES {
+                self.unfinished.insert(id.clone(), unfinished.to_vec());
+            }
+        }
+        self
+    }
+
+    /// Counts the workspaces for which none of the `shown` runs stands.
+    pub fn unshown<'a>(&self, shown: impl IntoIterator<Item = &'a Run>) -> UnshownWorkspaces {
+        let shown: BTreeSet<&WorkspaceId> = shown.into_iter().map(|run| &run.workspace).collect();
+        let others = self.is_applied.iter().filter(|(id, _)| !shown.contains(id));
+        let applied = others.clone().filter(|(_, is_applied)| **is_applied).count();
+        UnshownWorkspaces { applied, unapplied: others.count() - applied }
+    }
+
+    /// What failed applies have done in the workspace of `run`, unless that run has completed them since.
+    pub fn unfinished(&self, run: &Run) -> &[UnfinishedApply] {
+        self.unfinished.get(&run.workspace).filter(|_| !run.was_fully_applied()).map_or(&[], Vec::as_slice)
     }
 
     pub async fn load(store: &dyn Store, id: &PullRequestId) -> Result<Self, Error> {

@@ -1,10 +1,12 @@
 //! What a workspace runs, what it ran before, and for which pull request it is reserved.
 
+use plangate_api::UnfinishedApply;
 use plangate_base::digest::Digest;
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::purpose::{CommitId, PullRequestId};
 use plangate_findings::{Detail, Finding, FindingCode, FindingRecord};
 use plangate_records::run::Run;
+use plangate_records::run::lifecycle::Status;
 use plangate_records::run::state_tracker::{Baseline, StateTracker};
 use plangate_records::settings::workspace::WorkspaceSpec;
 use serde::{Deserialize, Serialize};
@@ -96,6 +98,33 @@ impl ApplyHistory {
     /// The remembered applies, newest first.
     pub fn newest_first(&self) -> impl Iterator<Item = &RunId> {
         self.stored.applies.iter().rev().map(|one| &one.run)
+    }
+
+    /// The failed applies since the last one that has succeeded with its whole plan, oldest first.
+    pub async fn failed_since_success(&self, store: &dyn Store) -> Result<Vec<Run>, Error> {
+        let current = self.current.as_ref();
+        // A migration or a plan without changes can make a run the current one. The list does not have it.
+        let unlisted = current.filter(|current| self.newest_first().all(|id| id != *current));
+
+        let mut failed = Vec::new();
+        for id in self.newest_first().take_while(|id| Some(*id) != current && Some(*id) > unlisted) {
+            match RunRow::find(store, id).await?.map(|row| row.run) {
+                Some(run) if run.was_fully_applied() => break,
+                run => failed.extend(run.filter(|run| run.status == Status::Failed)),
+            }
+        }
+        failed.reverse();
+        Ok(failed)
+    }
+
+    /// What those had done before `run`. It reads nothing unless the run has ended without success.
+    pub async fn unfinished_before(store: &dyn Store, run: &Run) -> Result<Vec<UnfinishedApply>, Error> {
+        if !matches!(run.status, Status::Failed | Status::Rejected | Status::Canceled | Status::Expired) {
+            return Ok(Vec::new());
+        }
+        let failed = Self::load(store, &run.workspace).await?.failed_since_success(store).await?;
+        let earlier = failed.iter().take_while(|one| one.id != run.id && one.ended_at <= run.ended_at);
+        Ok(earlier.filter_map(UnfinishedApply::from_run).collect())
     }
 
     /// The newest remembered apply that a pull request has proposed.

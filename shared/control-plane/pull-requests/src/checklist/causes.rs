@@ -112,11 +112,19 @@ impl Lister<'_> {
 
         let step = Step::approval(run, approvers);
         let warning = format!("Make sure that the lock {} is stale", Step::describe_lock(lock));
-        if !step.places.contains(&DecisionPlace::PullRequest) {
+        // A comment can approve it also where the step names a better place, and nothing else shows the digest.
+        let takes_comments =
+            self.offers.decisions && self.situation.rules(self.workspace).is_some_and(|rules| rules.decide);
+        if !takes_comments || run.approvers().is_some() || step.code != StepCode::Approve {
             return step.with_detail(format!("{warning}."));
         }
         let digest = run.digest_to_approve(projection.object.digest);
         let comment = format!("{PREFIX} approve {} {digest}", self.situation.name(self.workspace));
-        step.with_detail(format!("{warning}, and comment {}.", listed(&[&comment])))
+        let way = if step.places.contains(&DecisionPlace::PullRequest) {
+            ", and comment"
+        } else {
+            "; to approve in a comment, write"
+        };
+        step.with_detail(format!("{warning}{way} {}.", listed(&[&comment])))
     }
 }

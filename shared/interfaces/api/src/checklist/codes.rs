@@ -4,7 +4,7 @@ use plangate_base::coded_enum;
 use schemars::JsonSchema;
 
 coded_enum! {
-    /// Where a change stands. Of several workspaces, the one whose state comes first here counts. The codes are stable.
+    /// Where a change stands. Of several workspaces, the one whose state comes first here has the next step. The codes are stable.
     #[derive(JsonSchema)]
     #[schemars(rename = "api.ChangeState")]
     pub enum ChangeState => &'static str {
@@ -38,12 +38,12 @@ coded_enum! {
         Applying = "applying" => "Applying",
         /// Nothing is missing before the merge.
         ReadyToMerge = "ready-to-merge" => "Ready to merge",
-        /// The workspace has the change.
-        Applied = "applied" => "Applied",
         /// The change was reverted or closed, or is for another branch.
         Dropped = "dropped" => "Dropped",
         /// plangate will not apply this plan.
         PlanOnly = "plan-only" => "Plan only",
+        /// The workspace has the change.
+        Applied = "applied" => "Applied",
         /// There is nothing to apply.
         NoChanges = "no-changes" => "No changes",
     }
@@ -53,6 +53,11 @@ impl ChangeState {
     /// The state as a heading names it.
     pub const fn in_words(self) -> &'static str {
         self.value()
+    }
+
+    /// Whether the workspace is as the change wants it.
+    pub const fn is_up_to_date(self) -> bool {
+        matches!(self, Self::Applied | Self::NoChanges)
     }
 
     /// Whether something went wrong, or was refused.

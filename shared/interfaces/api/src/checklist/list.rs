@@ -29,6 +29,7 @@ impl Checklist {
     }
 
     /// The checklist of several workspaces, which come with their names. The most urgent one comes first, and equal steps merge.
+    /// Its state need not hold for the others, so interfaces print a [`super::Heading`].
     pub fn combine<'a>(workspaces: impl IntoIterator<Item = (&'a str, &'a Self)>) -> Self {
         let mut all = Vec::from_iter(workspaces);
         let defers = |one: &Self| one.first_open().is_some_and(|step| step.code == StepCode::SeeComment);

@@ -73,3 +73,42 @@ fn a_run_with_the_checklist_of_a_later_release_can_be_read() {
     answer["checklist"]["steps"][0]["code"] = json!("a-later-step");
     assert_eq!(serde_json::from_value::<RunView>(answer).unwrap().checklist, None);
 }
+
+fn heading(states: &[ChangeState]) -> Heading {
+    let names: Vec<String> = (0..states.len()).map(|number| format!("w{number}")).collect();
+    let each: Vec<_> = states.iter().map(|state| Checklist { state: *state, steps: Vec::new() }).collect();
+    let all = Checklist::combine(names.iter().map(String::as_str).zip(&each));
+    Heading::new(all.state, names.iter().map(String::as_str).zip(states.iter().copied()))
+}
+
+#[test]
+fn a_heading_names_one_state_only_if_it_holds_everywhere() {
+    use ChangeState::{Applied, Draft, NeedsReview, NoChanges, ReadyToMerge, Waiting};
+    for pair in ChangeState::ALL.iter().flat_map(|one| ChangeState::ALL.iter().map(|other| [*one, *other])) {
+        let heading = heading(&pair);
+        let is_alike = matches!(
+            [pair[0].min(pair[1]), pair[0].max(pair[1])],
+            [Draft | NeedsReview | ReadyToMerge, NoChanges] | [Waiting, ReadyToMerge]
+        );
+        assert_eq!(heading.is_mixed(), pair[0] != pair[1] && !is_alike, "{pair:?}");
+        assert_eq!(heading.state().is_up_to_date(), pair.iter().all(|one| one.is_up_to_date()), "{pair:?}");
+    }
+
+    let beside = |applied, unapplied| heading(&[Applied]).beside(UnshownWorkspaces { applied, unapplied });
+    assert_eq!((beside(2, 0).is_mixed(), beside(2, 0).state()), (false, Applied));
+    assert_eq!((beside(1, 1).is_mixed(), beside(1, 1).state()), (true, ChangeState::NotApplied));
+}
+
+#[test]
+fn a_heading_counts_many_workspaces_and_leaves_room_in_a_status() {
+    use ChangeState::{Applied, Rejected};
+    let words = |states: &[ChangeState]| heading(states).to_words(str::to_owned);
+    assert_eq!(words(&[Rejected, Applied]), "Applied in w1, rejected in w0");
+    assert_eq!(words(&[[Rejected; 3], [Applied; 3], [Applied; 3]].concat()), "Applied in 6 workspaces, rejected in 3");
+
+    let long = ["a".repeat(64), "b".repeat(64)];
+    let with_long_names = Heading::new(Rejected, long.iter().map(String::as_str).zip([Applied, Rejected]));
+    for text in [words(&ChangeState::ALL.repeat(100)), with_long_names.to_words(str::to_owned)] {
+        assert!(text.starts_with("Applied in 1") && text.len() < 90, "{text}");
+    }
+}

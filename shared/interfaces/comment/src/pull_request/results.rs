@@ -1,9 +1,9 @@
 //! What has become of each workspace, where its state does not say it all: an error, who approved, and notes.
 
+use plangate_api::RunView;
 use plangate_base::display::{capital, count, inert, inert_line, list_some, moment_utc, truncate};
 use plangate_overview::error_link;
 use plangate_records::protocol::receipt::PhaseFailure;
-use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
 
 use super::model::{Section, SectionContent, TEXT};
@@ -56,14 +56,15 @@ fn error(section: &Section<'_>) -> Option<String> {
         SectionContent::Run { view, .. }
             if section.remark.is_none() && view.run.fresh_run().is_none() && view.run.forbidden_by().is_none() =>
         {
-            Some(failure(&view.run, view.run.failure.as_ref()?, section.folder))
+            Some(failure(view, view.run.failure.as_ref()?, section.folder))
         }
         _ => None,
     }
 }
 
 /// The engine's fixed title and the place, and nothing of its text (`R54`).
-fn failure(run: &Run, failure: &PhaseFailure, folder: &str) -> String {
+fn failure(view: &RunView, failure: &PhaseFailure, folder: &str) -> String {
+    let run = &view.run;
     let (what, source) = failure.summary(folder);
     let mut text = capital(&sentences(&truncate(&what, TEXT)));
     if let Some(source) = source {
@@ -74,6 +75,9 @@ fn failure(run: &Run, failure: &PhaseFailure, folder: &str) -> String {
     let effect = match failure.progress {
         Some(progress) if progress.not_begun == 1 => Some("1 change has not begun.".to_owned()),
         Some(progress) if progress.not_begun > 1 => Some(format!("{} changes have not begun.", progress.not_begun)),
+        None if run.has_changed_nothing() && view.describe_earlier_applies().is_some() => {
+            Some("This run changed nothing.".to_owned())
+        }
         None if run.has_changed_nothing() => Some("Nothing was changed.".to_owned()),
         None if run.applied_state().is_some() => Some("Some changes may have been applied.".to_owned()),
         _ => None,

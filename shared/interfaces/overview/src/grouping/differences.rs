@@ -51,7 +51,7 @@ pub(super) fn find(
     let outliers: BTreeSet<usize> = search.unusual.iter().flat_map(|(workspaces, _)| workspaces).copied().collect();
     let outliers = Vec::from_iter(outliers);
     let weight = if outliers.is_empty() { Weight::Plain } else { Weight::Notice };
-    let mut headline = row("compared", search.headline(&outliers), weight);
+    let mut headline = row("compared", search.headline(items, &outliers), weight);
     headline.detail = not_compared(runs, &search.compared);
     Differences { facts: std::iter::once(headline).chain(search.into_facts()).collect(), outliers }
 }
@@ -204,10 +204,17 @@ impl Search<'_> {
         (cells.to_vec(), Vec::new())
     }
 
-    fn headline(&self, outliers: &[usize]) -> String {
+    fn headline(&self, items: &[SharedItem], outliers: &[usize]) -> String {
         let total = self.compared.len();
-        let values = if self.varying.is_empty() { "" } else { ", with different values" };
-        let same = format!("Same change in {} workspaces{values}", total - outliers.len());
+        let is_usual = |workspace: &usize| outliers.binary_search(workspace).is_err();
+        let usual = total - outliers.len();
+        let same = if !self.varying.is_empty() {
+            format!("Similar change in {usual} workspaces, with different values")
+        } else if items.iter().any(|item| item.is_uncompared && item.workspaces.iter().any(is_usual)) {
+            format!("Similar change in {usual} workspaces, with unknown or redacted values")
+        } else {
+            format!("Same change in {usual} workspaces")
+        };
         let names = list_some(outliers.iter().map(|index| self.names.get(*index)), MAX_LISTED);
 
         match outliers.len() {

@@ -1,14 +1,15 @@
 //! What grouping needs of a run, or of a plan without one.
 
-use std::collections::HashMap;
+use std::collections::{HashMap, HashSet};
 
+use plangate_base::display::inert;
 use plangate_findings::FindingRecord;
 use plangate_redacted_plan::PredictedView;
 
 use crate::fact::Fact;
 use crate::group::split;
 use crate::judgement::Judgement;
-use crate::model::Overview;
+use crate::model::{Effect, Overview};
 use crate::plan_summary::PlanSummary;
 use crate::run_summary::RunSummary;
 
@@ -19,13 +20,16 @@ pub(super) struct GroupInput<'a> {
     pub(super) records: &'a [FindingRecord],
     pub(super) judgement: &'a Judgement,
     pub(super) facts: &'a [Fact],
+    /// How many resources the plan destroys or replaces.
+    pub(super) destroyed: u64,
 }
 
 impl<'a> GroupInput<'a> {
     pub(super) fn from_run(summary: &'a RunSummary<'a>) -> Self {
         let RunSummary { run, workspace, overview, facts, judgement, plan, .. } = summary;
         let plan = plan.map(|plan| plan.with_expected(&judgement.expected));
-        Self { workspace, plan, overview: overview.as_ref(), records: run.findings(), judgement, facts }
+        let destroyed = overview.as_ref().map_or_else(|| run.change_counts().unwrap_or_default().destroy, destroyed_in);
+        Self { workspace, plan, overview: overview.as_ref(), records: run.findings(), judgement, facts, destroyed }
     }
 
     pub(super) fn from_plan(summary: &'a PlanSummary<'a>) -> Self {
@@ -37,8 +41,22 @@ impl<'a> GroupInput<'a> {
             records,
             judgement,
             facts,
+            destroyed: destroyed_in(overview),
         }
     }
+
+    /// The names of the items that get a redacted or unknown value, as [`crate::items::Item::name`] has them.
+    pub(super) fn uncompared_items(&self) -> HashSet<String> {
+        let Some(Overview { unreadable, unknown, .. }) = self.overview else { return HashSet::new() };
+        let redacted =
+            unreadable.iter().map(|value| value.address.clone().unwrap_or_else(|| format!("output.{}", value.path)));
+        let unknown = unknown.unreviewable.iter().map(|value| &value.location).chain(&unknown.others);
+        redacted.chain(unknown.map(|location| location.address.clone())).map(|name| inert(&name)).collect()
+    }
+}
+
+fn destroyed_in(overview: &Overview) -> u64 {
+    (overview.resources(Effect::Destroy).count() + overview.resources(Effect::Replace).count()) as u64
 }
 
 /// Groups the positions of the plans that share an address, also through others. Only these are worth comparing.

@@ -3,7 +3,8 @@
 use std::cmp::Reverse;
 use std::fmt;
 
-use plangate_base::display::{count, truncate};
+use plangate_base::display::{count, list_some, truncate};
+use plangate_catalog::summary::Importance;
 
 use super::shared::{SharedItem, variants};
 use super::workspace_names::WorkspaceNames;
@@ -15,6 +16,8 @@ use crate::model::{Content, Effect, Line, Mark, Overview};
 use crate::text::TextStyle;
 
 const MAX_GIST_CHARS: usize = 200;
+const MAX_NAMED_LOSSES: usize = 3;
+const MAX_ADDRESS_CHARS: usize = 100;
 
 /// The changes that exactly these workspaces have. All text is safe to print.
 #[derive(Debug, Clone)]
@@ -88,6 +91,7 @@ fn section(shared: &[&SharedItem], outliers: &[usize], names: &WorkspaceNames<'_
         items::to_overview(shared.iter().map(|item| without_varying_values(item, names, &mut tables)).collect());
 
     let same = match tables.iter().map(|table| table.has_new_values).max() {
+        _ if shared.iter().any(|item| item.is_uncompared) => "Similar change",
         Some(true) => "Similar change",
         // From another old value, the same new one can have another effect.
         Some(false) if runs.iter().any(|run| outliers.binary_search(run).is_ok()) => {
@@ -137,24 +141,38 @@ fn without_varying_values(shared: &SharedItem, names: &WorkspaceNames<'_>, table
     item
 }
 
-/// Names what changes, because a comment shows only the title of a folded diff.
+/// Names what changes, because a comment shows only the title of a folded diff. No other change displaces a destruction.
 fn gist(overview: &Overview) -> String {
     let in_place = [Effect::Revise, Effect::Update];
-    let named = overview.main_changes(&in_place).or_else(|| overview.main_changes(&[Effect::Replace]));
+    let named = overview.main_changes(&in_place);
+    let resources = count(changed_resources(overview), "resource");
+
+    let losses = [(Effect::Destroy, "destroys"), (Effect::Replace, "replaces")].into_iter();
+    let losses: Vec<_> =
+        losses.filter_map(|(effect, verb)| Some(format!("{verb} {}", list(overview, effect)?))).collect();
+    if !losses.is_empty() {
+        let total = (overview.groups.len() > 1).then_some(resources);
+        let updates = named.map(|text| truncate(&text, MAX_GIST_CHARS));
+        return total.into_iter().chain(losses).chain(updates).collect::<Vec<_>>().join("; ");
+    }
 
     let text = match (overview.groups.as_slice(), named) {
         ([], _) => without_resources(overview),
         ([group], Some(changes)) if in_place.contains(&group.effect) => changes,
         ([group], _) => group.title(),
-        ([first, ..], changes) => {
-            format!(
-                "{}, including {}",
-                count(changed_resources(overview), "resource"),
-                changes.unwrap_or_else(|| first.title())
-            )
-        }
+        ([first, ..], changes) => format!("{resources}, including {}", changes.unwrap_or_else(|| first.title())),
     };
     truncate(&text, MAX_GIST_CHARS)
+}
+
+/// Names the most important resources with an effect, and counts the others.
+fn list(overview: &Overview, effect: Effect) -> Option<String> {
+    let mut all: Vec<_> = overview.resources(effect).collect();
+    all.sort_by_key(|(group, _)| {
+        plangate_catalog::summary_rule(&group.kind).map_or(Importance::Normal, |(_, rule)| rule.importance)
+    });
+    let addresses = all.iter().map(|(_, member)| truncate(&member.address, MAX_ADDRESS_CHARS));
+    (!all.is_empty()).then(|| list_some(addresses, MAX_NAMED_LOSSES))
 }
 
 /// Names what a diff has if no resource changes.

@@ -19,6 +19,8 @@ pub(super) struct SharedItem {
     pub(super) item: Item,
     /// Sorted positions of runs.
     pub(super) workspaces: Vec<usize>,
+    /// Whether it gets a redacted or unknown value in any of them.
+    pub(super) is_uncompared: bool,
     /// For each line of `item`, the value in each of the workspaces.
     columns: Vec<Vec<Content>>,
 }
@@ -38,7 +40,9 @@ pub(super) fn collect(runs: &[GroupInput<'_>], positions: &[usize]) -> Vec<Share
 
     for (workspace, run) in positions.iter().filter_map(|at| Some((*at, runs.get(*at)?))) {
         let Some((plan, overview)) = run.plan.as_deref().zip(run.overview) else { continue };
+        let uncompared = run.uncompared_items();
         for original in items::from_plan(plan, overview, run.records) {
+            let is_uncompared = uncompared.contains(&original.name());
             let mut shape = original.clone().without_identity();
             let values = Vec::from_iter(shape.lines_mut().into_iter().map(take_value));
 
@@ -46,11 +50,12 @@ pub(super) fn collect(runs: &[GroupInput<'_>], positions: &[usize]) -> Vec<Share
             // A plan can have the same item twice, such as an action that runs twice.
             if let Some(known) = shared.get_mut(index).filter(|known| known.workspaces.last() != Some(&workspace)) {
                 known.workspaces.push(workspace);
+                known.is_uncompared |= is_uncompared;
                 known.columns.iter_mut().zip(values).for_each(|(column, value)| column.push(value));
             } else {
                 let item = original.clone().without_identity();
                 let columns = values.into_iter().map(|value| vec![value]).collect();
-                shared.push(SharedItem { original, item, workspaces: vec![workspace], columns });
+                shared.push(SharedItem { original, item, workspaces: vec![workspace], is_uncompared, columns });
             }
         }
     }
@@ -96,7 +101,9 @@ impl VaryingLine<'_> {
 
     /// Whether the workspaces get different values, and do not only have different ones now.
     pub(super) fn has_different_new_values(&self) -> bool {
-        matches!(self.line.mark, Mark::Add | Mark::Change) && self.shared_new_value().is_none()
+        // Without an attribute, all end alike. Lists do not, if each loses another element.
+        let loses_element = self.line.mark == Mark::Remove && self.line.path.ends_with(']');
+        (loses_element || matches!(self.line.mark, Mark::Add | Mark::Change)) && self.shared_new_value().is_none()
     }
 }
 

@@ -85,7 +85,7 @@ fn the_odd_one_is_found_where_every_workspace_has_its_own_value() {
     });
 
     for group in [releases, queues] {
-        assert_eq!(first_screen(&group)[0], "Same change in 19 workspaces, with different values; w13 differs");
+        assert_eq!(first_screen(&group)[0], "Similar change in 19 workspaces, with different values; w13 differs");
         assert_eq!(group.sections[0].tables[0].rows.len(), 20);
     }
 }
@@ -152,6 +152,128 @@ proptest! {
         let are_equal = (1..plans.len()).all(|workspace| resources(workspace) == resources(0));
         prop_assert_eq!(first_screen(&group).contains(&format!("Same change in {} workspaces", plans.len()).as_str()), are_equal);
     }
+}
+
+/// What a workspace does with one resource. The number chooses a value.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum Edit {
+    Absent,
+    Create(u8),
+    Update(u8),
+    LoseElement(u8),
+    Redacted,
+    Unknown,
+    Destroy,
+    Replace,
+}
+
+impl Edit {
+    fn to_resource(self, address: &str) -> Option<Value> {
+        let old = json!({"v": "old"});
+        let mut resource = match self {
+            Self::Absent => return None,
+            Self::Create(value) => resource(address, &["create"], Value::Null, json!({"v": value})),
+            Self::Update(value) => update(address, old, json!({"v": value})),
+            Self::LoseElement(value) => update(address, json!({"v": [7, value]}), json!({"v": [7]})),
+            Self::Redacted => update(address, old, json!({"v": "Vq7Zk2Lw9Xp4"})),
+            Self::Unknown => update(address, old, json!({})),
+            Self::Destroy => resource(address, &["delete"], old, Value::Null),
+            Self::Replace => resource(address, &["delete", "create"], old, json!({"v": "new"})),
+        };
+        resource["change"]["after_sensitive"] = json!({"v": self == Self::Redacted});
+        resource["change"]["after_unknown"] = json!({"v": self == Self::Unknown});
+        Some(resource)
+    }
+
+    const fn destroys(self) -> bool {
+        matches!(self, Self::Destroy | Self::Replace)
+    }
+
+    const fn can_be_compared(self) -> bool {
+        !matches!(self, Self::Redacted | Self::Unknown)
+    }
+}
+
+const ADDRESSES: [&str; 3] = ["a.one", "b.two", "c.three"];
+
+/// Plans that mostly have the same edits, as those of real workspaces do.
+fn related_plans() -> impl Strategy<Value = Vec<[Edit; 3]>> {
+    use Edit::{Absent, Create, Destroy, LoseElement, Redacted, Replace, Unknown, Update};
+    let edit = || {
+        let all = [Absent, Create(1), Create(2), Update(1), Update(2), LoseElement(1), LoseElement(2)];
+        prop::sample::select([&all[..], &[Redacted, Unknown, Destroy, Replace]].concat())
+    };
+    let deviations = prop::collection::vec(prop::array::uniform3(prop::option::weighted(0.25, edit())), 2..6);
+    (prop::array::uniform3(edit()), deviations).prop_map(|(usual, deviations)| {
+        deviations.iter().map(|own| [0, 1, 2].map(|at| own[at].unwrap_or(usual[at]))).collect()
+    })
+}
+
+fn group_of(plans: &[[Edit; 3]]) -> GroupSummary {
+    workspaces(plans.len(), |at| {
+        plans[at].iter().zip(ADDRESSES).filter_map(|(edit, name)| edit.to_resource(name)).collect()
+    })
+}
+
+fn summary_rows(group: &GroupSummary) -> Vec<&str> {
+    group.facts.iter().filter(|fact| fact.kind == FactKind::Summary).map(|fact| fact.text.as_str()).collect()
+}
+
+proptest! {
+    #![proptest_config(ProptestConfig { cases: 300, rng_seed: RngSeed::Fixed(170), failure_persistence: None, ..ProptestConfig::default() })]
+
+    #[test]
+    fn no_summary_and_no_title_drops_a_destruction(plans in related_plans()) {
+        let group = group_of(&plans);
+        let rows = summary_rows(&group);
+        prop_assert!(rows.len() <= GroupSummary::MAX_SUMMARY_ROWS);
+
+        for (at, plan) in plans.iter().enumerate() {
+            let name = format!("w{at:02}");
+            let is_about_it = |row: &&&str| match row.strip_prefix("In ").and_then(|rest| rest.split_once(": ")) {
+                Some((scope, _)) => scope.contains(&name) != scope.contains("(not "),
+                None => true,
+            };
+            let lost = plan.iter().zip(ADDRESSES).filter(|(edit, _)| edit.destroys()).map(|(_, address)| address);
+            let number = lost.clone().count();
+            let counts = [format!(" {number} in {name}"), format!(" {number} resource in {name}"), format!(" {number} resources in {name}")];
+            for address in lost {
+                let label = address.split_once('.').unwrap().1;
+                let mut own = rows.iter().filter(is_about_it).filter(|row| row.contains("Destroys") || row.contains("Replaces"));
+                let is_said = own.any(|row| row.contains(&format!("{label}`")) || counts.iter().any(|count| row.contains(count)));
+                prop_assert!(is_said, "{address} of {name} in {rows:#?}");
+                let mut titles = group.sections.iter().filter(|section| section.runs.contains(&at));
+                prop_assert!(titles.any(|section| section.title.contains(address)), "{address} of {name}");
+            }
+        }
+    }
+
+    #[test]
+    fn only_changes_that_are_known_to_be_equal_are_called_the_same(plans in related_plans()) {
+        let group = group_of(&plans);
+        let is_same = |runs: &[usize], at: usize| {
+            runs.iter().all(|run| plans[*run][at] == plans[runs[0]][at] && plans[*run][at].can_be_compared())
+        };
+
+        for section in group.sections.iter().filter(|section| section.runs.len() > 1 && !section.overview.groups.is_empty()) {
+            let mut members = section.overview.groups.iter().flat_map(|group| &group.members);
+            let are_same = members.all(|one| is_same(&section.runs, ADDRESSES.iter().position(|name| *name == one.address).unwrap()));
+            prop_assert_eq!(section.title.starts_with("Same"), are_same, "{}", section.title);
+        }
+        for number in first_screen(&group).iter().filter_map(|row| row.strip_prefix("Same change in ")) {
+            let number: usize = number.split(' ').next().unwrap().parse().unwrap();
+            let usual = || (0..plans.len()).filter(|at| !group.outliers.contains(at)).map(|at| plans[at]);
+            let known = usual().filter(|plan| plan.iter().all(|edit| edit.can_be_compared()));
+            prop_assert!(known.map(|plan| usual().filter(|other| *other == plan).count()).any(|equal| equal == number));
+        }
+    }
+}
+
+#[test]
+fn the_destructions_of_a_hundred_workspaces_are_counted() {
+    let group = workspaces(100, |number| Vec::from_iter(Edit::Destroy.to_resource(&format!("a.x{number}"))));
+    let rows = summary_rows(&group);
+    assert!(rows.len() == 4 && rows[3].ends_with("and 92 in 92 more workspaces."), "{rows:#?}");
 }
 
 /// Part of `make bench-growth`.

@@ -5,6 +5,7 @@ mod bad_days;
 mod causes;
 mod claims;
 mod following;
+mod headings;
 mod interfaces;
 mod layouts;
 mod recovery;

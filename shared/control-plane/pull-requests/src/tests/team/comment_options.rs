@@ -37,6 +37,7 @@ async fn the_pull_request_that_was_applied_last_takes_each_option_and_a_person_d
         team.says(1, ANA, &format!("apply test {option}")).await;
         let run = team.waiting().await.unwrap();
         assert!(!run.options.is_default() && reasons(&run).contains(&finding), "{option}: {:?}", reasons(&run));
+        shows(&team, 1, &format!("/plangate approve test {}", run.projection.as_ref().unwrap().object.digest));
         assert!(team.approves(DAN).await);
         assert_eq!(team.run(&run.id).await.status, Status::Applied);
         assert!(team.problems(BOB).await.iter().all(|problem| problem.state != "unapplied"), "{option}");

@@ -422,7 +422,7 @@ impl Day {
                 || repository.pulls.values().any(|top| !own.is_disjoint(&top.inherited));
             reports_applied(&status)
                 || status.starts_with("No changes")
-                || is_withdrawn && status.starts_with("Dropped: reverted")
+                || is_withdrawn && ["Dropped: reverted", "Rejected: reverted"].iter().any(|end| status.starts_with(end))
         };
         let stuck =
             repository.pulls.values().find(|pull| pull.facts.merged_as.is_some() && !is_done(pull.facts.number));

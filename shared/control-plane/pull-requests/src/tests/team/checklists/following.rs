@@ -164,7 +164,7 @@ async fn play(seed: u64) -> ChangeState {
         // The apply of its revert has included it.
         (true, _) => assert!(own.is_disjoint(&team.estate), "{story}"),
         (false, true) => assert_eq!(state, ChangeState::Applied, "{story}"),
-        (false, false) => assert_eq!(state, ChangeState::Dropped, "{story}"),
+        (false, false) => assert!(matches!(state, ChangeState::Dropped | ChangeState::Rejected), "{story}"),
     }
     assert_eq!(team.witness.breach, None, "{story}");
     println!("{story}");

@@ -47,13 +47,21 @@ impl Team {
     /// The card in Slack as text, with the buttons in brackets.
     pub(in crate::tests::team) async fn card(&self, number: u64) -> String {
         let views = self.views(number).await;
+        self.card_about(number, &views).await
+    }
+
+    /// The card in a channel that has only these runs.
+    pub(super) async fn card_about(&self, number: u64, views: &[RunView]) -> String {
+        let stored = Checklists::load(&self.world.store, &PullRequestId { number, ..id() }).await.unwrap();
         let mut details = Vec::new();
-        for RunView { run, checklist, .. } in &views {
+        for RunView { run, checklist, .. } in views {
             let surroundings = Surroundings {
                 judgement: judgements::find(&self.world.objects, run).await,
                 route: ApprovalRoute::ReviewLink,
                 has_failure_links: true,
                 checklist: checklist.clone(),
+                unshown: stored.unshown(views.iter().map(|view| &view.run)),
+                unfinished: stored.unfinished(run).to_vec(),
                 ..Surroundings::default()
             };
             let key = run.projection.as_ref().map_or("", |projection| &projection.object.key);
@@ -83,7 +91,7 @@ impl Team {
 
         let state = checklist.state.in_words();
         let heading = comment.lines().find(|line| line.starts_with("### ")).unwrap();
-        assert!(heading.contains(state) && status.starts_with(state) && words(&card).contains(&words(state)), "{all}");
+        assert!([heading, &status, &card].iter().all(|text| words(text).contains(&words(state))), "{all}");
 
         let Some(first) = checklist.first_open().map(|step| words(&step.scoped_action())) else {
             return assert!([&comment, &status, &card].iter().all(|text| !text.contains("Next:")), "{all}");

@@ -1,6 +1,6 @@
 //! A stale state lock is removed from the pull request, and costs no approval of the change.
 
-use plangate_api::{ChangeState, StepCode};
+use plangate_api::{ChangeState, DecisionPlace, StepCode};
 use plangate_base::purpose::PullRequestId;
 use plangate_control::documents::known_workspace;
 use plangate_control::pull_requests::records;
@@ -210,4 +210,25 @@ async fn the_id_keeps_a_reservation_and_the_bare_command_ends_it() {
     assert!(is_reserved(&team).await);
     assert!(team.answer_to(number, ANA, "unlock billing").await.done);
     assert!(!is_reserved(&team).await);
+}
+
+#[tokio::test]
+async fn the_comment_has_the_digest_of_a_removal_also_where_slack_is_the_better_place() {
+    let mut team = shop_team(true).await;
+    (team.world.decisions.slack, team.world.decisions.slack_review_links) = (true, true);
+    team.configures(BILLING, json!({ "slack": { "channel": "C123" } })).await;
+    for person in ["bob", "cleo"] {
+        team.may_approve(person, false).await;
+    }
+    let (slack, forge) = (json!([{ "team": "T123", "user": "U123" }]), json!([{ "host": "github.com", "user": DAN }]));
+    team.put(DocumentKind::Principal, "dan", json!({ "person": "dan", "slack": slack, "forge": forge })).await;
+    team.leaves_lock(BILLING);
+    let number = team.opens_change(ANA, &[(BILLING, "budget", "200")]).await;
+
+    let removal = team.unlocks(number).await;
+    assert_eq!(team.checklist(number).await.first_open().unwrap().places, [DecisionPlace::Slack]);
+    let command = format!("approve billing {}", removal.projection.unwrap().object.digest);
+    assert!(team.host.get().pull(number).shown.contains(&command));
+    assert!(team.answer_to(number, DAN, &command).await.done);
+    assert_eq!(team.estate_in(BILLING).lock, None);
 }

@@ -16,6 +16,7 @@ pub(in crate::tests::team) struct Estate {
     pub(in crate::tests::team) lock: Option<OrphanedLock>,
     /// How the next apply fails.
     pub(in crate::tests::team) next_failure: Option<PhaseFailure>,
+    pub(in crate::tests::team) fails_plans: bool,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

@@ -62,6 +62,9 @@ impl Team {
     pub(in crate::tests::team) async fn plans_in_shop(&self, run: &Run) {
         let order = self.work_order(run, Phase::Plan).await;
         let planned = match &order.options.unlock {
+            None if self.estate_of_run(run).fails_plans => {
+                Err(failure(FailureReason::PlanErrored, "`plan` exited with code 1"))
+            }
             Some(id) => self.plans_unlock(run, &order, id),
             None => self.plans_files(run, &order).await,
         };
