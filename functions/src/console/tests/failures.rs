@@ -70,7 +70,9 @@ async fn a_failed_apply_shows_what_was_applied_also_from_a_log_in_parts() {
 #[tokio::test]
 async fn a_failed_retry_shows_what_the_apply_before_it_has_done() {
     let world = World::new().await;
-    let first = world.waiting(1, &workspace(), begin_apply).await;
+    // It stays in a workspace of its own, because nothing here releases a lock.
+    let other = world.further_workspace(9, "staging", "bob", &["read"]).await;
+    let first = world.waiting(1, &other, begin_apply).await;
     edit_run(&world.store, &first, |run| {
         fail(run, "apply-errored");
         run.failure.as_mut().unwrap().progress =

@@ -66,10 +66,6 @@ impl Lister<'_> {
 
     fn of_outcome(&self) -> Checklist {
         let Self { situation, workspace, .. } = *self;
-        let was_rejected = || {
-            let newest = situation.newest_run(workspace).and_then(Run::rejected_by);
-            newest.is_some() || situation.earlier_rejection(workspace).is_some()
-        };
         let run = match situation.outcome(workspace) {
             Outcome::Run(run) if !run.is_preview() && !run.status.is_terminal() => return self.of_open_apply(run),
             outcome if situation.stage() == Stage::Closed => return self.of_closed(outcome),
@@ -77,8 +73,12 @@ impl Lister<'_> {
             Outcome::Expected => return only(Step::new(StepCode::WaitForPlan, "wait for the pipeline.")),
             Outcome::NotPlanned(_) if situation.removes(workspace) => return only(Step::remove_root()),
             Outcome::NotPlanned(_) => return only(Step::fix_pipeline()),
+            Outcome::AppliedWith(_) | Outcome::Reverted(_)
+                if situation.survey.settled_rejections.contains_key(workspace) =>
+            {
+                return without_steps(ChangeState::Rejected);
+            }
             Outcome::AppliedWith(_) => return without_steps(ChangeState::Applied),
-            Outcome::Reverted(_) if was_rejected() => return without_steps(ChangeState::Rejected),
             Outcome::Reverted(_) => return without_steps(ChangeState::Dropped),
             Outcome::Undone(_) | Outcome::Deferred(_) | Outcome::IncludedIn(_) => return self.of_unapplied(),
             Outcome::Run(run) => run,

@@ -89,6 +89,9 @@ impl Situation {
     /// The result that people see. It hides a run of older files, which says nothing about what is going to be applied.
     pub(crate) fn shown_outcome(&self, workspace: &WorkspaceId) -> Outcome<'_> {
         match (self.included_in(workspace), self.outcome(workspace)) {
+            (_, Outcome::AppliedWith(_)) if let Some(by) = self.survey.settled_rejections.get(workspace) => {
+                Outcome::Reverted(by)
+            }
             (Some(other), _) => Outcome::IncludedIn(other),
             (None, outcome) => outcome,
         }

@@ -138,7 +138,7 @@ impl ApplyHistory {
     }
 
     /// Whether older applies may have been forgotten.
-    pub(crate) const fn is_truncated(&self) -> bool {
+    pub const fn is_truncated(&self) -> bool {
         self.stored.applies.len() >= REMEMBERED
     }
 

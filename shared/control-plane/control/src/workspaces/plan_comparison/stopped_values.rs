@@ -55,6 +55,14 @@ pub(crate) async fn likeness(
     compare(objects, stopped, run, |stopped, plan| of_plans(stopped, side, plan, moves)).await
 }
 
+/// Whether the plan of `run` may make any change of the `rejected` one.
+pub async fn may_repeat(objects: &dyn Objects, rejected: &Run, run: &Run) -> bool {
+    let Some(likeness) = likeness(objects, (rejected, StoppedSide::After), run, &Moves::default()).await else {
+        return true;
+    };
+    likeness.returning.may_overlap(&Touched::by_run(objects, rejected).await)
+}
+
 fn of_plans<'a>(
     stopped: &RedactedPlanView<'a>,
     side: StoppedSide,

@@ -98,6 +98,23 @@ async fn a_rejected_change_that_is_reverted_is_not_applied() {
 }
 
 #[tokio::test]
+async fn a_later_apply_counts_for_a_rejected_change_only_if_it_has_its_values() {
+    for (line, state) in
+        [((BILLING, "budget", "150"), ChangeState::Rejected), ((BILLING, "alarm", "on"), ChangeState::Applied)]
+    {
+        let mut team = shop_team(false).await;
+        let number = team.lands_change(ANA, &[(BILLING, "budget", "200")]).await;
+        assert!(team.decides_in(BILLING, DAN, Choice::Reject).await);
+        team.lands_change(ANA, &[line]).await;
+        while team.approves(DAN).await {}
+
+        assert_eq!(team.value(BILLING, "budget") == "200", state == ChangeState::Applied);
+        assert_eq!(team.checklist(number).await, Checklist::from_steps(Vec::new(), state));
+        team.assert_same_everywhere(number, line.1).await;
+    }
+}
+
+#[tokio::test]
 async fn what_an_apply_has_done_stays_visible_until_one_succeeds() {
     for mishap in ["plan fails", "rejected", "canceled", "expired", "fails again"] {
         let mut team = shop_team(false).await;
