@@ -20,9 +20,9 @@ VARIABLES = {
 
 
 def plangate(*arguments: str | pathlib.Path, **variables: str) -> str:
-    """The standard output of a command. `guard` ends with 3 if it has findings."""
+    """The standard output of a command. `guard` and `review` end with 3 if they have findings."""
     ended = subprocess.run([PROGRAM, *arguments], env=VARIABLES | variables, capture_output=True, text=True)
-    assert ended.returncode in ([0, 3] if arguments[0] == "guard" else [0]), ended.stderr
+    assert ended.returncode in ([0, 3] if arguments[0] in ("guard", "review") else [0]), ended.stderr
     return ended.stdout
 
 
@@ -31,6 +31,15 @@ def of_plan(plan: dict[str, Any], folder: pathlib.Path) -> pathlib.Path:
     (folder / "plan.json").write_text(json.dumps(plan))
     plangate("project", folder / "plan.json", "--html", folder / "plan.html")
     return folder / "plan.html"
+
+
+def of_review(plan: dict[str, Any], folder: pathlib.Path, count: int) -> pathlib.Path:
+    """The page of `plangate review` for so many copies of a plan."""
+    files = [folder / f"payments-production-eu-central-{number}.json" for number in range(count)]
+    for file in files:
+        file.write_text(json.dumps(plan))
+    plangate("review", *files, "--html", folder / f"review-{count}.html")
+    return folder / f"review-{count}.html"
 
 
 @contextlib.contextmanager

@@ -5,7 +5,9 @@ import pathlib
 
 import pytest
 
-from . import chromium, pages, plans
+from local import recorded
+
+from . import chromium, first_screen, pages, plans
 
 pytestmark = pytest.mark.skipif(chromium.PROGRAM is None, reason=chromium.MISSING)
 
@@ -67,6 +69,16 @@ def test_the_page_can_be_read_searched_and_filtered_on_any_screen(browser, tmp_p
         assert search(browser, "") == ""
         assert len(seen(browser, "main > section")) == browser.evaluate("sections.length")
     assert complaints(browser) == []
+
+
+def test_critical_findings_are_on_the_first_screen_of_a_phone(browser, tmp_path):
+    plan = json.loads((pages.ROOT / recorded.EXAMPLE / "plan.json").read_text())
+    plan["resource_changes"] += plans.thirty_one()["resource_changes"]
+    run = pages.of_run(plan, tmp_path, purpose={"message": "Key the ledger by entry, " * 20})
+    browser.view(*first_screen.PHONE)
+    for page in (run, pages.of_review(plan, tmp_path, 1), pages.of_review(plan, tmp_path, 30)):
+        browser.open(page)
+        assert len(first_screen.critical_findings(browser)) >= 2, page
 
 
 def test_a_search_finds_values_and_folds_again_what_it_unfolded(browser, tmp_path):

@@ -94,10 +94,13 @@ fn changed_fields(document: &ChangedDocumentView, workspaces: &[Document]) -> Ve
         serde_json::json!({ "namespace": one.namespace, "owner": one.owner, "spec": spec })
     };
     let [before, after] = [&document.before, &document.after].map(|one| one.as_ref().map(content));
+    // An administrator does not need the permission to read a workspace.
+    let own_name = document.before.iter().chain(&document.after).find_map(|one| one.spec.get("name")?.as_str());
+    let own_name = own_name.unwrap_or(&document.id);
     let mut fields = Vec::new();
     compare("", before.as_ref(), after.as_ref(), &mut |path, old, new| {
         let path = path.strip_prefix(".spec.").or(path.strip_prefix('.')).unwrap_or(path);
-        let place = inert(&format!("{} {}: {path}", document.kind.as_str(), name(&document.id)));
+        let place = inert(&format!("{} {own_name}: {path}", document.kind.as_str()));
         fields.push(ChangedField { place, old: text(old), new: text(new) });
     });
     fields

@@ -36,7 +36,7 @@ async fn a_pending_change_lists_every_effect_and_the_default_in_force_also_for_i
     for (role, to_decide) in [("otto", 2), ("olga", 0)] {
         let page = world.page(&world.sign_in(role).await, "/").await;
         assert_eq!(page.matches("weakens team-").count(), 400);
-        assert!(page.contains("distinct_approver <del>true</del> → <ins>false</ins>"), "{page}");
+        assert!(page.contains("payments: distinct_approver <del>true</del> → <ins>false</ins>"), "{page}");
         assert!(page.contains(&format!("<strong>{to_decide}</strong> to decide")), "{page}");
         assert_eq!(page.matches("waits for a second administrator").count(), 2 - to_decide);
         assert_eq!(page.matches("plangate config accept").count(), to_decide);

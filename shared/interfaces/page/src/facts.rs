@@ -7,6 +7,9 @@ use plangate_overview::{Fact, FactKind, Finding, Severity, Weight};
 use crate::inline::{Pill, Prose, Time};
 use crate::resource_links::{NO_LINKS, ResourceLinks};
 
+/// Three lines on a phone.
+const MAX_OPEN_LOCATION_CHARS: usize = 120;
+
 /// The findings, what changes, and whatever else needs attention. A page shows the [`critical`](Self::critical) part right below
 /// its heading, and the [`others`](Self::others) wherever they fit.
 #[derive(Debug, Template)]
@@ -81,6 +84,11 @@ const fn is_critical(fact: &Fact) -> bool {
         (fact.kind, fact.weight),
         (FactKind::Finding(Severity::Critical), _) | (FactKind::Forbidden, Weight::Danger)
     )
+}
+
+/// A long list of resources or workspaces would push the next critical finding off the first screen.
+fn folds_location(fact: &Fact) -> bool {
+    is_critical(fact) && fact.location().chars().count() > MAX_OPEN_LOCATION_CHARS
 }
 
 /// The facts that say only what a run is about.
