@@ -2,6 +2,9 @@
 
 use plangate_api::{ReportedResult, ReportedWorkspace};
 use plangate_base::types::Kind;
+use plangate_control::actions::dismiss::dismiss;
+use plangate_control::memory::MemoryTasks;
+use plangate_control::steps::conclude::conclude;
 use plangate_control::workspaces::stops::Stops;
 use plangate_records::run::Choice;
 use plangate_records::run::lifecycle::Status;
@@ -179,4 +182,21 @@ async fn a_merge_for_production_alone_does_not_bring_an_earlier_one_past_staging
             told(&last)
         );
     }
+}
+
+#[tokio::test]
+async fn a_merge_that_has_failed_before_its_apply_cannot_be_cleared() {
+    let mut team = Team::new(on_merge()).await;
+    let number = team.lands(ANA, DAN).await;
+    let run = team.waiting().await.unwrap().id;
+    let tasks = MemoryTasks::default();
+    Box::pin(conclude(&team.world.context(), &tasks, &run, Some("States.TaskFailed"), "conclude")).await.unwrap();
+    team.webhook(number).await;
+    assert_eq!(team.run(&run).await.status, Status::Failed);
+    let before = team.problems(DAN).await;
+    assert!(before.iter().any(|problem| problem.state == "unapplied"), "{before:?}");
+
+    let dan = team.caller(DAN).await;
+    assert!(!Box::pin(dismiss(&team.world.context(), &dan, &run, "it is fine")).await.unwrap());
+    assert_eq!(team.problems(DAN).await, before);
 }
