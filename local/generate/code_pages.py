@@ -83,7 +83,8 @@ def reasons(code: Json) -> str:
         table(["cause", "meaning"], coded("causes")),
         "## States and steps",
         prose("A pull request has one state and one list of steps in each workspace. The API and `plangate show --json` have them as `checklist` "
-              "of its run. Of several workspaces, the one whose state comes first here has the next step. docs/reference/waiting.md says how to take each step."),
+              "of its run. Of several workspaces, the one whose state comes first here has the next step. "
+              "docs/reference/waiting.md says how to take each step."),
         table(["state", "heading", "meaning"], coded("states")),
         table(["step", "who takes it", "meaning"], coded("steps")))
 
