@@ -79,6 +79,7 @@ SLOW_RUST_TESTS = {
                       "a_crash_during_the_merge_loses_nothing_and_proposes_nothing_twice", "a_crash_during_a_replacement_leaves_one_waiting_run",
                       "a_crash_at_any_call_leaves_one_run_in_the_reader",
                       "no_day_with_plans_that_merges_apply_does_harm", "no_bad_day_with_plans_that_merges_apply_does_harm",
+                      "no_day_with_decisions_in_single_workspaces_has_a_false_claim",
                       "the_days_notice_an_apply_of_smuggled_files", "a_team_of_two_is_not_stuck_where_the_merge_applies_the_plan",
                       "no_single_event_harms_a_plan_that_a_review_approves", "no_single_event_harms_a_plan_that_is_approved_before_its_merge",
                       "no_single_event_harms_a_plan_that_its_merge_auto_approves", "no_pair_of_events_harms_a_plan_that_its_merge_applies",

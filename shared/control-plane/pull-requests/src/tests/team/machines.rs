@@ -487,7 +487,8 @@ impl Team {
 
     async fn forget_withheld(&self) {
         let Some(withheld) = self.host.get().withheld else { return };
-        for mut item in self.world.store.table.items().into_iter().filter(|item| item.key.pk.starts_with("WS#")) {
+        let partition = if withheld == Withheld::RejectedRuns { "PULL#" } else { "WS#" };
+        for mut item in self.world.store.table.items().into_iter().filter(|item| item.key.pk.starts_with(partition)) {
             let mut body: Value = serde_json::from_str(&item.body).unwrap_or_default();
             match withheld {
                 Withheld::Stops(causes) if item.key.sk == "STOPS" => {
@@ -503,6 +504,13 @@ impl Team {
                 Withheld::Withdrawals if item.key.sk == "PAUSE" => body["causes"] = json!([]),
                 Withheld::BranchFacts if item.key.sk.starts_with("BRANCH#") => {
                     (body["included"], body["later"]) = (json!([]), json!([]))
+                }
+                Withheld::RejectedRuns if let Some(held) = item.attributes.get_mut("cancels") => {
+                    let mut cancels: Vec<serde_json::Map<String, Value>> = serde_json::from_str(held).unwrap();
+                    if cancels.iter_mut().filter_map(|cancel| cancel.remove("rejected")).count() == 0 {
+                        continue;
+                    }
+                    *held = json!(cancels).to_string();
                 }
                 Withheld::ReviewTimes if item.key.sk.starts_with("BRANCH#") => item.attributes.clear(),
                 Withheld::OutsideWrites if body.get("outside").is_some() => body["outside"] = Value::Null,

@@ -43,6 +43,8 @@ pub(super) enum Withheld {
     OutsideWrites,
     /// The table forgets all stops and pauses.
     Withdrawals,
+    /// The record of a pull request forgets that a commit was rejected and not canceled.
+    RejectedRuns,
     /// No pull request seems to have had another target.
     Targets,
     /// The table forgets when pull requests were reviewed.

@@ -1,5 +1,6 @@
 //! Seeded days of a team with five open pull requests. The checks use only what people see, and the resources that exist.
 
+mod decisions;
 mod incidents;
 mod on_merge;
 mod stacks;
@@ -42,6 +43,7 @@ enum Harm {
     OwnCodeApproved,
     ApproverHadLeft,
     FalseStatus(u64),
+    FalseClaim(String),
     AdviceRefused(String),
     DeadEnd(String),
     ReadersBlocked,
@@ -67,6 +69,8 @@ enum DayKind {
     WithIncidents,
     /// Those of `stacks` come in between.
     WithStacks,
+    /// Those of `decisions` come in between.
+    WithDecisions,
 }
 
 /// How a change was stopped.
@@ -99,6 +103,8 @@ struct Day {
     /// When each resource was merged.
     merged_at: BTreeMap<(u64, usize), Timestamp>,
     checked: usize,
+    /// The comment of each pull request when its claims were last judged.
+    judged: BTreeMap<u64, String>,
 }
 
 /// The bits of the seed choose the settings: apply before the merge, propose with the merge, approve automatically, staging, and
@@ -162,10 +168,14 @@ async fn play(seed: u64, mode: Mode, kind: DayKind, withheld: Option<Withheld>) 
         is_unknown: false,
         merged_at: BTreeMap::new(),
         checked: 0,
+        judged: BTreeMap::new(),
     };
     for _ in 0..60 {
         match kind == DayKind::WithIncidents && day.random.u8(..5) == 0 {
             true => Box::pin(day.incident()).await,
+            false if kind == DayKind::WithDecisions && day.random.u8(..6) == 0 => {
+                Box::pin(day.decide_one_by_one()).await.inspect_err(|harm| day.print(harm))?
+            }
             false if mode == Mode::OnMerge && day.random.bool() => Box::pin(day.merge_event()).await,
             false if kind == DayKind::WithStacks && day.random.u8(..5) == 0 => Box::pin(day.stack_event()).await,
             false => Box::pin(day.act()).await,
@@ -174,6 +184,7 @@ async fn play(seed: u64, mode: Mode, kind: DayKind, withheld: Option<Withheld>) 
             day.team.judge_locks().await;
         }
         day.check().inspect_err(|harm| day.print(harm))?;
+        Box::pin(day.check_claims()).await.inspect_err(|harm| day.print(harm))?;
     }
     Box::pin(day.finish()).await.inspect_err(|harm| day.print(harm))?;
     Box::pin(day.routine_release()).await.inspect_err(|harm| day.print(harm))?;
@@ -468,6 +479,7 @@ impl Day {
                 self.team.waits(5).await;
             }
             self.check()?;
+            Box::pin(self.check_claims()).await?;
         }
         Err(Harm::DeadEnd(self.team.problems(DAN).await.into_iter().map(|problem| problem.text + "\n").collect()))
     }

@@ -75,9 +75,13 @@ impl Team {
                 return None;
             }
 
-            let since = last(Choice::Reject).unwrap_or(first.proposed_at);
+            // The clock of a slow reconciliation runs ahead, so a run can seem to end before its merge has proposed it.
+            let can_have_change = |run: &Run| match last(Choice::Reject) {
+                Some(rejected_at) => run.ended_at >= Some(rejected_at),
+                None => run.id >= first.id || run.ended_at >= Some(first.proposed_at),
+            };
             let holds = [
-                here().any(|run| run.status == Status::Applied && run.ended_at >= Some(since)),
+                here().any(|run| run.status == Status::Applied && can_have_change(run)),
                 has_cancel || own().any(|run| run.cancel.as_ref().is_some_and(|cancel| !cancel.rejects)),
                 last(Choice::Approve).is_some() || pull.approved_at.is_some(),
                 last(Choice::Reject).is_some(),
@@ -119,14 +123,16 @@ impl Team {
             lines.push(("the console", format!("{name}: {state}, {}", view.run.status_in_words())));
         }
         for Truth { workspace, name, .. } in &truths {
+            // That holds this workspace back too, and `status` gives it as the reason.
+            let is_canceled_upstream = truths
+                .iter()
+                .any(|one| self.upstream_of(workspace).contains(&one.workspace) && one.holds.contains(&"canceled"));
             let problems = self.problems_in(DAN, std::slice::from_ref(workspace)).await;
             for problem in problems.iter().filter(|one| one.pull_request.as_ref().is_some_and(|id| id.number == number))
             {
                 let is_canceled = problem.origin.as_ref().is_some_and(|origin| origin.kind == StopKind::Canceled);
-                // The cause of a pause can be upstream.
-                let place = if problem.kind == ProblemKind::Paused { "1" } else { name };
-                if is_canceled || problem.kind == ProblemKind::MergeCanceled {
-                    lines.push(("status", format!("canceled in {place}")));
+                if !is_canceled_upstream && (is_canceled || problem.kind == ProblemKind::MergeCanceled) {
+                    lines.push(("status", format!("canceled in {name}")));
                 }
             }
         }
