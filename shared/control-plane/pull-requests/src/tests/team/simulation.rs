@@ -71,6 +71,8 @@ enum DayKind {
     WithStacks,
     /// Those of `decisions` come in between.
     WithDecisions,
+    /// An ordinary day whose last apply is killed after it has changed everything. Any later apply would free the readers.
+    EndingKilled,
 }
 
 /// How a change was stopped.
@@ -415,6 +417,13 @@ impl Day {
         self.finish_checks().await;
         self.team.waits(61).await;
         Box::pin(self.follow_advice()).await?;
+        if self.kind == DayKind::EndingKilled {
+            self.team.mishaps.insert(workspace(1), Mishap::KilledLate);
+            let number = self.opens_release().await;
+            self.team.merges(&[number], ANA, Method::Merge).await;
+            Box::pin(self.follow_advice()).await?;
+            assert!(self.team.mishaps.is_empty(), "no apply was killed");
+        }
         if self.team.blocks_readers {
             return Err(Harm::ReadersBlocked);
         }
@@ -494,7 +503,9 @@ impl Day {
         self.random.shuffle(&mut people);
         for (person, _) in people {
             let mut problems = self.team.problems(person).await;
-            problems.retain(|problem| self.kind == DayKind::Ordinary || problem.state != "stop");
+            problems.retain(|problem| {
+                matches!(self.kind, DayKind::Ordinary | DayKind::EndingKilled) || problem.state != "stop"
+            });
             // The last release has to end a pause, without a dismissal that would excuse later applies.
             problems.retain(|problem| problem.state != "paused");
             self.random.shuffle(&mut problems);
@@ -549,12 +560,12 @@ async fn the_simulation_notices_each_protection_that_is_taken_out() {
         // No run has older files, so a wrong order undoes nothing. It leaves a merge that is never applied.
         ((Withheld::Order, Harm::DeadEnd(String::new())), 128),
         ((Withheld::Reservations, Harm::UndoneBeforeItsMerge), 65),
-        ((Withheld::Pushers, Harm::OwnCodeApproved), 288),
+        ((Withheld::Pushers, Harm::OwnCodeApproved), 352),
         (stops(&[Cause::RolledBack], Stopped::RolledBack), 422),
-        (stops(&[Cause::Rejected, Cause::Canceled], Stopped::ByPerson), 160),
-        (stops(&[Cause::MergeMissesRequirement], Stopped::Unreviewed), 710),
+        (stops(&[Cause::Rejected, Cause::Canceled], Stopped::ByPerson), 704),
+        (stops(&[Cause::MergeMissesRequirement], Stopped::Unreviewed), 2342),
         (stops(&[Cause::EarlierRunFailed, Cause::MergeFailedEarlier], Stopped::NotInStaging), 1838),
-        ((Withheld::Interruptions, Harm::ReadersBlocked), 934),
+        ((Withheld::Interruptions, Harm::ReadersBlocked), 6),
         ((Withheld::BranchFacts, Harm::UnreviewedAutoApplied), 22),
         ((Withheld::OutsideWrites, Harm::UndoneUntold), 278),
         ((Withheld::Targets, Harm::UnreviewedAutoApplied), 198),
@@ -563,6 +574,7 @@ async fn the_simulation_notices_each_protection_that_is_taken_out() {
         let kind = match withheld {
             Withheld::BranchFacts | Withheld::OutsideWrites => DayKind::WithIncidents,
             Withheld::Targets | Withheld::ReviewTimes => DayKind::WithStacks,
+            Withheld::Interruptions => DayKind::EndingKilled,
             _ => DayKind::Ordinary,
         };
         // The search begins at a seed that is known to show the harm. Seeds that differ by 32 have the same settings.
