@@ -90,7 +90,7 @@ impl Team {
                 self.approves_all().await;
             }
             (_, Some(comment)) => self.says(number, ANA, comment.strip_prefix("/plangate ").unwrap()).await,
-            (StepCode::Wait | StepCode::WaitForPlan | StepCode::WaitForApply, _) => {
+            (StepCode::Wait | StepCode::WaitForPlan | StepCode::WaitForApply | StepCode::MergeOther, _) => {
                 // Whoever is ahead has a "Next" too.
                 if self.waiting().await.is_some_and(|run| run.pull_request_id().is_some_and(|id| id.number != number)) {
                     self.approves_all().await;
