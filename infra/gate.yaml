@@ -1401,6 +1401,10 @@ Resources:
           Effect: Allow
           Action: s3:GetObject
           Resource: [!Sub "${ExchangeBucket.Arn}/receipts/*", !Sub "${ExchangeBucket.Arn}/results/*", !Sub "${ExchangeBucket.Arn}/claims/*", !Sub "${ExchangeBucket.Arn}/logs/*"]
+        - Sid: CompareWithStopsAndUpstream # a stop also follows the resources that an apply has moved
+          Effect: Allow
+          Action: s3:GetObject
+          Resource: !Sub "${ExchangeBucket.Arn}/projections/*"
         - Sid: CloseClaimsAndKeepLogs
           Effect: Allow
           Action: s3:PutObject
@@ -2841,10 +2845,6 @@ Resources:
             Effect: Allow
             Action: s3:GetObject
             Resource: !Sub "${ExchangeBucket.Arn}/waiting/*/heartbeat-*"
-          - Sid: CompareWithStopsAndUpstream
-            Effect: Allow
-            Action: s3:GetObject
-            Resource: !Sub "${ExchangeBucket.Arn}/projections/*"
           - Sid: ReadRights # of people who have approved a run that still waits
             Effect: Allow
             Action: dynamodb:Query

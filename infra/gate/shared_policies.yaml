@@ -130,6 +130,10 @@ OutcomePolicy:
         Effect: Allow
         Action: s3:GetObject
         Resource: [!Sub "${ExchangeBucket.Arn}/receipts/*", !Sub "${ExchangeBucket.Arn}/results/*", !Sub "${ExchangeBucket.Arn}/claims/*", !Sub "${ExchangeBucket.Arn}/logs/*"]
+      - Sid: CompareWithStopsAndUpstream # a stop also follows the resources that an apply has moved
+        Effect: Allow
+        Action: s3:GetObject
+        Resource: !Sub "${ExchangeBucket.Arn}/projections/*"
       - Sid: CloseClaimsAndKeepLogs
         Effect: Allow
         Action: s3:PutObject

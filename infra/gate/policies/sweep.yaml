@@ -28,10 +28,6 @@
   Effect: Allow
   Action: s3:GetObject
   Resource: !Sub "${ExchangeBucket.Arn}/waiting/*/heartbeat-*"
-- Sid: CompareWithStopsAndUpstream
-  Effect: Allow
-  Action: s3:GetObject
-  Resource: !Sub "${ExchangeBucket.Arn}/projections/*"
 - Sid: ReadRights # of people who have approved a run that still waits
   Effect: Allow
   Action: dynamodb:Query

@@ -43,3 +43,34 @@ def test_what_was_rolled_back_waits_for_a_person_until_its_stop_is_dismissed(wor
     shop.edit('"30 days"', '"60 days"')
     shop.propose().ended_well("applied")
     assert list(stops()) == [rollback.id]
+
+
+def test_a_rejection_follows_a_moved_block_which_gets_no_finding(world, workspace):
+    shop = workspace(spec={"secrets": [], "automatic_approval": False})
+    shop.configure(RESOURCES)
+    shop.applied()
+
+    def stopped(run):
+        return [finding["path"] for finding in run.record["guardrails"]["findings"] if finding["reason"] == "stopped-change"]
+
+    def apply_showing(count):
+        run = shop.waiting()
+        assert len(stopped(run)) == count
+        run.approve()
+        run.ended_well("applied")
+
+    shop.edit('"v1"', '"bad"')
+    rejected = shop.waiting()
+    rejected.reject()
+    rejected.ended_well("rejected")
+    shop.edit('"bad"', '"v2"')
+    apply_showing(1)  # the correction
+
+    shop.edit('resource "terraform_data" "app"', 'moved {\n  from = terraform_data.app\n  to = terraform_data.web\n}\nresource "terraform_data" "web"')
+    apply_showing(0)
+    shop.edit('"7 days"', '"30 days"')
+    apply_showing(0)
+
+    shop.edit('"v2"', '"bad"')
+    [finding] = stopped(shop.waiting())
+    assert rejected.id in finding
