@@ -14,9 +14,9 @@ use plangate_records::run::Run;
 use plangate_records::settings::grant::Action;
 
 use super::action_token::{ActionToken, ConsoleAction};
-use super::pages::words::title;
 use super::recovery::RecoveryTarget;
 use super::visit::Visit;
+use super::words::title;
 use crate::api::reading::readable;
 
 /// What a page can offer for an action.

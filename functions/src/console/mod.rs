@@ -24,6 +24,7 @@ mod sign_in;
 mod tests;
 mod token;
 mod visit;
+mod words;
 
 use plangate_base::time::Timestamp;
 use plangate_records::run::Surface;

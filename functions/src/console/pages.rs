@@ -32,6 +32,5 @@ pub(super) mod search;
 mod setting_rows;
 mod timeline;
 pub(super) mod waiting;
-pub(super) mod words;
 pub(super) mod workspace;
 pub(super) mod workspaces;

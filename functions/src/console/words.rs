@@ -45,7 +45,7 @@ impl Link {
 }
 
 /// What a run is for, in one line.
-pub(in crate::console) fn title(run: &Run) -> String {
+pub(super) fn title(run: &Run) -> String {
     truncate(&inert(run.title().unwrap_or("Run without a message")), MAX_TITLE_CHARS)
 }
 

@@ -17,10 +17,10 @@ use plangate_records::run::wording::State;
 use plangate_records::run::{Choice, DecisionRecord, Run};
 use plangate_records::settings::grant::Action;
 
-use super::words::{Link, place, title};
 use crate::api::run_list::{self, Filter};
 use crate::console::answers::{Answer, Area, Page};
 use crate::console::visit::Visit;
+use crate::console::words::{Link, place, title};
 
 /// A page ends with the run at which it has this many decisions.
 const ROWS: usize = 50;

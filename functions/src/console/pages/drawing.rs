@@ -8,7 +8,7 @@ use plangate_api::{Document, WorkspaceCondition, WorkspaceOrder};
 use plangate_base::display::inert;
 use plangate_records::run::wording::State;
 
-use super::words::Link;
+use crate::console::words::Link;
 
 /// The most workspaces that are drawn.
 const DRAWN: usize = 300;

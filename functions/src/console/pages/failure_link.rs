@@ -13,11 +13,11 @@ use super::checklist::ChecklistBar;
 use super::failure::Failure;
 use super::phase_log::PhaseLog;
 use super::progress::Progress;
-use super::words::{Link, title};
 use crate::api::reading::run_view;
 use crate::api::run_list;
 use crate::console::answers::{Answer, Area, Page};
 use crate::console::visit::Visit;
+use crate::console::words::{Link, title};
 
 #[derive(Template)]
 #[template(path = "failure_link.html")]

@@ -19,10 +19,10 @@ use serde::Deserialize as _;
 use super::pending_changes::{self, PendingChange};
 use super::problems::Problems;
 use super::run_lines::{RunLines, by_gravity, described, newest};
-use super::words::Link;
 use crate::api::document_list;
 use crate::console::answers::{Answer, Area, Page};
 use crate::console::visit::{Entry, Visit};
+use crate::console::words::Link;
 
 /// The most pages of waiting runs. A workspace has at most one such run, besides those of open pull requests.
 const WAITING_PAGES: usize = 20;

@@ -11,10 +11,10 @@ use plangate_records::run::lifecycle::Status;
 use plangate_records::settings::grant::Action;
 
 use super::phase_log::PhaseLog;
-use super::words::{Link, title};
 use crate::api::reading::readable;
 use crate::console::answers::{Answer, Area, Page};
 use crate::console::visit::Visit;
+use crate::console::words::{Link, title};
 
 #[derive(Template)]
 #[template(path = "log.html")]

@@ -10,10 +10,10 @@ use plangate_records::settings::grant::Action;
 
 use super::reader::has_cli;
 use super::setting_rows::SettingRows;
-use super::words::Link;
 use crate::api::{document_list, settings};
 use crate::console::answers::{Answer, Area, Page};
 use crate::console::visit::Visit;
+use crate::console::words::Link;
 
 #[derive(Template)]
 #[template(path = "policies.html")]

@@ -10,8 +10,8 @@ use plangate_page::Badge;
 
 use super::next_steps::NextSteps;
 use super::reader::has_cli;
-use super::words::Link;
 use crate::console::visit::Visit;
+use crate::console::words::Link;
 
 /// The most problems that are listed.
 const LISTED: usize = 100;

@@ -14,9 +14,9 @@ use plangate_redacted_plan::RedactedPlanView;
 
 use super::log_access::LogAccess;
 use super::phase_log::PhaseLog;
-use super::words::Link;
 use crate::api::resource::may_read_resources;
 use crate::console::visit::{Entry, Visit};
+use crate::console::words::Link;
 
 /// The most resources that are listed.
 const LISTED: usize = 500;

@@ -22,12 +22,12 @@ use super::offer::Offer;
 use super::pull_request_runs;
 use super::run_facts::is_approved_by;
 use super::run_lines::{Ranked, RunLines, by_gravity};
-use super::words::title;
 use crate::api::reading::run_view;
 use crate::api::{document_list, run_list};
 use crate::console::answers::{Answer, Area, Page};
 use crate::console::decide::{MAX_CONCURRENT_RUNS, MOST_RUNS};
 use crate::console::visit::Visit;
+use crate::console::words::title;
 
 /// The most bytes of all projections on the page.
 const PROJECTIONS_LIMIT: u64 = 4_000_000;

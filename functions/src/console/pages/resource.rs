@@ -12,10 +12,10 @@ use plangate_page::{Diff, Time};
 use plangate_records::run::lifecycle::Status;
 use plangate_redacted_plan::RedactedPlanView;
 
-use super::words::Link;
 use crate::api::resource;
 use crate::console::answers::{Answer, Area, Page};
 use crate::console::visit::Visit;
+use crate::console::words::Link;
 
 #[derive(Template)]
 #[template(path = "resource.html")]

@@ -27,10 +27,10 @@ use super::phase_log::PhaseLog;
 use super::progress::Progress;
 use super::run_facts::{is_approved_by, starter_of, telling_verdict};
 use super::timeline::{self, Moment};
-use super::words::{Link, name, title};
 use crate::api::reading::run_view;
 use crate::console::answers::{Answer, Area, Page};
 use crate::console::visit::Visit;
+use crate::console::words::{Link, name, title};
 
 #[derive(Template)]
 #[template(path = "run.html")]

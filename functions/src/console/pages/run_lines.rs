@@ -20,9 +20,9 @@ use plangate_records::run::lifecycle::Status;
 
 use super::checklist::ChecklistBar;
 use super::run_facts::{has_seen_outside_write, starter_of, telling_verdict};
-use super::words::{Link, title};
 use crate::api::run_list::{self, Filter};
 use crate::console::visit::Visit;
+use crate::console::words::{Link, title};
 
 /// The most judgements that are read for one list, and the most projections of older runs.
 const MOST_JUDGEMENTS: usize = 100;

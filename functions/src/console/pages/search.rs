@@ -11,12 +11,12 @@ use plangate_control::workspaces::search_index::{self, Entry, Found};
 use plangate_http::address::encoded;
 
 use super::run_lines::{RunLines, described};
-use super::words::Link;
 use crate::api::document_list;
 use crate::api::resource::may_read_resources;
 use crate::api::run_list::{self, Filter};
 use crate::console::answers::{Answer, Area, Page};
 use crate::console::visit::Visit;
+use crate::console::words::Link;
 
 const LISTED_RUNS: usize = 10;
 const LISTED_WORKSPACES: usize = 10;

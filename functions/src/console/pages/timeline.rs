@@ -7,8 +7,8 @@ use plangate_records::audit::{AuditEvent, Chain, EventKind};
 use plangate_records::automated_review::verdict::Judgement;
 use plangate_records::run::{Choice, DecisionRecord, Origin, Run};
 
-use super::words::{name, place};
 use crate::console::visit::Visit;
+use crate::console::words::{name, place};
 
 /// The most events that are read.
 const EVENTS: usize = 300;

@@ -26,7 +26,6 @@ use super::problems::Problems;
 use super::reader::has_cli;
 use super::run_lines::{RunLines, described};
 use super::setting_rows::SettingRows;
-use super::words::Link;
 use crate::api::run_list::Filter;
 use crate::api::{document_list, outputs, run_list, settings};
 use crate::browser::PROJECTION_LIMIT;
@@ -34,6 +33,7 @@ use crate::console::action_form::{ActionForm, Offered};
 use crate::console::action_token::ConsoleAction;
 use crate::console::answers::{Answer, Area, Page};
 use crate::console::visit::Visit;
+use crate::console::words::Link;
 
 /// The runs of a page of the history.
 const RUNS: usize = 25;

@@ -14,10 +14,10 @@ use plangate_records::run::Run;
 
 use super::condition::ConditionBadge;
 use super::drawing::Drawing;
-use super::words::Link;
 use crate::api::{document_list, run_list};
 use crate::console::answers::{Answer, Area, Page};
 use crate::console::visit::Visit;
+use crate::console::words::Link;
 
 /// The rows of a page.
 const ROWS: usize = 100;

@@ -2,34 +2,16 @@
 //!
 //! A clean drift check clears nothing: it plans the applied configuration, and says nothing about the one that has failed.
 
-use std::collections::BTreeMap;
-
-use plangate_api::LastRun;
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
 
 use super::dismissal_history::DismissalHistory;
-use super::workspace_overview::{last_applicable, last_run, read};
+use super::workspace_overview::{last_applicable, last_run};
 use crate::error::Error;
 use crate::ports::store::Store;
 use crate::pull_requests::records;
-use crate::table::keys::dismissals_key;
 use crate::table::rows::{ChainRow, RunRow};
-
-/// Marks the failed plans that an approver has cleared.
-pub(crate) async fn mark_cleared(
-    store: &dyn Store,
-    last_runs: &mut BTreeMap<WorkspaceId, LastRun>,
-) -> Result<(), Error> {
-    let failed = last_runs.iter().filter(|(_, last)| last.status == Status::Failed);
-    let failed: Vec<WorkspaceId> = failed.map(|(workspace, _)| workspace.clone()).collect();
-    let items = read(store, &failed, dismissals_key).await?;
-    for (workspace, last) in last_runs {
-        last.is_obsolete = DismissalHistory::from_item(items.get(workspace)).is_ok_and(|one| one.has_cleared(&last.id));
-    }
-    Ok(())
-}
 
 /// Whether the last run is a plan that its pull request shows, or that pull request has nothing left to do in the workspace.
 pub(crate) async fn is_obsolete(store: &dyn Store, run: &Run) -> Result<bool, Error> {

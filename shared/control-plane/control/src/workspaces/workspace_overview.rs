@@ -23,8 +23,8 @@ use crate::error::Error;
 use crate::ports::store::{Item, Key, MOST_KEYS, Store};
 use crate::rate_limits::RateLimits;
 use crate::table::keys::{
-    apply_history_key, chain_head_key, drift_key, lock_key, migration_key, pause_key, run_key, state_tracker_key,
-    stops_key,
+    apply_history_key, chain_head_key, dismissals_key, drift_key, lock_key, migration_key, pause_key, run_key,
+    state_tracker_key, stops_key,
 };
 use crate::table::rows;
 use crate::table::rows::{ChainRow, RunRow};
@@ -32,7 +32,7 @@ use crate::waiting::freeze_state::GlobalFreezeRow;
 use crate::workspaces::apply_history::ApplyHistory;
 use crate::workspaces::ci_jobs;
 use crate::workspaces::dismissal::Dismissed;
-use crate::workspaces::failed_runs;
+use crate::workspaces::dismissal_history::DismissalHistory;
 use crate::workspaces::migration::{MigrationRow, has_leave_freeze};
 use crate::workspaces::pauses::WorkspacePause;
 use crate::workspaces::stops::Stops;
@@ -77,7 +77,7 @@ pub(crate) async fn statuses(
     let locks = read(store, workspaces, lock_key).await?;
     let Holders { statuses: holders, stuck } = holders(store, &locks).await?;
     let mut last_runs = last_runs(store, workspaces).await?;
-    failed_runs::mark_cleared(store, &mut last_runs).await?;
+    mark_cleared(store, &mut last_runs).await?;
     let mut problems = problems(store, workspaces).await?;
     let credentials = RefusedCredentials::load(store).await?;
     let (rate_limits, _) = RateLimits::load(store).await?;
@@ -321,6 +321,17 @@ async fn problems(store: &dyn Store, workspaces: &[WorkspaceId]) -> Result<BTree
 pub(crate) fn can_roll_back(failed: &Run, current: Option<&Run>) -> bool {
     let is_other = |current: &Run| failed.options.destroy || !current.has_configuration_of(failed);
     current.is_some_and(is_other) && !failed.is_proposed_as_rollback()
+}
+
+/// Marks the failed plans that an approver has cleared.
+async fn mark_cleared(store: &dyn Store, last_runs: &mut BTreeMap<WorkspaceId, LastRun>) -> Result<(), Error> {
+    let failed = last_runs.iter().filter(|(_, last)| last.status == Status::Failed);
+    let failed: Vec<WorkspaceId> = failed.map(|(workspace, _)| workspace.clone()).collect();
+    let items = read(store, &failed, dismissals_key).await?;
+    for (workspace, last) in last_runs {
+        last.is_obsolete = DismissalHistory::from_item(items.get(workspace)).is_ok_and(|one| one.has_cleared(&last.id));
+    }
+    Ok(())
 }
 
 /// The last run of each workspace that has one.
