@@ -258,6 +258,27 @@ async fn critical_findings_stand_above_the_checkbox_which_only_their_workspaces_
 }
 
 #[tokio::test]
+async fn the_dialog_has_all_that_is_severe_in_a_critical_finding() {
+    let world = World::with_review_links().await;
+    let group = "aws_security_group.web";
+    let run = world
+        .waiting(1, &workspace(), |run| {
+            with_findings(&["access-widened"])(run);
+            let record = &mut run.guardrails.as_mut().unwrap().findings[0];
+            (record.address, record.path) = (Some(group.to_owned()), Some("ingress".to_owned()));
+        })
+        .await;
+    let rule = |port| json!({ "from_port": port, "to_port": port, "protocol": "tcp", "cidr_blocks": ["0.0.0.0/0"] });
+    let after = json!({ "name": "web", "ingress": [rule(22), rule(3389), rule(5432)] });
+    let change = json!({ "actions": ["create"], "before": null, "after": after });
+    world.plan(&run, json!([{ "address": group, "type": "aws_security_group", "change": change }])).await;
+
+    let dialog = world.dialog(&world.read_review(&[&run]).await.0, "approve").await;
+    let listed = dialog["blocks"][0]["text"]["text"].as_str().unwrap();
+    assert!(["22", "3389", "5432"].iter().all(|port| listed.contains(port)), "{listed}");
+}
+
+#[tokio::test]
 async fn one_workspace_of_several_is_rejected_with_a_reason_and_without_reading() {
     let world = World::with_review_links().await;
     let runs = world.critical_and_harmless().await;

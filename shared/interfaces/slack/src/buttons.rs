@@ -37,7 +37,8 @@ pub(crate) fn approve<'a>(
     }
 
     // The function that opens the modal cannot read plans, so the button brings the text along.
-    let headlines = Vec::from_iter(BTreeSet::from_iter(critical.iter().map(|finding| inert(&finding.headline))));
+    let headlines =
+        Vec::from_iter(BTreeSet::from_iter(critical.iter().map(|finding| inert(&finding.to_severe_sentences()))));
     let headlines = fitted(&headlines.join("; "), MAX_HEADLINES_CHARS);
     let accepted = count(critical.len() as u64, "critical finding");
     let value = format!("{about}{CONFIRMATION_SEPARATOR}You accept {accepted}: {headlines}. {text}");

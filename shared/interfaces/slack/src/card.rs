@@ -162,9 +162,14 @@ impl RowKind {
 pub(crate) fn summary(facts: &[Fact], route: ApprovalRoute) -> Vec<Value> {
     // Review leads to all details, so such a card has only headlines, and counts what was not checked.
     let is_kept = |fact: &&Fact| !matches!(fact.kind, FactKind::Unchecked | FactKind::Expiry);
-    let headline = |fact: &Fact| match fact.is_finding() {
-        true => Fact { place: String::new(), open_detail: String::new(), workspaces: String::new(), ..fact.clone() },
-        false => fact.clone(),
+    let headline = |fact: &Fact| {
+        if !fact.is_finding() {
+            return fact.clone();
+        }
+        // Only their workspaces tell equal headlines apart.
+        let is_repeated = fact.is_severe() && facts.iter().filter(|other| other.text == fact.text).nth(1).is_some();
+        let workspaces = if is_repeated { fact.workspaces.clone() } else { String::new() };
+        Fact { place: String::new(), open_detail: String::new(), workspaces, ..fact.clone() }
     };
     let headlines =
         (route == ApprovalRoute::ReviewLink).then(|| Vec::from_iter(facts.iter().filter(is_kept).map(headline)));

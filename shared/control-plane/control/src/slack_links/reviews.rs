@@ -33,7 +33,7 @@ const PLANS_PER_TRANSACTION: usize = 25;
 pub struct ShownPlan {
     /// The digest that approves the plan with exactly the findings that were shown.
     pub digest: Digest,
-    /// The headline of each critical finding. `None` if there are too many to list them all.
+    /// The headline of each critical finding, with its further severe sentences. `None` if there are too many to list them all.
     pub critical: Option<Vec<String>>,
 }
 
@@ -41,7 +41,7 @@ impl ShownPlan {
     /// `projection` is the redacted plan on the page.
     pub fn new(summary: &RunSummary<'_>, projection: Digest) -> Self {
         let critical = summary.findings.iter().filter(|finding| finding.severity == Severity::Critical);
-        let headlines: Vec<String> = critical.map(|finding| finding.headline.clone()).collect();
+        let headlines: Vec<String> = critical.map(|finding| finding.to_severe_sentences()).collect();
 
         let recorded = summary.run.severities.map_or(0, |stored| stored.critical);
         let is_complete = headlines.len() as u64 >= summary.judgement.verdict.critical().max(recorded);

@@ -243,6 +243,14 @@ impl Finding {
         }
     }
 
+    /// Writes the headline, and each further sentence that is critical or high by itself.
+    pub fn to_severe_sentences(&self) -> String {
+        match with_periods(self.open_details().iter()).as_str() {
+            "" => self.headline.clone(),
+            further => format!("{}. {further}", self.headline),
+        }
+    }
+
     /// Writes the headline and the resources on one line.
     pub fn to_brief(&self) -> String {
         match self.unnamed_resources().as_str() {
