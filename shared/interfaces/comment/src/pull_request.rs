@@ -226,12 +226,14 @@ fn plan_links(comment: &PullRequestComment<'_>) -> Vec<String> {
     let console = only.and_then(|view| view.console.as_deref()).or(open_console);
     let waits = |section: &&Section<'_>| section.view().is_some_and(|view| view.run.status == Status::AwaitingApproval);
     let card = comment.workspaces.iter().filter(waits).find_map(|section| link("in Slack", section.card?));
-    match card {
-        Some(card) if comment.has_review_links => {
-            let console = console.and_then(|url| link("Console", url));
-            [format!("Full plan: *Review* {card}")].into_iter().chain(console).collect()
+    let review = card.filter(|_| comment.has_review_links).map(|card| format!("*Review* {card}"));
+    let has_pages =
+        only.is_none() && comment.workspaces.iter().filter_map(Section::view).any(|view| view.page.is_some());
+    match review.or_else(|| has_pages.then(|| "the links under Commands".to_owned())) {
+        Some(way) => {
+            [format!("Full plan: {way}")].into_iter().chain(console.and_then(|url| link("Console", url))).collect()
         }
-        _ => console.and_then(|url| link("Full plan", url)).into_iter().collect(),
+        None => console.and_then(|url| link("Full plan", url)).into_iter().collect(),
     }
 }
 

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use plangate_base::display::{and_more, capital, count};
+use plangate_base::display::{capital, count};
 
 use super::codes::ChangeState;
 
@@ -115,7 +115,8 @@ impl Heading {
         }
 
         let more: usize = self.groups.iter().skip(MAX_STATES).map(|(_, names)| names.len()).sum();
-        and_more(&parts.join(", "), more)
+        parts.extend((more > 0).then(|| format!("something else in {more}")));
+        parts.join(", ")
     }
 }
 

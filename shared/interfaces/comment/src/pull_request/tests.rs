@@ -154,6 +154,10 @@ fn full_plan_is_no_sign_in_page_if_there_is_a_page_link_or_a_review_button() {
     for workspaces in [vec![waiting(&without_page)], vec![waiting(&with_page), waiting(&with_page)]] {
         assert!(footer(&workspaces).starts_with("Full plan: *Review* [in Slack](https://slack.example/card)"));
     }
+    let without_card = || Section { card: None, ..waiting(&with_page) };
+    let several = [without_card(), without_card()];
+    assert!(footer(&several).starts_with("Full plan: the links under Commands"));
+    assert_eq!(comment(&several).matches("(https://pages.example.com/").count(), 2);
     assert!(
         footer(&[Section { card: None, ..waiting(&without_page) }]).starts_with("[Full plan](https://console.example/")
     );
