@@ -60,7 +60,7 @@ async fn all_missing_requirements_are_in_one_answer() {
     world.reconcile().await.unwrap();
     let (_, text) = world.answer().await;
     assert!(
-        ["review the latest commit", "`main` has newer commits", "`build`"].iter().all(|part| text.contains(part)),
+        ["reviews the latest commit", "`main` has newer commits", "`build`"].iter().all(|part| text.contains(part)),
         "{text}"
     );
     assert!(text.starts_with("`production`, `test`: ") || text.starts_with("`test`, `production`: "), "{text}");
