@@ -409,7 +409,7 @@ def test_review_alone_asks_reviewers_and_models(gate, name):
     assert refused(call, FunctionName="plangate-authorize", InvocationType="DryRun")
     assert refused(call, FunctionName="plangate-review", InvocationType="DryRun")
     assert refused(call, FunctionName="plangate-configure", InvocationType="DryRun") == (name != "slack")
-    assert refused(call, FunctionName="plangate-slack", InvocationType="DryRun") == (name not in ("slack", "console"))
+    assert refused(call, FunctionName="plangate-slack", InvocationType="DryRun") == (name != "slack")
     bedrock = gate.client(f"plangate-{name}", "bedrock-runtime")
     said = {"messages": [{"role": "user", "content": [{"text": "x"}]}]}
     assert refused(bedrock.converse, modelId="anthropic.model-1:0", **said) == (name not in ("review", "test-reviewer"))

@@ -19,7 +19,7 @@ from test_pull_requests import APPROVER, AUTHOR, REVIEWER
 pytestmark = pytest.mark.xdist_group("one-decision")
 world, secrets_stay_where_they_belong, branch_role = shared.world, shared.secrets_stay_where_they_belong, shared.branch_role
 AS_INSTALLED = {"apply": "on-merge", "decide": True, "reviewer_may_merge": True, "reviewer_may_merge_bots": True}
-NEEDS_A_REVIEW = "to review the latest commit"
+NEEDS_A_REVIEW = "reviews the latest commit"
 
 
 @pytest.fixture(scope="module")

@@ -237,7 +237,7 @@ async fn after_a_push_the_dialog_and_the_console_say_that_a_newer_plan_has_repla
 #[tokio::test]
 async fn critical_findings_stand_above_the_checkbox_which_only_their_workspaces_need() {
     use Status::{Approved, AwaitingApproval as Waits};
-    let cases: [(&[usize], bool, Option<&str>, [Status; 2]); 5] = [
+    let cases: [(&[usize], _, _, _); 5] = [
         (&[], true, Some("workspaces"), [Waits, Waits]),
         (&[0], false, Some("critical"), [Waits, Waits]),
         (&[1, 0], false, Some("critical"), [Waits, Waits]),
