@@ -97,7 +97,7 @@ def test_a_failed_plan_its_fix_twenty_approvals_a_failed_apply_its_retry_and_a_d
 
     # Its fix, with a change of all teams.
     shop.pushes("paula", change, {typo: TYPO.replace("40", "8"), "modules/database/migration.tf": MIGRATION.format(outages=outage.parent)})
-    pull_request, = re.findall(r"\[Full plan\]\((.+?)\)", shop.comment(change, "Similar change in 19 workspaces"))
+    pull_request, = re.findall(r"\[Console\]\((.+?)\)", shop.comment(change, "Similar change in 19 workspaces"))
     page = read(ruben, pull_request)
     assert "Similar change in 19 workspaces" in page and "Approve and apply" not in page, page
 
