@@ -115,7 +115,7 @@ impl Heading {
         }
 
         let more: usize = self.groups.iter().skip(MAX_STATES).map(|(_, names)| names.len()).sum();
-        parts.extend((more > 0).then(|| format!("something else in {more}")));
+        parts.extend((more > 0).then(|| format!("other states in {more}")));
         parts.join(", ")
     }
 }
