@@ -288,7 +288,7 @@ def test_what_a_function_does_not_look_through_stays_closed(gate, name):
     assert refused(gate.client(f"plangate-{name}", "logs").filter_log_events, logGroupName=gate.outputs["LogGroup"])
     s3 = gate.client(f"plangate-{name}", "s3")
     assert refused(s3.get_object, Bucket=gate.bucket, Key=f"projections/{OURS}/{RUN}.json") == (
-        name not in ("api", "project", "guard", "review", "authorize", "notify", "page", "console", "pull-requests", "sweep"))
+        name not in ("api", "project", "guard", "review", "authorize", "conclude", "notify", "page", "console", "pull-requests", "sweep"))
 
 
 @pytest.mark.parametrize("name", CONTROL)
