@@ -40,7 +40,8 @@ impl Step {
         }));
 
         let action = format!("{}.", format!("{sentence} {}", series(&words, "or")).trim_end());
-        Self { people, places, detail: why_needed(run), ..Self::new(StepCode::Approve, action) }
+        let step = Self::new(StepCode::Approve, action);
+        Self { people, places, detail: why_needed(run), accepts_critical: critical > 0, ..step }
     }
 
     /// The review that counts as the approval of `run`.

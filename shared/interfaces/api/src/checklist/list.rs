@@ -50,7 +50,10 @@ impl Checklist {
         let with_steps = all.iter().filter(|(_, one)| !one.steps.is_empty()).count();
         let steps = steps.into_iter().map(|(step, names)| {
             let is_general = names.len() == all.len() || (step.code.is_for_pull_request() && names.len() == with_steps);
-            let workspaces = if is_general { Vec::new() } else { names.into_iter().map(str::to_owned).collect() };
+            // Without the names, the count of one workspace would read as the total.
+            let counts_each = step.accepts_critical && names.len() > 1;
+            let workspaces =
+                if is_general && !counts_each { Vec::new() } else { names.into_iter().map(str::to_owned).collect() };
             Step { workspaces, ..step.clone() }
         });
         Self { state: all.first().map_or(ChangeState::NoChanges, |(_, one)| one.state), steps: steps.collect() }

@@ -41,6 +41,9 @@ pub struct Step {
     /// A second sentence: why the step is needed, or what follows it.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub detail: Option<String>,
+    /// Whether the step accepts critical findings. `action` counts those of one workspace.
+    #[serde(skip_serializing_if = "std::ops::Not::not", default)]
+    pub accepts_critical: bool,
     /// In the checklist of several workspaces, those that need the step, unless all do.
     #[serde(skip)]
     pub workspaces: Vec<String>,
@@ -60,6 +63,7 @@ impl Step {
             commands: Vec::new(),
             action: action.into(),
             detail: None,
+            accepts_critical: false,
             workspaces: Vec::new(),
         }
     }
@@ -98,6 +102,9 @@ impl Step {
     pub fn scoped_action(&self) -> String {
         match self.workspaces.as_slice() {
             [] => self.action.clone(),
+            names @ [_, _, ..] if self.accepts_critical => {
+                format!("for each of {}, {}", name_workspaces(names), self.action)
+            }
             names => format!("for {}, {}", name_workspaces(names), self.action),
         }
     }

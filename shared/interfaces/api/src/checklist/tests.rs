@@ -32,6 +32,24 @@ fn the_most_urgent_workspace_leads_and_equal_steps_merge() {
 }
 
 #[test]
+fn the_critical_findings_of_one_workspace_do_not_pass_for_those_of_all() {
+    let approval = |critical| {
+        let mut run = example();
+        run.severities.get_or_insert_default().critical = critical;
+        Checklist::from_steps(vec![Step::approval(&run, None)], ChangeState::Applied)
+    };
+    let (none, one, two) = (approval(0), approval(1), approval(2));
+    let named = |all: &[(&str, &Checklist)]| -> Vec<String> {
+        scopes(&Checklist::combine(all.iter().copied())).into_iter().map(|(_, names)| names).collect()
+    };
+
+    assert_eq!(named(&[("a", &one), ("b", &one)]), ["a b"]);
+    assert_eq!(named(&[("a", &one), ("b", &two)]), ["a", "b"]);
+    assert_eq!(named(&[("a", &one)]), [""]);
+    assert_eq!(named(&[("a", &none), ("b", &none)]), [""]);
+}
+
+#[test]
 fn a_pull_request_is_ready_only_if_each_workspace_is() {
     let ready = checklist(&[StepCode::Merge]);
     for code in StepCode::ALL {
