@@ -2,7 +2,7 @@
 
 use askama::Template;
 use futures_util::future::try_join_all;
-use plangate_api::{Checklist, Heading, RunView, UnfinishedApply};
+use plangate_api::{Heading, RunView, UnfinishedApply};
 use plangate_base::digest::Digest;
 use plangate_base::display::{capital, inert, list_some};
 use plangate_base::ids::RunId;
@@ -190,11 +190,8 @@ async fn of_runs(visit: &Visit<'_>, id: Option<PullRequestId>, runs: Vec<RunView
 
 fn checklist_bar(stored: &Checklists, runs: &[RunView]) -> ChecklistBar {
     let of_workspace = |view: &RunView| stored.of_workspace(&view.run).cloned().unwrap_or_else(|| view.to_checklist());
-    let each: Vec<Checklist> = runs.iter().map(of_workspace).collect();
-    let named = || runs.iter().map(|view| view.run.workspace_name()).zip(&each);
-
-    let checklist = Checklist::combine(named());
-    let heading = Heading::new(checklist.state, named().map(|(name, one)| (name, one.state)));
+    let each: Vec<_> = runs.iter().map(|view| (view.run.workspace_name(), of_workspace(view))).collect();
+    let (heading, checklist) = Heading::with_checklist(&each);
     ChecklistBar::with_heading(&checklist, &heading.beside(stored.unshown(runs.iter().map(|view| &view.run))))
 }
 

@@ -9,6 +9,11 @@ const TABLE: &str = "aws_dynamodb_table.ledger";
 
 /// A run in `payments` that deletes a table, and a harmless one of the same pull request in `shop`.
 pub(super) async fn two_runs(world: &World) -> [RunId; 2] {
+    two_runs_for(world, "bob").await
+}
+
+/// The same, with `approver` as the approver of `shop`.
+pub(super) async fn two_runs_for(world: &World, approver: &str) -> [RunId; 2] {
     let critical = world
         .waiting(1, &workspace(), |run| {
             in_pull_request(run);
@@ -20,7 +25,7 @@ pub(super) async fn two_runs(world: &World) -> [RunId; 2] {
     let change = json!({ "actions": ["delete"], "before": before, "after": null });
     world.plan(&critical, json!([{ "address": TABLE, "type": "aws_dynamodb_table", "change": change }])).await;
 
-    let shop = world.further_workspace(2, "shop", "bob", &["read", "approve"]).await;
+    let shop = world.further_workspace(2, "shop", approver, &["read", "approve"]).await;
     [critical, world.waiting(2, &shop, in_pull_request).await]
 }
 

@@ -7,6 +7,7 @@ use plangate_records::run::Actor;
 use plangate_records::run::on_merge::Outdated;
 use plangate_slack::Message;
 
+use super::findings::two_runs_for;
 use super::pages::with_findings;
 use super::slack_links::{Browser, place};
 use super::*;
@@ -53,24 +54,6 @@ impl World {
         let is_approved = self.record(run).await.status == Status::Approved;
         assert_eq!(result.is_ok(), is_approved);
         is_approved
-    }
-
-    /// A run that deletes the table `ledger` in `payments`, and a harmless one in `shop`.
-    async fn critical_and_harmless(&self) -> [RunId; 2] {
-        let table = "aws_dynamodb_table.ledger";
-        let critical = self
-            .waiting(1, &workspace(), |run| {
-                in_pull_request(run);
-                with_findings(&["protected-resource-deleted"])(run);
-                run.guardrails.as_mut().unwrap().findings[0].address = Some(table.to_owned());
-            })
-            .await;
-        let before = json!({ "name": "ledger", "point_in_time_recovery": [{ "enabled": false }] });
-        let change = json!({ "actions": ["delete"], "before": before, "after": null });
-        self.plan(&critical, json!([{ "address": table, "type": "aws_dynamodb_table", "change": change }])).await;
-
-        let shop = self.further_workspace(2, "shop", "dan", &["read", "approve"]).await;
-        [critical, self.waiting(2, &shop, in_pull_request).await]
     }
 
     async fn statuses(&self, [one, other]: &[RunId; 2]) -> [Status; 2] {
@@ -159,7 +142,7 @@ async fn only_the_persons_own_press_and_then_the_opened_page_unlock_the_approval
 #[tokio::test]
 async fn it_approves_no_run_that_the_link_has_not_shown() {
     let world = World::with_review_links().await;
-    let runs = world.critical_and_harmless().await;
+    let runs = two_runs_for(&world, "dan").await;
     let other = world.waiting(3, &world.further_workspace(3, "blog", "dan", &["read", "approve"]).await, |_| ()).await;
     let message = world.press_review(&[&runs[0], &runs[1]]).await;
     world.slack().press_in("dan", &message, "open-link").await;
@@ -246,7 +229,7 @@ async fn critical_findings_stand_above_the_checkbox_which_only_their_workspaces_
     ];
     for (chosen, accepts_critical, refusal, expected) in cases {
         let world = World::with_review_links().await;
-        let runs = world.critical_and_harmless().await;
+        let runs = two_runs_for(&world, "dan").await;
         let dialog = world.dialog(&world.read_review(&[&runs[0], &runs[1]]).await.0, "approve").await;
         assert!(dialog["blocks"][0]["text"]["text"].as_str().unwrap().contains("ledger"), "{dialog}");
         assert_eq!(dialog["blocks"][1]["block_id"], "critical");
@@ -281,7 +264,7 @@ async fn the_dialog_has_all_that_is_severe_in_a_critical_finding() {
 #[tokio::test]
 async fn one_workspace_of_several_is_rejected_with_a_reason_and_without_reading() {
     let world = World::with_review_links().await;
-    let runs = world.critical_and_harmless().await;
+    let runs = two_runs_for(&world, "dan").await;
     let dialog = world.dialog(&world.press_review(&[&runs[0], &runs[1]]).await, "reject").await;
     let first = [options(&dialog)[0]];
 

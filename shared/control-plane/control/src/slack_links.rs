@@ -163,12 +163,9 @@ pub async fn state(
     now: Timestamp,
 ) -> Result<LinkState, Error> {
     let link = &kind.name(link);
-    let Some(stored) = store.get(&review_link_key(link)).await?.as_ref().map(rows::read::<StoredLink>).transpose()?
-    else {
-        return Ok(LinkState::Invalid);
-    };
+    let Some(stored) = unexpired_link(store, link, now).await? else { return Ok(LinkState::Invalid) };
     let opened_by = store.get(&used_key(link)).await?.as_ref().map(rows::read::<Digest>).transpose()?;
-    if now >= if opened_by.is_some() { stored.until } else { stored.opens_until } {
+    if opened_by.is_none() && now >= stored.opens_until {
         return Ok(LinkState::Invalid);
     }
 
@@ -188,6 +185,11 @@ pub async fn state(
         }
         Some(_) => LinkState::Taken,
     })
+}
+
+async fn unexpired_link(store: &dyn Store, link: &Digest, now: Timestamp) -> Result<Option<StoredLink>, Error> {
+    let stored = store.get(&review_link_key(link)).await?.as_ref().map(rows::read::<StoredLink>).transpose()?;
+    Ok(stored.filter(|stored| now < stored.until))
 }
 
 /// Who has a link whose session was ended. The secret of a session has 32 bytes, so none has this digest.

@@ -39,13 +39,12 @@ pub(crate) struct StateLine {
 
 impl StateLine {
     pub(crate) fn new(runs: &[(&Subject<'_>, &Surroundings)]) -> Self {
-        let each: Vec<Checklist> = runs.iter().map(|(subject, surroundings)| of(subject, surroundings)).collect();
-        let named = || runs.iter().map(|(subject, _)| subject.workspace).zip(&each);
-        let checklist = if let [only] = each.as_slice() { only.clone() } else { Checklist::combine(named()) };
-        let unshown = runs.first().map(|(_, surroundings)| surroundings.unshown).unwrap_or_default();
-        let heading = Heading::new(checklist.state, named().map(|(name, one)| (name, one.state))).beside(unshown);
+        let each: Vec<_> =
+            runs.iter().map(|(subject, surroundings)| (subject.workspace, of(subject, surroundings))).collect();
+        let (heading, checklist) = Heading::with_checklist(&each);
+        let heading = heading.beside(runs.first().map(|(_, surroundings)| surroundings.unshown).unwrap_or_default());
         let recorded = runs.iter().map(|(subject, _)| Checklist::from_run(subject.run, &[]).state);
-        let is_recorded = recorded.eq(each.iter().map(|one| one.state));
+        let is_recorded = recorded.eq(each.iter().map(|(_, one)| one.state));
 
         let mut earlier = runs.iter().filter_map(|(subject, surroundings)| {
             let clause = UnfinishedApply::describe(&surroundings.unfinished, Some(&subject.run.id))?;

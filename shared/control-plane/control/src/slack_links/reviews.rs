@@ -14,12 +14,12 @@ use plangate_records::run::approval_digest::approval_digest;
 use plangate_records::run::{Actor, Run};
 use serde::{Deserialize, Serialize};
 
-use super::{LinkKind, StoredLink, nobody};
+use super::{LinkKind, StoredLink, nobody, unexpired_link};
 use crate::access::Caller;
 use crate::error::Error;
 use crate::ports::store::{Item, Store, Write};
 use crate::sessions::SESSION_SECONDS;
-use crate::table::keys::{link_press_key, review_link_key, run_key, shown_plan_key, used_key};
+use crate::table::keys::{link_press_key, run_key, shown_plan_key, used_key};
 use crate::table::retry::{Attempt, commit};
 use crate::table::rows::{self, RunRow};
 
@@ -89,11 +89,8 @@ async fn own_link(
     link: &Digest,
     now: Timestamp,
 ) -> Result<Option<StoredLink>, Error> {
-    let stored = store.get(&review_link_key(link)).await?.as_ref().map(rows::read::<StoredLink>).transpose()?;
-    Ok(stored.filter(|stored| {
-        let StoredLink { person, team, user, until, .. } = stored;
-        now < *until
-            && *caller.actor() == Actor::Slack { person: person.clone(), team: team.clone(), user: user.clone() }
+    Ok(unexpired_link(store, link, now).await?.filter(|StoredLink { person, team, user, .. }| {
+        *caller.actor() == Actor::Slack { person: person.clone(), team: team.clone(), user: user.clone() }
     }))
 }
 

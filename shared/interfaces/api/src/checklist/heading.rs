@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use plangate_base::display::{capital, count};
 
 use super::codes::ChangeState;
+use super::list::Checklist;
 
 /// With these limits, a commit status has room for its next step.
 const MAX_STATES: usize = 3;
@@ -54,6 +55,12 @@ impl Heading {
         let mut groups: Vec<_> = by_state.into_iter().collect();
         groups.sort_by_key(|(own, _)| (*own != ChangeState::Applied, *own != state));
         Self { state, groups, unshown: UnshownWorkspaces::default() }
+    }
+
+    /// The combined checklist of these workspaces, and its heading.
+    pub fn with_checklist(workspaces: &[(&str, Checklist)]) -> (Self, Checklist) {
+        let checklist = Checklist::combine(workspaces.iter().map(|(name, one)| (*name, one)));
+        (Self::new(checklist.state, workspaces.iter().map(|(name, one)| (*name, one.state))), checklist)
     }
 
     /// For a view of a part of the pull request.
