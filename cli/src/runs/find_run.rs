@@ -158,5 +158,5 @@ fn summary(view: &RunView, names: &BTreeMap<String, String>) -> Result<String, C
     let run = &view.run;
     let workspace = run_list::workspace_name(run, names);
     let proposed = distance(run.proposed_at, clock::now()?);
-    Ok(format!("{}: {}, in {workspace}, proposed by {} {proposed}", run.id, run.status, run.proposer.person))
+    Ok(format!("{}: {}, in {workspace}, by {} {proposed}", run.id, run.status, run.listed_author()))
 }

@@ -187,7 +187,7 @@ fn status_detail(view: &RunView, now: Timestamp) -> String {
         Status::Queued if view.queue.is_none() => "behind other runs".to_owned(),
         Status::Planning if run.is_preview() => "needs no lock".to_owned(),
         Status::Planning => "holds the workspace's lock".to_owned(),
-        _ if run.is_ready_for_merge() => run.status_in_words(),
+        _ if run.is_ready_for_merge() => view.state_in_words(),
         Status::AwaitingApproval => {
             run.plan.as_ref().map_or(String::new(), |plan| match now.seconds_until(plan.expires_at) {
                 0 => format!("until {}", moment(plan.expires_at)),

@@ -90,7 +90,7 @@ impl RunTable<'_> {
         let words = match (hours.and_then(|hours| hours.plans_from), confirmation::in_list(view)) {
             (Some(from), _) => format!("{status} until {}", short_moment(from, self.now)),
             (None, Some((_, result))) => format!("{status}, {result}"),
-            _ if view.run.is_ready_for_merge() => "awaiting merge".to_owned(),
+            _ if view.run.is_ready_for_merge() => view.state_in_words(),
             _ if view.run.collects_approvals() => format!("{status}, unmerged"),
             _ if view.run.outdated().is_some() => format!("{status}, outdated"),
             (None, None) => status.to_string(),

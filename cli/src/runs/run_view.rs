@@ -241,10 +241,14 @@ fn add_head(sheet: &mut Sheet, view: &RunView, now: Timestamp) {
         on_merge.outdated.iter().for_each(|cause| sheet.row("outdated", cause.clause()));
     }
     add_options(sheet, run);
-    sheet.row("proposed by", &proposer(&run.proposer));
+    match &run.started_by {
+        Some(person) => sheet.row("started by", person.as_str()),
+        None => sheet.row("proposed by", &proposer(&run.proposer)),
+    }
     let origin = match run.origin {
         Origin::Person => "",
         Origin::Ci => ", from a pipeline",
+        Origin::Drift if run.started_by.is_some() => ", as a drift check",
         Origin::Drift => ", by the drift schedule",
         Origin::Reassembly => ", as a variant of another run",
     };

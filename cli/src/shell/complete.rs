@@ -72,7 +72,7 @@ fn runs(text: &OsStr, offer: Candidates) -> Vec<CompletionCandidate> {
         let candidate = |view: &plangate_api::RunView| {
             let run = &view.run;
             let (workspace, proposed) = (inert(run.workspace_name()), distance(run.proposed_at, now));
-            let help = format!("{workspace}, {}, {} {proposed}", run.status, run.proposer.person);
+            let help = format!("{workspace}, {}, {} {proposed}", run.status, run.listed_author());
             (run.id.to_string(), help)
         };
         Some(runs.iter().map(candidate).collect())

@@ -153,14 +153,14 @@ impl<'a> Reader<'a> {
     pub(super) fn run_with(&self, view: &RunView, command: NextStep) -> Entry {
         let run = &view.run;
         let proposer = run.listed_author();
-        let state = view.checklist.as_ref().map(|checklist| checklist.state.in_words().to_lowercase());
-        let mut parts = vec![run.qualified(&state.unwrap_or_else(|| run.status_in_words()))];
+        let mut parts = vec![run.qualified(&view.state_in_words())];
         parts.extend(run.on_merge.as_ref().map(|on_merge| format!("#{}", on_merge.pull_request.number)));
         parts.extend(run.failure.as_ref().map(|failure| failure.reason.code().to_owned()));
         parts.extend(run.projection.is_some().then(|| size(run)));
         let ago = age(run.proposed_at.seconds_until(self.now));
         parts.push(if run.looks_for_drift() {
-            format!("drift check {ago} ago")
+            let starter = run.started_by.as_ref().map(|person| format!(" by {person}")).unwrap_or_default();
+            format!("drift check{starter} {ago} ago")
         } else {
             format!("by {proposer} {ago} ago")
         });

@@ -1,6 +1,6 @@
 //! Runs that only the merge of their pull request applies.
 
-use plangate_api::RunView;
+use plangate_api::{ChangeState, Checklist, RunView, Step, StepCode};
 use plangate_base::digest::Digest;
 use plangate_base::ids::RunId;
 use plangate_records::run::Run;
@@ -32,7 +32,10 @@ fn approved() -> Run {
 
 /// A gate with these runs, which answers each `POST` with `answer`. `ben` approves in their workspace.
 fn gate(runs: Vec<Run>, answer: (u16, Value)) -> Gate {
-    let runs = Vec::from_iter(runs.into_iter().map(RunView::from));
+    gate_with_views(runs.into_iter().map(RunView::from).collect(), answer)
+}
+
+fn gate_with_views(runs: Vec<RunView>, answer: (u16, Value)) -> Gate {
     Gate::answering(move |request, _| match request.path() {
         "/v1/bundles" => ok(&json!({ "present": true })),
         _ if request.method == "POST" => Reply::new(answer.0, answer.1.to_string()),
@@ -91,6 +94,31 @@ fn an_approved_plan_asks_for_no_further_approval() {
         assert_eq!((shown.contains("plangate approve"), shown.contains("plangate reject")), (is_open, true), "{shown}");
         assert_eq!(gate.run(&["show", run_id().as_str(), "--record"]).out.contains("approved by"), !is_open);
         assert_eq!(gate.run(&["runs"]).out.contains("awaiting_approval"), is_open);
+    }
+}
+
+#[test]
+fn an_approved_plan_is_listed_with_the_state_of_its_checklist() {
+    for (code, state) in
+        [(None, "waiting"), (Some(StepCode::Review), "needs a review"), (Some(StepCode::Merge), "ready to merge")]
+    {
+        let checklist = code.map(|code| Checklist::from_steps(vec![Step::new(code, "go on.")], ChangeState::Waiting));
+        let gate = gate_with_views(vec![RunView { checklist, ..approved().into() }], (500, Value::Null));
+        let listed = gate.run(&["runs"]).out;
+        assert!(listed.contains(&format!("  {state}  ")), "{listed}");
+    }
+}
+
+#[test]
+fn a_drift_check_names_who_started_it() {
+    use plangate_records::run::{Origin, Proposer};
+
+    let (id, started_by) = (run_id(), "bartholomew".parse().ok());
+    let check = Run { origin: Origin::Drift, proposer: Proposer::drift(), started_by, ..run(Status::Planned) };
+    let gate = gate(vec![check], (500, Value::Null));
+    for arguments in [&["runs"][..], &["show", id.as_str()], &["show", id.as_str(), "--record"]] {
+        let said = gate.run(arguments).out;
+        assert!(said.contains("bartholomew") && !said.contains("schedule") && !said.contains("proposed by"), "{said}");
     }
 }
 

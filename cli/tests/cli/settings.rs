@@ -29,6 +29,8 @@ fn workspace() -> Document {
             paused: Vec::new(),
             stops_unreadable: false,
             failed_apply: None,
+            unfinished_applies: Vec::new(),
+            failed_retry: None,
             partial_apply: None,
             last_apply: None,
             changed_inputs: None,

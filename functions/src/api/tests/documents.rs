@@ -63,6 +63,8 @@ async fn a_list_shows_lock_freezes_and_last_run() {
         migration: None,
         destroyed: false,
         failed_apply: None,
+        unfinished_applies: Vec::new(),
+        failed_retry: None,
         partial_apply: None,
         last_apply: None,
         changed_inputs: None,

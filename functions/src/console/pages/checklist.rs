@@ -41,10 +41,8 @@ impl ChecklistBar {
 
     /// A run without a pull request has its own buttons for what comes next.
     pub(super) fn of_run(view: &RunView) -> Self {
-        let bar = match &view.checklist {
-            Some(checklist) => Self::new(checklist),
-            // Its record cannot tell whether only the merge is missing.
-            None if view.run.collects_approvals() => Self::new(&view.to_checklist()),
+        let bar = match view.shown_checklist() {
+            Some(checklist) => Self::new(&checklist),
             None => Self { badge: Badge::from_run(&view.run), earlier_applies: None, next: Next::Nothing, step: None },
         };
         // The page of a failed run has them beside its error.

@@ -3,7 +3,7 @@
 use std::cmp::Reverse;
 
 use askama::Template;
-use plangate_api::{ErrorCode, MOST_RUNS_OF_A_PAGE};
+use plangate_api::{ErrorCode, MOST_RUNS_OF_A_PAGE, RunView};
 use plangate_base::display::inert;
 use plangate_base::ids::RunId;
 use plangate_base::time::Timestamp;
@@ -152,7 +152,7 @@ impl Wanted {
         visit: &Visit<'_>,
         before: Option<RunId>,
         (enough, pages): (usize, usize),
-        row: impl Fn(&Run, &DecisionRecord) -> T,
+        row: impl Fn(&RunView, &DecisionRecord) -> T,
     ) -> Result<(Vec<T>, Option<RunId>), Error> {
         // The id of a run begins with the time of its proposal.
         let mut before = before.into_iter().chain(self.until.map(|until| RunId::new(until, [0; 10]))).min();
@@ -160,14 +160,15 @@ impl Wanted {
         for _ in 0..pages {
             let page =
                 run_list::page(visit.api, visit.caller, &self.runs, before.as_ref(), MOST_RUNS_OF_A_PAGE).await?;
-            for run in page.runs.iter().map(|view| &view.run) {
+            for view in &page.runs {
+                let run = &view.run;
                 if self.from.is_some_and(|from| run.proposed_at < from) {
                     return Ok((rows, None));
                 }
                 if rows.len() >= enough {
                     return Ok((rows, before));
                 }
-                rows.extend(self.of_run(run).into_iter().map(|decision| row(run, decision)));
+                rows.extend(self.of_run(run).into_iter().map(|decision| row(view, decision)));
                 before = Some(run.id.clone());
             }
             before = page.cursor.map(|cursor| cursor.parse().map_err(|_| not_permitted())).transpose()?;
@@ -219,7 +220,8 @@ pub(in crate::console) async fn file(visit: &Visit<'_>) -> Result<Answer, Error>
     Ok(Answer::Csv { name: "decisions.csv", text: csv(COLUMNS, rows) })
 }
 
-fn row(run: &Run, decision: &DecisionRecord) -> Row {
+fn row(view: &RunView, decision: &DecisionRecord) -> Row {
+    let run = &view.run;
     Row {
         at: Time::utc(decision.at),
         choice: match decision.choice {
@@ -233,11 +235,11 @@ fn row(run: &Run, decision: &DecisionRecord) -> Row {
         run: run.id.clone(),
         title: title(run),
         proposer: run.proposer.to_string(),
-        status: inert(&run.status_in_words()).replace('`', ""),
+        status: inert(&view.state_in_words()).replace('`', ""),
     }
 }
 
-fn cells(run: &Run, decision: &DecisionRecord) -> [String; 14] {
+fn cells(RunView { run, .. }: &RunView, decision: &DecisionRecord) -> [String; 14] {
     let code = |value: serde_json::Value| value.as_str().unwrap_or_default().to_owned();
     [
         decision.at.to_string(),

@@ -10,8 +10,10 @@ use plangate_base::ids::ChangeId;
 use plangate_control::Error;
 use plangate_control::settings::pending_changes;
 use plangate_page::{Prose, Time};
+use plangate_records::settings::DocumentKind;
 use plangate_records::settings::grant::Action;
 use plangate_records::settings::published_schema::with_defaults;
+use plangate_records::settings::workspace::WorkspaceSpec;
 use serde_json::Value;
 
 use super::reader::has_cli;
@@ -20,6 +22,7 @@ use crate::console::visit::Visit;
 /// Further changes have only their effects.
 const MAX_DETAILED_CHANGES: usize = 10;
 const MAX_LISTED_FIELDS: usize = 50;
+const NOT_SET: &str = "not set";
 
 #[derive(Template)]
 #[template(path = "held_change.html")]
@@ -82,13 +85,16 @@ pub(super) async fn waiting(visit: &Visit<'_>, workspaces: &[Document]) -> Resul
 
 fn changed_fields(document: &ChangedDocumentView, workspaces: &[Document]) -> Vec<ChangedField> {
     let name = |text: &str| workspaces.iter().find(|one| one.id == text).map_or(text, Document::name).to_owned();
-    let text = |value: Option<&Value>| match value {
-        Some(value) => inert(&Vec::from_iter(value.to_string().split('"').map(name)).join("\"")),
-        None => "not set".to_owned(),
-    };
-
     // In a document that stays, a field that is left out has its default.
     let stays = document.before.is_some() && document.after.is_some();
+    let text = |path: &str, value: Option<&Value>| match value {
+        Some(value) => inert(&Vec::from_iter(value.to_string().split('"').map(name)).join("\"")),
+        None if stays && document.kind == DocumentKind::Workspace => {
+            WorkspaceSpec::describe_outside_default(path).unwrap_or(NOT_SET).to_owned()
+        }
+        None => NOT_SET.to_owned(),
+    };
+
     let content = |one: &FolderDocument| {
         let spec = if stays { with_defaults(one.kind, &one.spec) } else { one.spec.clone() };
         serde_json::json!({ "namespace": one.namespace, "owner": one.owner, "spec": spec })
@@ -101,7 +107,7 @@ fn changed_fields(document: &ChangedDocumentView, workspaces: &[Document]) -> Ve
     compare("", before.as_ref(), after.as_ref(), &mut |path, old, new| {
         let path = path.strip_prefix(".spec.").or(path.strip_prefix('.')).unwrap_or(path);
         let place = inert(&format!("{} {own_name}: {path}", document.kind.as_str()));
-        fields.push(ChangedField { place, old: text(old), new: text(new) });
+        fields.push(ChangedField { place, old: text(path, old), new: text(path, new) });
     });
     fields
 }
@@ -132,6 +138,24 @@ mod tests {
     use serde_json::json;
 
     use super::*;
+
+    #[test]
+    fn a_setting_that_was_left_out_shows_what_was_in_force() {
+        let side = |spec| json!({ "kind": "workspace", "id": "w", "namespace": "n", "owner": "o", "spec": spec });
+        let size = json!({ "cpu": 2048, "memory": 8192 });
+        let after = side(json!({ "drift_hours": 6, "parallelism": 3, "plan_minutes": 20, "task_size": size }));
+        let old_values = |before: Option<Value>| {
+            let change =
+                json!({ "kind": "workspace", "id": "w", "action": "update", "before": before, "after": after });
+            let fields = changed_fields(&serde_json::from_value(change).unwrap(), &[]);
+            fields.into_iter().map(|field| field.old).collect::<Vec<_>>()
+        };
+
+        let old = old_values(Some(side(json!({}))));
+        let expected = [NOT_SET, "10", "50", "RunnerCpu", "RunnerMemory"];
+        assert!(old.len() == 5 && old.iter().zip(expected).all(|(old, part)| old.contains(part)), "{old:?}");
+        assert!(old_values(None).iter().all(|old| old == NOT_SET), "a new workspace had no values");
+    }
 
     #[test]
     fn only_the_innermost_fields_that_differ_are_listed() {

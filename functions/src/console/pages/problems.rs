@@ -39,7 +39,8 @@ struct Line {
 impl Line {
     async fn new(visit: &Visit<'_>, incident: &Incident<'_>, has_alternatives: bool) -> Self {
         let first = &incident.first;
-        let run = first.problem.run.as_ref();
+        // The steps are those of the retry, whose page also says what the failed apply has done.
+        let run = first.problem.failed_retry.as_ref().or(first.problem.run.as_ref());
         let mut steps = match incident.dismiss_everywhere() {
             _ if has_alternatives => NextSteps::for_problem(visit, &all_commands(incident), run).await,
             Some(command) => {

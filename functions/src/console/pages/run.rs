@@ -4,7 +4,7 @@ use askama::Template;
 use plangate_api::{RunView, Step};
 use plangate_base::digest::Digest;
 use plangate_base::display::{capital, inert};
-use plangate_base::ids::{Person, RunId};
+use plangate_base::ids::RunId;
 use plangate_base::types::Phase;
 use plangate_control::Error;
 use plangate_control::console_urls::ConsoleUrls;
@@ -25,7 +25,7 @@ use super::next_steps::NextSteps;
 use super::offer::Offer;
 use super::phase_log::PhaseLog;
 use super::progress::Progress;
-use super::run_facts::{is_approved_by, starter_of, telling_verdict};
+use super::run_facts::{is_approved_by, telling_verdict};
 use super::timeline::{self, Moment};
 use crate::api::reading::run_view;
 use crate::console::answers::{Answer, Area, Page};
@@ -43,7 +43,6 @@ struct RunPage<'a> {
     /// Whether the reader's approval has not reached the checklist of the pull request yet.
     awaits_checklist: bool,
     is_approved_by_reader: bool,
-    starter: Option<Person>,
     proposed: Time,
     expires: Option<Time>,
     workspace: Link,
@@ -143,7 +142,6 @@ pub(in crate::console) async fn page(visit: &Visit<'_>, id: &str) -> Result<Answ
         checklist: ChecklistBar::of_run(&view),
         awaits_checklist: is_approved_by_reader && run.collects_approvals() && view.checklist.is_none(),
         is_approved_by_reader,
-        starter: starter_of(visit, run).await,
         verdict: summary.verdict().and_then(|verdict| telling_verdict(run, verdict)).map(VerdictBar::new),
         proposed: Time::from_now(run.proposed_at, visit.api.now),
         expires: run.plan.as_ref().map(|plan| Time::from_now(plan.expires_at, visit.api.now)),

@@ -2,27 +2,12 @@
 
 use plangate_base::ids::Person;
 use plangate_overview::VerdictLine;
-use plangate_records::audit::{AuditEvent, Chain};
 use plangate_records::run::{Choice, Run};
-
-use crate::console::visit::Visit;
 
 /// Whether the run is in progress with an approval of `person`.
 pub(super) fn is_approved_by(run: &Run, person: &Person) -> bool {
     let mut decisions = run.approvals().map(|one| &one.decision).chain(&run.decision);
     !run.status.is_terminal() && decisions.any(|one| one.choice == Choice::Approve && one.by.person() == Some(person))
-}
-
-/// Who asked for a drift check. Its proposer is always plangate, so only its first event tells.
-pub(super) async fn starter_of(visit: &Visit<'_>, run: &Run) -> Option<Person> {
-    if !run.looks_for_drift() {
-        return None;
-    }
-    let events = visit.api.store.events(&Chain::Run(run.id.clone()), 1, 1).await;
-    let events =
-        events.inspect_err(|error| tracing::warn!(%error, "the page does not say who started a check")).ok()?;
-    let first: AuditEvent = serde_json::from_str(&events.first()?.bytes).ok()?;
-    first.actor.person().cloned()
 }
 
 /// Whether the run has found that someone else wrote the state.

@@ -7,7 +7,7 @@ use askama::filters::HtmlSafe;
 use futures_util::future::join_all;
 use plangate_api::{Document, MOST_RUNS_OF_A_PAGE, RunView};
 use plangate_base::display::inert;
-use plangate_base::ids::{Person, RunId};
+use plangate_base::ids::RunId;
 use plangate_base::time::Timestamp;
 use plangate_control::Error;
 use plangate_control::console_urls::ConsoleUrls;
@@ -19,7 +19,7 @@ use plangate_records::run::change_counts::ChangeCounts;
 use plangate_records::run::lifecycle::Status;
 
 use super::checklist::ChecklistBar;
-use super::run_facts::{has_seen_outside_write, starter_of, telling_verdict};
+use super::run_facts::{has_seen_outside_write, telling_verdict};
 use crate::api::run_list::{self, Filter};
 use crate::console::visit::Visit;
 use crate::console::words::{Link, title};
@@ -52,13 +52,12 @@ pub(super) struct Ranked {
     pub(super) view: RunView,
     gravest: Option<TopFinding>,
     verdict: Option<VerdictLine>,
-    starter: Option<Person>,
 }
 
 impl From<RunView> for Ranked {
     /// The finding has the words of the record.
     fn from(view: RunView) -> Self {
-        Self { gravest: view.top_finding(None), verdict: None, starter: None, view }
+        Self { gravest: view.top_finding(None), verdict: None, view }
     }
 }
 
@@ -81,10 +80,6 @@ pub(super) async fn described(visit: &Visit<'_>, runs: Vec<RunView>) -> Vec<Rank
 
 /// Any other run keeps the words of its record: a list decides nothing.
 async fn describe_first(visit: &Visit<'_>, runs: &mut [Ranked]) {
-    let starters = join_all(Vec::from_iter(runs.iter().map(|one| starter_of(visit, &one.view.run)))).await;
-    for (one, starter) in runs.iter_mut().zip(starters) {
-        one.starter = starter;
-    }
     add_workspace_names(visit, runs).await;
 
     let objects = visit.api.objects;
@@ -144,7 +139,7 @@ impl RunLines {
     /// `workspaces` are all that the person may read.
     pub(super) fn new(runs: impl IntoIterator<Item = Ranked>, workspaces: &[Document], now: Timestamp) -> Self {
         let names: BTreeMap<&str, &str> = workspaces.iter().map(|one| (one.id.as_str(), one.name())).collect();
-        let line = |Ranked { view, gravest, verdict, starter }: Ranked| {
+        let line = |Ranked { view, gravest, verdict }: Ranked| {
             let run = &view.run;
             let waits = run.status == Status::AwaitingApproval;
             let workspace = names.get_key_value(run.workspace.as_str()).map(|(id, name)| Link::workspace(id, name));
@@ -160,7 +155,7 @@ impl RunLines {
                 workspace,
                 has_seen_outside_write: has_seen_outside_write(run),
                 pull_request: Link::pull_request_of(run),
-                proposer: starter.map_or_else(|| run.listed_author(), |person| person.to_string()),
+                proposer: run.listed_author(),
                 proposed: Time::from_now(run.proposed_at, now),
                 counts: run.change_counts(),
                 finding: gravest.as_ref().map(FindingLine::new),

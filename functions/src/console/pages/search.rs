@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use askama::Template;
-use plangate_api::{Document, RunsAnswer};
+use plangate_api::{Document, MOST_RUNS_OF_A_PAGE, RunsAnswer};
 use plangate_base::display::inert;
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_control::Error;
@@ -44,6 +44,9 @@ struct Results {
     /// The query that searches the remaining workspaces.
     further: Option<String>,
     runs: RunLines,
+    /// How many of the runs that were found are not listed.
+    more_runs: usize,
+    /// Whether the search has ended before the oldest run.
     has_older_runs: bool,
     /// The list of all runs with these words.
     all_runs: String,
@@ -86,16 +89,20 @@ async fn search(visit: &Visit<'_>, text: &str) -> Result<Results, Error> {
     };
 
     let filter = Filter { words: words(text), ..Filter::default() };
-    let RunsAnswer { runs, cursor } = match text.parse::<RunId>() {
+    let RunsAnswer { mut runs, cursor } = match text.parse::<RunId>() {
         Ok(id) => RunsAnswer { runs: run_list::with_ids(api, caller, [id].into()).await?, cursor: None },
-        Err(_) => run_list::page(api, caller, &filter, None, LISTED_RUNS).await?,
+        Err(_) => run_list::page(api, caller, &filter, None, MOST_RUNS_OF_A_PAGE).await?,
     };
+    let more_runs = runs.len().saturating_sub(LISTED_RUNS);
+    runs.truncate(LISTED_RUNS);
+
     let is_named = |one: &&Document| filter.words.iter().all(|word| one.name().to_lowercase().contains(word));
     let named = Vec::from_iter(workspaces.iter().filter(is_named));
     Ok(Results {
         workspaces: named.iter().take(LISTED_WORKSPACES).map(|one| Link::workspace(&one.id, one.name())).collect(),
         more_workspaces: named.len().saturating_sub(LISTED_WORKSPACES),
         all_workspaces: format!("/workspaces?search={}", encoded(text)),
+        more_runs,
         has_older_runs: cursor.is_some(),
         resources: resources.into_iter().map(resource).collect(),
         total,

@@ -7,7 +7,7 @@ use plangate_records::run::{Origin, Proposer};
 use super::pages::with_findings;
 use super::*;
 
-/// A plan-only run without findings. Its first event names `ana`.
+/// A plan-only run without findings.
 async fn plan_only(number: u8, world: &World, edit: impl FnOnce(&mut Run)) -> RunId {
     let id = world.further_workspace(number, &format!("shop-{number}"), "bob", &["read"]).await;
     let end = |run: &mut Run| {
@@ -20,6 +20,7 @@ async fn plan_only(number: u8, world: &World, edit: impl FnOnce(&mut Run)) -> Ru
 
 fn find_drift(run: &mut Run) {
     (run.origin, run.proposer) = (Origin::Drift, Proposer::drift());
+    run.started_by = "ana".parse().ok();
     run.drift = Some(DriftStatus::Found { previous: None });
 }
 

@@ -120,3 +120,18 @@ async fn the_search_finds_the_headline_of_an_older_run_only_for_its_readers() {
     world.allow("ana", &["propose"]).await;
     assert!(!world.page(&world.sign_in("ana").await, "/search?q=ledger").await.contains(critical.as_str()));
 }
+
+#[tokio::test]
+async fn the_search_counts_the_runs_that_it_does_not_list() {
+    let world = World::new().await;
+    let session = world.sign_in("bob").await;
+    for number in 1..=12 {
+        let id = world.further_workspace(100 + number, &format!("shop-{number}"), "bob", &["read"]).await;
+        let purpose = serde_json::from_value(json!({ "message": "Rotate the keys" })).unwrap();
+        world.waiting(number, &id, |run| run.purpose = purpose).await;
+
+        let page = world.page(&session, "/search?q=rotate").await;
+        assert_eq!(page.matches("Rotate the keys").count(), usize::from(number.min(10)), "{page}");
+        assert_eq!(page.contains(&format!(">{} more run", number.saturating_sub(10))), number > 10, "{page}");
+    }
+}

@@ -67,8 +67,10 @@ async fn after_an_approval_every_page_has_the_state_of_the_checklist() {
         }
         for place in [place.as_str(), "/", "/runs", PULL_REQUEST] {
             let page = world.page(&session, place).await;
-            assert!(page.contains(badge) && !page.contains("waiting for the merge"), "{place}: {page}");
+            assert!(page.contains(badge), "{place}: {page}");
         }
+        let decisions = world.page(&session, "/decisions").await;
+        assert!(decisions.contains(&badge.replace('>', " · ")), "{decisions}");
         let is_live = world.send(Request::get(&session, &place)).await.body.contains("<body data-live");
         assert_eq!(is_live, !has_checklist);
     }

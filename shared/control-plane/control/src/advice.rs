@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use futures_util::future::try_join_all;
 use plangate_api::{
     AdvisedWorkspace, AheadCause, BehindCause, ChangeState, Checklist, Circumstances, Standing, Step, StepReader,
-    UnappliedMerge, WorkspaceStatus,
+    UnappliedMerge, UnfinishedApply, WorkspaceStatus,
 };
 use plangate_base::ids::{Person, RunId, WorkspaceId};
 use plangate_base::time::Timestamp;
@@ -251,15 +251,9 @@ async fn look_closer(
     {
         status.failed_apply = None;
     }
-    if let Some(failed) = &status.failed_apply
-        && let Some(spec) = find_workspace(store, workspace).await?
-    {
-        let run = RunRow::load(store, failed).await?.run;
-        let advised = AdvisedWorkspace::new(workspace, &spec);
-        status.checklist = Box::pin(checklist(store, &advised, &run, Audience::Caller, now)).await?;
-    }
-    if status.failed_apply.is_none() {
-        status.checklist = Box::pin(checklist_of_standing(store, workspace, status)).await?;
+    match status.failed_apply.clone() {
+        Some(failed) => Box::pin(add_failed_apply(store, &failed, status, now)).await?,
+        None => status.checklist = Box::pin(checklist_of_standing(store, workspace, status)).await?,
     }
     if let Some(last) = status.last_run.as_mut().filter(|last| last.status == Status::Failed && !last.is_obsolete)
         && let Some(row) = RunRow::find(store, &last.id).await?
@@ -287,6 +281,35 @@ async fn look_closer(
         if status.renewable.is_none() && renewals::is_possible(store, &run, now).await? {
             status.renewable = Some(id);
         }
+    }
+    Ok(())
+}
+
+/// Adds what the failed applies have done, and the steps that complete them.
+async fn add_failed_apply(
+    store: &dyn Store,
+    failed: &RunId,
+    status: &mut WorkspaceStatus,
+    now: Timestamp,
+) -> Result<(), Error> {
+    let run = RunRow::load(store, failed).await?.run;
+    let applies = ApplyHistory::load(store, &run.workspace).await?.failed_since_success(store).await?;
+    status.unfinished_applies = applies.iter().filter_map(UnfinishedApply::from_run).collect();
+
+    let Some(spec) = find_workspace(store, &run.workspace).await? else { return Ok(()) };
+    let workspace = AdvisedWorkspace::new(&run.workspace, &spec);
+    status.checklist = Box::pin(checklist(store, &workspace, &run, Audience::Caller, now)).await?;
+
+    let Some(later) = status.checklist.as_ref().and_then(Checklist::first_open).and_then(Step::later_run) else {
+        return Ok(());
+    };
+    let retry = RunRow::load(store, later).await?.run;
+    if retry.status.is_terminal() {
+        // Nobody can continue with it. It has the newer files, and may have been rejected, so its steps come first.
+        let reading = Reading { store, workspace: &workspace, run: &retry, audience: Audience::Caller, now };
+        let of_retry = Some(Box::pin(reading.of_ended()).await?).filter(|checklist| checklist.first_open().is_some());
+        status.checklist = Some(of_retry.unwrap_or_else(|| workspace.after(&run, Circumstances::default())));
+        status.failed_retry = Some(retry.id);
     }
     Ok(())
 }

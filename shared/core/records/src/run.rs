@@ -353,6 +353,10 @@ pub struct Run {
     pub status: Status,
     /// The proposer.
     pub proposer: Proposer,
+    /// Who asked for a drift check. Its proposer is plangate, so that person gains and loses no permission by it. Absent for a scheduled
+    /// check, and before record format 9.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub started_by: Option<Person>,
     /// What proposed the run.
     pub origin: Origin,
     /// The run from which this one was derived.
@@ -581,7 +585,7 @@ impl Run {
         Ok(())
     }
 
-    /// Whether the run is a drift check that the schedule proposed (`R55`).
+    /// Whether the run is a drift check that plangate proposed, on schedule or on request (`R55`).
     pub fn looks_for_drift(&self) -> bool {
         self.origin == Origin::Drift && self.proposer == Proposer::drift()
     }

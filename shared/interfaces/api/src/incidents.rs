@@ -28,7 +28,8 @@ enum Link<'a> {
 }
 
 fn links(problem: &Problem) -> impl Iterator<Item = Link<'_>> {
-    let runs = problem.run.iter().chain(problem.origin.iter().flat_map(|origin| &origin.upstream));
+    let runs = problem.run.iter().chain(&problem.failed_retry);
+    let runs = runs.chain(problem.origin.iter().flat_map(|origin| &origin.upstream));
     runs.map(Link::Run).chain(problem.pull_request.iter().map(|id| Link::PullRequest(pull_request_key(id))))
 }
 
@@ -75,15 +76,14 @@ impl Incident<'_> {
         // A step is named once: by the first problem, by the checklist, or else by the first detail that needs it.
         let with_checklist = self.problems.iter().find(|one| one.problem.checklist.is_some());
         let advising = [&self.first].into_iter().chain(with_checklist);
-        let advising = advising.filter(|one| one.problem.checklist.is_some() || one.problem.has_advice_in_text());
+        let advising = advising.filter(|one| one.problem.checklist.is_some() || one.problem.step_in_text.is_some());
         let mut advised = BTreeSet::from_iter(advising.filter_map(|one| Some(one.problem.next.as_ref()?.code)));
 
         let mut groups = BTreeMap::new();
         for one in self.problems.iter().skip(1) {
             let places = groups.entry(fact(&one.problem)).or_insert_with(|| {
                 let problem = &one.problem;
-                let is_new =
-                    problem.has_advice_in_text() && problem.next.as_ref().is_some_and(|step| advised.insert(step.code));
+                let is_new = problem.step_in_text.is_some_and(|code| advised.insert(code));
                 (if is_new { &problem.text } else { &problem.fact }, BTreeSet::new())
             });
             places.1.insert(one.place());

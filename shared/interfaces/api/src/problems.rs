@@ -13,7 +13,8 @@ use plangate_records::settings::grant::Action;
 
 use crate::{
     AdvisedWorkspace, BehindCause, Checklist, Document, FreezeScope, LastRun, LockStatus, NextStep, ProblemKind,
-    Standing, Step, StepCode, StepKind, StepReader, StopKind, StopOrigin, UnappliedMerge, WorkspaceStatus,
+    Standing, Step, StepCode, StepKind, StepReader, StopKind, StopOrigin, UnappliedMerge, UnfinishedApply,
+    WorkspaceStatus,
 };
 
 /// The text of a freeze.
@@ -28,6 +29,8 @@ pub struct Problem {
     pub state: &'static str,
     /// The run that shows it.
     pub run: Option<RunId>,
+    /// The run that was to complete a failed apply, and has applied nothing.
+    pub failed_retry: Option<RunId>,
     /// The pull request of the change that it is about.
     pub pull_request: Option<PullRequestId>,
     /// What has led to it, if it is a stopped change or a pause.
@@ -38,6 +41,8 @@ pub struct Problem {
     pub fact: String,
     /// What is wrong, and the action of `next` unless there is a `checklist`. It is not escaped.
     pub text: String,
+    /// The step whose action `text` has.
+    pub(crate) step_in_text: Option<StepCode>,
     /// The step that comes next.
     pub next: Option<Step>,
     /// The commands that the reader can run for it.
@@ -54,11 +59,13 @@ impl Problem {
             kind,
             state: kind.code(),
             run: run.cloned(),
+            failed_retry: None,
             pull_request: None,
             origin: None,
             is_downstream: false,
             fact: text.clone(),
             text,
+            step_in_text: None,
             next: None,
             steps: Vec::new(),
         }
@@ -69,12 +76,9 @@ impl Problem {
         Self { steps: vec![workspace.on_run(StepKind::Show, run)], ..Self::new(kind, Some(run), text) }
     }
 
-    pub(crate) fn has_advice_in_text(&self) -> bool {
-        self.text != self.fact
-    }
-
     fn with_step(mut self, step: Step, reader: &StepReader<'_>) -> Self {
         self.text = format!("{}; {}", self.text, step.action.trim_end_matches('.'));
+        self.step_in_text = Some(step.code);
         self.with_steps(&[step], reader)
     }
 
@@ -188,8 +192,12 @@ impl WorkspaceStatus {
         }
         if let Some(run) = self.failed_apply.as_ref().filter(|_| !is_quarantined) {
             let steps = self.checklist.as_ref().map(|checklist| checklist.steps.as_slice()).unwrap_or_default();
-            let problem = of_run(ProblemKind::ApplyFailed, run, "the last apply has failed").with_steps(steps, reader);
-            found.push(Problem { checklist: self.checklist.clone(), ..problem });
+            let problem = Problem::of_run(ProblemKind::ApplyFailed, run, &self.describe_failed_apply(run), workspace);
+            found.push(Problem {
+                checklist: self.checklist.clone(),
+                failed_retry: self.failed_retry.clone(),
+                ..problem.with_steps(steps, reader)
+            });
         }
         if let Some(run) = &self.partial_apply {
             let problem = of_run(ProblemKind::Partial, run, "the last apply was partial (`--target` or `--exclude`)");
@@ -267,6 +275,16 @@ impl WorkspaceStatus {
             }
         }
         found
+    }
+
+    fn describe_failed_apply(&self, run: &RunId) -> String {
+        let progress = self.unfinished_applies.iter().find(|one| one.run == *run).and_then(|one| one.progress);
+        let progress = progress.map(|counts| format!(" with {counts}")).unwrap_or_default();
+
+        let mut clauses = vec![format!("the last apply has failed{progress}")];
+        clauses.extend(UnfinishedApply::describe(&self.unfinished_applies, Some(run)));
+        clauses.extend(self.failed_retry.as_ref().map(|retry| format!("the later run {retry} has applied nothing")));
+        clauses.join("; ")
     }
 
     /// Whether a person has canceled the pull request, and nobody has dismissed that.

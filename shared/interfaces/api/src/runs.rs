@@ -254,6 +254,17 @@ impl RunView {
         self.checklist.clone().unwrap_or_else(|| Checklist::from_run(&self.run, &[]))
     }
 
+    /// The checklist, if people see its state in place of the run's status. Before a merge they always do, because the record cannot tell
+    /// whether only the merge is missing.
+    pub fn shown_checklist(&self) -> Option<Checklist> {
+        (self.checklist.is_some() || self.run.collects_approvals()).then(|| self.to_checklist())
+    }
+
+    /// Where the run stands, in a few words. The text is not escaped.
+    pub fn state_in_words(&self) -> String {
+        self.shown_checklist().map_or_else(|| self.run.status_in_words(), |shown| shown.state.in_words().to_lowercase())
+    }
+
     /// Adds what the run needs, and the commands of `reader` for it.
     pub fn set_steps(&mut self, checklist: Checklist, workspace: &AdvisedWorkspace, reader: &StepReader<'_>) {
         self.next_steps = reader.commands(&checklist.steps);

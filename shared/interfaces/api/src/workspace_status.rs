@@ -9,7 +9,9 @@ use plangate_records::run::lifecycle::Status;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use crate::{FreezeScope, LockStatus, OpenPauseCause, OpenStop, RateLimited, RefusedCredential, Standing};
+use crate::{
+    FreezeScope, LockStatus, OpenPauseCause, OpenStop, RateLimited, RefusedCredential, Standing, UnfinishedApply,
+};
 
 /// Whether a workspace can start runs, and what needs attention in it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -44,7 +46,13 @@ pub struct WorkspaceStatus {
     /// The last apply, if it has failed.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub failed_apply: Option<RunId>,
-    /// The steps of `failed_apply`. Without one, those of a workspace that is behind or ahead, if they do not follow from `standing` alone.
+    /// With `failed_apply`: what the failed applies have done since the last successful one, oldest first.
+    #[serde(skip_serializing_if = "Vec::is_empty", default)]
+    pub unfinished_applies: Vec<UnfinishedApply>,
+    /// With `failed_apply`: the newest run after it, if that has finished without applying anything.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub failed_retry: Option<RunId>,
+    /// The steps of `failed_retry`, or else of `failed_apply`. Without either, those of a workspace that is behind or ahead, if they do not follow from `standing` alone.
     #[serde(skip_serializing_if = "Option::is_none", default, deserialize_with = "crate::Checklist::if_known")]
     #[schemars(with = "Option<crate::Checklist>")]
     pub checklist: Option<crate::Checklist>,

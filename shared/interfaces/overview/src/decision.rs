@@ -315,7 +315,8 @@ fn named(difference: &PlanDifference) -> String {
 /// Who wants the change and why, and who approves it.
 fn people(run: &Run) -> Vec<Fact> {
     let weight = if run.proposer.unknown_person { Weight::Notice } else { Weight::Plain };
-    let mut facts = vec![Fact::new("proposed by", run.proposer.to_string(), weight).with_kind(FactKind::Proposer)];
+    let (label, names) = run.attribution();
+    let mut facts = vec![Fact::new(label, names, weight).with_kind(FactKind::Proposer)];
     if let Some(purpose) = &run.purpose {
         facts.extend(
             purpose

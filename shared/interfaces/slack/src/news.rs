@@ -156,6 +156,7 @@ impl Message {
         let counts =
             if gone && run.projection.is_none() { "No changes.".to_owned() } else { counts(run, view.as_ref()) };
         let mut fields = vec![workspace(subject), field("Run", run.id.as_str())];
+        fields.extend(run.started_by.as_ref().map(|person| field("Started by", person.as_str())));
         fields.extend(run.derived_from.as_ref().map(|applied| field("Last apply", applied.as_str())));
         fields.extend((!changed.is_empty()).then(|| field("Outputs of", &changed.join(", "))));
         fields.push(field(

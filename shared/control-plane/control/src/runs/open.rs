@@ -89,6 +89,7 @@ impl<'a> Proposal<'a> {
             }),
             status: Status::Proposed,
             proposer: proposer.clone(),
+            started_by: if origin == Origin::Drift { self.actor.person().cloned() } else { None },
             origin,
             derived_from: derived_from.cloned(),
             options: options.clone(),
@@ -193,6 +194,7 @@ pub(crate) fn fresh_run(outdated: &Run, cause: Outdated, actor: &Actor, now: Tim
         actor,
     };
     let mut fresh = proposal.to_run(outdated.bundle.clone(), &id_after(&outdated.id, "fresh", now), now);
+    fresh.started_by.clone_from(&outdated.started_by);
 
     // A review counts only if the new plan adds nothing to the one that the pull request has shown for the same commit.
     if let Some((own, old)) = fresh.on_merge.as_mut().zip(unmerged) {

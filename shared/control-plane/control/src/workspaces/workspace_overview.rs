@@ -134,6 +134,8 @@ pub(crate) async fn statuses(
             stops_unreadable: stopped.is_none(),
             refused_credentials: credentials.for_workspace(workspace),
             rate_limited: rate_limits.for_workspace(workspace),
+            unfinished_applies: Vec::new(),
+            failed_retry: None,
             checklist: None,
             renewable: None,
             last_approver: None,

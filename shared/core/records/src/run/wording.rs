@@ -69,7 +69,15 @@ impl Run {
         const MAX_NAMES: usize = 3;
         match self.expected_merges().map_or(&self.proposer.changed_by, |expected| &expected.authors).as_slice() {
             authors @ [_, ..] if self.awaits_merge() => list_some(authors.iter().map(ToString::to_string), MAX_NAMES),
-            _ => self.proposer.listed(),
+            _ => self.started_by.as_ref().map_or_else(|| self.proposer.listed(), ToString::to_string),
+        }
+    }
+
+    /// Who has caused the run, as a label and the names. The text is not escaped.
+    pub fn attribution(&self) -> (&'static str, String) {
+        match &self.started_by {
+            Some(person) => ("started by", person.to_string()),
+            None => ("proposed by", self.proposer.to_string()),
         }
     }
 
@@ -130,7 +138,8 @@ impl Run {
             }
             _ if self.rejected_by().is_some() => Status::Rejected.in_words().to_owned(),
             _ if self.pending_check().is_some() => "approved, being checked".to_owned(),
-            _ if self.is_ready_for_merge() => "approved, waiting for the merge".to_owned(),
+            // The record cannot tell what else the merge needs.
+            _ if self.is_ready_for_merge() => "approved, not merged".to_owned(),
             _ if self.collects_approvals() => "awaiting approval and merge".to_owned(),
             _ if self.outdated().is_some() => "outdated".to_owned(),
             Status::Proposed | Status::Planning if self.has_merged_plan() => Status::Evaluating.in_words().to_owned(),

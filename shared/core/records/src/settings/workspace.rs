@@ -552,6 +552,17 @@ impl WorkspaceSpec {
         self.applies_on_merge() && self.pull_requests.as_ref().is_some_and(|rules| rules.decide)
     }
 
+    /// What is in force while the setting at `path` is omitted, if that comes from outside the settings. The schema has all other defaults.
+    pub fn describe_outside_default(path: &str) -> Option<&'static str> {
+        match path {
+            "plan_minutes" | "apply_minutes" => Some("the runner image's limit (50 by default)"),
+            "parallelism" => Some("the default of 10"),
+            "task_size.cpu" => Some("the stack's RunnerCpu"),
+            "task_size.memory" => Some("the stack's RunnerMemory"),
+            _ => None,
+        }
+    }
+
     /// How long `phase` may take in seconds, if the workspace limits it.
     pub fn phase_seconds(&self, phase: Phase) -> Option<u32> {
         let minutes = match phase {

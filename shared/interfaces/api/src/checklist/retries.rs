@@ -33,7 +33,7 @@ pub struct Circumstances<'a> {
 }
 
 impl AdvisedWorkspace {
-    /// The checklist of a run after an [unwanted end](Run::has_ended_unwanted).
+    /// The checklist of a run that has ended without success.
     pub fn after(&self, run: &Run, now: Circumstances<'_>) -> Checklist {
         // It knows the reviews and the branch, and its comment must not be contradicted.
         if let (Some(checklist), Some(id)) = (now.checklist, run.pull_request_id()) {
@@ -71,7 +71,7 @@ impl AdvisedWorkspace {
 
     fn retries(&self, run: &Run, now: Circumstances<'_>) -> Vec<NextStep> {
         use FailureReason as Reason;
-        if run.unlocks() {
+        if run.unlocks() || run.rejected_by().is_some() {
             return Vec::new();
         }
         let cause = run.failure.as_ref().and_then(PhaseFailure::known_cause);

@@ -258,6 +258,12 @@ impl AdvisedWorkspace {
 }
 
 impl Step {
+    /// The run that has taken over, if the step is to continue with it.
+    pub fn later_run(&self) -> Option<&RunId> {
+        let show = self.commands.iter().find(|command| command.action == StepKind::Show)?;
+        if self.code == StepCode::Wait { show.run.as_ref() } else { None }
+    }
+
     /// For a freeze of a workspace, or of all.
     pub fn lift_freeze() -> Self {
         Self::new(StepCode::LiftFreeze, "ask an administrator to lift the freeze.")

@@ -78,6 +78,7 @@ async fn who_asks_for_it_is_looked_at_by_an_ordinary_plan_only_run_of_what_was_a
     assert_eq!(strikes(&world, at(100)).await, DriftSchedule { seen: 1, proposed: 1, ..DriftSchedule::default() });
     let run = world.run(&looker(&world).await).await;
     assert_eq!((run.kind, run.status, run.origin), (Kind::PlanOnly, Status::Proposed, Origin::Drift));
+    assert_eq!(run.started_by, None);
     assert_eq!((&run.proposer, &run.derived_from), (&Proposer::drift(), &Some(applied.clone())));
     assert_eq!(run.bundle.digest, world.run(&applied).await.bundle.digest);
     assert!(world.workflow.executions.lock().unwrap().contains_key(&run.id));
@@ -306,6 +307,8 @@ async fn a_check_on_request_needs_no_schedule_names_its_person_and_records_its_r
 
     let run = asks_for_check(&world, "ana", 50).await.unwrap().id;
     assert_eq!(asks_for_check(&world, "ana", 51).await.unwrap().id, run, "one check at a time");
+    let check = asks_for_check(&world, "ana", 50).await.unwrap();
+    assert_eq!((check.listed_author().as_str(), &check.proposer), ("ana", &Proposer::drift()));
     let first = world.store.events(&Chain::Run(run.clone()), 1, 1).await.unwrap().remove(0);
     assert_eq!(serde_json::from_str::<plangate_records::audit::AuditEvent>(&first.bytes).unwrap().actor.name(), "ana");
 

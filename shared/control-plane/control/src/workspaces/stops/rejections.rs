@@ -13,6 +13,7 @@ use serde::{Deserialize, Serialize};
 use super::Stops;
 use super::findings::{ComparedStop, Overlap, likeness_to, touched_by};
 use super::stop::{Cause, Stop, can_be_stored};
+use crate::conditions::shown::ShownReasons;
 use crate::context::StepContext;
 use crate::error::Error;
 use crate::ports::store::Store;
@@ -120,10 +121,10 @@ pub async fn repeated_rejection(store: &dyn Store, run: &Run) -> Result<Option<S
         return Ok(None);
     }
     let stops = Stops::load(store, &run.workspace).await?;
+    let compared = ShownReasons::load(store, &run.id).await?.compared().rejections;
     let is_repeated = |rejection: &&Stop| {
-        let finding = Finding::plan(FindingCode::StoppedChange).with(Detail::RepeatsStopped(rejection.to_string()));
         let has_stop = stops.open().iter().any(|stop| stop.run == rejection.run);
-        !rejection.has_older && !has_stop && run.findings().contains(&(&finding).into())
+        !rejection.has_older && !has_stop && compared.overlap(rejection) == Some(&Overlap::Whole)
     };
     Ok(stops.rejected.0.iter().rfind(is_repeated).map(|rejection| rejection.by.clone()))
 }

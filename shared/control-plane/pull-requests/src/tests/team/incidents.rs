@@ -3,10 +3,10 @@
 use std::collections::BTreeSet;
 
 use plangate_api::{
-    CauseName, Document, Hold, Incident, PlacedProblem, ProblemKind, StepKind, StopKind, StopOrigin, find_dismissals,
-    find_problems, group_incidents,
+    CauseName, Document, Hold, Incident, PlacedProblem, ProblemKind, StepCode, StepKind, StopKind, StopOrigin,
+    find_dismissals, find_problems, group_incidents,
 };
-use plangate_base::ids::RunId;
+use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_control::advice::statuses;
 use plangate_control::documents::known_workspace;
 use plangate_records::run::Choice;
@@ -15,14 +15,19 @@ use serde_json::json;
 use super::auto_approval::{auto_approval, releasing_team};
 use super::gate::{Mishap, STAGING, Team};
 use super::pauses::two_environments;
-use crate::tests::world::{ANA, BOB, DAN, workspace};
+use super::shop::shop_team;
+use crate::tests::world::{ANA, BILLING, BOB, CLEO, DAN, workspace};
 
 impl Team {
     async fn listed_workspaces(&self, reader: u64) -> Vec<Document> {
+        self.listed(reader, &[workspace(STAGING), workspace(1)]).await
+    }
+
+    async fn listed(&self, reader: u64, places: &[WorkspaceId]) -> Vec<Document> {
         let store = &self.world.store;
         let caller = self.caller(reader).await;
         let mut listed = Vec::new();
-        for (id, status) in statuses(store, &caller, &[workspace(STAGING), workspace(1)]).await.unwrap() {
+        for (id, status) in statuses(store, &caller, places).await.unwrap() {
             let spec = known_workspace(store, &id).await.unwrap();
             let fields = json!({
                 "kind": "workspace", "id": id, "namespace": "n", "owner": "o", "etag": "1", "spec": spec, "status": status,
@@ -64,9 +69,9 @@ fn only_incident(listed: &[Document]) -> Incident<'_> {
 async fn an_event_in_staging_is_one_incident_with_one_step_and_one_dismissal() {
     for (kind, hold, action) in [
         (ProblemKind::ApplyFailed, Hold::Blocked, StepKind::Comment),
-        (ProblemKind::MergeCanceled, Hold::NeedsApproval, StepKind::OpenPullRequest),
-        (ProblemKind::MergeRejected, Hold::NeedsApproval, StepKind::OpenPullRequest),
-        (ProblemKind::MergeRolledBack, Hold::NeedsApproval, StepKind::OpenPullRequest),
+        (ProblemKind::MergeCanceled, Hold::Blocked, StepKind::OpenPullRequest),
+        (ProblemKind::MergeRejected, Hold::Blocked, StepKind::OpenPullRequest),
+        (ProblemKind::MergeRolledBack, Hold::Blocked, StepKind::OpenPullRequest),
         (ProblemKind::MergeExpired, Hold::NeedsApproval, StepKind::Comment),
     ] {
         for is_automatic in [true, false] {
@@ -114,6 +119,55 @@ async fn an_event_in_staging_is_one_incident_with_one_step_and_one_dismissal() {
             assert_eq!(team.stops_and_pauses().await, before, "the author dismisses nothing");
             team.dismisses_everywhere(DAN, &name).await;
             assert_eq!(team.stops_and_pauses().await, [], "{kind:?}");
+        }
+    }
+}
+
+#[tokio::test]
+async fn a_failed_apply_and_its_unsuccessful_retry_are_one_incident_that_keeps_the_progress() {
+    for (mishap, code) in [
+        ("plan fails", StepCode::FixPlan),
+        ("rejected", StepCode::Correct),
+        ("canceled", StepCode::Correct),
+        ("expired", StepCode::Apply),
+        ("fails again", StepCode::FixApply),
+        ("waits", StepCode::Wait),
+    ] {
+        let mut team = shop_team(false).await;
+        team.configures(BILLING, json!({ "plan_expiry_seconds": 3600 })).await;
+        team.fails_halfway(BILLING);
+        let lines = ["alarm", "budget", "export", "report"].map(|name| (BILLING, name, "200"));
+        let number = team.lands_change(ANA, &lines).await;
+        assert!(team.decides_in(BILLING, DAN, Choice::Approve).await);
+
+        team.estate_mut(BILLING).fails_plans = mishap == "plan fails";
+        team.says(number, CLEO, "apply").await;
+        team.estate_mut(BILLING).fails_plans = false;
+        match mishap {
+            "rejected" => assert!(team.decides_in(BILLING, DAN, Choice::Reject).await),
+            "canceled" => team.says(number, CLEO, "cancel").await,
+            "expired" => team.waits(61).await,
+            "fails again" => {
+                team.fails_halfway(BILLING);
+                assert!(team.decides_in(BILLING, DAN, Choice::Approve).await);
+            }
+            _ => {}
+        }
+
+        let listed = team.listed(DAN, &[workspace(BILLING)]).await;
+        let incident = only_incident(&listed);
+        let problem = &incident.first.problem;
+        let found = (problem.kind, problem.next.as_ref().unwrap().code);
+        assert_eq!(found, (ProblemKind::ApplyFailed, code), "{mishap}: {problem:#?}");
+        assert!(problem.text.contains("2 of 4 done"), "{mishap}: {}", problem.text);
+        assert_eq!(problem.text.contains("1 of 2 done"), mishap == "fails again");
+
+        if code == StepCode::Correct {
+            assert_eq!(incident.commands()[0].action, StepKind::OpenPullRequest, "{mishap}");
+        } else if code != StepCode::Wait {
+            team.takes(CLEO, &incident.commands()[0]).await.unwrap();
+            assert!(team.decides_in(BILLING, DAN, Choice::Approve).await, "{mishap}");
+            assert!(problems(&team.listed(DAN, &[workspace(BILLING)]).await).is_empty(), "{mishap}");
         }
     }
 }
