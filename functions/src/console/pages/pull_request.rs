@@ -1,5 +1,7 @@
 //! The runs of one pull request or review link, with equal changes shown once. A person who has signed in gets one form for all of them.
 
+use std::collections::BTreeMap;
+
 use askama::Template;
 use futures_util::future::try_join_all;
 use plangate_api::{Heading, RunView, UnfinishedApply};
@@ -43,8 +45,8 @@ struct PullRequestPage<'a> {
     checklist: Option<ChecklistBar>,
     /// The workspaces whose runs are in progress with the reader's approval.
     approved: String,
-    /// Sentences about what failed applies have done.
-    earlier_applies: Vec<String>,
+    /// Sentences about what has taken the change back, and about what failed applies have done.
+    notices: Vec<String>,
     /// How many runs are queued, planning or applying.
     in_progress: usize,
     group: &'a GroupSummary,
@@ -95,8 +97,9 @@ pub(in crate::console) async fn page(visit: &Visit<'_>) -> Result<Answer, Error>
     let (repository, number) = (visit.query.get("repository").parse(), visit.query.get("number").parse());
     let (Ok(repository), Ok(number)) = (repository, number) else { return Err(not_permitted().into()) };
     let id = PullRequestId { repository, number };
-    let runs = pull_request_runs::find(visit, &id, visit.query.get("run").parse().ok()).await?;
-    of_runs(visit, Some(id), runs).await
+    let stored = Checklists::load(visit.api.store, &id).await?;
+    let runs = pull_request_runs::find(visit, &id, &stored, visit.query.get("run").parse().ok()).await?;
+    of_runs(visit, Some(id), &stored, runs).await
 }
 
 /// The page of a review link that covers several `runs`.
@@ -105,28 +108,33 @@ pub(in crate::console) async fn review(visit: &Visit<'_>, runs: &[RunId]) -> Res
     runs.sort_by(|one, other| one.run.workspace_name().cmp(other.run.workspace_name()));
     let first = runs.first().map(|view| &view.run).filter(|run| run.pull_request().is_some() || run.awaits_merge());
     let id = first.and_then(Run::pull_request_id);
-    of_runs(visit, id, runs).await
+    let stored = match &id {
+        Some(id) => Checklists::load(visit.api.store, id).await?,
+        None => Checklists::default(),
+    };
+    of_runs(visit, id, &stored, runs).await
 }
 
-async fn of_runs(visit: &Visit<'_>, id: Option<PullRequestId>, runs: Vec<RunView>) -> Result<Answer, Error> {
+async fn of_runs(
+    visit: &Visit<'_>,
+    id: Option<PullRequestId>,
+    stored: &Checklists,
+    runs: Vec<RunView>,
+) -> Result<Answer, Error> {
     let title = title(&runs.first().ok_or_else(not_permitted)?.run);
     let in_progress = runs
         .iter()
         .filter(|view| !view.run.status.is_terminal() && view.run.status != Status::AwaitingApproval)
         .count();
 
-    let stored = match &id {
-        Some(id) => Checklists::load(visit.api.store, id).await?,
-        None => Checklists::default(),
-    };
-    let checklist = id.as_ref().map(|_| checklist_bar(&stored, &runs));
+    let checklist = id.as_ref().map(|_| checklist_bar(stored, &runs));
     let earlier_applies = runs.iter().filter_map(|RunView { run, .. }| {
         let clause = UnfinishedApply::describe(stored.unfinished(run), Some(&run.id))?;
         Some(format!("{} in {}.", capital(&clause), inert(run.workspace_name())))
     });
-    let earlier_applies = earlier_applies.collect();
+    let notices = endings(stored, &runs).into_iter().chain(earlier_applies).collect();
 
-    let (ids, others) = choose(visit, by_gravity(visit, runs).await);
+    let (ids, others) = choose(visit, stored, by_gravity(visit, runs).await);
     let mut loaded = Vec::new();
     for ids in ids.chunks(MAX_CONCURRENT_RUNS) {
         loaded.extend(try_join_all(ids.iter().map(|id| load(visit, id))).await?);
@@ -165,7 +173,7 @@ async fn of_runs(visit: &Visit<'_>, id: Option<PullRequestId>, runs: Vec<RunView
         id,
         checklist,
         approved,
-        earlier_applies,
+        notices,
         in_progress,
         group: &group,
         findings: Findings::new(&group.facts).linked(&links),
@@ -195,10 +203,26 @@ fn checklist_bar(stored: &Checklists, runs: &[RunView]) -> ChecklistBar {
     ChecklistBar::with_heading(&checklist, &heading.beside(stored.unshown(runs.iter().map(|view| &view.run))))
 }
 
+/// Says where the change was taken back, in the words of the comment.
+fn endings(stored: &Checklists, runs: &[RunView]) -> Vec<String> {
+    let mut by_clause = BTreeMap::<&str, Vec<_>>::new();
+    for RunView { run, .. } in runs {
+        if let Some(clause) = stored.ending(run) {
+            by_clause.entry(clause).or_default().push(inert(run.workspace_name()));
+        }
+    }
+    let sentences = by_clause.into_iter().map(|(clause, names)| {
+        format!("{} in {}.", capital(&inert(clause)), list_some(names.iter(), MAX_NAMED_WORKSPACES))
+    });
+    sentences.collect()
+}
+
 /// Separates the runs whose change is shown. Those that wait for this person get the room first.
-fn choose(visit: &Visit<'_>, mut runs: Vec<Ranked>) -> (Vec<RunId>, Vec<Ranked>) {
+fn choose(visit: &Visit<'_>, stored: &Checklists, mut runs: Vec<Ranked>) -> (Vec<RunId>, Vec<Ranked>) {
     let is_done = runs.iter().all(|one| one.view.run.has_succeeded());
     let is_wanted = |run: &Run| match run.status {
+        // Its diff would read as what the pull request has done, or is going to do.
+        _ if stored.ending(run).is_some() => false,
         // It is the plan of the pull request, also for those who have approved it.
         _ if run.collects_approvals() => true,
         Status::AwaitingApproval => !run.agreed().any(|name| name == visit.caller.person().as_str()),

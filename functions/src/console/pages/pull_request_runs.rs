@@ -22,10 +22,10 @@ const MAX_RECENT_PAGES: usize = 2;
 pub(super) async fn find(
     visit: &Visit<'_>,
     id: &PullRequestId,
+    checklists: &Checklists,
     linked_from: Option<RunId>,
 ) -> Result<Vec<RunView>, Error> {
     let record = records::find(visit.api.store, id).await?;
-    let checklists = Checklists::load(visit.api.store, id).await?;
     let rejected: BTreeSet<&RunId> = checklists.rejected_runs().map(|(run, _)| run).collect();
     let recorded: BTreeSet<RunId> =
         record.shown_runs().map(|(_, run)| run).chain(rejected.iter().copied()).cloned().collect();

@@ -101,3 +101,31 @@ async fn the_heading_counts_and_names_no_workspace_that_the_person_may_not_read(
         assert_eq!(page.contains("staging"), person == "bob");
     }
 }
+
+#[tokio::test]
+async fn a_reverted_change_names_its_revert_in_place_of_its_diff() {
+    let world = World::new().await;
+    let staging = world.further_workspace(9, "staging", "bob", &["read"]).await;
+    let mut runs = Vec::new();
+    for (number, workspace) in [(1, &workspace()), (9, &staging)] {
+        let run = world
+            .waiting(number, workspace, |run| {
+                in_pull_request(run);
+                (run.kind, run.status) = (plangate_base::types::Kind::PlanOnly, Status::Planned);
+            })
+            .await;
+        let change = json!({ "actions": ["create"], "after": { "input": "x" } });
+        let address = format!("terraform_data.cache{number}");
+        world.plan(&run, json!([{ "address": address, "type": "terraform_data", "change": change }])).await;
+        runs.push(world.record(&run).await);
+    }
+    let stored = Checklists::default().with_endings([(&staging, "reverted by #43 before it was applied".to_owned())]);
+    stored.store(&world.store, &runs[0].pull_request_id().unwrap(), runs[0].updated_at).await.unwrap();
+
+    let page = world.page(&world.sign_in("bob").await, PULL_REQUEST).await;
+    let (first_screen, changes) = page.split_once("class=\"changes\"").unwrap();
+    assert!(first_screen.contains("Reverted by #43 before it was applied in staging."), "{page}");
+    assert!(changes.contains("cache1") && !changes.contains("cache9"), "{page}");
+    assert!(changes.contains(&format!("/runs/{}", runs[1].id)), "the run still has the diff");
+    assert!(!world.page(&world.sign_in("cleo").await, PULL_REQUEST).await.contains("#43"));
+}

@@ -21,6 +21,7 @@ use serde_json::{Value, json};
 
 use crate::checklist::{Lister, Offers};
 use crate::commands::FORK;
+use crate::settled_rejections::SettledRejection;
 use crate::side::Side;
 use crate::situation::Situation;
 use crate::statuses::{StatusLine, earlier_applies_of_all, subject, subject_of_all};
@@ -49,6 +50,7 @@ pub(crate) struct Row<'a> {
     pub(crate) checklist: Checklist,
     /// The rejected run, which can be older than that of the outcome.
     pub(crate) rejected: Option<&'a Run>,
+    settled: Option<&'a SettledRejection>,
     /// Whether the workspace sends direct messages.
     pub(crate) has_direct_messages: bool,
     notes: Vec<String>,
@@ -74,7 +76,7 @@ impl Row<'_> {
         let line = || StatusLine {
             heading: Heading::new(self.checklist.state, []),
             checklist: &self.checklist,
-            subject: subject(self.outcome),
+            subject: self.run().map(subject).or_else(|| self.remark()).unwrap_or_default(),
             earlier_applies: self.earlier_applies(),
         };
         let summary = match self.is_affected() {
@@ -89,6 +91,11 @@ impl Row<'_> {
         } else {
             summary
         }
+    }
+
+    /// What there is to say about a workspace without a run of its own, as a clause.
+    pub(crate) fn remark(&self) -> Option<String> {
+        self.settled.map(SettledRejection::remark).or_else(|| self.outcome.remark())
     }
 
     fn earlier_applies(&self) -> Option<String> {
@@ -225,6 +232,11 @@ impl<'a> PullRequestView<'a> {
                 checklist: instead.cloned().unwrap_or_else(|| lister.checklist()),
                 notes: lister.notes(),
                 rejected: situation.rejection(id).filter(|_| stage != Stage::Closed),
+                settled: situation
+                    .survey
+                    .settled_rejections
+                    .get(id)
+                    .filter(|_| matches!(outcome, Outcome::AppliedWith(_) | Outcome::Reverted(_))),
                 has_direct_messages: direct_messages::are_enabled(spec),
                 unfinished: Vec::new(),
                 state: situation.status_state(id, outcome),
@@ -243,7 +255,16 @@ impl<'a> PullRequestView<'a> {
             let state =
                 if stage == Stage::Merged && !is_aside { state_of_side(checklist.state) } else { State::Passed };
             let rejected = situation.current_side_run(id).filter(|_| checklist.state == ChangeState::Rejected);
-            Some(Row { outcome, checklist, notes: lister.notes_of_side(side), rejected, state, is_aside, ..own })
+            Some(Row {
+                outcome,
+                checklist,
+                notes: lister.notes_of_side(side),
+                rejected,
+                settled: None,
+                state,
+                is_aside,
+                ..own
+            })
         };
         let rows = situation.workspaces.iter().filter_map(row);
         let mut rows: Vec<_> = rows.map(|row| row.with_failed_applies(situation, &record.id)).collect();
@@ -358,10 +379,12 @@ impl<'a> PullRequestView<'a> {
     /// What the other interfaces show for each run. A run must not look ready there while the pull request is not.
     pub(crate) fn checklists(&self, situation: &'a Situation) -> Checklists {
         let is_older = |row: &Row<'_>, run: &Run| situation.shown_run(row.id).is_some_and(|shown| shown.id != run.id);
-        let rejected = self
-            .rows
-            .iter()
-            .filter_map(|row| Some((row.rejected.filter(|run| is_older(row, run))?, row.checklist.clone())));
+        let rejected = self.rows.iter().filter_map(|row| {
+            let run = row.rejected.or(row.settled.map(|settled| &settled.run))?;
+            is_older(row, run).then(|| (run, row.checklist.clone()))
+        });
+        let ended = self.rows.iter().filter(|row| row.settled.is_some() || matches!(row.outcome, Outcome::Reverted(_)));
+        let endings = ended.filter_map(|row| Some((row.id, row.remark()?)));
         let affected = || self.rows.iter().filter(|row| row.is_affected());
         let workspaces: Vec<_> =
             affected().map(|row| (row.id, row.checklist.state, row.unfinished.as_slice())).collect();
@@ -381,7 +404,7 @@ impl<'a> PullRequestView<'a> {
             }
             Some((run, checklist))
         });
-        Checklists::new(of_runs.chain(rejected)).with_workspaces(&workspaces)
+        Checklists::new(of_runs.chain(rejected)).with_workspaces(&workspaces).with_endings(endings)
     }
 
     /// Whether a merge queue can have taken the pull request.

@@ -72,6 +72,7 @@ mod requeue;
 mod requirements;
 mod reverts;
 mod second_reads;
+mod settled_rejections;
 mod shown_plans;
 mod side;
 mod side_runs;

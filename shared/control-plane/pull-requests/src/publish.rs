@@ -136,7 +136,7 @@ impl Publisher<'_> {
                     (_, None) => SectionContent::NoRun,
                 },
                 state: row.checklist.state,
-                remark: row.outcome.remark(),
+                remark: row.remark(),
                 notes,
                 can_decide: row.can_decide,
                 approvers: row.run().and_then(|run| places.of(run).1),

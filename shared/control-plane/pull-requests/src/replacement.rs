@@ -88,10 +88,9 @@ impl Situation {
 
     /// The result that people see. It hides a run of older files, which says nothing about what is going to be applied.
     pub(crate) fn shown_outcome(&self, workspace: &WorkspaceId) -> Outcome<'_> {
+        let reverted_by = self.survey.settled_rejections.get(workspace).and_then(|one| one.reverted_by.as_deref());
         match (self.included_in(workspace), self.outcome(workspace)) {
-            (_, Outcome::AppliedWith(_)) if let Some(by) = self.survey.settled_rejections.get(workspace) => {
-                Outcome::Reverted(by)
-            }
+            (_, Outcome::AppliedWith(_)) if let Some(by) = reverted_by => Outcome::Reverted(by),
             (Some(other), _) => Outcome::IncludedIn(other),
             (None, outcome) => outcome,
         }

@@ -1,17 +1,15 @@
 //! Notices that the target branch has reverted or dropped a merge before it was applied.
 
-use std::collections::BTreeMap;
-
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_control::StepContext;
 use plangate_control::pull_requests::records::PullRequestRecord;
 use plangate_control::workspaces::apply_history::ApplyHistory;
-use plangate_control::workspaces::plan_comparison::{may_repeat, reverts};
+use plangate_control::workspaces::plan_comparison::reverts;
 use plangate_control::workspaces::stops::{WithdrawnChange, remember_withdrawn};
 use plangate_records::pull_request::requirements::Stage;
-use plangate_records::pull_request::status::Outcome;
 use plangate_records::run::lifecycle::Status;
 
+use crate::settled_rejections;
 use crate::situation::Situation;
 use crate::survey::{ReconcileError, Surveyor, applied_commit};
 
@@ -46,49 +44,7 @@ pub(crate) async fn notice_reverts(
     }
     situation.survey.reverted.clone_from(&record.reverted);
 
-    let mut settled = BTreeMap::new();
-    for workspace in situation.workspaces.keys() {
-        let by = Box::pin(end_of_rejection(context, surveyor, situation, workspace)).await?;
-        settled.extend(by.map(|by| (workspace.clone(), by)));
-    }
-    situation.survey.settled_rejections = settled;
-    Ok(())
-}
-
-/// Names what has taken a rejected merge back. A later apply can have its commit, and still none of its change.
-async fn end_of_rejection(
-    context: &StepContext<'_>,
-    surveyor: &Surveyor<'_>,
-    situation: &Situation,
-    workspace: &WorkspaceId,
-) -> Result<Option<String>, ReconcileError> {
-    let reverted_by = match situation.outcome(workspace) {
-        Outcome::Reverted(by) => Some(by),
-        Outcome::AppliedWith(_) => None,
-        _ => return Ok(None),
-    };
-    let reviewed = surveyor.run(situation.survey.reviewed.get(workspace)).await?;
-    let runs = [situation.newest_run(workspace), situation.earlier_rejection(workspace), reviewed.as_ref()];
-    let rejected = runs.into_iter().flatten().find(|run| run.rejected_by().is_some());
-    let (Some(rejected), Some(history)) = (rejected, situation.survey.histories.get(workspace)) else {
-        return Ok(None);
-    };
-    if let Some(by) = reverted_by {
-        return Ok(Some(by.to_owned()));
-    }
-
-    let mut first = None;
-    for id in history.newest_first() {
-        let Some(applied) = surveyor.run(Some(id)).await? else { return Ok(None) };
-        if applied.ended_at < rejected.ended_at {
-            return Ok(first);
-        }
-        if may_repeat(context.objects, rejected, &applied).await {
-            return Ok(None);
-        }
-        first = Some(applied.short_name());
-    }
-    Ok(first.filter(|_| !history.is_truncated()))
+    Ok(Box::pin(settled_rejections::update(context, surveyor, record, situation)).await?)
 }
 
 /// Whether a force push has removed the merge. A forge can report an old head, so this also takes a later apply of the branch.

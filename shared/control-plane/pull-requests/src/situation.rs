@@ -29,6 +29,7 @@ use crate::expected_approval::ExpectedApproval;
 use crate::forecasts::{BranchForecast, MergeForecast};
 use crate::newer_files::NewerFiles;
 use crate::requirements::ReviewState;
+use crate::settled_rejections::SettledRejection;
 use crate::side::Side;
 use crate::targets::{ReportMismatch, has_new_target, is_for_other_target};
 
@@ -108,8 +109,8 @@ pub(crate) struct Survey {
     pub(crate) frozen: BTreeSet<WorkspaceId>,
     /// The later merges or commits that have taken the change back.
     pub(crate) reverted: BTreeMap<WorkspaceId, String>,
-    /// Where a rejected merge needs nothing more and was never applied, each with what has taken it back. No decision reads it.
-    pub(crate) settled_rejections: BTreeMap<WorkspaceId, String>,
+    /// Where a rejected merge needs nothing more and is not shown to be applied. No decision reads it.
+    pub(crate) settled_rejections: BTreeMap<WorkspaceId, SettledRejection>,
     /// The workspaces that have gone on with a branch from which a force push has removed the merge.
     pub(crate) dropped: BTreeSet<WorkspaceId>,
     /// An earlier merge or push in the apply that too few people are allowed to approve.

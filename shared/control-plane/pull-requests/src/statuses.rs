@@ -112,9 +112,8 @@ pub(crate) fn earlier_applies_of_all(earlier: &[(&str, String)], workspaces: usi
     }
 }
 
-/// What matters most about a workspace, in a few words.
-pub(crate) fn subject(outcome: Outcome<'_>) -> String {
-    let Outcome::Run(run) = outcome else { return outcome.remark().unwrap_or_default() };
+/// What matters most about the run of a workspace, in a few words.
+pub(crate) fn subject(run: &Run) -> String {
     let failure = run.failure.as_ref().filter(|_| run.fresh_run().is_none());
     match (run.forbidden_by(), failure) {
         (Some(entry), _) => format!("forbidden by `{}`", entry.name),
@@ -134,7 +133,7 @@ pub(crate) fn subject_of_all(heading: &Heading, workspaces: &[(&str, Outcome<'_>
     let runs =
         workspaces.iter().filter_map(|(_, outcome)| if let Outcome::Run(run) = outcome { Some(*run) } else { None });
     let subject = match workspaces {
-        [(_, outcome @ Outcome::Run(_))] => Some(subject(*outcome)),
+        [(_, Outcome::Run(run))] => Some(subject(run)),
         _ => severe_findings(runs).filter(|_| !heading.state().is_failure()),
     };
     if heading.is_mixed() {

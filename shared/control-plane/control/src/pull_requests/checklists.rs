@@ -37,6 +37,9 @@ pub struct Checklists {
     /// What failed applies have done in the workspaces that lack the change.
     #[serde(skip_serializing_if = "BTreeMap::is_empty", default)]
     unfinished: BTreeMap<WorkspaceId, Vec<UnfinishedApply>>,
+    /// The workspaces in which no plan of the pull request is going to be applied, by the comment's clause about what has happened.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty", default)]
+    endings: BTreeMap<String, BTreeSet<WorkspaceId>>,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -92,6 +95,21 @@ impl Checklists {
             }
         }
         self
+    }
+
+    /// Adds what has become of a change that was taken back, such as `reverted by #43 before it was applied`.
+    #[must_use]
+    pub fn with_endings<'a>(mut self, all: impl IntoIterator<Item = (&'a WorkspaceId, String)>) -> Self {
+        for (id, clause) in all {
+            self.endings.entry(clause).or_default().insert(id.clone());
+        }
+        self
+    }
+
+    /// That clause for the workspace of `run`, unless the run can still be applied.
+    pub fn ending(&self, run: &Run) -> Option<&str> {
+        let found = self.endings.iter().find(|(_, workspaces)| workspaces.contains(&run.workspace));
+        found.filter(|_| run.status.is_terminal()).map(|(clause, _)| clause.as_str())
     }
 
     /// Counts the workspaces for which none of the `shown` runs stands.

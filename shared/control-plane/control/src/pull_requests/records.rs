@@ -68,6 +68,9 @@ pub struct PullRequestRecord {
     /// The workspaces in which a later merge or commit, such as `#43`, has taken the change back.
     #[serde(skip_serializing_if = "BTreeMap::is_empty", default)]
     pub reverted: BTreeMap<WorkspaceId, String>,
+    /// The workspaces in which the merge was rejected. Its stop ends, and the history of applies forgets.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty", default)]
+    pub rejections: BTreeMap<WorkspaceId, MergeRejection>,
     /// The workspaces that no job has planned since the merge, with the plan before it.
     #[serde(skip_serializing_if = "BTreeMap::is_empty", default)]
     pub unplanned: BTreeMap<WorkspaceId, RunId>,
@@ -115,6 +118,16 @@ impl PullRequestRecord {
         let sides = self.side_runs.iter().filter_map(|(workspace, entry)| Some((workspace, entry.run.as_ref()?)));
         self.runs.iter().chain(sides)
     }
+}
+
+/// The rejection of a merge in one workspace.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct MergeRejection {
+    /// The rejected run.
+    pub run: RunId,
+    /// Whether its whole change is shown to have been applied after all.
+    pub is_applied: bool,
 }
 
 /// A commit of a draft.
@@ -175,6 +188,7 @@ impl StoredPullRequest {
             merged: false,
             unapplied: BTreeMap::new(),
             reverted: BTreeMap::new(),
+            rejections: BTreeMap::new(),
             unplanned: BTreeMap::new(),
             awaited_checks: BTreeSet::new(),
             awaited_reports: BTreeSet::new(),

@@ -1,13 +1,16 @@
 //! Compares the redacted plans of two runs: whether they touch the same resources, and whether one reverts the other.
 
+mod applied_values;
 mod moves;
+mod parsed;
 mod reverts;
 mod stopped_values;
 mod touched;
 
+pub use self::applied_values::{AppliedPart, applied_part};
 pub(crate) use self::moves::{Move, Moves};
+pub(crate) use self::parsed::{ParsedPlan, PlanBytes};
 pub(crate) use self::reverts::{is_carried_out, is_full, undoes};
 pub use self::reverts::{keeps, reverts};
-pub use self::stopped_values::may_repeat;
-pub(crate) use self::stopped_values::{Likeness, StoppedSide, likeness};
+pub(crate) use self::stopped_values::{Likeness, StoppedPlan, StoppedSide};
 pub(crate) use self::touched::Touched;

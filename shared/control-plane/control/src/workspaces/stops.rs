@@ -12,6 +12,7 @@ mod withdrawn;
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::purpose::PullRequestId;
 use plangate_base::time::Timestamp;
+use plangate_base::types::Kind;
 use plangate_findings::Finding;
 use plangate_records::run::Run;
 use serde::{Deserialize, Serialize};
@@ -34,7 +35,7 @@ use crate::error::Error;
 use crate::ports::store::{Item, MOST_KEYS, Store, Write};
 use crate::table::keys::stops_key;
 use crate::table::rows;
-use crate::workspaces::plan_comparison::Moves;
+use crate::workspaces::plan_comparison::{Moves, PlanBytes};
 
 /// How many open stops are told apart. Each costs a run the reading of a projection.
 const MOST_OPEN: usize = 20;
@@ -69,8 +70,20 @@ pub(crate) async fn compare(
     run: &Run,
     compared: &mut Compared,
 ) -> Result<Vec<Finding>, Error> {
-    let mut found = findings::compare(context, stops, run, &mut compared.stops).await?;
-    found.extend(stops.rejected.compare(context, &stops.moves, &compared.stops, run, &mut compared.rejections).await?);
+    if run.kind != Kind::Applicable || run.unlocks() {
+        return Ok(Vec::new());
+    }
+    let open = findings::uncompared(context, stops, run, &mut compared.stops).await?;
+    let rejections = stops.rejected.uncompared(&compared.rejections);
+    if open.is_empty() && rejections.is_empty() {
+        return Ok(Vec::new());
+    }
+
+    let bytes = PlanBytes::read(context.objects, run).await;
+    let plan = bytes.parse();
+    let mut found =
+        Box::pin(findings::compare(context, &stops.moves, &open, (run, &plan), &mut compared.stops)).await?;
+    found.extend(Box::pin(rejections::compare(context, &stops.moves, &rejections, &plan, compared)).await?);
     Ok(found)
 }
 
@@ -113,6 +126,10 @@ impl Stops {
     /// The stops that have not ended, the oldest first.
     pub fn open(&self) -> &[Stop] {
         &self.stored.open
+    }
+
+    pub(crate) const fn moves(&self) -> &Moves {
+        &self.moves
     }
 
     /// Beyond the limit, the oldest two become one stop. So none is forgotten.

@@ -7,8 +7,9 @@ use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
 use plangate_redacted_plan::{Attribute, RedactedPlanView, ResourceChange, Shown};
 
+use super::parsed::PlanBytes;
 use super::touched::Touched;
-use crate::ports::objects::{Objects, read_to_compare};
+use crate::ports::objects::Objects;
 
 /// Whether the plan of a `later` commit changes nothing of what `plan` changes. They have to start from the same state and the same
 /// outputs of other workspaces, because otherwise the later one may lack the change for another reason.
@@ -77,9 +78,9 @@ pub(crate) async fn is_carried_out(objects: &dyn Objects, plan: &Run, applies: &
 
 /// The addresses that a plan changes, and the paths that it updates in them. Computed values follow from the others.
 async fn changed_paths(objects: &dyn Objects, run: &Run) -> Option<BTreeSet<(String, String)>> {
-    let bytes = read(objects, run).await?;
+    let bytes = PlanBytes::read(objects, run).await;
     let mut found = BTreeSet::new();
-    for resource in parse(&bytes)?.resources.iter().filter(|one| !one.actions.only_reads()) {
+    for resource in bytes.view()?.resources.iter().filter(|one| !one.actions.only_reads()) {
         let attributes = resource.attributes.iter().filter(|one| !one.stays() && one.after != Some(Shown::Unknown));
         let paths = attributes.map(|one| one.path.as_str()).chain([""]);
         found.extend(paths.map(|path| (resource.address.to_string(), path.to_owned())));
@@ -87,31 +88,15 @@ async fn changed_paths(objects: &dyn Objects, run: &Run) -> Option<BTreeSet<(Str
     Some(found)
 }
 
-pub(super) async fn compare<T>(
+async fn compare<T>(
     objects: &dyn Objects,
     one: &Run,
     other: &Run,
     test: impl for<'a> FnOnce(&RedactedPlanView<'a>, &RedactedPlanView<'a>) -> T,
 ) -> Option<T> {
-    let one = read(objects, one).await?;
-    let other = read(objects, other).await?;
-    Some(test(&parse(&one)?, &parse(&other)?))
-}
-
-/// A plan without changes has no bytes.
-async fn read(objects: &dyn Objects, run: &Run) -> Option<Vec<u8>> {
-    match &run.projection {
-        Some(projection) => read_to_compare(objects, &projection.object).await,
-        None => (run.status == Status::NoChanges).then(Vec::new),
-    }
-}
-
-fn parse(bytes: &[u8]) -> Option<RedactedPlanView<'_>> {
-    if bytes.is_empty() {
-        Some(RedactedPlanView::without_changes(Default::default()))
-    } else {
-        RedactedPlanView::parse(bytes).ok()
-    }
+    let one = PlanBytes::read(objects, one).await;
+    let other = PlanBytes::read(objects, other).await;
+    Some(test(&one.view()?, &other.view()?))
 }
 
 fn by_address<'r, 'a, V>(resources: &'r [ResourceChange<'a, V>]) -> BTreeMap<&'r str, &'r ResourceChange<'a, V>> {

@@ -2,17 +2,17 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use plangate_base::time::Timestamp;
 use plangate_plan::actions::Actions;
 use plangate_plan::value::Value;
 use plangate_policy_checks::revisions::is_revision;
-use plangate_records::run::Run;
 use plangate_redacted_plan::{Attribute, RedactedPlanView, ResourceChange, Shown};
 use serde::{Deserialize, Serialize};
 
-use super::moves::Moves;
-use super::reverts::{attribute, compare};
+use super::moves::{LaterMoves, Moves};
+use super::parsed::ParsedPlan;
+use super::reverts::attribute;
 use super::touched::{HIDDEN_KEY, Touched, may_be_same};
-use crate::ports::objects::Objects;
 
 /// Which values of a plan people have stopped.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
@@ -24,7 +24,7 @@ pub(crate) enum StoppedSide {
     After,
 }
 
-type Resource<'a> = ResourceChange<'a, Value<'a>>;
+pub(super) type Resource<'a> = ResourceChange<'a, Value<'a>>;
 type Side<'v, 'a> = Option<&'v Shown<Value<'a>>>;
 /// The scalars of a value, each with its path. Positions in lists are no part of a path.
 type Leaves = BTreeSet<(String, String)>;
@@ -38,36 +38,44 @@ pub(crate) struct Likeness {
     pub(crate) returning: Touched,
 }
 
-impl Likeness {
-    /// For a plan of which only the addresses are known.
-    pub(crate) fn by_addresses(touched: Touched) -> Self {
-        Self { changed: touched.clone(), returning: touched }
+/// A stopped change, to compare later plans with.
+pub(crate) struct StoppedPlan<'a> {
+    pub(super) plan: ParsedPlan<'a>,
+    side: StoppedSide,
+    pub(super) moves: LaterMoves,
+}
+
+impl<'a> StoppedPlan<'a> {
+    pub(crate) fn new(plan: ParsedPlan<'a>, side: StoppedSide, moves: &Moves, stopped_at: Timestamp) -> Self {
+        Self { moves: moves.since(plan.planned_at, stopped_at), plan, side }
     }
-}
 
-/// Compares the plan of `run` with the `stopped` one. `None` if one of them cannot be read.
-pub(crate) async fn likeness(
-    objects: &dyn Objects,
-    (stopped, side): (&Run, StoppedSide),
-    run: &Run,
-    moves: &Moves,
-) -> Option<Likeness> {
-    compare(objects, stopped, run, |stopped, plan| of_plans(stopped, side, plan, moves)).await
-}
+    pub(crate) const fn has_known_moves(&self) -> bool {
+        self.moves.are_known()
+    }
 
-/// Whether the plan of `run` may make any change of the `rejected` one.
-pub async fn may_repeat(objects: &dyn Objects, rejected: &Run, run: &Run) -> bool {
-    let Some(likeness) = likeness(objects, (rejected, StoppedSide::After), run, &Moves::default()).await else {
-        return true;
-    };
-    likeness.returning.may_overlap(&Touched::by_run(objects, rejected).await)
+    /// Where values cannot be compared, all that `later` touches may return.
+    pub(crate) fn likeness(&self, later: &ParsedPlan<'_>) -> Likeness {
+        let touched = self.moves.with_former(&later.touched);
+        match (&self.plan.view, &later.view) {
+            (Some(stopped), Some(later)) if self.moves.are_known() && touched.may_overlap(&self.plan.touched) => {
+                of_plans(stopped, self.side, later, &self.moves)
+            }
+            _ => Likeness { changed: touched.clone(), returning: touched },
+        }
+    }
+
+    /// Whether `later` may make any part of the change.
+    pub(crate) fn may_return_in(&self, later: &ParsedPlan<'_>) -> bool {
+        self.likeness(later).returning.may_overlap(&self.plan.touched)
+    }
 }
 
 fn of_plans<'a>(
     stopped: &RedactedPlanView<'a>,
     side: StoppedSide,
     plan: &RedactedPlanView<'a>,
-    moves: &Moves,
+    moves: &LaterMoves,
 ) -> Likeness {
     let mut by_address: BTreeMap<&str, Vec<&Resource<'a>>> = BTreeMap::new();
     for resource in stopped.resources.iter().filter(|one| !one.actions.only_reads()) {
@@ -118,7 +126,7 @@ fn of_plans<'a>(
     Likeness { changed: Touched::These(changed), returning: Touched::These(returning) }
 }
 
-fn addresses<'r>(resource: &'r Resource<'_>) -> impl Iterator<Item = &'r str> {
+pub(super) fn addresses<'r>(resource: &'r Resource<'_>) -> impl Iterator<Item = &'r str> {
     resource.details.previous_address.as_deref().into_iter().chain([&*resource.address])
 }
 
@@ -126,7 +134,7 @@ const fn is_moved(resource: &Resource<'_>) -> bool {
     resource.details.previous_address.is_some()
 }
 
-fn can_be_paired(resource: &Resource<'_>) -> bool {
+pub(super) fn can_be_paired(resource: &Resource<'_>) -> bool {
     resource.details.deposed.is_none() && addresses(resource).all(|address| !address.contains(HIDDEN_KEY))
 }
 
@@ -151,13 +159,13 @@ fn in_new_resource<'a>(stopped: &Resource<'a>, side: StoppedSide, plan: &Redacte
     created.any(|new| in_attributes(stopped, side, new))
 }
 
+/// A value that the provider computes follows from the others.
+pub(super) fn configured_changes<'r, 'a>(resource: &'r Resource<'a>) -> impl Iterator<Item = &'r Attribute<Value<'a>>> {
+    resource.attributes.iter().filter(|one| !one.stays() && (one.after != Some(Shown::Unknown) || one.origin.is_some()))
+}
+
 fn in_attributes<'a>(stopped: &Resource<'a>, side: StoppedSide, new: &Resource<'a>) -> bool {
-    // A value that the provider computes follows from the others.
-    let changed = stopped
-        .attributes
-        .iter()
-        .filter(|one| !one.stays() && (one.after != Some(Shown::Unknown) || one.origin.is_some()));
-    let results = changed.map(|old| {
+    let results = configured_changes(stopped).map(|old| {
         let values = [old.before.as_ref(), old.after.as_ref()];
         // Another path of the same attribute can have the value, for example at another position in a list.
         let may_have_it = |one: &Attribute<_>| one.path.is_empty() || one.name() == old.name();
@@ -213,8 +221,7 @@ fn collect(value: &Value<'_>, path: &str, leaves: &mut Leaves) {
 }
 
 #[cfg(test)]
-mod tests {
-    use plangate_base::time::Timestamp;
+pub(super) mod tests {
     use plangate_plan::document::PlanDocument;
     use plangate_redacted_plan::RedactedPlan;
     use serde_json::{Value as Json, json};
@@ -222,13 +229,13 @@ mod tests {
     use super::super::moves::Move;
     use super::*;
 
-    fn plan(resource: Json) -> RedactedPlan {
+    pub(in super::super) fn plan(resource: Json) -> RedactedPlan {
         let resources = if resource.is_array() { resource } else { json!([resource]) };
         let plan = json!({"format_version": "1.2", "resource_changes": resources}).to_string();
         RedactedPlan::from_plan(&PlanDocument::parse_untrusted(plan.as_bytes()).unwrap(), &Default::default())
     }
 
-    fn at(address: &str, previous: Option<&str>, change: Json) -> Json {
+    pub(in super::super) fn at(address: &str, previous: Option<&str>, change: Json) -> Json {
         let mut resource = json!({"address": address, "type": "a", "change": change});
         if let Some(previous) = previous {
             resource["previous_address"] = json!(previous);
@@ -240,7 +247,8 @@ mod tests {
     fn relation(stopped: Json, side: StoppedSide, new: Json, moves: &Moves) -> (bool, bool) {
         let [stopped, new] = [stopped, new].map(plan);
         let (stopped, new) = (stopped.view().unwrap(), new.view().unwrap());
-        let (found, concerned) = (of_plans(&stopped, side, &new, moves), Touched::by_plan(&stopped));
+        let moves = moves.since(Timestamp::EPOCH, Timestamp::EPOCH);
+        let (found, concerned) = (of_plans(&stopped, side, &new, &moves), Touched::by_plan(&stopped));
         (found.changed.may_overlap(&concerned), found.returning.may_overlap(&concerned))
     }
 
@@ -261,7 +269,7 @@ mod tests {
         json!({"actions": ["no-op"], "before": {"v": 2}, "after": {"v": 2}})
     }
 
-    fn update(before: &Json, after: &Json) -> Json {
+    pub(in super::super) fn update(before: &Json, after: &Json) -> Json {
         json!({"actions": ["update"], "before": {"v": before, "arn": "a"}, "after": {"v": after}, "after_unknown": {"arn": true}})
     }
 
@@ -357,8 +365,7 @@ mod tests {
         }
 
         let mut moves = Moves::default();
-        let applied = Move::in_plan(&plan(moved(unchanged())).view().unwrap());
-        moves.add(applied, &[Touched::These(["a.b".to_owned()].into())], Timestamp::EPOCH);
+        moves.add(Move::in_plan(&plan(moved(unchanged())).view().unwrap(), Timestamp::EPOCH));
         for (value, expected) in [(30, (true, true)), (3, (true, false))] {
             let new = at("a.new", None, edit(value));
             assert_eq!(relation(at("a.b", None, edit(30)), StoppedSide::After, new, &moves), expected, "{value}");

@@ -3,10 +3,10 @@
 use std::collections::BTreeSet;
 
 use plangate_records::run::Run;
-use plangate_records::run::lifecycle::Status;
 use plangate_redacted_plan::RedactedPlanView;
 
-use crate::ports::objects::{Objects, read_to_compare};
+use super::parsed::PlanBytes;
+use crate::ports::objects::Objects;
 
 /// A key that a projection hides. Each projection numbers them anew.
 pub(super) const HIDDEN_KEY: &str = "[\"(sensitive";
@@ -21,13 +21,7 @@ pub(crate) enum Touched {
 
 impl Touched {
     pub(crate) async fn by_run(objects: &dyn Objects, run: &Run) -> Self {
-        let bytes = match &run.projection {
-            Some(projection) => read_to_compare(objects, &projection.object).await,
-            None if run.status == Status::NoChanges => return Self::These(BTreeSet::new()),
-            None => None,
-        };
-        let view = bytes.as_deref().and_then(|bytes| RedactedPlanView::parse(bytes).ok());
-        view.map_or(Self::Unknown, |view| Self::by_plan(&view))
+        PlanBytes::read(objects, run).await.parse().touched
     }
 
     pub(crate) fn by_plan(plan: &RedactedPlanView<'_>) -> Self {

@@ -6,7 +6,7 @@ use plangate_records::audit::EventKind;
 use plangate_records::run::{Actor, Run};
 
 use super::Stops;
-use super::findings::{ComparedStop, Overlap, likeness_to, shown_overlap, touched_by};
+use super::findings::{ComparedStop, Overlap, likeness_to, shown_overlap};
 use super::run_end::{overruled, overrules};
 use super::stop::{Cause, Stop, StoppedMerge};
 use super::withdrawn::WithdrawnChange;
@@ -14,7 +14,7 @@ use crate::context::StepContext;
 use crate::error::Error;
 use crate::table::retry::{Attempt, commit};
 use crate::table::rows::{ChainRow, RunRow};
-use crate::workspaces::plan_comparison::Touched;
+use crate::workspaces::plan_comparison::PlanBytes;
 use crate::workspaces::upstream::{UpstreamState, upstream_state};
 
 /// Notes that the merge `id` is held back in a workspace by `cause`, or with `None` that it no longer is.
@@ -45,12 +45,12 @@ pub async fn note_merge(
 
 /// Ends those of `candidates` whose change `plan` does not have. The caller knows that it has planned the newest commit of the target branch.
 pub async fn end_absent(context: &StepContext<'_>, plan: &Run, candidates: &[&Stop]) -> Result<(), Error> {
-    let touched = Touched::by_run(context.objects, plan).await;
+    let bytes = PlanBytes::read(context.objects, plan).await;
+    let parsed = bytes.parse();
     let moves = Stops::load(context.store, &plan.workspace).await?.moves;
     let mut absent = Vec::new();
     for stop in candidates.iter().copied().filter(|stop| stop.can_end_by(plan)) {
-        let stopped = touched_by(context, stop).await?;
-        let found = Box::pin(likeness_to(context, &moves, (stop, &stopped), (plan, &touched))).await?;
+        let (stopped, found) = Box::pin(likeness_to(context, &moves, stop, &parsed)).await?;
         if !found.changed.may_overlap(&stopped) {
             absent.push(stop.clone());
         }

@@ -4,7 +4,6 @@ use std::collections::BTreeSet;
 
 use plangate_base::ids::RunId;
 use plangate_base::purpose::PullRequestId;
-use plangate_base::types::Kind;
 use plangate_findings::{Detail, Finding, FindingCode};
 use plangate_records::run::Run;
 use serde::{Deserialize, Serialize};
@@ -18,7 +17,7 @@ use crate::ports::store::Store;
 use crate::pull_requests::records;
 use crate::table::rows::RunRow;
 use crate::workspaces::branch_facts::{BranchFacts, BranchHead};
-use crate::workspaces::plan_comparison::{Likeness, Moves, Touched, keeps, likeness};
+use crate::workspaces::plan_comparison::{Likeness, Moves, ParsedPlan, PlanBytes, StoppedPlan, Touched, keeps};
 
 /// How much of a stopped change a run may bring back.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -56,14 +55,13 @@ impl ComparedStop {
     }
 }
 
-/// Compares `run` with each open stop that is not in `compared` yet. Returns a finding for each, unless the run is known to change
-/// nothing that the stopped change has touched.
-pub(super) async fn compare(
+/// The open stops that concern `run` and are not in `compared` yet. Those that have ended leave `compared`.
+pub(super) async fn uncompared<'s>(
     context: &StepContext<'_>,
-    stops: &Stops,
+    stops: &'s Stops,
     run: &Run,
     compared: &mut Vec<ComparedStop>,
-) -> Result<Vec<Finding>, Error> {
+) -> Result<Vec<&'s Stop>, Error> {
     compared.retain(|known| stops.open().iter().any(|stop| known.is_about(stop)));
     let is_new = |stop: &&Stop| !compared.iter().any(|known| known.is_about(stop));
     let mut new: Vec<&Stop> = stops
@@ -72,21 +70,24 @@ pub(super) async fn compare(
         .filter(is_new)
         .filter(|stop| !contains_fix(run, stop) && !stop.is_renewed_by(run))
         .collect();
-    if run.kind != Kind::Applicable || run.unlocks() || new.is_empty() {
-        return Ok(Vec::new());
-    }
-
     if new.iter().any(|stop| stop.cause.is_withdrawal()) {
         let facts = BranchFacts::find(context.store, run).await?;
         new.retain(|stop| !stop.cause.is_withdrawal() || !is_of_later_merge(facts.as_ref(), stop));
     }
+    Ok(new)
+}
 
-    let touched = Touched::by_run(context.objects, run).await;
+/// Returns a finding for each of `stops`, unless the run is known to change nothing that the stopped change has touched.
+pub(super) async fn compare(
+    context: &StepContext<'_>,
+    moves: &Moves,
+    stops: &[&Stop],
+    (run, plan): (&Run, &ParsedPlan<'_>),
+    compared: &mut Vec<ComparedStop>,
+) -> Result<Vec<Finding>, Error> {
     let mut findings = Vec::new();
-    for stop in new {
-        let stopped = touched_by(context, stop).await?;
-        let Likeness { changed, returning } =
-            Box::pin(likeness_to(context, &stops.moves, (stop, &stopped), (run, &touched))).await?;
+    for &stop in stops {
+        let (stopped, Likeness { changed, returning }) = Box::pin(likeness_to(context, moves, stop, plan)).await?;
         let remaining = stopped.without(&changed);
         // Other runs may have applied the rest since, and the pull request itself has all that is left of its change.
         let is_own = !stop.has_older
@@ -127,23 +128,17 @@ pub(super) fn is_of_later_merge(facts: Option<&BranchFacts>, stop: &Stop) -> boo
         && facts.later.iter().any(|change| change.pull_request == Some(id.number))
 }
 
-/// Compares a run with a stop. Each comes with the addresses that it touches.
+/// Returns the addresses that `stop` concerns, and how `plan` relates to it.
 pub(super) async fn likeness_to(
     context: &StepContext<'_>,
     moves: &Moves,
-    (stop, stopped): (&Stop, &Touched),
-    (run, touched): (&Run, &Touched),
-) -> Result<Likeness, Error> {
-    let touched = moves.with_former(touched, stop.at);
-    if touched.may_overlap(stopped)
-        && !stop.has_older
-        && moves.are_known_since(stop.at)
-        && let Some(plan) = planned(context.store, &stop.run).await?
-        && let Some(found) = likeness(context.objects, (&plan, stop.side()), run, moves).await
-    {
-        return Ok(found);
-    }
-    Ok(Likeness::by_addresses(touched))
+    stop: &Stop,
+    plan: &ParsedPlan<'_>,
+) -> Result<(Touched, Likeness), Error> {
+    let bytes = read_plan(context, stop).await?;
+    let stopped = parse_plan(&bytes, stop);
+    let concerned = stopped.touched.clone();
+    Ok((concerned, StoppedPlan::new(stopped, stop.side(), moves, stop.at).likeness(plan)))
 }
 
 /// How much of `stop` the approvers of `run` were shown.
@@ -157,14 +152,24 @@ pub(super) fn shown_overlap<'a>(run: &Run, compared: &'a [ComparedStop], stop: &
 }
 
 pub(super) async fn touched_by(context: &StepContext<'_>, stop: &Stop) -> Result<Touched, Error> {
-    if let Some(addresses) = &stop.remaining {
-        return Ok(Touched::These(addresses.clone()));
-    }
+    let bytes = read_plan(context, stop).await?;
+    Ok(parse_plan(&bytes, stop).touched)
+}
+
+async fn read_plan(context: &StepContext<'_>, stop: &Stop) -> Result<PlanBytes, Error> {
     let planned = if stop.has_older { None } else { planned(context.store, &stop.run).await? };
     Ok(match planned {
-        Some(run) => Touched::by_run(context.objects, &run).await,
-        None => Touched::Unknown,
+        Some(run) => PlanBytes::read(context.objects, &run).await,
+        None => PlanBytes::UNKNOWN,
     })
+}
+
+fn parse_plan<'a>(bytes: &'a PlanBytes, stop: &Stop) -> ParsedPlan<'a> {
+    let mut plan = bytes.parse();
+    if let Some(addresses) = &stop.remaining {
+        plan.touched = Touched::These(addresses.clone());
+    }
+    plan
 }
 
 /// The run, if it has a projection, or else the plan of the same bundle that it was proposed from.

@@ -9,17 +9,17 @@ use crate::error::Error;
 use crate::workspaces::plan_comparison::Move;
 
 impl Stops {
-    /// Remembers the moves of `run`, whose apply has ended. Also a failed one may have saved them.
+    /// Remembers the moves of `run`, whose apply has ended. Also a failed one may have saved them, and an older plan can still be stopped.
     pub(super) async fn follow_moves(&mut self, context: &StepContext<'_>, run: &Run) -> Result<(), Error> {
-        let has_any = !self.open().is_empty() || !self.rejected.all().is_empty() || !self.withdrawn.is_empty();
-        if !has_any || run.apply.is_none() || run.projection.is_none() {
+        if run.apply.is_none() || run.projection.is_none() {
             return Ok(());
         }
-        let Some(applied) = Move::in_plan_of(context.objects, run).await else {
+        let Some(applied) = Move::in_plan_of(context.objects, run, context.now).await else {
             self.moves.lose(context.now);
             return Ok(());
         };
-        if applied.is_empty() {
+        self.moves.add(applied);
+        if self.moves.fit() {
             return Ok(());
         }
 
@@ -27,7 +27,7 @@ impl Stops {
         for stop in self.open().iter().chain(self.rejected.all()) {
             stopped.push(touched_by(context, stop).await?);
         }
-        self.moves.add(applied, &stopped, context.now);
+        self.moves.prune(&stopped, context.now);
         Ok(())
     }
 }

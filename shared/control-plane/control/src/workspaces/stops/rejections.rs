@@ -5,19 +5,18 @@ use std::collections::BTreeSet;
 
 use plangate_base::ids::RunId;
 use plangate_base::time::Timestamp;
-use plangate_base::types::Kind;
 use plangate_findings::{Detail, Finding, FindingCode};
 use plangate_records::run::{Actor, Run};
 use serde::{Deserialize, Serialize};
 
-use super::Stops;
-use super::findings::{ComparedStop, Overlap, likeness_to, touched_by};
+use super::findings::{Overlap, likeness_to};
 use super::stop::{Cause, Stop, can_be_stored};
+use super::{Compared, Stops};
 use crate::conditions::shown::ShownReasons;
 use crate::context::StepContext;
 use crate::error::Error;
 use crate::ports::store::Store;
-use crate::workspaces::plan_comparison::{Moves, Touched};
+use crate::workspaces::plan_comparison::{Likeness, Moves, ParsedPlan};
 
 /// Each costs a run the reading of a redacted plan.
 const MAX_REJECTIONS: usize = 20;
@@ -82,36 +81,33 @@ impl Rejections {
         });
     }
 
-    /// Compares `run` with each rejection that is not in `compared` yet, and returns a finding for each that it may bring back.
-    /// The stops in `reported` have findings of their own.
-    pub(super) async fn compare(
-        &self,
-        context: &StepContext<'_>,
-        moves: &Moves,
-        reported: &[ComparedStop],
-        run: &Run,
-        compared: &mut ComparedRejections,
-    ) -> Result<Vec<Finding>, Error> {
-        let mut findings = Vec::new();
-        if run.kind != Kind::Applicable || run.unlocks() {
-            return Ok(findings);
-        }
-        for rejection in &self.0 {
-            if compared.overlap(rejection).is_some() {
-                continue;
-            }
-            let overlap = Box::pin(overlap(context, moves, rejection, run)).await?;
-            let detail = match overlap {
-                Overlap::Nothing => None,
-                _ if reported.iter().any(|stop| stop.reports(rejection)) => None,
-                Overlap::Part(_) => Some(Detail::RepeatsPartOfStopped(rejection.to_string())),
-                Overlap::Whole => Some(Detail::RepeatsStopped(rejection.to_string())),
-            };
-            findings.extend(detail.map(|detail| Finding::plan(FindingCode::StoppedChange).with(detail)));
-            compared.0.push(ComparedRejection { run: rejection.run.clone(), has_older: rejection.has_older, overlap });
-        }
-        Ok(findings)
+    pub(super) fn uncompared(&self, compared: &ComparedRejections) -> Vec<&Stop> {
+        self.0.iter().filter(|rejection| compared.overlap(rejection).is_none()).collect()
     }
+}
+
+/// Returns a finding for each of `rejections` that `plan` may bring back, unless one of the `compared` stops has that finding.
+pub(super) async fn compare(
+    context: &StepContext<'_>,
+    moves: &Moves,
+    rejections: &[&Stop],
+    plan: &ParsedPlan<'_>,
+    compared: &mut Compared,
+) -> Result<Vec<Finding>, Error> {
+    let mut findings = Vec::new();
+    for &rejection in rejections {
+        let overlap = Box::pin(overlap(context, moves, rejection, plan)).await?;
+        let detail = match overlap {
+            Overlap::Nothing => None,
+            _ if compared.stops.iter().any(|stop| stop.reports(rejection)) => None,
+            Overlap::Part(_) => Some(Detail::RepeatsPartOfStopped(rejection.to_string())),
+            Overlap::Whole => Some(Detail::RepeatsStopped(rejection.to_string())),
+        };
+        findings.extend(detail.map(|detail| Finding::plan(FindingCode::StoppedChange).with(detail)));
+        let result = ComparedRejection { run: rejection.run.clone(), has_older: rejection.has_older, overlap };
+        compared.rejections.0.push(result);
+    }
+    Ok(findings)
 }
 
 /// Who has rejected a change that `run` may bring back whole, and that has no stop because it was not on the branch then.
@@ -129,10 +125,13 @@ pub async fn repeated_rejection(store: &dyn Store, run: &Run) -> Result<Option<S
     Ok(stops.rejected.0.iter().rfind(is_repeated).map(|rejection| rejection.by.clone()))
 }
 
-async fn overlap(context: &StepContext<'_>, moves: &Moves, rejection: &Stop, run: &Run) -> Result<Overlap, Error> {
-    let concerned = touched_by(context, rejection).await?;
-    let touched = Touched::by_run(context.objects, run).await;
-    let returning = likeness_to(context, moves, (rejection, &concerned), (run, &touched)).await?.returning;
+async fn overlap(
+    context: &StepContext<'_>,
+    moves: &Moves,
+    rejection: &Stop,
+    plan: &ParsedPlan<'_>,
+) -> Result<Overlap, Error> {
+    let (concerned, Likeness { returning, .. }) = likeness_to(context, moves, rejection, plan).await?;
     if !returning.may_overlap(&concerned) {
         return Ok(Overlap::Nothing);
     }

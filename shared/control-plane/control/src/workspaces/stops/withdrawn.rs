@@ -15,7 +15,7 @@ use crate::table::retry::{Attempt, commit};
 use crate::table::rows::RunRow;
 use crate::workspaces::apply_history::ApplyHistory;
 use crate::workspaces::branch_facts::BranchFacts;
-use crate::workspaces::plan_comparison::{Moves, StoppedSide, Touched, likeness, undoes};
+use crate::workspaces::plan_comparison::{Moves, ParsedPlan, PlanBytes, StoppedPlan, StoppedSide, Touched, undoes};
 
 const MAX_REMEMBERED_CHANGES: usize = 50;
 
@@ -81,29 +81,27 @@ impl WithdrawnChange {
         &self,
         context: &StepContext<'_>,
         moves: &Moves,
-        (run, touched): (&Run, &Touched),
+        plan: &ParsedPlan<'_>,
     ) -> Result<bool, Error> {
         let StepContext { store, objects, .. } = *context;
-        let Some(id) = self.run.as_ref().filter(|_| moves.are_known_since(self.at)) else { return Ok(true) };
+        let Some(id) = &self.run else { return Ok(true) };
         let Some(withdrawn) = planned(store, id).await? else {
             return Ok(!self.is_preview && self.approved_in.is_none());
         };
-        let concerned = Touched::by_run(objects, &withdrawn).await;
-        if !moves.with_former(touched, self.at).may_overlap(&concerned) {
+        let bytes = PlanBytes::read(objects, &withdrawn).await;
+        let withdrawn = StoppedPlan::new(bytes.parse(), self.side, moves, self.at);
+        if !withdrawn.may_return_in(plan) {
             return Ok(false);
         }
 
-        let may_return = async |run: &Run| {
-            let found = likeness(objects, (&withdrawn, self.side), run, moves).await;
-            found.is_none_or(|found| found.returning.may_overlap(&concerned))
-        };
-        if let Some(approved) = &self.approved_in
+        // Without the moves, every approved plan would seem to have accepted the change.
+        if let Some(approved) = self.approved_in.as_ref().filter(|_| withdrawn.has_known_moves())
             && let Some(approved) = planned(store, approved).await?
-            && may_return(&approved).await
         {
-            return Ok(false);
+            let approved = PlanBytes::read(objects, &approved).await;
+            return Ok(!withdrawn.may_return_in(&approved.parse()));
         }
-        Ok(may_return(run).await)
+        Ok(true)
     }
 }
 
@@ -124,10 +122,6 @@ impl WithdrawnChanges {
                 oldest.description = format!("a change that was withdrawn on {} or earlier", oldest.at.day());
             }
         }
-    }
-
-    pub(super) const fn is_empty(&self) -> bool {
-        self.0.is_empty()
     }
 
     /// The addresses of each change that has a plan.
@@ -201,12 +195,13 @@ async fn withdrawn_since(
         return Ok(Vec::new());
     }
 
-    let touched = Touched::by_run(context.objects, run).await;
+    let bytes = PlanBytes::read(context.objects, run).await;
+    let plan = bytes.parse();
     let mut named = Vec::new();
     let mut changes = Vec::new();
     for change in later.into_iter().rev() {
         if change.pull_request.is_none_or(|number| !named.contains(&number))
-            && Box::pin(change.may_return_in(context, &stops.moves, (run, &touched))).await?
+            && Box::pin(change.may_return_in(context, &stops.moves, &plan)).await?
         {
             named.extend(change.pull_request);
             changes.push(change.description.clone());

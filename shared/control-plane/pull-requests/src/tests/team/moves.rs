@@ -1,5 +1,6 @@
 //! A move brings no stopped change back, and the stop follows it.
 
+use plangate_api::ChangeState;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{Choice, Run};
 use serde_json::{Value, json};
@@ -80,4 +81,54 @@ async fn an_open_stop_outlasts_a_move_and_still_names_a_rejected_deletion() {
     assert!(!has_stop(&team.applies_with(moved("web", "shop")).await));
     assert_ne!(team.listed_stops().await, "");
     assert!(has_stop(&team.plan_with(resource("shop", None, deletion())).await));
+}
+
+#[tokio::test]
+async fn a_rejection_follows_the_moves_since_its_plan_and_no_earlier_one() {
+    for is_planned_first in [true, false] {
+        let mut team = on_merge_team(false, false).await;
+        team.has_service = false;
+        if !is_planned_first {
+            team.further_change = Some(moved("web", "shop"));
+            team.lands(CLEO, DAN).await;
+            while team.approves(DAN).await {}
+            assert!(team.has_applied_main());
+        }
+        team.further_change = Some(resource("web", None, update("good", "bad", false)));
+        let number = team.opens(ANA).await;
+        let plan = team.plan_of(number);
+        // An overtaken plan can be rejected until the reconciler sets it aside.
+        team.host.get().is_down = true;
+        if is_planned_first {
+            team.applies_with(moved("web", "shop")).await;
+        }
+        assert!(team.decides_on(BOB, plan, Choice::Reject).await);
+        team.host.get().is_down = false;
+
+        for (value, may_return) in [("bad", is_planned_first), ("better", false)] {
+            let plan = team.plan_with(resource("shop", None, update("good", value, false))).await;
+            assert_eq!(has_stop(&plan), may_return, "{value}, planned first: {is_planned_first}");
+        }
+    }
+}
+
+#[tokio::test]
+async fn a_rejected_merge_is_applied_when_its_values_are_at_the_new_address() {
+    for (value, state) in [("bad", ChangeState::Applied), ("better", ChangeState::Rejected)] {
+        let mut team = on_merge_team(false, false).await;
+        team.has_service = false;
+        team.further_change = Some(resource("web", None, update("good", "bad", false)));
+        let number = team.lands(ANA, DAN).await;
+        assert!(team.decides(BOB, Choice::Reject).await);
+
+        for change in [moved("web", "shop"), resource("shop", None, update("good", value, false))] {
+            assert_eq!(team.checklist(number).await.state, ChangeState::Rejected);
+            team.further_change = Some(change);
+            team.lands(CLEO, DAN).await;
+            while team.approves(DAN).await {}
+            team.webhook(number).await;
+        }
+        assert!(team.has_applied_main());
+        assert_eq!(team.checklist(number).await.state, state);
+    }
 }

@@ -1,6 +1,8 @@
 //! A heading claims only what holds for every workspace, and no failure hides what an earlier apply has done.
 
 use plangate_api::{ChangeState, Checklist};
+use plangate_base::purpose::PullRequestId;
+use plangate_control::pull_requests::checklists::Checklists;
 use plangate_control::workspaces::apply_history::ApplyHistory;
 use plangate_records::run::Choice;
 
@@ -8,7 +10,7 @@ use super::interfaces::words;
 use crate::tests::team::gate::Team;
 use crate::tests::team::repository::Method;
 use crate::tests::team::shop::{Line, shop_team};
-use crate::tests::world::{ANA, APP, BILLING, BOB, CLEO, DAN, NETWORK, workspace};
+use crate::tests::world::{ANA, APP, BILLING, BOB, CLEO, DAN, NETWORK, id, workspace};
 
 const TWO_WORKSPACES: [Line<'static>; 2] = [(NETWORK, "size", "2"), (BILLING, "budget", "200")];
 const FOUR_VALUES: [Line<'static>; 4] =
@@ -93,6 +95,14 @@ async fn a_rejected_change_that_is_reverted_is_not_applied() {
             assert_eq!(team.check_marks(number).await, [false; 2], "{texts:#?}");
             team.assert_all_say(number, &["applied in network", "rejected in billing"]).await;
             assert!(texts.iter().all(|text| !text.contains("Since then: applied.")), "{texts:#?}");
+
+            // What the console's page reads.
+            let stored = Checklists::load(&team.world.store, &PullRequestId { number, ..id() }).await.unwrap();
+            let [network, billing] = [NETWORK, BILLING].map(|place| team.run_for_merge(number, &workspace(place)));
+            let ending = stored.ending(&billing).unwrap();
+            assert!(ending.contains(&format!("#{}", number + 1)), "{ending}");
+            assert!(words(&texts[0]).contains(&words(ending)), "{ending}: {texts:#?}");
+            assert_eq!(stored.ending(&network), None);
         }
     }
 }
@@ -111,6 +121,58 @@ async fn a_later_apply_counts_for_a_rejected_change_only_if_it_has_its_values() 
         assert_eq!(team.value(BILLING, "budget") == "200", state == ChangeState::Applied);
         assert_eq!(team.checklist(number).await, Checklist::from_steps(Vec::new(), state));
         team.assert_same_everywhere(number, line.1).await;
+    }
+}
+
+#[tokio::test]
+async fn a_rejected_change_is_applied_only_when_all_of_it_is_shown_to_be() {
+    let (revert, other) = ((BILLING, "budget", "100"), (BILLING, "report", "on"));
+    for (case, line, state) in [
+        ("partly reverted", revert, ChangeState::Rejected),
+        ("partly reverted after a new plan", revert, ChangeState::Rejected),
+        ("unreadable", other, ChangeState::Rejected),
+        ("whole", other, ChangeState::Applied),
+    ] {
+        let mut team = shop_team(false).await;
+        let number = team.lands_change(ANA, &FOUR_VALUES[..2]).await;
+        let rejected = team.waiting_in(BILLING).await.unwrap();
+        assert!(team.decides_in(BILLING, DAN, Choice::Reject).await);
+        match case {
+            "unreadable" => team.world.objects.replace(&rejected.projection.unwrap().object.key, b"lost"),
+            "partly reverted after a new plan" => team.says(number, ANA, "plan").await,
+            _ => {}
+        }
+        team.lands_change(ANA, &[line]).await;
+        while team.approves(DAN).await {}
+        team.webhook(number).await;
+
+        assert_eq!(team.value(BILLING, "alarm"), "on", "{case}");
+        assert_eq!(team.checklist(number).await, Checklist::from_steps(Vec::new(), state), "{case}");
+        team.assert_same_everywhere(number, case).await;
+        let [comment, ..] = team.texts(number).await;
+        assert_eq!(comment.contains("may have made"), state == ChangeState::Rejected, "{case}: {comment}");
+        assert!(!comment.contains("before it was applied"), "{case}: {comment}");
+    }
+}
+
+#[tokio::test]
+async fn what_has_become_of_a_rejected_change_outlasts_the_history_of_applies() {
+    for (line, state) in
+        [((BILLING, "budget", "150"), ChangeState::Rejected), ((BILLING, "alarm", "on"), ChangeState::Applied)]
+    {
+        let mut team = shop_team(false).await;
+        let number = team.lands_change(ANA, &[(BILLING, "budget", "200")]).await;
+        assert!(team.decides_in(BILLING, DAN, Choice::Reject).await);
+        team.lands_change(ANA, &[line]).await;
+        while team.approves(DAN).await {}
+        for report in 0..20 {
+            team.lands_change(ANA, &[(BILLING, "report", &report.to_string())]).await;
+            while team.approves(DAN).await {}
+        }
+        team.webhook(number).await;
+
+        assert_eq!(team.value(BILLING, "report"), "19");
+        assert_eq!(team.checklist(number).await, Checklist::from_steps(Vec::new(), state));
     }
 }
 
