@@ -109,6 +109,10 @@ impl PlanJson {
 
     /// Says what the file is instead of plan JSON, and how to get the right one.
     pub fn explain(&self, error: &DocumentError) -> FileError {
+        if let DocumentError::NameTooLong { .. } = error {
+            return self
+                .error(&format!("{error}; shorten it, or remove the resource from the state ({})", error.reason()));
+        }
         let detail = diagnose(&self.bytes, &self.path.to_string_lossy());
         let detail = detail.unwrap_or_else(|| format!("{error}; pass the whole, unchanged output of `show -json`"));
         self.error(&format!("{detail} ({})", error.reason()))

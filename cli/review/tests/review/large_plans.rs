@@ -68,16 +68,33 @@ fn unchanged_holders_use_up_no_steps() {
     }
 }
 
+#[test]
+fn a_change_of_a_policy_that_a_thousand_roles_share_has_the_findings_of_a_small_plan() {
+    for pattern in ["arn:aws:sqs:eu-west-1:111122223333:team-#", "arn:aws:sqs:*:*:*-team#-*"] {
+        let shared: Vec<_> = (0..120).map(|team| pattern.replace('#', &team.to_string())).collect();
+        let [few, many] = [3, 1000].map(|count| {
+            let mut plan = functions(count, &shared);
+            let change = &mut plan["resource_changes"][0]["change"];
+            change["actions"] = json!(["update"]);
+            change["after"]["policy"] = policy(&READ_QUEUE, &shared[1..]).into();
+            let found = findings(&Project::with_plan(&plan));
+            found.iter().map(|one| json!([one["severity"], one["reasons"]])).collect::<Vec<_>>()
+        });
+        assert!(few.contains(&json!(["high", ["access-missing"]])), "{few:?}");
+        assert_eq!(few, many, "{pattern}");
+    }
+}
+
 /// Plans that each exhaust another limit.
 fn too_large() -> [Value; 4] {
-    let slow = |length| Vec::from_iter((0..2).map(|end| arn("sqs", &format!("*{}{end}*", "q".repeat(length)))));
+    let slow = |length| Vec::from_iter((0..2).map(|end| arn("sqs", &format!("*{}{end}*", "?".repeat(length)))));
     let mut every_role = functions(300, &slow(8000));
     let changes = every_role["resource_changes"].as_array_mut().unwrap();
     for function in changes.iter_mut().filter(|one| one["type"] == "aws_lambda_function") {
         function["change"]["actions"] = json!(["update"]);
         function["change"]["after"]["timeout"] = 20.into();
     }
-    let long_pattern = functions(1, &[format!("*{}*", "q".repeat(30_000))]);
+    let long_pattern = functions(1, &[format!("*{}*", "?".repeat(30_000))]);
 
     let rule = |port| json!({ "security_group_id": "sg-1", "ip_protocol": "tcp", "from_port": port, "to_port": port, "cidr_ipv4": "10.0.0.0/8" });
     let delete =
@@ -121,5 +138,16 @@ fn a_long_name_is_found_whole() {
         let queue = row("aws_sqs_queue.a", "delete", &json!({ "arn": name }), &Value::Null);
         let project = Project::with_plan(&plan([queue, same("aws_sns_topic.b", &json!({ "target": used }))]));
         assert_eq!(json!(findings(&project)).to_string().contains("aws_sns_topic.b"), is_user);
+    }
+}
+
+#[test]
+fn only_a_name_over_the_limit_is_refused() {
+    for (attribute, length, code) in
+        [("name", 2 << 20, 0), ("name", (2 << 20) + 1, 1), ("id", 8 << 20, 1), ("policy", 3 << 20, 0)]
+    {
+        let queue = same("aws_sqs_queue.a", &json!({ attribute: "q".repeat(length) }));
+        let printed = Project::with_plan(&plan([queue])).review("plan.json");
+        assert_eq!((printed.code, printed.err.contains("plan-unparseable")), (code, code == 1), "{attribute} {length}");
     }
 }

@@ -81,6 +81,12 @@ pub enum DocumentError {
         /// The path to the error, made of keys that the plan format defines and of positions. Empty at the top level.
         path: String,
     },
+    /// No provider writes such a name, and every check and interface would copy it.
+    #[error("a resource has an `id`, an `arn` or a `name` over the limit of 2 MiB{}", in_path(.path))]
+    NameTooLong {
+        /// The section of the plan, and the position in it.
+        path: String,
+    },
     /// The format version is missing, or is not 1.
     #[error("the plan JSON's `format_version` is missing or is not 1.x, the only format that plangate supports")]
     FormatUnsupported,
@@ -100,7 +106,7 @@ impl DocumentError {
     /// The stable code for records, findings and responses.
     pub const fn reason(&self) -> &'static str {
         match self {
-            Self::Unparseable { .. } => "plan-unparseable",
+            Self::Unparseable { .. } | Self::NameTooLong { .. } => "plan-unparseable",
             Self::FormatUnsupported => "plan-format-unsupported",
             Self::Errored => "plan-errored",
             Self::Inconsistent => "plan-inconsistent",
@@ -110,10 +116,11 @@ impl DocumentError {
 
 impl From<Box<ReadError>> for DocumentError {
     fn from(error: Box<ReadError>) -> Self {
-        if error.problem == UNSUPPORTED_FORMAT {
-            return Self::FormatUnsupported;
+        match error.problem {
+            UNSUPPORTED_FORMAT => Self::FormatUnsupported,
+            LONG_NAME => Self::NameTooLong { path: error.path },
+            problem => Self::Unparseable { problem, offset: error.offset, path: error.path },
         }
-        Self::Unparseable { problem: error.problem, offset: error.offset, path: error.path }
     }
 }
 
@@ -127,6 +134,7 @@ pub struct Program {
 }
 
 const UNSUPPORTED_FORMAT: &str = "an unsupported format version";
+const LONG_NAME: &str = "a name that is too long";
 
 /// Whether a plan changes anything, as the document and the exit code of the engine agree.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -169,6 +177,7 @@ impl<'a> PlanDocument<'a> {
     /// state document, a log line before the object, text after it, a duplicate key in an object that is read, a mask
     /// with a value that is not a boolean.
     /// [`DocumentError::FormatUnsupported`] if the format version is missing or is not 1.
+    /// [`DocumentError::NameTooLong`] if the name of a resource is over its limit.
     pub fn parse_untrusted(bytes: &'a [u8]) -> Result<Self, DocumentError> {
         let mut reader = Reader::new(bytes)?;
         let mut has_format = false;

@@ -233,7 +233,7 @@ impl PolicyChecks {
                 findings.extend(checked.is_over_budget.then(over_budget));
             }
             Err(error) => findings.push(Finding::plan(match error {
-                DocumentError::Unparseable { .. } => FindingCode::PlanUnparseable,
+                DocumentError::Unparseable { .. } | DocumentError::NameTooLong { .. } => FindingCode::PlanUnparseable,
                 DocumentError::FormatUnsupported => FindingCode::PlanFormatUnsupported,
                 DocumentError::Errored => FindingCode::PlanErrored,
                 DocumentError::Inconsistent => FindingCode::PlanInconsistent,

@@ -403,7 +403,7 @@ pub(crate) fn guard_context(pinned: &PinnedWorkspace) -> GuardContext {
 
 const fn reason_of(error: &DocumentError) -> FailureReason {
     match error {
-        DocumentError::Unparseable { .. } => FailureReason::PlanUnparseable,
+        DocumentError::Unparseable { .. } | DocumentError::NameTooLong { .. } => FailureReason::PlanUnparseable,
         DocumentError::FormatUnsupported => FailureReason::PlanFormatUnsupported,
         DocumentError::Errored => FailureReason::PlanErrored,
         DocumentError::Inconsistent => FailureReason::PlanInconsistent,

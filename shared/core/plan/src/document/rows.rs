@@ -3,11 +3,14 @@
 use std::borrow::Cow;
 
 use crate::actions::Actions;
+use crate::document::LONG_NAME;
 use crate::document::details::RowDetails;
 use crate::document::facts::{GuardFacts, RowFacts};
 use crate::json::{ReadResult, Reader};
 use crate::mask::{Mask, RecentMasks};
 use crate::value::{RawValue, Value};
+
+const MAX_NAME_BYTES: usize = 2 * 1024 * 1024;
 
 /// The planned changes, in document order.
 #[derive(Clone, Default)]
@@ -271,6 +274,9 @@ pub(super) fn read_row<'a>(
     })?;
     let missing = |problem| reader.error(problem);
     let ((actions, masks, sides), json) = change.ok_or_else(|| missing("an entry without `change`, ending"))?;
+    if [sides.before, sides.after].into_iter().flatten().any(has_long_name) {
+        return Err(reader.error(LONG_NAME));
+    }
     facts.not_understood |= details.not_understood;
     let row = Row {
         address: address.ok_or_else(|| missing("an entry without `address`, ending"))?,
@@ -282,6 +288,12 @@ pub(super) fn read_row<'a>(
         sides,
     };
     Ok((row, facts))
+}
+
+fn has_long_name(side: RawValue<'_>) -> bool {
+    let names = || side.parse_fields(|key| matches!(key, "arn" | "id" | "name"));
+    side.source().len() > MAX_NAME_BYTES
+        && names().is_ok_and(|names| names.texts().any(|name| name.len() > MAX_NAME_BYTES))
 }
 
 type ReadChange<'a> = (Actions, Option<Box<Masks<'a>>>, RawSides<'a>);

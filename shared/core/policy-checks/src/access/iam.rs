@@ -8,9 +8,7 @@ mod glob;
 mod losses;
 mod metadata;
 mod name_set;
-mod parsed_policies;
 mod policy;
-
 mod principal;
 mod reductions;
 mod requests;
@@ -19,11 +17,10 @@ mod sentences;
 mod severity;
 
 pub(crate) use allowed_actions::AllowedActions;
-pub(super) use compare::widens;
+pub(super) use compare::{beyond, widens};
 pub(super) use gains::{REDACTED, gains, lockout, new_callers};
 pub(super) use losses::{LossContext, allows_all, ends_full_access, is_person, losses, new_denials};
 pub(super) use name_set::Unclear;
-pub(crate) use parsed_policies::ParsedPolicies;
 pub(crate) use policy::IamPolicy;
 pub(super) use reductions::reductions;
 pub(crate) use requests::{Caller, Request, Ruling};

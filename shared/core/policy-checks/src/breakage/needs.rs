@@ -9,7 +9,6 @@ mod traffic;
 
 use std::cell::{LazyCell, RefCell};
 use std::collections::{BTreeMap, BTreeSet};
-use std::rc::Rc;
 
 use plangate_catalog::need::Need;
 use plangate_findings::{Finding, FindingCode, Parties};
@@ -20,8 +19,8 @@ use super::clauses::Scope;
 use super::record;
 use super::values::{entered, is_unseen};
 use super::workspace::{Kept, Object, Side, Workspace};
+use crate::access::StepBudget;
 use crate::access::losses::gives_access;
-use crate::access::{ParsedPolicies, StepBudget};
 
 pub(super) const ROLE: &str = "aws_iam_role";
 
@@ -74,8 +73,7 @@ pub(super) fn check(workspace: &Workspace<'_, '_>, budget: &StepBudget) -> Vec<F
         return Vec::new();
     }
 
-    let parsed = Rc::default();
-    let [before, after] = [Side::Before, Side::After].map(|side| Judge::new(workspace, side, &parsed, budget));
+    let [before, after] = [Side::Before, Side::After].map(|side| Judge::new(workspace, side, budget));
     let each = || holders.iter().flat_map(|holder| holder.needs.iter().map(move |need| (holder, need)));
 
     let mut unmet = Vec::new();
@@ -140,11 +138,11 @@ fn matters(kind: &str) -> bool {
 }
 
 impl<'w, 'm, 'd> Judge<'w, 'm, 'd> {
-    fn new(workspace: &'w Workspace<'m, 'd>, side: Side, parsed: &Rc<ParsedPolicies>, budget: &StepBudget) -> Self {
+    fn new(workspace: &'w Workspace<'m, 'd>, side: Side, budget: &StepBudget) -> Self {
         Self {
             workspace,
             side,
-            policies: Policies::new(workspace, side, Rc::clone(parsed), budget.another()),
+            policies: Policies::new(workspace, side, budget.another()),
             traffic: Traffic::new(workspace, side),
         }
     }

@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use crate::access::iam::condition::Condition;
+use crate::access::iam::name_set::NameSet;
 use crate::access::iam::policy::{IamPolicy, Statement};
 use crate::access::step_budget::StepBudget;
 
@@ -20,11 +21,54 @@ pub(in crate::access) fn widens(before: &IamPolicy, after: &IamPolicy, budget: &
     !after.with_effect(true).iter().all(|allow| is_covered(allow, &known, budget))
 }
 
+/// `policy` without the resources on which `other` allows an identity as much.
+pub(in crate::access) fn beyond(policy: &IamPolicy, other: &IamPolicy, budget: &StepBudget) -> IamPolicy {
+    let allowed = other.with_effect(true);
+    let rest = |statement: &Statement| {
+        if statement.allow && statement.principals == NameSet::Unnamed {
+            on_uncovered_resources(statement, &allowed, &|_| false, budget)
+        } else {
+            Some(statement.clone())
+        }
+    };
+    policy.statements().filter_map(rest).collect()
+}
+
+/// `statement` with only the resources on which `others` do not cover it, and whose names are not ignored. `None` if none is left.
+pub(super) fn on_uncovered_resources(
+    statement: &Statement,
+    others: &[&Statement],
+    is_ignored: &dyn Fn(&str) -> bool,
+    budget: &StepBudget,
+) -> Option<Statement> {
+    if is_covered(statement, others, budget) {
+        return None;
+    }
+    let mut part = statement.clone();
+    let NameSet::In(all) = &statement.resources else { return Some(part) };
+    part.size = part.size.saturating_sub(statement.resource_names.iter().map(String::len).sum());
+
+    let (mut resources, mut names) = (Vec::new(), Vec::new());
+    for (resource, name) in all.iter().zip(&statement.resource_names) {
+        part.resources = NameSet::In(vec![resource.clone()]);
+        let is_open = || !budget.spend_many(part.size) || !is_covered(&part, others, budget);
+        if !is_ignored(name) && is_open() {
+            resources.push(resource.clone());
+            names.push(name.clone());
+        }
+    }
+    if names.is_empty() {
+        return None;
+    }
+    let size = part.size + names.iter().map(String::len).sum::<usize>();
+    Some(Statement { resources: NameSet::In(resources), resource_names: names, size, ..part })
+}
+
 /// Whether each request that `statement` matches is also matched by one of `others`, regardless of their effect.
 ///
 /// The statement is split into parts with one principal, one action and one resource. Each part must be covered by a
 /// single other statement, whose conditions hold whenever those of `statement` hold.
-pub(super) fn is_covered(statement: &Statement, others: &[Statement], budget: &StepBudget) -> bool {
+pub(super) fn is_covered(statement: &Statement, others: &[&Statement], budget: &StepBudget) -> bool {
     if others.iter().any(|other| {
         (&other.principals, &other.actions, &other.resources, &other.conditions)
             == (&statement.principals, &statement.actions, &statement.resources, &statement.conditions)
@@ -35,7 +79,7 @@ pub(super) fn is_covered(statement: &Statement, others: &[Statement], budget: &S
         let implied = |one| statement.conditions.iter().any(|known| Condition::holds_where(one, known, budget));
         other.conditions.iter().all(implied)
     };
-    let others: Vec<&Statement> = others.iter().filter(conditions_hold).collect();
+    let others: Vec<&Statement> = others.iter().copied().filter(conditions_hold).collect();
     // For each part, the set of statements that cover it. Parts with equal sets are checked only once.
     let covering_sets = |covers: &dyn Fn(&Statement) -> Vec<bool>| -> BTreeSet<Vec<bool>> {
         let by_statement: Vec<Vec<bool>> = others.iter().map(|other| covers(other)).collect();

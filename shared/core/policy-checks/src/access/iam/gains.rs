@@ -39,7 +39,7 @@ const ORDINARY_USE: &str = "dynamodb:getitem dynamodb:putitem ecr:batchgetimage 
 
 /// The statements of `policy` with this effect that `known` does not cover. Each has only the principals
 /// and actions that are not covered.
-pub(super) fn uncovered(policy: &IamPolicy, allow: bool, known: &[Statement], budget: &StepBudget) -> Vec<Statement> {
+pub(super) fn uncovered(policy: &IamPolicy, allow: bool, known: &[&Statement], budget: &StepBudget) -> Vec<Statement> {
     let reduced = |whole: &Statement| {
         let mut rest = whole.clone();
         // Each test copies the statement.
@@ -58,7 +58,7 @@ pub(super) fn uncovered(policy: &IamPolicy, allow: bool, known: &[Statement], bu
         }
         rest
     };
-    policy.statements.iter().filter(|one| one.allow == allow && !is_covered(one, known, budget)).map(reduced).collect()
+    policy.statements().filter(|one| one.allow == allow && !is_covered(one, known, budget)).map(reduced).collect()
 }
 
 fn new_grants(before: &IamPolicy, after: &IamPolicy, budget: &StepBudget) -> Vec<Statement> {
@@ -93,7 +93,7 @@ pub(in crate::access) fn gains(
 ) -> Vec<Description> {
     let allowed = before.with_effect(true);
     // If the own account is not known, those count as others that the policy has not admitted so far.
-    let admitted = allowed.iter().flat_map(Statement::named).filter_map(Principal::account);
+    let admitted = allowed.iter().flat_map(|one| one.named()).filter_map(Principal::account);
     let mut own: Vec<&str> = account.map_or_else(|| admitted.collect(), |own| vec![own]);
     own.push(OWN_ACCOUNT);
     let grants = new_grants(before, after, budget).into_iter().map(|grant| {

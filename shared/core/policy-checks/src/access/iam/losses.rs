@@ -55,7 +55,7 @@ struct Caller<'s> {
 pub(in crate::access) fn losses(old: &IamPolicy, remaining: &IamPolicy, context: &LossContext<'_>) -> Vec<Description> {
     let allowed = remaining.with_effect(true);
     let is_changed = |one: &&Statement| one.allow && !is_covered(one, &allowed, context.budget);
-    let changed = old.statements.iter().filter(is_changed);
+    let changed = old.statements().filter(is_changed);
     let lost = changed.flat_map(|statement| match statement.principals {
         NameSet::Unnamed => lost_resources(statement, &allowed, context),
         _ => lost_callers(statement, old, &allowed, context),
@@ -100,8 +100,8 @@ pub(in crate::access) fn ends_full_access(
     let is_whole_service = |name: &str| is_open_by_default && name.ends_with(":*") && !name.starts_with("arn:");
     let has_star = |names: &[String]| names.iter().any(|name| name == "*" || is_whole_service(name));
     let is_full = |one: &Statement| one.allow && has_star(&one.action_names) && has_star(&one.resource_names);
-    let is_first = is_open_by_default && old.statements.is_empty() && !new.statements.is_empty();
-    (is_first || old.statements.iter().any(is_full)) && !remaining.statements.iter().any(is_full)
+    let is_first = is_open_by_default && *old == IamPolicy::empty() && *new != IamPolicy::empty();
+    (is_first || old.statements().any(is_full)) && !remaining.statements().any(is_full)
 }
 
 pub(in crate::access) fn is_person(arn: &str) -> bool {
@@ -122,7 +122,7 @@ fn overlap<T: NamePattern>(one: &NameSet<T>, other: &NameSet<T>, budget: &StepBu
 }
 
 /// The resources, or for `*` the services, on which an identity keeps no action.
-fn lost_resources(statement: &Statement, allowed: &[Statement], context: &LossContext<'_>) -> Vec<Description> {
+fn lost_resources(statement: &Statement, allowed: &[&Statement], context: &LossContext<'_>) -> Vec<Description> {
     let service_of = |action: &String| action.split(':').next().unwrap_or_default().to_ascii_lowercase();
     let services = match statement.actions {
         NameSet::In(_) => BTreeSet::from_iter(statement.action_names.iter().map(service_of)),
@@ -168,22 +168,22 @@ fn lost_resources(statement: &Statement, allowed: &[Statement], context: &LossCo
 fn lost_callers(
     statement: &Statement,
     old: &IamPolicy,
-    allowed: &[Statement],
+    allowed: &[&Statement],
     context: &LossContext<'_>,
 ) -> Vec<Description> {
     // An account that is newly admitted can pass the access on to its roles.
-    let roots = allowed.iter().flat_map(Statement::named).filter(|one| one.name.ends_with(":root"));
-    let new_roots = roots.filter(|root| !old.statements.iter().any(|one| one.named().contains(root)));
+    let roots = allowed.iter().flat_map(|one| one.named()).filter(|one| one.name.ends_with(":root"));
+    let new_roots = roots.filter(|root| !old.statements().any(|one| one.named().contains(root)));
     let new_accounts = BTreeSet::from_iter(new_roots.filter_map(Principal::account));
     let has_own_policy = |caller: &Caller<'_>| {
         let role = caller.principal.name.split_once(":role/").and_then(|(_, path)| path.rsplit('/').next());
-        let grants = role.and_then(context.role_policy).map(|policy| policy.with_effect(true)).unwrap_or_default();
+        let policy = role.and_then(context.role_policy).unwrap_or_default();
         let is_for_all = statement.resource_names.iter().all(|name| name == "*");
         let is_enough = |one: &Statement| {
             overlap(&one.actions, &statement.actions, context.budget)
                 && (is_for_all || overlap(&one.resources, &statement.resources, context.budget))
         };
-        statement.leaves_decision_to_iam(allowed, caller) && grants.iter().any(is_enough)
+        statement.leaves_decision_to_iam(allowed, caller) && policy.with_effect(true).into_iter().any(is_enough)
     };
 
     let mut callers = statement.callers();
@@ -193,7 +193,7 @@ fn lost_callers(
         let is_named_before = |one: &Statement| {
             one.named().iter().all(|named| named.name != "*")
                 && one.conditions.is_empty()
-                && old.statements.contains(one)
+                && old.statements().any(|former| former == one)
         };
         let mut successors = allowed.iter().filter(|one| caller.principal.name != "*" || !is_named_before(one));
         !successors.any(|one| one.may_admit(caller, context.budget))
@@ -274,9 +274,9 @@ impl Statement {
     }
 
     /// A role or a key admits only those whom its own policy names, at least by their account.
-    fn leaves_decision_to_iam(&self, allowed: &[Self], caller: &Caller<'_>) -> bool {
+    fn leaves_decision_to_iam(&self, allowed: &[&Self], caller: &Caller<'_>) -> bool {
         let is_root = |one: &Principal| one.name.ends_with(":root") && one.account() == caller.principal.account();
-        !self.is_trust() && !self.is_of_key() || allowed.iter().flat_map(Self::named).any(is_root)
+        !self.is_trust() && !self.is_of_key() || allowed.iter().flat_map(|one| one.named()).any(is_root)
     }
 
     fn is_trust(&self) -> bool {

@@ -59,7 +59,7 @@ impl<T: NamePattern> NameSet<T> {
     /// Whether this set contains all names of `part`.
     pub(super) fn covers(&self, part: &Self, budget: &StepBudget) -> bool {
         let all_covered = |inner: &[T], outer: &[T]| {
-            inner.iter().all(|one| outer.iter().any(|other| other == one || other.covers(one, budget)))
+            inner.iter().all(|one| outer.contains(one) || outer.iter().any(|other| other.covers(one, budget)))
         };
         match (self, part) {
             (Self::Unnamed, Self::Unnamed) => true,

@@ -1,5 +1,9 @@
 //! IAM policies, read strictly: if any part is not understood, the whole policy is [`Unclear`].
 
+use std::cell::RefCell;
+use std::collections::HashMap;
+use std::rc::Rc;
+
 use plangate_plan::json::Reader;
 use plangate_plan::value::Value;
 
@@ -11,11 +15,24 @@ use crate::access::iam::resource::Resource;
 
 /// The longest policy that is read, in bytes. AWS stores no policy of half this size.
 const MAX_BYTES: usize = 64 * 1024;
+/// After this many bytes of new texts, the cache drops the policies that no check holds.
+const MAX_IDLE_BYTES: usize = 256 * 1024;
 
 /// The version of the policy language that supports variables.
 const WITH_VARIABLES: &str = "2012-10-17";
 /// The version before it, which is also the default.
 const WITHOUT_VARIABLES: &str = "2008-10-17";
+
+thread_local! {
+    /// All checks and passes share it: a parsed policy is far larger than its text, and a thousand roles can have the same one.
+    static PARSED: RefCell<ParsedPolicies> = RefCell::default();
+}
+
+#[derive(Default)]
+struct ParsedPolicies {
+    by_text: HashMap<Box<str>, Result<IamPolicy, Unclear>>,
+    new_bytes: usize,
+}
 
 /// One statement.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -36,7 +53,7 @@ pub(super) struct Statement {
 /// The statements of one policy, or of several policies that apply together.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub(crate) struct IamPolicy {
-    pub(super) statements: Vec<Statement>,
+    statements: Vec<Rc<Statement>>,
 }
 
 impl IamPolicy {
@@ -50,35 +67,56 @@ impl IamPolicy {
         if value.is_empty() { Some(Self::empty()) } else { Self::parse(value.text()?).ok() }
     }
 
+    pub(super) fn statements(&self) -> impl Iterator<Item = &Statement> {
+        self.statements.iter().map(Rc::as_ref)
+    }
+
     /// The statements that allow, or those that deny.
-    pub(super) fn with_effect(&self, allow: bool) -> Vec<Statement> {
-        self.statements.iter().filter(|statement| statement.allow == allow).cloned().collect()
+    pub(super) fn with_effect(&self, allow: bool) -> Vec<&Statement> {
+        self.statements().filter(|statement| statement.allow == allow).collect()
     }
 
     /// The same as a policy.
     pub(in crate::access) fn only(&self, allow: bool) -> Self {
-        Self { statements: self.with_effect(allow) }
+        Self { statements: self.statements.iter().filter(|statement| statement.allow == allow).cloned().collect() }
     }
 
-    /// Parses the text of a policy.
+    /// Parses the text of a policy, unless that has been done before.
     pub(in crate::access) fn parse(text: &str) -> Result<Self, Unclear> {
         if text.len() > MAX_BYTES {
             return Err(Unclear);
         }
+        PARSED.with_borrow_mut(|parsed| {
+            if let Some(known) = parsed.by_text.get(text) {
+                return known.clone();
+            }
+            parsed.new_bytes += text.len();
+            if parsed.new_bytes > MAX_IDLE_BYTES {
+                parsed.by_text.retain(|_, policy| policy.as_ref().is_ok_and(Self::is_shared));
+                parsed.new_bytes = 0;
+            }
+            let policy = Self::read(text);
+            parsed.by_text.insert(text.into(), policy.clone());
+            policy
+        })
+    }
+
+    fn is_shared(&self) -> bool {
+        self.statements.iter().any(|statement| Rc::strong_count(statement) > 1)
+    }
+
+    fn read(text: &str) -> Result<Self, Unclear> {
         let mut reader = Reader::new(text.as_bytes()).map_err(|_| Unclear)?;
         let value = Value::read(&mut reader).map_err(|_| Unclear)?;
         reader.end().map_err(|_| Unclear)?;
-        Self::read(&value)
-    }
 
-    fn read(value: &Value<'_>) -> Result<Self, Unclear> {
-        check_fields(value, &["Version", "Id", "Statement"])?;
+        check_fields(&value, &["Version", "Id", "Statement"])?;
         let variables = match value.field("Version").map(Value::text) {
             Some(Some(WITH_VARIABLES)) => true,
             None | Some(Some(WITHOUT_VARIABLES)) => false,
             Some(_) => return Err(Unclear),
         };
-        let read = |value| Statement::read(value, variables);
+        let read = |value| Statement::read(value, variables).map(Rc::new);
         let statements = match value.field("Statement") {
             Some(Value::Array(items)) => items.iter().map(read).collect::<Result<_, _>>()?,
             Some(item @ Value::Object(_)) => vec![read(item)?],
@@ -120,7 +158,13 @@ impl IamPolicy {
             resource_names: Vec::new(),
             size: action.len(),
         };
-        Ok(Self { statements: vec![statement] })
+        Ok(Self { statements: vec![Rc::new(statement)] })
+    }
+}
+
+impl FromIterator<Statement> for IamPolicy {
+    fn from_iter<I: IntoIterator<Item = Statement>>(statements: I) -> Self {
+        Self { statements: statements.into_iter().map(Rc::new).collect() }
     }
 }
 
@@ -184,4 +228,25 @@ fn check_fields(value: &Value<'_>, names: &[&str]) -> Result<(), Unclear> {
 
 fn patterns<T>(value: &Value<'_>, pattern: impl Fn(&str) -> T) -> Result<Vec<T>, Unclear> {
     Ok(strings(value)?.into_iter().map(pattern).collect())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn parse(number: usize) -> IamPolicy {
+        let statement = format!(r#"{{"Effect":"Allow","Action":"s3:*","Resource":"{number:01000}"}}"#);
+        IamPolicy::parse(&format!(r#"{{"Statement":{statement}}}"#)).unwrap()
+    }
+
+    #[test]
+    fn a_policy_in_use_is_parsed_once_and_others_are_dropped() {
+        let held = parse(0);
+        let idle = Rc::downgrade(&parse(1).statements[0]);
+        assert!(Rc::ptr_eq(&idle.upgrade().unwrap(), &parse(1).statements[0]));
+
+        (2..1000).for_each(|number| drop(parse(number)));
+        assert!(Rc::ptr_eq(&held.statements[0], &parse(0).statements[0]));
+        assert!(idle.upgrade().is_none());
+    }
 }

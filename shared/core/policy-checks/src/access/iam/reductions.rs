@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use plangate_findings::code;
 
-use crate::access::iam::compare::is_covered;
+use crate::access::iam::compare::{is_covered, on_uncovered_resources};
 use crate::access::iam::gains::uncovered;
 use crate::access::iam::losses::LossContext;
 use crate::access::iam::name_set::NameSet;
@@ -29,7 +29,7 @@ pub(in crate::access) fn reductions(
 }
 
 /// Leaves out the public, the callers that are gone altogether, and the objects that are destroyed.
-fn still_wanted(mut lost: Statement, allowed: &[Statement], context: &LossContext<'_>) -> Option<Statement> {
+fn still_wanted(mut lost: Statement, allowed: &[&Statement], context: &LossContext<'_>) -> Option<Statement> {
     let is_public = lost.conditions.is_empty() && lost.named().iter().any(|one| one.name == "*");
     let mut sources = lost.conditions.iter().flat_map(|one| one.required("aws:sourcearn"));
     if is_public || sources.any(|arn| (context.is_destroyed)(arn)) {
@@ -40,29 +40,19 @@ fn still_wanted(mut lost: Statement, allowed: &[Statement], context: &LossContex
         principals.retain(|principal| allowed.iter().any(|one| one.named().contains(principal)));
         principals.first()?;
     }
-    if let NameSet::In(all) = &lost.resources {
-        let named = all.iter().cloned().zip(lost.resource_names.iter().cloned());
-        let is_lost = |one| {
-            let part = || Statement { resources: NameSet::In(vec![one]), ..lost.clone() };
-            context.budget.spend_many(lost.size) && !is_covered(&part(), allowed, context.budget)
-        };
-        let (kept, names): (Vec<_>, Vec<_>) =
-            named.filter(|(one, name)| !(context.is_destroyed)(name) && is_lost(one.clone())).unzip();
-        names.first()?;
-        (lost.resources, lost.resource_names) = (NameSet::In(kept), names);
-    }
-    (!is_covered(&lost, allowed, context.budget)).then_some(lost)
+    on_uncovered_resources(&lost, allowed, context.is_destroyed, context.budget)
 }
 
-fn describe(lost: &Statement, allowed: &[Statement], context: &LossContext<'_>) -> Description {
+fn describe(lost: &Statement, allowed: &[&Statement], context: &LossContext<'_>) -> Description {
     let (who, place) = match lost.named() {
         [] => (context.holder.to_owned(), resources(lost, None, 3)),
         named => (codes(named.iter().map(|Principal { name, .. }| name)), format!(" on {OBJECT}")),
     };
     let actions = actions(lost);
 
-    let unconditional = |one: &Statement| [Statement { conditions: Vec::new(), ..one.clone() }];
-    let successors = allowed.iter().filter(|one| is_covered(lost, &unconditional(one), context.budget));
+    let unconditional = |one: &Statement| Statement { conditions: Vec::new(), ..one.clone() };
+    let conditional = allowed.iter().filter(|one| !one.conditions.is_empty());
+    let successors = conditional.filter(|one| is_covered(lost, &[&unconditional(one)], context.budget));
     let new = successors.flat_map(|one| &one.conditions).filter(|one| !lost.conditions.contains(one));
     let keys = BTreeSet::from_iter(new.map(|one| one.key.as_str()));
 

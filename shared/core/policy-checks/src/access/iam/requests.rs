@@ -43,7 +43,7 @@ pub(crate) enum Ruling {
 impl IamPolicy {
     pub(crate) fn rule_on(&self, request: Request<'_>, budget: &StepBudget) -> Ruling {
         let action = NameSet::In(vec![Glob::pattern(&request.action.to_ascii_lowercase(), false)]);
-        let rulings = self.statements.iter().map(|statement| match statement.allow {
+        let rulings = self.statements().map(|statement| match statement.allow {
             true if statement.may_allow(request, &action, budget) => Ruling::MayAllow,
             false if statement.denies(request, &action, budget) => Ruling::Denies,
             _ => Ruling::Silent,
@@ -54,7 +54,7 @@ impl IamPolicy {
     /// Whether nobody can change this policy of a key again.
     pub(crate) fn locks_key(&self) -> bool {
         let (action, budget) = (NameSet::In(vec![Glob::literal("kms:putkeypolicy", false)]), StepBudget::unlimited());
-        let statements = Vec::from_iter(self.statements.iter().filter(|one| one.actions.covers(&action, &budget)));
+        let statements = Vec::from_iter(self.statements().filter(|one| one.actions.covers(&action, &budget)));
         let admits_identity = |one: &&Statement| {
             matches!(one.principals, NameSet::NotIn(_))
                 || one.named().iter().any(|named| matches!(named.kind, "*" | "AWS"))
@@ -136,6 +136,11 @@ fn may_match(pattern: &str, arn: &str, budget: &StepBudget) -> bool {
         return false;
     }
 
+    let has_only_wildcards = !pattern.contains(['$', HOLE_BRACKETS[0]]) && !arn.contains(['*', '?', HOLE_BRACKETS[0]]);
+    if has_only_wildcards && budget.spend_many(pattern.len().max(arn.len())) && !has_literal_parts(arn, pattern) {
+        return false;
+    }
+
     let globs = [Glob::pattern(&open(pattern), true), Glob::pattern(&open(arn), false)];
     // The holes of two whole ARNs could otherwise swallow each other's names.
     let [own, other] = globs.each_ref().map(|glob| glob.split_parts(ARN_PARTS));
@@ -145,6 +150,11 @@ fn may_match(pattern: &str, arn: &str, budget: &StepBudget) -> bool {
     }
     let [own, other] = globs;
     own.overlaps(&other, budget)
+}
+
+/// Whether `text` has all that `pattern` writes out, in that order. This rules out most patterns, and is far cheaper than a match.
+fn has_literal_parts(text: &str, pattern: &str) -> bool {
+    pattern.split(['*', '?']).try_fold(text, |rest, part| Some(rest.split_once(part)?.1)).is_some()
 }
 
 /// Writes each hole as a `*`.

@@ -60,7 +60,9 @@ impl NamePattern for Resource {
         }
         match (&self.parts, &other.parts) {
             (Some(wide), Some(narrow)) => {
-                wide.len() == narrow.len() && wide.iter().zip(narrow).all(|(wide, narrow)| wide.covers(narrow, budget))
+                // Most ARNs differ only in their last part.
+                let mut parts = wide.iter().zip(narrow).rev();
+                wide.len() == narrow.len() && parts.all(|(wide, narrow)| wide.covers(narrow, budget))
             }
             (None, None) => self.whole.covers(&other.whole, budget),
             _ => false,

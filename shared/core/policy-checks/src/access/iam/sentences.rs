@@ -20,9 +20,9 @@ const LENGTHS: [usize; 2] = [MAX_LISTED_NAMES, MAX_BRIEF_NAMES];
 const MAX_LISTED_CONDITIONS: usize = 2;
 
 /// Describes `grant`, which none of the `former` statements covers.
-pub(super) fn grant_sentence(grant: &Statement, former: &[Statement], holder: &str, reach: Option<Grade>) -> Sentence {
+pub(super) fn grant_sentence(grant: &Statement, former: &[&Statement], holder: &str, reach: Option<Grade>) -> Sentence {
     let has_actions = |old: &&Statement| grant.action_names.iter().all(|name| old.action_names.contains(name));
-    let predecessor = former.iter().filter(|old| old.principals.covers(&grant.principals)).find(has_actions);
+    let predecessor = former.iter().copied().filter(|old| old.principals.covers(&grant.principals)).find(has_actions);
     let [actions, main_action] = LENGTHS.map(|max| some_actions(grant, max));
     let [resources, main_resource] = LENGTHS.map(|max| resources(grant, predecessor, max));
 

@@ -3,8 +3,8 @@
 mod limits;
 mod managed;
 
+use std::cell::RefCell;
 use std::collections::BTreeMap;
-use std::rc::Rc;
 
 use plangate_findings::code;
 use plangate_plan::value::Value;
@@ -13,7 +13,7 @@ use crate::access::evaluate::merged_policies;
 use crate::access::iam::{self, IamPolicy, LossContext};
 use crate::access::losses::ledger::{Account, Comparison, Ledger};
 use crate::access::losses::policies::managed::{ATTACHMENTS, MANAGED, ManagedPolicies, add_attachment};
-use crate::access::losses::row::Row;
+use crate::access::losses::row::{Place, Row};
 use crate::access::losses::visible_texts;
 use crate::access::row_shape::permission;
 use crate::access::step_budget::StepBudget;
@@ -56,9 +56,28 @@ struct Holder {
 
 #[derive(Clone)]
 enum Grant {
-    Statements(Rc<IamPolicy>),
+    Statements(IamPolicy),
     /// A managed policy whose text the plan lacks.
     Named(String),
+}
+
+impl Grant {
+    fn parse(text: &Value<'_>) -> Option<Self> {
+        IamPolicy::of_attribute(text).map(Self::Statements)
+    }
+}
+
+/// What a changed place drops and adds. It is the same for all holders of a managed policy, so they compare only that with the rest.
+struct Difference {
+    sides: [IamPolicy; 2],
+    dropped: IamPolicy,
+    added: IamPolicy,
+}
+
+impl Difference {
+    fn new([old, new]: [IamPolicy; 2], budget: &StepBudget) -> Self {
+        Self { dropped: iam::beyond(&old, &new, budget), added: iam::beyond(&new, &old, budget), sides: [old, new] }
+    }
 }
 
 type Policies<'r> = Ledger<'r, Holder, Grant>;
@@ -111,17 +130,19 @@ pub(super) fn compare<'r>(
     }
     // The search for partial losses must not use up the steps that find the graver ones.
     let own_budget = budget.another();
+    let differences = RefCell::default();
     ledger.compare(budget, report, |holder, account| {
         let context =
             LossContext { holder: &holder.in_words(), is_destroyed: &is_destroyed, role_policy: &role_policy, budget };
         (!objects.comes_or_goes(&holder.kind, &holder.name))
-            .then(|| compare_holder(holder, account, &context, &own_budget))
+            .then(|| compare_holder(holder, account, &mut differences.borrow_mut(), &context, &own_budget))
     });
 }
 
 fn compare_holder<'r>(
     holder: &Holder,
     account: &Account<'r, Grant>,
+    differences: &mut BTreeMap<Place<'r>, Difference>,
     context: &LossContext<'_>,
     budget_for_reductions: &StepBudget,
 ) -> Vec<Comparison<'r>> {
@@ -131,10 +152,14 @@ fn compare_holder<'r>(
     let changes = account.changes.iter().take_while(|_| !context.budget.is_spent());
     let comparisons =
         changes.map(|(place, [old_grants, new_grants])| {
-            let [old, new] = [old_grants, new_grants].map(|grants| statements(grants));
-            let mut lost = iam::losses(&old, &after, context);
-            lost.extend(iam::new_denials(&new, &before, context));
-            if holder.is_limit() && iam::ends_full_access([&old, &new], &after, holder.is_resource) {
+            let sides = [old_grants, new_grants].map(|grants| statements(grants));
+            let known = differences.remove(place).filter(|known| known.sides == sides);
+            let difference = known.unwrap_or_else(|| Difference::new(sides, context.budget));
+            let Difference { sides: [old, new], dropped, added } = &*differences.entry(*place).or_insert(difference);
+
+            let mut lost = iam::losses(dropped, &after, context);
+            lost.extend(iam::new_denials(new, &before, context));
+            if holder.is_limit() && iam::ends_full_access([old, new], &after, holder.is_resource) {
                 lost = vec![Description::loss(say!(
                     "limited",
                     "{holder} is now limited to what the policy lists",
@@ -156,13 +181,13 @@ fn compare_holder<'r>(
 
             let keeps_limits = !iam::widens(&old.only(false), &after.only(false), context.budget);
             let is_repeated = keeps_limits
-                && (new != IamPolicy::empty() || names(new_grants).next().is_some())
-                && !iam::widens(&before.only(true), &new.only(true), context.budget)
+                && (*new != IamPolicy::empty() || names(new_grants).next().is_some())
+                && !iam::widens(&before.only(true), &added.only(true), context.budget)
                 && names(new_grants).all(|name| has(&account.before, name));
             // A new managed policy whose text the plan lacks may allow the rest.
             let has_successor = names(&account.after).any(|name| !has(&account.before, name));
             let context = LossContext { budget: budget_for_reductions, ..*context };
-            let reduced = if has_successor { Vec::new() } else { iam::reductions(&old, &after, &context) };
+            let reduced = if has_successor { Vec::new() } else { iam::reductions(dropped, &after, &context) };
             Comparison { reduced, ..Comparison::new(*place, lost, keeps_limits, is_repeated) }
         });
     comparisons.collect()
@@ -174,7 +199,7 @@ fn denies_everything(arn: &str) -> bool {
 
 fn statements(grants: &[Grant]) -> IamPolicy {
     grants.iter().fold(IamPolicy::empty(), |all, grant| match grant {
-        Grant::Statements(policy) => all.and(IamPolicy::clone(policy)),
+        Grant::Statements(policy) => all.and(policy.clone()),
         Grant::Named(_) => all,
     })
 }
@@ -237,7 +262,7 @@ fn add_inline<'r>(row: &Row<'r>, managed: &ManagedPolicies<'_, 'r>, ledger: &mut
     if entry.shape == RowShape::LambdaPermission {
         let grant = |side: &Value<'_>, _| {
             let is_seen = entry.shape.attributes().iter().all(|name| !has_unseen(side.get(name)));
-            Some(vec![Grant::Statements(permission(Some(side)).ok().filter(|_| is_seen)?.into())])
+            Some(vec![Grant::Statements(permission(Some(side)).ok().filter(|_| is_seen)?)])
         };
         ledger.add(row, row.place(None), target, grant);
     }
@@ -246,7 +271,7 @@ fn add_inline<'r>(row: &Row<'r>, managed: &ManagedPolicies<'_, 'r>, ledger: &mut
         let place = row.place(Some(attribute));
         // What the service allows without a policy is not in the plan.
         let ends = without != WithoutPolicy::Nothing && row.after.get(attribute).is_empty();
-        let grant = |side: &Value<'_>, _| Some(vec![managed.parse(side.get(attribute)).filter(|_| !ends)?]);
+        let grant = |side: &Value<'_>, _| Some(vec![Grant::parse(side.get(attribute)).filter(|_| !ends)?]);
         if entry.presence == Presence::Object {
             if row.updates(attribute) {
                 ledger.add(row, place, |_| Some(resource(row.kind, row.address)), grant);
@@ -267,7 +292,7 @@ fn add_inline<'r>(row: &Row<'r>, managed: &ManagedPolicies<'_, 'r>, ledger: &mut
     let role = |side: &Value<'_>| Some(vec![Holder::identity(ROLE, side.get("name").text().unwrap_or_default())]);
     if row.kind == ROLE && row.updates("inline_policy") {
         ledger.add(row, row.place(Some("inline_policy")), role, |side, _| {
-            Some(vec![Grant::Statements(merged_policies(side.field("inline_policy")).ok()?.into())])
+            Some(vec![Grant::Statements(merged_policies(side.field("inline_policy")).ok()?)])
         });
     }
     if row.kind == ROLE && row.updates("managed_policy_arns") {

@@ -10,7 +10,7 @@ use plangate_plan::value::Value;
 use serde_json::{Value as Json, json};
 
 use super::ROLE;
-use crate::access::{IamPolicy, ParsedPolicies, Request, Ruling, StepBudget};
+use crate::access::{IamPolicy, Request, Ruling, StepBudget};
 use crate::breakage::values::{is_unseen, values_at, visible};
 use crate::breakage::workspace::{Named, Object, Side, Workspace};
 
@@ -25,7 +25,7 @@ const ATTACHMENTS: [(&str, &str); 3] = [
 #[derive(Default)]
 pub(super) struct Grants<'w, 'm, 'd> {
     /// Each with the resources that bring it.
-    policies: Vec<(Rc<IamPolicy>, Vec<&'w Object<'m, 'd>>)>,
+    policies: Vec<(IamPolicy, Vec<&'w Object<'m, 'd>>)>,
     /// Whether there is another one, which may allow anything.
     has_unreadable: bool,
     /// As in the catalog's `resource_policy`.
@@ -43,31 +43,25 @@ struct Parts<'w, 'm, 'd> {
 pub(super) struct Policies<'w, 'm, 'd> {
     workspace: &'w Workspace<'m, 'd>,
     side: Side,
-    parsed: Rc<ParsedPolicies>,
     budget: StepBudget,
     /// By the type of the parts.
     parts: RefCell<HashMap<(String, Side), Rc<Parts<'w, 'm, 'd>>>>,
     of_roles: RefCell<HashMap<&'m str, Rc<Grants<'w, 'm, 'd>>>>,
     of_resources: RefCell<HashMap<&'m str, Rc<Grants<'w, 'm, 'd>>>>,
-    of_aws: OnceCell<HashMap<&'static str, Rc<IamPolicy>>>,
+    of_aws: OnceCell<HashMap<&'static str, IamPolicy>>,
 }
 
 impl<'w, 'm, 'd> Grants<'w, 'm, 'd> {
-    fn add(&mut self, policy: Option<Rc<IamPolicy>>, sources: Vec<&'w Object<'m, 'd>>) {
+    fn add(&mut self, policy: Option<IamPolicy>, sources: Vec<&'w Object<'m, 'd>>) {
         self.has_unreadable |= policy.is_none();
         self.policies.extend(policy.map(|policy| (policy, sources)));
     }
 }
 
 impl<'w, 'm, 'd> Policies<'w, 'm, 'd> {
-    pub(super) fn new(
-        workspace: &'w Workspace<'m, 'd>,
-        side: Side,
-        parsed: Rc<ParsedPolicies>,
-        budget: StepBudget,
-    ) -> Self {
+    pub(super) fn new(workspace: &'w Workspace<'m, 'd>, side: Side, budget: StepBudget) -> Self {
         let (parts, of_roles, of_resources, of_aws) = Default::default();
-        Self { workspace, side, parsed, budget, parts, of_roles, of_resources, of_aws }
+        Self { workspace, side, budget, parts, of_roles, of_resources, of_aws }
     }
 
     /// `None` if only a policy that cannot be read could allow it, or if the steps have run out. The resources that allow it
@@ -108,9 +102,7 @@ impl<'w, 'm, 'd> Policies<'w, 'm, 'd> {
         let mut grants = Grants::default();
         let (inline, has_unclear) = self.parts_of(role, INLINE, self.side);
         grants.has_unreadable |= has_unclear;
-        inline
-            .into_iter()
-            .for_each(|policy| grants.add(self.parse(self.field(policy, "policy", self.side)), vec![policy]));
+        inline.into_iter().for_each(|policy| grants.add(parse(self.field(policy, "policy", self.side)), vec![policy]));
         for kind in ATTACHMENTS {
             let (attachments, has_unclear) = self.parts_of(role, kind, self.side);
             grants.has_unreadable |= has_unclear;
@@ -128,7 +120,7 @@ impl<'w, 'm, 'd> Policies<'w, 'm, 'd> {
         for block in listed("inline_policy") {
             if block.get("name").is_none_or(|name| is_unseen(name) || !names.contains(&name)) {
                 grants.add(
-                    self.parse(if block.is_object() { block.get("policy").unwrap_or(&Json::Null) } else { &block }),
+                    parse(if block.is_object() { block.get("policy").unwrap_or(&Json::Null) } else { &block }),
                     vec![role],
                 );
             }
@@ -147,19 +139,19 @@ impl<'w, 'm, 'd> Policies<'w, 'm, 'd> {
     fn attach(&self, grants: &mut Grants<'w, 'm, 'd>, arn: &Json, attachment: &'w Object<'m, 'd>) {
         match self.workspace.find("aws_iam_policy", arn, self.side) {
             Named::Managed(policy) => {
-                grants.add(self.parse(self.field(policy, "policy", self.side)), vec![attachment, policy])
+                grants.add(parse(self.field(policy, "policy", self.side)), vec![attachment, policy])
             }
             _ => grants.add(visible(arn).and_then(|arn| self.of_aws(arn)), vec![attachment]),
         }
     }
 
-    fn of_aws(&self, arn: &str) -> Option<Rc<IamPolicy>> {
+    fn of_aws(&self, arn: &str) -> Option<IamPolicy> {
         let name = arn.split_once(":iam::aws:policy/")?.1.rsplit('/').next()?;
         let all = self.of_aws.get_or_init(|| {
             let listed = plangate_catalog::provider_of(ROLE).into_iter().flat_map(|rules| &rules.managed_policies);
             let text =
                 |actions| json!({ "Statement": { "Effect": "Allow", "Action": actions, "Resource": "*" } }).to_string();
-            listed.filter_map(|(name, actions)| Some((name.as_str(), self.parse(&text(actions).into())?))).collect()
+            listed.filter_map(|(name, actions)| Some((name.as_str(), parse(&text(actions).into())?))).collect()
         });
         all.get(name).cloned()
     }
@@ -179,9 +171,9 @@ impl<'w, 'm, 'd> Policies<'w, 'm, 'd> {
         for setter in &setters {
             let values = self.workspace.values(setter, self.side);
             let policy = if setter.kind == "aws_lambda_permission" {
-                permission(values, &self.source_of(values)).and_then(|text| self.parse(&text))
+                permission(values, &self.source_of(values)).and_then(|text| parse(&text))
             } else {
-                self.parse(self.field(setter, "policy", self.side))
+                parse(self.field(setter, "policy", self.side))
             };
             grants.add(policy, vec![setter]);
         }
@@ -189,7 +181,7 @@ impl<'w, 'm, 'd> Policies<'w, 'm, 'd> {
             // The object still repeats the policy of a resource that is gone.
             let attribute = rule.attribute.as_ref().filter(|_| parts(&rule.set_by, Side::Before).0.is_empty());
             let own = attribute.map(|name| self.field(object, name, self.side)).filter(|own| visible(own) != Some(""));
-            grants.add(self.parse(own.unwrap_or(&rule.default.clone().into())), vec![object]);
+            grants.add(parse(own.unwrap_or(&rule.default.clone().into())), vec![object]);
         }
         grants
     }
@@ -227,15 +219,15 @@ impl<'w, 'm, 'd> Policies<'w, 'm, 'd> {
         (parts.by_owner.get(owner.address()).cloned().unwrap_or_default(), parts.has_unclear)
     }
 
-    fn parse(&self, text: &Json) -> Option<Rc<IamPolicy>> {
-        self.parsed.parse(&Value::String(visible(text)?.into()))
-    }
-
     /// Every attribute of a resource that is redacted as a whole is so too.
     fn field(&self, object: &'w Object<'m, 'd>, name: &str, side: Side) -> &'w Json {
         let values = self.workspace.values(object, side);
         if is_unseen(values) { values } else { values.get(name).unwrap_or(&Json::Null) }
     }
+}
+
+fn parse(text: &Json) -> Option<IamPolicy> {
+    IamPolicy::of_attribute(&Value::String(visible(text)?.into()))
 }
 
 /// A Lambda permission as the text of a policy. Only its source is a condition that can be judged.

@@ -229,7 +229,8 @@ fn a_policy_that_is_not_fully_understood_is_unclear() {
 fn a_comparison_over_budget_counts_as_widening() {
     let names: Vec<String> = (0..50).map(|n| format!("\"s:*a*b*c*d{n}\"")).collect();
     let list = |names: &[String]| format!(r#"{{"Effect":"Allow","Action":[{}],"Resource":"*"}}"#, names.join(","));
-    let (before, after) = (policy(&list(&names)), policy(&list(&names[..40])));
+    let narrower: Vec<String> = names.iter().map(|name| name.replace('*', "x")).collect();
+    let (before, after) = (policy(&list(&names)), policy(&list(&narrower)));
     assert!(!widens(&before, &after, &StepBudget::new()));
     assert!(widens(&before, &after, &StepBudget::of(1000)));
     assert!(!widens(&before, &before, &StepBudget::of(0)), "equal policies need no steps");

@@ -51,7 +51,7 @@ pub(super) fn new_boundary<'r>(
 }
 
 fn text(grant: Option<Grant>) -> Option<IamPolicy> {
-    if let Grant::Statements(policy) = grant? { Some(IamPolicy::clone(&policy)) } else { None }
+    if let Grant::Statements(policy) = grant? { Some(policy) } else { None }
 }
 
 /// A role lists all its policies, whatever manages them. `None` if the text of one is missing, or if it shows none.

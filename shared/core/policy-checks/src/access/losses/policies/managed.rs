@@ -6,7 +6,6 @@ use plangate_plan::actions::Actions;
 use plangate_plan::value::Value;
 
 use super::{Grant, Holder, Policies, identities};
-use crate::access::iam::ParsedPolicies;
 use crate::access::losses::row::{Place, Row};
 use crate::sides::{UNKNOWN, has_unseen};
 
@@ -39,30 +38,19 @@ pub(super) struct ManagedPolicies<'m, 'r> {
     addresses: BTreeMap<&'m str, &'m str>,
     /// Whether a new attachment may be that of any new policy.
     has_unclear_attachment: bool,
-    parsed: ParsedPolicies,
 }
 
 impl<'m, 'r> ManagedPolicies<'m, 'r> {
     pub(super) fn new(rows: &'m [Row<'r>]) -> Self {
-        let mut policies = Self {
-            all: BTreeMap::new(),
-            addresses: BTreeMap::new(),
-            has_unclear_attachment: false,
-            parsed: ParsedPolicies::default(),
-        };
+        let mut policies = Self { all: BTreeMap::new(), addresses: BTreeMap::new(), has_unclear_attachment: false };
         for row in rows {
             let Some((_, text, name)) = MANAGED.into_iter().find(|(kind, ..)| *kind == row.kind) else { continue };
             let place = row.place(Some(text)).filter(|_| *row.actions != Actions::Update || row.updates(text));
-            let sides = [&row.before, &row.after].map(|side| policies.parse(side.get(text)));
+            let sides = [&row.before, &row.after].map(|side| Grant::parse(side.get(text)));
             policies.all.insert(row.address, ManagedPolicy { row, place, sides, attachment_count: 0 });
             policies.addresses.extend(row.before.get(name).text().map(|name| (name, row.address)));
         }
         policies
-    }
-
-    /// What a policy with this text grants, whether it is managed or inline.
-    pub(super) fn parse(&self, text: &Value<'_>) -> Option<Grant> {
-        self.parsed.parse(text).map(Grant::Statements)
     }
 
     /// The address of the policy that `attribute` names on one `side` of a resource.
