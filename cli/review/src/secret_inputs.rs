@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::path::Path;
 
 use plangate_bundle::WorkingDirectory;
-use plangate_hcl::{Expression, JsonNode, json_to_constant};
+use plangate_hcl::{Expression, parse_json_constants};
 use plangate_secrets::has_secret_part;
 use walkdir::WalkDir;
 
@@ -28,13 +28,8 @@ pub(crate) fn find(root: &Path, files: &WorkingDirectory, has_sensitive_outputs:
 fn assignments(file: &Path) -> Option<Vec<(String, Expression)>> {
     let name = file.file_name()?.to_str().filter(|name| name.contains(".tfvars") && file.is_file())?;
     let bytes = std::fs::read(file).ok()?;
-    if name.ends_with(".json") {
-        let json: JsonNode = serde_json::from_slice(&bytes).ok()?;
-        return Some(
-            json.members().into_iter().map(|(name, value)| (name.to_string(), json_to_constant(value))).collect(),
-        );
-    }
-    Some(plangate_hcl::parse(&bytes).ok()?.attributes.into_iter().map(|one| (one.key, one.value)).collect())
+    let body = if name.ends_with(".json") { parse_json_constants(&bytes) } else { plangate_hcl::parse(&bytes) };
+    Some(body.ok()?.attributes.into_iter().map(|one| (one.key, one.value)).collect())
 }
 
 /// Returns the variables to which a Terragrunt unit may pass a secret: all but those that it sets to a harmless constant.

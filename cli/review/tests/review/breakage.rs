@@ -53,12 +53,29 @@ fn inline_rules_conflict_with_a_separate_one_unless_their_changes_are_ignored() 
         "expressions": { "ingress": { "constant_value": [rule] } } });
     plan["configuration"] = json!({ "root_module": { "resources": [block] } });
 
-    for (ignored, conflicts) in [("[egress]", true), ("[tags, ingress]", false), ("all", false)] {
+    let conflicts = |files: &[(&str, String)]| {
         let project = Project::with_plan(&plan);
-        let files = format!(
-            "resource aws_security_group a {{\n ingress {{}}\n lifecycle {{\n ignore_changes = {ignored}\n}}\n}}\n"
-        );
-        project.write("main.tf", files);
-        assert_eq!(project.review("- --configuration . --json").out.contains("rules-conflict"), conflicts, "{ignored}");
+        for (name, content) in files {
+            project.write(name, content);
+        }
+        project.review("- --configuration . --json").out.contains("rules-conflict")
+    };
+    let native = |ignored: &Value| {
+        let ignored = ignored.to_string().replace('"', "");
+        format!("resource aws_security_group a {{\n ingress {{}}\n lifecycle {{\n ignore_changes = {ignored}\n}}\n}}\n")
+    };
+    let in_json = |ignored: &Value| {
+        let group = json!({ "ingress": [{}], "lifecycle": { "ignore_changes": ignored } });
+        json!({ "resource": { "aws_security_group": { "a": group } } }).to_string()
+    };
+
+    for (ignored, expected) in [
+        (json!(["egress"]), true),
+        (json!(["ingress[0]"]), true),
+        (json!(["tags", "ingress"]), false),
+        (json!("all"), false),
+    ] {
+        assert_eq!(conflicts(&[("main.tf", native(&ignored))]), expected, "{ignored}");
+        assert_eq!(conflicts(&[("main.tf.json", in_json(&ignored))]), expected, "{ignored} in JSON");
     }
 }

@@ -1,124 +1,182 @@
-//! Parses JSON configuration as the engines do, keeping duplicate keys.
+//! Parses JSON as the engines do: it keeps repeated keys, the digits of numbers, and the place of each value.
 
-use std::fmt;
+use std::ops::Range;
 
-use serde::de::{Deserialize, Deserializer, MapAccess, SeqAccess, Visitor};
+use serde_json::Value;
 
-/// A JSON value that keeps repeated keys: a parser that kept only the last would not see what the engine sees.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub enum JsonNode {
-    /// A string.
-    String(String),
-    /// An array.
-    Array(Vec<JsonNode>),
-    /// An object, in the order of the text.
-    Object(Vec<(String, JsonNode)>),
-    /// `true` or `false`.
-    Bool(bool),
+use crate::parser::{MAX_NESTING_LEVELS, ParseResult, SyntaxError};
+use crate::quoting::escape_char;
+
+pub(crate) struct JsonNode {
+    pub(crate) value: JsonValue,
+    pub(crate) line: usize,
+    pub(crate) end_line: usize,
+    pub(crate) span: Range<usize>,
+}
+
+pub(crate) enum JsonValue {
     Null,
+    Bool(bool),
     Number(String),
+    String(String),
+    Array(Vec<JsonNode>),
+    Object(Vec<JsonMember>),
+}
+
+pub(crate) struct JsonMember {
+    pub(crate) key: String,
+    pub(crate) line: usize,
+    pub(crate) node: JsonNode,
 }
 
 impl JsonNode {
-    /// Returns the members of an object, or of all objects in an array. The engines treat both forms alike.
-    pub fn members(&self) -> Vec<(&str, &JsonNode)> {
-        match self {
-            Self::Object(members) => members.iter().map(|(key, value)| (key.as_str(), value)).collect(),
-            Self::Array(items) => items.iter().flat_map(Self::members).collect(),
-            Self::String(_) | Self::Bool(_) | Self::Null | Self::Number(_) => Vec::new(),
-        }
+    pub(crate) fn parse(bytes: &[u8]) -> ParseResult<Self> {
+        let offset = if bytes.starts_with("\u{feff}".as_bytes()) { 3 } else { 0 };
+        let mut parser = JsonParser { bytes, offset, line: 1 };
+        let node = parser.parse_node(0)?;
+        if parser.peek().is_none() { Ok(node) } else { parser.fail("the end of the file") }
     }
 
-    /// Returns the bodies of the blocks of one type: the object itself, or the objects in an array.
-    pub fn objects(&self) -> Vec<&JsonNode> {
-        match self {
-            Self::Array(items) => items.iter().flat_map(Self::objects).collect(),
-            Self::Object(_) => vec![self],
+    /// Returns the members of an object, or of all objects in an array. The engines treat both forms alike.
+    pub(crate) fn members(&self) -> Vec<&JsonMember> {
+        match &self.value {
+            JsonValue::Object(members) => members.iter().collect(),
+            JsonValue::Array(items) => items.iter().flat_map(Self::members).collect(),
             _ => Vec::new(),
         }
     }
 
-    /// Whether an object at any depth has this key.
-    pub fn has_key(&self, key: &str) -> bool {
-        match self {
-            Self::Array(items) => items.iter().any(|item| item.has_key(key)),
-            Self::Object(members) => members.iter().any(|(name, value)| name == key || value.has_key(key)),
-            _ => false,
-        }
-    }
-
-    /// Returns every value stored under `key`.
-    pub fn get_all<'a>(&'a self, key: &'a str) -> impl Iterator<Item = &'a JsonNode> {
-        self.members().into_iter().filter(move |(name, _)| *name == key).map(|(_, value)| value)
-    }
-
-    /// Returns the content of a string node.
-    pub fn as_str(&self) -> Option<&str> {
-        match self {
-            Self::String(text) => Some(text),
-            _ => None,
+    /// Writes the expression in the native syntax.
+    pub(crate) fn to_native_text(&self) -> String {
+        match &self.value {
+            JsonValue::Null => "null".to_owned(),
+            JsonValue::Bool(flag) => flag.to_string(),
+            JsonValue::Number(digits) => digits.clone(),
+            JsonValue::String(template) => quote_template(template),
+            JsonValue::Array(items) => {
+                let items: Vec<_> = items.iter().map(Self::to_native_text).collect();
+                format!("[{}]", items.join(", "))
+            }
+            JsonValue::Object(members) => {
+                let field =
+                    |one: &JsonMember| format!("({}) = {}", quote_template(&one.key), one.node.to_native_text());
+                let fields: Vec<_> = members.iter().map(field).collect();
+                format!("{{ {} }}", fields.join(", "))
+            }
         }
     }
 }
 
-impl<'de> Deserialize<'de> for JsonNode {
-    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        struct NodeVisitor;
+struct JsonParser<'a> {
+    bytes: &'a [u8],
+    offset: usize,
+    line: usize,
+}
 
-        impl<'de> Visitor<'de> for NodeVisitor {
-            type Value = JsonNode;
+impl JsonParser<'_> {
+    const fn fail<T>(&self, expected: &'static str) -> ParseResult<T> {
+        Err(SyntaxError { line: self.line, expected })
+    }
 
-            fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-                f.write_str("JSON")
+    /// Skips whitespace, and returns the next byte.
+    fn peek(&mut self) -> Option<u8> {
+        loop {
+            match *self.bytes.get(self.offset)? {
+                b'\n' => self.line += 1,
+                b' ' | b'\t' | b'\r' => {}
+                byte => return Some(byte),
             }
+            self.offset += 1;
+        }
+    }
 
-            fn visit_bool<E>(self, value: bool) -> Result<JsonNode, E> {
-                Ok(JsonNode::Bool(value))
-            }
+    fn eat(&mut self, byte: u8) -> bool {
+        let is_next = self.peek() == Some(byte);
+        self.offset += usize::from(is_next);
+        is_next
+    }
 
-            fn visit_i64<E>(self, number: i64) -> Result<JsonNode, E> {
-                Ok(JsonNode::Number(number.to_string()))
-            }
-
-            fn visit_u64<E>(self, number: u64) -> Result<JsonNode, E> {
-                Ok(JsonNode::Number(number.to_string()))
-            }
-
-            fn visit_f64<E>(self, number: f64) -> Result<JsonNode, E> {
-                Ok(JsonNode::Number(number.to_string()))
-            }
-
-            fn visit_unit<E>(self) -> Result<JsonNode, E> {
-                Ok(JsonNode::Null)
-            }
-
-            fn visit_str<E>(self, text: &str) -> Result<JsonNode, E> {
-                Ok(JsonNode::String(text.to_owned()))
-            }
-
-            fn visit_string<E>(self, text: String) -> Result<JsonNode, E> {
-                Ok(JsonNode::String(text))
-            }
-
-            fn visit_seq<A: SeqAccess<'de>>(self, mut items: A) -> Result<JsonNode, A::Error> {
-                let mut list = Vec::new();
-                while let Some(item) = items.next_element()? {
-                    list.push(item);
-                }
-                Ok(JsonNode::Array(list))
-            }
-
-            fn visit_map<A: MapAccess<'de>>(self, mut members: A) -> Result<JsonNode, A::Error> {
-                let mut object = Vec::new();
-                while let Some(member) = members.next_entry()? {
-                    object.push(member);
-                }
-                Ok(JsonNode::Object(object))
-            }
+    fn parse_node(&mut self, depth: usize) -> ParseResult<JsonNode> {
+        if depth >= MAX_NESTING_LEVELS {
+            return self.fail("at most 128 levels of nesting");
         }
 
-        deserializer.deserialize_any(NodeVisitor)
+        self.peek();
+        let (start, line) = (self.offset, self.line);
+        let value = if self.eat(b'[') {
+            JsonValue::Array(self.parse_list(b']', |parser| parser.parse_node(depth + 1))?)
+        } else if self.eat(b'{') {
+            JsonValue::Object(self.parse_list(b'}', |parser| parser.parse_member(depth + 1))?)
+        } else {
+            self.parse_scalar()?
+        };
+        Ok(JsonNode { value, line, end_line: self.line, span: start..self.offset })
     }
+
+    fn parse_list<T>(&mut self, end: u8, parse_item: impl Fn(&mut Self) -> ParseResult<T>) -> ParseResult<Vec<T>> {
+        let mut items = Vec::new();
+        while !self.eat(end) {
+            if !items.is_empty() && !self.eat(b',') {
+                return self.fail("`,` or a closing bracket");
+            }
+            items.push(parse_item(self)?);
+        }
+        Ok(items)
+    }
+
+    fn parse_member(&mut self, depth: usize) -> ParseResult<JsonMember> {
+        let JsonNode { value: JsonValue::String(key), line, .. } = self.parse_node(depth)? else {
+            return self.fail("a key in double quotes");
+        };
+        if !self.eat(b':') {
+            return self.fail("`:`");
+        }
+        Ok(JsonMember { key, line, node: self.parse_node(depth)? })
+    }
+
+    fn parse_scalar(&mut self) -> ParseResult<JsonValue> {
+        let rest = self.bytes.get(self.offset..).unwrap_or_default();
+        let mut values = serde_json::Deserializer::from_slice(rest).into_iter();
+        let value = match values.next() {
+            Some(Ok(Value::Null)) => JsonValue::Null,
+            Some(Ok(Value::Bool(flag))) => JsonValue::Bool(flag),
+            Some(Ok(Value::Number(number))) => JsonValue::Number(number.to_string()),
+            Some(Ok(Value::String(text))) => JsonValue::String(text),
+            _ => return self.fail("a JSON value"),
+        };
+        self.offset += values.byte_offset();
+        Ok(value)
+    }
+}
+
+/// A string of JSON is a template whose literal parts have no escapes.
+fn quote_template(template: &str) -> String {
+    // What is open: `{` for an expression or an object, and `"` for a string inside of one.
+    let (mut text, mut open, mut rest) = (String::from('"'), Vec::new(), template);
+    while let Some(first) = rest.chars().next() {
+        let begins = |starts: [&str; 2]| starts.iter().any(|start| rest.starts_with(start));
+        let mut length = first.len_utf8();
+        match (open.last(), first) {
+            (Some('{'), '{' | '"') => open.push(first),
+            (Some('{'), '}') | (Some('"'), '"') => drop(open.pop()),
+            (Some('{'), _) => {}
+            _ if begins(["$${", "%%{"]) => length = 3,
+            _ if begins(["${", "%{"]) => {
+                open.push('{');
+                length = 2;
+            }
+            (Some(_), '\\') => length += rest.chars().nth(1).map_or(0, char::len_utf8),
+            (Some(_), _) => {}
+            (None, _) => {
+                text += &escape_char(first);
+                length = 0;
+            }
+        }
+        let (taken, behind) = rest.split_at(length.max(first.len_utf8()));
+        text += if length == 0 { "" } else { taken };
+        rest = behind;
+    }
+    text + "\""
 }
 
 #[cfg(test)]
@@ -126,10 +184,12 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_repeated_key_is_not_lost() {
-        let json: JsonNode =
-            serde_json::from_str(r#"{"module":{"a":{}},"module":[{"b":{}},{"c":{}}],"n":1e999999,"x":null}"#).unwrap();
-        let names: Vec<_> = json.get_all("module").flat_map(JsonNode::members).map(|(name, _)| name).collect();
-        assert_eq!(names, ["a", "b", "c"]);
+    fn a_template_of_json_keeps_its_meaning() {
+        for (template, expected) in [
+            ("a \"b\" \\ $${c}\n", r#""a \"b\" \\ $${c}\n""#),
+            (r#"${f({a = "}\"${x["y"]}"})}""#, r#""${f({a = "}\"${x["y"]}"})}\"""#),
+        ] {
+            assert_eq!(quote_template(template), expected);
+        }
     }
 }

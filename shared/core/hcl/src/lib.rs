@@ -2,7 +2,7 @@
 //!
 //! ```text
 //! .tf, .hcl ── parse ────────────────────┐
-//! .tf.json ─── JsonNode ── json_to_body ─┴─ Body ─┐
+//! .tf.json ─── ConfigFile::parse ────────┴─ Body ─┐
 //! template ─── parse_template ────────────────────┴─ Expression ─┬─ eval::EvalScope ─── all that it can be
 //!                                                                └─ exact::ExactScope ─ the one value, or unknown
 //! ```
@@ -23,6 +23,7 @@
 //! # Ok::<(), plangate_hcl::SyntaxError>(())
 //! ```
 
+mod config_file;
 pub mod eval;
 pub mod exact;
 mod json;
@@ -32,8 +33,8 @@ mod quoting;
 mod syntax;
 mod template;
 
-pub use json::JsonNode;
-pub use json_syntax::{json_to_body, json_to_constant};
+pub use config_file::ConfigFile;
+pub use json_syntax::parse_json_constants;
 pub use parser::{SyntaxError, parse, parse_template};
 pub use quoting::{escape_char, quote};
 pub use syntax::{Attribute, Block, Body, Expression, ForExpression, FunctionCall, Operator};

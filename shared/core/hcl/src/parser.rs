@@ -7,7 +7,7 @@ use crate::syntax::{Attribute, Block, Body, Expression, ForExpression, FunctionC
 use crate::template::{TemplateToken, assemble, dedent};
 
 /// The maximum nesting of blocks, expressions and template directives.
-const MAX_NESTING_LEVELS: usize = 128;
+pub(crate) const MAX_NESTING_LEVELS: usize = 128;
 
 /// Binary operators, ordered so that the longest match wins.
 const OPERATORS: [&str; 13] = ["||", "&&", "==", "!=", "<=", ">=", "<", ">", "+", "-", "*", "/", "%"];
@@ -16,11 +16,11 @@ const OPERATORS: [&str; 13] = ["||", "&&", "==", "!=", "<=", ">=", "<", ">", "+"
 #[derive(Debug, thiserror::Error)]
 #[error("line {line}: expected {expected}")]
 pub struct SyntaxError {
-    line: usize,
-    expected: &'static str,
+    pub(crate) line: usize,
+    pub(crate) expected: &'static str,
 }
 
-type ParseResult<T> = Result<T, SyntaxError>;
+pub(crate) type ParseResult<T> = Result<T, SyntaxError>;
 
 /// Parses a file. As in the engines, only comments may contain invalid UTF-8.
 pub fn parse(bytes: &[u8]) -> ParseResult<Body> {
@@ -36,6 +36,13 @@ pub fn parse_template(bytes: &[u8], line: usize) -> ParseResult<Expression> {
     let mut parser = Parser::new(bytes, line);
     let tokens = parser.tokenize_template(TemplateEnd::File)?;
     parser.assemble_template(tokens)
+}
+
+/// Parses a JSON string that has one expression, and starts at `line`.
+pub(crate) fn parse_expression(text: &str, line: usize) -> ParseResult<Expression> {
+    let mut parser = Parser { ignores_newlines: true, ..Parser::new(text.as_bytes(), line) };
+    let expression = parser.parse_expression()?;
+    if parser.lookahead().rest.is_empty() { Ok(expression) } else { parser.fail("the end of a string") }
 }
 
 /// The delimiter that ends a template.

@@ -74,11 +74,9 @@ impl Definition {
         if let [only] = found.as_slice() { Some(only) } else { None }
     }
 
-    /// The block `_` has further arguments. In JSON, `dynamic` is an attribute.
+    /// The block `_` has further arguments.
     fn is_opaque(&self) -> bool {
-        self.0
-            .iter()
-            .any(|body| body.blocks_of("_").next().is_some() || body.value("_").or(body.value("dynamic")).is_some())
+        self.0.iter().any(|body| body.blocks_of("_").next().is_some())
     }
 
     /// Returns the argument `name`, or `Some(None)` if no block sets it. `None` means that this is not certain.
@@ -95,11 +93,7 @@ impl Definition {
 
     /// Whether a module call may have no instance. OpenTofu has `enabled` in `lifecycle`.
     pub(crate) fn is_optional(&self) -> bool {
-        self.is_repeated()
-            || self
-                .0
-                .iter()
-                .any(|body| body.blocks_of("lifecycle").next().is_some() || body.value("lifecycle").is_some())
+        self.is_repeated() || self.0.iter().any(|body| body.blocks_of("lifecycle").next().is_some())
     }
 
     /// The values of the argument `name` in all blocks.
@@ -116,16 +110,12 @@ impl Definition {
     /// Whether `ignore_changes` of a resource may cover the argument `name`.
     pub(crate) fn ignores_changes_of(&self, name: &str) -> bool {
         let blocks = self.0.iter().flat_map(|body| body.blocks_of("lifecycle"));
-        let mut lists: Vec<&Expression> = blocks.filter_map(|block| block.body.value("ignore_changes")).collect();
-        // In JSON, `lifecycle` is an object or a list of objects.
-        for lifecycle in self.values("lifecycle") {
-            lifecycle.visit(&mut |part| lists.extend(part.field("ignore_changes")));
-        }
+        let mut lists = blocks.filter_map(|block| block.body.value("ignore_changes"));
         let may_cover = |entry: &Expression| {
             let address = entry.address();
             matches!(address.split(['.', '[']).next().map(str::trim), Some(first) if ["", "*", name].contains(&first))
         };
-        lists.iter().any(|list| list.as_array().is_none_or(|entries| entries.iter().any(may_cover)))
+        lists.any(|list| list.as_array().is_none_or(|entries| entries.iter().any(may_cover)))
     }
 }
 

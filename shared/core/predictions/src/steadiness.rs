@@ -73,8 +73,7 @@ impl<'m> Steadiness<'m> {
             let block = self.definition(module, block)?;
             let nested = block.0.iter().flat_map(|body| body.blocks_of("lifecycle"));
             let enabled = nested.filter_map(|lifecycle| lifecycle.body.value("enabled"));
-            for argument in ["count", "for_each", "lifecycle"].iter().flat_map(|name| block.values(name)).chain(enabled)
-            {
+            for argument in ["count", "for_each"].iter().flat_map(|name| block.values(name)).chain(enabled) {
                 argument.visit(&mut |part| parts.push(part));
             }
             return self.add_references(module, &parts, open);
@@ -99,7 +98,7 @@ impl<'m> Steadiness<'m> {
         for body in call.0.iter().flat_map(|body| body.blocks_of("_")) {
             body.body.visit(&mut |part, _| parts.push(part));
         }
-        for argument in call.values(variable).chain(call.values("for_each")).chain(call.values("_")) {
+        for argument in call.values(variable).chain(call.values("for_each")) {
             argument.visit(&mut |part| parts.push(part));
         }
         self.add_references(caller, &parts, open)
@@ -108,11 +107,7 @@ impl<'m> Steadiness<'m> {
     /// `parts` are expressions, each followed by those in it.
     fn add_references(&self, module: &str, parts: &[&Expression], open: &mut Vec<Thing>) -> Option<()> {
         let mut is_root_of_traversal = false;
-        let has_json = self.modules.get(module)?.has_json;
         for part in parts {
-            if has_json && is_unread(part) {
-                return None;
-            }
             if matches!(part, Expression::Call(call) if !is_pure(&call.name)) {
                 return None;
             }
@@ -175,13 +170,4 @@ impl<'m> Steadiness<'m> {
 
 pub(crate) fn is_pure(function: &str) -> bool {
     PURE_FUNCTIONS.split(' ').any(|name| name == function)
-}
-
-/// Whether a part of a file in JSON may hide an expression: a template that could not be parsed, or a value that the tree leaves out.
-pub(crate) fn is_unread(part: &Expression) -> bool {
-    match part {
-        Expression::String(text) => text.contains("${") || text.contains("%{"),
-        Expression::Operation(_, operands) => operands.is_empty(),
-        _ => false,
-    }
 }

@@ -54,9 +54,7 @@ impl<'c> CheckMessages<'c> {
     /// Whether the block at `address` has written `message` without any secret.
     pub fn is_public(&self, address: &str, message: &str) -> bool {
         let Some(block) = self.blocks.get(address) else { return false };
-        let native = block.body.blocks_of("assert").filter_map(|one| one.body.value("error_message"));
-        let in_json = block.body.value("assert").map(|one| one.as_array().unwrap_or(std::slice::from_ref(one)));
-        let mut assertions = native.chain(in_json.into_iter().flatten().filter_map(|one| one.field("error_message")));
+        let mut assertions = block.body.blocks_of("assert").filter_map(|one| one.body.value("error_message"));
         // The error of a data source in the block is reported as a message too, and can repeat anything.
         let can_have_other_messages = block.body.blocks_of("data").next().is_some();
 

@@ -3,12 +3,13 @@
 use std::collections::BTreeSet;
 use std::fs;
 use std::path::PathBuf;
+use std::sync::Arc;
 
 use plangate_bundle::unit_support::{
     bodies, file_names, is_configuration_file, is_found, names_in_file, require_content_of,
 };
 use plangate_bundle::{BundleError, Limits};
-use plangate_hcl::{Body, parse};
+use plangate_hcl::{Body, ConfigFile};
 
 use crate::evaluation::normalize_path;
 use crate::unit::TerragruntUnit;
@@ -25,8 +26,10 @@ impl TerragruntUnit {
             let name = path.trim_start_matches("./");
             // A gap becomes a reference to an undefined variable, and so stays unknown.
             let text = contents.to_partial_string().fill_gaps("${unknown}");
-            if let (true, Ok(body)) = (is_configuration_file(name), parse(text.as_bytes())) {
-                files.push((format!("{} (generated)", self.source.in_folder(name)), body));
+            if is_configuration_file(name)
+                && let Ok(file) = ConfigFile::parse(name, text.as_bytes())
+            {
+                files.push((format!("{} (generated)", self.source.in_folder(name)), Arc::unwrap_or_clone(file.body)));
             }
         }
 

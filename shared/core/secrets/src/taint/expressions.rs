@@ -102,7 +102,7 @@ impl<'a> TaintScope<'a> {
 
     fn body_without(&self, body: &Body, ignored: &str) -> Taint {
         let attributes = body.attributes.iter().filter(|attribute| attribute.key != ignored);
-        let attributes = attributes.map(|attribute| to_field(&attribute.key, self.attribute(attribute)));
+        let attributes = attributes.map(|attribute| self.attribute(attribute).below_key(&attribute.key));
         attributes.chain(body.blocks.iter().map(|block| self.nested_block(block))).collect()
     }
 
@@ -196,7 +196,7 @@ impl<'a> TaintScope<'a> {
 
     fn entry(&self, key: &Expression, value: &Expression) -> Taint {
         match key.as_str() {
-            Some(name) => to_field(name, self.taint(value)),
+            Some(name) => self.taint(value).below_key(name),
             None => self.taint(value).below(TaintStep::AnyKey).or(self.taint(key).below(TaintStep::Keys)),
         }
     }
@@ -283,12 +283,4 @@ impl<'a> TaintScope<'a> {
         let collection = decoded.as_ref().unwrap_or(collection);
         name.map_or_else(|| collection.any_item(), |name| collection.field(name))
     }
-}
-
-/// Returns the taint of an object with one field.
-fn to_field(name: &str, taint: Taint) -> Taint {
-    // In JSON syntax, these blocks look like objects. Their iterators are not followed, so everything in them counts as computed.
-    let as_block =
-        if matches!(name, "dynamic" | "_") { taint.clone().into_computed_fields() } else { Taint::default() };
-    taint.below_key(name).or(as_block)
 }

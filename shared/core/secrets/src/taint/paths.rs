@@ -147,13 +147,6 @@ impl Taint {
         self.kind().map(|_| Self::whole(TaintKind::Computed)).unwrap_or_default()
     }
 
-    /// Marks each tainted top-level field as computed.
-    pub(super) fn into_computed_fields(self) -> Self {
-        let field =
-            |path: Vec<TaintStep>| path.into_iter().filter(|step| *step != TaintStep::Element).take(1).collect();
-        self.paths().map(|(path, _)| (field(path), TaintKind::Computed)).collect()
-    }
-
     /// Drops the computed paths.
     pub(super) fn only_copies(self) -> Self {
         self.paths().filter(|(_, kind)| *kind < TaintKind::Computed).collect()

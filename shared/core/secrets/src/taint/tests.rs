@@ -1,4 +1,4 @@
-use plangate_hcl::{json_to_body, parse, parse_template};
+use plangate_hcl::{ConfigFile, parse, parse_template};
 use plangate_plan::json::Reader;
 use serde_json::json;
 
@@ -13,9 +13,9 @@ fn computed(modules: &[(&str, &str)]) -> TaintAnalysis {
 
 fn computed_with(modules: &[(&str, &str)], sources: &TaintSources) -> TaintAnalysis {
     let module = |(prefix, text): &(&str, &str)| {
-        let body = serde_json::from_str(text)
-            .map_or_else(|_| parse(text.as_bytes()).unwrap(), |json| json_to_body(&json, text.as_bytes()));
-        let files = vec![body.into(), parse(b"variable \"secret\" {}").unwrap().into()];
+        let name = if text.starts_with('{') { "main.tf.json" } else { "main.tf" };
+        let body = ConfigFile::parse(name, text.as_bytes()).unwrap().body;
+        let files = vec![body, parse(b"variable \"secret\" {}").unwrap().into()];
         ModuleFiles { prefix: (*prefix).to_owned(), directory: ".".to_owned(), files }
     };
     let read_template = Box::new(|path: &str| {
@@ -193,8 +193,8 @@ fn only_the_computed_parts_of_an_object_are_marked() {
         "environment": {"variables": {"STAGE": "test", "HASH": "${md5(var.secret)}"}},
         "dynamic": {"user": {"for_each": ["${var.secret}"], "content": {"hash": "${md5(user.value)}"}}}}}}}"#;
     let value = json!({"name": "n", "environment": [{"variables": {"STAGE": "s", "HASH": "h"}}], "user": [{"name": "n", "hash": "h"}]});
-    for (text, user) in [(native, json!([{"hash": true}])), (in_json, json!(true))] {
-        let expected = json!({"environment": [{"variables": {"HASH": true}}], "user": user});
+    for text in [native, in_json] {
+        let expected = json!({"environment": [{"variables": {"HASH": true}}], "user": [{"hash": true}]});
         let value = value.to_string();
         let marks = computed(&[("", text)]).places.marker("a.b[0]").unwrap()(&Value::of_document(&value).unwrap());
         assert_eq!(marks.to_value().to_json(), expected.to_string());

@@ -14,7 +14,7 @@ use crate::analysis::modules::{InModule, Modules};
 use crate::configuration::backend::Backend;
 use crate::configuration::check::join;
 use crate::configuration::config::parse_hcl;
-use crate::configuration::values::{expressions, is_json, names_in_file};
+use crate::configuration::values::parse_variable_file;
 use crate::content::names::printable;
 use crate::encoding::to_utf8;
 use crate::{BundleError, Limits, Value};
@@ -132,11 +132,7 @@ fn added_kind(given: &BTreeSet<String>) -> &'static str {
 
 /// The arguments and inner blocks of a body. `file` is `None` for a generated one, which has stand-ins for what is unknown.
 fn settings_in(scope: &EvalScope<InModule<'_>>, file: Option<&str>, body: &Body) -> Settings {
-    let place = |line: usize| match file {
-        Some(file) if line > 0 => format!("{file}:{line}"),
-        Some(file) => file.to_owned(),
-        None => "generate".to_owned(),
-    };
+    let place = |line: usize| file.map_or_else(|| "generate".to_owned(), |file| format!("{file}:{line}"));
 
     let mut settings = Settings::new();
     for Attribute { key, value, line, .. } in &body.attributes {
@@ -192,15 +188,7 @@ fn read_entry(
 
 /// Parses a backend file or a variable file.
 fn read_file(path: &str, content: &[u8], limits: &Limits) -> Result<Body, BundleError> {
-    let content = to_utf8(content.to_vec(), limits.configuration_file_bytes);
-    if !is_json(path) {
-        return parse_hcl(path, &content, limits);
-    }
-
-    names_in_file(path, &content, limits)?;
-    let given = expressions(&[Value::File { name: path.to_owned(), content }], &BTreeMap::new()).into_iter();
-    let attributes = given.map(|(key, value)| Attribute { key, value, line: 0, end_line: 0, span: 0..0 }).collect();
-    Ok(Body { attributes, blocks: Vec::new() })
+    parse_variable_file(path, &to_utf8(content.to_vec(), limits.configuration_file_bytes), limits)
 }
 
 /// Refuses a setting that no engine has, and a bucket or region that cannot exist.

@@ -7,7 +7,7 @@ use std::rc::Rc;
 
 use plangate_hcl::{Block, Expression};
 
-use crate::configuration::config::{is_configuration_file, read_facts};
+use crate::configuration::config::{is_configuration_file, read_file};
 use crate::content::tree::Tree;
 use crate::{BundleError, Dialect, Limits};
 
@@ -68,7 +68,7 @@ impl Definitions {
         let mut definition = Definition::default();
         // A link that leads to nothing is reported when the folder is bundled.
         for path in paths.iter().filter(|path| files.tree.disk(path).is_file()) {
-            for block in &read_facts(path, &files.tree.read_disk(path, files.limits)?, files.limits)?.body.blocks {
+            for block in &read_file(path, &files.tree.read_disk(path, files.limits)?, files.limits)?.body.blocks {
                 let locals = block.body.attributes.iter().filter(|_| block.kind == "locals");
                 definition.locals.extend(locals.map(|local| (local.key.clone(), local.value.clone())));
                 let address = block.labels.iter().fold(block.kind.clone(), |all, label| all + "." + label);

@@ -201,11 +201,8 @@ fn identities(
 ) -> Vec<(&'static str, Option<String>)> {
     let is_dynamic = |block: &&Block| block.kind == "dynamic" && block.label() == Some("assume_role");
     let last = body.blocks.iter().rfind(|block| block.kind == "assume_role" || is_dynamic(block));
-    // JSON and `awscc` have objects.
-    let object = body.value("assume_role").map(|value| match value {
-        Expression::Array(items) => items.last().unwrap_or(value),
-        object => object,
-    });
+    // `awscc` takes an object.
+    let object = body.value("assume_role");
     let role = match (last, object) {
         (Some(block), _) if is_dynamic(&block) => Some(AbstractValue::unknown()),
         (Some(block), _) => block.body.value("role_arn").map(|arn| scope.evaluate(arn)),

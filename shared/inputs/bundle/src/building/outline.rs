@@ -3,7 +3,7 @@
 use plangate_hcl::Body;
 
 use crate::analysis::definitions::configuration_files;
-use crate::configuration::config::read_facts;
+use crate::configuration::config::read_file;
 use crate::{BundleError, Limits, Source};
 
 /// What a folder has itself, without its modules.
@@ -50,8 +50,8 @@ pub fn bodies(source: &Source, limits: &Limits) -> Result<Vec<(String, Body)>, B
     let mut found = Vec::new();
     for name in configuration_files(&source.planned()) {
         let path = tree.in_planned(&name);
-        let facts = read_facts(&path, &tree.read_disk(&path, limits)?, limits)?;
-        found.push((path, Body::clone(&facts.body)));
+        let file = read_file(&path, &tree.read_disk(&path, limits)?, limits)?;
+        found.push((path, Body::clone(&file.body)));
     }
     Ok(found)
 }

@@ -13,7 +13,9 @@ use plangate_records::settings::aws_roles::AwsRole;
 use relative_path::RelativePath;
 use serde_json::{Value, json};
 
-use crate::configuration::config::{Facts, Literal, Variable, constraints, is_tofu_file, read_facts, reads_own_path};
+use crate::configuration::config::{
+    Facts, Literal, Variable, constraints, facts_of, is_tofu_file, read_file, reads_own_path,
+};
 use crate::configuration::ephemeral_blocks::EphemeralBlock;
 use crate::configuration::extra_files::ExtraFiles;
 use crate::configuration::literals::Literals;
@@ -631,7 +633,8 @@ impl Module {
         for (name, is_override) in dialect.select(&names) {
             let path = if folder.is_empty() { name.to_owned() } else { format!("{folder}/{name}") };
             let Some(bytes) = tree.read(&path, limits)? else { continue };
-            let facts = read_facts(&path, &bytes, limits)?;
+            let body = read_file(&path, &bytes, limits)?.body;
+            let facts = facts_of(&body);
             if facts.encrypts_plans && package(dir).is_none() && dialect == Dialect::OpenTofu {
                 return Err(BundleError::PlanEncrypted { path });
             }
@@ -655,15 +658,15 @@ impl Module {
             }
             uses.extend(used);
             blocks.merge(facts.provider_blocks);
-            facts.body.visit(&mut |expression, _| module.reads_own_path |= reads_own_path(expression));
-            module.dynamic_blocks.extend(dynamic_blocks::of(&facts.body));
-            Arc::make_mut(&mut module.definitions).add(name, &facts.body);
-            versions.extend(constraints(&facts.body));
+            body.visit(&mut |expression, _| module.reads_own_path |= reads_own_path(expression));
+            module.dynamic_blocks.extend(dynamic_blocks::of(&body));
+            Arc::make_mut(&mut module.definitions).add(name, &body);
+            versions.extend(constraints(&body));
             module.references.merge(facts.references);
             module.programs.extend(facts.programs);
-            module.provider_commands.extend(provider_commands(&facts.body));
+            module.provider_commands.extend(provider_commands(&body));
             module.local_execs.extend(facts.local_execs);
-            module.ephemeral_blocks.extend(ephemeral_blocks::of(&facts.body));
+            module.ephemeral_blocks.extend(ephemeral_blocks::of(&body));
             for (name, variable) in facts.variables {
                 module.variables.entry(name).or_default().merge(variable);
             }

@@ -1,10 +1,10 @@
 //! What one configuration file says that matters before an engine may see it.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Mutex, PoisonError};
 
 use plangate_base::digest::Digest;
-use plangate_hcl::{Block, Body, Expression, JsonNode, parse};
+use plangate_hcl::{Block, Body, ConfigFile, Expression, SyntaxError, parse};
 use plangate_plan::document::Program;
 use plangate_records::settings::workspace::EngineName;
 
@@ -163,8 +163,6 @@ pub(crate) struct Facts {
     pub(crate) local_execs: Vec<LocalExec>,
     /// Whether it asks OpenTofu to encrypt plan files.
     pub(crate) encrypts_plans: bool,
-    /// The file itself.
-    pub(crate) body: Arc<Body>,
     /// The variables that it declares.
     pub(crate) variables: Vec<(String, Variable)>,
     /// What refers to what.
@@ -195,24 +193,14 @@ impl Variable {
         self.ephemeral == Some(true) || self.sensitive == Some(true)
     }
 
-    fn of_hcl(body: &Body) -> Self {
+    fn from_body(body: &Body) -> Self {
         // Engines also accept the text "false". Any other expression is a constant that only they evaluate.
         let flag = |name: &str| {
             let value = &body.attribute(name)?.value;
             Some(!(*value == Expression::Bool(false) || value.as_str() == Some("false")))
         };
         let kind = body.attribute("type").map(|kind| is_text(&kind.value.address()));
-        let default = body.attribute("default").map(|default| Literals::of_hcl(&default.value));
-        Self { ephemeral: flag("ephemeral"), sensitive: flag("sensitive"), is_text: kind, default }
-    }
-
-    fn of_json(body: &JsonNode) -> Self {
-        let flag = |name: &str| {
-            let value = body.get_all(name).last()?;
-            Some(!(*value == JsonNode::Bool(false) || value.as_str() == Some("false")))
-        };
-        let kind = body.get_all("type").last().and_then(JsonNode::as_str).map(is_text);
-        let default = body.get_all("default").last().map(Literals::of_json);
+        let default = body.attribute("default").map(|default| Literals::from_value(&default.value));
         Self { ephemeral: flag("ephemeral"), sensitive: flag("sensitive"), is_text: kind, default }
     }
 }
@@ -235,37 +223,31 @@ const TYPED_BLOCKS: [&str; 4] = ["resource", "data", "ephemeral", "action"];
 ///
 /// `configuration-unparseable` or `bundle-too-large`.
 pub fn check_configuration_file(name: &str, bytes: &[u8], limits: &Limits) -> Result<(), BundleError> {
-    parse_facts(name, bytes, limits).map(|_| ())
+    parse_file(name, bytes, limits).map(|file| drop(facts_of(&file.body)))
 }
 
 /// Reads one file. A process parses each content once, because many folders of a repository can use the same module.
-pub(crate) fn read_facts(path: &str, bytes: &[u8], limits: &Limits) -> Result<Facts, BundleError> {
+pub(crate) fn read_file(path: &str, bytes: &[u8], limits: &Limits) -> Result<ConfigFile, BundleError> {
     type Key = (bool, u64, Digest);
-    static READ: Mutex<BTreeMap<Key, Facts>> = Mutex::new(BTreeMap::new());
+    static READ: Mutex<BTreeMap<Key, ConfigFile>> = Mutex::new(BTreeMap::new());
     let read = || READ.lock().unwrap_or_else(PoisonError::into_inner);
     let key = (path.ends_with(".json"), limits.configuration_file_bytes, Digest::of(bytes));
-    if let Some(facts) = read().get(&key) {
-        return Ok(facts.clone());
+    if let Some(mut file) = read().get(&key).cloned() {
+        path.clone_into(&mut file.path);
+        return Ok(file);
     }
-    let facts = parse_facts(path, bytes, limits)?;
-    read().insert(key, facts.clone());
-    Ok(facts)
+    let file = parse_file(path, bytes, limits)?;
+    read().insert(key, file.clone());
+    Ok(file)
 }
 
-fn parse_facts(path: &str, bytes: &[u8], limits: &Limits) -> Result<Facts, BundleError> {
-    if path.ends_with(".json") {
-        require_content(path, bytes)?;
-        let json: JsonNode = serde_json::from_slice(without_mark(bytes)).map_err(|error| {
-            let detail = format!("line {}, column {}", error.line(), error.column());
-            BundleError::ConfigurationUnparseable { path: path.to_owned(), detail }
-        })?;
-        let body = Arc::new(plangate_hcl::json_to_body(&json, bytes));
-        Ok(Facts { body, references: References::of_json(&json), ..facts_of_json(&json) })
-    } else {
-        let body = parse_hcl(path, bytes, limits)?;
-        let facts = facts_of_hcl(&body);
-        Ok(Facts { references: References::of_hcl(&body), body: Arc::new(body), ..facts })
+fn parse_file(path: &str, bytes: &[u8], limits: &Limits) -> Result<ConfigFile, BundleError> {
+    // Generators write JSON files of any size.
+    if !path.ends_with(".json") {
+        require_size(path, bytes, limits)?;
     }
+    require_content(path, bytes)?;
+    ConfigFile::parse(path, bytes).map_err(|error| unparseable(path, &error))
 }
 
 /// Whether an expression gives the absolute path of a folder.
@@ -288,12 +270,20 @@ pub(crate) fn constraints(body: &Body) -> impl Iterator<Item = ((String, bool), 
 
 /// Parses HCL; the parser itself bounds nesting.
 pub fn parse_hcl(path: &str, bytes: &[u8], limits: &Limits) -> Result<Body, BundleError> {
+    require_size(path, bytes, limits)?;
+    require_content(path, bytes)?;
+    parse(bytes).map_err(|error| unparseable(path, &error))
+}
+
+fn require_size(path: &str, bytes: &[u8], limits: &Limits) -> Result<(), BundleError> {
     if bytes.len() as u64 > limits.configuration_file_bytes {
         return Err(BundleError::TooLarge { what: format!("file `{path}`"), limit: limits.configuration_file_bytes });
     }
-    require_content(path, bytes)?;
-    parse(bytes)
-        .map_err(|error| BundleError::ConfigurationUnparseable { path: path.to_owned(), detail: error.to_string() })
+    Ok(())
+}
+
+pub(crate) fn unparseable(path: &str, error: &SyntaxError) -> BundleError {
+    BundleError::ConfigurationUnparseable { path: path.to_owned(), detail: error.to_string() }
 }
 
 /// Engines pass over a byte order mark.
@@ -301,11 +291,12 @@ pub(crate) fn without_mark(bytes: &[u8]) -> &[u8] {
     bytes.strip_prefix(b"\xef\xbb\xbf").unwrap_or(bytes)
 }
 
-fn facts_of_hcl(body: &Body) -> Facts {
+pub(crate) fn facts_of(body: &Body) -> Facts {
     let mut facts = Facts {
-        programs: programs::of_hcl(body),
-        local_execs: programs::local_execs_of_hcl(body),
-        provider_blocks: ProviderBlocks::of_hcl(body),
+        programs: programs::find(body),
+        local_execs: programs::local_execs(body),
+        provider_blocks: ProviderBlocks::from_body(body),
+        references: References::from_body(body),
         ..Facts::default()
     };
     for block in &body.blocks {
@@ -337,7 +328,7 @@ fn facts_of_hcl(body: &Body) -> Facts {
                 facts.uses.insert(name.to_owned());
             }
             ("variable", Some(name)) => {
-                facts.variables.push((name.to_owned(), Variable::of_hcl(&block.body)));
+                facts.variables.push((name.to_owned(), Variable::from_body(&block.body)));
             }
             ("check", _) => {
                 for inner in block.body.blocks_of("data") {
@@ -384,83 +375,6 @@ fn literal(block: &Block, name: &str) -> Option<Literal> {
 
 fn required_source(value: &Expression) -> Option<String> {
     value.field("source")?.as_str().map(str::to_owned)
-}
-
-fn facts_of_json(json: &JsonNode) -> Facts {
-    let mut facts = Facts {
-        programs: programs::of_json(json),
-        local_execs: programs::local_execs_of_json(json),
-        provider_blocks: ProviderBlocks::of_json(json),
-        ..Facts::default()
-    };
-    for (kind, value) in json.members() {
-        match kind {
-            "terraform" => {
-                for (name, inner) in value.members() {
-                    if let Some(found) = STATE_BLOCKS.iter().find(|block| **block == name) {
-                        facts.state_block = Some(found);
-                    }
-                    facts.encrypts_plans |= name == "encryption" && inner.get_all("plan").next().is_some();
-                    if name == "required_providers" {
-                        facts.required.extend(inner.members().into_iter().map(|(name, entry)| {
-                            (name.to_owned(), entry.get_all("source").find_map(JsonNode::as_str).map(str::to_owned))
-                        }));
-                    }
-                }
-            }
-            "module" => {
-                for (name, body) in value.members() {
-                    facts.modules.push(ModuleCall {
-                        name: name.to_owned(),
-                        source: json_literal(body, "source"),
-                        version: json_literal(body, "version"),
-                    });
-                }
-            }
-            "provider" => facts.uses.extend(value.members().into_iter().map(|(name, _)| name.to_owned())),
-            "variable" => {
-                for (name, body) in value.members() {
-                    facts.variables.push((name.to_owned(), Variable::of_json(body)));
-                }
-            }
-            "check" => {
-                for (_, check) in value.members() {
-                    check.get_all("data").for_each(|data| note_json_types(data, &mut facts));
-                }
-            }
-            "import" => {
-                let address = |text: &str| text.trim_start_matches("${").trim_end_matches('}').trim().to_owned();
-                for block in value.objects() {
-                    let field = |name| block.get_all(name).find_map(JsonNode::as_str).map(address);
-                    facts.uses.extend(imported_provider(field("to"), field("provider")));
-                }
-            }
-            _ if TYPED_BLOCKS.contains(&kind) => note_json_types(value, &mut facts),
-            _ => {}
-        }
-    }
-    facts
-}
-
-fn note_json_types(value: &JsonNode, facts: &mut Facts) {
-    for (kind, named) in value.members() {
-        for (_, body) in named.members() {
-            let provider = body.get_all("provider").find_map(JsonNode::as_str).map(|text| {
-                let text = text.strip_prefix("${").and_then(|text| text.strip_suffix('}')).unwrap_or(text);
-                before(text.trim(), '.')
-            });
-            facts.uses.insert(provider.unwrap_or_else(|| before(kind, '_')));
-        }
-    }
-}
-
-fn json_literal(body: &JsonNode, name: &str) -> Option<Literal> {
-    // The engine refuses a repeated attribute; here the last one stands.
-    let value = body.get_all(name).last()?;
-    Some(match value.as_str() {
-        Some(text) if !text.contains("${") && !text.contains("%{") => Literal::Text(text.to_owned()),
-        _ => Literal::Expression,
-    })
 }
 
 #[cfg(test)]

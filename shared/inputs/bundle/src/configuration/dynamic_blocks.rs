@@ -21,33 +21,13 @@ pub(super) fn of(file: &Body) -> Vec<String> {
             .chain(escaped)
             .filter(|block| !["_", "dynamic"].contains(&block.kind.as_str()) && has_dynamic(&block.body));
         names.extend(outer.map(|block| block.kind.as_str()));
-        // In JSON, blocks are objects.
-        let mut is_dynamic = resource.body.value("dynamic").or(resource.body.value("_")).is_some();
-        resource.body.visit(&mut |expression, _| {
-            if let Expression::Object(fields) = expression {
-                is_dynamic |= fields.iter().any(|(key, _)| key.as_str() == Some("dynamic"));
-            }
-        });
-        if is_dynamic {
-            names.extend(
-                resource
-                    .body
-                    .attributes
-                    .iter()
-                    .map(|attribute| attribute.key.as_str())
-                    .filter(|name| *name != "dynamic"),
-            );
-            resource.body.visit(&mut |expression, _| {
-                if let Expression::Object(fields) = expression {
-                    names.extend(fields.iter().filter_map(|(key, _)| key.as_str()));
-                }
-            });
-        }
         found.extend(names.iter().map(|name| format!("{}.{name}", resource.labels.join("."))));
 
         let lists = resource.body.blocks_of("lifecycle").filter_map(|block| block.body.value("ignore_changes"));
         let ignored = lists.flat_map(|list| list.as_array().unwrap_or(std::slice::from_ref(list)));
-        let whole = ignored.map(Expression::address).filter(|name| !name.contains(['.', '[']));
+        // A traversal such as `ingress[0]` names only a part.
+        let names = ignored.filter(|entry| matches!(entry, Expression::Variable(_) | Expression::String(_)));
+        let whole = names.map(Expression::address).filter(|name| !name.contains(['.', '[']));
         found.extend(whole.map(|name| format!("{}.lifecycle.{name}", resource.labels.join("."))));
     }
     found

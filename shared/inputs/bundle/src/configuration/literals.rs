@@ -1,6 +1,6 @@
 //! The texts that a configuration gives to a variable. They are known before the engine runs.
 
-use plangate_hcl::{Expression, JsonNode};
+use plangate_hcl::Expression;
 
 /// The texts in the value of a variable, at any depth. Constants only: a default and a variable file have nothing else.
 #[derive(Clone, Default, PartialEq, Eq)]
@@ -14,15 +14,9 @@ impl std::fmt::Debug for Literals {
 }
 
 impl Literals {
-    pub(crate) fn of_hcl(value: &Expression) -> Self {
+    pub(crate) fn from_value(value: &Expression) -> Self {
         let mut found = Self::default();
-        found.add_hcl(value);
-        found
-    }
-
-    pub(crate) fn of_json(value: &JsonNode) -> Self {
-        let mut found = Self::default();
-        found.add_json(value);
+        found.add(value);
         found
     }
 
@@ -30,22 +24,13 @@ impl Literals {
         self.0.iter().map(String::as_str)
     }
 
-    fn add_hcl(&mut self, value: &Expression) {
+    fn add(&mut self, value: &Expression) {
         match value {
             Expression::String(text) => self.0.push(text.clone()),
             Expression::Template(parts) => self.0.push(parts.iter().filter_map(Expression::as_str).collect()),
-            Expression::Array(items) => items.iter().for_each(|item| self.add_hcl(item)),
-            Expression::Object(fields) => fields.iter().for_each(|(_, field)| self.add_hcl(field)),
+            Expression::Array(items) => items.iter().for_each(|item| self.add(item)),
+            Expression::Object(fields) => fields.iter().for_each(|(_, field)| self.add(field)),
             _ => {}
-        }
-    }
-
-    fn add_json(&mut self, value: &JsonNode) {
-        match value {
-            JsonNode::String(text) => self.0.push(text.clone()),
-            JsonNode::Array(items) => items.iter().for_each(|item| self.add_json(item)),
-            JsonNode::Object(fields) => fields.iter().for_each(|(_, field)| self.add_json(field)),
-            JsonNode::Bool(_) | JsonNode::Null | JsonNode::Number(_) => {}
         }
     }
 }

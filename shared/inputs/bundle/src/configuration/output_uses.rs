@@ -157,7 +157,7 @@ impl<'m> Walk<'m> {
     fn reference(&self, expression: &'m Expression, aliases: usize) -> Option<Reference<'m>> {
         let keys = match expression {
             Expression::Traversal(_, keys, _) => keys,
-            // `"${a}"` is `a`, and so is each reference in JSON.
+            // `"${a}"` is `a`.
             Expression::Template(parts) if parts.len() == 1 => return self.reference(parts.first()?, aliases),
             _ => return None,
         };

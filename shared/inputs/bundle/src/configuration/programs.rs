@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use plangate_hcl::{Body, Expression, JsonNode};
+use plangate_hcl::{Body, Expression};
 use plangate_plan::address::block_of_address;
 use plangate_plan::document::Program;
 
@@ -45,7 +45,8 @@ pub(crate) fn provider_commands(body: &Body) -> impl Iterator<Item = ProviderCom
 /// Finds `exec.command` in a provider's blocks or objects, unless a condition decides on it.
 pub(crate) fn exec_command(body: &Body) -> Option<&Expression> {
     let in_object = body.attributes.iter().find_map(|attribute| {
-        let exec = if attribute.key == "exec" { &attribute.value } else { attribute.value.field("exec")? };
+        let value = only_item(&attribute.value);
+        let exec = if attribute.key == "exec" { value } else { only_item(value.field("exec")?) };
         exec.field("command")
     });
     let mut blocks = body.blocks.iter().filter(|block| block.kind != "dynamic");
@@ -56,11 +57,16 @@ pub(crate) fn exec_command(body: &Body) -> Option<&Expression> {
     })
 }
 
+/// A provider's block can be written as a list of one object.
+fn only_item(value: &Expression) -> &Expression {
+    if let Some([item]) = value.as_array() { item } else { value }
+}
+
 /// The interpreter of engines on Linux and macOS.
 const SHELL: &str = "/bin/sh";
 
-/// The `local-exec` provisioners in a file in HCL.
-pub(crate) fn local_execs_of_hcl(body: &Body) -> Vec<LocalExec> {
+/// The `local-exec` provisioners in a file.
+pub(crate) fn local_execs(body: &Body) -> Vec<LocalExec> {
     let mut found = Vec::new();
     for block in &body.blocks {
         let labels: Vec<&str> = block.labels.iter().map(String::as_str).collect();
@@ -82,48 +88,19 @@ pub(crate) fn local_execs_of_hcl(body: &Body) -> Vec<LocalExec> {
                         list.and_then(|list| list.first()).and_then(|first| first.as_str()).map(str::to_owned)
                     }
                 };
-                found.push(LocalExec { address: address.clone(), on_destroy: is_destroy(when.as_deref()), program });
+                found.push(LocalExec {
+                    address: address.clone(),
+                    on_destroy: when.as_deref() == Some("destroy"),
+                    program,
+                });
             }
         }
     }
     found
 }
 
-/// The `local-exec` provisioners in a file in JSON.
-pub(crate) fn local_execs_of_json(json: &JsonNode) -> Vec<LocalExec> {
-    let mut blocks = Vec::new();
-    for (kind, named) in json.get_all("resource").flat_map(JsonNode::members) {
-        for (name, body) in named.members() {
-            blocks.extend(body.objects().into_iter().map(|body| (format!("{kind}.{name}"), body)));
-        }
-    }
-    for block in json.get_all("removed").flat_map(JsonNode::objects) {
-        blocks.push((block_of_address(block.get_all("from").find_map(JsonNode::as_str).unwrap_or_default()), block));
-    }
-    let mut found = Vec::new();
-    for (address, block) in blocks {
-        let provisioners =
-            block.get_all("provisioner").flat_map(JsonNode::members).filter(|(kind, _)| *kind == "local-exec");
-        for body in provisioners.flat_map(|(_, bodies)| bodies.objects()) {
-            let program = match body.get_all("interpreter").last() {
-                None => Some(SHELL.to_owned()),
-                Some(JsonNode::Array(items)) => items.first().and_then(JsonNode::as_str).map(str::to_owned),
-                Some(_) => None,
-            };
-            let on_destroy = is_destroy(body.get_all("when").find_map(JsonNode::as_str));
-            found.push(LocalExec { address: address.clone(), on_destroy, program });
-        }
-    }
-    found
-}
-
-/// Whether a provisioner's `when` is `destroy`, with or without quotes.
-fn is_destroy(when: Option<&str>) -> bool {
-    when.is_some_and(|when| when.trim().trim_matches('"') == "destroy")
-}
-
-/// The programs in a file in HCL.
-pub(crate) fn of_hcl(body: &Body) -> Vec<Program> {
+/// The programs in a file.
+pub(crate) fn find(body: &Body) -> Vec<Program> {
     let mut programs = Vec::new();
     for block in &body.blocks {
         let labels: Vec<&str> = block.labels.iter().map(String::as_str).collect();
@@ -150,30 +127,6 @@ pub(crate) fn of_hcl(body: &Body) -> Vec<Program> {
             }
             _ => {}
         }
-    }
-    programs
-}
-
-/// The programs in a file in JSON.
-pub(crate) fn of_json(json: &JsonNode) -> Vec<Program> {
-    let mut programs = Vec::new();
-    for block in json.get_all("removed").flat_map(JsonNode::objects) {
-        let from = block.get_all("from").find_map(JsonNode::as_str).unwrap_or_default();
-        let provisioners = block.get_all("provisioner").flat_map(JsonNode::members);
-        programs.extend(provisioners.map(|(kind, _)| program(from, kind)));
-    }
-    for (name, bodies) in json.get_all("provider").flat_map(JsonNode::members) {
-        for body in bodies.objects() {
-            let alias = body.get_all("alias").find_map(JsonNode::as_str);
-            let found: BTreeSet<&str> = ARGUMENTS.into_iter().filter(|argument| body.has_key(argument)).collect();
-            programs.extend(found.into_iter().map(|found| provider(name, alias, found)));
-        }
-    }
-    for (kind, types) in
-        json.get_all("terraform").flat_map(|body| body.get_all("encryption")).flat_map(JsonNode::members)
-    {
-        let names = types.get_all("external").flat_map(JsonNode::members);
-        programs.extend(names.filter_map(|(name, _)| encryption(kind, name)));
     }
     programs
 }
@@ -219,7 +172,11 @@ fn arguments(body: &Body) -> BTreeSet<&'static str> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use plangate_hcl::parse;
+    use plangate_hcl::{ConfigFile, parse};
+
+    fn parse_json(text: &str) -> std::sync::Arc<Body> {
+        ConfigFile::parse("a.tf.json", text.as_bytes()).unwrap().body
+    }
 
     #[test]
     fn local_exec_provisioners_are_found_with_their_programs() {
@@ -262,8 +219,8 @@ mod tests {
             on_destroy,
             program: program.map(str::to_owned),
         });
-        assert_eq!(local_execs_of_hcl(&parse(hcl.as_bytes()).unwrap()), expected);
-        assert_eq!(local_execs_of_json(&serde_json::from_str(json).unwrap()), expected);
+        assert_eq!(local_execs(&parse(hcl.as_bytes()).unwrap()), expected);
+        assert_eq!(local_execs(&parse_json(json)), expected);
     }
 
     #[test]
@@ -335,7 +292,7 @@ mod tests {
               }
             }
         "#;
-        assert_eq!(found(of_hcl(&parse(text.as_bytes()).unwrap())), EXPECTED);
+        assert_eq!(found(find(&parse(text.as_bytes()).unwrap())), EXPECTED);
     }
 
     #[test]
@@ -357,6 +314,6 @@ mod tests {
                 "method": [{"external": {"own": {}}}]
             }}
         }"#;
-        assert_eq!(found(of_json(&serde_json::from_str(text).unwrap())), EXPECTED);
+        assert_eq!(found(find(&parse_json(text))), EXPECTED);
     }
 }

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use plangate_base::types::Phase;
 use plangate_hcl::eval::{self, EvalScope, ValueShape};
-use plangate_hcl::{Block, Body, Expression, JsonNode, parse_template};
+use plangate_hcl::{Block, Body, Expression};
 use plangate_plan::document::{CREDENTIAL_ARGUMENTS, OWN_CREDENTIALS, ROLE_BLOCKS};
 use plangate_records::settings::aws_roles::AwsRole;
 use serde_json::{Map, Value, json};
@@ -41,29 +41,12 @@ struct Role {
 }
 
 impl ProviderBlocks {
-    pub(crate) fn of_hcl(body: &Body) -> Self {
+    pub(crate) fn from_body(body: &Body) -> Self {
         let mut found = Self { declarations: Declarations::of(body), ..Self::default() };
         for Block { labels, body, .. } in body.blocks_of("provider") {
             let alias = attribute(body, "alias").map(|alias| alias.as_str().unwrap_or("?").to_owned());
             let name = labels.first().map_or("", |label| label.as_str());
-            found.add(name, alias.as_deref(), |name| attribute(body, name), |name| roles_of_hcl(body, name));
-        }
-        found
-    }
-
-    pub(crate) fn of_json(json: &JsonNode) -> Self {
-        let mut found =
-            Self { declarations: Declarations::of(&plangate_hcl::json_to_body(json, &[])), ..Self::default() };
-        for (name, bodies) in json.get_all("provider").flat_map(JsonNode::members) {
-            for body in bodies.objects() {
-                let alias = body.get_all("alias").find_map(JsonNode::as_str);
-                found.add(
-                    name,
-                    alias,
-                    |name| body.get_all(name).last().map(expression),
-                    |name| roles_of_json(body, name),
-                );
-            }
+            found.add(name, alias.as_deref(), |name| attribute(body, name), |name| roles(body, name));
         }
         found
     }
@@ -184,7 +167,7 @@ fn attribute(body: &Body, name: &str) -> Option<Expression> {
     body.attribute(name).map(|attribute| attribute.value.clone())
 }
 
-fn roles_of_hcl(body: &Body, name: &str) -> Vec<Role> {
+fn roles(body: &Body, name: &str) -> Vec<Role> {
     let arn = |block: &Block| attribute(&block.body, "role_arn").unwrap_or(Expression::Null);
     let mut roles = Vec::new();
     for block in &body.blocks {
@@ -207,19 +190,6 @@ fn roles_of_hcl(body: &Body, name: &str) -> Vec<Role> {
     roles
 }
 
-fn roles_of_json(body: &JsonNode, name: &str) -> Vec<Role> {
-    let arn = |block: &JsonNode| block.get_all("role_arn").last().map_or(Expression::Null, expression);
-    let is_computed = body.get_all("dynamic").any(|blocks| blocks.has_key(name))
-        || body.get_all(name).any(|one| one.as_str().is_some());
-    let arns = body.get_all(name).flat_map(JsonNode::objects).map(arn).chain(is_computed.then(unknown));
-    arns.map(|arn| Role { for_each: None, arn }).collect()
-}
-
-/// A text in JSON is a template.
-fn expression(json: &JsonNode) -> Expression {
-    json.as_str().and_then(|text| parse_template(text.as_bytes(), 1).ok()).unwrap_or_else(unknown)
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -236,7 +206,7 @@ mod tests {
     }
 
     fn of_hcl(text: &str) -> ProviderBlocks {
-        ProviderBlocks::of_hcl(&parse(text.as_bytes()).unwrap())
+        ProviderBlocks::from_body(&parse(text.as_bytes()).unwrap())
     }
 
     fn role(block: &str) -> Option<Value> {
@@ -313,7 +283,9 @@ mod tests {
             "provider \"aws\" {\n alias = \"b\"\n region = \"r\"\n access_key = \"hunter2\"\n assume_role {}\n}",
         );
         let later = r#"{"provider": {"aws": {"alias": "b", "assume_role": {"role_arn": "role/${var.stage}"}}}}"#;
-        blocks.merge(ProviderBlocks::of_json(&serde_json::from_str(later).unwrap()));
+        blocks.merge(ProviderBlocks::from_body(
+            &plangate_hcl::ConfigFile::parse("override.tf.json", later.as_bytes()).unwrap().body,
+        ));
         let roles = json!([{"role_arn": {"constant_value": "role/prod"}}]);
         let expected = json!({"aws.b": {"region": {"constant_value": "r"}, "access_key": {}, "assume_role": roles}});
         assert_eq!(evaluated(&blocks), expected);

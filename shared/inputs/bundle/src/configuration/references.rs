@@ -2,9 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use plangate_hcl::{Body, Expression, JsonNode};
-
-use crate::configuration::literals::Literals;
+use plangate_hcl::{Body, Expression};
 
 /// Stands for the `provider` blocks, and for the `terraform` blocks, which have the keys of the state.
 const PROVIDERS: &str = "providers";
@@ -22,7 +20,7 @@ impl std::fmt::Debug for References {
 }
 
 impl References {
-    pub(crate) fn of_hcl(body: &Body) -> Self {
+    pub(crate) fn from_body(body: &Body) -> Self {
         let mut found = Self::default();
         for block in &body.blocks {
             let start = || [block.kind.as_str()].into_iter().chain(block.labels.iter().map(String::as_str));
@@ -35,20 +33,6 @@ impl References {
                 let mut names = Vec::new();
                 inner.body.visit(&mut |part, _| names.extend(name_of(part)));
                 found.add(&start().collect::<Vec<_>>(), || names);
-            }
-        }
-        found
-    }
-
-    pub(crate) fn of_json(json: &JsonNode) -> Self {
-        let mut found = Self::default();
-        let source = |value: &JsonNode| Literals::of_json(value).texts().flat_map(names_in).collect();
-        for (kind, blocks) in json.members() {
-            for (first, block) in blocks.members() {
-                found.add(&[kind, first], || source(block));
-                for (second, part) in block.members() {
-                    found.add(&[kind, first, second], || source(part));
-                }
             }
         }
         found
@@ -163,8 +147,9 @@ mod tests {
               size  = var.size
             }"#;
         let inner = r#"{"provider": {"p": [{"auth": {"token": "${local.t}"}}]}, "locals": {"t": "${var.token}", "s": "${var.size}"}}"#;
-        let top = References::of_hcl(&parse(top.as_bytes()).unwrap());
-        let inner = References::of_json(&serde_json::from_str(inner).unwrap());
+        let top = References::from_body(&parse(top.as_bytes()).unwrap());
+        let inner =
+            References::from_body(&plangate_hcl::ConfigFile::parse("a.tf.json", inner.as_bytes()).unwrap().body);
         let found = Vec::from_iter(variables_of_providers(&[("", &top), ("inner", &inner)].into())).join(" ");
         assert_eq!(found, "by_argument by_data by_local by_output by_resource direct in-block indexed passphrase");
     }

@@ -6,10 +6,10 @@ use std::path::Path;
 
 use plangate_base::suggestion::nearest;
 use plangate_base::types::VariableSource;
-use plangate_hcl::{Body, Expression, parse};
+use plangate_hcl::{Body, Expression, parse, parse_json_constants};
 use serde_json::Value as Json;
 
-use crate::configuration::config::{Variable, parse_hcl, without_mark};
+use crate::configuration::config::{Variable, parse_hcl, unparseable};
 use crate::configuration::literals::Literals;
 use crate::content::placeholder::require_content;
 use crate::content::tree::Tree;
@@ -72,25 +72,19 @@ impl Value {
 
 /// The value that wins for each variable. A file that does not parse gives none, and is refused where it is used.
 pub(crate) fn expressions(values: &[Value], variables: &BTreeMap<String, Variable>) -> BTreeMap<String, Expression> {
-    let of_hcl =
-        |text: &[u8]| parse(text).unwrap_or_default().attributes.into_iter().map(|given| (given.key, given.value));
-    let decoded = |content: &[u8]| to_utf8(content.to_vec(), Limits::default().configuration_file_bytes);
+    let limits = Limits::default();
+    let assignments = |name: &str, content: Vec<u8>| {
+        let file = parse_variable_file(name, &to_utf8(content, limits.configuration_file_bytes), &limits);
+        file.unwrap_or_default().attributes.into_iter().map(|given| (given.key, given.value))
+    };
     let mut all = BTreeMap::new();
     for value in values {
         match value {
-            Value::File { name, content } if is_json(name) => {
-                let file = serde_json::from_slice(&decoded(content)).unwrap_or(plangate_hcl::JsonNode::Null);
-                all.extend(
-                    file.members()
-                        .into_iter()
-                        .map(|(name, value)| (name.to_owned(), plangate_hcl::json_to_constant(value))),
-                );
-            }
-            Value::File { content, .. } => all.extend(of_hcl(&decoded(content))),
+            Value::File { name, content } => all.extend(assignments(name, content.clone())),
             Value::Variable { name, value }
                 if variables.get(name).is_some_and(|variable| variable.is_text == Some(false)) =>
             {
-                all.extend(of_hcl(format!("{name} = {value}\n").as_bytes()));
+                all.extend(assignments("", format!("{name} = {value}\n").into_bytes()));
             }
             Value::Variable { name, value } => all.extend([(name.clone(), Expression::String(value.clone()))]),
         }
@@ -192,17 +186,9 @@ pub(crate) fn secrets_found(
     let mut secrets = Vec::new();
     for (path, content) in found_files(tree, limits)? {
         let is_secret = |name: &str| variables.get(name).is_some_and(Variable::is_secret);
-        if is_json(&path) {
-            let content = content.strip_prefix(b"\xef\xbb\xbf").unwrap_or(&content);
-            // `found` has refused a file that is no JSON.
-            let file: plangate_hcl::JsonNode = serde_json::from_slice(content).unwrap_or(plangate_hcl::JsonNode::Null);
-            let given = file.members().into_iter().filter(|(name, _)| is_secret(name));
-            secrets.extend(given.map(|(name, value)| (name.to_owned(), Literals::of_json(value))));
-        } else {
-            let body = parse_hcl(&path, &content, limits)?;
-            let given = body.attributes.iter().filter(|given| is_secret(&given.key));
-            secrets.extend(given.map(|given| (given.key.clone(), Literals::of_hcl(&given.value))));
-        }
+        let body = parse_variable_file(&path, &content, limits)?;
+        let given = body.attributes.iter().filter(|given| is_secret(&given.key));
+        secrets.extend(given.map(|given| (given.key.clone(), Literals::from_value(&given.value))));
     }
     Ok(secrets)
 }
@@ -232,8 +218,16 @@ pub(crate) fn found_files(tree: &Tree, limits: &Limits) -> Result<Vec<(String, V
 
 /// The variables that a variable file sets.
 pub fn names_in_file(path: &str, content: &[u8], limits: &Limits) -> Result<Vec<String>, BundleError> {
+    Ok(parse_variable_file(path, content, limits)?.attributes.into_iter().map(|given| given.key).collect())
+}
+
+/// Parses a variable file or a backend file, in the syntax that the ending of `path` names.
+pub(crate) fn parse_variable_file(path: &str, content: &[u8], limits: &Limits) -> Result<Body, BundleError> {
+    if !is_json(path) {
+        return parse_hcl(path, content, limits);
+    }
     require_content(path, content)?;
-    if is_json(path) { names_in_json(path, content) } else { Ok(names_in(&parse_hcl(path, content, limits)?)) }
+    parse_json_constants(content).map_err(|error| unparseable(path, &error))
 }
 
 pub fn is_json(path: &str) -> bool {
@@ -263,17 +257,15 @@ pub(crate) fn constant_in(text: &str) -> Option<Json> {
 pub fn constants_in_file(path: &str, content: &[u8], limits: &Limits) -> Result<BTreeMap<String, Json>, BundleError> {
     require_content(path, content)?;
     let content = to_utf8(content.to_vec(), limits.configuration_file_bytes);
-    let unparseable = |line: usize, what: &str| BundleError::ConfigurationUnparseable {
-        path: path.to_owned(),
-        detail: format!("line {line}: expected {what}"),
-    };
-    if is_json(path) {
-        return serde_json::from_slice(without_mark(&content)).map_err(|error| unparseable(error.line(), "JSON"));
+    let mut values = BTreeMap::new();
+    for given in parse_variable_file(path, &content, limits)?.attributes {
+        let Some(value) = constant(&given.value) else {
+            let detail = format!("line {}: expected a constant", given.line);
+            return Err(BundleError::ConfigurationUnparseable { path: path.to_owned(), detail });
+        };
+        values.insert(given.key, value);
     }
-    let given = parse_hcl(path, &content, limits)?.attributes.into_iter();
-    given
-        .map(|given| Ok((given.key, constant(&given.value).ok_or_else(|| unparseable(given.line, "a constant"))?)))
-        .collect()
+    Ok(values)
 }
 
 /// The value of an expression without variables and functions.
@@ -290,19 +282,6 @@ fn constant(expression: &Expression) -> Option<Json> {
         }
         _ => return None,
     })
-}
-
-fn names_in(body: &Body) -> Vec<String> {
-    body.attributes.iter().map(|attribute| attribute.key.clone()).collect()
-}
-
-fn names_in_json(path: &str, content: &[u8]) -> Result<Vec<String>, BundleError> {
-    let content = content.strip_prefix(b"\xef\xbb\xbf").unwrap_or(content);
-    let object: serde_json::Map<String, serde_json::Value> = serde_json::from_slice(content).map_err(|error| {
-        let detail = format!("line {}, column {}", error.line(), error.column());
-        BundleError::ConfigurationUnparseable { path: path.to_owned(), detail }
-    })?;
-    Ok(object.into_iter().map(|(name, _)| name).collect())
 }
 
 #[cfg(test)]

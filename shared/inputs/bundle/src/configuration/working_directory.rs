@@ -11,9 +11,9 @@ use plangate_predictions::{Definitions, Modules, prove};
 use plangate_secrets::{Configuration, ModuleFiles, TemplateReader};
 
 use crate::Limits;
-use crate::configuration::config::{Dialect, read_facts};
-use crate::configuration::dynamic_blocks;
+use crate::configuration::config::{self, Dialect};
 use crate::configuration::manifest::EngineManifest;
+use crate::configuration::{dynamic_blocks, programs};
 
 /// The parsed configuration in a directory. Modules and files that cannot be read are left out.
 pub struct WorkingDirectory {
@@ -158,11 +158,11 @@ impl ParsedModule {
 
         for name in names.iter().flatten() {
             let Some(bytes) = read_file(&directory.join(name)) else { continue };
-            let Ok(facts) = read_facts(name, &bytes, &Limits::default()) else { continue };
-            definitions.add(name, &facts.body);
-            files.push(facts.body);
+            let Ok(file) = config::read_file(name, &bytes, &Limits::default()) else { continue };
+            definitions.add(name, &file.body);
+            programs.extend(programs::find(&file.body));
+            files.push(file.body);
             parsed_names.push(name.clone());
-            programs.extend(facts.programs);
         }
 
         let unparsed = names.iter().flatten().find(|name| !parsed_names.contains(name)).cloned();

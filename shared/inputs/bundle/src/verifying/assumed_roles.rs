@@ -10,11 +10,11 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use plangate_base::digest::Digest;
-use plangate_hcl::{Block, Body, Expression, JsonNode, quote};
+use plangate_hcl::{Attribute, Block, Body, ConfigFile, Expression, quote};
 use plangate_records::protocol::order::WorkOrder;
 use plangate_records::settings::aws_roles::AwsRole;
 
-use crate::verifying::overrides::{Module, SourceFile, enclosed, hcl_of_json};
+use crate::verifying::overrides::{Module, enclosed};
 use crate::verifying::ready::write_new;
 use crate::{BundleError, CheckedConfiguration, VerifiedBundle};
 
@@ -83,30 +83,17 @@ fn profiles(roles: &[AwsRole]) -> Option<String> {
 }
 
 /// The providers of a module by name and alias. An override file replaces single arguments, and all blocks of a type.
-fn providers(files: &[SourceFile]) -> BTreeMap<String, Provider> {
+fn providers(files: &[ConfigFile]) -> BTreeMap<String, Provider> {
     let mut all: BTreeMap<String, Provider> = BTreeMap::new();
-    let mut add = |name: &str, alias: Option<&str>, later: Provider| {
-        let merged = all.entry(alias.map_or(name.to_owned(), |alias| format!("{name}.{alias}"))).or_default();
-        merged.arguments.extend(later.arguments);
-        if !later.blocks.is_empty() {
-            merged.blocks = later.blocks;
-        }
-    };
     for file in files {
-        if let Some(json) = &file.json {
-            for (name, bodies) in json.get_all("provider").flat_map(JsonNode::members) {
-                for body in bodies.objects() {
-                    add(
-                        name,
-                        body.get_all("alias").find_map(JsonNode::as_str),
-                        Provider::of_json(body, name == "awscc"),
-                    );
-                }
-            }
-        } else {
-            for block in file.facts.body.blocks_of("provider") {
-                let alias = block.body.value("alias").and_then(Expression::as_str);
-                add(block.label().unwrap_or_default(), alias, Provider::of_hcl(file, &block.body));
+        for block in file.body.blocks_of("provider") {
+            let name = block.label().unwrap_or_default();
+            let alias = block.body.value("alias").and_then(Expression::as_str);
+            let later = Provider::from_body(file, &block.body);
+            let merged = all.entry(alias.map_or(name.to_owned(), |alias| format!("{name}.{alias}"))).or_default();
+            merged.arguments.extend(later.arguments);
+            if !later.blocks.is_empty() {
+                merged.blocks = later.blocks;
             }
         }
     }
@@ -114,10 +101,10 @@ fn providers(files: &[SourceFile]) -> BTreeMap<String, Provider> {
 }
 
 impl Provider {
-    fn of_hcl(file: &SourceFile, body: &Body) -> Self {
-        let arguments = |body: &Body| -> Arguments {
-            body.attributes.iter().map(|one| (one.key.clone(), file.text(&one.span))).collect()
-        };
+    fn from_body(file: &ConfigFile, body: &Body) -> Self {
+        let text = |one: &Attribute| if one.key == "iterator" { one.value.address() } else { file.native_text(one) };
+        let arguments =
+            |body: &Body| -> Arguments { body.attributes.iter().map(|one| (one.key.clone(), text(one))).collect() };
         let assumed = |block: &Block| match (block.kind.as_str(), block.label()) {
             (BLOCK, _) => Some(Assumed { dynamic: None, content: arguments(&block.body) }),
             ("dynamic", Some(BLOCK)) => {
@@ -127,35 +114,6 @@ impl Provider {
             _ => None,
         };
         Self { arguments: arguments(body), blocks: body.blocks.iter().filter_map(assumed).collect() }
-    }
-
-    /// In JSON, a block looks like an object, and `awscc` takes an object.
-    fn of_json(body: &JsonNode, takes_object: bool) -> Self {
-        let arguments = |body: &JsonNode| -> Arguments {
-            let members = body.members().into_iter().filter(|(name, _)| *name != "//");
-            let text = |name: &str, value: &JsonNode| match value.as_str() {
-                Some(iterator) if name == "iterator" => iterator.to_owned(),
-                _ => hcl_of_json(value),
-            };
-            members.map(|(name, value)| (name.to_owned(), text(name, value))).collect()
-        };
-        let mut found = Self { arguments: arguments(body), blocks: Vec::new() };
-        if takes_object {
-            return found;
-        }
-        found.arguments.remove(BLOCK);
-        for (name, value) in body.members() {
-            if name == BLOCK {
-                found
-                    .blocks
-                    .extend(value.objects().into_iter().map(|one| Assumed { dynamic: None, content: arguments(one) }));
-            } else if name == "dynamic" {
-                found.blocks.extend(value.get_all(BLOCK).flat_map(JsonNode::objects).filter_map(|one| {
-                    Some(Assumed { dynamic: Some(arguments(one)), content: arguments(one.get_all("content").next()?) })
-                }));
-            }
-        }
-        found
     }
 
     /// The block that overrides the provider `key`. `profiles` is the object with the profile of each mapped role.

@@ -7,12 +7,12 @@ use std::collections::BTreeMap;
 use std::path::Path;
 
 use plangate_base::digest::Digest;
-use plangate_hcl::{JsonNode, quote};
+use plangate_hcl::quote;
 use plangate_records::protocol::order::Source;
 use serde_json::json;
 
 use crate::configuration::output_uses::{ModuleUses, OutputUses, REMOTE_STATE};
-use crate::verifying::overrides::{Module, enclosed, hcl_of_json};
+use crate::verifying::overrides::{Module, enclosed};
 use crate::verifying::ready::write_new;
 use crate::{BundleError, CheckedConfiguration, Dialect, VerifiedBundle};
 
@@ -89,21 +89,12 @@ impl VerifiedBundle {
 fn read_module(module: &Module, dialect: Dialect) -> Result<(Blocks, ModuleUses), BundleError> {
     let (files, mut blocks) = (module.files(dialect)?, Blocks::new());
     for file in &files {
-        if let Some(json) = &file.json {
-            for (name, body) in
-                json.get_all("data").flat_map(|kinds| kinds.get_all(REMOTE_STATE)).flat_map(JsonNode::members)
-            {
-                let arguments = body.members().into_iter().map(|(key, value)| (key.to_owned(), hcl_of_json(value)));
-                blocks.entry(name.to_owned()).or_default().extend(arguments);
-            }
-        } else {
-            for block in file.facts.body.blocks_of("data").filter(|block| block.label() == Some(REMOTE_STATE)) {
-                let arguments = block.body.attributes.iter().map(|one| (one.key.clone(), file.text(&one.span)));
-                blocks.entry(block.labels.last().cloned().unwrap_or_default()).or_default().extend(arguments);
-            }
+        for block in file.body.blocks_of("data").filter(|block| block.label() == Some(REMOTE_STATE)) {
+            let arguments = block.body.attributes.iter().map(|one| (one.key.clone(), file.native_text(one)));
+            blocks.entry(block.labels.last().cloned().unwrap_or_default()).or_default().extend(arguments);
         }
     }
-    let bodies: Vec<_> = files.iter().map(|file| (file.path.clone(), &*file.facts.body)).collect();
+    let bodies: Vec<_> = files.iter().map(|file| (file.path.clone(), &*file.body)).collect();
     Ok((blocks, ModuleUses::of(&bodies, module.dir == ".")))
 }
 

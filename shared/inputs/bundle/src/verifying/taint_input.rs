@@ -34,9 +34,7 @@ impl VerifiedBundle {
                 Entry::Occupied(entry) => entry.into_mut(),
                 Entry::Vacant(entry) => entry.insert(module.files(dialect)?),
             };
-            for (file, block) in
-                files.iter().flat_map(|file| file.facts.body.blocks.iter().map(move |block| (file, block)))
-            {
+            for (file, block) in files.iter().flat_map(|file| file.body.blocks.iter().map(move |block| (file, block))) {
                 let kind = match block.kind.as_str() {
                     "resource" => "",
                     "module" => "module.",
@@ -67,7 +65,7 @@ impl VerifiedBundle {
             let files: &Vec<_> = match by_directory.entry(module.disk.clone()) {
                 Entry::Occupied(entry) => entry.into_mut(),
                 Entry::Vacant(entry) => {
-                    entry.insert(module.files(dialect)?.into_iter().map(|file| file.facts.body).collect())
+                    entry.insert(module.files(dialect)?.into_iter().map(|file| file.body).collect())
                 }
             };
             modules.push(ModuleFiles { prefix: module.prefix, directory: module.dir, files: files.clone() });

@@ -15,7 +15,7 @@ use plangate_plan::references::Term;
 
 use super::{Meaning, Prover, taint, unprovable};
 use crate::modules::{Calls, Definition, names_of};
-use crate::steadiness::{is_pure, is_unread};
+use crate::steadiness::is_pure;
 
 /// Where an expression is evaluated.
 #[derive(Clone)]
@@ -47,10 +47,6 @@ impl<'p, 'm> ModuleInstance<'p, 'm> {
         self.prover.modules.get(&self.module_key())?.get(name)
     }
 
-    pub(super) fn has_json(&self) -> bool {
-        self.prover.modules.get(&self.module_key()).is_none_or(|module| module.has_json)
-    }
-
     /// Returns the name under which the plan lists the references of an argument of the block.
     pub(super) fn place(&self, argument: &str) -> String {
         let prefix: String = self.calls.iter().map(|(name, _)| format!("module.{name}.")).collect();
@@ -68,10 +64,8 @@ impl<'p, 'm> ModuleInstance<'p, 'm> {
     /// Evaluates an expression whose references the plan lists at `place`. It lists none for locals.
     pub(super) fn evaluate(&self, expression: &Expression, place: Option<&str>) -> AbstractValue {
         let mut unlisted = BTreeSet::new();
-        let mut has_unread_text = false;
         expression.visit(&mut |part| match part {
             Expression::String(text) | Expression::Number(text) => {
-                has_unread_text |= is_unread(part);
                 self.prover.literals.borrow_mut().insert(text.clone());
             }
             Expression::Traversal(_, _, offset) => {
@@ -81,8 +75,7 @@ impl<'p, 'm> ModuleInstance<'p, 'm> {
             _ => {}
         });
 
-        let scope = EvalScope::new(Self { unlisted: Rc::new(unlisted), ..self.clone() });
-        if has_unread_text && self.has_json() { unprovable() } else { scope.evaluate(expression) }
+        EvalScope::new(Self { unlisted: Rc::new(unlisted), ..self.clone() }).evaluate(expression)
     }
 
     /// Evaluates an argument of another block, outside of any of its instances.

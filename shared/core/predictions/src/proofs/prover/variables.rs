@@ -57,17 +57,14 @@ impl ModuleInstance<'_, '_> {
     }
 
     fn default_of(&self, variable: &Definition) -> Option<AbstractValue> {
-        let default = variable.argument("default")??;
-        // In JSON, the strings of a default are no templates.
-        let is_plain = !self.has_json() || matches!(default, Expression::Null | Expression::Bool(_));
-        is_plain.then(|| self.evaluate(default, None))
+        Some(self.evaluate(variable.argument("default")??, None))
     }
 
     fn convert(&self, value: AbstractValue, constraint: Option<&Expression>) -> Option<AbstractValue> {
         let scope = EvalScope::new(self.clone());
         match constraint {
             None => Some(value),
-            // In JSON, a type is a string, which the evaluator does not read.
+            // Old configurations quote a type, and the evaluator does not read that.
             Some(Expression::String(text)) if !text.contains("optional") => Some(self.prover.references_only(&value)),
             // The evaluator forgets the items of a set.
             Some(Expression::Call(set))

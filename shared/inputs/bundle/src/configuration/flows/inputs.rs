@@ -184,15 +184,7 @@ impl<'c, 'p> Tracer<'c, 'p> {
         let mut arguments = BTreeMap::<String, Vec<usize>>::new();
         for body in self.blocks_named(module, name).into_iter().map(|block| &block.body) {
             for attribute in body.attributes.iter().filter(|one| !META_ARGUMENTS.contains(&one.key.as_str())) {
-                // In JSON syntax, one argument has all `dynamic` blocks, by their names.
-                let mut names = vec![attribute.key.as_str()];
-                if attribute.key == "dynamic" {
-                    let objects = attribute.value.as_array().unwrap_or(std::slice::from_ref(&attribute.value));
-                    names = objects.iter().flat_map(Expression::parts).filter_map(Expression::as_str).collect();
-                }
-                for name in names {
-                    self.walk(scope, &attribute.value, &[], arguments.entry(argument(name)).or_default());
-                }
+                self.walk(scope, &attribute.value, &[], arguments.entry(argument(&attribute.key)).or_default());
             }
             for block in body.blocks.iter().filter(|one| !META_ARGUMENTS.contains(&one.kind.as_str())) {
                 let name = if block.kind == "dynamic" { block.label().unwrap_or_default() } else { &block.kind };

@@ -216,7 +216,7 @@ impl<'c> Tracer<'c, '_> {
             }
             (_, [InputStep::Key(name), rest @ ..]) => {
                 let block = format!("{root}.{name}");
-                // In JSON syntax, the iterator of a `dynamic` block has no binding, and its whole collection is an input already.
+                // An object that may be a block is traced as both. Only the block binds the iterators in it.
                 if matches!(name.as_str(), "key" | "value") && self.blocks_named(module, &block).is_empty() {
                     return;
                 }

@@ -4,7 +4,7 @@
 
 use std::sync::Arc;
 
-use plangate_hcl::{JsonNode, json_to_body, parse};
+use plangate_hcl::{ConfigFile, parse};
 use plangate_plan::address::type_of_address;
 use plangate_plan::comparison::{has_changes_of, unmatched_changes};
 use plangate_plan::document::INPUTS_SECTION;
@@ -236,9 +236,9 @@ fn blocks_and_arguments_without_a_planned_value_are_followed() {
 
     let dynamic = json!({ "input": { "for_each": "${[data.x_image.web.uri]}", "content": { "a": "${input.value}" } } });
     let text = json!({ "resource": { "x_task": { "a": { "dynamic": dynamic } } } }).to_string();
-    let body = json_to_body(&serde_json::from_str::<JsonNode>(&text).unwrap(), text.as_bytes());
+    let body = ConfigFile::parse("a.tf.json", text.as_bytes()).unwrap().body;
     let mut case = Case::new(TASK, "");
-    case.modules[0].files.push(Arc::new(body));
+    case.modules[0].files.push(body);
     case.reads(WEB, &NOT_WEB, &text);
 }
 
