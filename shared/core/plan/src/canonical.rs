@@ -70,6 +70,16 @@ pub fn write_value(out: &mut Vec<u8>, value: &Value<'_>) {
             });
             out.push(b'}');
         }
+        // These are no JSON, so they differ from every value of a plan.
+        Value::Unknown => out.extend_from_slice(b"unknown"),
+        Value::Redacted(identity) => {
+            out.extend_from_slice(b"redacted");
+            write_string(out, identity);
+        }
+        Value::Reference(text) => {
+            out.extend_from_slice(b"reference");
+            write_string(out, text);
+        }
     }
 }
 

@@ -8,6 +8,11 @@ use crate::path::is_name;
 use crate::provider_target::{ProviderTarget, Setting};
 use crate::value::Value;
 
+/// How a value is shown that the engine does not know yet.
+pub const UNKNOWN: &str = "(known after apply)";
+/// How a redacted value is shown.
+pub const SENSITIVE: &str = "(sensitive value)";
+
 /// A longer value takes several lines, in bytes.
 const WIDTH: usize = 100;
 
@@ -56,6 +61,8 @@ fn room_after(value: &Value<'_>, room: usize) -> Option<usize> {
         Value::Null | Value::Bool(_) => room.checked_sub(4),
         Value::Number(digits) => room.checked_sub(digits.len()),
         Value::String(text) => room.checked_sub(text.len() + 2),
+        Value::Unknown | Value::Reference(_) => room.checked_sub(UNKNOWN.len()),
+        Value::Redacted(_) => room.checked_sub(SENSITIVE.len()),
         Value::Array(items) => {
             items.iter().try_fold(room.checked_sub(2)?, |room, item| room_after(item, room)?.checked_sub(2))
         }
@@ -71,6 +78,8 @@ fn write_value(out: &mut String, value: &Value<'_>) {
         Value::Bool(flag) => out.push_str(if *flag { "true" } else { "false" }),
         Value::Number(digits) => out.push_str(digits),
         Value::String(text) => write_quoted(out, text),
+        Value::Unknown | Value::Reference(_) => out.push_str(UNKNOWN),
+        Value::Redacted(_) => out.push_str(SENSITIVE),
         Value::Array(items) => {
             out.push('[');
             for (position, item) in items.iter().enumerate() {

@@ -1,4 +1,7 @@
 //! JSON values of a plan document: borrowed, with sorted keys, and numbers with the digits of the source.
+//!
+//! What is unknown, redacted or a reference has a variant that no JSON is read as, so that no text can imitate it. Such a value is
+//! not empty, and has no text.
 
 use std::borrow::Cow;
 use std::fmt;
@@ -20,7 +23,17 @@ pub enum Value<'a> {
     Array(Box<[Value<'a>]>),
     /// An object, sorted by the bytes of its keys, without duplicate keys.
     Object(Fields<'a>),
+    /// It is known only after the apply.
+    Unknown,
+    /// It must not be shown. The content only tells it from other redacted values, and can be the secret itself.
+    Redacted(Box<str>),
+    /// A text of which the apply generates all or a part. Each such part is a [hole](crate::document::HOLE_BRACKETS) with the
+    /// name of its source.
+    Reference(Box<str>),
 }
+
+// A large plan has millions of values.
+const _: () = assert!(size_of::<Value<'_>>() == size_of::<String>());
 
 type Fields<'a> = Box<[(Cow<'a, str>, Value<'a>)]>;
 
@@ -148,6 +161,56 @@ impl<'a> Value<'a> {
         self.field(key).unwrap_or(&Value::Null)
     }
 
+    /// Like [`Value::get`], but each field of an unknown or redacted value is so too.
+    pub fn get_or_unseen(&self, key: &str) -> &Self {
+        if self.is_unseen() { self } else { self.get(key) }
+    }
+
+    /// Whether this is unknown or redacted as a whole.
+    pub const fn is_unseen(&self) -> bool {
+        matches!(self, Self::Unknown | Self::Redacted(_))
+    }
+
+    /// Whether this is redacted as a whole.
+    pub const fn is_redacted(&self) -> bool {
+        matches!(self, Self::Redacted(_))
+    }
+
+    /// Whether any part is unknown or redacted.
+    pub fn has_unseen(&self) -> bool {
+        self.has_leaf(Self::is_unseen)
+    }
+
+    /// Whether any part is redacted.
+    pub fn has_redacted(&self) -> bool {
+        self.has_leaf(Self::is_redacted)
+    }
+
+    /// Whether any part is unknown, redacted or a reference.
+    pub fn has_gap(&self) -> bool {
+        self.has_leaf(|leaf| leaf.is_unseen() || matches!(leaf, Self::Reference(_)))
+    }
+
+    fn has_leaf(&self, is_wanted: fn(&Self) -> bool) -> bool {
+        match self {
+            Self::Array(items) => items.iter().any(|item| item.has_leaf(is_wanted)),
+            Self::Object(fields) => fields.iter().any(|(_, field)| field.has_leaf(is_wanted)),
+            _ => is_wanted(self),
+        }
+    }
+
+    /// Returns a copy in which `replace` gives each value that is no container.
+    #[must_use]
+    pub fn map_leaves(&self, replace: &impl Fn(&Self) -> Self) -> Self {
+        match self {
+            Self::Array(items) => Self::Array(items.iter().map(|item| item.map_leaves(replace)).collect()),
+            Self::Object(fields) => {
+                Self::Object(fields.iter().map(|(key, field)| (key.clone(), field.map_leaves(replace))).collect())
+            }
+            _ => replace(self),
+        }
+    }
+
     /// The sorted names of the fields in which two objects differ. A missing field is null.
     pub fn differing<'v>(&'v self, other: &'v Self) -> Vec<&'v str> {
         let names = self.fields().iter().chain(other.fields()).map(|(name, _)| name.as_ref());
@@ -160,9 +223,11 @@ impl<'a> Value<'a> {
     /// Whether this is null or has no content. Providers use these forms interchangeably for what is not set.
     pub fn is_empty(&self) -> bool {
         match self {
-            Self::Bool(_) | Self::Number(_) => false,
+            Self::Null => true,
             Self::String(text) => text.is_empty(),
-            _ => self.elements().is_empty() && self.fields().is_empty(),
+            Self::Array(items) => items.is_empty(),
+            Self::Object(fields) => fields.is_empty(),
+            Self::Bool(_) | Self::Number(_) | Self::Unknown | Self::Redacted(_) | Self::Reference(_) => false,
         }
     }
 
@@ -213,6 +278,19 @@ impl<'a> Value<'a> {
     /// Returns the text of a string, or the digits of a number.
     pub fn scalar(&self) -> Option<&str> {
         if let Self::Number(digits) = self { Some(digits) } else { self.text() }
+    }
+
+    /// Returns a string, a number or a boolean as it is written.
+    pub fn word(&self) -> Option<&str> {
+        match self {
+            Self::Bool(flag) => Some(if *flag { "true" } else { "false" }),
+            _ => self.scalar(),
+        }
+    }
+
+    /// Returns the text of a string, or that of a reference with its holes.
+    pub fn text_with_holes(&self) -> Option<&str> {
+        if let Self::Reference(text) = self { Some(text) } else { self.text() }
     }
 
     /// Iterates over the strings and numbers at any depth.
@@ -347,6 +425,9 @@ impl fmt::Debug for Value<'_> {
             Self::String(_) => "String",
             Self::Array(_) => "Array",
             Self::Object(_) => "Object",
+            Self::Unknown => "Unknown",
+            Self::Redacted(_) => "Redacted",
+            Self::Reference(_) => "Reference",
         })
     }
 }
@@ -413,6 +494,20 @@ mod tests {
         let raw = RawValue::read(&mut Reader::new(text.as_bytes()).unwrap(), None).unwrap().unwrap();
         assert_eq!(raw.parse(), read(text));
         assert!(RawValue::read(&mut Reader::new(b" null").unwrap(), None).unwrap().is_none());
+    }
+
+    #[test]
+    fn no_text_passes_for_what_is_unknown_redacted_or_a_reference() {
+        let redacted = Value::Redacted("hunter2".into());
+        for gap in [Value::Unknown, redacted.clone(), Value::Reference("⟨aws_vpc.main⟩".into())] {
+            assert!(gap.has_gap() && !gap.is_zero() && gap.word().is_none());
+            assert!(read(&gap.to_json()).is_err());
+            for text in [gap.to_json(), crate::display::inline(&gap), "\0".to_owned()] {
+                let imitation = Value::String(text.into());
+                assert!(!imitation.has_gap() && imitation.to_json() != gap.to_json());
+            }
+        }
+        assert!(!format!("{redacted:?} {}", crate::display::inline(&redacted)).contains("hunter2"));
     }
 
     #[test]

@@ -18,10 +18,8 @@ use plangate_plan::document::PlanDocument;
 use plangate_plan::value::Value;
 use plangate_redacted_plan::{Excerpts, RedactedPlan};
 use plangate_secrets::RedactionPolicy;
-use serde_json::Value as Json;
 
 use self::charges::Charges;
-use crate::breakage::values::{has_gap, has_hidden, visible};
 use crate::breakage::workspace::{Object, Side, Workspace};
 use crate::objects::places::{Place, Places};
 use crate::prices::Prices;
@@ -146,7 +144,7 @@ impl<'m, 'd> Estimator<'_, 'm, 'd> {
         let former = self.workspace.values(object, Side::Before);
         let (mut before, mut after) = (Charges::default(), Charges::default());
         if !is_added(object) {
-            before = Charges::read(self.workspace, Side::Before, former, &Json::Null, rule);
+            before = Charges::read(self.workspace, Side::Before, former, &Value::Null, rule);
         }
         if object.exists(Side::After) {
             after = Charges::read(self.workspace, Side::After, &self.values_after(object), former, rule);
@@ -194,13 +192,15 @@ impl<'m, 'd> Estimator<'_, 'm, 'd> {
     }
 
     /// A redacted value that stays is the same as before, so that it is no resize.
-    fn values_after(&self, object: &Object<'m, 'd>) -> Json {
+    fn values_after(&self, object: &Object<'m, 'd>) -> Value<'m> {
         let mut values = self.workspace.values(object, Side::After).clone();
         let former = self.workspace.values(object, Side::Before);
-        if let Some(fields) = values.as_object_mut().filter(|_| has_hidden(former)) {
+        if let Value::Object(fields) = &mut values
+            && former.has_redacted()
+        {
             let changed = changed_attributes(object);
-            for (name, value) in fields.iter_mut().filter(|(name, _)| !changed.contains(name)) {
-                *value = former.get(name).cloned().unwrap_or_default();
+            for (name, value) in fields.iter_mut().filter(|(name, _)| !changed.iter().any(|one| one == name)) {
+                *value = former.get(name).clone();
             }
         }
         values
@@ -210,11 +210,11 @@ impl<'m, 'd> Estimator<'_, 'm, 'd> {
         let side = if object.exists(side) { side } else { side.other() };
         let values = self.workspace.values(object, side);
         // Since version 6 of the provider, each resource has a region of its own.
-        if let Some(region) = values.get("region").filter(|region| !region.is_null()) {
-            return visible(region).filter(|_| !has_gap(region)).map(str::to_owned);
+        if let Some(region) = values.field("region").filter(|region| **region != Value::Null) {
+            return region.text().map(str::to_owned);
         }
 
-        let arn = self.workspace.values(object, Side::Before).get("arn").and_then(visible);
+        let arn = self.workspace.values(object, Side::Before).get("arn").text();
         let of_arn = arn.and_then(|arn| arn.split(':').nth(3)).filter(|region| !region.is_empty());
         let of_provider = match self.places.region(object.address(), None) {
             Some(Place::Known(region)) => Some(region),

@@ -4,6 +4,7 @@ use std::cell::LazyCell;
 
 use plangate_findings::{Detail, FindingCode, FindingRecord, Grade, Severity, other_workspaces_use};
 use plangate_plan::actions::Actions;
+use plangate_plan::value::Value;
 
 use crate::access::losses::Losses;
 use crate::access::{Origins, StepBudget};
@@ -123,7 +124,7 @@ fn describe_within<'f>(
             );
             if lost.is_none()
                 && resource.actions == Actions::Update
-                && [before, after].into_iter().any(sides::has_hidden)
+                && [before, after].into_iter().any(Value::has_redacted)
             {
                 return Some(Description::unseen("take access away"));
             }

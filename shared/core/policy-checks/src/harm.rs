@@ -29,7 +29,7 @@ pub(crate) use crate::harm::table::Entries;
 use crate::reference_types::is_proven_to_fit;
 use crate::resolved_policies::ResolvedPolicies;
 use crate::sides;
-use crate::sides::{Change, UNKNOWN, has_hidden, has_unseen, is_hidden, is_unseen};
+use crate::sides::Change;
 use crate::subject::SubjectKey;
 
 pub(super) use table::Tables;
@@ -157,7 +157,7 @@ fn harms(change: Change<'_>, entries: &Entries, budget: &StepBudget) -> Vec<Harm
     }
 
     // An unknown object may be new, so the harm is only possible.
-    if *actions == Actions::Create && entries.owner.is_none_or(|owner| *after.get(&owner.attribute) == UNKNOWN) {
+    if *actions == Actions::Create && entries.owner.is_none_or(|owner| *after.get(&owner.attribute) == Value::Unknown) {
         search.found.iter_mut().for_each(|harm| harm.description = None);
     }
     search.found
@@ -184,22 +184,22 @@ struct Search<'s> {
 impl Search<'_> {
     fn fields(&mut self, path: &[&str], before: &Value<'_>, after: &Value<'_>) {
         for name in before.differing(after) {
-            let [old, new] = [before, after].map(|side| if is_unseen(side) { side } else { side.get(name) });
+            let [old, new] = [before, after].map(|side| side.get_or_unseen(name));
             // A block with a name and a value is a setting with this name.
-            let setting = [before, after].into_iter().find_map(|side| side.get("name").text());
+            let setting = [before, after].into_iter().find_map(|side| match side.get("name") {
+                // Only a rule for all settings applies to one whose name is not known.
+                name if name.is_unseen() => Some("*"),
+                name => name.text(),
+            });
             if name == "value"
                 && !path.is_empty()
-                && [before, after].into_iter().any(|side| is_hidden(side.get("name")))
+                && [before, after].into_iter().any(|side| side.get("name").is_redacted())
             {
                 self.add_redacted_setting(path);
             }
             let names = match setting {
                 // Helm's `persistence.enabled` is a path.
-                Some(setting)
-                    if name == "value" && self.change.kind == "helm_release" && !setting.starts_with('\0') =>
-                {
-                    setting.split('.').collect()
-                }
+                Some(setting) if name == "value" && self.change.kind == "helm_release" => setting.split('.').collect(),
                 Some(setting) if name == "value" && !path.is_empty() => vec![setting],
                 _ => vec![name],
             };
@@ -215,7 +215,7 @@ impl Search<'_> {
             self.entries.at(path).into_iter().partition(|one| one.reason.is_some_and(FindingCode::is_outage));
         let entry = others.into_iter().find(|one| direction::reads(&one.change, before, after));
         // Whatever the provider computes is unknown in a new object. But a size that a schedule omits becomes zero.
-        let is_computed = *after == UNKNOWN && *self.change.actions != Actions::Update;
+        let is_computed = *after == Value::Unknown && *self.change.actions != Actions::Update;
         if is_computed && entry.is_none_or(|entry| entry.change != Direction::SetZero) {
             return;
         }
@@ -264,7 +264,7 @@ impl Search<'_> {
     fn judge(&mut self, entry: &HarmRule, path: &[&str], before: &Value<'_>, after: &Value<'_>) -> bool {
         let is_plain = |side: &Value<'_>| side.as_list().iter().all(|one| one.fields().is_empty());
         if !direction::reads_unseen(&entry.change)
-            && [before, after].into_iter().any(|side| is_plain(side) && has_unseen(side))
+            && [before, after].into_iter().any(|side| is_plain(side) && side.has_unseen())
         {
             let can_lose = direction::can_lose(&entry.change, before, after);
             self.found.extend(Harm::new(entry, self.change, path, None).filter(|_| can_lose));
@@ -274,7 +274,9 @@ impl Search<'_> {
         let loss = direction::loss(entry, self.change, path, before, after, self.budget);
         // A redacted filter or status can make a rule delete more.
         let is_harm = loss.is_some()
-            || entry.change == Direction::Expiry && !after.is_empty() && (has_hidden(before) || has_hidden(after));
+            || entry.change == Direction::Expiry
+                && !after.is_empty()
+                && (before.has_redacted() || after.has_redacted());
         if is_harm {
             self.found.extend(Harm::new(entry, self.change, path, loss));
         }

@@ -8,7 +8,7 @@ use plangate_plan::document::{PlanDocument, Row};
 use plangate_plan::value::Value;
 use plangate_redacted_plan::{Excerpts, RedactedPlan};
 
-use crate::sides::{self, is_unseen};
+use crate::sides;
 
 /// AWS creates alarms for a scaling policy that tracks a target.
 const READERS: [&str; 3] = ["aws_cloudwatch_metric_alarm", "aws_appautoscaling_policy", "aws_autoscaling_policy"];
@@ -30,8 +30,8 @@ impl Metric {
 
     fn from_block(block: &Value<'_>, name: &str) -> Self {
         let part = |name| {
-            let value = field(block, name);
-            (!is_unseen(value)).then(|| value.text().unwrap_or_default().to_owned())
+            let value = block.get_or_unseen(name);
+            (!value.is_unseen()).then(|| value.text().unwrap_or_default().to_owned())
         };
         Self { namespace: part("namespace"), name: part(name) }
     }
@@ -73,13 +73,18 @@ pub(crate) fn check<'d>(
 }
 
 fn written_by(filter: &Value<'_>) -> Vec<Metric> {
-    field(filter, "metric_transformation").as_list().iter().map(|block| Metric::from_block(block, "name")).collect()
+    filter
+        .get_or_unseen("metric_transformation")
+        .as_list()
+        .iter()
+        .map(|block| Metric::from_block(block, "name"))
+        .collect()
 }
 
 fn read_by(block: &Value<'_>) -> Vec<Metric> {
     // A Metrics Insights query names its metric in SQL, which is not parsed.
-    let expression = field(block, "expression");
-    if is_unseen(expression) || expression.text().is_some_and(|text| text.to_ascii_uppercase().contains("SELECT")) {
+    let expression = block.get_or_unseen("expression");
+    if expression.is_unseen() || expression.text().is_some_and(|text| text.to_ascii_uppercase().contains("SELECT")) {
         return vec![Metric::ANY];
     }
     let is_text = |name: &str| matches!(name, "namespace" | "metric_name" | "metric_aggregation_type");
@@ -87,9 +92,4 @@ fn read_by(block: &Value<'_>) -> Vec<Metric> {
     let nested = blocks.flat_map(|(_, blocks)| blocks.as_list()).flat_map(read_by);
     let own = Some(Metric::from_block(block, "metric_name")).filter(|metric| metric.name.as_deref() != Some(""));
     nested.chain(own).collect()
-}
-
-/// Every field of an unknown or redacted block is so too.
-fn field<'v, 'd>(block: &'v Value<'d>, name: &str) -> &'v Value<'d> {
-    if is_unseen(block) { block } else { block.get(name) }
 }

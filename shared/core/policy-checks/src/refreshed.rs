@@ -16,7 +16,7 @@ use plangate_redacted_plan::{RedactedPlan, RedactedPlanView};
 use crate::access::StepBudget;
 use crate::consequences::staying_drift;
 use crate::harm;
-use crate::sides::{self, has_unseen};
+use crate::sides;
 use crate::subject::{Resource, subject_key};
 
 /// An attribute that has changed outside plangate, or an object that is gone. It has nothing that the redacted plan lacks.
@@ -101,7 +101,7 @@ pub fn find(
             }
 
             let value = visible.as_ref().map(|[_, after]| after.get(name));
-            let value = value.filter(|value| !is_ignored && !has_unseen(value));
+            let value = value.filter(|value| !is_ignored && !value.has_unseen());
             found.push(RefreshedChange {
                 attribute: name.to_owned(),
                 value: value.map(|value| Digest::of(value.to_json().as_bytes())),
@@ -147,7 +147,7 @@ fn may_have_written(attempt: &Resource<'_>, name: &str, read: &Value<'_>) -> boo
     if old == new {
         return false;
     }
-    if has_unseen(old) || has_unseen(new) {
+    if old.has_unseen() || new.has_unseen() {
         return true;
     }
     let known = [old.leaves(), new.leaves()].concat();

@@ -10,7 +10,7 @@ use plangate_plan::mask::Mask;
 use plangate_plan::value::Value;
 use plangate_redacted_plan::ResourceChange;
 
-use crate::sides::{self, Masks, has_unseen};
+use crate::sides::{self, Masks};
 
 /// Whether a change of a projection is a new revision.
 pub fn is_revision(resource: &ResourceChange<'_, Value<'_>>) -> bool {
@@ -23,7 +23,7 @@ pub fn reads_as_revision(resource: &ResourceChange<'_, Value<'_>>) -> bool {
     let continues = |series: &str| {
         // A redacted value has the same placeholder on both sides only if the real values are equal.
         let [before, after] = sides::of_projection(resource);
-        let stays = |name: &str| before.get(name) == after.get(name) && *after.get(name) != sides::UNKNOWN;
+        let stays = |name: &str| before.get(name) == after.get(name) && *after.get(name) != Value::Unknown;
         !after.get(series).is_empty() && stays(series) && stays("region")
     };
     is_revision(resource) || (is_plain_replacement(&resource.actions) && series.is_some_and(continues))
@@ -100,6 +100,6 @@ const fn is_plain_replacement(actions: &Actions) -> bool {
 
 /// Whether both sides belong to one series. With another `family` or `region`, a task definition is an ordinary replacement.
 fn continues_series(series: &str, before: &Value<'_>, after: &Value<'_>) -> bool {
-    let stays = |name: &str| before.get(name) == after.get(name) && !has_unseen(after.get(name));
+    let stays = |name: &str| before.get(name) == after.get(name) && !after.get(name).has_unseen();
     series.is_empty() || !after.get(series).is_empty() && stays(series) && stays("region")
 }

@@ -1,6 +1,4 @@
-//! Both sides of a change as whole values, with placeholders for what is unknown or redacted.
-//!
-//! A placeholder is a text that begins with a zero byte. A real text of this form counts as unseen too, which fails closed.
+//! Both sides of a change as whole values, in which parts can be unknown or redacted.
 
 use std::collections::BTreeMap;
 
@@ -13,42 +11,16 @@ use plangate_plan::restrictions::matches_path;
 use plangate_plan::value::Value;
 use plangate_redacted_plan::{Attribute, ResourceChange, Shown};
 
-/// The placeholder of an unknown value.
-pub(super) static UNKNOWN: Value<'static> = Value::String(std::borrow::Cow::Borrowed("\0"));
-
-/// Placeholders with the same `identity` are equal.
-fn hidden(identity: &str) -> Value<'static> {
-    Value::String(format!("\0={identity}").into())
-}
-
-/// Whether a value is a placeholder.
-pub(super) fn is_unseen(value: &Value<'_>) -> bool {
-    value.text().is_some_and(|text| text.starts_with('\0'))
-}
-
-/// Whether a value is the placeholder of a hidden one.
-pub(super) fn is_hidden(value: &Value<'_>) -> bool {
-    is_unseen(value) && *value != UNKNOWN
-}
-
-/// Whether a value contains a placeholder.
-pub(super) fn has_unseen(value: &Value<'_>) -> bool {
-    value.leaves().into_iter().any(is_unseen)
-}
-
-/// Whether a value contains the placeholder of a hidden one.
-pub(super) fn has_hidden(value: &Value<'_>) -> bool {
-    value.leaves().into_iter().any(is_hidden)
-}
-
-/// A value without its placeholders, as if they were unset.
+/// A value without its unknown and redacted parts, as if they were unset.
 pub(super) fn without_unseen<'v>(value: &Value<'v>) -> Value<'v> {
     match value {
-        Value::Array(items) => Value::Array(items.iter().filter(|item| !is_unseen(item)).map(without_unseen).collect()),
+        Value::Array(items) => {
+            Value::Array(items.iter().filter(|item| !item.is_unseen()).map(without_unseen).collect())
+        }
         Value::Object(fields) => {
             Value::Object(fields.iter().map(|(name, field)| (name.clone(), without_unseen(field))).collect())
         }
-        _ if is_unseen(value) => Value::Null,
+        _ if value.is_unseen() => Value::Null,
         _ => value.clone(),
     }
 }
@@ -79,12 +51,12 @@ fn side<'a>(
     let mut value = |one: &Attribute<Value<'a>>| {
         Some(match if is_after { one.after.as_ref()? } else { one.before.as_ref()? } {
             Shown::Known(value) => value.clone(),
-            Shown::Unknown => resolve(one).unwrap_or_else(|| UNKNOWN.clone()),
-            Shown::Sensitive => hidden(if is_after && !one.stays() { "new" } else { "old" }),
+            Shown::Unknown => resolve(one).unwrap_or(Value::Unknown),
+            Shown::Sensitive => Value::Redacted(if is_after && !one.stays() { "new" } else { "old" }.into()),
         })
     };
     let parts = resource.attributes.iter().filter_map(|one| Some((one.path.as_str(), value(one)?)));
-    path::join(parts).unwrap_or_else(|| UNKNOWN.clone())
+    path::join(parts).unwrap_or(Value::Unknown)
 }
 
 /// A resource before and after its change, as a plan document has it. `withheld` are the paths that the policy hides.
@@ -104,10 +76,10 @@ pub(super) struct Masks<'m, 'd> {
 }
 
 impl<'d> Masks<'_, 'd> {
-    /// `value` with placeholders. Hidden blocks keep their shape, so that rules can tell which setting changes.
+    /// `value` with its unknown and redacted parts. Hidden blocks keep their shape, so that rules can tell which setting changes.
     pub(super) fn applied(self, value: &Value<'d>, path: &str) -> Value<'d> {
         if self.unknown.makes_unknown(Some(value)) {
-            return UNKNOWN.clone();
+            return Value::Unknown;
         }
         let is_hidden = self.sensitive.hides(Some(value)) || self.withheld.iter().any(|one| matches_path(one, path));
         if !is_hidden && self.sensitive.is_clear() && self.unknown.is_clear() && self.withheld.is_empty() {
@@ -131,13 +103,13 @@ impl<'d> Masks<'_, 'd> {
                 let all: BTreeMap<_, _> = unknown.chain(fields.iter().map(|(key, field)| (key, field))).collect();
                 Value::Object(all.into_iter().map(|(key, one)| (key.clone(), part(PathStep::Key(key), one))).collect())
             }
-            _ if is_hidden && !value.is_empty() => hidden(&value.to_json()),
+            _ if is_hidden && !value.is_empty() => Value::Redacted(value.to_json().into()),
             _ => value.clone(),
         }
     }
 }
 
-/// The change of one resource, with placeholders.
+/// The change of one resource.
 #[derive(Clone, Copy)]
 pub(super) struct Change<'v> {
     pub(super) kind: &'v str,

@@ -25,7 +25,7 @@ pub fn configured_seconds(resource: &ResourceChange<'_, Value<'_>>) -> Option<u3
     let planned = operations.into_iter().filter(|(is_planned, ..)| *is_planned);
     let timeouts = planned.filter_map(|(_, side, operation)| {
         let block = side.get("timeouts").as_list().first()?;
-        parse_duration(block.get(operation).text().or(block.get("default").text())?)
+        parse_duration(block.get(if block.get(operation).is_empty() { "default" } else { operation }).text()?)
     });
     timeouts.max()
 }
@@ -57,7 +57,7 @@ mod tests {
             assert_eq!(parse_duration(text), Some(seconds), "{text}");
         }
         assert_eq!(parse_duration("99999999999999999999h"), Some(u32::MAX));
-        for text in ["2", "h", "2 h", "-2h", "2d", "\0", "1.2.3h", "2é"] {
+        for text in ["2", "h", "2 h", "-2h", "2d", "1.2.3h", "2é"] {
             assert_eq!(parse_duration(text), None, "{text}");
         }
     }

@@ -218,7 +218,12 @@ impl<'o> Omitter<'o> {
                 }
                 matches!(shown, Cow::Owned(_)).then(|| Value::Object(shown.into_owned().into()))
             }
-            Value::Null | Value::Bool(_) | Value::Number(_) => None,
+            Value::Null
+            | Value::Bool(_)
+            | Value::Number(_)
+            | Value::Unknown
+            | Value::Redacted(_)
+            | Value::Reference(_) => None,
         }
     }
 

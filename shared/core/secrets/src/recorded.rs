@@ -153,7 +153,7 @@ impl AttributeText {
     fn from_value(value: &Value<'_>) -> Vec<Self> {
         let plain = |content: &str| Self { content: content.to_owned(), is_decoded: false };
         match value {
-            Value::Null | Value::Bool(_) => Vec::new(),
+            Value::Null | Value::Bool(_) | Value::Unknown | Value::Redacted(_) | Value::Reference(_) => Vec::new(),
             Value::Number(digits) => vec![plain(digits)],
             Value::String(text) => match layers::decode_whole(text) {
                 Some(decoded) => vec![Self { is_decoded: true, ..plain(text) }, plain(&decoded)],

@@ -115,7 +115,7 @@ impl<'d> SecretSet<'d> {
     pub(crate) fn add_value(&mut self, location: Location<'_>, value: &Value<'d>, cause: SecretCause) {
         let inner = if cause == SecretCause::Marked { SecretCause::Contained } else { cause };
         match value {
-            Value::Null | Value::Bool(_) => {}
+            Value::Null | Value::Bool(_) | Value::Unknown | Value::Redacted(_) | Value::Reference(_) => {}
             Value::String(text) => self.add(location, text.clone(), cause),
             Value::Number(digits) => self.add(location, *digits, cause),
             Value::Array(items) => items.iter().for_each(|item| self.add_value(location, item, inner)),

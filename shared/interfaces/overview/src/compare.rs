@@ -11,7 +11,7 @@ use std::ops::Range;
 
 use plangate_base::display::inert;
 use plangate_plan::actions::Actions;
-use plangate_plan::display::{inline, quoted, rows};
+use plangate_plan::display::{SENSITIVE, inline, quoted, rows};
 use plangate_plan::path::{self, PathStep};
 use plangate_plan::value::Value;
 use plangate_redacted_plan::{OutputChange, Shown};
@@ -21,8 +21,8 @@ use crate::model::{Content, Line, Mark, Row};
 
 use pairing::{Pair, content, says_something};
 pub(super) use pairing::{keeps_positions, name, pairs};
-use parts::is_hidden;
-pub(super) use parts::{SENSITIVE, UNKNOWN, has_hidden, joined};
+pub(super) use parts::joined;
+pub(super) use plangate_plan::display::UNKNOWN;
 use sequence::gaps;
 
 /// A hidden value of which the projection does not say whether it changes.
@@ -190,11 +190,11 @@ fn as_json(mut rows: Vec<String>) -> Vec<String> {
 
 /// Adds the lines of a changed value.
 pub(super) fn change(path: &str, before: &Value<'_>, after: &Value<'_>, lines: &mut Vec<Line>) {
-    if before == after && !has_hidden(after) {
+    if before == after && !after.has_unseen() {
         return;
     }
     match (before, after) {
-        _ if before == after && is_hidden(after) => {
+        _ if before == after && after.is_unseen() => {
             lines.push(Line::value(Mark::None, path, MAY_CHANGE));
         }
         (Value::Object(old), Value::Object(new)) => {
@@ -230,7 +230,7 @@ fn list(path: &str, old: &[Value<'_>], new: &[Value<'_>], lines: &mut Vec<Line>)
             lines.push(Line::new(Mark::Remove, &at(from), on_one_side(before, Mark::Remove)));
             continue;
         };
-        if has_hidden(after) || (before != after && content(before) != content(after)) {
+        if after.has_unseen() || (before != after && content(before) != content(after)) {
             element(&at(pair.to), before, after, pair.moved, lines);
         } else if pair.moved {
             let line = Line::value(Mark::Change, &at(pair.to), inline(after));
@@ -253,7 +253,7 @@ fn unchanged_fields<'v, 'd>(
     after: &'v Value<'d>,
 ) -> impl Iterator<Item = &'v (Cow<'d, str>, Value<'d>)> {
     let equal = before.fields().iter().filter(|(key, value)| after.field(key) == Some(value));
-    equal.filter(|(_, value)| says_something(value) && !has_hidden(value))
+    equal.filter(|(_, value)| says_something(value) && !value.has_unseen())
 }
 
 /// Adds the lines of a changed element, after what tells people which element it is.

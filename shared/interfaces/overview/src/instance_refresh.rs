@@ -7,7 +7,7 @@ use plangate_plan::actions::Actions;
 use plangate_plan::value::Value;
 use plangate_redacted_plan::{Attribute, ResourceChange, Shown};
 
-use crate::compare::{has_hidden, joined, top};
+use crate::compare::{joined, top};
 use crate::members::few;
 use crate::model::{InstanceRefresh, Overview};
 
@@ -33,7 +33,7 @@ pub(super) fn of(resource: &ResourceChange<'_, Value<'_>>) -> Option<InstanceRef
     let changed: BTreeSet<&str> = others.iter().filter(|one| changes(one)).map(|one| top(&one.path)).collect();
     let mut causes: Vec<String> = changed.iter().copied().filter(is_trigger).map(inert).collect();
     let is_certain = !causes.is_empty();
-    if !is_certain && has_hidden(triggers) {
+    if !is_certain && triggers.has_unseen() {
         causes = changed.into_iter().map(inert).collect();
     }
     if causes.is_empty() {

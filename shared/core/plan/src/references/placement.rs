@@ -45,12 +45,7 @@ impl Term {
 }
 
 fn as_text(value: &Value<'_>) -> Option<String> {
-    match value {
-        Value::String(text) => Some(text.to_string()),
-        Value::Number(digits) => Some((*digits).to_owned()),
-        Value::Bool(flag) => Some(flag.to_string()),
-        Value::Null | Value::Array(_) | Value::Object(_) => None,
-    }
+    value.word().map(str::to_owned)
 }
 
 /// The search in one row.

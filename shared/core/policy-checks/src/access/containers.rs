@@ -10,7 +10,7 @@ use serde_json::{Map, Value as Json};
 
 use crate::description::{Description, codes};
 use crate::sentence::{Sentence, say};
-use crate::sides::{Change, has_unseen, is_unseen};
+use crate::sides::Change;
 
 /// The types, and their attributes that define containers.
 pub(super) const TYPES: [(&str, &str); 2] = [
@@ -96,7 +96,7 @@ impl Settings {
             let text = one.text().map_or_else(|| one.to_json(), str::to_owned);
             let is_root = matches!(text.split(':').next(), Some("0" | "root"));
             match key.as_str() {
-                _ if is_unseen(one) => self.allow(container, &key, one, unseen(name)),
+                _ if one.is_unseen() => self.allow(container, &key, one, unseen(name)),
                 "readonlyrootfilesystem" => {
                     self.confine(container, say!("root-writable", "Makes the root file system writable"))
                 }
@@ -120,7 +120,7 @@ impl Settings {
         if driver.is_empty() || driver.text().is_some_and(|name| OWN_LOG_DRIVERS.contains(&name)) {
             return;
         }
-        let description = match driver.text().filter(|_| !is_unseen(driver)) {
+        let description = match driver.text() {
             Some(name) => {
                 let text = of_container(
                     container,
@@ -140,8 +140,7 @@ impl Settings {
                 self.allow(container, name, block, unseen(name));
                 continue;
             }
-            let own_name = block.get("name").text().filter(|_| !is_unseen(block.get("name")));
-            let container = own_name.unwrap_or(container);
+            let container = block.get("name").text().unwrap_or(container);
             if block.fields().iter().any(|(name, _)| name.eq_ignore_ascii_case("image")) {
                 self.confinements.entry(container.to_owned()).or_default();
             }
@@ -175,7 +174,7 @@ fn without_defaults(value: &Value<'_>) -> String {
 }
 
 fn privilege(container: &str, name: &str, key: &str, value: &Value<'_>) -> Description {
-    if has_unseen(value) {
+    if value.has_unseen() {
         return unseen(name);
     }
     let all = codes(value.texts());

@@ -6,13 +6,14 @@ use plangate_findings::{Detail, Finding, FindingCode};
 use plangate_plan::actions::Actions;
 use plangate_plan::document::{PlanDocument, Row};
 use plangate_plan::references::Unproven;
+use plangate_plan::value::Value;
 use plangate_policy::{AccessWidening, Policy};
 use plangate_redacted_plan::Excerpts;
 use plangate_secrets::SecretSearch;
 
 use crate::access::{containers, destinations, pods};
 use crate::sides;
-use crate::sides::{Change, UNKNOWN};
+use crate::sides::Change;
 
 /// Adds a finding for each such attribute, unless it or its resource has one about access.
 pub(crate) fn check(document: &PlanDocument<'_>, policy: &Policy, account: Option<&str>, findings: &mut Vec<Finding>) {
@@ -42,12 +43,13 @@ pub(crate) fn check(document: &PlanDocument<'_>, policy: &Policy, account: Optio
         }
         let [before, after] = sides::of_row(&row.change(), &redactions.paths_for(&row.kind));
         let change = Change { kind: &row.kind, actions: &row.actions, before: &before, after: &after };
-        if sides::is_unseen(&after) {
+        if after.is_unseen() {
             findings.push(Finding::about(FindingCode::AccessWidened, row.object()));
             continue;
         }
         for name in before.differing(&after) {
-            let is_default = name == "network_mode" && *after.get(name) == UNKNOWN && is_left_to_provider(row, name);
+            let is_default =
+                name == "network_mode" && *after.get(name) == Value::Unknown && is_left_to_provider(row, name);
             if is_default || is_reported(Some(name)) {
                 continue;
             }

@@ -15,7 +15,7 @@ use crate::access::table::{AccessType, AttributeRule, RowShape};
 use crate::access::{iam, network, table};
 use crate::description::{ANY_HOLDER, Description, OBJECT, codes};
 use crate::sentence::say;
-use crate::sides::{Change, has_unseen, is_hidden, is_unseen, without_unseen};
+use crate::sides::{Change, without_unseen};
 
 /// Attributes with the ARNs of attached policies.
 const ATTACHED: [&str; 4] = ["managed_policy_arn", "managed_policy_arns", "policy_arn", "policy_arns"];
@@ -53,7 +53,7 @@ pub(crate) fn describe(
     budget: &StepBudget,
 ) -> Option<Description> {
     let Change { kind, actions, before, after } = change;
-    if is_unseen(before) || is_unseen(after) {
+    if before.is_unseen() || after.is_unseen() {
         return Some(unseen());
     }
     let entry = table::find(kind);
@@ -86,11 +86,11 @@ fn unseen() -> Description {
 fn without_unseen_ranges<'v>(block: &Value<'v>) -> Value<'v> {
     let Value::Object(fields) = block else { return block.clone() };
     let visible =
-        |ranges: &Value<'v>| Value::Array(ranges.elements().iter().filter(|one| !is_unseen(one)).cloned().collect());
+        |ranges: &Value<'v>| Value::Array(ranges.elements().iter().filter(|one| !one.is_unseen()).cloned().collect());
     let fields = fields.iter().map(|(name, value)| {
         (
             name.clone(),
-            if RANGES.contains(&name.as_ref()) && has_unseen(value) { visible(value) } else { value.clone() },
+            if RANGES.contains(&name.as_ref()) && value.has_unseen() { visible(value) } else { value.clone() },
         )
     });
     Value::Object(fields.collect())
@@ -112,7 +112,8 @@ impl Subject<'_> {
         let mut deciding =
             shape.attributes().iter().filter(|name| !name.ends_with("_group_id") && **name != "source_arn");
         // Nor does one unknown range of a list hide the others.
-        if deciding.any(|name| has_unseen(before.get(name)) || !RANGES.contains(name) && has_unseen(after.get(name))) {
+        if deciding.any(|name| before.get(name).has_unseen() || !RANGES.contains(name) && after.get(name).has_unseen())
+        {
             return Some(vec![unseen()]);
         }
         let is_outgoing = self.kind.contains("egress") || after.get("type").text() == Some("egress");
@@ -121,14 +122,14 @@ impl Subject<'_> {
             RowShape::SingleRule => self.traffic(before, after, is_outgoing, network::single_rule),
             RowShape::LambdaPermission => {
                 let gains = self.permission(before, after)?;
-                if !has_unseen(after.get("source_arn")) {
+                if !after.get("source_arn").has_unseen() {
                     return Some(gains);
                 }
                 let graded = Description::joined([gains, vec![unseen()]].concat())?;
                 // A source only limits a permission, so without one it is at its widest.
                 let widest = self.permission(&Value::Null, &without_unseen(after)).and_then(Description::joined);
                 let Some(mut widest) = widest else { return Some(vec![graded]) };
-                let how = if is_hidden(after.get("source_arn")) { "redacted" } else { "unknown until apply" };
+                let how = if after.get("source_arn").is_redacted() { "redacted" } else { "unknown until apply" };
                 widest.text.append(&say!("unseen-source", ", for a source that is {how}", how));
                 let has_unseen_part = widest.severity().is_some_and(|severity| severity.is_above(Severity::Medium));
                 Some(vec![Description { has_unseen_part, ..graded.reworded(widest) }])
@@ -150,12 +151,12 @@ impl Subject<'_> {
         parse: fn(&Value<'_>) -> Option<Vec<Rule>>,
     ) -> Option<Vec<Description>> {
         let read =
-            |block: &Value<'_>| parse(&without_unseen_ranges(block)).filter(|_| !has_unseen(block.get("protocol")));
+            |block: &Value<'_>| parse(&without_unseen_ranges(block)).filter(|_| !block.get("protocol").has_unseen());
         let [old, new] = [before, after].map(|side| side.as_list().iter().map(read).collect::<Vec<_>>());
-        let has_unseen_range = |block: &Value<'_>| RANGES.iter().any(|name| has_unseen(block.get(name)));
+        let has_unseen_range = |block: &Value<'_>| RANGES.iter().any(|name| block.get(name).has_unseen());
         let is_partial = new.contains(&None) || after.as_list().iter().any(has_unseen_range);
-        if is_unseen(before) || is_partial && !has_unseen(after) {
-            return is_unseen(before).then(|| vec![unseen()]);
+        if before.is_unseen() || is_partial && !after.has_unseen() {
+            return before.is_unseen().then(|| vec![unseen()]);
         }
         let [old, new] = [old, new].map(|side| side.into_iter().flatten().flatten().collect::<Vec<_>>());
         let mut all = network::openings(&old, &new, is_outgoing, self.budget);
@@ -194,7 +195,7 @@ impl Subject<'_> {
         if rule == Some(AttributeRule::GroupRules) {
             return self.traffic(before, after, name == "egress", network::group_rules);
         }
-        if has_unseen(before) || has_unseen(after) {
+        if before.has_unseen() || after.has_unseen() {
             return Some(vec![unseen()]);
         }
         let [old, new] = [before, after].map(|side| side.texts().collect::<BTreeSet<_>>());

@@ -16,7 +16,7 @@ use crate::access::outsiders;
 use crate::description::Description;
 use crate::reference_types::is_proven_to_fit;
 use crate::sentence::say;
-use crate::sides::{Change, is_hidden};
+use crate::sides::Change;
 
 pub(super) fn has_type(kind: &str) -> bool {
     plangate_catalog::find(kind).is_some_and(|entry| entry.sends.is_some())
@@ -65,6 +65,6 @@ pub(super) fn is_computed<'d>(
     })
 }
 
-fn hidden<'v>(value: &'v Value<'v>) -> BTreeSet<&'v str> {
-    value.leaves().into_iter().filter(|leaf| is_hidden(leaf)).filter_map(Value::text).collect()
+fn hidden(value: &Value<'_>) -> BTreeSet<String> {
+    value.leaves().into_iter().filter(|leaf| leaf.is_redacted()).map(Value::to_json).collect()
 }

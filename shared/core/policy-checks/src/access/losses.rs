@@ -170,10 +170,10 @@ fn redacted_losses<'d>(
     let compared: &BTreeMap<Place<'_>, bool> = &losses.compared;
     let is_unread = |attribute: Option<&str>| {
         let values = || sides::of_projection(&excerpts.row(row, |name| attribute.is_none_or(|own| own == name)));
-        compared.get(&Place { address, attribute }) == Some(&false) && values().iter().any(sides::has_hidden)
+        compared.get(&Place { address, attribute }) == Some(&false) && values().iter().any(Value::has_redacted)
     };
     // A secret that equals the name of an attribute redacts the whole resource.
-    let is_all_redacted = || sides::of_projection(&excerpts.row(row, |_| true)).iter().any(sides::is_hidden);
+    let is_all_redacted = || sides::of_projection(&excerpts.row(row, |_| true)).iter().any(Value::is_redacted);
     if may_take_away(row) && (is_unread(None) || is_all_redacted()) {
         return vec![Finding::about(FindingCode::AccessLost, row.object())];
     }
@@ -276,5 +276,5 @@ fn essential_part(mut resource: Resource<'_>) -> Option<Resource<'_>> {
 
 /// The distinct strings of a value. `None` if one is unknown or redacted.
 fn visible_texts<'v>(value: &'v Value<'_>) -> Option<BTreeSet<&'v str>> {
-    (!sides::has_unseen(value)).then(|| value.texts().collect())
+    (!value.has_unseen()).then(|| value.texts().collect())
 }

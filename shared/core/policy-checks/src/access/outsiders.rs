@@ -8,7 +8,7 @@ use plangate_plan::value::Value;
 
 use crate::access::network::AddressRange;
 use crate::description::listed;
-use crate::sides::{Change, is_unseen};
+use crate::sides::Change;
 
 /// Ends of hosts that belong to no other party: private names, and identifiers of the clouds' own APIs.
 const INSIDE: [&str; 7] =
@@ -55,7 +55,7 @@ struct Search<'s> {
 impl Search<'_> {
     fn value(&self, value: &Value<'_>) -> BTreeSet<Outsider> {
         let mut all = BTreeSet::new();
-        for text in value.leaves().into_iter().filter(|leaf| !is_unseen(leaf)).filter_map(Value::text) {
+        for text in value.texts() {
             match Value::of_document(text) {
                 // Nearly every policy names the own account.
                 Some(_) if self.own.is_none() => {}

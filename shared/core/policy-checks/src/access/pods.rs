@@ -7,7 +7,6 @@ use plangate_plan::value::Value;
 
 use crate::description::Description;
 use crate::sentence::say;
-use crate::sides::{is_hidden, is_unseen};
 
 const TYPES: [&str; 7] =
     ["cron_job", "daemon_set", "deployment", "job", "pod", "replication_controller", "stateful_set"];
@@ -26,11 +25,11 @@ pub(super) fn gains_privileges(before: &Value<'_>, after: &Value<'_>) -> bool {
 }
 
 /// The placeholders of hidden users. Each can be root.
-fn hidden_users<'v>(value: &'v Value<'v>) -> BTreeSet<&'v str> {
+fn hidden_users(value: &Value<'_>) -> BTreeSet<String> {
     let mut all = BTreeSet::new();
     for (name, field) in value.as_list().iter().flat_map(Value::fields) {
-        if name == "run_as_user" && is_hidden(field) {
-            all.extend(field.text());
+        if name == "run_as_user" && field.is_redacted() {
+            all.insert(field.to_json());
         }
         all.extend(hidden_users(field));
     }
@@ -45,10 +44,9 @@ pub(super) fn privileges(value: &Value<'_>) -> Vec<Description> {
 
 fn search(value: &Value<'_>, subject: &str, all: &mut Vec<Description>) {
     for block in value.as_list() {
-        let name = block.get("name").text().filter(|_| !is_unseen(block.get("name")));
+        let name = block.get("name").text();
         let subject = name.map_or(subject.to_owned(), code);
         for (name, field) in block.fields() {
-            let visible = || field.leaves().into_iter().filter(|leaf| !is_unseen(leaf) && !leaf.is_empty());
             let is_on = *field == Value::Bool(true);
             let of_node = |text| Description::graded(text, [Grade::Administrative]).possibly(Grade::ALL);
             match name.to_lowercase().replace('_', "").as_str() {
@@ -59,13 +57,13 @@ fn search(value: &Value<'_>, subject: &str, all: &mut Vec<Description>) {
                 "hostpid" if is_on => all.push(of_node(say!("host-pid", "Pods use the node's PID namespace"))),
                 "hostipc" if is_on => all.push(of_node(say!("host-ipc", "Pods use the node's IPC namespace"))),
                 "hostpath" => {
-                    let paths = visible().filter_map(Value::text).filter(|text| text.starts_with('/'));
+                    let paths = field.texts().filter(|text| text.starts_with('/'));
                     all.extend(
                         paths.map(|path| of_node(say!("host-path", "Pods mount host path {path}", path = code(path)))),
                     );
                 }
                 "add" => {
-                    let added = visible().filter_map(Value::text).map(code);
+                    let added = field.texts().map(code);
                     all.extend(added.map(|one| {
                         Description::ungraded(say!("capability", "Gives {subject} the capability {one}", subject, one))
                     }));

@@ -6,6 +6,7 @@
 use plangate_findings::Grade;
 use plangate_plan::value::Value;
 use plangate_redacted_plan::Shown;
+use plangate_secrets::change::outline::is_mask;
 use serde_json::Value as Json;
 
 use crate::access::describe::describe;
@@ -37,8 +38,8 @@ pub(crate) fn describe_visible_part(
     let mut visible = resource.clone();
     for attribute in visible.attributes.iter_mut().filter(|attribute| is_part(&attribute.path)) {
         if let Some(outline) = attribute.outline.take() {
-            attribute.before = outline.before.as_ref().map(|side| Shown::Known(visible_part(side)));
-            attribute.after = outline.after.as_ref().map(|side| Shown::Known(visible_part(side)));
+            attribute.before = outline.before.as_ref().map(|side| Shown::Known(side.map_leaves(&visible_part)));
+            attribute.after = outline.after.as_ref().map(|side| Shown::Known(side.map_leaves(&visible_part)));
         }
     }
 
@@ -56,10 +57,6 @@ fn visible_part(side: &Value<'static>) -> Value<'static> {
     match side {
         Value::String(text) if is_mask(text) => Value::Null,
         Value::String(text) => visible_policy(text).map_or_else(|| side.clone(), |policy| Value::String(policy.into())),
-        Value::Array(items) => Value::Array(items.iter().map(visible_part).collect()),
-        Value::Object(fields) => {
-            Value::Object(fields.iter().map(|(key, field)| (key.clone(), visible_part(field))).collect())
-        }
         _ => side.clone(),
     }
 }
@@ -101,8 +98,4 @@ fn unify_masks(value: &mut Json) {
         Json::Object(fields) => fields.values_mut().for_each(unify_masks),
         _ => {}
     }
-}
-
-fn is_mask(text: &str) -> bool {
-    text.starts_with("(sensitive value") || text == "(new sensitive value)"
 }

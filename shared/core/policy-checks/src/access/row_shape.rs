@@ -69,7 +69,10 @@ fn permission_widens(diff: ResourceDiff<'_, '_>, budget: &StepBudget) -> Result<
 /// A Lambda permission as a policy.
 pub(super) fn permission(side: Option<&Value<'_>>) -> Result<IamPolicy, Unclear> {
     let Some(row) = side else { return Ok(IamPolicy::empty()) };
+    // What the rest of the permission grants can still be said. This source is no ARN, so no other source covers it.
+    let source = row.get("source_arn").to_json();
     let text = |name: &str| match row.field(name) {
+        Some(value) if name == "source_arn" && value.is_unseen() => Ok(Some(source.as_str())),
         value if is_unset(value) => Ok(None),
         value => value.and_then(Value::text).map(Some).ok_or(Unclear),
     };

@@ -19,7 +19,7 @@ use crate::access::step_budget::StepBudget;
 use crate::access::{containers, describe as by_rules, destinations, outsiders, table};
 use crate::description::{Description, OBJECT};
 use crate::sentence::say;
-use crate::sides::{Change, is_unseen};
+use crate::sides::Change;
 
 pub(super) use sources::ADDRESS_LISTS;
 
@@ -38,7 +38,7 @@ pub(crate) fn describe(
     account: Option<&str>,
     budget: &StepBudget,
 ) -> Description {
-    if is_unseen(change.before) || is_unseen(change.after) {
+    if change.before.is_unseen() || change.after.is_unseen() {
         return Description::unseen("widen access");
     }
     if let Some((description, name)) = of_containers(change, path).zip(path) {

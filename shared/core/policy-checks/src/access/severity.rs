@@ -9,7 +9,7 @@ use crate::access::sentences::{self, exposures};
 use crate::access::step_budget::StepBudget;
 use crate::description::Description;
 use crate::sentence::Sentence;
-use crate::sides::{Change, UNKNOWN, has_unseen, is_unseen, without_unseen};
+use crate::sides::{Change, without_unseen};
 
 /// Attributes that name the object to which a new rule or route is added.
 const OWNERS: [&str; 3] = ["api_id", "rest_api_id", "security_group_id"];
@@ -35,7 +35,8 @@ pub(crate) fn with_context(
         found = found.into_website();
     }
 
-    let has_new_owner = OWNERS.iter().map(|name| change.after.get(name)).all(|id| id.is_empty() || *id == UNKNOWN);
+    let has_new_owner =
+        OWNERS.iter().map(|name| change.after.get(name)).all(|id| id.is_empty() || *id == Value::Unknown);
     if found.is_website && !(is_new && has_new_owner) {
         found.severity = found.severity().map(|severity| severity.at_least(Severity::High));
     }
@@ -61,7 +62,7 @@ fn visible_part(
     let is_rule = change.after.field("from_port").is_some();
     let [old, new] =
         [change.before, change.after].map(|side| path.filter(|_| !is_rule).map_or(side, |name| side.get(name)));
-    if path.is_none() && !is_rule || is_unseen(old) || is_unseen(new) || !has_unseen(new) {
+    if path.is_none() && !is_rule || old.is_unseen() || new.is_unseen() || !new.has_unseen() {
         return None;
     }
 
@@ -72,10 +73,10 @@ fn visible_part(
 
 /// Completes each network rule of which one port is known to the least that it opens.
 fn with_known_port<'v>(value: &Value<'v>) -> Value<'v> {
-    let port = ["from_port", "to_port"].into_iter().filter_map(|name| value.field(name)).find(|port| !is_unseen(port));
+    let port = ["from_port", "to_port"].into_iter().filter_map(|name| value.field(name)).find(|port| !port.is_unseen());
     let complete = |name: &str, field: &Value<'v>| match (name, port) {
-        ("from_port" | "to_port", Some(port)) if is_unseen(field) => port.clone(),
-        ("protocol" | "ip_protocol", Some(_)) if is_unseen(field) => Value::String("tcp".into()),
+        ("from_port" | "to_port", Some(port)) if field.is_unseen() => port.clone(),
+        ("protocol" | "ip_protocol", Some(_)) if field.is_unseen() => Value::String("tcp".into()),
         _ => with_known_port(field),
     };
     match value {

@@ -4,12 +4,12 @@ use std::cell::RefCell;
 use std::collections::BTreeSet;
 
 use plangate_catalog::terms::{Clauses, Fault, Relation, Term, Test, ValuePath};
+use plangate_plan::display::quoted;
 use plangate_plan::document::HOLE_BRACKETS;
 use plangate_plan::value::Value;
-use serde_json::Value as Json;
 
 use super::schedules;
-use super::values::{entered, has_gap, is_unseen, number, unknown, values_at, word};
+use super::values::{entered, from_number, number, values_at, with_holes};
 use super::workspace::{Object, Side, Workspace};
 use crate::access::IamPolicy;
 
@@ -18,9 +18,9 @@ use crate::access::IamPolicy;
 pub(crate) struct Scope<'s, 'w, 'm, 'd> {
     pub(crate) workspace: &'w Workspace<'m, 'd>,
     pub(crate) side: Side,
-    pub(crate) resource: &'s Json,
+    pub(crate) resource: &'s Value<'m>,
     /// The resource itself, unless its blocks are judged.
-    pub(crate) block: &'s Json,
+    pub(crate) block: &'s Value<'m>,
     /// What `changed` compares with.
     pub(crate) former: Option<&'s Scope<'s, 'w, 'm, 'd>>,
     /// Collects the other resources that terms read.
@@ -30,7 +30,7 @@ pub(crate) struct Scope<'s, 'w, 'm, 'd> {
 /// For each clause, the values that make it hold.
 pub(crate) type Evidence = BTreeSet<(usize, String)>;
 
-impl Scope<'_, '_, '_, '_> {
+impl<'m> Scope<'_, '_, 'm, '_> {
     pub(crate) fn holds(&self, clauses: &Clauses) -> Option<bool> {
         all(clauses.0.iter().map(|(term, test)| self.judge(term, &self.term(term), test)))
     }
@@ -44,21 +44,23 @@ impl Scope<'_, '_, '_, '_> {
             }
             let values = self.term(term).into_iter().filter(|value| self.passes(value, test) != Some(false));
             let operands = test.paths().into_iter().flat_map(|path| self.values(path));
-            evidence.extend(values.chain(operands).map(|value| (position, word(&value).unwrap_or_default())));
+            evidence.extend(values.chain(operands).map(|value| (position, identity(&value))));
         }
         evidence
     }
 
-    pub(crate) fn values(&self, path: &ValuePath) -> Vec<Json> {
+    pub(crate) fn values(&self, path: &ValuePath) -> Vec<Value<'m>> {
         let start = values_at(self.start(path), &path.names);
         path.hops.iter().fold(start, |values, (kind, names)| {
-            let follow = |value: &Json| {
+            let follow = |value: &Value<'m>| {
                 let Some(object) = self.workspace.find(kind, value, self.side).managed() else {
-                    return vec![unknown()];
+                    return vec![Value::Unknown];
                 };
                 self.visited.borrow_mut().push(object);
                 match names.as_slice() {
-                    [result] if result == "arn" => vec![self.workspace.expected(object, result, self.side).into()],
+                    [result] if result == "arn" => {
+                        vec![with_holes(&self.workspace.expected(object, result, self.side))]
+                    }
                     _ => values_at(self.workspace.values(object, self.side), names),
                 }
             };
@@ -66,14 +68,17 @@ impl Scope<'_, '_, '_, '_> {
         })
     }
 
-    const fn start(&self, path: &ValuePath) -> &Json {
+    const fn start(&self, path: &ValuePath) -> &Value<'m> {
         if path.is_from_top { self.resource } else { self.block }
     }
 
-    fn term(&self, term: &Term) -> Vec<Json> {
-        let total = |values: Vec<Json>, of: &dyn Fn(&[Json]) -> Option<f64>| match values.iter().any(is_unseen) {
-            true => vec![unknown()],
-            false => vec![of(&values).map_or_else(unknown, from_number)],
+    fn term(&self, term: &Term) -> Vec<Value<'m>> {
+        let total = |values: Vec<Value<'m>>, of: &dyn Fn(&[Value<'m>]) -> Option<f64>| match values
+            .iter()
+            .any(Value::is_unseen)
+        {
+            true => vec![Value::Unknown],
+            false => vec![of(&values).map_or(Value::Unknown, from_number)],
         };
         match term {
             Term::Number(number) => vec![from_number(*number)],
@@ -81,12 +86,13 @@ impl Scope<'_, '_, '_, '_> {
             Term::Former(path) => self.former.map_or_else(Vec::new, |former| former.values(path)),
             Term::Count(path) => total(self.values(path).into_iter().flat_map(entered).collect(), &|all| {
                 // A hole can stand for a whole list.
-                all.iter().all(|one| one.is_object() || !is_hole(one)).then_some(all.len() as f64)
+                all.iter().all(|one| !is_hole(one)).then_some(all.len() as f64)
             }),
             Term::Sum(path) => total(self.values(path), &|all| all.iter().map(number).sum()),
             Term::Length(path) => total(self.values(path), &|all| {
-                let length = |one: &Json| {
-                    (!has_gap(one)).then(|| word(one).unwrap_or_else(|| one.to_string()).chars().count() as f64)
+                let length = |one: &Value<'m>| {
+                    (!one.has_gap())
+                        .then(|| one.word().map_or_else(|| one.to_json(), str::to_owned).chars().count() as f64)
                 };
                 all.iter().try_fold(0.0, |longest, one| Some(length(one)?.max(longest)))
             }),
@@ -99,7 +105,7 @@ impl Scope<'_, '_, '_, '_> {
     }
 
     /// Judges all `values` of a `term`.
-    pub(crate) fn judge(&self, term: &Term, values: &[Json], test: &Test) -> Option<bool> {
+    pub(crate) fn judge(&self, term: &Term, values: &[Value<'m>], test: &Test) -> Option<bool> {
         let any_value = |test| any(values.iter().map(|value| self.passes(value, test)));
         match test {
             Test::Unset => any_value(&Test::Set).map(|is_set| !is_set),
@@ -114,13 +120,13 @@ impl Scope<'_, '_, '_, '_> {
             }
             Test::Repeated => {
                 let mut seen = BTreeSet::new();
-                Some(values.iter().filter(|value| !has_gap(value)).any(|value| !seen.insert(value.to_string())))
+                Some(values.iter().filter(|value| !value.has_gap()).any(|value| !seen.insert(value.to_json())))
             }
             Test::Changed => {
                 let Some(former) = self.former else { return Some(false) };
-                let content = |values: &[Json]| {
+                let content = |values: &[Value<'m>]| {
                     let set = values.iter().filter(|value| self.passes(value, &Test::Set) != Some(false));
-                    (!values.iter().any(has_gap)).then(|| BTreeSet::from_iter(set.map(Json::to_string)))
+                    (!values.iter().any(Value::has_gap)).then(|| BTreeSet::from_iter(set.map(Value::to_json)))
                 };
                 Some(content(values)? != content(&former.term(term))?)
             }
@@ -129,18 +135,17 @@ impl Scope<'_, '_, '_, '_> {
     }
 
     /// Judges one value.
-    fn passes(&self, value: &Json, test: &Test) -> Option<bool> {
-        let text = || word(value).filter(|_| !has_gap(value));
+    fn passes(&self, value: &Value<'m>, test: &Test) -> Option<bool> {
         match test {
-            _ if is_unseen(value) => None,
-            Test::Set => Some(*value != false && number(value) != Some(0.0)),
+            _ if value.is_unseen() => None,
+            Test::Set => Some(*value != Value::Bool(false) && number(value) != Some(0.0)),
             Test::Unset => self.passes(value, &Test::Set).map(|is_set| !is_set),
             Test::Not(test) | Test::None(test) => self.passes(value, test).map(|passes| !passes),
             Test::All(tests) => all(tests.iter().map(|test| self.passes(value, test))),
             Test::Any(tests) => any(tests.iter().map(|test| self.passes(value, test))),
             Test::Changed | Test::Repeated => None,
-            Test::OneOf(_) | Test::Matches(_) if value.is_object() => Some(false),
-            Test::OneOf(words) => Some(words.contains(&text()?)),
+            Test::OneOf(_) | Test::Matches(_) if matches!(value, Value::Object(_)) => Some(false),
+            Test::OneOf(words) => Some(words.contains(&value.word()?.to_owned())),
             Test::Steps([first, last, step]) => {
                 let offset = number(value)? - f64::from(*first);
                 Some(
@@ -148,28 +153,28 @@ impl Scope<'_, '_, '_, '_> {
                         && offset % f64::from(*step) == 0.0,
                 )
             }
-            Test::Matches(expression) => match text() {
-                Some(text) => expression.is_match(&text),
+            Test::Matches(expression) => match value.word() {
+                Some(text) => expression.is_match(text),
                 // What stands before the first hole is known.
                 None => {
-                    let start = value.as_str()?.split(HOLE_BRACKETS).next()?;
+                    let start = value.text_with_holes()?.split(HOLE_BRACKETS).next()?;
                     expression.is_match(start).filter(|found| *found && !expression.text.contains('$'))
                 }
             },
             Test::Compares(relation, term) => {
-                let text = text()?;
-                let relates = |other: &Json| relates(*relation, &text, &word(other).filter(|_| !has_gap(other))?);
+                let text = value.word()?;
+                let relates = |other: &Value<'m>| relates(*relation, text, other.word()?);
                 let others = self.term(term);
                 // Another version of the provider can lack the attribute, and a hop can have nothing to follow.
                 let is_there = |path: &&ValuePath| {
-                    path.hops.is_empty() && self.start(path).get(path.attribute(None)).is_some_and(|one| !one.is_null())
+                    path.hops.is_empty() && *self.start(path).get(path.attribute(None)) != Value::Null
                 };
                 any(others.iter().map(relates)).filter(|_| !others.is_empty() || term.paths().iter().all(is_there))
             }
-            Test::Fault(Fault::Cron) => Some(schedules::is_refused(&text()?)),
-            Test::Fault(Fault::CronOptionalYear) => Some(schedules::is_refused(&schedules::with_year(&text()?))),
+            Test::Fault(Fault::Cron) => Some(schedules::is_refused(value.word()?)),
+            Test::Fault(Fault::CronOptionalYear) => Some(schedules::is_refused(&schedules::with_year(value.word()?))),
             Test::Fault(Fault::KeyLockout) => {
-                Some(IamPolicy::of_attribute(&Value::String(value.as_str()?.into()))?.locks_key())
+                Some(IamPolicy::of_attribute(&Value::String(value.text_with_holes()?.into()))?.locks_key())
             }
         }
     }
@@ -183,8 +188,16 @@ fn is_about_all(test: &Test) -> bool {
     }
 }
 
-fn is_hole(value: &Json) -> bool {
-    value.as_str().is_some_and(|text| text.starts_with(HOLE_BRACKETS))
+fn is_hole(value: &Value<'_>) -> bool {
+    matches!(value, Value::Reference(text) if text.starts_with(HOLE_BRACKETS))
+}
+
+/// What tells a value from the others in [`Evidence`]. All blocks are alike.
+fn identity(value: &Value<'_>) -> String {
+    match value {
+        Value::Object(_) => String::new(),
+        _ => value.word().map_or_else(|| value.to_json(), quoted),
+    }
 }
 
 fn relates(relation: Relation, text: &str, other: &str) -> Option<bool> {
@@ -210,11 +223,6 @@ fn version(text: &str) -> Option<Vec<u32>> {
     let start = text.get(text.find(|letter: char| letter.is_ascii_digit())?..)?;
     let digits = start.split(|letter: char| !letter.is_ascii_digit() && letter != '.').next()?;
     Some(digits.split('.').map_while(|part| part.parse().ok()).collect())
-}
-
-/// A whole number is written without a fraction, as in the catalog.
-fn from_number(number: f64) -> Json {
-    number.to_string().parse().map_or_else(|_| unknown(), Json::Number)
 }
 
 pub(crate) fn any(answers: impl Iterator<Item = Option<bool>>) -> Option<bool> {

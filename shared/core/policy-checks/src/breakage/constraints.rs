@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use plangate_catalog::constraint::Constraint;
 use plangate_catalog::terms::Clauses;
 use plangate_findings::{Finding, Parties};
-use serde_json::Value as Json;
+use plangate_plan::value::Value;
 
 use super::clauses::Scope;
 use super::record;
@@ -55,10 +55,10 @@ struct Case<'c, 'w, 'm, 'd> {
     workspace: &'w Workspace<'m, 'd>,
     object: &'w Object<'m, 'd>,
     constraint: &'c Constraint,
-    sides: &'c [Json; 2],
+    sides: &'c [Value<'m>; 2],
 }
 
-impl Case<'_, '_, '_, '_> {
+impl<'m> Case<'_, '_, 'm, '_> {
     fn findings(&self, budget: &StepBudget) -> Vec<Finding> {
         let Self { workspace, object, constraint, sides: [before, after] } = *self;
         let has_former = object.exists(Side::Before);
@@ -81,7 +81,7 @@ impl Case<'_, '_, '_, '_> {
             Vec::from_iter(bad.map(|scope| scope.evidence(&constraint.state)))
         });
         let pairs = LazyCell::new(|| Pairs::new(old(), new, constraint.each.is_some()));
-        let is_broken = |block: &Json, partner: Option<&Json>| {
+        let is_broken = |block: &Value<'m>, partner: Option<&Value<'m>>| {
             let partner = partner.map(|block| Scope { block, ..former(before) });
             let scope = Scope {
                 workspace,
@@ -102,7 +102,7 @@ impl Case<'_, '_, '_, '_> {
         };
         // A block that is gone is taken to be renamed if none of the new ones does its job.
         let is_renamed = LazyCell::new(|| {
-            let is_weaker = |old: &&Json| pairs.added.iter().all(|new| is_broken(new, Some(old)));
+            let is_weaker = |old: &&Value<'m>| pairs.added.iter().all(|new| is_broken(new, Some(old)));
             if constraint.was.is_none() {
                 return false;
             }
@@ -119,7 +119,7 @@ impl Case<'_, '_, '_, '_> {
             let is_found = match has_former.then(|| pairs.partner(block)) {
                 None => is_broken(block, None),
                 Some(Some(partner)) => is_broken(block, Some(partner)),
-                Some(None) => is_broken(block, Some(&Json::Null)) || key_of(block).is_some() && *is_renamed,
+                Some(None) => is_broken(block, Some(&Value::Null)) || key_of(block).is_some() && *is_renamed,
             };
             findings.extend(is_found.then(|| self.finding(position, &visited.borrow())).flatten());
         }
@@ -149,30 +149,31 @@ impl Case<'_, '_, '_, '_> {
 }
 
 /// The blocks of both sides, paired by their names.
-struct Pairs<'p> {
+struct Pairs<'p, 'm> {
     /// The resource, if it is judged as a whole.
-    whole: Option<&'p Json>,
-    old: BTreeMap<String, &'p Json>,
-    removed: Vec<&'p Json>,
-    added: Vec<&'p Json>,
+    whole: Option<&'p Value<'m>>,
+    old: BTreeMap<String, &'p Value<'m>>,
+    removed: Vec<&'p Value<'m>>,
+    added: Vec<&'p Value<'m>>,
 }
 
-impl<'p> Pairs<'p> {
-    fn new(old: &'p [Json], new: &'p [Json], are_blocks: bool) -> Self {
+impl<'p, 'm> Pairs<'p, 'm> {
+    fn new(old: &'p [Value<'m>], new: &'p [Value<'m>], are_blocks: bool) -> Self {
         // A block without a name, or with a redacted one, can only be the partner of a single other.
         let is_single = matches!((old, new), ([old], [new]) if key_of(old).is_none() && key_of(new).is_none());
         let whole = old.first().filter(|_| !are_blocks || is_single);
 
-        let by_key =
-            |blocks: &'p [Json]| BTreeMap::from_iter(blocks.iter().filter_map(|block| Some((key_of(block)?, block))));
+        let by_key = |blocks: &'p [Value<'m>]| {
+            BTreeMap::from_iter(blocks.iter().filter_map(|block| Some((key_of(block)?, block))))
+        };
         let (old, new) = (by_key(old), by_key(new));
-        let only_in = |own: &BTreeMap<String, &'p Json>, other: &BTreeMap<String, &'p Json>| {
+        let only_in = |own: &BTreeMap<String, &'p Value<'m>>, other: &BTreeMap<String, &'p Value<'m>>| {
             Vec::from_iter(own.iter().filter(|(key, _)| !other.contains_key(*key)).map(|(_, block)| *block))
         };
         Self { whole, removed: only_in(&old, &new), added: only_in(&new, &old), old }
     }
 
-    fn partner(&self, block: &Json) -> Option<&'p Json> {
+    fn partner(&self, block: &Value<'m>) -> Option<&'p Value<'m>> {
         self.whole.or_else(|| self.old.get(&key_of(block)?).copied())
     }
 }

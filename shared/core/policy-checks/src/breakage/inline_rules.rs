@@ -4,7 +4,7 @@ use std::cell::LazyCell;
 
 use plangate_findings::{Finding, FindingCode, Parties};
 use plangate_plan::actions::Actions;
-use serde_json::json;
+use plangate_plan::value::Value;
 
 use super::record;
 use super::rule_lists::{ALL_KINDS, ListKind, SeparateRules, own_rules};
@@ -39,7 +39,8 @@ fn conflicts(workspace: &Workspace<'_, '_>, kind: ListKind) -> Vec<Finding> {
 
             let id = [list.kind, attribute];
             // An empty list is the only way to remove the inline rules, so it is the first of two steps to separate ones.
-            let is_open = list.row.actions == Actions::Update && before() != after() && after() == Some(&json!([]));
+            let is_open =
+                list.row.actions == Actions::Update && before() != after() && *after() == Value::Array([].into());
             let parties =
                 |rule| Parties { who: Some(workspace.displayed(list)), what: rule, is_open, ..Parties::default() };
             findings.extend(
@@ -71,8 +72,11 @@ fn has_inline<'m, 'd>(
     let Some(block) = block.filter(|block| block.has_argument(attribute) && !block.ignores(attribute)) else {
         return false;
     };
-    let has_blocks =
-        || values_at(workspace.values(list, Side::After), &[attribute.to_owned()]).iter().any(|one| one.is_object());
+    let has_blocks = || {
+        values_at(workspace.values(list, Side::After), &[attribute.to_owned()])
+            .iter()
+            .any(|one| matches!(one, Value::Object(_)))
+    };
     block.has_constant(attribute)
         || match list.row.actions {
             Actions::Create => has_blocks(),

@@ -12,12 +12,13 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use plangate_catalog::need::Need;
 use plangate_findings::{Finding, FindingCode, Parties};
+use plangate_plan::value::Value;
 
 use self::policies::Policies;
 use self::traffic::Traffic;
 use super::clauses::Scope;
 use super::record;
-use super::values::{entered, is_unseen};
+use super::values::entered;
 use super::workspace::{Kept, Object, Side, Workspace};
 use crate::access::StepBudget;
 use crate::access::losses::gives_access;
@@ -50,7 +51,7 @@ struct Holder<'w, 'm, 'd> {
     object: &'w Object<'m, 'd>,
     needs: &'w [Need],
     /// Only the attributes that the needs read.
-    values: Kept,
+    values: Kept<'m>,
 }
 
 /// What is known about one side.
@@ -180,7 +181,7 @@ impl<'w, 'm, 'd> Judge<'w, 'm, 'd> {
                 continue;
             }
             // A hop has no value for an object outside the workspace, on either side.
-            let is_unread = need.to.hops.is_empty() && targets.iter().any(is_unseen);
+            let is_unread = need.to.hops.is_empty() && targets.iter().any(Value::is_unseen);
             if side == Side::Before && (applies.is_none() || is_unread || has_unseen_role(scope, need)) {
                 return None;
             }
@@ -201,5 +202,5 @@ impl<'w, 'm, 'd> Judge<'w, 'm, 'd> {
 }
 
 fn has_unseen_role(scope: Scope<'_, '_, '_, '_>, need: &Need) -> bool {
-    need.role.iter().chain(&need.groups).any(|path| scope.values(path).iter().any(is_unseen))
+    need.role.iter().chain(&need.groups).any(|path| scope.values(path).iter().any(Value::is_unseen))
 }

@@ -3,9 +3,8 @@
 use std::collections::HashMap;
 
 use plangate_plan::value::Value;
-use serde_json::Value as Json;
 
-use super::values::{is_unseen, values_at};
+use super::values::values_at;
 use super::workspace::{Named, Object, Side, Workspace};
 use crate::access::Rule;
 use crate::access::losses::traffic::parse_rules;
@@ -46,7 +45,12 @@ pub(super) struct SeparateRules<'w, 'm, 'd> {
 }
 
 impl ListKind {
-    pub(super) fn find<'w, 'm, 'd>(self, workspace: &'w Workspace<'m, 'd>, id: &Json, side: Side) -> Named<'w, 'm, 'd> {
+    pub(super) fn find<'w, 'm, 'd>(
+        self,
+        workspace: &'w Workspace<'m, 'd>,
+        id: &Value<'_>,
+        side: Side,
+    ) -> Named<'w, 'm, 'd> {
         let mut found = self.lists.into_iter().map(|kind| workspace.find(kind, id, side));
         found.find(|named| !matches!(named, Named::Outside)).unwrap_or(Named::Outside)
     }
@@ -60,7 +64,7 @@ impl ListKind {
         for rule in self.rules.iter().flat_map(|kind| workspace.existing(kind, side)) {
             let [before, after] = &workspace.read(rule, |name| name == self.link || DIRECTIONS.contains(&name));
             let values = if side == Side::Before { before } else { after };
-            let list = self.find(workspace, values.get(self.link).unwrap_or(values), side);
+            let list = self.find(workspace, values.field(self.link).unwrap_or(values), side);
             match (list, attribute_for(rule.kind, values)) {
                 (Named::Managed(list), Some(attribute)) => {
                     all.by_list.entry((list.address(), attribute)).or_default().push(rule)
@@ -79,20 +83,21 @@ impl<'w, 'm, 'd> SeparateRules<'w, 'm, 'd> {
     }
 }
 
-fn attribute_for(kind: &str, rule: &Json) -> Option<&'static str> {
-    let [direction, flag] = DIRECTIONS.map(|name| rule.get(name).unwrap_or(&Json::Null));
+fn attribute_for(kind: &str, rule: &Value<'_>) -> Option<&'static str> {
+    let [direction, flag] = DIRECTIONS.map(|name| rule.get(name));
     match kind {
         "aws_route" => Some("route"),
-        _ if is_unseen(direction) || is_unseen(flag) => None,
-        _ if kind.contains("egress") || direction == "egress" || *flag == true => Some("egress"),
+        _ if direction.is_unseen() || flag.is_unseen() => None,
+        _ if kind.contains("egress") || direction.text() == Some("egress") || *flag == Value::Bool(true) => {
+            Some("egress")
+        }
         _ => Some("ingress"),
     }
 }
 
 /// The rules that `values` have, which are those of a separate rule or of one block. `None` if they cannot be read.
-pub(super) fn parse(kind: &str, list: &Json, values: &Json) -> Option<Vec<Rule>> {
-    let id = list.get("id").and_then(Json::as_str).filter(|id| !id.starts_with('\0'));
-    parse_rules(kind, id.unwrap_or("self"), &Value::of_document(&values.to_string())?)
+pub(super) fn parse(kind: &str, list: &Value<'_>, values: &Value<'_>) -> Option<Vec<Rule>> {
+    parse_rules(kind, list.get("id").text_with_holes().unwrap_or("self"), values)
 }
 
 /// The rules in an attribute of a list that no separate resource has made. The provider repeats those there.

@@ -5,9 +5,10 @@ use plangate_catalog::constraint::Constraint;
 use plangate_catalog::need::Need;
 use plangate_catalog::noun;
 use plangate_findings::{BrokenRule, FindingCode, Parties, Severity, code};
+use plangate_plan::value::Value;
 
 use super::needs::ROLE;
-use super::values::{blocks_at, has_gap, key_of, to_json, values_at};
+use super::values::{blocks_at, key_of, values_at};
 use crate::description::{Description, OBJECT};
 use crate::sentence::{Sentence, say};
 use crate::sides;
@@ -32,9 +33,9 @@ pub(crate) fn describe(reason: FindingCode, rule: &BrokenRule, resource: &Resour
     })
 }
 
-fn after(resource: &Resource<'_>) -> serde_json::Value {
+fn after<'a>(resource: &Resource<'a>) -> Value<'a> {
     let [_, after] = sides::of_projection(resource);
-    to_json(&after)
+    after
 }
 
 fn broken(constraint: &Constraint, rule: &BrokenRule, who: &str, resource: &Resource<'_>) -> Description {
@@ -69,7 +70,7 @@ fn broken(constraint: &Constraint, rule: &BrokenRule, who: &str, resource: &Reso
 
 fn missing_permission(need: &Need, parties: &Parties, who: &str, resource: &Resource<'_>) -> Option<Description> {
     let outside = parties.at.and_then(|at| values_at(&after(resource), &need.to.names).into_iter().nth(at));
-    let outside = outside.as_ref().filter(|value| !has_gap(value)).and_then(|value| value.as_str());
+    let outside = outside.as_ref().and_then(Value::text);
     let name = parties.what.as_deref().or(outside).map(|name| format!(" {}", code(name))).unwrap_or_default();
     let which = if parties.was_met { "its" } else { "its new" };
     let what = need.kind.as_ref().map(|kind| format!(" {which} {}{name}", noun(kind))).unwrap_or_default();

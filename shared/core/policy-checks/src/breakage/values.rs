@@ -1,108 +1,99 @@
-//! Reads the values at a path. They are plain JSON with the placeholders of [`crate::sides`], and a text can have holes.
+//! Reads the values at a path, also inside JSON texts.
 
 use plangate_plan::document::HOLE_BRACKETS;
 use plangate_plan::value::Value;
 use serde_json::Value as Json;
 
-pub(crate) fn to_json(value: &Value<'_>) -> Json {
-    match value {
-        Value::Null => Json::Null,
-        Value::Bool(flag) => Json::Bool(*flag),
-        Value::Number(digits) => digits.parse().map_or_else(|_| unknown(), Json::Number),
-        Value::String(text) => Json::String(text.to_string()),
-        Value::Array(items) => items.iter().map(to_json).collect(),
-        Value::Object(fields) => fields.iter().map(|(name, field)| (name.to_string(), to_json(field))).collect(),
-    }
+/// Reads a text that plangate has composed, in which brackets enclose holes.
+pub(crate) fn with_holes<'v>(text: &str) -> Value<'v> {
+    if text.contains(HOLE_BRACKETS) { Value::Reference(text.into()) } else { plain(text) }
 }
 
-pub(crate) fn unknown() -> Json {
-    Json::from("\0")
+pub(crate) fn plain<'v>(text: &str) -> Value<'v> {
+    Value::String(text.to_owned().into())
 }
 
-pub(crate) fn is_unseen(value: &Json) -> bool {
-    value.as_str().is_some_and(|text| text.starts_with('\0'))
+/// A computed number is a text, because a [`Value::Number`] borrows its digits. Clauses read both alike.
+pub(crate) fn from_number<'v>(number: f64) -> Value<'v> {
+    if number.is_finite() { Value::String(number.to_string().into()) } else { Value::Unknown }
 }
 
-pub(crate) fn has_hidden(value: &Json) -> bool {
-    has_text(value, &|text| text.starts_with("\0="))
+/// Reads a prediction, or a value of the catalog.
+pub(crate) fn from_json(json: &Json) -> Value<'_> {
+    convert(json, with_holes, Value::Number)
 }
 
-/// Whether a part is unknown or redacted, or has a hole.
-pub(crate) fn has_gap(value: &Json) -> bool {
-    has_text(value, &|text| text.starts_with('\0') || text.contains(HOLE_BRACKETS))
-}
-
-fn has_text(value: &Json, is_wanted: &dyn Fn(&str) -> bool) -> bool {
-    match value {
-        Json::String(text) => is_wanted(text),
-        Json::Array(items) => items.iter().any(|item| has_text(item, is_wanted)),
-        Json::Object(fields) => fields.values().any(|field| has_text(field, is_wanted)),
-        _ => false,
+fn convert<'j, 'v>(json: &'j Json, text: fn(&str) -> Value<'v>, number: fn(&'j str) -> Value<'v>) -> Value<'v> {
+    match json {
+        Json::Null => Value::Null,
+        Json::Bool(flag) => Value::Bool(*flag),
+        Json::Number(digits) => number(digits.as_str()),
+        Json::String(content) => text(content),
+        Json::Array(items) => Value::Array(items.iter().map(|item| convert(item, text, number)).collect()),
+        Json::Object(fields) => {
+            let mut fields: Vec<_> = fields.iter().collect();
+            fields.sort_unstable_by_key(|(key, _)| *key);
+            let fields = fields.into_iter().map(|(key, field)| (key.clone().into(), convert(field, text, number)));
+            Value::Object(fields.collect())
+        }
     }
 }
 
 /// The text of a value that is neither unknown nor redacted. Null is empty.
-pub(crate) fn visible(value: &Json) -> Option<&str> {
-    if value.is_null() { Some("") } else { value.as_str().filter(|_| !is_unseen(value)) }
+pub(crate) fn visible<'v>(value: &'v Value<'_>) -> Option<&'v str> {
+    if *value == Value::Null { Some("") } else { value.text_with_holes() }
 }
 
 /// The values below `names`. Null and an empty text are left out.
-pub(crate) fn values_at(value: &Json, names: &[String]) -> Vec<Json> {
+pub(crate) fn values_at<'v>(value: &Value<'v>, names: &[String]) -> Vec<Value<'v>> {
     let mut found = Vec::new();
     collect(value, names, &mut found);
     found
 }
 
 /// Like [`values_at`], but a JSON text at the end of the path gives its elements.
-pub(crate) fn blocks_at(value: &Json, names: &[String]) -> Vec<Json> {
+pub(crate) fn blocks_at<'v>(value: &Value<'v>, names: &[String]) -> Vec<Value<'v>> {
     values_at(value, names).into_iter().flat_map(entered).collect()
 }
 
-pub(crate) fn entered(value: Json) -> Vec<Json> {
+pub(crate) fn entered(value: Value<'_>) -> Vec<Value<'_>> {
     document(&value).map_or_else(|| vec![value], |document| values_at(&document, &[]))
 }
 
-fn collect(value: &Json, names: &[String], found: &mut Vec<Json>) {
+fn collect<'v>(value: &Value<'v>, names: &[String], found: &mut Vec<Value<'v>>) {
     match (value, names.split_first()) {
-        (Json::Null, _) => {}
-        (Json::Array(items), _) => items.iter().for_each(|item| collect(item, names, found)),
-        (Json::String(text), _) if text.is_empty() => {}
+        (Value::Null, _) => {}
+        (Value::Array(items), _) => items.iter().for_each(|item| collect(item, names, found)),
+        (Value::String(text), _) if text.is_empty() => {}
         (_, None) => found.push(value.clone()),
-        (Json::Object(fields), Some((name, rest))) if name == "*" => {
-            fields.values().for_each(|field| collect(field, rest, found));
+        (Value::Object(fields), Some((name, rest))) if name == "*" => {
+            fields.iter().for_each(|(_, field)| collect(field, rest, found));
         }
-        (Json::Object(fields), Some((name, rest))) => {
-            fields.get(name).into_iter().for_each(|field| collect(field, rest, found));
-        }
+        (Value::Object(_), Some((name, rest))) => collect(value.get(name), rest, found),
         _ => match document(value) {
             Some(document) => collect(&document, names, found),
             // Everything below an unknown value is unknown too.
-            None => found.extend(has_gap(value).then(unknown)),
+            None if value.has_gap() => found.push(Value::Unknown),
+            None => {}
         },
     }
 }
 
-fn document(value: &Json) -> Option<Json> {
-    serde_json::from_str(value.as_str().filter(|text| text.trim_start().starts_with(['{', '[']))?).ok()
+/// Unlike [`Value::of_document`], this accepts a repeated key, which must not hide a document from its constraints.
+fn document<'v>(value: &Value<'_>) -> Option<Value<'v>> {
+    let text = value.text_with_holes().filter(|text| text.trim_start().starts_with(['{', '[']))?;
+    let json = serde_json::from_str(text).ok()?;
+    Some(convert(&json, if value.has_gap() { with_holes } else { plain }, plain))
 }
 
 /// The name by which a block is paired with its former self.
-pub(crate) fn key_of(block: &Json) -> Option<String> {
+pub(crate) fn key_of(block: &Value<'_>) -> Option<String> {
     // The others are those of a firewall's rules in JSON, and of the classic firewall.
     let keys = plangate_catalog::block_keys().iter().map(String::as_str).chain(["Name", "rule_id"]);
-    let key = keys.filter_map(|key| block.get(key)).find(|key| !key.is_null() && *key != "")?;
-    word(key).filter(|_| !has_gap(key))
+    let key = keys.map(|key| block.get(key)).find(|key| visible(key) != Some(""))?;
+    key.word().map(str::to_owned)
 }
 
-/// A text, a number or a flag as it is written.
-pub(crate) fn word(value: &Json) -> Option<String> {
-    match value {
-        Json::String(text) => Some(text.clone()),
-        Json::Bool(_) | Json::Number(_) => Some(value.to_string()),
-        _ => None,
-    }
-}
-
-pub(crate) fn number(value: &Json) -> Option<f64> {
-    value.as_f64().or_else(|| value.as_str()?.parse().ok())
+pub(crate) fn number(value: &Value<'_>) -> Option<f64> {
+    value.scalar()?.parse().ok()
 }

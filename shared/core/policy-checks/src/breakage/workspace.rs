@@ -14,10 +14,9 @@ use plangate_plan::references::{Block, Unproven};
 use plangate_plan::value::Value;
 use plangate_redacted_plan::{Attribute, Excerpts, RedactedPlan};
 use plangate_secrets::RedactionPolicy;
-use serde_json::Value as Json;
 
 use self::identifiers::Identifiers;
-use super::values::to_json;
+use super::values::from_json;
 use crate::sides;
 use crate::withheld::{has_unknown_withheld, reads_withheld};
 
@@ -55,16 +54,16 @@ pub(crate) struct Object<'m, 'd> {
     /// The type, or the one that it is an alias of.
     pub(crate) kind: &'m str,
     pub(crate) row: &'m Row<'d>,
-    values: Kept,
+    values: Kept<'m>,
     may_break: OnceCell<bool>,
 }
 
 /// Attributes of both sides, once they have been read. An unchanged resource has them only once.
 #[derive(Default)]
-pub(crate) struct Kept(OnceCell<Box<[Rc<Json>; 2]>>);
+pub(crate) struct Kept<'m>(OnceCell<Box<[Rc<Value<'m>>; 2]>>);
 
-impl Kept {
-    pub(crate) fn get_or_read(&self, side: Side, read: impl FnOnce() -> [Json; 2]) -> &Json {
+impl<'m> Kept<'m> {
+    pub(crate) fn get_or_read(&self, side: Side, read: impl FnOnce() -> [Value<'m>; 2]) -> &Value<'m> {
         let [before, after] = &**self.0.get_or_init(|| {
             let [before, after] = read().map(Rc::new);
             let after = if after == before { Rc::clone(&before) } else { after };
@@ -174,12 +173,12 @@ impl<'m, 'd> Workspace<'m, 'd> {
 
     /// The values of a resource without its tags, which are kept for the next question. A pass over all resources of a type uses
     /// [`Self::read`] instead, or its memory would grow with the unchanged ones.
-    pub(crate) fn values<'o>(&self, object: &'o Object<'m, 'd>, side: Side) -> &'o Json {
+    pub(crate) fn values<'o>(&self, object: &'o Object<'m, 'd>, side: Side) -> &'o Value<'m> {
         object.values.get_or_read(side, || self.read(object, |name| !matches!(name, "tags" | "tags_all")))
     }
 
-    /// Some attributes of both sides. An unknown value has its prediction, or is a hole with the address that it comes from.
-    pub(crate) fn read(&self, object: &Object<'m, 'd>, is_wanted: impl Fn(&str) -> bool) -> [Json; 2] {
+    /// Some attributes of both sides. An unknown value has its prediction, or is a reference to the address that it comes from.
+    pub(crate) fn read(&self, object: &Object<'m, 'd>, is_wanted: impl Fn(&str) -> bool) -> [Value<'m>; 2] {
         let row = object.row;
         let excerpt = self.excerpts.row(row, &is_wanted);
         let unproven = LazyCell::new(|| self.unproven.of_row(row));
@@ -194,12 +193,15 @@ impl<'m, 'd> Workspace<'m, 'd> {
             referred.or_else(template).or_else(|| self.is_left_out(object, path).then_some(Value::Null))
         };
 
-        let [before, mut after] = sides::of_projection_with(&excerpt, resolve).map(|side| to_json(&side));
-        if let Json::Object(fields) = &mut after {
-            let is_hidden = |name: &str| fields.get(name).is_none_or(super::values::has_hidden);
-            let predicted = self.predictions(object).iter().filter(|one| !is_hidden(&one.attribute));
-            let predicted = Vec::from_iter(predicted.map(|one| (one.attribute.clone(), one.value.clone())));
-            fields.extend(predicted);
+        let [before, mut after]: [Value<'m>; 2] = sides::of_projection_with(&excerpt, resolve);
+        if let Value::Object(fields) = &mut after {
+            for prediction in self.predictions(object) {
+                if let Some((_, field)) = fields.iter_mut().find(|(name, _)| *name == prediction.attribute)
+                    && !field.has_redacted()
+                {
+                    *field = from_json(&prediction.value);
+                }
+            }
         }
         if row.actions == Actions::Forget { [before.clone(), before] } else { [before, after] }
     }
@@ -232,8 +234,8 @@ impl<'m, 'd> Workspace<'m, 'd> {
     }
 
     /// Finds the resource of a type by its ARN, id, URL or name, or by a hole that stands for it.
-    pub(crate) fn find(&self, kind: &str, value: &Json, side: Side) -> Named<'_, 'm, 'd> {
-        let Some(text) = value.as_str().filter(|text| !text.starts_with('\0')) else { return Named::Unclear };
+    pub(crate) fn find(&self, kind: &str, value: &Value<'_>, side: Side) -> Named<'_, 'm, 'd> {
+        let Some(text) = value.text_with_holes() else { return Named::Unclear };
         match self.find_all(kind, text, side)[..] {
             [] => Named::Outside,
             [only] => Named::Managed(only),
@@ -260,7 +262,7 @@ impl<'m, 'd> Workspace<'m, 'd> {
 
 fn as_holes<'d>(referred: &Referred) -> Option<Value<'d>> {
     let [open, close] = HOLE_BRACKETS;
-    let hole = |one: &Reference| Value::String(format!("{open}{}{close}", one.address).into());
+    let hole = |one: &Reference| Value::Reference(format!("{open}{}{close}", one.address).into());
     match referred {
         Referred::One(one) => Some(hole(one)),
         Referred::List(all) if !all.is_empty() => Some(Value::Array(all.iter().map(hole).collect())),

@@ -148,7 +148,7 @@ fn allowed_traffic(resource: &Resource<'_>) -> Option<String> {
     }
 
     let rule = sides::before(resource);
-    let visible = |name: &str| Some(rule.get(name)).filter(|value| !sides::has_unseen(value));
+    let visible = |name: &str| Some(rule.get(name)).filter(|value| !value.has_unseen());
     let port = |name| visible(name)?.to_json().parse::<u16>().ok();
     let ports =
         match (visible("protocol")?.text().or(visible("ip_protocol")?.text())?, port("from_port"), port("to_port")) {

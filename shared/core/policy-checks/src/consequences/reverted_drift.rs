@@ -15,7 +15,6 @@ use crate::index::WorkspaceIndex;
 use crate::object_name::ObjectName;
 use crate::sentence::say;
 use crate::sides;
-use crate::sides::{has_unseen, is_unseen};
 use crate::subject::{Resource, subject_key};
 
 /// A longer value is left to the diff.
@@ -93,7 +92,7 @@ type Sides<'v, 'a> = [&'v Value<'a>; 4];
 fn collect_overwritten<'v, 'a>(path: &mut String, sides: Sides<'v, 'a>, parts: &mut Vec<(String, Sides<'v, 'a>)>) {
     let [former, found, current, next] = sides;
     // A value that the provider computes again is not reverted.
-    if former == found || current == next || *next == sides::UNKNOWN {
+    if former == found || current == next || *next == Value::Unknown {
         return;
     }
 
@@ -114,7 +113,7 @@ fn collect_overwritten<'v, 'a>(path: &mut String, sides: Sides<'v, 'a>, parts: &
 fn value_at<'v, 'a>(resource: &'v Value<'a>, path: &str) -> Option<&'v Value<'a>> {
     let steps = path::parse(path)?;
     Some(steps.iter().fold(resource, |value, step| {
-        if is_unseen(value) { value } else { value.child(step.as_step()).unwrap_or(&Value::Null) }
+        if value.is_unseen() { value } else { value.child(step.as_step()).unwrap_or(&Value::Null) }
     }))
 }
 
@@ -123,5 +122,5 @@ fn short(value: &Value<'_>) -> Option<String> {
         return Some("unset".to_owned());
     }
     let text = value.text().map_or_else(|| value.to_json(), str::to_owned);
-    (!has_unseen(value) && text.len() <= MAX_VALUE_BYTES).then(|| code(&text))
+    (!value.has_unseen() && text.len() <= MAX_VALUE_BYTES).then(|| code(&text))
 }

@@ -14,7 +14,7 @@ use crate::description::Description;
 use crate::index::WorkspaceIndex;
 use crate::object_name::ObjectName;
 use crate::sentence::say;
-use crate::sides::{self, Change, has_unseen};
+use crate::sides::{self, Change};
 use crate::subject::{Resource, subject_key};
 use crate::{access, harm};
 
@@ -78,7 +78,9 @@ fn sides_that_stay<'a>(drift: &Resource<'a>, planned: Option<&Resource<'a>>) -> 
             let [unomitted, next] = sides::of_projection(planned);
             let mut placeholders = BTreeMap::new();
             pair_texts(&unomitted, &current, &mut placeholders);
-            replace_texts(&next, &placeholders)
+            next.map_leaves(&|leaf| {
+                leaf.text().and_then(|text| placeholders.get(text).copied()).unwrap_or(leaf).clone()
+            })
         }
         Some(planned) if planned.actions != Actions::Forget => return None,
         _ => current.clone(),
@@ -94,7 +96,7 @@ fn sides_that_stay<'a>(drift: &Resource<'a>, planned: Option<&Resource<'a>>) -> 
         } else {
             (new.clone(), new.clone())
         };
-        (!has_unseen(&old) && !has_unseen(&new)).then(|| ((name.clone(), old), (name.clone(), new)))
+        (!old.has_unseen() && !new.has_unseen()).then(|| ((name.clone(), old), (name.clone(), new)))
     });
     let (before, after): (Vec<_>, Vec<_>) = fields.unzip();
     Some([before, after].map(|fields| Value::Object(fields.into())))
@@ -105,16 +107,6 @@ fn pair_texts<'v, 'a>(planned: &'v Value<'a>, drift: &'v Value<'a>, pairs: &mut 
     pairs.extend(planned.text().filter(|_| drift.text().is_some_and(has_omission)).map(|text| (text, drift)));
     for (step, part) in drift.children() {
         planned.child(step).into_iter().for_each(|planned| pair_texts(planned, part, pairs));
-    }
-}
-
-fn replace_texts<'a>(value: &Value<'a>, by: &BTreeMap<&str, &Value<'a>>) -> Value<'a> {
-    match value {
-        Value::Array(items) => Value::Array(items.iter().map(|item| replace_texts(item, by)).collect()),
-        Value::Object(fields) => {
-            Value::Object(fields.iter().map(|(key, field)| (key.clone(), replace_texts(field, by))).collect())
-        }
-        _ => value.text().and_then(|text| by.get(text).copied()).unwrap_or(value).clone(),
     }
 }
 

@@ -4,37 +4,37 @@ use std::cell::RefCell;
 
 use plangate_catalog::cost::{CostClass, NamedValue, PriceLine, PriceRule};
 use plangate_catalog::terms::{Clauses, Term, ValuePath};
-use serde_json::Value as Json;
+use plangate_plan::value::Value;
 
 use crate::breakage::clauses::Scope;
-use crate::breakage::values::{has_gap, is_unseen, number, unknown, values_at, word};
+use crate::breakage::values::{from_json, from_number, number, plain, values_at};
 use crate::breakage::workspace::{Object, Side, Workspace};
 
 /// What AWS charges for one resource, apart from the prices.
 #[derive(Default)]
-pub(super) struct Charges {
+pub(super) struct Charges<'m> {
     /// By price key.
     pub(super) quantities: Vec<(String, f64)>,
     /// Why some are missing.
     pub(super) gap: Option<String>,
     pub(super) depends_on_use: bool,
     /// Every value that was read. If they are equal on both sides, so is the cost, even if it is not known.
-    pub(super) inputs: Vec<Json>,
+    pub(super) inputs: Vec<Value<'m>>,
     /// The attributes that name other resources, and the values that were read in those.
-    pub(super) links: Vec<Json>,
-    pub(super) linked: Vec<Json>,
+    pub(super) links: Vec<Value<'m>>,
+    pub(super) linked: Vec<Value<'m>>,
     /// Whether it names a resource that the plan does not have.
     pub(super) has_broken_link: bool,
 }
 
-impl Charges {
+impl<'m> Charges<'m> {
     /// `former` is the resource before its change, if `resource` is the one after it.
     pub(super) fn read(
-        workspace: &Workspace<'_, '_>,
+        workspace: &Workspace<'m, '_>,
         side: Side,
-        resource: &Json,
-        former: &Json,
-        rule: &PriceRule,
+        resource: &Value<'m>,
+        former: &Value<'m>,
+        rule: &'static PriceRule,
     ) -> Self {
         let mut charges = Self::default();
         let mut reader = Reader { workspace, side, rule, block: resource, former, charges: &mut charges };
@@ -50,11 +50,11 @@ impl Charges {
 struct Reader<'r, 'm, 'd> {
     workspace: &'r Workspace<'m, 'd>,
     side: Side,
-    rule: &'r PriceRule,
+    rule: &'static PriceRule,
     /// The resource, or one of its blocks.
-    block: &'r Json,
-    former: &'r Json,
-    charges: &'r mut Charges,
+    block: &'r Value<'m>,
+    former: &'r Value<'m>,
+    charges: &'r mut Charges<'m>,
 }
 
 /// Each error says why a line cannot be priced.
@@ -84,7 +84,7 @@ impl<'r, 'm, 'd> Reader<'r, 'm, 'd> {
             }
             (None, Some(blocks), Some(CostClass::Priced(rule))) => {
                 for block in &self.values(blocks) {
-                    Reader { rule, block, former: &Json::Null, charges: self.charges, ..*self }.add_lines(quantity);
+                    Reader { rule, block, former: &Value::Null, charges: self.charges, ..*self }.add_lines(quantity);
                 }
             }
             _ => {
@@ -129,7 +129,7 @@ impl<'r, 'm, 'd> Reader<'r, 'm, 'd> {
         }
         // Of several definitions in one family, any can be the latest.
         let values = self.values(term);
-        let numbers = values.iter().map(|value| number(value).or_else(|| task_size(value.as_str()?)));
+        let numbers = values.iter().map(|value| number(value).or_else(|| task_size(value.text()?)));
         let largest = numbers.collect::<Option<Vec<_>>>().and_then(|numbers| numbers.into_iter().reduce(f64::max));
         largest.filter(|number| number.is_finite()).ok_or_else(|| self.not_known(term))
     }
@@ -143,15 +143,13 @@ impl<'r, 'm, 'd> Reader<'r, 'm, 'd> {
             }
             let term = Term::parse(piece);
             let values = self.values(&term);
-            pieces.push(
-                values.first().filter(|value| !has_gap(value)).and_then(word).ok_or_else(|| self.not_known(&term)),
-            );
+            pieces.push(values.first().and_then(Value::word).map(str::to_owned).ok_or_else(|| self.not_known(&term)));
         }
         Ok(pieces.into_iter().collect::<Result<String, _>>()?.to_lowercase())
     }
 
     /// The values of a term, in which a name of the rule's `values` hides an attribute.
-    fn values(&mut self, term: &Term) -> Vec<Json> {
+    fn values(&mut self, term: &Term) -> Vec<Value<'m>> {
         let Some(named) = self.named(term) else { return self.attribute(term) };
 
         let mut found = Vec::new();
@@ -172,28 +170,25 @@ impl<'r, 'm, 'd> Reader<'r, 'm, 'd> {
             }
         }
         if found.is_empty() {
-            found.extend(named.default.clone());
+            found.extend(named.default.as_ref().map(from_json));
         }
 
         let is_translated = named.part.is_some() || !named.words.is_empty();
-        let translate = |value: Json| {
-            let Some(text) = word(&value).filter(|_| is_translated && !has_gap(&value)) else { return value };
-            let text = named.part.and_then(|part| text.split('.').nth(part.saturating_sub(1))).unwrap_or(&text);
-            Json::from(named.words.get(text).map_or(text, String::as_str))
+        let translate = |value: Value<'m>| {
+            let Some(text) = value.word().filter(|_| is_translated) else { return value };
+            let text = named.part.and_then(|part| text.split('.').nth(part.saturating_sub(1))).unwrap_or(text);
+            plain(named.words.get(text).map_or(text, String::as_str))
         };
         found.into_iter().map(translate).collect()
     }
 
-    fn named(&self, term: &Term) -> Option<&'r NamedValue> {
+    fn named(&self, term: &Term) -> Option<&'static NamedValue> {
         let Term::Values(ValuePath { names, hops, .. }) = term else { return None };
         if names.len() == 1 && hops.is_empty() { self.rule.values.get(name_of(term)) } else { None }
     }
 
     /// What the configuration calls a term.
-    fn argument<'t>(&self, term: &'t Term) -> &'t str
-    where
-        'r: 't,
-    {
+    fn argument<'t>(&self, term: &'t Term) -> &'t str {
         name_of(self.named(term).and_then(|named| named.from.first()).unwrap_or(term))
     }
 
@@ -201,59 +196,60 @@ impl<'r, 'm, 'd> Reader<'r, 'm, 'd> {
         format!("its `{}` is unknown or redacted", self.argument(term))
     }
 
-    fn attribute(&mut self, term: &Term) -> Vec<Json> {
+    fn attribute(&mut self, term: &Term) -> Vec<Value<'m>> {
         match term {
-            Term::Number(number) => vec![Json::from(*number)],
+            Term::Number(number) => vec![from_number(*number)],
             Term::Values(path) => self.at(path),
             Term::Count(path) => match self.at(path) {
                 // One unknown value can be a whole list, unless it stands in one.
-                values if values.iter().any(is_unseen) || self.is_reference(path) => vec![unknown()],
+                values if values.iter().any(Value::is_unseen) || self.is_reference(path) => vec![Value::Unknown],
                 values if values.is_empty() => values,
-                values => vec![values.len().into()],
+                values => vec![from_number(values.len() as f64)],
             },
-            _ => vec![unknown()],
+            _ => vec![Value::Unknown],
         }
     }
 
     fn is_reference(&self, path: &ValuePath) -> bool {
-        self.block.get(path.attribute(None)).is_some_and(Json::is_string)
+        let value = self.block.get(path.attribute(None));
+        value.is_unseen() || value.text_with_holes().is_some()
     }
 
-    fn at(&mut self, path: &ValuePath) -> Vec<Json> {
+    fn at(&mut self, path: &ValuePath) -> Vec<Value<'m>> {
         let mut values = values_at(self.block, &path.names);
         if let Some((kind, names)) = path.hops.first().filter(|_| !values.is_empty()) {
             // With the whole attribute, another version of a launch template is a change too.
-            let link = self.block.get(path.attribute(None)).cloned().unwrap_or_default();
+            let link = self.block.get(path.attribute(None)).clone();
             self.charges.inputs.push(link.clone());
             self.charges.links.push(link);
             values = values.iter().flat_map(|value| self.follow(path, kind, value, names)).collect();
         }
-        self.charges.inputs.push(values.clone().into());
+        self.charges.inputs.push(Value::Array(values.as_slice().into()));
         values
     }
 
-    fn follow(&mut self, path: &ValuePath, kind: &str, value: &Json, names: &[String]) -> Vec<Json> {
+    fn follow(&mut self, path: &ValuePath, kind: &str, value: &Value<'m>, names: &[String]) -> Vec<Value<'m>> {
         let mut objects = self.named_by(kind, value, self.side);
         // An expression such as `"${family}:${revision}"` is unknown because the plan replaces what it has named before.
-        if *value == unknown() {
+        if *value == Value::Unknown {
             let former = values_at(self.former, &path.names);
             objects = former.iter().flat_map(|value| self.named_by(kind, value, Side::Before)).collect();
             objects.retain(|object| object.is_changed() && object.exists(Side::After));
         }
         if objects.is_empty() {
             self.charges.has_broken_link = true;
-            return vec![unknown()];
+            return vec![Value::Unknown];
         }
 
         let values = objects.into_iter().flat_map(|one| values_at(self.workspace.values(one, self.side), names));
-        let values: Vec<Json> = values.collect();
-        self.charges.linked.push(values.clone().into());
+        let values: Vec<Value<'m>> = values.collect();
+        self.charges.linked.push(Value::Array(values.as_slice().into()));
         values
     }
 
     /// A revision behind a name, as in `web:7`, counts as the one that the plan has.
-    fn named_by(&self, kind: &str, value: &Json, side: Side) -> Vec<&'r Object<'m, 'd>> {
-        let Some(text) = value.as_str().filter(|_| !is_unseen(value)) else { return Vec::new() };
+    fn named_by(&self, kind: &str, value: &Value<'m>, side: Side) -> Vec<&'r Object<'m, 'd>> {
+        let Some(text) = value.text_with_holes() else { return Vec::new() };
         let name = text.rsplit('/').next().and_then(|last| last.split(':').next()).unwrap_or(text);
         let found = [text, name].into_iter().map(|text| self.workspace.find_all(kind, text, side));
         found.into_iter().find(|objects| !objects.is_empty()).unwrap_or_default()

@@ -12,7 +12,7 @@ use crate::description::codes;
 use crate::harm::expiry::Expiring;
 use crate::harm::quantity::{amount, number};
 use crate::harm::{expiry, images, quantity, targets, tls};
-use crate::sides::{Change, UNKNOWN, has_hidden, has_unseen, is_unseen};
+use crate::sides::Change;
 
 /// A longer value is left to the diff.
 const MAX_SHOWN_BYTES: usize = 60;
@@ -58,7 +58,7 @@ pub(super) const fn reads_unseen(direction: &Direction) -> bool {
 
 /// Whether the direction has a meaning for such values. The same name is a flag in one type and a block in another.
 pub(super) fn reads(direction: &Direction, before: &Value<'_>, after: &Value<'_>) -> bool {
-    let mut seen = [before, after].into_iter().filter(|side| !side.is_empty() && !is_unseen(side));
+    let mut seen = [before, after].into_iter().filter(|side| !side.is_empty() && !side.is_unseen());
     seen.all(|side| match direction {
         Direction::TurnedOff | Direction::SetOff | Direction::TurnedOn => switch(side).is_some(),
         Direction::Lower | Direction::Sooner | Direction::Zero | Direction::SetZero | Direction::Steep(_) => {
@@ -78,11 +78,11 @@ pub(super) fn can_lose(direction: &Direction, before: &Value<'_>, after: &Value<
     match direction {
         // The access rules report such policies.
         Direction::Lockout => false,
-        Direction::Gains(_) => has_hidden(after),
+        Direction::Gains(_) => after.has_redacted(),
         Direction::Searched | Direction::Resized | Direction::Appears => false,
         // A reference to a new object is unknown, and hardly ever empty.
         Direction::Emptied => after.is_empty(),
-        _ if has_unseen(before) => true,
+        _ if before.has_unseen() => true,
         Direction::TurnedOn => switch(before) != Some(true),
         Direction::SetOff => switch(before) != Some(false),
         Direction::SetZero => number(before) != Some(0.0),
@@ -159,14 +159,13 @@ pub(super) fn loss(
             // The provider fills in what the configuration leaves out, apart from user data.
             let name = path.last()?;
             let is_set = !before.is_empty() && !after.is_empty() || name.starts_with("user_data");
-            let is_short =
-                |side: &Value<'_>| !has_unseen(side) && side.scalar().is_some_and(|text| text.len() <= MAX_SHOWN_BYTES);
+            let is_short = |side: &Value<'_>| side.scalar().is_some_and(|text| text.len() <= MAX_SHOWN_BYTES);
             let values = if is_short(before) && is_short(after) && !name.starts_with("user_data") {
                 as_written()
             } else {
                 "changes".to_owned()
             };
-            (is_set && *after != UNKNOWN).then(|| format!("{} {values}", code(name)))
+            (is_set && *after != Value::Unknown).then(|| format!("{} {values}", code(name)))
         }
         Direction::Expiry => {
             let (what, old, new) = expiry::shortened(before, after, budget)?;

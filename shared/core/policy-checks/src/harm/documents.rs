@@ -7,7 +7,7 @@ use plangate_hcl::Expression;
 use plangate_plan::value::Value;
 use plangate_plan::yaml;
 
-use crate::sides::{Change, has_hidden, has_unseen};
+use crate::sides::Change;
 
 /// Attributes with a JSON text.
 const CONTAINERS: [&str; 4] = ["container_definitions", "container_properties", "ecs_properties", "node_properties"];
@@ -26,7 +26,7 @@ pub(super) enum Content<'v> {
 /// Returns the content of both sides of the value at `path`, if it is such a string.
 pub(super) fn parse<'v>(change: Change<'v>, path: &[&str], sides: [&'v Value<'v>; 2]) -> Content<'v> {
     let both = |read: fn(&'v Value<'v>) -> Option<Value<'v>>| {
-        let [old, new] = sides.map(|side| if has_unseen(side) { None } else { read(side) });
+        let [old, new] = sides.map(|side| if side.has_unseen() { None } else { read(side) });
         old.zip(new).map(<[_; 2]>::from)
     };
 
@@ -49,7 +49,7 @@ pub(super) fn parse<'v>(change: Change<'v>, path: &[&str], sides: [&'v Value<'v>
     };
     match parsed {
         Some(parsed) => Content::Parsed(parsed),
-        None if sides.into_iter().any(has_hidden) => Content::Redacted,
+        None if sides.into_iter().any(Value::has_redacted) => Content::Redacted,
         None => Content::NoDocument,
     }
 }
@@ -89,7 +89,7 @@ fn merge_all(mut values: Vec<Value<'_>>) -> Value<'_> {
 /// A value that moves from a file to `set` is not removed.
 fn with_settings<'v>(values: Value<'v>, release: &'v Value<'v>) -> Value<'v> {
     const MAX_NAMES: usize = 16;
-    let settings = release.get("set").as_list().iter().filter(|one| !has_unseen(one)).filter_map(|setting| {
+    let settings = release.get("set").as_list().iter().filter(|one| !one.has_unseen()).filter_map(|setting| {
         let names = setting.get("name").text()?.rsplitn(MAX_NAMES, '.');
         Some(names.fold(setting.get("value").clone(), |inner, name| Value::Object([(name.into(), inner)].into())))
     });

@@ -5,7 +5,6 @@ use std::collections::BTreeSet;
 use plangate_plan::value::Value;
 
 use crate::access::StepBudget;
-use crate::sides::{has_unseen, is_unseen};
 
 /// The blocks of a rule that delete something.
 const ACTIONS: [(&str, Expiring); 2] =
@@ -77,12 +76,12 @@ fn block<'v>(parent: &'v Value<'v>, name: &str) -> &'v Value<'v> {
 
 /// The visible prefixes of a list. Without one, a rule is for all names.
 fn prefixes<'v>(list: &'v Value<'v>) -> Vec<&'v str> {
-    if list.is_empty() || has_unseen(list) { vec![""] } else { list.texts().collect() }
+    if list.is_empty() || list.has_unseen() { vec![""] } else { list.texts().collect() }
 }
 
 fn of_google<'v>(rule: &'v Value<'v>) -> Vec<Expiry<'v>> {
     let action = block(rule, "action").get("type");
-    if action.text() != Some("Delete") && !is_unseen(action) {
+    if action.text() != Some("Delete") && !action.is_unseen() {
         return Vec::new();
     }
     let condition = block(rule, "condition");
@@ -94,7 +93,7 @@ fn of_google<'v>(rule: &'v Value<'v>) -> Vec<Expiry<'v>> {
     let date = if since_replaced.is_zero() { condition.get("age") } else { since_replaced };
     let others =
         ["created_before", "custom_time_before", "days_since_custom_time", "matches_storage_class", "matches_suffix"];
-    let set = others.into_iter().filter(|name| !condition.get(name).is_zero() && !has_unseen(condition.get(name)));
+    let set = others.into_iter().filter(|name| !condition.get(name).is_zero() && !condition.get(name).has_unseen());
     let conditions: BTreeSet<String> = set.map(|name| format!("{name} {}", condition.get(name).to_json())).collect();
     let expiry = |prefix| Expiry {
         what: if is_for_old { Expiring::OldVersions } else { Expiring::Objects },
@@ -109,7 +108,7 @@ fn of_google<'v>(rule: &'v Value<'v>) -> Vec<Expiry<'v>> {
 
 fn of_azure<'v>(rule: &'v Value<'v>) -> Vec<Expiry<'v>> {
     let filters = block(rule, "filters");
-    let tags = filters.get("match_blob_index_tag").elements().iter().filter(|tag| !has_unseen(tag));
+    let tags = filters.get("match_blob_index_tag").elements().iter().filter(|tag| !tag.has_unseen());
     let tags: Vec<String> = tags.map(Value::to_json).collect();
     let mut all = Vec::new();
     for (name, what) in
@@ -135,7 +134,7 @@ fn of_aws<'v>(rule: &'v Value<'v>) -> Vec<Expiry<'v>> {
     let filters = filters.flat_map(|filter| filter.get("and").elements().iter().chain([filter]));
     let filters: Vec<&Value<'_>> = filters.chain([rule]).collect();
     let fields = |name: &'static str| {
-        filters.iter().map(move |filter| filter.get(name)).filter(|one| !one.is_zero() && !is_unseen(one))
+        filters.iter().map(move |filter| filter.get(name)).filter(|one| !one.is_zero() && !one.is_unseen())
     };
     let conditions = ["tag", "tags", "object_size_greater_than", "object_size_less_than"].into_iter();
     let conditions: BTreeSet<String> =
@@ -144,7 +143,7 @@ fn of_aws<'v>(rule: &'v Value<'v>) -> Vec<Expiry<'v>> {
     for (name, what) in ACTIONS {
         for action in rule.get(name).as_list() {
             let mut times = ["days", "noncurrent_days", "date"].into_iter().map(|name| action.get(name));
-            let Some(date) = times.find(|one| !one.is_zero()).or(is_unseen(action).then_some(action)) else {
+            let Some(date) = times.find(|one| !one.is_zero()).or(action.is_unseen().then_some(action)) else {
                 continue;
             };
             let kept_versions = action.get("newer_noncurrent_versions").number().unwrap_or_default();

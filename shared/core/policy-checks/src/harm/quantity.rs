@@ -66,7 +66,8 @@ pub(super) fn is_resized(before: &Value<'_>, after: &Value<'_>) -> bool {
 /// Whether a version rises to another major one. For MySQL, MariaDB and what stays at version 1, that has two numbers.
 pub(super) fn is_major_upgrade(engine: &Value<'_>, before: &Value<'_>, after: &Value<'_>) -> bool {
     let (Some(old), Some(new)) = (before.text(), after.text()) else { return false };
-    let is_two_part_engine = engine.text().is_some_and(|name| name.contains("mysql") || name.contains("maria"));
+    let is_two_part_engine =
+        engine.is_unseen() || engine.text().is_some_and(|name| name.contains("mysql") || name.contains("maria"));
     let parts = if is_two_part_engine || old.starts_with("1.") || old.starts_with("9.") { 2 } else { 1 };
 
     // `Elasticsearch_7.10` becomes `OpenSearch_1.3`.

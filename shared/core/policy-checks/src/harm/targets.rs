@@ -5,7 +5,8 @@ use std::collections::BTreeMap;
 use plangate_plan::value::Value;
 
 use crate::description::codes;
-use crate::sides::{UNKNOWN, is_unseen};
+/// Whether a target is visible, and what tells it from the others.
+type Key = (bool, String);
 
 /// The change in words, if a target gets no traffic any more. The targets are the strings below one of `keys`, or all without keys.
 /// They can move between blocks, as from `target_group_arn` to `forward`.
@@ -16,23 +17,25 @@ pub(super) fn lost(keys: &[String], before: &Value<'_>, after: &Value<'_>) -> Op
         targets
     });
     // Whoever was admitted by a wildcard was not named.
-    old.remove("*");
-    let only_in = |own: &BTreeMap<String, &Value<'_>>, other: &BTreeMap<String, &Value<'_>>| {
+    let any = (true, "*".to_owned());
+    old.remove(&any);
+    let only_in = |own: &BTreeMap<Key, &Value<'_>>, other: &BTreeMap<Key, &Value<'_>>| {
         let targets =
             Vec::from_iter(own.iter().filter(|(key, _)| !other.contains_key(*key)).map(|(_, target)| *target));
-        let visible = codes(targets.iter().filter(|one| !is_unseen(one)).filter_map(|one| one.scalar()));
-        match targets.first()? {
+        let visible = codes(targets.iter().filter_map(|one| one.scalar()));
+        match targets.as_slice() {
+            [] => None,
             _ if !visible.is_empty() => Some(visible),
-            target if **target == UNKNOWN => Some("a value that is unknown until apply".to_owned()),
+            _ if targets.contains(&&Value::Unknown) => Some("a value that is unknown until apply".to_owned()),
             _ => Some("a redacted value".to_owned()),
         }
     };
 
-    let lost = only_in(&old, &new).filter(|_| !new.contains_key("*"))?;
+    let lost = only_in(&old, &new).filter(|_| !new.contains_key(&any))?;
     Some(only_in(&new, &old).map_or_else(|| format!("{lost} removed"), |new| format!("{lost} → {new}")))
 }
 
-fn collect<'v>(keys: &[String], value: &'v Value<'v>, is_target: bool, targets: &mut BTreeMap<String, &'v Value<'v>>) {
+fn collect<'v>(keys: &[String], value: &'v Value<'v>, is_target: bool, targets: &mut BTreeMap<Key, &'v Value<'v>>) {
     // Beside others, a target with this weight gets nothing.
     let gets_traffic =
         |element: &&Value<'_>| value.elements().len() == 1 || element.get("weight").number() != Some(0.0);
@@ -41,7 +44,9 @@ fn collect<'v>(keys: &[String], value: &'v Value<'v>, is_target: bool, targets: 
         collect(keys, field, is_target || keys.iter().any(|listed| listed == key), targets);
     }
 
-    if let Some(text) = value.scalar().filter(|text| !text.is_empty() && (is_target || *value == UNKNOWN)) {
-        targets.insert(text.trim_start_matches("dualstack.").trim_end_matches('.').to_ascii_lowercase(), value);
+    if *value == Value::Unknown || (is_target && value.is_redacted()) {
+        targets.insert((false, value.to_json().to_ascii_lowercase()), value);
+    } else if is_target && let Some(text) = value.scalar().filter(|text| !text.is_empty()) {
+        targets.insert((true, text.trim_start_matches("dualstack.").trim_end_matches('.').to_ascii_lowercase()), value);
     }
 }

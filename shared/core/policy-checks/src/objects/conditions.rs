@@ -3,15 +3,13 @@
 use plangate_catalog::conditions::{Conditions, Expected};
 use plangate_plan::value::Value;
 
-use crate::sides::is_unseen;
-
 /// Whether all conditions hold for one side of a resource, in each element of a block. `None` if that depends on an unknown or
 /// redacted value.
 pub(super) fn hold(conditions: &Conditions, resource: &Value<'_>) -> Option<bool> {
     let mut is_seen = true;
     for condition in &conditions.0 {
         for value in values_at(resource, &condition.path) {
-            if is_unseen(value) {
+            if value.is_unseen() {
                 is_seen = false;
             } else if !accepts(&condition.expected, value) {
                 return Some(false);
@@ -25,14 +23,14 @@ pub(super) fn hold(conditions: &Conditions, resource: &Value<'_>) -> Option<bool
 pub(crate) fn is_deletion_skipped(kind: &str, before: &Value<'_>) -> Option<bool> {
     let flag = plangate_catalog::find(kind).and_then(|entry| entry.deletion.skipped_by.as_deref());
     let Some(value) = flag.and_then(|flag| values_at(before, flag).pop()) else { return Some(false) };
-    (!is_unseen(value)).then(|| *value == Value::Bool(true))
+    (!value.is_unseen()).then(|| *value == Value::Bool(true))
 }
 
 fn accepts(expected: &Expected, value: &Value<'_>) -> bool {
     match expected {
         Expected::Unset => value.is_zero(),
         Expected::Set => !value.is_zero(),
-        Expected::OneOf(words) => words.iter().any(|word| scalar(value) == Some(word)),
+        Expected::OneOf(words) => words.iter().any(|word| value.word() == Some(word)),
     }
 }
 
@@ -43,17 +41,7 @@ pub(super) fn values_at<'v, 'd>(resource: &'v Value<'d>, path: &str) -> Vec<&'v 
         let blocks = values
             .iter()
             .flat_map(|value| if value.is_empty() { std::slice::from_ref(*value) } else { value.as_list() });
-        values = blocks.map(|block| if is_unseen(block) { block } else { block.get(name) }).collect();
+        values = blocks.map(|block| block.get_or_unseen(name)).collect();
     }
     values
-}
-
-/// A string, a number or a boolean as text.
-pub(super) fn scalar<'v>(value: &'v Value<'_>) -> Option<&'v str> {
-    match value {
-        Value::String(text) => Some(text),
-        Value::Number(digits) => Some(digits),
-        Value::Bool(flag) => Some(if *flag { "true" } else { "false" }),
-        Value::Null | Value::Array(_) | Value::Object(_) => None,
-    }
 }

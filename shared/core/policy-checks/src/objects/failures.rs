@@ -10,7 +10,6 @@ use plangate_redacted_plan::{Excerpt, Excerpts};
 
 use crate::objects::conditions::{hold, is_deletion_skipped};
 use crate::sides;
-use crate::sides::is_unseen;
 
 /// Why a change fails.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -72,7 +71,7 @@ pub(super) fn of(resource: &Excerpt<'_>) -> Vec<Failure> {
     let [before, after] = sides::of_projection(resource);
 
     let keeps_name = resource.actions == Actions::DeleteThenCreate
-        && ["name", "region"].iter().all(|name| before.get(name) == after.get(name) && !is_unseen(after.get(name)));
+        && ["name", "region"].iter().all(|name| before.get(name) == after.get(name) && !after.get(name).is_unseen());
     let is_deleted = is_deletion_skipped(&resource.kind, &before) == Some(false);
     let applies = |one: &&DeletionFailure| {
         is_deleted
@@ -94,7 +93,7 @@ pub(super) fn of(resource: &Excerpt<'_>) -> Vec<Failure> {
 
 /// The size of a visible policy as AWS counts it. `None` if it cannot exceed the limit.
 fn size(policy: &Value<'_>, limit: &PolicySize) -> Option<usize> {
-    let text = policy.text().filter(|text| !is_unseen(policy) && text.len() > limit.max)?;
+    let text = policy.text().filter(|text| text.len() > limit.max)?;
     let compact = Value::of_document(text)?.to_json();
     Some(match limit.unit {
         SizeUnit::Bytes => compact.len(),

@@ -10,7 +10,7 @@ use plangate_plan::document::{PlanDocument, Reference, Row};
 use plangate_plan::value::Value;
 use plangate_redacted_plan::{Excerpt, Excerpts, Shown};
 
-use crate::objects::conditions::{hold, scalar};
+use crate::objects::conditions::hold;
 use crate::objects::places::{Place, Places};
 
 /// The types with a `policy` of their own that is empty by default. Each has the type that sets the same policy, and the attribute by which
@@ -252,7 +252,7 @@ impl<'m, 'd> Namer<'m, 'd> {
             None => default(part),
             Some(Shown::Known(value)) if value.is_empty() => default(part),
             Some(Shown::Known(value)) => {
-                scalar(value).map_or(Segment::Missing, |text| Segment::Known(normalized(kind, part, text)))
+                value.word().map_or(Segment::Missing, |text| Segment::Known(normalized(kind, part, text)))
             }
             Some(Shown::Unknown) => {
                 let id = self.excerpts.reference(&excerpt.address, part).and_then(|one| self.future_id(one));

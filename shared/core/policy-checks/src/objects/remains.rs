@@ -9,9 +9,8 @@ use plangate_plan::value::Value;
 use plangate_redacted_plan::{Attribute, ResourceChange, Shown};
 
 use crate::index::WorkspaceIndex;
-use crate::objects::conditions::{hold, is_deletion_skipped, scalar, values_at};
+use crate::objects::conditions::{hold, is_deletion_skipped, values_at};
 use crate::sides;
-use crate::sides::is_unseen;
 
 /// What remains of some data, the gravest first.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -116,9 +115,8 @@ fn filled(template: &str, resource: &Value<'_>) -> Option<String> {
         let [value] = values_at(resource, path)[..] else { return None };
         text.push_str(words);
         match value {
-            _ if is_unseen(value) => return None,
             Value::String(name) => text.push_str(&code(name)),
-            _ => text.push_str(scalar(value)?),
+            _ => text.push_str(value.word()?),
         }
         rest = tail;
     }

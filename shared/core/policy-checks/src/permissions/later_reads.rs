@@ -78,7 +78,7 @@ fn container_name(kind: &str, attributes: &Value<'_>) -> Option<String> {
 }
 
 fn visible(value: &Value<'_>) -> Option<String> {
-    value.text().filter(|_| !sides::is_unseen(value)).map(literal)
+    value.text().map(literal)
 }
 
 fn is_about_data(finding: &FindingRecord) -> bool {

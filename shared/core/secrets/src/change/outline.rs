@@ -18,7 +18,7 @@ use crate::search::pieces::Piece;
 /// The suffix that turns an attribute path into the key of its outline. No path ends in it.
 pub const SUFFIX: &str = " (outline)";
 /// The placeholder for a redacted value.
-pub const HIDDEN: &str = "(sensitive value)";
+pub const HIDDEN: &str = plangate_plan::display::SENSITIVE;
 /// The placeholder for a redacted value that differs from the one before the change.
 pub(super) const CHANGED: &str = "(new sensitive value)";
 /// The placeholders for an unchanged value whose mark is removed or changed.
@@ -31,8 +31,13 @@ pub(super) fn numbered(place: usize) -> String {
 }
 
 /// Whether a text reads like a mask.
-pub(crate) fn is_mask(text: &str) -> bool {
+pub fn is_mask(text: &str) -> bool {
     text.starts_with("(sensitive value") || text == CHANGED
+}
+
+/// Whether a text of an outline has a mask.
+pub fn has_mask(text: &str) -> bool {
+    text.split_inclusive(')').any(|part| mask_at_end(part).is_some())
 }
 
 /// The mask in which `text` ends. One for another mark stands for the same value.
@@ -154,7 +159,7 @@ impl Outline {
 
     /// Whether it has a placeholder for a secret.
     pub fn has_masks(&self) -> bool {
-        self.texts().flat_map(|text| text.split_inclusive(')')).any(|part| mask_at_end(part).is_some())
+        self.texts().any(has_mask)
     }
 
     /// Iterates over the texts of both sides.
@@ -172,7 +177,7 @@ impl Outline {
     }
 }
 
-/// Copies one side of a parsed outline. Returns `None` for booleans and numbers, which no outline has.
+/// Copies one side of a parsed outline. Returns `None` for any leaf but null and a text, which no outline has.
 pub fn owned(value: &Value<'_>) -> Option<Value<'static>> {
     Some(match value {
         Value::Null => Value::Null,
@@ -182,7 +187,7 @@ pub fn owned(value: &Value<'_>) -> Option<Value<'static>> {
             let fields = fields.iter().map(|(key, field)| Some((key.to_string().into(), owned(field)?)));
             Value::Object(fields.collect::<Option<_>>()?)
         }
-        Value::Bool(_) | Value::Number(_) => return None,
+        Value::Bool(_) | Value::Number(_) | Value::Unknown | Value::Redacted(_) | Value::Reference(_) => return None,
     })
 }
 

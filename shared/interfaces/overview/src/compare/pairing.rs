@@ -6,10 +6,8 @@
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet, HashMap, VecDeque};
 
-use plangate_plan::display::inline;
 use plangate_plan::value::Value;
 
-use crate::compare::parts::is_hidden;
 use crate::compare::sequence::gaps;
 
 /// A changed element without a name is compared with so many changed ones on each side, so that the time stays linear.
@@ -157,7 +155,7 @@ impl Traits {
         match value {
             Value::Array(items) => items.iter().for_each(|item| self.add_leaves(key, item, numbers)),
             Value::Object(fields) => fields.iter().for_each(|(key, field)| self.add_leaves(key, field, numbers)),
-            leaf => self.leaves.extend(says_something(leaf).then(|| numbers.of(format!("{key}={}", inline(leaf))))),
+            leaf => self.leaves.extend(says_something(leaf).then(|| numbers.of(format!("{key}={}", leaf.to_json())))),
         }
     }
 
@@ -185,7 +183,7 @@ pub(super) fn content(value: &Value<'_>) -> String {
             other => other.clone(),
         }
     }
-    inline(&without_blanks(value))
+    without_blanks(value).to_json()
 }
 
 /// The field that names an element.
@@ -195,15 +193,14 @@ pub(crate) fn name<'v, 'd>(element: &'v Value<'d>) -> Option<(&'static str, &'v 
 }
 
 fn name_text(element: &Value<'_>) -> Option<String> {
-    name(element).map(|(key, value)| format!("{key}={}", inline(value)))
+    name(element).map(|(key, value)| format!("{key}={}", value.to_json()))
 }
 
 pub(super) fn says_something(value: &Value<'_>) -> bool {
     match value {
-        Value::Null | Value::Bool(false) => false,
-        Value::String(text) => !text.is_empty(),
-        Value::Array(items) => !items.is_empty(),
-        Value::Object(fields) => !fields.is_empty(),
-        Value::Bool(true) | Value::Number(_) => !is_hidden(value),
+        Value::Bool(false) | Value::Unknown => false,
+        // An outline tells equal values from different ones.
+        Value::Redacted(outline) => !outline.is_empty(),
+        _ => !value.is_empty(),
     }
 }

@@ -10,8 +10,8 @@ use plangate_secrets::free_text::is_public_in_policy;
 
 use super::edit::{Edit, Edits, Priority};
 use super::statements;
-use super::values::{elements, short, visible};
-use crate::compare::{SENSITIVE, UNKNOWN, name, pairs};
+use super::values::{document, elements, short, visible};
+use crate::compare::{name, pairs};
 
 const MAX_SETTINGS: usize = 3;
 const MAX_IMAGE_CHARS: usize = 32;
@@ -88,11 +88,11 @@ impl Finder<'_> {
 
     fn compare(&mut self, place: Place<'_>, before: &Value<'_>, after: &Value<'_>) {
         match (before, after) {
-            (_, Value::Number(UNKNOWN)) if place.keys[0].is_none() && place.element.is_none() => {
+            (_, Value::Unknown) if place.keys[0].is_none() && place.element.is_none() => {
                 self.add(unknown(place.label()))
             }
-            (_, Value::Number(UNKNOWN)) => self.edits.push((Priority::Minor, unknown(place.label()))),
-            (Value::Number(SENSITIVE), Value::Number(SENSITIVE)) => {
+            (_, Value::Unknown) => self.edits.push((Priority::Minor, unknown(place.label()))),
+            (Value::Redacted(old), Value::Redacted(new)) if old.is_empty() && new.is_empty() => {
                 self.edits.push((Priority::Minor, Edit::Other(format!("{} may change", place.label()))));
             }
             _ if before == after || (before.is_empty() && after.is_empty()) => {}
@@ -101,7 +101,7 @@ impl Finder<'_> {
                 self.compare_objects(place, before, after)
             }
             (Value::Array(_), _) | (_, Value::Array(_)) => self.compare_lists(place, elements(before), elements(after)),
-            _ => match [before, after].map(|side| side.text().and_then(Value::of_document)) {
+            _ => match [before, after].map(document) {
                 [Some(before), Some(after)] => self.compare(place, &before, &after),
                 _ => self.compare_scalars(place, before, after),
             },

@@ -54,7 +54,8 @@ fn scope(statement: &Value<'_>, directory: &Directory) -> String {
     };
     let (callers, resources) = (statement.field("Principal"), statement.get("Resource"));
     // The policy of a resource is about that resource, unless it names a part of a bucket.
-    let names_part = resources.texts().all(|arn| arn.contains(":s3:::") && arn.trim_end_matches("/*").contains('/'));
+    let names_part = !resources.has_unseen()
+        && resources.texts().all(|arn| arn.contains(":s3:::") && arn.trim_end_matches("/*").contains('/'));
 
     let mut words =
         if callers.is_none() || names_part { some("on", resources).unwrap_or_default() } else { String::new() };

@@ -7,7 +7,6 @@ use plangate_plan::value::Value;
 use super::changes::{Changed, Changes};
 use super::edit::{Edit, Edits, Priority};
 use super::values::{elements, short, sides, visible};
-use crate::compare::UNKNOWN;
 use crate::nouns;
 
 pub(super) const VERBS: [&str; 2] = ["adds ", "removes "];
@@ -104,9 +103,7 @@ fn flows(resource: &Value<'_>, changed: Changed<'_>, changes: &Changes<'_>) -> O
         rules.push((is_outgoing, resource));
     }
     // The provider computes the lists that a new group leaves out.
-    for list in
-        LISTS.into_iter().filter(|list| !changed.entry.is_created || *resource.get(list) != Value::Number(UNKNOWN))
-    {
+    for list in LISTS.into_iter().filter(|list| !changed.entry.is_created || *resource.get(list) != Value::Unknown) {
         rules.extend(elements(resource.get(list)).iter().map(|rule| (list == "egress", rule)));
     }
 

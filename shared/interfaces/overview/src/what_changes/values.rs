@@ -5,38 +5,50 @@ use plangate_plan::path;
 use plangate_plan::value::Value;
 use plangate_policy_checks::index::Directory;
 use plangate_redacted_plan::{Attribute, Shown};
+use plangate_secrets::change::outline::has_mask;
 use plangate_secrets::free_text::has_omission;
 
-use crate::compare::{SENSITIVE, UNKNOWN};
 use crate::nouns;
 
 const MAX_VALUE_CHARS: usize = 72;
 const MAX_ARN_CHARS: usize = 48;
 
-/// An object with these attributes before the change, and one with them after it.
+/// An object with these attributes before the change, and one with them after it. A redacted value has its outline, or is empty
+/// if the plan does not say whether it changes.
 pub(super) fn sides<'d>(parts: &[Attribute<Value<'d>>]) -> [Option<Value<'d>>; 2] {
     [false, true].map(|is_after| {
         let value = |part: &Attribute<Value<'d>>| {
             let outline =
-                || part.outline.as_ref().and_then(|one| if is_after { one.after.clone() } else { one.before.clone() });
+                part.outline.as_ref().and_then(|one| if is_after { &one.after } else { &one.before }.as_ref());
             Some(match if is_after { part.after.as_ref()? } else { part.before.as_ref()? } {
                 Shown::Known(value) => value.clone(),
-                Shown::Unknown => Value::Number(UNKNOWN),
-                Shown::Sensitive => outline().unwrap_or(Value::Number(SENSITIVE)),
+                Shown::Unknown => Value::Unknown,
+                Shown::Sensitive => outline.map_or_else(|| Value::Redacted(Box::default()), from_outline),
             })
         };
         path::join(parts.iter().filter_map(|part| Some((part.path.as_str(), value(part)?))))
     })
 }
 
+/// Only in an outline does a text have masks. Anywhere else, the same words are ordinary text.
+fn from_outline<'d>(outline: &Value<'d>) -> Value<'d> {
+    outline.map_leaves(&|leaf| match leaf.text() {
+        Some(text) if has_mask(text) => Value::Redacted(text.into()),
+        _ => leaf.clone(),
+    })
+}
+
+/// The object or list of which a text, or the outline of one, is the JSON.
+pub(super) fn document<'v>(value: &'v Value<'_>) -> Option<Value<'v>> {
+    match value {
+        Value::Redacted(outline) => Value::of_document(outline).as_ref().map(from_outline),
+        _ => Value::of_document(value.text()?),
+    }
+}
+
 /// The text of a single value that is neither unknown nor redacted.
 pub(super) fn visible<'v>(value: &'v Value<'_>) -> Option<&'v str> {
-    match value {
-        Value::Bool(is_on) => Some(if *is_on { "true" } else { "false" }),
-        _ => value.scalar().filter(|text| {
-            !text.is_empty() && *text != UNKNOWN && !text.contains("sensitive value") && !has_omission(text)
-        }),
-    }
+    value.word().filter(|word| !word.is_empty() && !has_omission(word))
 }
 
 /// `None` if the value is long, hidden, or no single one.

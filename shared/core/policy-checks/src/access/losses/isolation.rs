@@ -14,7 +14,9 @@ pub(super) fn reads(kind: &str) -> bool {
 
 pub(super) fn compare<'r>(row: &Row<'r>, objects: &Lifetimes) -> Option<Comparison<'r>> {
     let place = row.place(Some("spec")).filter(|_| reads(row.kind))?;
-    let namespace = block(&row.after, "metadata").get("namespace").text().unwrap_or("default");
+    let namespace = block(&row.after, "metadata").get("namespace");
+    let is_unseen = namespace.is_unseen();
+    let namespace = namespace.text().unwrap_or("default");
     let is_new =
         ["kubernetes_namespace", "kubernetes_namespace_v1"].iter().any(|kind| objects.comes_or_goes(kind, namespace));
 
@@ -24,7 +26,7 @@ pub(super) fn compare<'r>(row: &Row<'r>, objects: &Lifetimes) -> Option<Comparis
             let spec = block(side, "spec");
             spec.get("policy_types").texts().any(|listed| listed == *kind) && spec.get(rules).is_empty()
         });
-        denies && !denied && !is_new && !namespace.starts_with('\0')
+        denies && !denied && !is_new && !is_unseen
     });
 
     let sentence = |(_, _, direction)| {

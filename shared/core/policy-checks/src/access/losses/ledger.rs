@@ -9,7 +9,6 @@ use crate::access::losses::row::{Place, Row};
 use crate::access::step_budget::StepBudget;
 use crate::description::{Description, OBJECT};
 use crate::sentence::say;
-use crate::sides::is_unseen;
 
 /// With this, the budget covers the 1,000 rules that AWS allows in a security group.
 const STEPS_PER_PAIR: usize = 20;
@@ -97,7 +96,7 @@ impl<'r, K: Ord + Clone, T: Clone> Ledger<'r, K, T> {
             if side.is_empty() {
                 continue;
             }
-            let found = (!is_unseen(side)).then(|| holders(side).map(|all| (all, items(side, is_after)))).flatten();
+            let found = (!side.is_unseen()).then(|| holders(side).map(|all| (all, items(side, is_after)))).flatten();
             let (holders, items) = found.unwrap_or_else(|| (std::mem::take(&mut former_holders), None));
             self.unclear.extend(place.filter(|_| items.is_none()));
 

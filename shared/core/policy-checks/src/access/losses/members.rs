@@ -15,7 +15,6 @@ use crate::access::step_budget::StepBudget;
 use crate::description::Description;
 use crate::index::Lifetimes;
 use crate::sentence::say;
-use crate::sides::has_unseen;
 
 /// A line has types, what they give access to, the paths that name it, and the paths that name its members. `people` ends
 /// the line if all members are.
@@ -163,10 +162,11 @@ fn texts_at(value: &Value<'_>, path: &str) -> Option<Vec<String>> {
     let mut texts = Vec::new();
     match value {
         _ if path.is_empty() => return Some(visible_texts(value)?.into_iter().map(str::to_owned).collect()),
+        _ if value.is_unseen() => return None,
         Value::String(text) if text.trim().is_empty() => {}
         Value::String(text) => {
             // Whoever follows a syntax error is no member.
-            let documents = (!has_unseen(value)).then(|| yaml::read(text).documents)?;
+            let documents = yaml::read(text).documents;
             return texts_at(&Value::Array(documents.into()), path);
         }
         Value::Array(items) => items.iter().try_for_each(|item| texts_at(item, path).map(|own| texts.extend(own)))?,

@@ -21,7 +21,6 @@ use crate::access::table::{self, AccessType, AttributeRule, Presence, RowShape, 
 use crate::description::{ANY_HOLDER, Description, OBJECT};
 use crate::index::Lifetimes;
 use crate::sentence::say;
-use crate::sides::has_unseen;
 
 const ROLE: &str = "aws_iam_role";
 const USER: &str = "aws_iam_user";
@@ -256,12 +255,13 @@ fn add_inline<'r>(row: &Row<'r>, managed: &ManagedPolicies<'_, 'r>, ledger: &mut
         };
         // A function can be named by its ARN.
         let name = names.join(" ");
-        (!targets.clone().any(has_unseen)).then(|| resource(kind, name.rsplit(":function:").next().unwrap_or_default()))
+        (!targets.clone().any(Value::has_unseen))
+            .then(|| resource(kind, name.rsplit(":function:").next().unwrap_or_default()))
     };
 
     if entry.shape == RowShape::LambdaPermission {
         let grant = |side: &Value<'_>, _| {
-            let is_seen = entry.shape.attributes().iter().all(|name| !has_unseen(side.get(name)));
+            let is_seen = entry.shape.attributes().iter().all(|name| !side.get(name).has_unseen());
             Some(vec![Grant::Statements(permission(Some(side)).ok().filter(|_| is_seen)?)])
         };
         ledger.add(row, row.place(None), target, grant);

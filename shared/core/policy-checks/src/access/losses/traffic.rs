@@ -12,7 +12,6 @@ use crate::access::step_budget::StepBudget;
 use crate::description::Description;
 use crate::index::Lifetimes;
 use crate::sentence::say;
-use crate::sides::{UNKNOWN, has_unseen, is_unseen};
 
 const DESTINATIONS: [&str; 5] = [
     "cidr_block",
@@ -113,7 +112,7 @@ pub(super) fn compare<'r>(
             let is_outgoing = row.kind.contains("egress")
                 || side.get("type").text() == Some("egress")
                 || *side.get("egress") == Value::Bool(true);
-            [id, "egress", "type"].iter().all(|name| !is_unseen(side.get(name))).then(|| Holder {
+            [id, "egress", "type"].iter().all(|name| !side.get(name).is_unseen()).then(|| Holder {
                 kind,
                 id: side.get(id).text().unwrap_or_default().to_owned(),
                 is_outgoing,
@@ -147,7 +146,9 @@ pub(super) fn compare<'r>(
 impl Holder {
     fn parse(&self, block: &Value<'_>) -> Option<Vec<Rule>> {
         let mut rules = match self.kind {
-            _ if is_unseen(block) || has_unseen(block.get("protocol")) || has_unseen(block.get("ip_protocol")) => None,
+            _ if block.is_unseen() || block.get("protocol").has_unseen() || block.get("ip_protocol").has_unseen() => {
+                None
+            }
             ListKind::Group if block.field("ip_protocol").is_some() => network::single_rule(block),
             ListKind::Group => network::group_rules(block),
             ListKind::Acl => network::acl_rules(block),
@@ -155,8 +156,8 @@ impl Holder {
         }?;
 
         // The provider computes the source group of a rule that names another peer.
-        if rules.len() > 1 && *block.get("source_security_group_id") == UNKNOWN {
-            rules.retain(|rule| rule.peer != Peer::Named("\0".to_owned()));
+        if rules.len() > 1 && *block.get("source_security_group_id") == Value::Unknown {
+            rules.retain(|rule| rule.peer != Peer::Unknown);
         }
         for rule in rules.iter_mut().filter(|rule| matches!(&rule.peer, Peer::Named(name) if *name == self.id)) {
             rule.peer = Peer::Named("self".to_owned());
@@ -198,7 +199,7 @@ impl Holder {
             }));
             lost.extend(new.iter().filter(|rule| !rule.allows).filter_map(|rule| list.denial(rule, budget)));
 
-            let is_named = |rule: &Rule| !matches!(&rule.peer, Peer::Named(name) if name.starts_with('\0'));
+            let is_named = |rule: &Rule| !matches!(rule.peer, Peer::Unknown | Peer::Redacted(_));
             let is_repeated = !self.id.is_empty() && new.iter().all(|rule| is_named(rule) && had.covers(rule, budget));
             Comparison::new(*place, lost, old.iter().all(|rule| rule.allows), is_repeated)
         });
@@ -208,22 +209,19 @@ impl Holder {
 
 /// Reads a route as a rule whose protocol is its target. Routes to the same target then cover each other as rules do.
 fn route(block: &Value<'_>) -> Option<Rule> {
-    let set = |names: &[&'static str]| names.iter().find_map(|name| Some((*name, block.get(name).texts().next()?)));
-    let (_, destination) = set(&DESTINATIONS).filter(|(_, text)| !text.starts_with('\0'))?;
+    let set = |names: &[&'static str]| names.iter().find_map(|name| Some((*name, block.get(name).as_list().first()?)));
+    let destination = set(&DESTINATIONS)?.1.text_with_holes()?;
     let (kind, target) = set(&TARGETS)?;
 
     let peer = AddressRange::parse(destination).map_or_else(|| Peer::Named(destination.to_owned()), Peer::Addresses);
-    Some(Rule { order: 0, allows: true, protocol: Protocol::One(format!("{kind} {target}")), ports: (0, 0), peer })
+    Some(Rule { order: 0, allows: true, protocol: Protocol::Route(kind, Peer::from_id(target)?), ports: (0, 0), peer })
 }
 
 fn lost_route(route: &Rule, remaining: &[Rule], table: &str) -> Description {
-    let target = |route: &Rule| {
-        let text = if let Protocol::One(text) = &route.protocol { text.as_str() } else { "" };
-        let (kind, id) = text.split_once(' ').unwrap_or_default();
-        (
-            kind.to_owned(),
-            if id.starts_with('\0') { "a target that is unknown or redacted".to_owned() } else { code(id) },
-        )
+    let target = |route: &Rule| match &route.protocol {
+        Protocol::Route(kind, Peer::Named(id)) => (*kind, code(id)),
+        Protocol::Route(kind, _) => (*kind, "a target that is unknown or redacted".to_owned()),
+        Protocol::All | Protocol::One(_) => Default::default(),
     };
     let (destination, (kind, old)) = (network::in_words(&route.peer), target(route));
 

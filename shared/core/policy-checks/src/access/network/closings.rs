@@ -34,7 +34,7 @@ impl RuleList<'_> {
 
         let is_kept = match &rule.peer {
             _ if Coverage::of(&peers).covers(&any_traffic(&rule.peer), budget) => true,
-            Peer::Named(_) => peers.iter().any(is_for_everything),
+            Peer::Named(_) | Peer::Unknown | Peer::Redacted(_) => peers.iter().any(is_for_everything),
             Peer::Addresses(_) if is_private => false,
             Peer::Addresses(range) if self.is_outgoing && range.is_vast() => !peers.is_empty(),
             Peer::Addresses(range) if self.is_acl && range.is_everything() => {
@@ -66,7 +66,7 @@ impl RuleList<'_> {
         });
 
         // A plan does not show which addresses are in a group.
-        let is_named = |peer: &Peer| matches!(peer, Peer::Named(_));
+        let is_named = |peer: &Peer| !matches!(peer, Peer::Addresses(_));
         let successor =
             same_ports().find(|new| is_named(&new.peer) != is_named(&rule.peer) && !self.before.contains(new));
         if let Some(successor) = successor {
@@ -143,7 +143,7 @@ pub(in crate::access) fn in_words(peer: &Peer) -> String {
         Peer::Addresses(range) if range.is_everything() => format!("any address ({range})"),
         Peer::Addresses(range) => range.to_string(),
         Peer::Named(name) if name == "self" => "the group itself".to_owned(),
-        Peer::Named(name) if name.starts_with('\0') => "a group that is unknown or redacted".to_owned(),
+        Peer::Unknown | Peer::Redacted(_) => "a group that is unknown or redacted".to_owned(),
         Peer::Named(name) => code(name),
     }
 }

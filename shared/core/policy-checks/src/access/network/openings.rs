@@ -1,14 +1,12 @@
 //! Says which traffic the rules of a security group newly allow.
 
 use plangate_findings::{Grade, Severity, code};
-use plangate_plan::value::Value;
 
 use crate::access::network::coverage::Coverage;
 use crate::access::network::rules::{LAST_PORT, Peer, Protocol, Rule};
 use crate::access::step_budget::StepBudget;
 use crate::description::Description;
 use crate::sentence::say;
-use crate::sides::is_unseen;
 
 const GROUP: &str = "the security group";
 
@@ -28,7 +26,7 @@ pub(in crate::access) fn openings(
             Peer::Addresses(range) if range.is_private() => (range.to_string(), Grade::FurtherActions, &[]),
             Peer::Addresses(range) if range.is_vast() => (range.to_string(), Grade::Public, &[]),
             Peer::Addresses(range) => (range.to_string(), Grade::OtherAccount, &[]),
-            Peer::Named(name) if is_unseen(&Value::String(name.into())) => return Description::unseen("widen access"),
+            Peer::Unknown | Peer::Redacted(_) => return Description::unseen("widen access"),
             Peer::Named(name) if name == "self" => ("its own members".to_owned(), Grade::FurtherActions, &[]),
             Peer::Named(name) if name.contains('/') => (code(name), Grade::OtherAccount, &[]),
             // A prefix list can have any address.
@@ -46,7 +44,9 @@ pub(in crate::access) fn openings(
         let verb = if ports.contains("ports") { "open" } else { "opens" };
         // Only with both groups can a reader see that a rule is the wrong way round.
         let text = match &rule.peer {
-            Peer::Named(_) => say!("admits", "the security group admits {peer} on {ports}", peer, ports).about(GROUP),
+            Peer::Named(_) | Peer::Unknown | Peer::Redacted(_) => {
+                say!("admits", "the security group admits {peer} on {ports}", peer, ports).about(GROUP)
+            }
             Peer::Addresses(_) => say!("opens", "{ports} {verb} to {peer}", ports, verb, peer),
         };
         let opening = Description { possible, ..Description::graded(text, [grade]) };

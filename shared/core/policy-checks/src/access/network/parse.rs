@@ -20,12 +20,12 @@ fn number_or(block: &Value<'_>, name: &str, default: i64) -> Option<i64> {
     if is_unset(block.field(name)) { Some(default) } else { number(block, name) }
 }
 
-/// A list of strings. Empty if the attribute is not set.
-fn list<'v>(block: &'v Value<'_>, name: &str) -> Option<Vec<&'v str>> {
-    match block.field(name) {
-        None | Some(Value::Null) => Some(Vec::new()),
-        Some(Value::Array(items)) => items.iter().map(Value::text).collect(),
-        Some(_) => None,
+/// The elements of a list. Empty if the attribute is not set.
+fn list<'v, 'd>(block: &'v Value<'d>, name: &str) -> Option<&'v [Value<'d>]> {
+    match block.get(name) {
+        Value::Null => Some(&[]),
+        Value::Array(items) => Some(items),
+        _ => None,
     }
 }
 
@@ -53,15 +53,15 @@ fn allow((protocol, ports): (Protocol, (u32, u32)), peers: Vec<Peer>) -> Vec<Rul
 pub(in crate::access) fn group_rules(block: &Value<'_>) -> Option<Vec<Rule>> {
     let mut peers = Vec::new();
     for cidr in list(block, "cidr_blocks")? {
-        peers.push(range(cidr, false)?);
+        peers.push(range(cidr.text()?, false)?);
     }
     for cidr in list(block, "ipv6_cidr_blocks")? {
-        peers.push(range(cidr, true)?);
+        peers.push(range(cidr.text()?, true)?);
     }
-    let named = [list(block, "prefix_list_ids")?, list(block, "security_groups")?].concat();
-    peers.extend(
-        named.into_iter().chain(text(block, "source_security_group_id")?).map(|name| Peer::Named(name.to_owned())),
-    );
+    let listed = list(block, "prefix_list_ids")?.iter().chain(list(block, "security_groups")?);
+    for id in listed.chain(block.get("source_security_group_id").as_list()) {
+        peers.push(Peer::from_id(id)?);
+    }
     match block.field("self") {
         Some(Value::Bool(true)) => peers.push(Peer::Named("self".to_owned())),
         None | Some(Value::Null | Value::Bool(false)) => {}
@@ -80,8 +80,9 @@ pub(in crate::access) fn single_rule(block: &Value<'_>) -> Option<Vec<Rule>> {
     if let Some(cidr) = text(block, "cidr_ipv6")? {
         peers.push(range(cidr, true)?);
     }
-    let named = [text(block, "prefix_list_id")?, text(block, "referenced_security_group_id")?];
-    peers.extend(named.into_iter().flatten().map(|name| Peer::Named(name.to_owned())));
+    for id in ["prefix_list_id", "referenced_security_group_id"].iter().flat_map(|name| block.get(name).as_list()) {
+        peers.push(Peer::from_id(id)?);
+    }
     // A rule for all protocols has no ports.
     let (from, to) = (number_or(block, "from_port", -1)?, number_or(block, "to_port", -1)?);
     Some(allow(Protocol::parse(text(block, "ip_protocol")??, from, to)?, peers))

@@ -2,6 +2,8 @@
 
 use std::collections::BTreeSet;
 
+use plangate_plan::value::Value;
+
 use crate::access::network::range::AddressRange;
 use crate::access::step_budget::StepBudget;
 
@@ -10,8 +12,23 @@ use crate::access::step_budget::StepBudget;
 pub(crate) enum Peer {
     /// An address range.
     Addresses(AddressRange),
+    /// A security group or a prefix list whose id is known only after the apply.
+    Unknown,
+    /// One whose id is redacted, with what tells it from other such ids.
+    Redacted(Box<str>),
     /// A security group or a prefix list by id, or `self` for the security group of the rule.
     Named(String),
+}
+
+impl Peer {
+    /// The object that an id names. `None` if the value is no id.
+    pub(in crate::access) fn from_id(id: &Value<'_>) -> Option<Self> {
+        match id {
+            Value::Unknown => Some(Self::Unknown),
+            Value::Redacted(identity) => Some(Self::Redacted(identity.clone())),
+            _ => id.text_with_holes().map(|id| Self::Named(id.to_owned())),
+        }
+    }
 }
 
 /// The protocol of a rule.
@@ -21,6 +38,8 @@ pub(crate) enum Protocol {
     All,
     /// One protocol: the number of TCP, UDP, ICMP or ICMPv6, and the text of the rule for any other.
     One(String),
+    /// A route: the attribute that has its target, and that target.
+    Route(&'static str, Peer),
 }
 
 /// One rule, which allows or denies traffic.

@@ -10,7 +10,6 @@ use crate::access::sentences::wording::{at, named, quoted, visible};
 use crate::access::step_budget::StepBudget;
 use crate::description::Description;
 use crate::sentence::say;
-use crate::sides::has_unseen;
 
 /// Built-in roles have the same id in every tenant.
 const ROLES: [(&str, &str); 5] = [
@@ -102,7 +101,7 @@ fn security_rule(rule: &Value<'_>, budget: &StepBudget) -> Option<Vec<Descriptio
         return Some(ports.into_iter().map(outgoing).collect());
     }
     let sources = all(&["source_address_prefix", "source_address_prefixes", "source_application_security_group_ids"]);
-    sources::all_opened(&ports, &sources, budget).filter(|all| !all.is_empty() || !has_unseen(rule))
+    sources::all_opened(&ports, &sources, budget).filter(|all| !all.is_empty() || !rule.has_unseen())
 }
 
 fn firewall_rule(rule: &Value<'_>) -> Option<Description> {

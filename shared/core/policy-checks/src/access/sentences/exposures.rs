@@ -12,7 +12,7 @@ use crate::access::sentences::wording::{quoted, visible};
 use crate::access::table;
 use crate::description::{Description, OBJECT};
 use crate::sentence::{Sentence, say};
-use crate::sides::{Change, has_unseen};
+use crate::sides::Change;
 
 /// Words that do not change what a switch is about.
 const FILLERS: &str = "access accessible address allow allowed assign associate enable enabled endpoint enforce identities is \
@@ -79,7 +79,7 @@ pub(in crate::access) fn describe(change: Change<'_>, name: Option<&str>) -> Opt
     };
     let is_removed = checks(&new).is_empty()
         && !change.after.is_empty()
-        && !has_unseen(name.map_or(change.after, |name| change.after.get(name)));
+        && !name.map_or(change.after, |name| change.after.get(name)).has_unseen();
     all.extend(checks(&old).first().filter(|_| is_removed).map(|path| {
         let text = say!(
             "check-removed",

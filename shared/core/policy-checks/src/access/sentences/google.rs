@@ -8,7 +8,6 @@ use crate::access::sentences::wording::{at, in_words, named, quoted, visible};
 use crate::access::step_budget::StepBudget;
 use crate::description::Description;
 use crate::sentence::{Sentence, say};
-use crate::sides::is_unseen;
 
 const EVERYBODY: [(&str, &str); 2] =
     [("allUsers", "anyone (`allUsers`)"), ("allAuthenticatedUsers", "every Google account (`allAuthenticatedUsers`)")];
@@ -98,7 +97,7 @@ fn with_role(mut description: Description, role: Option<&str>) -> Description {
 
 fn firewall(rule: &Value<'_>, budget: &StepBudget) -> Option<Vec<Description>> {
     let allowed = rule.get("allow");
-    if is_unseen(allowed) || *rule.get("disabled") == Value::Bool(true) {
+    if allowed.is_unseen() || *rule.get("disabled") == Value::Bool(true) {
         return None;
     }
     let mut ports = Vec::new();

@@ -10,7 +10,6 @@ use crate::access::sentences::wording::{all_quoted, at, named, visible};
 use crate::access::step_budget::StepBudget;
 use crate::description::Description;
 use crate::sentence::say;
-use crate::sides::has_unseen;
 
 const EVERYBODY: [(&str, &str); 3] = [
     ("system:anonymous", "anonymous users"),
@@ -121,7 +120,7 @@ fn service(object: &Value<'_>, budget: &StepBudget) -> Vec<Description> {
 /// The clouds have different annotations: `…/aws-load-balancer-internal: "true"`, `…/load-balancer-type: Internal`.
 fn is_internal(service: &Value<'_>) -> bool {
     let annotations = at(service, "metadata.annotations").into_iter().flat_map(Value::fields);
-    annotations.filter(|(key, value)| key.contains("load-balancer") && !has_unseen(value)).any(|(key, value)| {
+    annotations.filter(|(key, value)| key.contains("load-balancer") && !value.has_unseen()).any(|(key, value)| {
         let value = visible(value).unwrap_or_default();
         value.eq_ignore_ascii_case("internal") || key.ends_with("-internal") && value == "true"
     })

@@ -10,7 +10,7 @@ use plangate_plan::value::Value;
 use crate::access::sentences::wording::{all_quoted, at, visible};
 use crate::description::Description;
 use crate::sentence::Sentence;
-use crate::sides::{Change, has_unseen};
+use crate::sides::Change;
 
 const SUBJECT_MARKS: [char; 2] = ['<', '>'];
 
@@ -52,7 +52,7 @@ pub(super) fn describe(change: Change<'_>, path: Option<&str>) -> Option<Descrip
 fn only_loses_values(change: Change<'_>, name: &str) -> bool {
     let [old, new] = [change.before, change.after].map(|side| side.get(name));
     let [had, has] = [old, new].map(|side| BTreeSet::from_iter(side.leaves().into_iter().filter_map(visible)));
-    *change.actions == Actions::Update && !has_unseen(new) && has.len() < had.len() && has.is_subset(&had)
+    *change.actions == Actions::Update && !new.has_unseen() && has.len() < had.len() && has.is_subset(&had)
 }
 
 /// In a block, one element is enough.

@@ -5,27 +5,24 @@ use plangate_plan::value::Value;
 
 use crate::access::outsiders::host_of;
 use crate::description::listed;
-use crate::sides::is_unseen;
 
 /// The values at a path such as `origin.domain_name`, in all blocks. Empty ones are left out.
 pub(super) fn at<'v>(resource: &'v Value<'v>, path: &str) -> Vec<&'v Value<'v>> {
     let mut values = vec![resource];
     for name in path.split('.') {
-        let field = |block: &'v Value<'v>| if is_unseen(block) { block } else { block.get(name) };
-        values = values.into_iter().map(field).flat_map(Value::as_list).filter(|one| !one.is_empty()).collect();
+        values = values
+            .into_iter()
+            .map(|block| block.get_or_unseen(name))
+            .flat_map(Value::as_list)
+            .filter(|one| !one.is_empty())
+            .collect();
     }
     values
 }
 
 /// The text of a value that is set and can be seen.
 pub(super) fn visible<'v>(value: &'v Value<'v>) -> Option<&'v str> {
-    match value {
-        Value::Bool(true) => Some("true"),
-        Value::Bool(false) => Some("false"),
-        Value::Number(number) => Some(number),
-        _ if is_unseen(value) || value.is_empty() => None,
-        _ => value.text(),
-    }
+    value.word().filter(|word| !word.is_empty())
 }
 
 /// A text, set off from the sentence. Of a URL only the host remains, because its other parts can be credentials.

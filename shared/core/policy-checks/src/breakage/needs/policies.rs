@@ -7,11 +7,11 @@ use std::rc::Rc;
 use plangate_plan::address::type_of_address;
 use plangate_plan::document::HOLE_BRACKETS;
 use plangate_plan::value::Value;
-use serde_json::{Value as Json, json};
+use serde_json::json;
 
 use super::ROLE;
 use crate::access::{IamPolicy, Request, Ruling, StepBudget};
-use crate::breakage::values::{is_unseen, values_at, visible};
+use crate::breakage::values::{plain, values_at, visible, with_holes};
 use crate::breakage::workspace::{Named, Object, Side, Workspace};
 
 const INLINE: (&str, &str) = ("aws_iam_role_policy", "role");
@@ -118,25 +118,25 @@ impl<'w, 'm, 'd> Policies<'w, 'm, 'd> {
             Vec::from_iter(ATTACHMENTS.into_iter().flat_map(former).flat_map(|one| self.attached(one, Side::Before)));
         let listed = |attribute: &str| values_at(self.workspace.values(role, self.side), &[attribute.to_owned()]);
         for block in listed("inline_policy") {
-            if block.get("name").is_none_or(|name| is_unseen(name) || !names.contains(&name)) {
+            if block.field("name").is_none_or(|name| name.is_unseen() || !names.contains(&name)) {
                 grants.add(
-                    parse(if block.is_object() { block.get("policy").unwrap_or(&Json::Null) } else { &block }),
+                    parse(if matches!(block, Value::Object(_)) { block.get("policy") } else { &block }),
                     vec![role],
                 );
             }
         }
-        for arn in listed("managed_policy_arns").iter().filter(|arn| is_unseen(arn) || !arns.contains(arn)) {
+        for arn in listed("managed_policy_arns").iter().filter(|arn| arn.is_unseen() || !arns.contains(arn)) {
             self.attach(&mut grants, arn, role);
         }
         grants
     }
 
-    fn attached(&self, attachment: &Object<'m, 'd>, side: Side) -> Vec<Json> {
+    fn attached(&self, attachment: &Object<'m, 'd>, side: Side) -> Vec<Value<'m>> {
         let values = self.workspace.values(attachment, side);
         ["policy_arn", "policy_arns"].into_iter().flat_map(|name| values_at(values, &[name.to_owned()])).collect()
     }
 
-    fn attach(&self, grants: &mut Grants<'w, 'm, 'd>, arn: &Json, attachment: &'w Object<'m, 'd>) {
+    fn attach(&self, grants: &mut Grants<'w, 'm, 'd>, arn: &Value<'m>, attachment: &'w Object<'m, 'd>) {
         match self.workspace.find("aws_iam_policy", arn, self.side) {
             Named::Managed(policy) => {
                 grants.add(parse(self.field(policy, "policy", self.side)), vec![attachment, policy])
@@ -151,7 +151,7 @@ impl<'w, 'm, 'd> Policies<'w, 'm, 'd> {
             let listed = plangate_catalog::provider_of(ROLE).into_iter().flat_map(|rules| &rules.managed_policies);
             let text =
                 |actions| json!({ "Statement": { "Effect": "Allow", "Action": actions, "Resource": "*" } }).to_string();
-            listed.filter_map(|(name, actions)| Some((name.as_str(), parse(&text(actions).into())?))).collect()
+            listed.filter_map(|(name, actions)| Some((name.as_str(), parse(&plain(&text(actions)))?))).collect()
         });
         all.get(name).cloned()
     }
@@ -181,18 +181,19 @@ impl<'w, 'm, 'd> Policies<'w, 'm, 'd> {
             // The object still repeats the policy of a resource that is gone.
             let attribute = rule.attribute.as_ref().filter(|_| parts(&rule.set_by, Side::Before).0.is_empty());
             let own = attribute.map(|name| self.field(object, name, self.side)).filter(|own| visible(own) != Some(""));
-            grants.add(parse(own.unwrap_or(&rule.default.clone().into())), vec![object]);
+            grants.add(parse(own.unwrap_or(&rule.default.as_deref().map_or(Value::Null, plain))), vec![object]);
         }
         grants
     }
 
     /// The ARN that a permission admits. A reference to a new resource is only a hole, which would fit every source.
-    fn source_of(&self, permission: &Json) -> Json {
-        let source = permission.get("source_arn").unwrap_or(&Json::Null);
-        let address = source.as_str().and_then(|text| text.strip_prefix(HOLE_BRACKETS)?.strip_suffix(HOLE_BRACKETS));
+    fn source_of(&self, permission: &Value<'m>) -> Value<'m> {
+        let source = permission.get("source_arn");
+        let Value::Reference(text) = source else { return source.clone() };
+        let address = text.strip_prefix(HOLE_BRACKETS).and_then(|rest| rest.strip_suffix(HOLE_BRACKETS));
         let kind = address.filter(|address| !address.contains(HOLE_BRACKETS)).and_then(type_of_address);
         let object = kind.and_then(|kind| self.workspace.find(kind, source, self.side).managed());
-        object.map_or_else(|| source.clone(), |object| self.workspace.expected(object, "arn", self.side).into())
+        object.map_or_else(|| source.clone(), |object| with_holes(&self.workspace.expected(object, "arn", self.side)))
     }
 
     /// The resources of a type whose attribute names `owner`, and whether another one may.
@@ -220,23 +221,22 @@ impl<'w, 'm, 'd> Policies<'w, 'm, 'd> {
     }
 
     /// Every attribute of a resource that is redacted as a whole is so too.
-    fn field(&self, object: &'w Object<'m, 'd>, name: &str, side: Side) -> &'w Json {
-        let values = self.workspace.values(object, side);
-        if is_unseen(values) { values } else { values.get(name).unwrap_or(&Json::Null) }
+    fn field(&self, object: &'w Object<'m, 'd>, name: &str, side: Side) -> &'w Value<'m> {
+        self.workspace.values(object, side).get_or_unseen(name)
     }
 }
 
-fn parse(text: &Json) -> Option<IamPolicy> {
+fn parse(text: &Value<'_>) -> Option<IamPolicy> {
     IamPolicy::of_attribute(&Value::String(visible(text)?.into()))
 }
 
 /// A Lambda permission as the text of a policy. Only its source is a condition that can be judged.
-fn permission(values: &Json, source: &Json) -> Option<Json> {
-    let [principal, action] = ["principal", "action"].map(|name| values.get(name).map_or(Some(""), visible));
+fn permission(values: &Value<'_>, source: &Value<'_>) -> Option<Value<'static>> {
+    let [principal, action] = ["principal", "action"].map(|name| visible(values.get(name)));
     let source = visible(source).filter(|arn| !arn.is_empty()).unwrap_or("*");
     let kind = if principal?.contains(".amazonaws.com") { "Service" } else { "AWS" };
     let statement = json!({
         "Effect": "Allow", "Principal": { kind: principal }, "Action": action?, "Condition": { "StringLike": { "aws:SourceArn": source } },
     });
-    Some(json!({ "Statement": statement }).to_string().into())
+    Some(with_holes(&json!({ "Statement": statement }).to_string()))
 }

@@ -3,7 +3,7 @@
 use plangate_catalog::need::Need;
 use plangate_findings::Parties;
 use plangate_plan::document::{HOLE_BRACKETS, OWN_ACCOUNT};
-use serde_json::Value as Json;
+use plangate_plan::value::Value;
 
 use super::policies::Grants;
 use super::{Demand, Focus, Judge, ROLE};
@@ -27,7 +27,7 @@ impl<'w, 'm, 'd> Judge<'w, 'm, 'd> {
         scope: Scope<'_, 'w, 'm, 'd>,
         holder: &'w Object<'m, 'd>,
         need: &Need,
-        (position, value): (usize, &Json),
+        (position, value): (usize, &Value<'_>),
         focus: Focus<'_, 'w, 'm, 'd>,
     ) -> Vec<Demand<'w, 'm, 'd>> {
         let Self { workspace, side, .. } = *self;
@@ -113,7 +113,7 @@ impl<'w, 'm, 'd> Judge<'w, 'm, 'd> {
     }
 
     /// `None` if the value names no object of the need's type, or if that is not known.
-    fn target(&self, need: &Need, value: &Json) -> Option<Target<'w, 'm, 'd>> {
+    fn target(&self, need: &Need, value: &Value<'_>) -> Option<Target<'w, 'm, 'd>> {
         let Self { workspace, side, .. } = *self;
         let Some(kind) = &need.kind else { return Some(Target { object: None, arns: Vec::new() }) };
         let text = visible(value)?;

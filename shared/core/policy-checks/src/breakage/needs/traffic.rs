@@ -6,13 +6,13 @@ use std::collections::HashMap;
 
 use plangate_catalog::need::Need;
 use plangate_findings::Parties;
-use serde_json::Value as Json;
+use plangate_plan::value::Value;
 
 use super::Demand;
 use crate::access::{AddressRange, Peer, Protocol, Rule};
 use crate::breakage::clauses::{Scope, any};
 use crate::breakage::rule_lists::{GROUPS, SeparateRules, own_rules, parse};
-use crate::breakage::values::{is_unseen, values_at, word};
+use crate::breakage::values::{values_at, with_holes};
 use crate::breakage::workspace::{Named, Object, Side, Workspace};
 
 const BALANCER: &str = "aws_lb";
@@ -32,7 +32,7 @@ pub(super) struct Traffic<'w, 'm, 'd> {
 
 /// The security groups of one end.
 struct End<'w, 'm, 'd> {
-    ids: Vec<Json>,
+    ids: Vec<Value<'m>>,
     groups: Vec<Named<'w, 'm, 'd>>,
     /// Those of all its subnets. Empty if one is not known.
     ranges: Vec<AddressRange>,
@@ -52,8 +52,8 @@ impl<'w, 'm, 'd> End<'w, 'm, 'd> {
     }
 
     fn in_words(&self) -> String {
-        let name = |(id, group): (&Json, &Named<'_, '_, '_>)| {
-            group.managed().map_or(id.to_string(), |own| own.address().to_owned())
+        let name = |(id, group): (&Value<'_>, &Named<'_, '_, '_>)| {
+            group.managed().map_or(id.to_json(), |own| own.address().to_owned())
         };
         Vec::from_iter(self.ids.iter().zip(&self.groups).map(name)).join(" ")
     }
@@ -68,19 +68,22 @@ impl<'w, 'm, 'd> Traffic<'w, 'm, 'd> {
         &self,
         scope: Scope<'_, 'w, 'm, 'd>,
         need: &Need,
-        target_group: &Json,
+        target_group: &Value<'m>,
     ) -> Vec<Demand<'w, 'm, 'd>> {
         let Self { workspace, side, .. } = *self;
         let mut ports = need.ports.iter().flat_map(|path| scope.values(path));
-        let Some(port) = ports.find(|port| *port != 0).as_ref().and_then(word).and_then(|port| port.parse().ok())
-        else {
+        let Some(port) = ports.find(|port| port.word() != Some("0")).and_then(|port| port.word()?.parse().ok()) else {
             return Vec::new();
         };
         let target = self.end(need.groups.iter().flat_map(|path| scope.values(path)).collect());
         let group = workspace.find(TARGET_GROUP, target_group, side).managed();
-        let protocol = group.and_then(|group| workspace.values(group, side).get("protocol")?.as_str());
+        let protocol = group.and_then(|group| workspace.values(group, side).field("protocol"));
         // Other protocols belong to other kinds of load balancers.
-        if protocol.is_some_and(|protocol| !protocol.starts_with("HTTP") && !["TCP", "TLS"].contains(&protocol)) {
+        let is_other = |protocol: &Value<'_>| match protocol.text() {
+            Some(name) => !name.starts_with("HTTP") && !["TCP", "TLS"].contains(&name),
+            None => protocol.has_gap(),
+        };
+        if protocol.is_some_and(is_other) {
             return Vec::new();
         }
 
@@ -114,7 +117,7 @@ impl<'w, 'm, 'd> Traffic<'w, 'm, 'd> {
         demands
     }
 
-    fn end(&self, ids: Vec<Json>) -> End<'w, 'm, 'd> {
+    fn end(&self, ids: Vec<Value<'m>>) -> End<'w, 'm, 'd> {
         End {
             groups: ids.iter().map(|id| GROUPS.find(self.workspace, id, self.side)).collect(),
             ids,
@@ -125,9 +128,9 @@ impl<'w, 'm, 'd> Traffic<'w, 'm, 'd> {
     fn end_of_balancer(&self, balancer: &Object<'m, 'd>) -> End<'w, 'm, 'd> {
         let Self { workspace, side, .. } = *self;
         let listed = |attribute: &str| values_at(workspace.values(balancer, side), &[attribute.to_owned()]);
-        let range = |id: &Json| {
+        let range = |id: &Value<'m>| {
             let subnet = workspace.find("aws_subnet", id, side).managed()?;
-            AddressRange::parse(workspace.values(subnet, side).get("cidr_block")?.as_str()?)
+            AddressRange::parse(workspace.values(subnet, side).get("cidr_block").text()?)
         };
         let ranges: Option<_> = listed("subnets").iter().map(range).collect();
         End { ranges: ranges.unwrap_or_default(), ..self.end(listed("security_groups")) }
@@ -165,7 +168,7 @@ impl<'w, 'm, 'd> Traffic<'w, 'm, 'd> {
         any(answers.into_iter())
     }
 
-    fn fits(&self, rule: &Rule, group: &Object<'_, '_>, port: u16, peer: Option<&End<'_, '_, '_>>) -> Option<bool> {
+    fn fits(&self, rule: &Rule, group: &'w Object<'m, 'd>, port: u16, peer: Option<&End<'w, 'm, 'd>>) -> Option<bool> {
         let has_protocol =
             matches!(&rule.protocol, Protocol::One(name) if name == TCP) || rule.protocol == Protocol::All;
         if !has_protocol || !(i64::from(rule.ports.0)..=i64::from(rule.ports.1)).contains(&port.into()) {
@@ -177,17 +180,18 @@ impl<'w, 'm, 'd> Traffic<'w, 'm, 'd> {
                 return Some(peer.ranges.is_empty() || peer.ranges.iter().any(|own| own.may_meet(range)));
             }
             Peer::Named(name) => name,
+            Peer::Unknown | Peer::Redacted(_) => return any(peer.ids.iter().map(|_| None)),
         };
         if name.starts_with("pl-") || name.contains("prefix_list") {
             return Some(true);
         }
 
-        let id = Json::from(name.as_str());
+        let id = with_holes(name);
         let named = if name == "self" { Named::Managed(group) } else { GROUPS.find(self.workspace, &id, self.side) };
         any(peer.ids.iter().zip(&peer.groups).map(|(other_id, other)| match (named, other) {
             (Named::Managed(one), Named::Managed(other)) => Some(one.address() == other.address()),
             (Named::Unclear, _) | (_, Named::Unclear) => None,
-            _ => (!is_unseen(other_id)).then(|| name.rsplit('/').next() == other_id.as_str()),
+            _ => (!other_id.is_unseen()).then(|| name.rsplit('/').next() == other_id.text_with_holes()),
         }))
     }
 

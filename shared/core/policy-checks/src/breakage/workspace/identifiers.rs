@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, HashMap};
 use plangate_catalog::conditions::Expected;
 use plangate_plan::document::{HOLE_BRACKETS, OWN_ACCOUNT, OWN_ACCOUNT_HOLE, REGION_HOLE};
 use plangate_plan::provider_target::is_account;
-use serde_json::Value as Json;
+use plangate_plan::value::Value;
 
 use super::{Object, Side, Workspace};
 use crate::breakage::values::visible;
@@ -43,7 +43,7 @@ impl Identifiers {
             let names = rule.iter().flat_map(|rule| &rule.attributes).map(String::as_str);
             let own_name = names.filter(|name| *name == "name" || rule.is_some_and(|rule| rule.attributes.len() == 1));
             for attribute in RESULTS.into_iter().chain(own_name) {
-                match values.get(attribute).map(visible) {
+                match values.field(attribute).map(visible) {
                     Some(Some("")) | None => {}
                     Some(Some(text)) => add(&mut all.known, text.to_owned()),
                     Some(None) => add(&mut all.expected, without_place(&expected(object, values, attribute))),
@@ -92,9 +92,9 @@ fn without_place(text: &str) -> String {
 }
 
 /// An attribute, or what the catalog expects it to be. Each unknown part is a hole.
-pub(super) fn expected(object: &Object<'_, '_>, values: &Json, attribute: &str) -> String {
+pub(super) fn expected(object: &Object<'_, '_>, values: &Value<'_>, attribute: &str) -> String {
     let [open, close] = HOLE_BRACKETS;
-    let known = |name: &str| values.get(name).and_then(visible);
+    let known = |name: &str| values.field(name).and_then(visible);
     if let Some(text) = known(attribute) {
         return text.to_owned();
     }

@@ -17,7 +17,6 @@ use crate::access::step_budget::StepBudget;
 use crate::description::{Description, OBJECT, codes};
 use crate::index::Lifetimes;
 use crate::sentence::say;
-use crate::sides::has_unseen;
 
 const BOUNDARY: &str = "permissions_boundary";
 
@@ -27,7 +26,7 @@ pub(super) fn new_boundary<'r>(
     budget: &StepBudget,
 ) -> Option<Comparison<'r>> {
     let value = Some(row.after.get(BOUNDARY)).filter(|value| row.updates(BOUNDARY) && !value.is_empty())?;
-    let name = managed.address(row, &row.after, BOUNDARY).or(value.text().filter(|_| !has_unseen(value)));
+    let name = managed.address(row, &row.after, BOUNDARY).or(value.text());
     let name = name.map_or(String::new(), |name| format!(" {}", code(name.rsplit('/').next().unwrap_or(name))));
     let mut lost = Description::loss(say!(
         "new-boundary",
@@ -57,7 +56,7 @@ fn text(grant: Option<Grant>) -> Option<IamPolicy> {
 /// A role lists all its policies, whatever manages them. `None` if the text of one is missing, or if it shows none.
 fn own_policies(role: &Value<'_>, managed: &ManagedPolicies<'_, '_>) -> Option<IamPolicy> {
     let inline = merged_policies(role.field("inline_policy")).ok()?;
-    let mut attached = role.get("managed_policy_arns").texts();
+    let mut attached = visible_texts(role.get("managed_policy_arns"))?.into_iter();
     let all = attached.try_fold(inline, |all, arn| Some(all.and(text(managed.grant(arn, true))?)))?;
     (all != IamPolicy::empty()).then_some(all)
 }
@@ -83,9 +82,10 @@ pub(super) fn exclusive_list<'r>(
     let former = match roles.get(&Some(name)).filter(|_| kind == ROLE) {
         _ if *row.actions == Actions::Update => visible_texts(row.before.get(attribute)),
         Some(role) if attribute == "policy_arns" => visible_texts(role.before.get("managed_policy_arns")),
-        Some(role) => Some(BTreeSet::from_iter(
-            role.before.get("inline_policy").elements().iter().flat_map(|one| one.get("name").texts()),
-        )),
+        Some(role) => {
+            let names = role.before.get("inline_policy").as_list().iter().map(|one| one.get_or_unseen("name"));
+            names.filter(|name| !name.is_empty()).map(Value::text).collect::<Option<BTreeSet<_>>>()
+        }
         None => None,
     };
     let what = match former.map(|former| codes(former.difference(&kept).filter_map(|policy| policy.rsplit('/').next())))

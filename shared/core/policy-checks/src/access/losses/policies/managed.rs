@@ -7,7 +7,6 @@ use plangate_plan::value::Value;
 
 use super::{Grant, Holder, Policies, identities};
 use crate::access::losses::row::{Place, Row};
-use crate::sides::{UNKNOWN, has_unseen};
 
 /// Managed policies: the type, the attribute with the text, and the one by which attachments name it.
 pub(super) const MANAGED: [(&str, &str, &str); 2] =
@@ -56,7 +55,7 @@ impl<'m, 'r> ManagedPolicies<'m, 'r> {
     /// The address of the policy that `attribute` names on one `side` of a resource.
     pub(super) fn address(&self, row: &Row<'r>, side: &Value<'_>, attribute: &str) -> Option<&'m str> {
         match side.get(attribute) {
-            value if *value == UNKNOWN => self.all.get_key_value(row.origin(attribute)?).map(|(address, _)| *address),
+            Value::Unknown => self.all.get_key_value(row.origin(attribute)?).map(|(address, _)| *address),
             value => self.addresses.get(value.text()?).copied(),
         }
     }
@@ -65,7 +64,7 @@ impl<'m, 'r> ManagedPolicies<'m, 'r> {
     pub(super) fn grant(&self, name: &str, is_after: bool) -> Option<Grant> {
         match self.all.get(self.addresses.get(name).copied().unwrap_or(name)) {
             Some(ManagedPolicy { sides: [old, new], .. }) => if is_after { new } else { old }.clone(),
-            None => (!name.starts_with('\0')).then(|| Grant::Named(name.to_owned())),
+            None => Some(Grant::Named(name.to_owned())),
         }
     }
 
@@ -100,7 +99,7 @@ pub(super) fn add_attachment<'r>(row: &Row<'r>, managed: &mut ManagedPolicies<'_
     if let Some(policy) = old.and_then(|address| managed.all.get_mut(address)) {
         policy.attachment_count += identities(&row.before).map_or(0, |all| all.len());
     }
-    managed.has_unclear_attachment |= new.is_none() && has_unseen(row.after.get(attribute));
+    managed.has_unclear_attachment |= new.is_none() && row.after.get(attribute).has_unseen();
 
     let policy_place = |address: Option<&str>| managed.all.get(address?)?.place;
     let place = row.place(None).or(policy_place(old));
