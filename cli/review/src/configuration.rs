@@ -30,7 +30,7 @@ pub(crate) fn read_matching(
 ) -> (Option<WorkingDirectory>, Option<String>) {
     let Some(all) = read(&working_directory(root), plan) else { return (None, None) };
     let unread = why_unread(&all);
-    let matching = all.retain_modules(|prefix, files| outline.matches(prefix, files));
+    let matching = all.retain_modules(|prefix, config| outline.matches(prefix, config));
 
     let differs = !matching.as_ref().is_some_and(WorkingDirectory::is_complete);
     let difference = "they are missing a block or a reference that this plan contains";

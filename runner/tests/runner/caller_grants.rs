@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use plangate_bundle::FlowGraph;
+use plangate_hcl::{ConfigFile, ModuleConfig};
 use plangate_plan::document::{INPUTS_SECTION, PlanDocument};
 use plangate_policy::Policy;
 use plangate_policy_checks::{GuardContext, PolicyChecks};
@@ -48,7 +49,7 @@ fn fails(principal: &str) -> bool {
     let modules = [("", root.as_str()), ("module.cluster.", MODULE)].map(|(prefix, text)| ModuleFiles {
         prefix: prefix.to_owned(),
         directory: String::new(),
-        files: vec![Arc::new(plangate_hcl::parse(text.as_bytes()).unwrap())],
+        config: Arc::new(ModuleConfig::new([ConfigFile::parse("main.tf", text.as_bytes()).unwrap()])),
     });
     let text = plan.to_string();
     let inputs = FlowGraph::from_files(&modules).to_inputs(&PlanDocument::parse_untrusted(text.as_bytes()).unwrap());

@@ -78,4 +78,13 @@ fn inline_rules_conflict_with_a_separate_one_unless_their_changes_are_ignored() 
         assert_eq!(conflicts(&[("main.tf", native(&ignored))]), expected, "{ignored}");
         assert_eq!(conflicts(&[("main.tf.json", in_json(&ignored))]), expected, "{ignored} in JSON");
     }
+    for (own, later, expected) in [
+        (json!(["ingress"]), json!(["egress"]), true),
+        (json!(["ingress"]), json!([]), false),
+        (json!(["egress"]), json!(["ingress"]), false),
+        (json!("all"), json!(["egress"]), false),
+    ] {
+        let files = [("main.tf", native(&own)), ("override.tf.json", in_json(&later))];
+        assert_eq!(conflicts(&files), expected, "{own}, then {later}");
+    }
 }

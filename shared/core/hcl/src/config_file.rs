@@ -29,10 +29,19 @@ impl ConfigFile {
         Ok(Self { path: path.to_owned(), body: Arc::new(body), source: bytes.into() })
     }
 
+    /// Wraps a tree that has no text.
+    pub fn from_body(path: &str, body: Body) -> Self {
+        Self { path: path.to_owned(), body: Arc::new(body), source: Arc::default() }
+    }
+
+    pub(crate) fn is_json(&self) -> bool {
+        self.path.ends_with(".json")
+    }
+
     /// Returns the value of one of its arguments as text in the native syntax.
     pub fn native_text(&self, attribute: &Attribute) -> String {
         let written = self.source.get(attribute.span.clone()).unwrap_or_default();
-        if self.path.ends_with(".json") {
+        if self.is_json() {
             return JsonNode::parse(written).map(|node| node.to_native_text()).unwrap_or_default();
         }
         String::from_utf8_lossy(written).into_owned()

@@ -7,6 +7,8 @@
 //!                                                                └─ exact::ExactScope ─ the one value, or unknown
 //! ```
 //!
+//! A [`ModuleConfig`] has the files of one module, and answers what a name is defined as after overrides.
+//!
 //! The crate does no I/O. A configuration can contain secrets, so neither a [`SyntaxError`] nor the `Debug` output of
 //! a [`Body`] quotes it. docs/develop/architecture.md#an-hcl-parser-of-its-own explains why plangate has its own parser.
 //!
@@ -28,6 +30,7 @@ pub mod eval;
 pub mod exact;
 mod json;
 mod json_syntax;
+mod module_config;
 mod parser;
 mod quoting;
 mod syntax;
@@ -35,6 +38,7 @@ mod template;
 
 pub use config_file::ConfigFile;
 pub use json_syntax::parse_json_constants;
+pub use module_config::{Definition, ModuleConfig};
 pub use parser::{SyntaxError, parse, parse_template};
 pub use quoting::{escape_char, quote};
 pub use syntax::{Attribute, Block, Body, Expression, ForExpression, FunctionCall, Operator};

@@ -4,12 +4,12 @@ use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 
 use plangate_base::digest::Digest;
-use plangate_hcl::{Body, Expression, Operator};
+use plangate_hcl::{Body, Definition, Expression, Operator};
 use plangate_plan::address::block_of_address;
 use plangate_plan::value::Value;
 use plangate_secrets::{RedactionPolicy, find_credentials};
 
-use crate::modules::{Definition, names_of, split_address};
+use crate::modules::{is_secret, names_of, split_address};
 use crate::objects::{Object, Objects};
 use crate::predictions::{Sources, read_file, root_value};
 use crate::steadiness::is_pure;
@@ -68,7 +68,7 @@ struct Walk<'w, 'p> {
 
 impl<'p> Walk<'_, 'p> {
     fn definition(&self, module: &str, name: &str) -> Option<&'p Definition> {
-        self.sources.modules.get(module).filter(|module| !module.has_json)?.get(name)
+        self.sources.modules.get(module).filter(|module| !module.has_ambiguous_blocks())?.resolve(name)
     }
 
     fn write(&mut self, text: &str) -> Option<()> {
@@ -78,12 +78,12 @@ impl<'p> Walk<'_, 'p> {
 
     fn add_thing(&mut self, (module, name, attribute): &Thing) -> Option<()> {
         self.write(&format!("{module}:{name}:{attribute}"))?;
-        let definition = self.definition(module, name).filter(|definition| !definition.is_secret())?;
+        let definition = self.definition(module, name).filter(|definition| !is_secret(definition))?;
         match name.split_once('.')? {
             ("local" | "output", _) => self.add_arguments(module, definition, "value"),
             ("module", call) => {
                 let inner = if module.is_empty() { call.to_owned() } else { format!("{module}.{call}") };
-                let outputs = self.sources.modules.get(&inner)?.of_kind("output").map(|(output, _)| output);
+                let outputs = self.sources.modules.get(&inner)?.definitions_of("output").map(Definition::label);
                 let read = outputs.filter(|output| attribute.is_empty() || output == attribute);
                 self.open.extend(read.map(|output| (inner.clone(), format!("output.{output}"), String::new())));
                 self.add_arguments(module, definition, "count")
@@ -133,7 +133,7 @@ impl<'p> Walk<'_, 'p> {
             !["depends_on", "lifecycle", "provider"].contains(&key)
                 && (name.is_empty() || [name, "count", "for_each", "_"].contains(&key))
         };
-        definition.0.iter().try_for_each(|body| self.add_body(module, body, &is_wanted))
+        definition.blocks().try_for_each(|block| self.add_body(module, &block.body, &is_wanted))
     }
 
     fn add_body(&mut self, module: &str, body: &Body, is_wanted: &dyn Fn(&str) -> bool) -> Option<()> {

@@ -23,6 +23,6 @@ mod proofs;
 mod steadiness;
 
 pub use fingerprint::fingerprints;
-pub use modules::{Definitions, Modules};
+pub use modules::Modules;
 pub use predictions::{Sources, predict};
 pub use proofs::{omit_constants, prove};

@@ -14,6 +14,7 @@ use serde_json::Value as Json;
 
 use self::predictor::site::Site;
 use self::predictor::{MAX_STEPS_PER_VALUE, Predictor};
+use crate::modules::{body_with, may_ignore_changes};
 
 pub use self::predictor::Sources;
 pub(crate) use self::predictor::{read_file, root_value};
@@ -109,8 +110,8 @@ fn predict_attribute(
     let (evaluated, trace) = predictor.traced(|| {
         let site = Site::of_instance(predictor, &row.address)?;
         let definition =
-            site.own_definition().filter(|one| row.actions == Actions::Create || !one.ignores_changes_of(name))?;
-        site.argument(definition.body_with(name)?, name)
+            site.own_definition().filter(|one| row.actions == Actions::Create || !may_ignore_changes(one, name))?;
+        site.argument(body_with(definition, name)?, name)
     });
     let limit = trace.limit.map(|limit| match limit {
         Limit::Steps => PredictionLimit::Steps,

@@ -5,9 +5,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use plangate_hcl::Expression;
+use plangate_hcl::{Definition, Expression};
 
-use crate::modules::{Definition, Modules, names_of};
+use crate::modules::{Modules, names_of};
 
 /// The functions whose results depend on their arguments only.
 const PURE_FUNCTIONS: &str = "abs alltrue anytrue base64decode base64encode base64sha256 basename can ceil chomp chunklist \
@@ -63,7 +63,7 @@ impl<'m> Steadiness<'m> {
     }
 
     fn definition(&self, module: &str, name: &str) -> Option<&'m Definition> {
-        self.modules.get(module)?.get(name)
+        self.modules.get(module)?.resolve(name)
     }
 
     /// Adds the things of which `thing` is made. `None` if it is not steady itself.
@@ -71,15 +71,14 @@ impl<'m> Steadiness<'m> {
         let mut parts = Vec::new();
         if let Some(block) = name.strip_prefix(INSTANCES) {
             let block = self.definition(module, block)?;
-            let nested = block.0.iter().flat_map(|body| body.blocks_of("lifecycle"));
-            let enabled = nested.filter_map(|lifecycle| lifecycle.body.value("enabled"));
+            let enabled = block.nested("lifecycle").filter_map(|lifecycle| lifecycle.body.value("enabled"));
             for argument in ["count", "for_each"].iter().flat_map(|name| block.values(name)).chain(enabled) {
                 argument.visit(&mut |part| parts.push(part));
             }
             return self.add_references(module, &parts, open);
         }
         let Some(variable) = name.strip_prefix("var.") else {
-            for body in &self.definition(module, name)?.0 {
+            for body in self.definition(module, name)?.blocks().map(|block| &block.body) {
                 for attribute in body.attributes.iter().filter(|attribute| attribute.key != "depends_on") {
                     attribute.value.visit(&mut |part| parts.push(part));
                 }
@@ -95,7 +94,7 @@ impl<'m> Steadiness<'m> {
         }
         let (caller, call) = module.rsplit_once('.').unwrap_or(("", module));
         let call = self.definition(caller, &format!("module.{call}"))?;
-        for body in call.0.iter().flat_map(|body| body.blocks_of("_")) {
+        for body in call.nested("_") {
             body.body.visit(&mut |part, _| parts.push(part));
         }
         for argument in call.values(variable).chain(call.values("for_each")) {
@@ -159,7 +158,7 @@ impl<'m> Steadiness<'m> {
         open.push((module.to_owned(), format!("{INSTANCES}module.{call}")));
         let inner = if module.is_empty() { call.to_owned() } else { format!("{module}.{call}") };
         let wanted = names.get(usize::from(is_repeated));
-        for (name, _) in self.modules.get(&inner)?.of_kind("output") {
+        for name in self.modules.get(&inner)?.definitions_of("output").map(Definition::label) {
             if wanted.is_none_or(|wanted| *wanted == name) {
                 open.push((inner.clone(), format!("output.{name}")));
             }

@@ -45,7 +45,7 @@ impl<'c> CheckMessages<'c> {
         let mut blocks = BTreeMap::new();
         for module in &configuration.modules {
             marked_later(module).into_iter().for_each(|name| sources.add_value(format!("{}{name}", module.prefix)));
-            let checks = module.files.iter().flat_map(|file| file.blocks_of("check"));
+            let checks = module.config.blocks_of("check");
             blocks.extend(checks.map(|one| (format!("{}check.{}", module.prefix, one.labels.join(".")), one.clone())));
         }
         Self { blocks, tainted: TaintAnalysis::tainted_checks(&configuration, &sources), search: &secrets.search }
@@ -85,22 +85,19 @@ fn fixed_parts(expression: &Expression) -> Vec<&str> {
 /// The variables and local values that a module passes to `sensitive`. The engine marks only the result.
 fn marked_later(module: &ModuleFiles) -> BTreeSet<String> {
     let mut arguments = Vec::new();
-    for file in &module.files {
-        file.visit(&mut |expression, _| match expression {
-            Expression::Call(call) if call.name == "sensitive" => arguments.extend(&call.arguments),
-            _ => {}
-        });
-    }
+    module.config.visit(&mut |expression| match expression {
+        Expression::Call(call) if call.name == "sensitive" => arguments.extend(&call.arguments),
+        _ => {}
+    });
 
-    let locals = module.files.iter().flat_map(|file| file.blocks_of("locals")).flat_map(|block| &block.body.attributes);
-    let locals = BTreeMap::from_iter(locals.map(|local| (local.key.as_str(), &local.value)));
     let mut names = BTreeSet::new();
     while let Some(expression) = arguments.pop() {
         expression.visit(&mut |part| {
             if let Some((kind @ ("var" | "local"), name)) = part.reference()
                 && names.insert(format!("{kind}.{name}"))
+                && kind == "local"
             {
-                arguments.extend(locals.get(name).filter(|_| kind == "local"));
+                arguments.extend(module.config.local(name));
             }
         });
     }

@@ -182,7 +182,7 @@ impl ErrorTexts {
 
         let provider = kind.split('_').next();
         let has_secret_settings = self.configuration.modules.iter().any(|module| {
-            let mut all = module.files.iter().flat_map(|file| file.blocks_of("provider"));
+            let mut all = module.config.blocks_of("provider");
             let address = format!("{}provider", module.prefix);
             all.any(|one| {
                 (one.label() == provider || block.body.value("provider").is_some())

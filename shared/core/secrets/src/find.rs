@@ -271,9 +271,9 @@ impl FoundSecrets {
 /// A UUID that stands in the reviewed files is taken for an id.
 fn literal_uuids(configuration: &Configuration) -> BTreeSet<String> {
     let mut found = BTreeSet::new();
-    for file in configuration.modules.iter().flat_map(|module| &module.files) {
-        file.visit(&mut |expression, _| {
-            found.extend(expression.as_str().into_iter().flat_map(uuids).map(str::to_owned))
+    for module in &configuration.modules {
+        module.config.visit(&mut |expression| {
+            found.extend(expression.as_str().into_iter().flat_map(uuids).map(str::to_owned));
         });
     }
     found

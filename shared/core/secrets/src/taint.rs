@@ -126,9 +126,11 @@ impl TaintAnalysis {
 
     /// The AWS provider copies its `default_tags` into `tags_all` of every resource, and drops even the engine's marks.
     pub(crate) fn with_default_tags(mut self, configuration: &Configuration, sources: &TaintSources) -> Self {
-        let files = configuration.modules.iter().flat_map(|module| &module.files);
-        let mut providers = files.flat_map(|file| file.blocks_of("provider")).map(|provider| &provider.body);
-        if providers.all(|body| body.blocks.is_empty() && body.value("default_tags").is_none()) {
+        let providers = configuration.modules.iter().flat_map(|module| module.config.blocks_of("provider"));
+        if providers
+            .map(|provider| &provider.body)
+            .all(|body| body.blocks.is_empty() && body.value("default_tags").is_none())
+        {
             return self;
         }
 

@@ -18,6 +18,7 @@ pub(crate) mod programs;
 pub(crate) mod provider_blocks;
 mod provider_names;
 pub(crate) mod references;
+mod required_providers;
 pub(crate) mod unit;
 pub(crate) mod values;
 pub(crate) mod versions;

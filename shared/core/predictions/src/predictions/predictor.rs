@@ -74,9 +74,7 @@ pub(super) struct Predictor<'p> {
 
 impl<'p> Predictor<'p> {
     pub(super) fn new(sources: Sources<'p>, is_settled: IsSettled<'p>) -> Self {
-        let files =
-            sources.files.modules.iter().filter(|module| module.prefix.is_empty()).flat_map(|module| &module.files);
-        let mut providers = files.flat_map(|file| file.blocks_of("provider"));
+        let mut providers = sources.files.root_blocks().filter(|block| block.kind == "provider");
         Self {
             sources,
             objects: Objects::of(sources.plan),

@@ -92,7 +92,7 @@ impl<'c> Finder<'c> {
         let prefix = format!("{address}.");
         let first_marked = self.marked.iter().flat_map(|marked| marked.range(prefix.clone()..)).next();
         let has_unknown_secret = first_marked.is_some_and(|(block, _)| block.starts_with(&prefix))
-            && !all.modules.iter().any(|module| module.prefix == prefix && !module.files.is_empty());
+            && !all.modules.iter().any(|module| module.prefix == prefix && !module.config.is_empty());
 
         for input in &block.body.attributes {
             self.define(format!("{prefix}var.{}", input.key), &input.key, scope, &input.value);

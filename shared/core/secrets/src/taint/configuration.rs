@@ -1,9 +1,9 @@
 //! The parsed configuration that the taint analysis reads.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use plangate_hcl::{Attribute, Block, Body, Expression};
+use plangate_hcl::{Attribute, Block, Expression, ModuleConfig};
 
 /// A root module with the modules that it calls. It has no `Debug` output, because a literal can be a secret.
 pub struct Configuration {
@@ -23,26 +23,30 @@ impl Default for Configuration {
 impl Configuration {
     /// Whether it has the files of every module that is called.
     pub(crate) fn has_all_modules(&self) -> bool {
-        let read = self.modules.iter().filter(|module| !module.files.is_empty());
+        let read = self.modules.iter().filter(|module| !module.config.is_empty());
         let prefixes = BTreeSet::from_iter(read.map(|module| &module.prefix));
         self.modules.iter().all(|module| {
-            let mut calls = module.files.iter().flat_map(|file| file.blocks_of("module")).filter_map(Block::label);
+            let mut calls = module.config.blocks_of("module").filter_map(Block::label);
             calls.all(|name| prefixes.contains(&format!("{}module.{name}.", module.prefix)))
         })
     }
 
+    /// Iterates over the top-level blocks of the root module.
+    pub fn root_blocks(&self) -> impl Iterator<Item = &Block> {
+        self.modules.iter().filter(|module| module.prefix.is_empty()).flat_map(|module| module.config.blocks())
+    }
+
     /// Iterates over the `backend` and `cloud` blocks of the root module.
     pub(crate) fn backends(&self) -> impl Iterator<Item = &Block> {
-        let files = self.modules.iter().filter(|module| module.prefix.is_empty()).flat_map(|module| &module.files);
-        let settings = files.flat_map(|file| file.blocks_of("terraform")).flat_map(|block| &block.body.blocks);
+        let settings =
+            self.root_blocks().filter(|block| block.kind == "terraform").flat_map(|block| &block.body.blocks);
         settings.filter(|block| matches!(&*block.kind, "backend" | "cloud"))
     }
 
     /// Returns the root variables that anything other than a `variable` block refers to.
     pub fn used_variables(&self) -> BTreeSet<&str> {
-        let files = self.modules.iter().filter(|module| module.prefix.is_empty()).flat_map(|module| &module.files);
         let mut names = BTreeSet::new();
-        for block in files.flat_map(|file| &file.blocks).filter(|block| block.kind != "variable") {
+        for block in self.root_blocks().filter(|block| block.kind != "variable") {
             block.body.visit(&mut |expression, _| {
                 names.extend(expression.reference().and_then(|(kind, name)| (kind == "var").then_some(name)));
             });
@@ -60,8 +64,7 @@ pub struct ModuleFiles {
     pub prefix: String,
     /// The value of its `path.module`.
     pub directory: String,
-    /// Its files, overrides last.
-    pub files: Vec<Arc<Body>>,
+    pub config: Arc<ModuleConfig>,
 }
 
 /// A node of the dependency graph.
@@ -79,26 +82,23 @@ pub(crate) enum DefinitionContent<'a> {
 }
 
 impl ModuleFiles {
-    pub(crate) fn definitions(&self) -> impl Iterator<Item = Definition<'_>> {
-        let blocks = || self.files.iter().flat_map(|file| &file.blocks);
-        let in_checks = blocks().filter(|block| block.kind == "check").flat_map(|block| block.body.blocks_of("data"));
-
-        let mut locals = Vec::new();
-        let mut named = BTreeMap::<String, Vec<&Block>>::new();
-        let mut unnamed = Vec::new();
-        for block in blocks().chain(in_checks) {
-            let labels = block.labels.join(".");
-            match block.kind.as_str() {
-                "locals" => locals.extend(&block.body.attributes),
-                "resource" => named.entry(labels).or_default().push(block),
+    /// An overridden expression counts too, because the state can still have its value.
+    pub(crate) fn definitions(&self) -> Vec<Definition<'_>> {
+        let mut found = Vec::new();
+        let mut add = |name: &str, content| found.push(Definition { module: self, name: name.to_owned(), content });
+        for local in self.config.blocks_of("locals").flat_map(|block| &block.body.attributes) {
+            add(&format!("local.{}", local.key), DefinitionContent::Local(local));
+        }
+        for definition in self.config.definitions().filter(|definition| definition.kind() != "locals") {
+            if definition.kind() == "provider" || definition.label().is_empty() {
                 // Nothing refers to these, but an error can repeat their settings.
-                kind if kind == "provider" || labels.is_empty() => unnamed.push((kind.to_owned(), vec![block])),
-                kind => named.entry(format!("{kind}.{labels}")).or_default().push(block),
+                for block in definition.blocks() {
+                    add(definition.kind(), DefinitionContent::Blocks(vec![block]));
+                }
+            } else {
+                add(definition.address(), DefinitionContent::Blocks(definition.blocks().collect()));
             }
         }
-
-        let locals = locals.into_iter().map(|local| (format!("local.{}", local.key), DefinitionContent::Local(local)));
-        let blocks = named.into_iter().chain(unnamed).map(|(name, blocks)| (name, DefinitionContent::Blocks(blocks)));
-        locals.chain(blocks).map(|(name, content)| Definition { module: self, name, content })
+        found
     }
 }

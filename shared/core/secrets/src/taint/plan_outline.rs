@@ -6,7 +6,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use plangate_hcl::{Attribute, Block, Body, Expression, FunctionCall, Operator, parse_template};
+use plangate_hcl::{
+    Attribute, Block, Body, ConfigFile, Expression, FunctionCall, ModuleConfig, Operator, parse_template,
+};
 use plangate_plan::address::{block_of_address, type_of_address};
 use plangate_plan::document::PlanDocument;
 use plangate_plan::json::Reader;
@@ -26,19 +28,13 @@ impl<'p> PlanOutline<'p> {
         Self { configuration: Value::read(&mut Reader::of(plan.sources().configuration())).unwrap_or(Value::Null) }
     }
 
-    /// Whether `files` have every block and reference that the plan records for the module at `prefix`. Files of another root or an
+    /// Whether `config` has every block and reference that the plan records for the module at `prefix`. Files of another root or an
     /// older commit would hide what is computed.
-    pub fn matches(&self, prefix: &str, files: &[Arc<Body>]) -> bool {
-        let mut written = BTreeMap::<_, BTreeSet<_>>::new();
-        for block in files.iter().flat_map(|file| &file.blocks) {
-            for block in std::iter::once(block).chain(block.body.blocks_of("data")) {
-                written.entry((&block.kind, &block.labels)).or_default().extend(referenced_names(&block.body));
-            }
-        }
-
+    pub fn matches(&self, prefix: &str, config: &ModuleConfig) -> bool {
         blocks_of_module(self.module(prefix), &[]).iter().all(|block| {
-            let names = written.get(&(&block.kind, &block.labels));
-            names.is_some_and(|names| referenced_names(&block.body).is_subset(names))
+            let Some(written) = config.get(&format!("{}.{}", block.kind, block.labels.join("."))) else { return false };
+            let names = written.blocks().flat_map(|block| referenced_names(&block.body)).collect();
+            referenced_names(&block.body).is_subset(&names)
         })
     }
 
@@ -73,8 +69,8 @@ impl<'p> PlanOutline<'p> {
         }
 
         let modules = modules.into_iter().map(|(prefix, blocks)| {
-            let files = vec![Body { attributes: Vec::new(), blocks }.into()];
-            ModuleFiles { prefix, directory: String::new(), files }
+            let file = ConfigFile::from_body("", Body { attributes: Vec::new(), blocks });
+            ModuleFiles { prefix, directory: String::new(), config: Arc::new(ModuleConfig::new([file])) }
         });
         modules.collect()
     }

@@ -1,4 +1,4 @@
-use plangate_hcl::{ConfigFile, parse, parse_template};
+use plangate_hcl::{ConfigFile, ModuleConfig, parse_template};
 use plangate_plan::json::Reader;
 use serde_json::json;
 
@@ -14,9 +14,9 @@ fn computed(modules: &[(&str, &str)]) -> TaintAnalysis {
 fn computed_with(modules: &[(&str, &str)], sources: &TaintSources) -> TaintAnalysis {
     let module = |(prefix, text): &(&str, &str)| {
         let name = if text.starts_with('{') { "main.tf.json" } else { "main.tf" };
-        let body = ConfigFile::parse(name, text.as_bytes()).unwrap().body;
-        let files = vec![body, parse(b"variable \"secret\" {}").unwrap().into()];
-        ModuleFiles { prefix: (*prefix).to_owned(), directory: ".".to_owned(), files }
+        let files = [(name, *text), ("secret.tf", "variable \"secret\" {}")];
+        let config = ModuleConfig::new(files.map(|(name, text)| ConfigFile::parse(name, text.as_bytes()).unwrap()));
+        ModuleFiles { prefix: (*prefix).to_owned(), directory: ".".to_owned(), config: config.into() }
     };
     let read_template = Box::new(|path: &str| {
         let text = match path {
@@ -197,6 +197,25 @@ fn only_the_computed_parts_of_an_object_are_marked() {
         let expected = json!({"environment": [{"variables": {"HASH": true}}], "user": [{"hash": true}]});
         let value = value.to_string();
         let marks = computed(&[("", text)]).places.marker("a.b[0]").unwrap()(&Value::of_document(&value).unwrap());
+        assert_eq!(marks.to_value().to_json(), expected.to_string());
+    }
+}
+
+#[test]
+fn a_json_object_with_a_dynamic_key_is_followed_as_a_block_and_as_a_map() {
+    let text = r#"{"resource": {"a": {"b": {"_": {"count": "${md5(var.secret)}"}, "outer": {"dynamic": {"user": {
+        "for_each": ["${var.secret}"], "content": {"hash": "${md5(user.value)}", "own": "${md5(var.secret)}"}}}}}}}}"#;
+    let analysis = computed(&[("", text)]);
+    for (value, expected) in [
+        (json!({"count": "h", "name": "n"}), json!({"count": true})),
+        (json!({"outer": [{"user": [{"hash": "h", "name": "n"}]}]}), json!({"outer": [{"user": [{"hash": true}]}]})),
+        (
+            json!({"outer": {"dynamic": {"user": {"content": {"own": "h", "name": "n"}}}}}),
+            json!({"outer": {"dynamic": {"user": {"content": {"own": true}}}}}),
+        ),
+    ] {
+        let value = value.to_string();
+        let marks = analysis.places.marker("a.b").unwrap()(&Value::of_document(&value).unwrap());
         assert_eq!(marks.to_value().to_json(), expected.to_string());
     }
 }

@@ -6,10 +6,11 @@ mod harmless;
 mod messages;
 mod states;
 
+use plangate_hcl::{ConfigFile, ModuleConfig};
 use plangate_secrets::{Configuration, ModuleFiles};
 
 fn configuration(main: &str) -> Configuration {
-    let files = vec![plangate_hcl::parse(main.as_bytes()).unwrap().into()];
-    let modules = vec![ModuleFiles { prefix: String::new(), directory: ".".to_owned(), files }];
+    let config = ModuleConfig::new([ConfigFile::parse("main.tf", main.as_bytes()).unwrap()]).into();
+    let modules = vec![ModuleFiles { prefix: String::new(), directory: ".".to_owned(), config }];
     Configuration { modules, secret_variables: Vec::new(), read_template: Box::new(|_| None) }
 }

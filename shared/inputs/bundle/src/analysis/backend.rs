@@ -5,11 +5,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use plangate_hcl::eval::EvalScope;
-use plangate_hcl::{Attribute, Body, Expression};
+use plangate_hcl::{Attribute, Body, Definition, Expression, ModuleConfig};
 use plangate_plan::provider_target::is_region;
 use serde_json::Value as Json;
 
-use crate::analysis::definitions::Definition;
 use crate::analysis::modules::{InModule, Modules};
 use crate::configuration::backend::Backend;
 use crate::configuration::check::join;
@@ -75,8 +74,8 @@ pub(crate) fn resolve(
     };
     let (folder, limits) = (root.folder.as_str(), modules.files.limits);
 
-    let own = root.definition.blocks.get("terraform").into_iter().flatten();
-    let own = own.map(|(file, block)| (Some(file.as_str()), block));
+    let own = root.config.get("terraform").into_iter().flat_map(Definition::parts);
+    let own = own.map(|(file, block)| (Some(file.path.as_str()), block));
     let generated = inputs.generated.iter().flat_map(|file| file.blocks_of("terraform")).map(|block| (None, block));
     let blocks = own.chain(generated).flat_map(|(file, block)| block.body.blocks.iter().map(move |one| (file, one)));
     let block = blocks.filter(|(_, block)| matches!(block.kind.as_str(), "backend" | "cloud")).last();
@@ -108,13 +107,13 @@ pub(crate) fn resolve(
     }
     for (name, setting) in settings {
         check(&backend.kind, &name, &setting)?;
-        let used = setting.written.as_ref().map(|one| variables_in(one, &root.definition)).unwrap_or_default();
+        let used = setting.written.as_ref().map(|one| variables_in(one, &root.config)).unwrap_or_default();
         if !used.is_empty() {
             backend.uses_variables = true;
             check_variable_files(folder, values, &used, limits)?;
         }
 
-        let has_default = |variable: &str| root.definition.argument(&format!("variable.{variable}"), "default");
+        let has_default = |variable: &str| root.config.argument(&format!("variable.{variable}"), "default");
         let unset = used.into_iter().find(|one| !modules.given.contains_key(*one) && has_default(one).is_none());
         let unset = unset.map(str::to_owned);
         backend.set(&name, setting.value);
@@ -254,13 +253,13 @@ fn invalid(place: &str, setting: &str, found: Option<String>, expected: &'static
 }
 
 /// The variables that an expression uses, also through local values.
-fn variables_in<'a>(expression: &'a Expression, module: &'a Definition) -> BTreeSet<&'a str> {
+fn variables_in<'a>(expression: &'a Expression, module: &'a ModuleConfig) -> BTreeSet<&'a str> {
     let (mut variables, mut locals) = (BTreeSet::new(), BTreeSet::new());
     let mut worklist = vec![expression];
     while let Some(expression) = worklist.pop() {
         match expression.reference() {
             Some(("var", name)) => variables.extend([name]),
-            Some(("local", name)) if locals.insert(name) => worklist.extend(module.locals.get(name)),
+            Some(("local", name)) if locals.insert(name) => worklist.extend(module.local(name)),
             _ => {}
         }
         worklist.extend(expression.parts());

@@ -22,16 +22,17 @@ pub struct DataBlock {
 pub(crate) fn data_blocks(modules: &Modules<'_>) -> Vec<DataBlock> {
     let mut found = Vec::new();
     for (number, module) in modules.instances.iter().enumerate() {
-        for (address, blocks) in &module.definition.blocks {
-            let Some((file, block)) = blocks.first() else { continue };
+        for definition in module.config.definitions() {
+            let Some((file, block)) = definition.parts().next() else { continue };
             let kind = block.label().and_then(|label| plan_needs().data_kind(label));
             let is_instantiated = matches!(block.kind.as_str(), "resource" | "data");
             let Some(kind) = kind.filter(|kind| is_instantiated && *kind != DataKind::State) else { continue };
 
-            let mut data = DataBlock { place: format!("{file}:{}", block.line), reads: Vec::new(), is_complete: true };
-            for scope in instances(modules, number, address) {
+            let mut data =
+                DataBlock { place: format!("{}:{}", file.path, block.line), reads: Vec::new(), is_complete: true };
+            for scope in instances(modules, number, definition.name()) {
                 let patterns = |name: &str| {
-                    let Some(expression) = module.definition.argument(address, name) else { return Vec::new() };
+                    let Some(expression) = definition.argument(name) else { return Vec::new() };
                     // The id of a bucket is its name.
                     let is_id = expression.address().ends_with(".id");
                     let bucket = expression.reference().filter(|(kind, _)| is_id && *kind == "aws_s3_bucket");

@@ -1,50 +1,19 @@
-//! The blocks of the modules on disk, after override files.
+//! Reads the modules on disk.
 
 use std::collections::BTreeMap;
 use std::fs;
 use std::path::Path;
 use std::rc::Rc;
 
-use plangate_hcl::{Block, Expression};
+use plangate_hcl::ModuleConfig;
 
 use crate::configuration::config::{is_configuration_file, read_file};
 use crate::content::tree::Tree;
 use crate::{BundleError, Dialect, Limits};
 
-/// One module.
-#[derive(Default)]
-pub(crate) struct Definition {
-    /// Each block with its file, by an address such as `variable.size`. Override files come last.
-    pub(crate) blocks: BTreeMap<String, Vec<(String, Block)>>,
-    pub(super) locals: BTreeMap<String, Expression>,
-}
-
-impl Definition {
-    /// The argument of a block.
-    pub(crate) fn argument(&self, address: &str, name: &str) -> Option<&Expression> {
-        self.blocks.get(address)?.iter().rev().find_map(|(_, block)| block.body.value(name))
-    }
-
-    /// The file and line of an expression that fits.
-    pub(crate) fn find(&self, fits: impl Fn(&Expression) -> bool) -> Option<(&str, usize)> {
-        self.blocks.values().flatten().find_map(|(file, block)| {
-            let mut found = None;
-            block.body.visit(&mut |expression, line| found = found.or_else(|| fits(expression).then_some(line)));
-            Some((file.as_str(), found?))
-        })
-    }
-}
-
 /// Reads each module once, however many folders call it.
-#[derive(Default)]
-pub(crate) struct Definitions(BTreeMap<Vec<String>, Rc<Definition>>);
-
-/// Shows no content: it may be a secret.
-impl std::fmt::Debug for Definitions {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.debug_tuple("Definitions").field(&self.0.len()).finish()
-    }
-}
+#[derive(Debug, Default)]
+pub(crate) struct Definitions(BTreeMap<Vec<String>, Rc<ModuleConfig>>);
 
 /// Where configuration files come from.
 #[derive(Clone, Copy)]
@@ -56,26 +25,21 @@ pub(crate) struct Files<'a> {
 }
 
 impl Definitions {
-    pub(super) fn read(&mut self, files: Files<'_>, folder: &str) -> Result<Rc<Definition>, BundleError> {
+    pub(super) fn read(&mut self, files: Files<'_>, folder: &str) -> Result<Rc<ModuleConfig>, BundleError> {
         let path = |name: &str| format!("{folder}/{name}").trim_start_matches('/').to_owned();
         let names = configuration_files(&files.tree.disk(folder));
         let names: Vec<&str> =
             names.iter().map(String::as_str).filter(|name| !(files.is_excluded)(&path(name))).collect();
-        let paths: Vec<String> = files.dialect.select(&names).into_iter().map(|(name, _)| path(name)).collect();
+        let paths: Vec<String> = files.dialect.select(&names).into_iter().map(path).collect();
         if let Some(known) = self.0.get(&paths) {
             return Ok(Rc::clone(known));
         }
-        let mut definition = Definition::default();
+        let mut parsed = Vec::new();
         // A link that leads to nothing is reported when the folder is bundled.
         for path in paths.iter().filter(|path| files.tree.disk(path).is_file()) {
-            for block in &read_file(path, &files.tree.read_disk(path, files.limits)?, files.limits)?.body.blocks {
-                let locals = block.body.attributes.iter().filter(|_| block.kind == "locals");
-                definition.locals.extend(locals.map(|local| (local.key.clone(), local.value.clone())));
-                let address = block.labels.iter().fold(block.kind.clone(), |all, label| all + "." + label);
-                definition.blocks.entry(address).or_default().push((path.clone(), block.clone()));
-            }
+            parsed.push(read_file(path, &files.tree.read_disk(path, files.limits)?, files.limits)?);
         }
-        Ok(Rc::clone(self.0.entry(paths).or_insert(Rc::new(definition))))
+        Ok(Rc::clone(self.0.entry(paths).or_insert(Rc::new(ModuleConfig::new(parsed)))))
     }
 }
 

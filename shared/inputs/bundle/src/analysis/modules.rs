@@ -8,9 +8,9 @@ use plangate_hcl::eval::{
     AbstractValue, BlockRef, Conversion, EvalContext, EvalLimits, EvalScope, Gap, PartialObject, PartialString,
     ReferencePrefix, ResolvedPrefix, ValueShape, unknown_result, widen,
 };
-use plangate_hcl::{Expression, FunctionCall};
+use plangate_hcl::{Expression, FunctionCall, ModuleConfig};
 
-use crate::analysis::definitions::{Definition, Files};
+use crate::analysis::definitions::Files;
 use crate::analysis::functions::{self, CONCATENATION, in_repository};
 use crate::analysis::listings::Listings;
 use crate::analysis::pattern::Pattern;
@@ -23,7 +23,7 @@ pub(crate) const ENGINE_WORKSPACE: &str = "terraform.workspace";
 /// The planned folder, or one call of a module.
 pub(crate) struct Instance {
     pub(crate) folder: String,
-    pub(crate) definition: Rc<Definition>,
+    pub(crate) config: Rc<ModuleConfig>,
     /// The number of the calling module, and the address of the call.
     pub(super) caller: Option<(usize, String)>,
     pub(super) called: BTreeMap<String, usize>,
@@ -103,7 +103,7 @@ impl<'a> Modules<'a> {
     /// The value of an argument of a block, if the block has it.
     pub(super) fn argument(&self, number: usize, block: &str, name: &str) -> Option<AbstractValue> {
         let scope = self.scope(number, block)?;
-        let expression = scope.context.instance.definition.argument(block, name)?;
+        let expression = scope.context.instance.config.argument(block, name)?;
         Some(self.once(number, format!("{block} {name}"), || scope.evaluate(expression)))
     }
 
@@ -117,7 +117,7 @@ impl<'a> Modules<'a> {
     pub(super) fn variable(&self, number: usize, name: &str) -> Option<AbstractValue> {
         let scope = self.scope(number, "")?;
         let instance = scope.context.instance;
-        let setting = |setting: &str| instance.definition.argument(&format!("variable.{name}"), setting);
+        let setting = |setting: &str| instance.config.argument(&format!("variable.{name}"), setting);
         let is_on = |name: &str| setting(name).is_some_and(|flag| *flag != Expression::Bool(false));
         let given = match &instance.caller {
             Some((caller, call)) => self.argument(*caller, call, name),
@@ -220,7 +220,7 @@ impl InModule<'_> {
             }
             ("local", name) => {
                 let scope = modules.scope(number, "")?;
-                let local = instance.definition.locals.get(name)?;
+                let local = instance.config.local(name)?;
                 modules.once(number, format!("local.{name}"), || scope.evaluate(local))
             }
             ("var", name) => {
@@ -245,7 +245,7 @@ impl InModule<'_> {
             instances.insert_optional(&instance_keys(&collection), &one);
             return AbstractValue::literal_object(instances);
         }
-        match self.instance.definition.argument(address, "count") {
+        match self.instance.config.argument(address, "count") {
             None => one,
             Some(_) if self.modules.is_switched_off(self.number, address) => AbstractValue::tuple([]),
             Some(_) => AbstractValue::list(one),

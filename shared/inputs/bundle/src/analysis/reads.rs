@@ -4,15 +4,16 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
 use plangate_hcl::eval::{AbstractValue, EvalScope, Gap, PartialString, ValueShape};
-use plangate_hcl::{Attribute, Block, Body, Expression, FunctionCall, parse_template};
+use plangate_hcl::{Attribute, Block, Body, Expression, FunctionCall, ModuleConfig, parse_template};
 
 use crate::BundleError;
-use crate::analysis::definitions::{Definition, Definitions, Files};
+use crate::analysis::definitions::{Definitions, Files};
 use crate::analysis::functions::{CONCATENATION, glob};
 use crate::analysis::modules::{InModule, Instance, Modules};
 use crate::analysis::pattern::Pattern;
 use crate::analysis::programs;
 use crate::configuration::check::{is_local, join, with_slashes};
+use crate::configuration::flows::FlowGraph;
 use crate::configuration::manifest::Captured;
 use crate::configuration::notes::ResolvedCall;
 use crate::content::credentials::looks_like_credentials;
@@ -77,7 +78,7 @@ impl Analysis {
         let mut found = Self::default();
         let mut modules = Modules::new(files, given, Vec::new());
         let mut open = vec![(String::new(), files.tree.planned.clone(), None::<(usize, String)>)];
-        let mut by_folder: BTreeMap<String, Rc<Definition>> = BTreeMap::new();
+        let mut by_folder: BTreeMap<String, Rc<ModuleConfig>> = BTreeMap::new();
         while let Some((key, folder, caller)) = open.pop() {
             let number = modules.instances.len();
             if number >= files.limits.module_calls {
@@ -86,14 +87,14 @@ impl Analysis {
             }
             let read =
                 || definitions.read(files, &folder).map_err(|error| found.error = Some(error)).unwrap_or_default();
-            let definition = Rc::clone(by_folder.entry(folder.clone()).or_insert_with(read));
+            let config = Rc::clone(by_folder.entry(folder.clone()).or_insert_with(read));
             if let Some(parent) = caller.as_ref().and_then(|(parent, _)| modules.instances.get_mut(*parent)) {
                 parent.called.insert(key.rsplit('.').next().unwrap_or_default().to_owned(), number);
             }
-            let (own, called) = (Rc::clone(&definition), BTreeMap::new());
-            modules.instances.push(Instance { folder: folder.clone(), definition: own, caller, called });
-            for address in definition.blocks.keys() {
-                let Some(name) = address.strip_prefix("module.") else { continue };
+            let (own, called) = (Rc::clone(&config), BTreeMap::new());
+            modules.instances.push(Instance { folder: folder.clone(), config: own, caller, called });
+            for call in config.definitions_of("module") {
+                let (address, name) = (call.name(), call.label());
                 let child = if key.is_empty() { name.to_owned() } else { format!("{key}.{name}") };
                 let text =
                     |name| modules.argument(number, address, name)?.to_exact_string().as_deref().map(with_slashes);
@@ -107,30 +108,31 @@ impl Analysis {
                 } else {
                     (captured.get(&child).map(|module| module.dir.clone()), None)
                 };
-                let is_computed =
-                    |name| definition.argument(address, name).is_some_and(|value| value.as_str().is_none());
+                let is_computed = |name| call.argument(name).is_some_and(|value| value.as_str().is_none());
                 if real.is_some() || is_computed("source") || is_computed("version") {
                     found
                         .calls
                         .insert(child.clone(), ResolvedCall { source, version: text("version"), folder: real.clone() });
                 }
-                open.extend(real.or(next).map(|next| (child, next, Some((number, address.clone())))));
+                open.extend(real.or(next).map(|next| (child, next, Some((number, address.to_owned())))));
             }
         }
         // Until now, the outputs of some modules were unknown.
         modules.forget_values();
         let renders = |part: &Expression| matches!(part, Expression::Call(call) if call.name == "templatestring");
-        let renders_strings = by_folder.values().any(|definition| definition.find(renders).is_some());
+        let renders_strings = by_folder.values().any(|config| config.has_expression(renders));
         for (number, instance) in modules.instances.iter().enumerate() {
-            for (address, blocks) in &instance.definition.blocks {
+            for definition in instance.config.definitions() {
+                let address = definition.name();
                 if modules.is_switched_off(number, address) {
-                    found.switched_off.insert((number, address.clone()));
+                    found.switched_off.insert((number, address.to_owned()));
                     continue;
                 }
                 let Some(scope) = modules.scope(number, address) else { continue };
                 let is_absent = address.strip_prefix("module.").is_some_and(|name| !instance.called.contains_key(name));
                 found.has_absent_module |= is_absent;
-                for (file, block) in blocks {
+                for (file, block) in definition.parts() {
+                    let file = &file.path;
                     if block.kind == "provider" {
                         for (name, value) in identities(&modules, &scope, &block.body) {
                             found.identities.entry(((file.clone(), block.line), name)).or_default().insert(value);
@@ -167,29 +169,38 @@ impl Analysis {
         Self { modules: modules.instances, ..found }
     }
 
-    /// The blocks that are not known to have no instance, each with the prefix of its address and its file.
-    pub(crate) fn active_blocks(&self) -> Vec<(String, &str, &Block)> {
-        let is_on = |number: usize, address: &String| !self.switched_off.contains(&(number, address.clone()));
-        // A module comes after its caller, and has no prefix if its call is switched off.
-        let mut prefixes: Vec<Option<String>> = Vec::new();
-        let mut active = Vec::new();
+    /// The modules that are not known to have no instance, each with its number and the prefix of its addresses.
+    fn active_modules(&self) -> BTreeMap<usize, (String, &ModuleConfig)> {
+        let mut active: BTreeMap<usize, (String, &ModuleConfig)> = BTreeMap::new();
+        // A module comes after its caller.
         for (number, module) in self.modules.iter().enumerate() {
             let prefix = match &module.caller {
                 None => Some(String::new()),
-                Some((caller, call)) if is_on(*caller, call) => {
-                    prefixes.get(*caller).cloned().flatten().map(|outer| format!("{outer}{call}."))
-                }
-                Some(_) => None,
+                Some(call) if self.switched_off.contains(call) => None,
+                Some((caller, call)) => active.get(caller).map(|(outer, _)| format!("{outer}{call}.")),
             };
-            if let Some(prefix) = &prefix {
-                let blocks = module.definition.blocks.iter().filter(|(address, _)| is_on(number, address));
-                active.extend(
-                    blocks.flat_map(|(_, all)| all).map(|(file, block)| (prefix.clone(), file.as_str(), block)),
-                );
-            }
-            prefixes.push(prefix);
+            active.extend(prefix.map(|prefix| (number, (prefix, &*module.config))));
         }
         active
+    }
+
+    /// The blocks that are not known to have no instance, each with the prefix of its address and its file.
+    pub(crate) fn active_blocks(&self) -> Vec<(String, &str, &Block)> {
+        let mut active = Vec::new();
+        for (number, (prefix, config)) in self.active_modules() {
+            for one in config.definitions().filter(|one| !self.switched_off.contains(&(number, one.name().to_owned())))
+            {
+                active.extend(one.parts().map(|(file, block)| (prefix.clone(), file.path.as_str(), block)));
+            }
+        }
+        active
+    }
+
+    pub(crate) fn to_flow_graph(&self) -> FlowGraph<'_> {
+        let active = self.active_modules();
+        let address = |(number, name): &(usize, String)| Some(format!("{}{name}", active.get(number)?.0));
+        let switched_off = self.switched_off.iter().filter_map(address).collect();
+        FlowGraph { modules: active.into_values().collect(), switched_off }
     }
 }
 
@@ -223,15 +234,10 @@ fn identities(
 
 /// The texts in the sensitive variables of the root.
 fn sensitive_texts<'m>(modules: &'m Modules<'_>) -> impl Iterator<Item = String> + 'm {
-    let blocks = modules
-        .instances
-        .first()
-        .into_iter()
-        .flat_map(|root| root.definition.blocks.keys().map(move |key| (root, key)));
-    let values = blocks.filter_map(|(root, address)| {
-        root.definition.argument(address, "sensitive").filter(|flag| **flag != Expression::Bool(false))?;
-        modules.variable(0, address.strip_prefix("variable.")?)
-    });
+    let variables = modules.instances.iter().take(1).flat_map(|root| root.config.definitions_of("variable"));
+    let sensitive =
+        variables.filter(|one| one.argument("sensitive").is_some_and(|flag| *flag != Expression::Bool(false)));
+    let values = sensitive.filter_map(|variable| modules.variable(0, variable.label()));
     let texts = values.flat_map(|value| value.nested_strings());
     texts.filter_map(|text| text.as_exact().map(str::to_owned)).filter(|text| !text.is_empty())
 }

@@ -2,15 +2,13 @@
 
 use std::cell::LazyCell;
 
-use plangate_hcl::Body;
 use plangate_hcl::eval::{AbstractValue, EvalScope, MAX_KEY_ALTERNATIVES, ValueShape};
 use plangate_records::settings::reads::RemoteState;
 use serde_json::Value as Json;
 
-use crate::analysis::definitions::Definition;
 use crate::analysis::modules::{InModule, Modules};
 use crate::configuration::backend::{Backend, DEFAULT_WORKSPACE, Unlocated, naming_settings};
-use crate::configuration::output_uses::{ModuleUses, OutputUses};
+use crate::configuration::output_uses::{ModuleUses, OutputUses, REMOTE_STATE};
 
 /// A `terraform_remote_state` block.
 #[derive(Debug, Clone)]
@@ -38,31 +36,22 @@ fn alternatives(value: &AbstractValue) -> Vec<Option<Json>> {
 pub(crate) fn remote_states(modules: &Modules<'_>) -> Vec<RemoteStateBlock> {
     let mut found = Vec::new();
     for (number, instance) in modules.instances.iter().enumerate() {
-        let uses = LazyCell::new(|| output_uses(&instance.definition, number == 0));
-        for (address, blocks) in &instance.definition.blocks {
-            let Some((file, block)) = blocks.first().filter(|_| address.starts_with("data.terraform_remote_state."))
-            else {
-                continue;
-            };
+        let uses = LazyCell::new(|| ModuleUses::of(&instance.config, number == 0));
+        for definition in instance.config.definitions_of("data").filter(|data| !data.is_nested()) {
+            let Some((REMOTE_STATE, name)) = definition.label().split_once('.') else { continue };
+            let Some((file, block)) = definition.parts().next() else { continue };
             let mut states = Vec::new();
-            for scope in instances(modules, number, address) {
-                let argument = |name: &str| Some(scope.evaluate(instance.definition.argument(address, name)?));
+            for scope in instances(modules, number, definition.name()) {
+                let argument = |name: &str| Some(scope.evaluate(definition.argument(name)?));
                 for state in read_by(&scope, &argument) {
                     states.extend((!states.contains(&state)).then_some(state));
                 }
             }
-            let uses = block.labels.last().and_then(|name| uses.blocks.get(name)).cloned().unwrap_or_default();
-            found.push(RemoteStateBlock { place: format!("{file}:{}", block.line), states, uses });
+            let uses = uses.blocks.get(name).cloned().unwrap_or_default();
+            found.push(RemoteStateBlock { place: format!("{}:{}", file.path, block.line), states, uses });
         }
     }
     found
-}
-
-fn output_uses(module: &Definition, is_root: bool) -> ModuleUses {
-    let blocks = module.blocks.values().flatten().cloned();
-    let bodies =
-        Vec::from_iter(blocks.map(|(file, block)| (file, Body { attributes: Vec::new(), blocks: vec![block] })));
-    ModuleUses::of(&Vec::from_iter(bodies.iter().map(|(file, body)| (file.clone(), body))), is_root)
 }
 
 /// A scope for each instance of a block. Otherwise the bucket of one instance would be combined with the key of another.

@@ -159,7 +159,7 @@ pub fn examine_unit(unit: UnitSummary<'_>, source: &Source, limits: &Limits) -> 
     let blocks = root_blocks(&analysis, &further);
     found.extend(secret_inputs(unit.secret_reason, source, &blocks));
     found.extend(with_further_files(std::slice::from_ref(&analysis), &further));
-    let in_modules = analysis.modules.iter().flat_map(|module| module.definition.blocks.values().flatten());
+    let in_modules = analysis.modules.iter().flat_map(|module| module.config.located_blocks());
     let mut providers = in_modules.map(|(_, block)| block).chain(blocks.iter().copied()).filter_map(provider_of);
     if providers.any(|name| name != "terraform") && !has_lock_file(source) && !has_lock_file(&module) {
         found.push(Obstacle::note("no-lock-file", place(source), NO_LOCK_FILE));
@@ -297,7 +297,7 @@ fn variables<'b>(blocks: &[&'b Block]) -> impl Iterator<Item = (&'b str, &'b Blo
 
 /// The blocks of the root module and of the files that Terragrunt adds to it.
 fn root_blocks<'b>(analysis: &'b Analysis, further: &'b [(String, Body)]) -> Vec<&'b Block> {
-    let own = analysis.modules.iter().take(1).flat_map(|root| root.definition.blocks.values().flatten());
+    let own = analysis.modules.iter().take(1).flat_map(|root| root.config.located_blocks());
     own.map(|(_, block)| block).chain(further.iter().flat_map(|(_, body)| &body.blocks)).collect()
 }
 

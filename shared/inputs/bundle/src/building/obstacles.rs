@@ -4,11 +4,10 @@ mod caller_grants;
 mod plan_needs;
 
 use plangate_catalog::plan_needs::provider_name;
-use plangate_hcl::{Block, Body, Expression};
+use plangate_hcl::{Block, Body, Expression, ModuleConfig};
 use serde::Serialize;
 
 use crate::BundleError;
-use crate::analysis::definitions::Definition;
 use crate::analysis::modules::Instance;
 use crate::analysis::programs;
 use crate::analysis::reads::{Access, Analysis};
@@ -202,9 +201,9 @@ pub(super) fn with_further_files(analyses: &[Analysis], further: &[(String, Body
     let mut found = Found::default();
     for analysis in analyses {
         for module in &analysis.modules {
-            for (file, block) in module.definition.blocks.values().flatten() {
+            for (file, block) in module.config.located_blocks() {
                 found.add_block(file, block, Some(analysis));
-                if is_file_for_others(block, &module.definition) {
+                if is_file_for_others(block, &module.config) {
                     found.add(LOCAL_FILE, None, file, block.line);
                 }
             }
@@ -302,8 +301,7 @@ impl Found {
 /// Finds a block of the AWS provider without a region, or else the first use of that provider without any block.
 fn without_region<'a>(analysis: Option<&'a Analysis>, further: &'a [(String, Body)]) -> Option<(&'a str, &'a Block)> {
     let modules = analysis.map_or(&[][..], |analysis| &analysis.modules);
-    let blocks_of =
-        |module: &'a Instance| module.definition.blocks.values().flatten().map(|(file, block)| (file.as_str(), block));
+    let blocks_of = |module: &'a Instance| module.config.located_blocks();
     let generated = further.iter().flat_map(|(file, body)| body.blocks.iter().map(move |block| (file.as_str(), block)));
     let root = Vec::from_iter(modules.iter().take(1).flat_map(blocks_of).chain(generated));
     let is_aws = |block: &Block| matches!(provider_of(block), Some("aws" | "awscc"));
@@ -341,15 +339,15 @@ fn is_callers_arn(expression: &Expression) -> bool {
 }
 
 /// Whether a block writes a file that its module neither refers to nor can pack into an archive.
-fn is_file_for_others(block: &Block, module: &Definition) -> bool {
+fn is_file_for_others(block: &Block, module: &ModuleConfig) -> bool {
     let [kind, name] = block.labels.as_slice() else { return false };
     if block.kind != "resource" || !["local_file", "local_sensitive_file"].contains(&kind.as_str()) {
         return false;
     }
     // `depends_on` has no attribute behind the name.
     let reads_attribute = |part: &Expression| part.address().starts_with(&format!("{kind}.{name}."));
-    let has_archive = module.blocks.keys().any(|address| address.contains(".archive_file."));
-    !has_archive && module.find(|part| part.reference().is_some() && reads_attribute(part)).is_none()
+    let has_archive = module.definitions().any(|one| one.name().contains(".archive_file."));
+    !has_archive && !module.has_expression(|part| part.reference().is_some() && reads_attribute(part))
 }
 
 /// The provider that a block configures or uses.

@@ -30,9 +30,9 @@ pub(crate) fn originals(tree: &Tree) -> Result<BTreeMap<String, String>, BundleE
 
 /// The packages that use `path.module`. Their calls cannot share a folder: they may write into it, or show it in the plan.
 pub(crate) fn using_their_folders(analysis: &Analysis) -> impl Iterator<Item = String> {
-    let modules = analysis.modules.iter().filter_map(|module| Some((package(&module.folder)?, &module.definition)));
+    let modules = analysis.modules.iter().filter_map(|module| Some((package(&module.folder)?, &module.config)));
     let using =
-        modules.filter(|(_, module)| module.find(|part| part.reference() == Some(("path", "module"))).is_some());
+        modules.filter(|(_, module)| module.has_expression(|part| part.reference() == Some(("path", "module"))));
     using.map(|(package, _)| package.to_owned())
 }
 

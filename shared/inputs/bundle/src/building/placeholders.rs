@@ -67,7 +67,7 @@ impl Names {
     fn of(analyses: &[Analysis], given: &BTreeMap<String, Expression>) -> Self {
         let mut names = Self::default();
         for module in analyses.iter().flat_map(|analysis| &analysis.modules) {
-            for (_, block) in module.definition.blocks.values().flatten() {
+            for (_, block) in module.config.located_blocks() {
                 if block.kind != "terraform" {
                     names.add_body(&block.body, &block.kind, &module.folder);
                 }

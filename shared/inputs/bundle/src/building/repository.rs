@@ -192,7 +192,7 @@ fn collect(
     let reads_path = analyses
         .iter()
         .flat_map(|analysis| &analysis.modules)
-        .any(|module| module.definition.find(reads_own_path).is_some());
+        .any(|module| module.config.has_expression(reads_own_path));
     let keeps_path = reads_path
         || notes.calls.values().any(|call| call.folder.is_some())
         || analyses.iter().any(|analysis| analysis.leaves_folder);

@@ -3,17 +3,17 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 
-use plangate_hcl::{Block, Expression};
+use plangate_hcl::{Block, Definition, Expression, ModuleConfig};
 use plangate_records::settings::workspace::EngineName;
 
 use crate::analysis::backend::{self, BackendInputs};
 use crate::analysis::data_reads::{DataBlock, data_blocks};
-use crate::analysis::definitions::{Definition, Definitions, Files, configuration_files};
+use crate::analysis::definitions::{Definitions, Files, configuration_files};
 use crate::analysis::modules::{ENGINE_WORKSPACE, Modules};
 use crate::analysis::reads::Analysis;
 use crate::analysis::states::{self, RemoteStateBlock};
 use crate::configuration::backend::Backend;
-use crate::configuration::config::is_tofu_file;
+use crate::configuration::config::{is_override_file, is_tofu_file};
 use crate::configuration::values::expressions;
 use crate::{BundleError, Dialect, LOCK_FILE_NAME, Limits, Source};
 
@@ -65,15 +65,15 @@ impl RootModule {
         let analysis = Analysis::of(files, &mut Definitions::default(), &BTreeMap::new(), &given, true);
         analysis.error.map_or(Ok(()), Err)?;
         let is_workspace = |part: &Expression| matches!(part.reference(), Some(("terraform" | "tofu", "workspace")));
-        let reads_workspace = analysis.modules.iter().any(|module| module.definition.find(is_workspace).is_some());
+        let reads_workspace = analysis.modules.iter().any(|module| module.config.has_expression(is_workspace));
         let mut required_versions = BTreeSet::new();
         for module in &analysis.modules {
-            required_versions.extend(required_versions_of(&module.definition));
+            required_versions.extend(required_versions_of(&module.config));
         }
         let settings_blocks = generated.iter().flat_map(|body| body.blocks_of("terraform"));
         required_versions.extend(settings_blocks.filter_map(required_version));
 
-        let own = analysis.modules.iter().take(1).flat_map(|root| root.definition.blocks.values().flatten());
+        let own = analysis.modules.iter().take(1).flat_map(|root| root.config.located_blocks());
         let own = Vec::from_iter(own.map(|(_, block)| block).chain(generated.iter().flat_map(|body| &body.blocks)));
         let is_sensitive =
             |block: &&&Block| block.kind == "output" && block.body.value("sensitive") == Some(&Expression::Bool(true));
@@ -101,12 +101,11 @@ fn required_version(block: &Block) -> Option<String> {
 }
 
 /// The constraints of one module. One in an override file replaces all before it.
-fn required_versions_of(module: &Definition) -> Vec<String> {
+fn required_versions_of(module: &ModuleConfig) -> Vec<String> {
     let mut found = Vec::new();
-    for (file, block) in module.blocks.get("terraform").into_iter().flatten() {
+    for (file, block) in module.get("terraform").into_iter().flat_map(Definition::parts) {
         let Some(constraints) = required_version(block) else { continue };
-        let name = file.rsplit('/').next().unwrap_or(file);
-        if Dialect::OpenTofu.select(&[name]).iter().any(|(_, is_override)| *is_override) {
+        if is_override_file(&file.path) {
             found.clear();
         }
         found.push(constraints);

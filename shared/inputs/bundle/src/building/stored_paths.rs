@@ -17,7 +17,7 @@ pub(super) fn had_its_path(source: &Source, analyses: &[Analysis]) -> bool {
     needed.extend(source.named_variable_files().filter_map(|path| join(planned, path)));
     for module in analyses.iter().flat_map(|analysis| &analysis.modules) {
         needed.push(module.folder.clone());
-        for (_, block) in module.definition.blocks.values().flatten().filter(|(file, _)| !file.ends_with(".json")) {
+        for (_, block) in module.config.located_blocks().filter(|(file, _)| !file.ends_with(".json")) {
             // The parts of a template are no texts of their own.
             let mut parts = std::collections::BTreeSet::new();
             block.body.visit(&mut |expression, _| {

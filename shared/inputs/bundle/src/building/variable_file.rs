@@ -4,13 +4,13 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::ops::Range;
 
-use plangate_hcl::quote;
+use plangate_hcl::{ModuleConfig, quote};
 use serde_json::Value as Json;
 use serde_json::value::RawValue;
 
 use crate::analysis::definitions::configuration_files;
 use crate::configuration::check::join;
-use crate::configuration::config::{facts_of, parse_hcl, read_file, without_mark};
+use crate::configuration::config::{parse_hcl, read_file, variables, without_mark};
 use crate::configuration::values::{is_found, is_json, names_in_file};
 use crate::{BundleError, Limits, Source, Value};
 
@@ -103,7 +103,7 @@ impl Source {
         for name in configuration_files(&self.planned()) {
             let disk = self.planned().join(&name);
             let bytes = fs::read(&disk).map_err(BundleError::io("read", &disk))?;
-            for (variable, declared) in facts_of(&read_file(&name, &bytes, limits)?.body).variables {
+            for (variable, declared) in variables(&ModuleConfig::new([read_file(&name, &bytes, limits)?])) {
                 let is_secret = found.entry(variable).or_insert(false);
                 *is_secret |= declared.is_secret();
             }

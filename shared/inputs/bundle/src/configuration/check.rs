@@ -6,33 +6,29 @@ use std::rc::Rc;
 use std::sync::Arc;
 
 use plangate_base::types::VariableSource;
+use plangate_hcl::{ConfigFile, Definition, ModuleConfig};
 use plangate_plan::document::{PlanDocument, Program, Proofs, is_aws_provider};
 use plangate_plan::setup::{PlanSetup, ProviderVersion, RepositoryFiles};
-use plangate_predictions::{Definitions, Modules};
+use plangate_predictions::Modules;
 use plangate_records::settings::aws_roles::AwsRole;
 use relative_path::RelativePath;
 use serde_json::{Value, json};
 
-use crate::configuration::config::{
-    Facts, Literal, Variable, constraints, facts_of, is_tofu_file, read_file, reads_own_path,
-};
+use crate::configuration::config::{self, Variable, is_override_file, is_tofu_file, read_file, reads_own_path};
 use crate::configuration::ephemeral_blocks::EphemeralBlock;
 use crate::configuration::extra_files::ExtraFiles;
 use crate::configuration::literals::Literals;
 use crate::configuration::lock::{LOCK_FILE_NAME, LockFile};
 use crate::configuration::manifest::{EngineManifest, Installed, captured, package};
 use crate::configuration::notes::{Notes, ResolvedCall};
-use crate::configuration::programs::{LocalExec, is_of_encryption};
-use crate::configuration::programs::{ProviderCommand, provider_commands};
+use crate::configuration::programs::{self, LocalExec, ProviderCommand, is_of_encryption};
 use crate::configuration::provider_blocks::ProviderBlocks;
-use crate::configuration::references::{References, variables_of_providers};
+use crate::configuration::references::variables_of_providers;
+use crate::configuration::required_providers::{self, RequiredProvider};
 use crate::configuration::{dynamic_blocks, ephemeral_blocks, values};
 use crate::content::names::MODULES;
 use crate::content::tree::Tree;
 use crate::{BundleError, Dialect, Limits};
-
-/// The provider that is a part of the engine.
-const BUILT_IN: &str = "terraform.io/builtin/terraform";
 
 /// What a configuration needs, all of it found in its bundle.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -404,20 +400,19 @@ pub(crate) fn walk(
         if key.is_empty() {
             module.require_files(tree, dialect)?;
         }
-        for (address, versions) in &module.providers {
+        for RequiredProvider { address, versions } in module.providers.values() {
             providers.entry(address.clone()).or_default().extend(versions.iter().cloned());
         }
         let prefix: String =
             key.split('.').filter(|name| !name.is_empty()).map(|name| format!("module.{name}.")).collect();
         aws_blocks.extend(module.aws_blocks.clone().map(|blocks| (prefix.trim_end_matches('.').to_owned(), blocks)));
-        programs.extend(module.programs.iter().map(|program| {
-            let address = format!("{prefix}{}", program.address);
-            Program { address, path: program.path.clone() }
-        }));
-        local_execs.extend(module.local_execs.iter().map(|found| {
-            let address = format!("{prefix}{}", found.address);
-            LocalExec { address, ..found.clone() }
-        }));
+        for body in module.config.files().map(|file| &file.body) {
+            let address = |own: &str| format!("{prefix}{own}");
+            programs
+                .extend(programs::find(body).into_iter().map(|one| Program { address: address(&one.address), ..one }));
+            let found = programs::local_execs(body).into_iter();
+            local_execs.extend(found.map(|one| LocalExec { address: address(&one.address), ..one }));
+        }
         ephemeral_blocks.extend(module.ephemeral_blocks.iter().map(|block| {
             let address = format!("{prefix}{}", block.address);
             EphemeralBlock { address, ..block.clone() }
@@ -425,8 +420,9 @@ pub(crate) fn walk(
         if key.is_empty() {
             variables.clone_from(&module.variables);
         }
-        for (name, call) in &module.calls {
-            let child = if key.is_empty() { name.clone() } else { format!("{key}.{name}") };
+        for call in module.config.definitions_of("module") {
+            let name = call.label();
+            let child = if key.is_empty() { name.to_owned() } else { format!("{key}.{name}") };
             let Some(walked) = locate(tree, &child, &dir, call, notes.calls.get(&child), lookup)? else { continue };
             open.push((child.clone(), walked.installed.dir.clone()));
             modules.insert(child, walked);
@@ -435,26 +431,27 @@ pub(crate) fn walk(
             }
         }
     }
-    let references =
-        modules.iter().filter_map(|(key, walked)| Some((key.as_str(), &cache.get(&walked.installed.dir)?.references)));
-    let of_providers = variables_of_providers(&references.collect());
     let definitions = modules
         .iter()
-        .filter_map(|(key, walked)| Some((key.clone(), Arc::clone(&cache.get(&walked.installed.dir)?.definitions))))
+        .filter_map(|(key, walked)| Some((key.clone(), Arc::clone(&cache.get(&walked.installed.dir)?.config))))
         .collect();
     let modules = modules.into_values().collect();
-    let reads_own_path = cache.values().any(|module| module.reads_own_path);
+    let of_providers = variables_of_providers(&definitions);
+    let configs = || cache.values().map(|module| &*module.config);
+    let files = configs().flat_map(ModuleConfig::files);
     Ok(Configuration {
         modules,
-        reads_own_path,
-        has_backend: cache.get(&tree.planned).is_some_and(|root| root.has_backend),
-        dynamic_blocks: cache.values().flat_map(|module| module.dynamic_blocks.iter().cloned()).collect(),
+        reads_own_path: configs().any(|config| config.has_expression(reads_own_path)),
+        has_backend: cache
+            .get(&tree.planned)
+            .is_some_and(|root| root.config.files().any(|file| state_block(file).is_some())),
+        dynamic_blocks: configs().flat_map(dynamic_blocks::find).collect(),
         definitions,
         providers,
         aws_blocks,
         programs,
         local_execs,
-        provider_commands: cache.values().flat_map(|module| module.provider_commands.iter().cloned()).collect(),
+        provider_commands: files.flat_map(|file| programs::provider_commands(&file.body)).collect(),
         ephemeral_blocks,
         variables,
         secrets,
@@ -467,7 +464,7 @@ fn locate(
     tree: &Tree,
     key: &str,
     dir: &str,
-    call: &Call,
+    call: &Definition,
     resolved: Option<&ResolvedCall>,
     lookup: &mut Lookup<'_>,
 ) -> Result<Option<VisitedModule>, BundleError> {
@@ -481,16 +478,13 @@ fn locate(
              uploaded before the plan"
         ))
     };
-    let source = &with_slashes(match &call.source {
-        Some(Literal::Text(source)) => source,
-        None => return Err(missing("it has no `source`")),
-        Some(Literal::Expression) => &resolved.ok_or_else(|| unknown("source"))?.source,
-    });
-    let version = match &call.version {
+    let source = call.argument("source").ok_or_else(|| missing("it has no `source`"))?;
+    let source = source.as_str().or(resolved.map(|call| call.source.as_str())).ok_or_else(|| unknown("source"))?;
+    let source = &with_slashes(source);
+    let version = match call.argument("version") {
         None => None,
-        Some(Literal::Text(version)) => Some(version.as_str()),
-        Some(Literal::Expression) => {
-            Some(resolved.and_then(|call| call.version.as_deref()).ok_or_else(|| unknown("version"))?)
+        Some(version) => {
+            Some(version.as_str().or_else(|| resolved?.version.as_deref()).ok_or_else(|| unknown("version"))?)
         }
     };
     let (found, written) = match classify(source) {
@@ -585,37 +579,21 @@ fn normalized(source: &str) -> String {
     }
 }
 
-/// A module call after override files.
-#[derive(Debug, Default)]
-pub(crate) struct Call {
-    source: Option<Literal>,
-    version: Option<Literal>,
-}
-
 /// One folder's configuration.
-#[derive(Debug, Default)]
+#[derive(Debug)]
 pub(crate) struct Module {
-    files: usize,
-    pub(crate) calls: BTreeMap<String, Call>,
-    reads_own_path: bool,
-    has_backend: bool,
-    dynamic_blocks: BTreeSet<String>,
-    definitions: Arc<Definitions>,
-    /// Addresses with version constraints.
-    providers: Vec<(String, Vec<String>)>,
+    config: Arc<ModuleConfig>,
+    /// By their local names.
+    providers: BTreeMap<String, RequiredProvider>,
     aws_blocks: Option<ProviderBlocks>,
-    programs: Vec<Program>,
-    local_execs: Vec<LocalExec>,
-    provider_commands: Vec<ProviderCommand>,
     ephemeral_blocks: Vec<EphemeralBlock>,
-    references: References,
     pub(crate) variables: BTreeMap<String, Variable>,
 }
 
 impl Module {
     /// Refuses a planned folder in which the engine finds nothing, because its plan would destroy everything.
     pub(crate) fn require_files(&self, tree: &Tree, dialect: Dialect) -> Result<(), BundleError> {
-        match self.files {
+        match self.config.files().count() {
             0 if tree.layout.files_in(&tree.planned).any(is_tofu_file) => Err(BundleError::OnlyTofuFiles),
             0 => Err(BundleError::Empty { expected: dialect.endings() }),
             _ => Ok(()),
@@ -623,91 +601,55 @@ impl Module {
     }
 
     pub(crate) fn read(tree: &Tree, dir: &str, dialect: Dialect, limits: &Limits) -> Result<Self, BundleError> {
-        let mut module = Self::default();
-        let mut required: BTreeMap<String, Option<String>> = BTreeMap::new();
-        let mut versions = BTreeMap::new();
-        let mut uses = BTreeSet::new();
-        let mut blocks = ProviderBlocks::default();
         let folder = tree.layout.resolve(dir).unwrap_or_default();
         let names: Vec<&str> = tree.layout.files_in(&folder).collect();
-        for (name, is_override) in dialect.select(&names) {
+        let mut files = Vec::new();
+        for name in dialect.select(&names) {
             let path = if folder.is_empty() { name.to_owned() } else { format!("{folder}/{name}") };
             let Some(bytes) = tree.read(&path, limits)? else { continue };
-            let body = read_file(&path, &bytes, limits)?.body;
-            let facts = facts_of(&body);
-            if facts.encrypts_plans && package(dir).is_none() && dialect == Dialect::OpenTofu {
-                return Err(BundleError::PlanEncrypted { path });
-            }
-            let Facts { modules, required: named, uses: used, state_block, .. } = facts;
-            if let (true, Some(block), None) = (is_override, state_block, package(dir)) {
-                return Err(BundleError::BackendInOverride { path, block });
-            }
-            module.has_backend |= state_block.is_some();
-            for call in modules {
-                if call.name.is_empty() || call.name.contains(['.', '/']) {
-                    let detail = "a module name is not a valid identifier".to_owned();
-                    return Err(BundleError::ConfigurationUnparseable { path, detail });
-                }
-                let merged = module.calls.entry(call.name).or_default();
-                merged.source = call.source.or(merged.source.take());
-                merged.version = call.version.or(merged.version.take());
-            }
-            for (local, source) in named {
-                let merged = required.entry(local).or_default();
-                *merged = source.or(merged.take());
-            }
-            uses.extend(used);
-            blocks.merge(facts.provider_blocks);
-            body.visit(&mut |expression, _| module.reads_own_path |= reads_own_path(expression));
-            module.dynamic_blocks.extend(dynamic_blocks::of(&body));
-            Arc::make_mut(&mut module.definitions).add(name, &body);
-            versions.extend(constraints(&body));
-            module.references.merge(facts.references);
-            module.programs.extend(facts.programs);
-            module.provider_commands.extend(provider_commands(&body));
-            module.local_execs.extend(facts.local_execs);
-            module.ephemeral_blocks.extend(ephemeral_blocks::of(&body));
-            for (name, variable) in facts.variables {
-                module.variables.entry(name).or_default().merge(variable);
-            }
-            module.files += 1;
+            let file = read_file(&path, &bytes, limits)?;
+            check_file(&file, package(dir).is_none(), dialect)?;
+            files.push(file);
         }
-        for local in uses {
-            required.entry(local).or_default();
-        }
-        for (local, source) in &required {
-            let versions =
-                [false, true].into_iter().filter_map(|kind| versions.remove(&(local.clone(), kind))?).collect();
-            module
-                .providers
-                .extend(provider_address(local, source.as_deref(), dialect).map(|address| (address, versions)));
-        }
-        for block in &mut module.ephemeral_blocks {
-            let source = required.get(&block.provider).and_then(Option::as_deref);
-            block.provider = provider_address(&block.provider, source, dialect).unwrap_or_else(|| BUILT_IN.to_owned());
-        }
-        module.aws_blocks = blocks.only(|local| {
-            let source = required.get(local).and_then(Option::as_deref);
-            provider_address(local, source, dialect).is_some_and(|address| is_aws_provider(&address))
-        });
-        Ok(module)
+
+        let config = Arc::new(ModuleConfig::new(files));
+        let providers = required_providers::find(&config, dialect);
+        let is_aws = |local: &str| providers.get(local).is_some_and(|provider| is_aws_provider(&provider.address));
+        Ok(Self {
+            aws_blocks: ProviderBlocks::find(&config, is_aws),
+            ephemeral_blocks: ephemeral_blocks::find(&config, &providers),
+            variables: config::variables(&config),
+            providers,
+            config,
+        })
     }
 }
 
-/// The full address of a provider, `None` if it is built into the engine.
-fn provider_address(local: &str, source: Option<&str>, dialect: Dialect) -> Option<String> {
-    let registry = dialect.default_registry();
-    let address = match source {
-        None if local == "terraform" => return None,
-        None => format!("{registry}/hashicorp/{local}"),
-        Some(source) => match source.split('/').count() {
-            1 => format!("{registry}/hashicorp/{source}"),
-            2 => format!("{registry}/{source}"),
-            _ => source.to_owned(),
-        },
-    };
-    let address = address.to_ascii_lowercase();
-    (address != BUILT_IN).then_some(address)
+/// Refuses a file that would encrypt the plan or move the state. A downloaded module can do neither.
+fn check_file(file: &ConfigFile, is_local: bool, dialect: Dialect) -> Result<(), BundleError> {
+    let path = file.path.clone();
+    let mut encryption = file.body.blocks_of("terraform").flat_map(|block| block.body.blocks_of("encryption"));
+    if is_local && dialect == Dialect::OpenTofu && encryption.any(|one| one.body.blocks_of("plan").next().is_some()) {
+        return Err(BundleError::PlanEncrypted { path });
+    }
+    if is_local
+        && is_override_file(&path)
+        && let Some(block) = state_block(file)
+    {
+        return Err(BundleError::BackendInOverride { path, block });
+    }
+    let mut names = file.body.blocks_of("module").map(|call| call.labels.join("."));
+    if names.any(|name| name.is_empty() || name.contains(['.', '/'])) {
+        let detail = "a module name is not a valid identifier".to_owned();
+        return Err(BundleError::ConfigurationUnparseable { path, detail });
+    }
+    Ok(())
+}
+
+/// The type of a block that says where the state is kept.
+fn state_block(file: &ConfigFile) -> Option<&'static str> {
+    let mut settings = file.body.blocks_of("terraform").flat_map(|block| &block.body.blocks);
+    settings.find_map(|block| ["backend", "cloud", "state_store"].into_iter().find(|kind| block.kind == *kind))
 }
 
 #[cfg(test)]
@@ -742,16 +684,5 @@ mod tests {
         {
             assert!(matches!(classify(remote), Place::Remote), "{remote}");
         }
-    }
-
-    #[test]
-    fn providers_are_named_in_full_unless_built_in() {
-        let address = |local, source| provider_address(local, source, Dialect::Terraform);
-        assert_eq!(address("terraform", None), None);
-        assert_eq!(address("tf", Some("terraform.io/builtin/terraform")), None);
-        assert_eq!(address("aws", None).as_deref(), Some("registry.terraform.io/hashicorp/aws"));
-        assert_eq!(address("s", Some("plangate/sample")).as_deref(), Some("registry.terraform.io/plangate/sample"));
-        let tofu = provider_address("aws", None, Dialect::OpenTofu);
-        assert_eq!(tofu.as_deref(), Some("registry.opentofu.org/hashicorp/aws"));
     }
 }

@@ -1,36 +1,41 @@
 //! The `dynamic` blocks of resources. In a plan document, one with an unknown `for_each` looks like no block at all. The document
 //! has no `lifecycle` either.
 
-use plangate_hcl::{Body, Expression};
+use plangate_hcl::{Body, Definition, Expression, ModuleConfig};
 
-/// Those of a file, each as `TYPE.NAME.BLOCK`. A name too many only asks a person. What `ignore_changes` names is
+/// Those of a module, each as `TYPE.NAME.BLOCK`. A name too many only asks a person. What `ignore_changes` names is
 /// `TYPE.NAME.lifecycle.ARGUMENT`.
-pub(super) fn of(file: &Body) -> Vec<String> {
+pub(super) fn find(config: &ModuleConfig) -> Vec<String> {
     let mut found = Vec::new();
-    for resource in file.blocks.iter().filter(|block| block.kind == "resource") {
+    for resource in config.definitions_of("resource") {
         // The block `_` has arguments of the resource itself.
-        let escaped =
-            resource.body.blocks.iter().filter(|block| block.kind == "_").flat_map(|block| &block.body.blocks);
-        let dynamic = resource.body.blocks.iter().chain(escaped.clone()).filter(|block| block.kind == "dynamic");
-        let mut names: Vec<&str> = dynamic.filter_map(|block| block.label()).collect();
-        // A block with a dynamic one inside counts too.
-        let outer = resource
-            .body
-            .blocks
-            .iter()
-            .chain(escaped)
-            .filter(|block| !["_", "dynamic"].contains(&block.kind.as_str()) && has_dynamic(&block.body));
-        names.extend(outer.map(|block| block.kind.as_str()));
-        found.extend(names.iter().map(|name| format!("{}.{name}", resource.labels.join("."))));
-
-        let lists = resource.body.blocks_of("lifecycle").filter_map(|block| block.body.value("ignore_changes"));
-        let ignored = lists.flat_map(|list| list.as_array().unwrap_or(std::slice::from_ref(list)));
-        // A traversal such as `ingress[0]` names only a part.
-        let names = ignored.filter(|entry| matches!(entry, Expression::Variable(_) | Expression::String(_)));
-        let whole = names.map(Expression::address).filter(|name| !name.contains(['.', '[']));
-        found.extend(whole.map(|name| format!("{}.lifecycle.{name}", resource.labels.join("."))));
+        for block in resource.blocks().chain(resource.nested("_")).flat_map(|block| &block.body.blocks) {
+            let name = match block.kind.as_str() {
+                "dynamic" => block.label(),
+                kind if kind != "_" && has_dynamic(&block.body) => Some(kind),
+                _ => None,
+            };
+            found.extend(name.map(|name| format!("{}.{name}", resource.address())));
+        }
+        found.extend(ignored_arguments(resource).iter().map(|name| format!("{}.lifecycle.{name}", resource.address())));
     }
     found
+}
+
+/// Returns the arguments whose changes are ignored as a whole, or `all`.
+fn ignored_arguments(resource: &Definition) -> Vec<String> {
+    let mut ignored: &[Expression] = &[];
+    for list in resource.nested("lifecycle").filter_map(|block| block.body.value("ignore_changes")) {
+        // An override replaces a list with one that is not empty, and cannot take back `all`.
+        match list.as_array() {
+            None => return vec![list.address()],
+            Some([]) => {}
+            Some(entries) => ignored = entries,
+        }
+    }
+    // A traversal such as `ingress[0]` names only a part.
+    let names = ignored.iter().filter(|entry| matches!(entry, Expression::Variable(_) | Expression::String(_)));
+    names.map(Expression::address).filter(|name| !name.contains(['.', '['])).collect()
 }
 
 fn has_dynamic(body: &Body) -> bool {

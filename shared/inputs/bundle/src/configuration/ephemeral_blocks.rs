@@ -1,6 +1,10 @@
 //! The `ephemeral` blocks of a configuration. Terraform's plan document does not mention them.
 
-use plangate_hcl::{Body, Expression};
+use std::collections::BTreeMap;
+
+use plangate_hcl::ModuleConfig;
+
+use crate::configuration::required_providers::{BUILT_IN, RequiredProvider, local_name};
 
 /// An `ephemeral` block.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
@@ -13,15 +17,17 @@ pub struct EphemeralBlock {
     pub provider: String,
 }
 
-/// Those of a file, with the local names of their providers.
-pub(super) fn of(file: &Body) -> Vec<EphemeralBlock> {
+/// Those of a module that has these `providers`.
+pub(super) fn find(config: &ModuleConfig, providers: &BTreeMap<String, RequiredProvider>) -> Vec<EphemeralBlock> {
     let mut found = Vec::new();
-    for block in file.blocks_of("ephemeral") {
-        let [kind, name] = block.labels.as_slice() else { continue };
-        let chosen = block.body.value("provider").map(Expression::address);
-        let local = chosen.as_deref().map_or(kind.split('_').next(), |chosen| chosen.split('.').next());
-        let provider = local.unwrap_or_default().trim().to_owned();
-        found.push(EphemeralBlock { address: format!("ephemeral.{kind}.{name}"), kind: kind.clone(), provider });
+    for definition in config.definitions_of("ephemeral") {
+        let Some((kind, _)) = definition.label().split_once('.') else { continue };
+        let provider = providers.get(&local_name(definition)).map_or(BUILT_IN, |provider| &provider.address);
+        found.push(EphemeralBlock {
+            address: definition.name().to_owned(),
+            kind: kind.to_owned(),
+            provider: provider.to_owned(),
+        });
     }
     found
 }

@@ -10,24 +10,19 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::net::IpAddr;
 
 use plangate_base::digest::Digest;
-use plangate_hcl::{Block, Body, Expression};
+use plangate_hcl::{Block, Body, Expression, ModuleConfig};
 use plangate_plan::document::{Flows, InputGraph, PlanDocument, ProviderInput, VolatileArgument};
 use plangate_secrets::ModuleFiles;
 
 /// The functions that have another result in each plan.
 const VOLATILE_FUNCTIONS: [&str; 4] = ["bcrypt", "plantimestamp", "timestamp", "uuid"];
 
-/// The blocks of all modules, by the prefix of their addresses, such as `module.dns.`.
 #[derive(Default)]
 pub struct FlowGraph<'c> {
-    modules: BTreeMap<String, Module<'c>>,
-}
-
-#[derive(Default)]
-struct Module<'c> {
-    blocks: Vec<&'c Block>,
-    /// By a name such as `local.token`, `output.host` or `module.db.port`, which is an argument of a call.
-    values: BTreeMap<String, &'c Expression>,
+    /// By the prefix of their addresses, such as `module.dns.`.
+    pub(crate) modules: BTreeMap<String, &'c ModuleConfig>,
+    /// The addresses of the blocks that are known to have no instance.
+    pub(crate) switched_off: BTreeSet<String>,
 }
 
 /// An expression, with the prefix of its module.
@@ -35,29 +30,8 @@ type Origin<'c> = (&'c str, &'c Expression);
 
 impl<'c> FlowGraph<'c> {
     pub fn from_files(modules: &'c [ModuleFiles]) -> Self {
-        let mut graph = Self::default();
-        for module in modules {
-            graph.add(module.prefix.clone(), module.files.iter().flat_map(|file| &file.blocks));
-        }
-        graph
-    }
-
-    /// Adds a module. The blocks of override files come last.
-    pub(crate) fn add(&mut self, prefix: String, blocks: impl Iterator<Item = &'c Block>) {
-        let module = self.modules.entry(prefix).or_default();
-        for block in blocks {
-            let label = block.label().unwrap_or_default();
-            for attribute in &block.body.attributes {
-                let name = match (block.kind.as_str(), attribute.key.as_str()) {
-                    ("locals", name) => format!("local.{name}"),
-                    ("output", "value") => format!("output.{label}"),
-                    ("module", name) => format!("module.{label}.{name}"),
-                    _ => continue,
-                };
-                module.values.insert(name, &attribute.value);
-            }
-            module.blocks.push(block);
-        }
+        let modules = modules.iter().map(|module| (module.prefix.clone(), &*module.config));
+        Self { modules: modules.collect(), switched_off: BTreeSet::new() }
     }
 
     /// Everything that the checks of a plan need. `is_file` tells whether a word names a file of the repository.
@@ -101,26 +75,24 @@ impl<'c> FlowGraph<'c> {
     }
 
     fn volatile_arguments(&self) -> BTreeSet<VolatileArgument> {
-        let mut is_used = false;
-        for block in self.modules.values().flat_map(|module| &module.blocks) {
-            block.body.visit(&mut |part, _| is_used |= volatile_function(part).is_some());
-        }
-        if !is_used {
+        if !self.modules.values().any(|config| config.has_expression(|part| volatile_function(part).is_some())) {
             return BTreeSet::new();
         }
 
         let mut found = BTreeSet::new();
-        for (prefix, block) in self.blocks_of("resource") {
-            let attributes = block.body.attributes.iter().map(|one| (one.key.as_str(), vec![&one.value]));
-            let nested = block.body.blocks.iter().map(|one| (one.label().unwrap_or(&one.kind), values_of(&one.body)));
-            for (argument, values) in attributes.chain(nested) {
-                self.trace(values.into_iter().map(|value| (prefix, value)), &mut |(_, part)| {
-                    found.extend(volatile_function(part).map(|function| VolatileArgument {
-                        block: format!("{prefix}{}", block.labels.join(".")),
-                        argument: argument.to_owned(),
-                        function: function.to_owned(),
-                    }));
-                });
+        for (prefix, config) in &self.modules {
+            for resource in config.definitions_of("resource") {
+                // An override replaces an argument, or all blocks of a type.
+                let arguments: BTreeMap<_, _> = resource.blocks().flat_map(|one| values_by_name(&one.body)).collect();
+                for (argument, values) in arguments {
+                    self.trace(values.into_iter().map(|value| (prefix.as_str(), value)), &mut |(_, part)| {
+                        found.extend(volatile_function(part).map(|function| VolatileArgument {
+                            block: format!("{prefix}{}", resource.address()),
+                            argument: argument.to_owned(),
+                            function: function.to_owned(),
+                        }));
+                    });
+                }
             }
         }
         found
@@ -144,9 +116,8 @@ impl<'c> FlowGraph<'c> {
         (!words.is_empty() && !has_file).then(|| Digest::of(format!("{words:?}").as_bytes()))
     }
 
-    fn blocks_of(&self, kind: &str) -> impl Iterator<Item = (&str, &'c Block)> {
-        let all =
-            self.modules.iter().flat_map(|(prefix, one)| one.blocks.iter().map(|block| (prefix.as_str(), *block)));
+    fn blocks_of(&self, kind: &str) -> impl Iterator<Item = (&str, &Block)> {
+        let all = self.modules.iter().flat_map(|(prefix, one)| one.blocks().map(|block| (prefix.as_str(), block)));
         all.filter(move |(_, block)| block.kind == kind)
     }
 
@@ -182,9 +153,7 @@ impl<'c> FlowGraph<'c> {
             (Expression::Null, _) => Some(String::new()),
             // Pipelines set the variables of the root module.
             (_, Some(("var", name))) if !prefix.is_empty() && self.referred((prefix, value)).is_none() => {
-                let mut blocks = self.modules.get(prefix)?.blocks.iter();
-                let variable = blocks.find(|block| block.kind == "variable" && block.label() == Some(name))?;
-                match variable.body.value("default")? {
+                match self.value(prefix, &format!("variable.{name}"), "default")?.1 {
                     Expression::Null => Some(String::new()),
                     default => default.as_str().map(str::to_owned),
                 }
@@ -225,14 +194,14 @@ impl<'c> FlowGraph<'c> {
         let mut keys = keys.iter().skip(1).map(|key| key.as_ref().and_then(Expression::as_str));
 
         let (prefix, mut value) = match root {
-            "local" => self.value(prefix, &format!("local.{name}"))?,
+            "local" => self.value(prefix, &format!("local.{name}"), "value")?,
             "var" => {
                 let (before, call) = prefix.strip_suffix('.')?.rsplit_once('.')?;
-                self.value(before.strip_suffix("module")?, &format!("module.{call}.{name}"))?
+                self.value(before.strip_suffix("module")?, &format!("module.{call}"), name)?
             }
             "module" => {
                 let called = format!("{prefix}module.{name}.");
-                keys.find_map(|key| self.value(&called, &format!("output.{}", key?)))?
+                keys.find_map(|key| self.value(&called, &format!("output.{}", key?), "value"))?
             }
             _ => return None,
         };
@@ -243,9 +212,9 @@ impl<'c> FlowGraph<'c> {
         Some(((prefix, value), true))
     }
 
-    fn value(&self, prefix: &str, name: &str) -> Option<Origin<'_>> {
-        let (prefix, module) = self.modules.get_key_value(prefix)?;
-        Some((prefix, module.values.get(name)?))
+    fn value(&self, prefix: &str, definition: &str, argument: &str) -> Option<Origin<'_>> {
+        let (prefix, config) = self.modules.get_key_value(prefix)?;
+        Some((prefix, config.argument(definition, argument)?))
     }
 }
 
@@ -277,6 +246,17 @@ fn is_loopback(text: &str) -> bool {
 pub(crate) fn values_of(body: &Body) -> Vec<&Expression> {
     let nested = body.blocks.iter().flat_map(|block| values_of(&block.body));
     body.attributes.iter().map(|attribute| &attribute.value).chain(nested).collect()
+}
+
+fn values_by_name(body: &Body) -> BTreeMap<&str, Vec<&Expression>> {
+    let mut values: BTreeMap<&str, Vec<_>> = BTreeMap::new();
+    for attribute in &body.attributes {
+        values.entry(&attribute.key).or_default().push(&attribute.value);
+    }
+    for block in &body.blocks {
+        values.entry(block.label().unwrap_or(&block.kind)).or_default().extend(values_of(&block.body));
+    }
+    values
 }
 
 /// The arguments in `exec` blocks, and those that are or have an object `exec`.

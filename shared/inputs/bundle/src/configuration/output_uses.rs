@@ -5,7 +5,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use plangate_hcl::{Body, Expression};
+use plangate_hcl::{Body, Expression, ModuleConfig};
 
 pub(crate) const REMOTE_STATE: &str = "terraform_remote_state";
 
@@ -49,7 +49,7 @@ enum Fate {
 type Reference<'m> = (&'m str, Vec<Option<&'m Expression>>);
 
 struct Walk<'m> {
-    locals: BTreeMap<&'m str, &'m Expression>,
+    config: &'m ModuleConfig,
     resource_types: BTreeSet<&'m str>,
     with_defaults: BTreeSet<&'m str>,
     place: String,
@@ -57,28 +57,25 @@ struct Walk<'m> {
 }
 
 impl ModuleUses {
-    /// Reads the files of a module, each with its path.
-    pub(crate) fn of(files: &[(String, &Body)], is_root: bool) -> Self {
-        let blocks = |kind| files.iter().flat_map(move |(_, body)| body.blocks_of(kind));
-        let states = blocks("data").filter(|block| block.label() == Some(REMOTE_STATE));
+    pub(crate) fn of(config: &ModuleConfig, is_root: bool) -> Self {
+        let states = config.blocks_of("data").filter(|block| block.label() == Some(REMOTE_STATE));
         let with_defaults = states.filter(|block| block.body.attribute("defaults").is_some());
-        let locals = blocks("locals").flat_map(|block| &block.body.attributes);
         let mut walk = Walk {
-            locals: locals.map(|local| (local.key.as_str(), &local.value)).collect(),
-            resource_types: blocks("resource").filter_map(|block| block.label()).collect(),
+            config,
+            resource_types: config.blocks_of("resource").filter_map(|block| block.label()).collect(),
             with_defaults: with_defaults.filter_map(|block| Some(block.labels.get(1)?.as_str())).collect(),
             place: String::new(),
             found: Self::default(),
         };
-        for (path, body) in files {
-            for block in &body.blocks {
+        for file in config.files() {
+            for block in &file.body.blocks {
                 let fate = match block.kind.as_str() {
                     "locals" => Fate::Alias,
                     "module" => Fate::HandedOn,
                     "output" if !is_root => Fate::HandedOn,
                     _ => Fate::Consumed,
                 };
-                walk.body(path, &block.body, fate);
+                walk.body(&file.path, &block.body, fate);
             }
         }
         walk.found
@@ -165,7 +162,7 @@ impl<'m> Walk<'m> {
         match expression.reference()? {
             ("data", REMOTE_STATE) => Some((keys.get(1)?.as_ref()?.as_str()?, behind(2).collect())),
             ("local", name) => {
-                let (block, keys) = self.reference(self.locals.get(name)?, aliases.checked_sub(1)?)?;
+                let (block, keys) = self.reference(self.config.local(name)?, aliases.checked_sub(1)?)?;
                 Some((block, keys.into_iter().chain(behind(1)).collect()))
             }
             _ => None,
@@ -198,12 +195,12 @@ impl<'m> Walk<'m> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use plangate_hcl::parse;
+    use crate::configuration::config::tests::module;
 
     /// Whether a configuration counts as using the output `key` of the block `n`, for which `N` is short.
     fn uses_key(text: &str) -> bool {
-        let body = parse(text.replace('N', "data.terraform_remote_state.n").as_bytes()).unwrap();
-        let found = ModuleUses::of(&[("main.tf".to_owned(), &body)], true);
+        let config = module(&[("main.tf", &text.replace('N', "data.terraform_remote_state.n"))]);
+        let found = ModuleUses::of(&config, true);
         let uses = &found.blocks["n"];
         uses.named.contains_key("key") || uses.all.is_some() || uses.are_handed_on && found.fields.contains_key("key")
     }

@@ -1,22 +1,23 @@
 //! The roles and regions in `provider` blocks. A plan document has only their constants, and nothing of `dynamic` blocks.
 
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
 use plangate_base::types::Phase;
 use plangate_hcl::eval::{self, EvalScope, ValueShape};
-use plangate_hcl::{Block, Body, Expression};
+use plangate_hcl::{Block, Body, Definition, Expression, ModuleConfig};
 use plangate_plan::document::{CREDENTIAL_ARGUMENTS, OWN_CREDENTIALS, ROLE_BLOCKS};
 use plangate_records::settings::aws_roles::AwsRole;
 use serde_json::{Map, Value, json};
 
-use crate::configuration::provider_names::{Declarations, ProviderNames};
+use crate::configuration::provider_names::ProviderNames;
 
-/// The provider blocks of a file or a module, and the declarations that they can use.
-#[derive(Clone, Default, PartialEq, Eq)]
+/// Provider blocks of one module, after override files.
+#[derive(Clone, PartialEq, Eq)]
 pub(crate) struct ProviderBlocks {
     /// By name and alias: `aws.replica`.
     blocks: BTreeMap<String, Arguments>,
-    declarations: Declarations,
+    config: Arc<ModuleConfig>,
 }
 
 /// Shows no expression: it may be a secret.
@@ -41,46 +42,17 @@ struct Role {
 }
 
 impl ProviderBlocks {
-    pub(crate) fn from_body(body: &Body) -> Self {
-        let mut found = Self { declarations: Declarations::of(body), ..Self::default() };
-        for Block { labels, body, .. } in body.blocks_of("provider") {
-            let alias = attribute(body, "alias").map(|alias| alias.as_str().unwrap_or("?").to_owned());
-            let name = labels.first().map_or("", |label| label.as_str());
-            found.add(name, alias.as_deref(), |name| attribute(body, name), |name| roles(body, name));
-        }
-        found
-    }
-
-    fn add(
-        &mut self,
-        name: &str,
-        alias: Option<&str>,
-        value: impl Fn(&str) -> Option<Expression>,
-        roles: impl Fn(&str) -> Vec<Role>,
-    ) {
-        let values = CREDENTIAL_ARGUMENTS.into_iter().chain(["region"]).filter_map(|name| Some((name, value(name)?)));
-        let roles = ROLE_BLOCKS.into_iter().map(|name| (name, roles(name))).filter(|(_, roles)| !roles.is_empty());
-        let arguments = Arguments { values: values.collect(), roles: roles.collect() };
-        // An empty block in a module stands for the provider that the module is given.
-        if arguments != Arguments::default() {
-            self.blocks.insert(alias.map_or(name.to_owned(), |alias| format!("{name}.{alias}")), arguments);
-        }
-    }
-
-    /// Takes over a later file. An override file replaces single arguments, and all blocks of a type.
-    pub(crate) fn merge(&mut self, later: Self) {
-        self.declarations.merge(later.declarations);
-        for (key, arguments) in later.blocks {
-            let merged = self.blocks.entry(key).or_default();
-            merged.values.extend(arguments.values);
-            merged.roles.extend(arguments.roles);
-        }
-    }
-
     /// The blocks of the providers with these local names. `None` if there are none.
-    pub(crate) fn only(mut self, is_wanted: impl Fn(&str) -> bool) -> Option<Self> {
-        self.blocks.retain(|key, _| key.split('.').next().is_some_and(&is_wanted));
-        (!self.blocks.is_empty()).then_some(self)
+    pub(crate) fn find(config: &Arc<ModuleConfig>, is_wanted: impl Fn(&str) -> bool) -> Option<Self> {
+        let mut blocks = BTreeMap::new();
+        for provider in config.definitions_of("provider") {
+            let arguments = Arguments::from_definition(provider);
+            // An empty block in a module stands for the provider that the module is given.
+            if arguments != Arguments::default() && provider.label().split('.').next().is_some_and(&is_wanted) {
+                blocks.insert(provider.label().to_owned(), arguments);
+            }
+        }
+        if blocks.is_empty() { None } else { Some(Self { blocks, config: Arc::clone(config) }) }
     }
 
     /// The blocks with an `assume_role` that a workspace can map.
@@ -97,7 +69,7 @@ impl ProviderBlocks {
         mapped: &'s [AwsRole],
     ) -> impl Iterator<Item = (&'s str, Value)> {
         let constant = |value: Option<Value>| value.map_or(json!({}), |value| json!({ "constant_value": value }));
-        let names = ProviderNames::new(names, &self.declarations);
+        let names = ProviderNames::new(names, &self.config);
         self.blocks.iter().map(move |(key, arguments)| {
             let scope = EvalScope::new(&names);
             let mut written = Map::new();
@@ -125,6 +97,19 @@ impl ProviderBlocks {
 }
 
 impl Arguments {
+    fn from_definition(provider: &Definition) -> Self {
+        let mut arguments = Self::default();
+        for name in CREDENTIAL_ARGUMENTS.into_iter().chain(["region"]) {
+            arguments.values.extend(provider.argument(name).map(|value| (name, value.clone())));
+        }
+        for name in ROLE_BLOCKS {
+            // An override file replaces all blocks of a type.
+            let last = provider.blocks().map(|block| roles(&block.body, name)).rfind(|roles| !roles.is_empty());
+            arguments.roles.extend(last.map(|roles| (name, roles)));
+        }
+        arguments
+    }
+
     fn can_be_mapped(&self) -> bool {
         !OWN_CREDENTIALS.iter().any(|name| self.values.contains_key(name) || self.roles.contains_key(name))
     }
@@ -193,7 +178,7 @@ fn roles(body: &Body, name: &str) -> Vec<Role> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use plangate_hcl::parse;
+    use crate::configuration::config::tests::module;
 
     fn evaluated(blocks: &ProviderBlocks) -> Value {
         let variables = json!({"stage": "prod", "none": null, "count": "01", "account": "012",
@@ -205,8 +190,8 @@ mod tests {
         blocks.evaluated(&names, &mapped).collect()
     }
 
-    fn of_hcl(text: &str) -> ProviderBlocks {
-        ProviderBlocks::from_body(&parse(text.as_bytes()).unwrap())
+    fn read(files: &[(&str, &str)]) -> ProviderBlocks {
+        ProviderBlocks::find(&module(files), |name| name == "aws").unwrap()
     }
 
     fn role(block: &str) -> Option<Value> {
@@ -218,7 +203,7 @@ mod tests {
             variable "one" { type = set(string) }
             variable "two" { type = set(string) }
             variable "empty" { type = set(string) }"#;
-        let blocks = of_hcl(&format!("{locals}{variables}\nprovider \"aws\" {{\n{block}\n}}"));
+        let blocks = read(&[("main.tf", &format!("{locals}{variables}\nprovider \"aws\" {{\n{block}\n}}"))]);
         evaluated(&blocks)["aws"]["assume_role"][0]["role_arn"].as_object().unwrap().get("constant_value").cloned()
     }
 
@@ -279,13 +264,9 @@ mod tests {
 
     #[test]
     fn an_override_in_json_wins_and_credentials_are_not_copied() {
-        let mut blocks = of_hcl(
-            "provider \"aws\" {\n alias = \"b\"\n region = \"r\"\n access_key = \"hunter2\"\n assume_role {}\n}",
-        );
+        let main = "provider \"aws\" {\n alias = \"b\"\n region = \"r\"\n access_key = \"hunter2\"\n assume_role {}\n}";
         let later = r#"{"provider": {"aws": {"alias": "b", "assume_role": {"role_arn": "role/${var.stage}"}}}}"#;
-        blocks.merge(ProviderBlocks::from_body(
-            &plangate_hcl::ConfigFile::parse("override.tf.json", later.as_bytes()).unwrap().body,
-        ));
+        let blocks = read(&[("main.tf", main), ("override.tf.json", later)]);
         let roles = json!([{"role_arn": {"constant_value": "role/prod"}}]);
         let expected = json!({"aws.b": {"region": {"constant_value": "r"}, "access_key": {}, "assume_role": roles}});
         assert_eq!(evaluated(&blocks), expected);

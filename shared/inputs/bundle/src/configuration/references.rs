@@ -1,120 +1,57 @@
 //! Finds the variables that can reach a provider block, because they are often credentials. It may find too many.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
-use plangate_hcl::{Body, Expression};
+use plangate_hcl::{Block, Definition, Expression};
+use plangate_predictions::Modules;
 
-/// Stands for the `provider` blocks, and for the `terraform` blocks, which have the keys of the state.
-const PROVIDERS: &str = "providers";
+use crate::configuration::flows::values_of;
 
-/// For each named thing of a module, the names to which it refers. A name has two parts, like `local.token`. An argument of a
-/// module call has three.
-#[derive(Clone, Default, PartialEq, Eq)]
-pub(crate) struct References(BTreeMap<String, BTreeSet<String>>);
-
-/// Shows no names: a part of a literal can look like one.
-impl std::fmt::Debug for References {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.debug_tuple("References").field(&self.0.len()).finish()
-    }
-}
-
-impl References {
-    pub(crate) fn from_body(body: &Body) -> Self {
-        let mut found = Self::default();
-        for block in &body.blocks {
-            let start = || [block.kind.as_str()].into_iter().chain(block.labels.iter().map(String::as_str));
-            for attribute in &block.body.attributes {
-                let mut names = Vec::new();
-                attribute.value.visit(&mut |part| names.extend(name_of(part)));
-                found.add(&start().chain([attribute.key.as_str()]).collect::<Vec<_>>(), || names);
-            }
-            for inner in &block.body.blocks {
-                let mut names = Vec::new();
-                inner.body.visit(&mut |part, _| names.extend(name_of(part)));
-                found.add(&start().collect::<Vec<_>>(), || names);
-            }
-        }
-        found
+/// The variables of the top module that reach a `provider` block in any of `modules`, or a `terraform` block, which has the keys of the
+/// state.
+pub(crate) fn variables_of_providers(modules: &Modules) -> BTreeSet<String> {
+    let mut worklist: Vec<(&str, &Expression)> = Vec::new();
+    for (key, config) in modules {
+        let blocks = config.blocks_of("provider").chain(config.blocks_of("terraform"));
+        worklist.extend(all_values(blocks).map(|value| (key.as_str(), value)));
     }
 
-    /// Adds references. `place` is the type of a block, its labels, and the name of an argument.
-    fn add(&mut self, place: &[&str], names: impl FnOnce() -> Vec<String>) {
-        let name = match place {
-            ["provider" | "terraform", ..] => PROVIDERS.to_owned(),
-            ["locals", name, ..] => format!("local.{name}"),
-            ["resource", kind, name, ..] | [kind @ ("data" | "ephemeral"), name, ..] => format!("{kind}.{name}"),
-            ["module", call, argument] => {
-                // Any output of a module may be made of any argument.
-                let name = format!("module.{call}.{argument}");
-                self.0.entry(format!("module.{call}")).or_default().insert(name.clone());
-                name
+    let mut seen = BTreeSet::new();
+    let mut variables = BTreeSet::new();
+    while let Some((key, expression)) = worklist.pop() {
+        worklist.extend(expression.parts().into_iter().map(|part| (key, part)));
+        let Some((root, name)) = expression.reference() else { continue };
+        if root != "var" {
+            // Any result of a resource or a module may be made of any argument.
+            if let Some(definition) = modules.get(key).and_then(|config| config.resolve(&expression.address()))
+                && seen.insert((key, definition.name().to_owned()))
+            {
+                worklist.extend(all_values(definition.blocks()).map(|value| (key, value)));
             }
-            _ => return,
-        };
-        self.0.entry(name).or_default().extend(names());
-    }
-
-    /// Adds those of another file of the module.
-    pub(crate) fn merge(&mut self, other: Self) {
-        for (name, names) in other.0 {
-            self.0.entry(name).or_default().extend(names);
-        }
-    }
-}
-
-fn name_of(expression: &Expression) -> Option<String> {
-    let (first, second) = expression.reference()?;
-    // `resource.a.b` is another way to write `a.b`.
-    Some(if first == "resource" {
-        names_in(&expression.address()).into_iter().nth(1)?
-    } else {
-        format!("{first}.{second}")
-    })
-}
-
-/// Each two words of `source` with a dot or a bracket between them.
-fn names_in(source: &str) -> Vec<String> {
-    let ends_word = |c: char| !(c.is_alphanumeric() || c == '_' || c == '-');
-    let (mut names, mut last, mut is_joined) = (Vec::new(), "", false);
-    for piece in source.split_inclusive(ends_word) {
-        let word = piece.trim_end_matches(ends_word).trim_start_matches(|c: char| c == '-' || c.is_ascii_digit());
-        if !word.is_empty() {
-            names.extend(is_joined.then(|| format!("{last}.{word}")));
-            (last, is_joined) = (word, false);
-        }
-        is_joined |= piece.ends_with(['.', '[']);
-    }
-    names
-}
-
-/// The variables of the top module that reach a provider block in any of `modules`, which are named by their keys.
-pub(crate) fn variables_of_providers(modules: &BTreeMap<&str, &References>) -> BTreeSet<String> {
-    let mut open: Vec<(&str, String)> = modules.keys().map(|key| (*key, PROVIDERS.to_owned())).collect();
-    let (mut seen, mut variables) = (BTreeSet::new(), BTreeSet::new());
-    while let Some((key, name)) = open.pop() {
-        if !seen.insert((key, name.clone())) {
-            continue;
-        }
-        match name.strip_prefix("var.") {
-            Some(variable) if key.is_empty() => variables.extend([variable.to_owned()]),
-            Some(variable) => {
-                let (parent, call) = key.rsplit_once('.').unwrap_or(("", key));
-                open.extend([variable, "for_each"].map(|argument| (parent, format!("module.{call}.{argument}"))));
-            }
-            None => {
-                let names = modules.get(key).and_then(|module| module.0.get(&name));
-                open.extend(names.into_iter().flatten().map(|name| (key, name.clone())));
-            }
+        } else if key.is_empty() {
+            variables.insert(name.to_owned());
+        } else if seen.insert((key, format!("var.{name}"))) {
+            let (caller, call) = key.rsplit_once('.').unwrap_or(("", key));
+            let call = modules.get(caller).and_then(|config| config.get(&format!("module.{call}")));
+            worklist.extend(call.into_iter().flat_map(|call| given_values(call, name)).map(|value| (caller, value)));
         }
     }
     variables
 }
 
+fn all_values<'c>(blocks: impl Iterator<Item = &'c Block>) -> impl Iterator<Item = &'c Expression> {
+    blocks.flat_map(|block| values_of(&block.body))
+}
+
+/// What a module call can give to one variable. The block `_` has the arguments whose names are reserved.
+fn given_values<'c>(call: &'c Definition, variable: &'c str) -> impl Iterator<Item = &'c Expression> {
+    call.values(variable).chain(call.values("for_each")).chain(all_values(call.nested("_")))
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
-    use plangate_hcl::parse;
+    use crate::configuration::config::tests::module;
 
     #[test]
     fn a_variable_reaches_a_provider_by_every_way() {
@@ -147,10 +84,9 @@ mod tests {
               size  = var.size
             }"#;
         let inner = r#"{"provider": {"p": [{"auth": {"token": "${local.t}"}}]}, "locals": {"t": "${var.token}", "s": "${var.size}"}}"#;
-        let top = References::from_body(&parse(top.as_bytes()).unwrap());
-        let inner =
-            References::from_body(&plangate_hcl::ConfigFile::parse("a.tf.json", inner.as_bytes()).unwrap().body);
-        let found = Vec::from_iter(variables_of_providers(&[("", &top), ("inner", &inner)].into())).join(" ");
+        let modules = [("", module(&[("main.tf", top)])), ("inner", module(&[("main.tf.json", inner)]))];
+        let modules = modules.map(|(key, config)| (key.to_owned(), config));
+        let found = Vec::from_iter(variables_of_providers(&modules.into())).join(" ");
         assert_eq!(found, "by_argument by_data by_local by_output by_resource direct in-block indexed passphrase");
     }
 }

@@ -5,9 +5,9 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use plangate_hcl::{Body, parse_template};
+use plangate_hcl::{Body, ModuleConfig, parse_template};
 use plangate_plan::document::{PlanDocument, Program, Proofs};
-use plangate_predictions::{Definitions, Modules, prove};
+use plangate_predictions::{Modules, prove};
 use plangate_secrets::{Configuration, ModuleFiles, TemplateReader};
 
 use crate::Limits;
@@ -26,14 +26,11 @@ pub struct WorkingDirectory {
 #[derive(Clone)]
 struct ParsedModule {
     directory: PathBuf,
-    files: Vec<Arc<Body>>,
-    /// The name of each of the `files`.
-    names: Vec<String>,
-    /// The name of the first file that is not among them.
+    config: Arc<ModuleConfig>,
+    /// The name of the first file that is not in `config`.
     unparsed: Option<String>,
-    programs: Vec<Program>,
-    /// `None` if a file cannot be read, because it may override the others.
-    definitions: Option<Arc<Definitions>>,
+    /// Whether all files were read. A missing one may override the others.
+    is_complete: bool,
 }
 
 impl WorkingDirectory {
@@ -59,10 +56,8 @@ impl WorkingDirectory {
             let Ok(directory) = directory.canonicalize() else { continue };
             let module = cache.entry(directory).or_insert_with_key(|directory| ParsedModule::read(directory, dialect));
 
-            let calls = module.files.iter().flat_map(|file| file.blocks_of("module"));
-            let sources =
-                BTreeMap::from_iter(calls.filter_map(|call| Some((call.label()?, call.body.value("source")?))));
-            for (name, source) in sources {
+            for call in module.config.definitions_of("module") {
+                let (name, Some(source)) = (call.label(), call.argument("source")) else { continue };
                 let child = if key.is_empty() { name.to_owned() } else { format!("{key}.{name}") };
                 let directory = match source.as_str() {
                     Some(path) if path.starts_with("./") || path.starts_with("../") => {
@@ -75,8 +70,8 @@ impl WorkingDirectory {
             modules.insert(key, module.clone());
         }
 
-        let is_complete = modules.len() <= Limits::default().module_calls
-            && modules.values().all(|module| module.definitions.is_some());
+        let is_complete =
+            modules.len() <= Limits::default().module_calls && modules.values().all(|module| module.is_complete);
         Some(Self { root: root.to_owned(), modules, is_complete })
     }
 
@@ -92,9 +87,9 @@ impl WorkingDirectory {
 
     /// Keeps the modules that were read completely and that `matches` accepts, given their address prefix and their files. Returns
     /// `None` if the root module is not among them.
-    pub fn retain_modules(mut self, matches: impl Fn(&str, &[Arc<Body>]) -> bool) -> Option<Self> {
+    pub fn retain_modules(mut self, matches: impl Fn(&str, &ModuleConfig) -> bool) -> Option<Self> {
         let count = self.modules.len();
-        self.modules.retain(|key, module| module.definitions.is_some() && matches(&address_prefix(key), &module.files));
+        self.modules.retain(|key, module| module.is_complete && matches(&address_prefix(key), &module.config));
         self.is_complete &= self.modules.len() == count;
         self.modules.contains_key("").then_some(self)
     }
@@ -102,24 +97,22 @@ impl WorkingDirectory {
     /// Iterates over the files, each with the address prefix of its module and its canonical directory in its path.
     pub fn files(&self) -> impl Iterator<Item = (String, PathBuf, &Arc<Body>)> {
         self.modules.iter().flat_map(|(key, module)| {
-            let files = module.names.iter().zip(&module.files);
-            files.map(|(name, body)| (address_prefix(key), module.directory.join(name), body))
+            module.config.files().map(|file| (address_prefix(key), module.directory.join(&file.path), &file.body))
         })
     }
 
     /// Iterates over the programs that plan JSON does not mention.
     pub fn programs(&self) -> impl Iterator<Item = Program> {
-        self.modules.iter().flat_map(|(key, module)| {
-            module
-                .programs
-                .iter()
-                .map(|one| Program { address: address_prefix(key) + &one.address, path: one.path.clone() })
+        self.files().flat_map(|(prefix, _, body)| {
+            programs::find(body)
+                .into_iter()
+                .map(move |one| Program { address: format!("{prefix}{}", one.address), ..one })
         })
     }
 
     /// Returns the `dynamic` blocks as `TYPE.NAME.BLOCK`.
     pub fn dynamic_blocks(&self) -> BTreeSet<String> {
-        self.modules.values().flat_map(|module| &module.files).flat_map(|file| dynamic_blocks::of(file)).collect()
+        self.modules.values().flat_map(|module| dynamic_blocks::find(&module.config)).collect()
     }
 
     /// Proves which unknown values of `plan` are a single reference, or unset.
@@ -129,8 +122,11 @@ impl WorkingDirectory {
 
     /// Returns its modules, for predictions.
     pub fn definitions(&self) -> Modules {
-        let modules = self.modules.iter().filter(|_| self.modules.len() <= Limits::default().module_calls);
-        modules.filter_map(|(key, module)| Some((key.clone(), module.definitions.clone()?))).collect()
+        if self.modules.len() > Limits::default().module_calls {
+            return Modules::new();
+        }
+        let complete = self.modules.iter().filter(|(_, module)| module.is_complete);
+        complete.map(|(key, module)| (key.clone(), Arc::clone(&module.config))).collect()
     }
 
     /// Returns the input of the taint analysis. Workspace secrets set the root variables `secret_variables`.
@@ -138,7 +134,7 @@ impl WorkingDirectory {
         let modules = self.modules.iter().map(|(key, module)| ModuleFiles {
             prefix: address_prefix(key),
             directory: module.directory.to_string_lossy().into_owned(),
-            files: module.files.clone(),
+            config: Arc::clone(&module.config),
         });
         Configuration {
             modules: modules.collect(),
@@ -152,29 +148,17 @@ impl ParsedModule {
     fn read(directory: &Path, dialect: Dialect) -> Self {
         let names = file_names(directory, dialect);
         let mut files = Vec::new();
-        let mut parsed_names = Vec::new();
-        let mut programs = Vec::new();
-        let mut definitions = Definitions::default();
-
+        let mut unparsed = None;
         for name in names.iter().flatten() {
-            let Some(bytes) = read_file(&directory.join(name)) else { continue };
-            let Ok(file) = config::read_file(name, &bytes, &Limits::default()) else { continue };
-            definitions.add(name, &file.body);
-            programs.extend(programs::find(&file.body));
-            files.push(file.body);
-            parsed_names.push(name.clone());
+            let bytes = read_file(&directory.join(name));
+            match bytes.and_then(|bytes| config::read_file(name, &bytes, &Limits::default()).ok()) {
+                Some(file) => files.push(file),
+                None => unparsed = unparsed.or_else(|| Some(name.clone())),
+            }
         }
 
-        let unparsed = names.iter().flatten().find(|name| !parsed_names.contains(name)).cloned();
         let is_complete = names.is_some() && unparsed.is_none();
-        Self {
-            directory: directory.to_owned(),
-            files,
-            names: parsed_names,
-            unparsed,
-            programs,
-            definitions: is_complete.then(|| definitions.into()),
-        }
+        Self { directory: directory.to_owned(), config: Arc::new(ModuleConfig::new(files)), unparsed, is_complete }
     }
 }
 
@@ -200,7 +184,7 @@ fn file_names(dir: &Path, dialect: Dialect) -> Option<Vec<String>> {
     let entries = fs::read_dir(dir).ok()?.collect::<Result<Vec<_>, _>>().ok()?;
     let names: Vec<String> = entries.iter().map(|entry| entry.file_name().to_string_lossy().into_owned()).collect();
     let selected = dialect.select(&Vec::from_iter(names.iter().map(String::as_str)));
-    Some(selected.into_iter().map(|(name, _)| name.to_owned()).collect())
+    Some(selected.into_iter().map(str::to_owned).collect())
 }
 
 fn read_file(file: &Path) -> Option<Vec<u8>> {

@@ -10,7 +10,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use plangate_base::digest::Digest;
-use plangate_hcl::{Attribute, Block, Body, ConfigFile, Expression, quote};
+use plangate_hcl::{Attribute, Body, ConfigFile, Definition, quote};
 use plangate_records::protocol::order::WorkOrder;
 use plangate_records::settings::aws_roles::AwsRole;
 
@@ -61,9 +61,10 @@ impl VerifiedBundle {
             let mut text = if module.prefix.is_empty() { format!("# {settings}\n") } else { String::new() };
             let wanted = configuration.assuming_providers(module.prefix.trim_end_matches('.'));
             if let Some(profiles) = profiles.as_ref().filter(|_| !wanted.is_empty()) {
-                let found = providers(&module.files(order.engine.name.into())?);
-                let found = found.iter().filter(|(key, _)| wanted.contains(&key.as_str()));
-                text.extend(found.map(|(key, provider)| provider.overridden(key, profiles)));
+                let config = module.read(order.engine.name.into())?;
+                for provider in config.definitions_of("provider").filter(|one| wanted.contains(&one.label())) {
+                    text += &Provider::from_definition(provider).overridden(provider.label(), profiles);
+                }
             }
             if !text.is_empty() && done.insert(module.disk.clone()) {
                 write_new(&module.disk.join(OVERRIDE_FILE), text.as_bytes())?;
@@ -82,38 +83,31 @@ fn profiles(roles: &[AwsRole]) -> Option<String> {
     (!fields.is_empty()).then(|| format!("{{ {} }}", fields.join(", ")))
 }
 
-/// The providers of a module by name and alias. An override file replaces single arguments, and all blocks of a type.
-fn providers(files: &[ConfigFile]) -> BTreeMap<String, Provider> {
-    let mut all: BTreeMap<String, Provider> = BTreeMap::new();
-    for file in files {
-        for block in file.body.blocks_of("provider") {
-            let name = block.label().unwrap_or_default();
-            let alias = block.body.value("alias").and_then(Expression::as_str);
-            let later = Provider::from_body(file, &block.body);
-            let merged = all.entry(alias.map_or(name.to_owned(), |alias| format!("{name}.{alias}"))).or_default();
-            merged.arguments.extend(later.arguments);
-            if !later.blocks.is_empty() {
-                merged.blocks = later.blocks;
-            }
-        }
-    }
-    all
+fn arguments(file: &ConfigFile, body: &Body) -> Arguments {
+    let text = |one: &Attribute| if one.key == "iterator" { one.value.address() } else { file.native_text(one) };
+    body.attributes.iter().map(|one| (one.key.clone(), text(one))).collect()
 }
 
 impl Provider {
-    fn from_body(file: &ConfigFile, body: &Body) -> Self {
-        let text = |one: &Attribute| if one.key == "iterator" { one.value.address() } else { file.native_text(one) };
-        let arguments =
-            |body: &Body| -> Arguments { body.attributes.iter().map(|one| (one.key.clone(), text(one))).collect() };
-        let assumed = |block: &Block| match (block.kind.as_str(), block.label()) {
-            (BLOCK, _) => Some(Assumed { dynamic: None, content: arguments(&block.body) }),
-            ("dynamic", Some(BLOCK)) => {
-                let content = arguments(&block.body.blocks_of("content").next()?.body);
-                Some(Assumed { dynamic: Some(arguments(&block.body)), content })
+    /// An override file replaces single arguments, and all blocks of a type.
+    fn from_definition(definition: &Definition) -> Self {
+        let mut provider = Self::default();
+        for (file, written) in definition.parts() {
+            provider.arguments.extend(arguments(file, &written.body));
+            let blocks = written.body.blocks.iter().filter_map(|block| match (block.kind.as_str(), block.label()) {
+                (BLOCK, _) => Some(Assumed { dynamic: None, content: arguments(file, &block.body) }),
+                ("dynamic", Some(BLOCK)) => {
+                    let content = arguments(file, &block.body.blocks_of("content").next()?.body);
+                    Some(Assumed { dynamic: Some(arguments(file, &block.body)), content })
+                }
+                _ => None,
+            });
+            let blocks: Vec<_> = blocks.collect();
+            if !blocks.is_empty() {
+                provider.blocks = blocks;
             }
-            _ => None,
-        };
-        Self { arguments: arguments(body), blocks: body.blocks.iter().filter_map(assumed).collect() }
+        }
+        provider
     }
 
     /// The block that overrides the provider `key`. `profiles` is the object with the profile of each mapped role.

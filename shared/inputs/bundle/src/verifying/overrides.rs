@@ -1,9 +1,9 @@
-//! What is needed to write override files: the modules of a ready bundle, their files, and expressions as text.
+//! What is needed to write override files: the modules of a ready bundle, and expressions as text.
 
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use plangate_hcl::ConfigFile;
+use plangate_hcl::ModuleConfig;
 
 use crate::analysis::definitions::file_names;
 use crate::configuration::check::join;
@@ -34,18 +34,18 @@ impl Module {
         Ok(all)
     }
 
-    /// The files that the engine reads. Override files come last.
-    pub(super) fn files(&self, dialect: Dialect) -> Result<Vec<ConfigFile>, BundleError> {
+    /// Reads the files that the engine reads.
+    pub(super) fn read(&self, dialect: Dialect) -> Result<ModuleConfig, BundleError> {
         let (disk, dir): (&Path, _) = (&self.disk, &self.dir);
         let names = file_names(disk);
         let names: Vec<&str> = names.iter().map(String::as_str).filter(|name| disk.join(name).is_file()).collect();
         let mut files = Vec::new();
-        for (name, _) in dialect.select(&names) {
+        for name in dialect.select(&names) {
             let path = join("", &format!("{dir}/{name}")).unwrap_or_else(|| format!("{dir}/{name}"));
             let bytes = fs::read(disk.join(name)).map_err(BundleError::io("read", &path))?;
             files.push(read_file(&path, &bytes, &Limits::default())?);
         }
-        Ok(files)
+        Ok(ModuleConfig::new(files))
     }
 }
 

@@ -163,7 +163,7 @@ impl ReadyBundle<'_> {
         }
         let names: Vec<&str> = names.iter().map(String::as_str).collect();
         let selected = self.dialect.select(&names).into_iter();
-        Ok(selected.map(|(name, _)| (name.to_owned(), dir.join(name))).collect())
+        Ok(selected.map(|name| (name.to_owned(), dir.join(name))).collect())
     }
 }
 

@@ -10,6 +10,7 @@ use std::path::Path;
 use plangate_plan::setup::{BackendLocks, RequestedEngine};
 use plangate_records::settings::workspace::Engine;
 
+use crate::configuration::config::is_override_file;
 use crate::configuration::{backend_locks, engine_request};
 use crate::content::names::{UNIT_NOTES, printable};
 use crate::{BundleError, CheckedConfiguration, Dialect, VerifiedBundle};
@@ -19,8 +20,6 @@ const STEM: &str = "~plangate_override";
 
 /// The body of the override file: an `s3` backend whose settings all come from arguments.
 const OVERRIDE: &[u8] = b"{\"terraform\":{\"backend\":{\"s3\":{}}}}\n";
-
-const ENDINGS: [&str; 4] = [".tf", ".tf.json", ".tofu", ".tofu.json"];
 
 impl VerifiedBundle {
     /// Makes the unpacked folder ready for the engine: checks its configuration, sets the backend to an `s3` one without
@@ -59,11 +58,7 @@ fn override_backend(source: &Path) -> Result<(), BundleError> {
     for entry in fs::read_dir(source).map_err(BundleError::io("list", source))? {
         let name = entry.map_err(BundleError::io("list", source))?.file_name();
         let name = name.to_string_lossy();
-        let is_override = ENDINGS
-            .iter()
-            .filter_map(|ending| name.strip_suffix(ending))
-            .any(|stem| stem == "override" || stem.ends_with("_override"));
-        if is_override && name.as_bytes() >= STEM.as_bytes() {
+        if is_override_file(&name) && name.as_bytes() >= STEM.as_bytes() {
             return Err(BundleError::OverrideBehind { path: printable(name.as_bytes()) });
         }
     }

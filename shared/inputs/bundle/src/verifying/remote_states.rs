@@ -87,15 +87,16 @@ impl VerifiedBundle {
 }
 
 fn read_module(module: &Module, dialect: Dialect) -> Result<(Blocks, ModuleUses), BundleError> {
-    let (files, mut blocks) = (module.files(dialect)?, Blocks::new());
-    for file in &files {
-        for block in file.body.blocks_of("data").filter(|block| block.label() == Some(REMOTE_STATE)) {
+    let config = module.read(dialect)?;
+    let mut blocks = Blocks::new();
+    for state in config.definitions_of("data").filter(|data| !data.is_nested()) {
+        let Some((REMOTE_STATE, name)) = state.label().split_once('.') else { continue };
+        for (file, block) in state.parts() {
             let arguments = block.body.attributes.iter().map(|one| (one.key.clone(), file.native_text(one)));
-            blocks.entry(block.labels.last().cloned().unwrap_or_default()).or_default().extend(arguments);
+            blocks.entry(name.to_owned()).or_default().extend(arguments);
         }
     }
-    let bodies: Vec<_> = files.iter().map(|file| (file.path.clone(), &*file.body)).collect();
-    Ok((blocks, ModuleUses::of(&bodies, module.dir == ".")))
+    Ok((blocks, ModuleUses::of(&config, module.dir == ".")))
 }
 
 /// The block that overrides the one with these arguments. `locations` is the quoted path of [`LOCATIONS_FILE`].

@@ -1,8 +1,10 @@
 //! Reads the configuration of a ready bundle for the taint analysis, and for the lines of findings.
 
 use std::collections::BTreeMap;
-use std::collections::btree_map::Entry;
+use std::path::PathBuf;
+use std::sync::Arc;
 
+use plangate_hcl::ModuleConfig;
 use plangate_plan::source_lines::{SourceLine, SourceLines};
 use plangate_secrets::{Configuration, ModuleFiles};
 
@@ -30,11 +32,8 @@ impl VerifiedBundle {
         let mut lines = SourceLines::default();
         let mut by_directory = BTreeMap::new();
         for module in Module::all(self, configuration)?.into_iter().filter(|module| !is_downloaded(module)) {
-            let files: &Vec<_> = match by_directory.entry(module.disk.clone()) {
-                Entry::Occupied(entry) => entry.into_mut(),
-                Entry::Vacant(entry) => entry.insert(module.files(dialect)?),
-            };
-            for (file, block) in files.iter().flat_map(|file| file.body.blocks.iter().map(move |block| (file, block))) {
+            let config = read_once(&mut by_directory, &module, dialect)?;
+            for (file, block) in config.located_blocks() {
                 let kind = match block.kind.as_str() {
                     "resource" => "",
                     "module" => "module.",
@@ -44,7 +43,7 @@ impl VerifiedBundle {
                 let arguments = block.body.argument_lines().filter(|_| kind.is_empty() && !is_unit);
                 let arguments = Vec::from_iter(arguments.map(|(name, line)| (format!("{address}.{name}"), line)));
                 for (name, line) in arguments.into_iter().chain([(address, block.line.max(1))]) {
-                    let (file, line) = if is_unit { ("terragrunt.hcl", 1) } else { (file.path.as_str(), line) };
+                    let (file, line) = if is_unit { ("terragrunt.hcl", 1) } else { (file, line) };
                     lines.0.entry(name).or_insert_with(|| SourceLine { file: file.to_owned(), line });
                 }
             }
@@ -62,13 +61,8 @@ impl VerifiedBundle {
         let mut modules = Vec::new();
         let mut by_directory = BTreeMap::new();
         for module in Module::all(self, configuration)? {
-            let files: &Vec<_> = match by_directory.entry(module.disk.clone()) {
-                Entry::Occupied(entry) => entry.into_mut(),
-                Entry::Vacant(entry) => {
-                    entry.insert(module.files(dialect)?.into_iter().map(|file| file.body).collect())
-                }
-            };
-            modules.push(ModuleFiles { prefix: module.prefix, directory: module.dir, files: files.clone() });
+            let config = read_once(&mut by_directory, &module, dialect)?;
+            modules.push(ModuleFiles { prefix: module.prefix, directory: module.dir, config });
         }
 
         Ok(Configuration {
@@ -77,4 +71,18 @@ impl VerifiedBundle {
             read_template: template_reader(self.planned(), Some(self.root().to_owned())),
         })
     }
+}
+
+/// Many calls can have the same directory.
+fn read_once(
+    known: &mut BTreeMap<PathBuf, Arc<ModuleConfig>>,
+    module: &Module,
+    dialect: Dialect,
+) -> Result<Arc<ModuleConfig>, BundleError> {
+    if let Some(config) = known.get(&module.disk) {
+        return Ok(Arc::clone(config));
+    }
+    let config = Arc::new(module.read(dialect)?);
+    known.insert(module.disk.clone(), Arc::clone(&config));
+    Ok(config)
 }

@@ -12,6 +12,7 @@ mod reads;
 mod repository;
 mod round_trip;
 mod sole_references;
+mod spellings;
 mod syntax;
 mod tracked_files;
 mod unit_inputs;

@@ -12,6 +12,7 @@ use serde_json::Value as Json;
 use super::Predictor;
 use super::holes::Hole;
 use super::site::{Site, argument_names};
+use crate::modules::{may_ignore_changes, sole_argument};
 use crate::policy_document;
 
 const META_ARGUMENTS: [&str; 5] = ["count", "depends_on", "for_each", "lifecycle", "provider"];
@@ -52,7 +53,7 @@ impl Predictor<'_> {
 
     fn configured(&self, address: &str, name: &str) -> Option<ExactValue> {
         let site = Site::of_instance(self, address)?;
-        let argument = site.own_definition()?.argument(name)?;
+        let argument = sole_argument(site.own_definition()?, name)?;
         Some(argument.map_or(ExactValue::NULL, |expression| site.evaluate(expression)))
     }
 
@@ -71,7 +72,7 @@ impl Predictor<'_> {
     fn unknown_name(&self, row: &Row<'_>, name: &str) -> Option<ExactValue> {
         let configured = self.configured(&row.address, name)?;
         if !matches!(configured, ExactValue::Null { .. }) {
-            let is_ignored = Site::of_instance(self, &row.address)?.own_definition()?.ignores_changes_of(name);
+            let is_ignored = may_ignore_changes(Site::of_instance(self, &row.address)?.own_definition()?, name);
             return Some(configured).filter(|value| is_text(value) && (row.actions == Actions::Create || !is_ignored));
         }
 
@@ -124,7 +125,8 @@ impl Predictor<'_> {
         let address = row.address.as_ref();
         self.record_read(&row.kind, "");
         let site = Site::of_instance(self, address)?;
-        let [body] = site.own_definition()?.0.as_slice() else { return None };
+        let bodies: Vec<_> = site.own_definition()?.blocks().map(|block| &block.body).collect();
+        let [body] = bodies.as_slice() else { return None };
         let names = Vec::from_iter(argument_names(body).filter(|name| !META_ARGUMENTS.contains(name)));
 
         match (row.kind.as_ref(), name) {

@@ -4,11 +4,11 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
 use plangate_hcl::exact::{Budget, ExactContext, ExactScope, ExactValue, Form};
-use plangate_hcl::{Block, Body, Expression};
+use plangate_hcl::{Block, Body, Definition, Expression};
 
 use super::holes::Hole;
 use super::{Lazy, Predictor};
-use crate::modules::{Calls, Definition, split_address};
+use crate::modules::{Calls, is_optional, sole_argument, split_address};
 
 pub(in crate::predictions) struct Site<'s, 'p> {
     predictor: &'s Predictor<'p>,
@@ -51,9 +51,14 @@ impl<'s, 'p> Site<'s, 'p> {
         self.predictor.sources.declared.mark(&(self.prefix() + name), value)
     }
 
-    /// In JSON, only the provider's schema tells a block from an object, so such a module has no predictions.
+    /// A module has no predictions if only a provider's schema tells its blocks from objects.
     fn definition(&self, name: &str) -> Option<&'p Definition> {
-        self.predictor.sources.modules.get(&self.module_key()).filter(|module| !module.has_json)?.get(name)
+        self.predictor
+            .sources
+            .modules
+            .get(&self.module_key())
+            .filter(|module| !module.has_ambiguous_blocks())?
+            .resolve(name)
     }
 
     pub(in crate::predictions) fn own_definition(&self) -> Option<&'p Definition> {
@@ -106,7 +111,7 @@ impl<'s, 'p> Site<'s, 'p> {
     /// Evaluates a local or an output.
     fn named_value(&self, name: &str) -> ExactValue {
         self.predictor.memoized(self.address(name), || {
-            Some(self.marked(name, self.in_module().evaluate(self.definition(name)?.argument("value")??)))
+            Some(self.marked(name, self.in_module().evaluate(sole_argument(self.definition(name)?, "value")??)))
         })
     }
 
@@ -115,9 +120,9 @@ impl<'s, 'p> Site<'s, 'p> {
         self.predictor.memoized(self.address(&block), || {
             let variable = self.definition(&block)?;
             let module = self.in_module();
-            let default = variable.argument("default")?;
+            let default = sole_argument(variable, "default")?;
             let is_nullable =
-                variable.argument("nullable")?.map_or(Some(true), |flag| module.evaluate(flag).to_bool())?;
+                sole_argument(variable, "nullable")?.map_or(Some(true), |flag| module.evaluate(flag).to_bool())?;
             let value = match self.given_value(name)? {
                 Some(ExactValue::Null { is_secret, .. }) if !is_nullable => {
                     module.evaluate(default?).secret_if(is_secret)
@@ -127,7 +132,7 @@ impl<'s, 'p> Site<'s, 'p> {
             };
             // A conversion can inspect a secret, and can fill in a default that is one.
             let value = self.marked(&block, value);
-            Some(match variable.argument("type")? {
+            Some(match sole_argument(variable, "type")? {
                 Some(constraint) => self.marked(&block, ExactScope::new(&module).convert(&value, constraint)),
                 None => value,
             })
@@ -141,13 +146,13 @@ impl<'s, 'p> Site<'s, 'p> {
         };
         let caller =
             Self { block: format!("module.{call}"), key: key.clone(), ..Self::new(self.predictor, callers.to_vec()) };
-        Some(caller.own_definition()?.argument(name)?.map(|expression| caller.evaluate(expression)))
+        Some(sole_argument(caller.own_definition()?, name)?.map(|expression| caller.evaluate(expression)))
     }
 
     /// Evaluates `count` or `for_each` of a block.
     fn repetition(&self, block: &str, name: &str) -> ExactValue {
         self.predictor.memoized(self.address(&format!("{block} {name}")), || {
-            Some(self.in_module().evaluate(self.definition(block)?.argument(name)??))
+            Some(self.in_module().evaluate(sole_argument(self.definition(block)?, name)??))
         })
     }
 
@@ -172,10 +177,10 @@ impl<'s, 'p> Site<'s, 'p> {
             self.predictor.lazy(Lazy::Module(self.calls.iter().cloned().chain([(call.to_owned(), key)]).collect()))
         };
         if !definition.is_repeated() {
-            return (!definition.is_optional()).then(|| instance(String::new()));
+            return (!is_optional(definition)).then(|| instance(String::new()));
         }
 
-        if definition.argument("count")?.is_some() {
+        if sole_argument(definition, "count")?.is_some() {
             let count: usize = self.repetition(&block, "count").plain()?.parse().ok()?;
             self.predictor.budget.spend(count)?;
             // The plan shows how many there are.
@@ -214,7 +219,7 @@ impl<'s, 'p> Site<'s, 'p> {
                 index => drop(by_index.insert(index.as_u64()?, instance(key))),
             }
         }
-        if definition.argument("count")?.is_none() {
+        if sole_argument(definition, "count")?.is_none() {
             return by_index.is_empty().then(|| self.by_keys(by_name));
         }
         let is_complete = by_name.is_empty() && by_index.keys().copied().eq(0..by_index.len() as u64);

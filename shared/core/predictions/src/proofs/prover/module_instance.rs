@@ -8,13 +8,13 @@ use plangate_hcl::eval::{
     AbstractValue, Concatenation, EvalContext, EvalLimits, EvalScope, ReferencePrefix, ResolvedPrefix, Symbol,
     ValueOrigin, ValueShape,
 };
-use plangate_hcl::{Expression, FunctionCall};
+use plangate_hcl::{Definition, Expression, FunctionCall};
 use plangate_plan::address::type_of_address;
 use plangate_plan::document::Reference;
 use plangate_plan::references::Term;
 
 use super::{Meaning, Prover, taint, unprovable};
-use crate::modules::{Calls, Definition, names_of};
+use crate::modules::{Calls, body_with, is_optional, is_secret, names_of};
 use crate::steadiness::is_pure;
 
 /// Where an expression is evaluated.
@@ -44,7 +44,7 @@ impl<'p, 'm> ModuleInstance<'p, 'm> {
     }
 
     pub(super) fn definition(&self, name: &str) -> Option<&'m Definition> {
-        self.prover.modules.get(&self.module_key())?.get(name)
+        self.prover.modules.get(&self.module_key())?.resolve(name)
     }
 
     /// Returns the name under which the plan lists the references of an argument of the block.
@@ -81,15 +81,15 @@ impl<'p, 'm> ModuleInstance<'p, 'm> {
     /// Evaluates an argument of another block, outside of any of its instances.
     fn value_in(&self, block: &str, name: &str) -> AbstractValue {
         self.prover.memoized(&self.calls, &format!("{block} {name}"), || {
-            Some(self.in_block("", "").evaluate(self.definition(block)?.body_with(name)?.value(name)?, None))
+            Some(self.in_block("", "").evaluate(body_with(self.definition(block)?, name)?.value(name)?, None))
         })
     }
 
     fn output(&self, name: &str) -> AbstractValue {
         let block = format!("output.{name}");
         self.prover.memoized(&self.calls, &block, || {
-            let output = self.definition(&block).filter(|output| !output.is_secret())?;
-            self.in_block(&block, "").evaluate_argument("value", output.body_with("value")?.value("value")?)
+            let output = self.definition(&block).filter(|output| !is_secret(output))?;
+            self.in_block(&block, "").evaluate_argument("value", body_with(output, "value")?.value("value")?)
         })
     }
 
@@ -120,7 +120,7 @@ impl<'p, 'm> ModuleInstance<'p, 'm> {
         if let Some(call) = block.strip_prefix("module.") {
             let calls = self.calls.iter().cloned().chain([(call.to_owned(), key.to_owned())]).collect();
             // Nothing tells whether an optional module instance exists.
-            let exists = self.definition(block).is_some_and(|call| !call.is_optional());
+            let exists = self.definition(block).is_some_and(|call| !is_optional(call));
             return self.prover.symbol(Meaning::Module(calls), exists);
         }
 
@@ -133,7 +133,7 @@ impl<'p, 'm> ModuleInstance<'p, 'm> {
 
     /// Writes an instance key of `block` as an address has it.
     fn key_in_address(&self, block: &str, key: &str) -> Option<String> {
-        if self.definition(block)?.values("count").next().is_some() {
+        if self.definition(block)?.argument("count").is_some() {
             return Some(format!("[{}]", key.parse::<u32>().ok()?));
         }
         (!has_template(key)).then(|| format!("[{}]", serde_json::Value::from(key)))

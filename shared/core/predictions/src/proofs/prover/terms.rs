@@ -8,7 +8,7 @@ use plangate_plan::references::Term;
 
 use super::module_instance::ModuleInstance;
 use super::{Meaning, Prover};
-use crate::modules::split_address;
+use crate::modules::{body_with, may_ignore_changes, split_address};
 
 /// The most parts of a term. Locals can double a list at each step.
 const MAX_PARTS: usize = 2000;
@@ -17,7 +17,8 @@ impl<'d> Prover<'d> {
     /// Returns the argument `name` of the instance at `address`.
     pub(in crate::proofs) fn argument(&self, address: &str, name: &str) -> Option<Term> {
         let (module, block) = self.instance(address)?;
-        let body = module.definition(&block).filter(|resource| !resource.ignores_changes_of(name))?.body_with(name)?;
+        let resource = module.definition(&block).filter(|resource| !may_ignore_changes(resource, name))?;
+        let body = body_with(resource, name)?;
         match body.value(name) {
             Some(expression) if may_add_blocks(expression) => None,
             Some(expression) => Some(self.to_term(&module.evaluate_argument(name, expression)?)),

@@ -2,12 +2,12 @@
 
 use std::collections::BTreeMap;
 
-use plangate_hcl::Expression;
 use plangate_hcl::eval::{AbstractValue, EvalScope};
+use plangate_hcl::{Definition, Expression};
 use plangate_plan::document::PlanDocument;
 
 use super::module_instance::ModuleInstance;
-use crate::modules::Definition;
+use crate::modules::{is_secret, sole_argument};
 
 /// Returns the root variables that are no secrets. The plan file fixes them for the apply.
 pub(super) fn public_root_values(document: &PlanDocument<'_>, secrets: &[String]) -> BTreeMap<String, AbstractValue> {
@@ -27,18 +27,18 @@ impl ModuleInstance<'_, '_> {
         let block = format!("var.{name}");
         self.prover.memoized(&self.calls, &block, || {
             let variable = self.definition(&block)?;
-            if variable.is_secret() {
+            if is_secret(variable) {
                 return None;
             }
 
             let given = self.given_value(name, variable)?;
-            let value = match variable.argument("nullable")? {
+            let value = match sole_argument(variable, "nullable")? {
                 None | Some(Expression::Bool(true)) => given,
-                Some(_) if variable.argument("default")?.is_none() => given,
+                Some(_) if sole_argument(variable, "default")?.is_none() => given,
                 Some(Expression::Bool(false)) => given.with_default(self.default_of(variable)?),
                 Some(_) => return None,
             };
-            self.convert(value, variable.argument("type")?)
+            self.convert(value, sole_argument(variable, "type")?)
         })
     }
 
@@ -49,7 +49,7 @@ impl ModuleInstance<'_, '_> {
         let block = format!("module.{call}");
         let caller = Self::new(self.prover, callers.to_vec()).in_block(&block, key);
 
-        match caller.definition(&block)?.argument(name)? {
+        match sole_argument(caller.definition(&block)?, name)? {
             Some(expression) => caller.evaluate_argument(name, expression),
             None if !self.prover.listed.has_only(&caller.place(name), &[]) => None,
             None => self.default_of(variable),
@@ -57,7 +57,7 @@ impl ModuleInstance<'_, '_> {
     }
 
     fn default_of(&self, variable: &Definition) -> Option<AbstractValue> {
-        Some(self.evaluate(variable.argument("default")??, None))
+        Some(self.evaluate(sole_argument(variable, "default")??, None))
     }
 
     fn convert(&self, value: AbstractValue, constraint: Option<&Expression>) -> Option<AbstractValue> {

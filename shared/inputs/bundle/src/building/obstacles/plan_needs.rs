@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use plangate_catalog::data_reads::DataKind;
 use plangate_catalog::plan_needs;
 use plangate_catalog::plan_needs::{FrozenKind, FrozenValue, PlanNeed};
-use plangate_hcl::{Block, Body, Expression};
+use plangate_hcl::{Block, Body, ConfigFile, Expression, ModuleConfig};
 use plangate_plan::address::type_of_address;
 
 use crate::analysis::reads::Analysis;
@@ -25,12 +25,14 @@ pub(super) fn find(analysis: Option<&Analysis>, further: &[(String, Body)]) -> V
         blocks.extend(body.blocks.iter().map(|block| (String::new(), file.as_str(), block)));
     }
 
+    let own = analysis.and_then(|analysis| analysis.modules.first()).into_iter().flat_map(|root| root.config.files());
+    let added = further.iter().map(|(file, body)| ConfigFile::from_body(file, body.clone()));
+    let root = ModuleConfig::new(own.cloned().chain(added));
+    let mut graph = analysis.map(Analysis::to_flow_graph).unwrap_or_default();
+    graph.modules.insert(String::new(), &root);
+
     let mut found = Vec::new();
-    let mut graph = FlowGraph::default();
     let mut data_sources = BTreeMap::new();
-    for (prefix, _, block) in &blocks {
-        graph.add(prefix.clone(), [*block].into_iter());
-    }
     for (prefix, file, block) in &blocks {
         found.extend(of_block(&graph, prefix, file, block));
         if block.kind == "data" {

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use plangate_hcl::{Block, Expression};
+use plangate_hcl::{Block, Definition, Expression};
 use plangate_plan::document::CALLER_SOURCE;
 
 use super::{FlowGraph, Origin, data_source, values_of};
@@ -11,7 +11,7 @@ use super::{FlowGraph, Origin, data_source, values_of};
 struct Read<'c> {
     address: String,
     kind: &'c str,
-    block: &'c Block,
+    definition: &'c Definition,
     /// `None` for all of them.
     attribute: Option<&'c str>,
 }
@@ -21,7 +21,7 @@ impl FlowGraph<'_> {
     pub fn sources_read_for(&self, kind: &str, attributes: &[&str]) -> BTreeSet<String> {
         let mut found = BTreeSet::new();
         for (prefix, module) in &self.modules {
-            for value in module.blocks.iter().flat_map(|block| values_of(&block.body)) {
+            for value in module.blocks().flat_map(|block| values_of(&block.body)) {
                 value.visit(&mut |part| {
                     let read = self.read((prefix, part)).filter(|read| read.kind == kind);
                     let read = read.filter(|read| read.attribute.is_none_or(|name| attributes.contains(&name)));
@@ -50,19 +50,17 @@ impl FlowGraph<'_> {
                 has_field |= matches!(part.reference(), Some(("local" | "var", _))) && part.address().ends_with(".arn");
                 if part.reference() == Some(("each", "value")) && followed.insert(own.to_owned()) {
                     next.extend(block.body.value("for_each").filter(|_| own == prefix).map(|value| (own, value)));
-                    let calls = self.modules.get(own).into_iter().flat_map(|module| &module.values);
-                    let calls = calls.filter(|(name, _)| {
-                        let call = name.strip_suffix("for_each");
-                        call.is_some_and(|call| prefix.starts_with(&format!("{own}{call}")))
-                    });
-                    next.extend(calls.map(|(_, value)| (own, *value)));
+                    let calls = self.modules.get(own).into_iter().flat_map(|config| config.definitions_of("module"));
+                    let calls = calls.filter(|call| prefix.starts_with(&format!("{own}{}.", call.name())));
+                    next.extend(calls.filter_map(|call| Some((own, call.argument("for_each")?))));
                 }
                 let Some(read) = self.read((own, part)) else { return };
                 if read.kind == CALLER_SOURCE {
                     has_arn |= read.attribute == Some("arn");
                     has_whole |= read.attribute.is_none();
                 } else if followed.insert(read.address) {
-                    next.extend(values_of(&read.block.body).into_iter().map(|value| (own, value)));
+                    let values = read.definition.blocks().flat_map(|block| values_of(&block.body));
+                    next.extend(values.map(|value| (own, value)));
                 }
             });
             open = next;
@@ -71,14 +69,12 @@ impl FlowGraph<'_> {
     }
 
     fn read<'g>(&'g self, (prefix, expression): Origin<'g>) -> Option<Read<'g>> {
-        let address = data_source(prefix, expression)?;
+        let address = data_source(prefix, expression).filter(|address| !self.switched_off.contains(address))?;
         let Expression::Traversal(_, keys, _) = expression else { return None };
         let key = |position: usize| keys.get(position)?.as_ref()?.as_str();
         let (kind, name) = (key(0)?, key(1)?);
 
-        let mut blocks = self.modules.get(prefix)?.blocks.iter().copied();
-        let block = blocks.find(|block| block.kind == "data" && block.labels == [kind, name])?;
-        let is_repeated = block.body.value("count").or_else(|| block.body.value("for_each")).is_some();
-        Some(Read { address, kind, block, attribute: key(if is_repeated { 3 } else { 2 }) })
+        let definition = self.modules.get(prefix)?.get(&format!("data.{kind}.{name}"))?;
+        Some(Read { address, kind, definition, attribute: key(if definition.is_repeated() { 3 } else { 2 }) })
     }
 }

@@ -8,13 +8,13 @@ mod expressions;
 
 use std::collections::{BTreeMap, HashMap};
 
-use plangate_hcl::{Block, Body, Expression};
+use plangate_hcl::{Block, Body, Definition, Expression, ModuleConfig};
 use plangate_plan::address::steps_of_address;
 use plangate_plan::document::callers::CallerRoles;
 use plangate_plan::document::{Input, InputGraph, InputStep, PROVISIONER_ARGUMENT, PlanDocument};
 
+use super::FlowGraph;
 use super::instances::{Instances, decode_key};
-use super::{FlowGraph, Module};
 
 const MAX_PATH_STEPS: usize = 8;
 /// Above this, whole values take the place of their parts, so that the paths cannot multiply.
@@ -106,10 +106,6 @@ struct Tracer<'c, 'p> {
     callers: CallerRoles,
     /// The variables of the root module that name one of the `callers`.
     caller_variables: Vec<String>,
-    /// A block and its overrides, by its address without keys.
-    blocks: HashMap<String, Vec<&'c Block>>,
-    /// The `provider` blocks, by the prefix of their module.
-    providers: HashMap<&'c str, Vec<&'c Block>>,
     modules: Vec<ModuleInstance>,
     bindings: Vec<Binding<'c>>,
     nodes: Vec<Input>,
@@ -125,25 +121,11 @@ struct Tracer<'c, 'p> {
 
 impl<'c, 'p> Tracer<'c, 'p> {
     fn new(graph: &'c FlowGraph<'c>, instances: Instances<'p>) -> Self {
-        let mut blocks = HashMap::<_, Vec<_>>::new();
-        let mut providers = HashMap::<_, Vec<_>>::new();
-        for (prefix, module) in &graph.modules {
-            for block in module.blocks.iter().copied() {
-                let labels = block.labels.join(".");
-                match block.kind.as_str() {
-                    "resource" => blocks.entry(format!("{prefix}{labels}")).or_default().push(block),
-                    "provider" => providers.entry(prefix.as_str()).or_default().push(block),
-                    kind => blocks.entry(format!("{prefix}{kind}.{labels}")).or_default().push(block),
-                }
-            }
-        }
         Self {
             graph,
             instances,
             callers: CallerRoles::default(),
             caller_variables: Vec::new(),
-            blocks,
-            providers,
             modules: vec![ModuleInstance::default()],
             bindings: Vec::new(),
             nodes: Vec::new(),
@@ -169,9 +151,7 @@ impl<'c, 'p> Tracer<'c, 'p> {
         }
 
         let name = rest.iter().map(|(name, _)| *name).collect::<Vec<_>>().join(".");
-        if self.blocks_named(module, &name).is_empty() {
-            return None;
-        }
+        self.definition(module, &name)?;
         let mut arguments = self.trace_arguments(module, &name, Some(decode_key(rest.last()?.1)));
         self.add_default_tags(module, &mut arguments);
         arguments.retain(|_, found| !found.is_empty());
@@ -182,7 +162,7 @@ impl<'c, 'p> Tracer<'c, 'p> {
         let scope = self.instance_scope(module, name, key);
         let argument = |name: &str| if name == "connection" { PROVISIONER_ARGUMENT } else { name }.to_owned();
         let mut arguments = BTreeMap::<String, Vec<usize>>::new();
-        for body in self.blocks_named(module, name).into_iter().map(|block| &block.body) {
+        for body in self.definition(module, name).into_iter().flat_map(Definition::blocks).map(|block| &block.body) {
             for attribute in body.attributes.iter().filter(|one| !META_ARGUMENTS.contains(&one.key.as_str())) {
                 self.walk(scope, &attribute.value, &[], arguments.entry(argument(&attribute.key)).or_default());
             }
@@ -201,7 +181,8 @@ impl<'c, 'p> Tracer<'c, 'p> {
         while let Some((module, instance)) = next.and_then(|module| Some((module, self.modules.get(module)?))) {
             next = instance.call.as_ref().map(|(scope, _)| scope.module);
             let scope = Scope::of_module(module);
-            for provider in self.providers.get(instance.prefix.as_str()).cloned().unwrap_or_default() {
+            let providers = self.config(module).into_iter().flat_map(|config| config.definitions_of("provider"));
+            for provider in providers.flat_map(Definition::blocks) {
                 for block in &provider.body.blocks {
                     if block.label().unwrap_or(&block.kind) == "default_tags" {
                         self.walk_block(scope, block, &mut found);
@@ -244,7 +225,7 @@ impl<'c, 'p> Tracer<'c, 'p> {
         let (_, name, path) = &key;
 
         let mut found = Vec::new();
-        if self.blocks_named(module, name).is_empty() {
+        if self.definition(module, name).is_none() {
             found.push(self.add(Input::Unresolved));
         } else if name.starts_with("ephemeral.") {
             // The apply opens it again, but with arguments that are as old as the plan.
@@ -303,16 +284,18 @@ impl<'c, 'p> Tracer<'c, 'p> {
     }
 
     fn add_outputs(&mut self, module: usize, path: &[InputStep], found: &mut Vec<usize>) {
-        let Some(files) = self.files(module) else { return found.push(self.add(Input::Unresolved)) };
+        let Some(config) = self.config(module) else { return found.push(self.add(Input::Unresolved)) };
         let scope = Scope::of_module(module);
         match without_splats(path) {
             [InputStep::Keys, ..] => {}
             [InputStep::Key(name), rest @ ..] => {
-                found.extend(files.values.get(&format!("output.{name}")).map(|value| self.node(scope, value, rest)));
+                found.extend(
+                    config.argument(&format!("output.{name}"), "value").map(|value| self.node(scope, value, rest)),
+                );
             }
             _ => {
-                let outputs = files.values.iter().filter(|(name, _)| name.starts_with("output."));
-                found.extend(outputs.map(|(_, value)| self.node(scope, value, &[])));
+                let outputs = config.definitions_of("output").filter_map(|output| output.argument("value"));
+                found.extend(outputs.map(|value| self.node(scope, value, &[])));
             }
         }
     }
@@ -342,19 +325,18 @@ impl<'c, 'p> Tracer<'c, 'p> {
 
     /// `each` with the value of a block's `for_each`, or `count` with its own.
     fn repetition(&self, module: usize, name: &str) -> Option<(&'static str, &'c Expression)> {
-        self.blocks_named(module, name).into_iter().rev().find_map(|block| {
+        self.definition(module, name)?.blocks().rev().find_map(|block| {
             let each = block.body.value("for_each").map(|collection| ("each", collection));
             each.or_else(|| Some(("count", block.body.value("count")?)))
         })
     }
 
-    fn blocks_named(&self, module: usize, name: &str) -> Vec<&'c Block> {
-        let blocks = self.modules.get(module).and_then(|module| self.blocks.get(&format!("{}{name}", module.prefix)));
-        blocks.cloned().unwrap_or_default()
+    fn definition(&self, module: usize, name: &str) -> Option<&'c Definition> {
+        self.config(module)?.resolve(name)
     }
 
-    fn files(&self, module: usize) -> Option<&'c Module<'c>> {
-        self.graph.modules.get(&self.modules.get(module)?.prefix)
+    fn config(&self, module: usize) -> Option<&'c ModuleConfig> {
+        self.graph.modules.get(&self.modules.get(module)?.prefix).copied()
     }
 
     fn bind(&mut self, binding: Binding<'c>) -> Scope {

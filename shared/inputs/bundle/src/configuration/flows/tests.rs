@@ -1,14 +1,11 @@
-use std::sync::Arc;
-
-use plangate_hcl::parse;
-
 use super::*;
+use crate::configuration::config::tests::module;
 
 fn flows(modules: &[(&str, &str)]) -> Flows {
     let files = modules.iter().map(|(prefix, text)| ModuleFiles {
         prefix: (*prefix).to_owned(),
         directory: String::new(),
-        files: vec![Arc::new(parse(text.as_bytes()).unwrap())],
+        config: module(&[("main.tf", text)]),
     });
     FlowGraph::from_files(&Vec::from_iter(files)).to_flows(&|word| word == "token.sh")
 }

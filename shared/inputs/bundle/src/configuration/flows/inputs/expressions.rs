@@ -191,7 +191,7 @@ impl<'c> Tracer<'c, '_> {
             // A name alone is a keyword, as in `on_failure = continue`.
             (_, []) | ("path" | "self" | "terraform" | "tofu", _) => return,
             ("local", [InputStep::Key(name), rest @ ..]) => {
-                let value = self.files(module).and_then(|files| files.values.get(&format!("local.{name}")));
+                let value = self.config(module).and_then(|config| config.local(name));
                 value.map(|value| self.node(Scope::of_module(module), value, rest))
             }
             ("var", [InputStep::Key(name), ..])
@@ -202,10 +202,8 @@ impl<'c> Tracer<'c, '_> {
             ("var", [InputStep::Key(name), rest @ ..]) => {
                 // The variables of the root module, and defaults, read nothing from the cloud.
                 let Some((caller, call)) = self.modules.get(module).and_then(|one| one.call.clone()) else { return };
-                let files = self.files(caller.module);
-                let Some(value) = files.and_then(|files| files.values.get(&format!("module.{call}.{name}"))) else {
-                    return;
-                };
+                let call = self.definition(caller.module, &format!("module.{call}"));
+                let Some(value) = call.and_then(|call| call.argument(name)) else { return };
                 Some(self.node(caller, value, rest))
             }
             ("data" | "ephemeral", [InputStep::Key(kind), InputStep::Key(name), rest @ ..]) => {
@@ -217,7 +215,7 @@ impl<'c> Tracer<'c, '_> {
             (_, [InputStep::Key(name), rest @ ..]) => {
                 let block = format!("{root}.{name}");
                 // An object that may be a block is traced as both. Only the block binds the iterators in it.
-                if matches!(name.as_str(), "key" | "value") && self.blocks_named(module, &block).is_empty() {
+                if matches!(name.as_str(), "key" | "value") && self.definition(module, &block).is_none() {
                     return;
                 }
                 Some(self.trace_reference(module, block, rest))

@@ -2,9 +2,6 @@
 
 #![allow(clippy::disallowed_methods, reason = "these plans have no secrets")]
 
-use std::sync::Arc;
-
-use plangate_hcl::{ConfigFile, parse};
 use plangate_plan::address::type_of_address;
 use plangate_plan::comparison::{has_changes_of, unmatched_changes};
 use plangate_plan::document::INPUTS_SECTION;
@@ -12,6 +9,7 @@ use plangate_secrets::ModuleFiles;
 use serde_json::{Value as Json, json};
 
 use super::*;
+use crate::configuration::config::tests::module as config;
 
 const TASK: &str = "x_task.a";
 const BLOCKS: &str = r#"
@@ -32,8 +30,8 @@ struct Case {
     stored: Vec<String>,
 }
 
-fn module(prefix: &str, body: Body) -> ModuleFiles {
-    ModuleFiles { prefix: prefix.to_owned(), directory: String::new(), files: vec![Arc::new(body)] }
+fn module(prefix: &str, text: &str) -> ModuleFiles {
+    ModuleFiles { prefix: prefix.to_owned(), directory: String::new(), config: config(&[("main.tf", text)]) }
 }
 
 fn row(address: &str, action: &str, after: Json, unknown: Json) -> Json {
@@ -56,7 +54,7 @@ impl Case {
             "data.aws_ecr_authorization_token.login",
         ];
         Self {
-            modules: vec![module("", parse(format!("{BLOCKS}{text}\n").as_bytes()).unwrap())],
+            modules: vec![module("", &format!("{BLOCKS}{text}\n"))],
             rows: vec![row(address, "create", json!({}), json!({ "id": true, "input": true }))],
             stored: stored.map(str::to_owned).into(),
         }
@@ -67,7 +65,7 @@ impl Case {
     }
 
     fn with_module(mut self, prefix: &str, text: &str) -> Self {
-        self.modules.push(module(prefix, parse(text.as_bytes()).unwrap()));
+        self.modules.push(module(prefix, text));
         self
     }
 
@@ -236,9 +234,8 @@ fn blocks_and_arguments_without_a_planned_value_are_followed() {
 
     let dynamic = json!({ "input": { "for_each": "${[data.x_image.web.uri]}", "content": { "a": "${input.value}" } } });
     let text = json!({ "resource": { "x_task": { "a": { "dynamic": dynamic } } } }).to_string();
-    let body = ConfigFile::parse("a.tf.json", text.as_bytes()).unwrap().body;
     let mut case = Case::new(TASK, "");
-    case.modules[0].files.push(body);
+    case.modules[0].config = config(&[("main.tf", BLOCKS), ("a.tf.json", &text)]);
     case.reads(WEB, &NOT_WEB, &text);
 }
 
