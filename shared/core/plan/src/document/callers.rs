@@ -1,18 +1,20 @@
 //! The roles that have made a plan, as `aws_caller_identity` has returned them.
 
+use std::collections::BTreeSet;
+
 use super::{CALLER_SOURCE, PlanDocument, StoredObject};
 
 /// The sessions that have made a plan, and the names of their roles.
 #[derive(Debug, Default)]
 pub struct CallerRoles {
-    sessions: Vec<String>,
-    names: Vec<String>,
+    sessions: BTreeSet<String>,
+    names: BTreeSet<String>,
 }
 
 impl CallerRoles {
     pub fn from_plan(plan: &PlanDocument<'_>) -> Self {
         let sources = plan.sources.stored.iter().filter(|object| object.kind == CALLER_SOURCE);
-        let sessions = Vec::from_iter(sources.filter_map(StoredObject::arn));
+        let sessions = BTreeSet::from_iter(sources.filter_map(StoredObject::arn));
         let names = sessions.iter().filter_map(|arn| arn.split_once(":assumed-role/")?.1.split('/').next());
         Self { names: names.map(str::to_owned).collect(), sessions }
     }
@@ -25,8 +27,7 @@ impl CallerRoles {
     /// Whether a text has one of the names, alone or in an ARN.
     pub fn are_named_in(&self, text: &str) -> bool {
         let mut words = text.split(|c: char| !c.is_ascii_alphanumeric() && !"+=.@_-".contains(c));
-        self.names.iter().any(|name| text.contains(name))
-            && words.any(|word| self.names.iter().any(|name| name == word))
+        self.names.iter().any(|name| text.contains(name)) && words.any(|word| self.names.contains(word))
     }
 
     /// The variables of the root module that have one of the names.

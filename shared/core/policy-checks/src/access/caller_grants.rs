@@ -22,11 +22,18 @@ pub(super) struct CallerGrants<'m, 'd> {
     document: &'m PlanDocument<'d>,
     roles: CallerRoles,
     graph: OnceCell<InputGraph>,
+    /// Searching the whole configuration for each grant would take quadratic time.
+    is_only_source: OnceCell<bool>,
 }
 
 impl<'m, 'd> CallerGrants<'m, 'd> {
     pub(super) fn of(document: &'m PlanDocument<'d>) -> Self {
-        Self { document, roles: CallerRoles::from_plan(document), graph: OnceCell::new() }
+        Self {
+            document,
+            roles: CallerRoles::from_plan(document),
+            graph: OnceCell::new(),
+            is_only_source: OnceCell::new(),
+        }
     }
 
     /// Whether the attribute `name`, which gives rights to a plan role, is such a grant.
@@ -107,9 +114,11 @@ impl<'m, 'd> CallerGrants<'m, 'd> {
         let stored = &self.document.sources().stored;
         // Only the runner has the files.
         if self.document.setup().is_none() && graph.nodes.is_empty() {
-            let is_resolved =
-                stored.iter().any(|one| one.kind == SESSION_SOURCE && self.roles.are_named_in(one.values));
-            return is_resolved && !self.roles.are_named_in_plan(self.document);
+            return *self.is_only_source.get_or_init(|| {
+                let is_resolved =
+                    stored.iter().any(|one| one.kind == SESSION_SOURCE && self.roles.are_named_in(one.values));
+                is_resolved && !self.roles.are_named_in_plan(self.document)
+            });
         }
 
         // A document that waits for the apply is traced as a source of the policies that are made of it.
