@@ -12,7 +12,8 @@ use crate::rules::{Acceptance, AcceptanceEngine, Circumstances, evaluate};
 /// No set reads these in an update that leaves them alone.
 const IDENTITY: [&str; 3] = ["arn", "id", "name"];
 
-/// Returns what the `sets` accept: nothing, if they fail. Of equal updates they see only the first, because Rego is slow.
+/// Returns what the `sets` accept: nothing, if they fail. Rego is slow, so they see only the first of equal updates,
+/// and no creation or deletion of a type that they never name.
 pub fn accepted(
     engine: &dyn AcceptanceEngine,
     sets: &[NamedSet],
@@ -26,8 +27,16 @@ pub fn accepted(
     needed.extend(plan.resources.iter().filter(|one| one.details.deposed.is_some()).map(|one| one.address.as_ref()));
 
     let (mut firsts, mut twins, mut kept) = (HashMap::new(), HashMap::<&str, Vec<&str>>::new(), Vec::new());
+    let rules = ReviewRules::for_routine(sets);
+    let mut named_types = HashMap::new();
     for resource in &plan.resources {
         let address = resource.address.as_ref();
+        let kind = plangate_catalog::canonical(&resource.kind);
+        if matches!(resource.actions, Actions::Create | Actions::Delete)
+            && !*named_types.entry(kind).or_insert_with(|| rules.sets_name(kind))
+        {
+            continue;
+        }
         let key = if needed.contains(address) { None } else { without_identity(resource) };
         match key.map(|key| *firsts.entry(key).or_insert(address)) {
             Some(first) if first != address => twins.entry(first).or_default().push(address),
@@ -35,15 +44,14 @@ pub fn accepted(
         }
     }
 
-    let fewer = (!twins.is_empty()).then(|| RedactedPlanView {
+    let fewer = (kept.len() < plan.resources.len()).then(|| RedactedPlanView {
         resources: kept.into_iter().cloned().collect(),
         outputs: plan.outputs.clone(),
         plan: plan.plan.clone(),
         ..*plan
     });
     let circumstances = Circumstances { policy: "", account };
-    let found = evaluate(engine, &ReviewRules::for_routine(sets), fewer.as_ref().unwrap_or(plan), circumstances)
-        .unwrap_or_default();
+    let found = evaluate(engine, &rules, fewer.as_ref().unwrap_or(plan), circumstances).unwrap_or_default();
 
     let mut all = Vec::new();
     for acceptance in found {

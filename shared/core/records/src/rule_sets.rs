@@ -87,6 +87,12 @@ impl ReviewRules {
         programs.into_iter().filter(|program| !program.modules.is_empty()).collect()
     }
 
+    /// Whether the sets name a resource type. They accept no creation or deletion of any other.
+    pub fn sets_name(&self, kind: &str) -> bool {
+        let literal = format!("\"{kind}\"");
+        self.sets.iter().flat_map(|set| set.modules()).any(|(_, text)| text.contains(&literal))
+    }
+
     /// Whether one of the [`programs`](Self::programs) is that of the workspace's own modules.
     pub fn is_own(&self, program: &CustomRules) -> bool {
         program.modules == self.own

@@ -2,7 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use plangate_auto_approval::rules::{Acceptance, AcceptanceEngine, Circumstances, review};
+use plangate_auto_approval::routine;
+use plangate_auto_approval::rules::{Acceptance, AcceptanceEngine, Circumstances, evaluate, review};
 use plangate_plan::document::{PlanDocument, Reference, Referred};
 use plangate_policy::CustomRules;
 use plangate_records::rule_sets::NamedSet::{Basic, Everyday, Releases};
@@ -131,6 +132,31 @@ fn the_sets_get_an_alias_as_its_type_and_own_modules_as_it_is_planned() {
         approves(&rules, &plan(&changed("aws_alb")), "111122223333")
     };
     assert!(own_rule_passes("aws_alb") && !own_rule_passes("aws_lb"));
+}
+
+#[test]
+fn what_is_routine_does_not_depend_on_the_creations_that_the_sets_are_spared() {
+    let changes = [
+        Change::created("aws_sqs_queue", json!({ "name": "orders" })),
+        Change::created("aws_vpc", json!({ "cidr_block": "10.0.0.0/16" })),
+        Change::created("aws_iam_role", json!({ "name": "app", "description": "The app" })),
+        Change::new("aws_subnet", &["delete"], json!({ "description": "Old" }), Value::Null),
+        Change::updated("aws_kms_key", "description", json!("Old"), json!("New")),
+    ];
+    let text = plan(&changes).to_string();
+    let document = PlanDocument::parse_untrusted(text.as_bytes()).unwrap();
+    let projection = RedactedPlan::from_plan(&document, &RedactionPolicy::default());
+    let view = projection.view().unwrap();
+    // Of a creation or a deletion, only the acceptance of the whole counts.
+    let counting = |all: Vec<Acceptance>| -> Vec<String> {
+        let is_update = |one: &Acceptance| one.address.as_deref() == Some("aws_kms_key.x");
+        all.into_iter().filter(|one| one.path.is_none() || is_update(one)).filter_map(|one| one.address).collect()
+    };
+
+    let circumstances = Circumstances { policy: "", account: "" };
+    let of_all = counting(evaluate(&InProcess, &ReviewRules::for_routine(ALL), &view, circumstances).unwrap());
+    assert_eq!(of_all, ["aws_kms_key.x", "aws_sqs_queue.x"]);
+    assert_eq!(counting(routine::accepted(&InProcess, ALL, &view, "")), of_all);
 }
 
 #[test]

@@ -28,14 +28,14 @@ const MESSAGE_LIMIT: u64 = 4 * 1024 * 1024;
 /// The process is killed after this time. On a working machine it reaches the limits on steps and memory long before.
 const TIMEOUT: Duration = Duration::from_secs(20);
 
-/// The request to the process.
+/// The first line of the request to the process. The input follows it as it is.
 #[derive(Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 struct EvaluationRequest {
     set: RuleSet,
     rules: CustomRules,
     /// Without an input, the rules are only read.
-    input: Option<String>,
+    has_input: bool,
     /// Whether to leave out what only the author of a reviewer's rules needs.
     only_accepted: bool,
 }
@@ -72,11 +72,13 @@ impl Sandbox {
     }
 
     fn explain_set(&self, set: RuleSet, rules: &CustomRules, input: Option<&[u8]>) -> io::Result<Explanation> {
-        let input = input.map(|input| String::from_utf8(input.to_vec())).transpose().map_err(io::Error::other)?;
-        self.run(&EvaluationRequest { set, rules: rules.clone(), input, only_accepted: false })
+        self.run(
+            &EvaluationRequest { set, rules: rules.clone(), has_input: input.is_some(), only_accepted: false },
+            input,
+        )
     }
 
-    fn run(&self, request: &EvaluationRequest) -> io::Result<Explanation> {
+    fn run(&self, request: &EvaluationRequest, input: Option<&[u8]>) -> io::Result<Explanation> {
         let program = self
             .program
             .as_ref()
@@ -92,7 +94,7 @@ impl Sandbox {
             .stdout(Stdio::piped())
             .stderr(Stdio::null())
             .spawn()?;
-        let response = exchange(&mut child, request);
+        let response = exchange(&mut child, request, input.unwrap_or_default());
         // Always kill the process, so that none is left behind.
         let _ = child.kill();
         let status = child.wait()?;
@@ -107,8 +109,9 @@ impl Sandbox {
 }
 
 /// Sends the request and returns the response, unless the timeout expires.
-fn exchange(child: &mut Child, request: &EvaluationRequest) -> io::Result<Vec<u8>> {
-    let bytes = serde_json::to_vec(request)?;
+fn exchange(child: &mut Child, request: &EvaluationRequest, document: &[u8]) -> io::Result<Vec<u8>> {
+    let mut bytes = serde_json::to_vec(request)?;
+    bytes.push(b'\n');
     let (Some(mut input), Some(output)) = (child.stdin.take(), child.stdout.take()) else {
         return Err(io::Error::other("the process that evaluates the Rego rules has no standard input or output"));
     };
@@ -122,6 +125,7 @@ fn exchange(child: &mut Child, request: &EvaluationRequest) -> io::Result<Vec<u8
         let _ = sender.send(read);
     });
     input.write_all(&bytes)?;
+    input.write_all(document)?;
     drop(input);
     receiver.recv_timeout(TIMEOUT).map_err(io::Error::other)?
 }
@@ -135,10 +139,9 @@ impl RuleEngine for Sandbox {
 impl AcceptanceEngine for Sandbox {
     fn accepted(&self, rules: &CustomRules, input: &[u8]) -> Option<Vec<Acceptance>> {
         let input = Some(input).filter(|input| input.len() as u64 <= MESSAGE_LIMIT)?;
-        let input = Some(String::from_utf8(input.to_vec()).ok()?);
-        self.run(&EvaluationRequest { set: RuleSet::Accept, rules: rules.clone(), input, only_accepted: true })
-            .ok()?
-            .accepted
+        let request =
+            EvaluationRequest { set: RuleSet::Accept, rules: rules.clone(), has_input: true, only_accepted: true };
+        self.run(&request, Some(input)).ok()?.accepted
     }
 }
 
@@ -183,9 +186,12 @@ fn respond() -> Option<()> {
         setrlimit(resource, Rlimit { current: Some(most), maximum: Some(most) }).ok()?;
     }
     let mut bytes = Vec::new();
-    io::stdin().lock().take(MESSAGE_LIMIT).read_to_end(&mut bytes).ok()?;
-    let request: EvaluationRequest = serde_json::from_slice(&bytes).ok()?;
-    let explanation = match request.input.as_deref().map(str::as_bytes) {
+    if io::stdin().lock().take(MESSAGE_LIMIT + 1).read_to_end(&mut bytes).ok()? as u64 > MESSAGE_LIMIT {
+        return None;
+    }
+    let (first_line, input) = bytes.split_at(bytes.iter().position(|byte| *byte == b'\n')?);
+    let request: EvaluationRequest = serde_json::from_slice(first_line).ok()?;
+    let explanation = match request.has_input.then_some(input) {
         Some(input) if request.only_accepted => Explanation::only_accepted(&request.rules, input),
         input => Explanation::new(&request.rules, request.set, input),
     };

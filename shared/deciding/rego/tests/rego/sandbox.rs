@@ -55,6 +55,14 @@ fn endless_and_memory_hungry_rules_return_no_result() {
 }
 
 #[test]
+fn the_limit_of_the_input_counts_its_own_bytes_and_cuts_nothing_off() {
+    let with_quotes = |bytes: usize| format!("[{}\"\"]", "\"aaaaaaaaaaaaa\",".repeat(bytes / 16));
+    let evaluates = |input: String| sandbox().evaluate(&rules("deny contains 1 if false"), input.as_bytes()).is_some();
+    assert!(evaluates(with_quotes(4_000_000)));
+    assert!(!evaluates(format!("[]{}", " ".repeat(4 * 1024 * 1024))));
+}
+
+#[test]
 fn rules_have_a_depth_limit_and_an_output_limit() {
     let nested = format!("deny contains {}1{}", "[".repeat(10_000), "]".repeat(10_000));
     assert_eq!(findings(&nested), ["own-rule-error"], "a module that is nested without end");
