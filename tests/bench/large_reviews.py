@@ -10,12 +10,12 @@ import sys
 import tempfile
 from typing import NamedTuple
 
-from . import large_plans
+from . import grown_plans, large_plans
 
 # On a shared host, fewer rounds often have none in which the machine is quiet.
 CHANGES, ROUNDS = 6000, 15
 MAX_MEMORY_BY_SIZE, MAX_GROWTH = 4.0, 12.0
-MAX_AGAINST_JQ = {"fleet": 1.0, "retentions": 1.3, "ports": 2.4}
+MAX_AGAINST_JQ = {"fleet": 1.0, "retentions": 1.3, "ports": 2.4, "modules": 4.0}
 
 
 class Usage(NamedTuple):
@@ -39,7 +39,7 @@ def fastest(*commands: list[str]) -> list[Usage]:
 
 def write(directory: str, kind: str, changes: int) -> str:
     file = pathlib.Path(directory, f"{kind}-{changes}.json")
-    file.write_text(large_plans.document(kind, changes))
+    file.write_text(grown_plans.document(changes) if kind == "modules" else large_plans.document(kind, changes))
     return str(file)
 
 
@@ -47,7 +47,7 @@ def main(review: str) -> int:
     figures = []
     # Another process makes the plans, because a program's peak memory includes that of its parent.
     with tempfile.TemporaryDirectory() as directory, concurrent.futures.ProcessPoolExecutor(1) as maker:
-        for kind in large_plans.KINDS:
+        for kind in MAX_AGAINST_JQ:
             tenth, whole = (maker.submit(write, directory, kind, changes).result() for changes in (CHANGES // 10, CHANGES))
             small, large, jq = fastest([review, tenth], [review, whole], ["jq", ".resource_changes | length", whole])
             size = pathlib.Path(whole).stat().st_size
