@@ -20,3 +20,4 @@ pub mod suggestion;
 pub mod time;
 pub mod types;
 pub mod untrusted;
+pub mod words;

@@ -35,13 +35,15 @@ impl Pattern {
 
     /// Whether the pattern matches the whole `text`.
     pub fn matches(&self, text: &str) -> bool {
-        // Most texts differ from a pattern before its first star, and need no search.
-        if self.0.bytes().take_while(|byte| *byte != b'*').zip(text.bytes()).any(|(own, other)| own != other) {
+        let Some(star) = self.0.bytes().position(|byte| byte == b'*') else { return self.0 == text };
+        let (first, others) = self.0.split_at(star);
+        let Some(mut rest) = text.strip_prefix(first) else { return false };
+        let last_star = others.bytes().rposition(|byte| byte == b'*').unwrap_or_default();
+        let (middle, last) = others.split_at(last_star + 1);
+        if !rest.ends_with(last) {
             return false;
         }
-        let mut pieces = self.0.split('*');
-        let Some(mut rest) = pieces.next().and_then(|first| text.strip_prefix(first)) else { return false };
-        let Some(last) = pieces.next_back() else { return rest.is_empty() };
+        let pieces = middle.split('*').filter(|piece| !piece.is_empty());
         for piece in pieces {
             // The first match leaves the most text for the following pieces.
             let Some(at) = rest.find(piece) else { return false };

@@ -66,7 +66,7 @@ pub(crate) fn has_type(types: &[Pattern], kind: &str) -> bool {
 
 /// Whether `names` has `name` or its last words. `imageTag` and `IMAGE_TAG` are `image_tag`.
 fn has_ending(names: &HashSet<String>, name: &str) -> bool {
-    let mut words = String::new();
+    let mut words = String::with_capacity(name.len());
     let mut previous = '_';
     for letter in name.chars() {
         if letter.is_uppercase() && previous.is_lowercase() {

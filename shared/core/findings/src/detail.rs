@@ -163,7 +163,11 @@ impl Detail {
     }
 
     fn read_stand_in(stored: FindingCode, path: &str) -> Option<Self> {
-        let (detail, code) = path.rsplit_once(": ").map_or((None, path), |(detail, code)| (Some(detail), code));
+        // No code has a colon.
+        let (detail, code) = match path.rsplit_once(':') {
+            Some((detail, code)) => (Some(detail), code.strip_prefix(' ')?),
+            None => (None, path),
+        };
         let real = FindingCode::of_code(code).filter(|real| real.stand_in() == Some(stored))?;
         Some(Self::StandsFor(real, detail.map(|detail| Box::new(Self::from_path(real, detail)))))
     }

@@ -16,6 +16,6 @@ pub fn quote(text: &str) -> String {
 }
 
 fn set_off(text: &str, max_chars: usize) -> String {
-    let short: String = text.chars().take(max_chars).collect();
-    format!("`{}{}`", inert(&short).replace('`', "'"), if short.len() < text.len() { "…" } else { "" })
+    let short = text.char_indices().nth(max_chars).map_or(text, |(at, _)| text.split_at(at).0);
+    ["`", &inert(short).replace('`', "'"), if short.len() < text.len() { "…" } else { "" }, "`"].concat()
 }

@@ -22,13 +22,27 @@ pub fn is_data_source(address: &str) -> bool {
 
 /// The address of the block that declares a resource: its own without instance keys.
 pub fn block_of_address(address: &str) -> String {
-    Vec::from_iter(steps_of_address(address).into_iter().map(|(name, _)| name)).join(".")
+    if !address.contains('[') {
+        return address.to_owned();
+    }
+    let mut block = String::with_capacity(address.len());
+    for (position, (name, _)) in steps(address).enumerate() {
+        if position > 0 {
+            block.push('.');
+        }
+        block.push_str(name);
+    }
+    block
 }
 
 /// The names in an address, each with its instance key in brackets or an empty text.
 pub fn steps_of_address(address: &str) -> Vec<(&str, &str)> {
+    steps(address).collect()
+}
+
+fn steps(address: &str) -> impl Iterator<Item = (&str, &str)> {
     let steps = std::iter::successors(Some(split_step(address)), |(_, rest)| rest.strip_prefix('.').map(split_step));
-    steps.map(|(step, _)| step.split_at(step.find('[').unwrap_or(step.len()))).collect()
+    steps.map(|(step, _)| step.split_at(step.bytes().position(|byte| byte == b'[').unwrap_or(step.len())))
 }
 
 /// The parts of `module.m["a"].data.aws_ami.web[0]`.
@@ -87,8 +101,9 @@ impl<'a> AddressParts<'a> {
 
 /// Splits a path before the first point that is not part of an instance key.
 fn split_step(path: &str) -> (&str, &str) {
+    let plain = path.bytes().position(|byte| matches!(byte, b'.' | b'"')).unwrap_or(path.len());
     let (mut quoted, mut escaped) = (false, false);
-    for (at, byte) in path.bytes().enumerate() {
+    for (at, byte) in path.bytes().enumerate().skip(plain) {
         match byte {
             _ if escaped => escaped = false,
             b'\\' if quoted => escaped = true,

@@ -31,6 +31,7 @@ mod unset;
 
 use std::cell::LazyCell;
 
+use plangate_base::words::has_part;
 use plangate_findings::{Finding, FindingCode, Severity, code};
 use plangate_plan::actions::Actions;
 use plangate_plan::document::{PlanDocument, Row, RowChange};
@@ -67,12 +68,11 @@ pub fn is_about_access(kind: &str, path: &str) -> bool {
         // The whole resource is hidden.
         entry => attribute.is_empty() && (entry.is_some() || name_heuristics::is_access_type(kind)),
     };
-    let names_rules =
-        |name: &str| ["policy", "firewall", "security_group", "acl"].iter().any(|word| name.contains(word));
-    let is_credential = ["password", "secret", "token", "key"].iter().any(|word| attribute.contains(word));
-    let by_name =
-        name_heuristics::is_access_attribute(attribute) || (names_rules(kind) && !table::is_harmless(attribute));
-    by_type || (by_name && !is_credential)
+    if by_type || has_part(attribute, &["password", "secret", "token", "key"]) {
+        return by_type;
+    }
+    name_heuristics::is_access_attribute(attribute)
+        || (has_part(kind, &["policy", "firewall", "security_group", "acl"]) && !table::is_harmless(attribute))
 }
 
 /// Whether a resource of this type can have a finding as a whole, which is then about each of its attributes.
@@ -139,7 +139,7 @@ pub(super) fn check<'m, 'd>(
         found.extend(granted.into_iter().map(|name| (FindingCode::PlanRoleGranted, Some(name))));
         findings.extend(found.into_iter().map(|(reason, attribute)| {
             let finding = Finding::about(reason, row.object());
-            attribute.map_or(finding.clone(), |name| finding.attribute(name))
+            if let Some(name) = attribute { finding.attribute(name) } else { finding }
         }));
     }
     to_caller

@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::IpAddr;
+use std::sync::LazyLock;
 
 use plangate_plan::value::Value;
 
@@ -33,7 +34,12 @@ pub fn is_public(text: &str) -> bool {
         || has_public_form(text)
         || is_version_or_size(text)
         || text.parse::<IpAddr>().is_ok()
-        || CHOICES.split(' ').any(|choice| choice.eq_ignore_ascii_case(text))
+        || is_choice(text)
+}
+
+fn is_choice(text: &str) -> bool {
+    static ALL: LazyLock<Vec<&str>> = LazyLock::new(|| CHOICES.split(' ').collect());
+    ALL.iter().any(|choice| choice.eq_ignore_ascii_case(text))
 }
 
 /// `15.4`, `db.t3.large`, or the name of a TLS policy.

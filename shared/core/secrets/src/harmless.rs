@@ -5,6 +5,8 @@
 
 use std::ops::Range;
 
+use plangate_base::words::has_word;
+
 use crate::free_text::{NOT_SHOWN, is_public};
 use crate::set::exceptions::{is_host, is_region};
 
@@ -193,7 +195,7 @@ fn is_jvm_flag(flag: &str) -> bool {
     if !flag.starts_with(|c: char| c.is_ascii_uppercase()) || !flag.bytes().all(|byte| byte.is_ascii_alphabetic()) {
         return false;
     }
-    let words: String = pieces(&flag).filter(|piece| !SHORT_WORDS.split(' ').any(|word| word == *piece)).collect();
+    let words: String = pieces(&flag).filter(|piece| !has_word(SHORT_WORDS, piece)).collect();
     score_run(&words, &mut 0).is_some()
 }
 

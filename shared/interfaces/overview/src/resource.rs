@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet, HashSet};
 
 use plangate_base::display::inert;
 use plangate_base::parallel;
+use plangate_base::words::has_part;
 use plangate_catalog::plan_needs;
 use plangate_findings::FindingRecord;
 use plangate_plan::actions::Actions;
@@ -272,11 +273,15 @@ fn by_path(attributes: &[Attribute<Value<'_>>], lines: &mut Vec<Line>) -> usize 
 
 /// Leaves out the lines of `tags_all` that `tags` has, too. What remains comes from the provider's `default_tags`.
 fn drop_repeated_tags(lines: &mut Vec<Line>) {
-    if !lines.iter().any(|line| line.path.contains("tags_all")) {
+    let has_all = |line: &Line| has_part(&line.path, &["tags_all"]);
+    if !lines.iter().any(has_all) {
         return;
     }
-    let tags: HashSet<Line> = lines.iter().filter(|line| line.path.contains("tags")).cloned().collect();
+    let tags: HashSet<Line> = lines.iter().filter(|line| has_part(&line.path, &["tags"])).cloned().collect();
     lines.retain(|line| {
+        if !has_all(line) {
+            return true;
+        }
         let Some((owner, key)) = line.path.split_once("tags_all") else { return true };
         // A map of the user's, such as the variables of a function, can have both keys.
         let is_attribute = (owner.is_empty() || owner.ends_with("].")) && is_below(key);

@@ -1,5 +1,7 @@
 //! Recognizes the attributes that hold a policy, a network rule or a container definition.
 
+use plangate_base::words::{has_part, has_word};
+
 use crate::access::sentences::ADDRESS_LISTS;
 use crate::access::table::{self, AccessType, AttributeRule, RowShape, WithoutPolicy};
 use crate::access::{containers, pods, unset};
@@ -11,8 +13,20 @@ const DOCUMENT_WORDS: &str = "body content data definition details document json
 /// The words before `policy` that make it an access policy, unlike `ssl_policy`.
 const POLICY_QUALIFIERS: &str = "access bucket destination iam inline key repository resource role session trust";
 /// Parts of the names of resource types and blocks that filter traffic.
-const FIREWALL_NAMES: &str = "authorization_rule firewall ip_set ipset network_acl network_policy network_rules \
-    prefix_list public_ports security_group security_rule web_acl";
+const FIREWALL_NAMES: [&str; 12] = [
+    "authorization_rule",
+    "firewall",
+    "ip_set",
+    "ipset",
+    "network_acl",
+    "network_policy",
+    "network_rules",
+    "prefix_list",
+    "public_ports",
+    "security_group",
+    "security_rule",
+    "web_acl",
+];
 /// Words in the names of their attributes that decide which traffic passes.
 const TRAFFIC_WORDS: &str = "access action address addresses allow cidr cidrs deny egress ingress port ports protocol \
     ranges rule rules";
@@ -42,7 +56,7 @@ impl Definition {
     pub(crate) fn from_path(resource_type: &str, path: &str) -> Option<Self> {
         let attribute = path.split(['.', '[']).next()?;
         let leaf = path.rsplit('.').next()?.split('[').next()?;
-        if table::is_harmless(attribute) || is_listed(IDENTIFIER_WORDS, leaf.rsplit('_').next()?) {
+        if table::is_harmless(attribute) || has_word(IDENTIFIER_WORDS, leaf.rsplit('_').next()?) {
             return None;
         }
 
@@ -65,12 +79,12 @@ impl Definition {
 
         let is_target = entry.is_some_and(|entry| entry.is_target(attribute));
         let is_policy_type = resource_type.contains("_policy") && entry.is_none_or(|entry| entry.access_only);
-        let kind = if is_policy_name(leaf) && !is_target || is_policy_type && is_listed(DOCUMENT_WORDS, leaf) {
+        let kind = if is_policy_name(leaf) && !is_target || is_policy_type && has_word(DOCUMENT_WORDS, leaf) {
             DefinitionKind::Policy
         } else if is_network_rule(resource_type, path) {
             DefinitionKind::NetworkRule
         } else if containers::has_type(resource_type) && attribute.ends_with("_properties")
-            || pods::has_type(resource_type) && is_listed(POD_FIELDS, leaf)
+            || pods::has_type(resource_type) && has_word(POD_FIELDS, leaf)
         {
             DefinitionKind::ContainerDefinition
         } else {
@@ -101,18 +115,15 @@ fn is_policy_name(name: &str) -> bool {
     let mut words = name.rsplit('_');
     match (words.next(), words.next()) {
         (Some("policy"), None) => true,
-        (Some("policy" | "policies"), Some(qualifier)) => is_listed(POLICY_QUALIFIERS, qualifier),
-        (Some(last), Some("policy")) => last != "details" && is_listed(DOCUMENT_WORDS, last),
+        (Some("policy" | "policies"), Some(qualifier)) => has_word(POLICY_QUALIFIERS, qualifier),
+        (Some(last), Some("policy")) => last != "details" && has_word(DOCUMENT_WORDS, last),
         _ => false,
     }
 }
 
 fn is_network_rule(resource_type: &str, path: &str) -> bool {
-    let is_firewall = FIREWALL_NAMES.split(' ').any(|name| resource_type.contains(name) || path.starts_with(name));
-    is_firewall && path.split(['.', '[', '_']).any(|word| is_listed(TRAFFIC_WORDS, word))
-        || ADDRESS_LISTS.iter().any(|name| path.contains(name))
-}
-
-fn is_listed(words: &str, word: &str) -> bool {
-    words.split(' ').any(|listed| listed == word)
+    let is_firewall =
+        has_part(resource_type, &FIREWALL_NAMES) || FIREWALL_NAMES.iter().any(|name| path.starts_with(name));
+    is_firewall && path.split(['.', '[', '_']).any(|word| has_word(TRAFFIC_WORDS, word))
+        || has_part(path, &ADDRESS_LISTS)
 }

@@ -4,6 +4,7 @@ use std::borrow::Cow;
 use std::collections::HashSet;
 use std::sync::LazyLock;
 
+use plangate_base::words::has_part;
 use plangate_plan::json::key_order;
 use plangate_plan::mask::Mask;
 use plangate_plan::value::Value;
@@ -210,7 +211,7 @@ fn matches(name: &str, words: &[&str], parts: &[&str]) -> bool {
     let name =
         if name.bytes().any(|b| b.is_ascii_uppercase() || !b.is_ascii()) { snake_case(name) } else { name.into() };
     let is_listed = |word: &str| words.binary_search_by(|listed| key_order(listed, word)).is_ok();
-    name.split(|c: char| !c.is_alphanumeric()).any(is_listed) || parts.iter().any(|part| name.contains(part))
+    name.split(|c: char| !c.is_alphanumeric()).any(is_listed) || has_part(&name, parts)
 }
 
 /// Converts camel case: `assumeRole` becomes `assume_role`.
@@ -232,7 +233,7 @@ pub(super) fn access_changes(
     after: Option<&Value<'_>>,
     unknown: &Mask<'_>,
 ) -> bool {
-    if before == after && unknown.is_clear() {
+    if unknown.is_clear() && (before == after || is_unset(before) && is_unset(after)) {
         return false;
     }
     if is_access_attribute(key) {

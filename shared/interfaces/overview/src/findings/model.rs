@@ -358,11 +358,11 @@ impl Finding {
         if findings.len() == 1 {
             return findings.pop();
         }
-        let resources = distinct(findings.iter().flat_map(|finding| finding.resources.iter().cloned()));
-        let reasons = distinct(findings.iter().flat_map(|finding| finding.reasons.iter().cloned()));
-        let settings = distinct(findings.iter().flat_map(|finding| finding.settings.iter().cloned()));
+        let resources = distinct(findings.iter().flat_map(|finding| &finding.resources)).into_iter().cloned().collect();
+        let reasons = distinct(findings.iter().flat_map(|finding| &finding.reasons)).into_iter().cloned().collect();
+        let settings = distinct(findings.iter().flat_map(|finding| &finding.settings)).into_iter().cloned().collect();
         let grades = findings.iter().flat_map(|finding| finding.grades.iter().copied()).collect();
-        let subjects = distinct(findings.iter().flat_map(|finding| finding.subjects.iter().cloned()));
+        let subjects = distinct(findings.iter().flat_map(|finding| &finding.subjects)).into_iter().cloned().collect();
         let is_vague = findings.iter().all(|finding| finding.is_vague);
         let is_over_budget = findings.iter().any(|finding| finding.is_over_budget);
         let ids = findings.iter().flat_map(|finding| finding.ids.iter().cloned()).collect();

@@ -33,7 +33,7 @@ pub(super) fn reveals_only_metadata(action: &str) -> bool {
 }
 
 fn is_listed(entries: &str, name: &str) -> bool {
-    entries.split_whitespace().any(|entry| match entry.strip_suffix('*') {
+    entries.split_ascii_whitespace().any(|entry| match entry.strip_suffix('*') {
         Some(prefix) => starts_with(name, prefix),
         None => entry.eq_ignore_ascii_case(name),
     })

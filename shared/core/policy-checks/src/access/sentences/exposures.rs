@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use plangate_base::words::has_word;
 use plangate_findings::{Severity, code};
 use plangate_plan::actions::Actions;
 use plangate_plan::value::Value;
@@ -105,6 +106,10 @@ fn exposure(kind: &str, path: &[&str], value: &str, former: &BTreeSet<&str>) -> 
     let is_off = |text: &str| has_word("false disabled off none", &text.to_lowercase());
     let words = |name: &str| Vec::from_iter(name.split('_').map(str::to_lowercase));
     let own = words(path.last()?);
+    let chooses_audience = own.iter().any(|word| has_word(AUDIENCES, word));
+    if !chooses_audience && !is_on(value) && !is_off(value) {
+        return None;
+    }
 
     // `authentication { enabled = false }` is a switch for its block.
     let mut names = path.iter().rev().take(2).map(|name| words(name));
@@ -117,7 +122,6 @@ fn exposure(kind: &str, path: &[&str], value: &str, former: &BTreeSet<&str>) -> 
     let (goes_on, goes_off) = (is_on(value), is_off(value) && was_set);
     let (opens, ends) = if is_negated { (goes_off, goes_on && !former.is_empty()) } else { (goes_on, goes_off) };
 
-    let chooses_audience = own.iter().any(|word| has_word(AUDIENCES, word));
     let was_private = former.iter().any(|text| has_word("private internal", &text.to_lowercase()));
     Some(match subject.as_deref().unwrap_or_default() {
         "public" | "publicly" if opens => Exposure::Public,
@@ -147,10 +151,6 @@ fn admits_only_some(values: &Values<'_>) -> bool {
     let texts = values.iter().filter(|(path, _)| is_list(path)).flat_map(|(_, texts)| texts);
     let ranges = Vec::from_iter(texts.filter_map(|text| AddressRange::parse(text)));
     !ranges.is_empty() && !ranges.iter().any(AddressRange::is_vast)
-}
-
-fn has_word(words: &str, word: &str) -> bool {
-    words.split_whitespace().any(|listed| listed == word)
 }
 
 /// The values of one attribute, or of all that can affect access. Tags and labels are no settings.
