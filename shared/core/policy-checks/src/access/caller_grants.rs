@@ -2,6 +2,7 @@
 //! fails. A grant that names the role is meant, and remains a finding.
 
 use std::cell::OnceCell;
+use std::collections::HashMap;
 
 use plangate_plan::actions::Actions;
 use plangate_plan::address::{block_of_address, type_of_address};
@@ -22,8 +23,10 @@ pub(super) struct CallerGrants<'m, 'd> {
     document: &'m PlanDocument<'d>,
     roles: CallerRoles,
     graph: OnceCell<InputGraph>,
-    /// Searching the whole configuration for each grant would take quadratic time.
+    /// Whether only the data source names the role in the plan JSON.
     is_only_source: OnceCell<bool>,
+    /// Whether all policies that are made of a document had the role before: by its address, or without a graph by its module.
+    had_role: OnceCell<HashMap<String, bool>>,
 }
 
 impl<'m, 'd> CallerGrants<'m, 'd> {
@@ -33,6 +36,7 @@ impl<'m, 'd> CallerGrants<'m, 'd> {
             roles: CallerRoles::from_plan(document),
             graph: OnceCell::new(),
             is_only_source: OnceCell::new(),
+            had_role: OnceCell::new(),
         }
     }
 
@@ -78,30 +82,35 @@ impl<'m, 'd> CallerGrants<'m, 'd> {
 
     /// A document that waits for the apply has no former value, but the policies that are made of it have.
     fn is_document_new(&self, document: &Row<'_>) -> bool {
-        let module = |row: &Row<'_>| {
-            block_of_address(&row.address)
-                .rsplit_once(row.kind.as_ref())
-                .map(|(module, _)| module.trim_end_matches("data.").to_owned())
-        };
-        let is_document =
-            |input: &Input| matches!(input, Input::Attribute { address, .. } if *address == document.address);
-        let mut had_role = Vec::new();
+        let key = if self.graph().nodes.is_empty() { module_of(document) } else { document.address.to_string() };
+        self.had_role.get_or_init(|| self.find_who_had_role()).get(&key) != Some(&true)
+    }
+
+    fn find_who_had_role(&self) -> HashMap<String, bool> {
+        let mut had_role = HashMap::new();
         for row in self.document.planned().rows.iter().filter(|row| !row.actions.only_reads()) {
             for (name, _) in
                 row.unknown().keys().iter().filter(|(name, mask)| name.contains("polic") && !mask.is_clear())
             {
-                let is_made_of_it = match self.node(row, name) {
-                    Some(node) => self.graph().sources_of(node).into_iter().any(is_document),
-                    None => self.graph().nodes.is_empty() && module(row) == module(document),
-                };
-                if is_made_of_it {
-                    had_role.push(
-                        row.excerpt(|one| one == name).before.is_some_and(|before| self.is_named(before.get(name))),
-                    );
+                let mut documents = Vec::new();
+                if let Some(node) = self.node(row, name) {
+                    for input in self.graph().sources_of(node) {
+                        if let Input::Attribute { address, .. } = input {
+                            documents.push(address.clone());
+                        }
+                    }
+                } else if self.graph().nodes.is_empty() {
+                    documents.push(module_of(row));
+                }
+
+                let before = row.excerpt(|one| one == name).before;
+                let is_named = before.is_some_and(|before| self.is_named(before.get(name)));
+                for document in documents {
+                    *had_role.entry(document).or_insert(true) &= is_named;
                 }
             }
         }
-        had_role.is_empty() || had_role.contains(&false)
+        had_role
     }
 
     fn node(&self, row: &Row<'_>, name: &str) -> Option<usize> {
@@ -145,6 +154,13 @@ impl<'m, 'd> CallerGrants<'m, 'd> {
         };
         reads_caller(node) && !graph.sources_of(node).into_iter().any(names_role)
     }
+}
+
+/// The module of a resource without instance keys, with a point at its end.
+fn module_of(row: &Row<'_>) -> String {
+    let block = block_of_address(&row.address);
+    let module = block.rsplit_once(row.kind.as_ref()).map_or("", |(module, _)| module);
+    module.trim_end_matches("data.").to_owned()
 }
 
 fn is_callers_arn(input: &Input) -> bool {

@@ -55,7 +55,7 @@ pub(super) fn describe<'a>(
     parts.extend(described.iter().map(|record| plan.record_part(record, judged)));
     // "Encryption will end" says more than "will be destroyed".
     let says_little = |part: &Part<'_>| !part.draft.finding.is_recorded() && part.draft.details.is_empty();
-    parts.sort_by_key(|part| {
+    parts.sort_by_cached_key(|part| {
         (part.draft.finding.is_vague, part.is_implied, part.draft.finding.severity.sort_key(), says_little(part))
     });
 
@@ -69,7 +69,7 @@ pub(super) fn describe<'a>(
     headlines::join_verification(&mut findings, records);
     headlines::join_first_apply(&mut findings);
     add_users(&mut findings, users.iter().map(|record| plan.record_part(record, judged).draft));
-    findings.sort_by_key(|one| one.finding.severity.sort_key());
+    findings.sort_by_cached_key(|one| one.finding.severity.sort_key());
     findings
 }
 
