@@ -65,7 +65,8 @@ fn read_address<'p>(change: &mut Reader<'p>) -> ReadResult<Cow<'p, str>> {
 /// An id changes with anything that the review shows of the finding's resources, and with nothing else: it has no wording, and no secret.
 /// A finding without a resource depends on the whole plan. `review_name` tells apart the reviews of a pipeline whose plans have equal names.
 pub(crate) fn identify(summary: &mut PlanSummary<'_>, plan: &JudgedPlan, review_name: &str) {
-    let JudgedPlan { projection, checks, completion, fingerprints, .. } = plan;
+    let JudgedPlan { projection, checks, assessment, fingerprints, .. } = plan;
+    let completion = &assessment.predicted;
     if summary.findings().next().is_none() && summary.unreviewable.is_empty() {
         return;
     }
@@ -130,7 +131,7 @@ pub(crate) fn accept(summaries: &mut [PlanSummary<'_>], plans: &[JudgedPlan], ac
             };
             // The id would stay the same while the value changes.
             let is_uncovered = |one: &Subject| {
-                plan.completion.hides_access_of(&one.address)
+                plan.assessment.predicted.hides_access_of(&one.address)
                     || unreviewable.get(&one.address).is_some_and(|change| change.id.is_none())
             };
             if finding.subjects.iter().any(is_uncovered) {

@@ -13,7 +13,7 @@ use plangate_files::FileError;
 use plangate_files::policy_file::read_policy;
 use plangate_files::text_file::read_text;
 use plangate_findings::{FindingCode, FindingRecord};
-use plangate_overview::{Judged, PlanSummary, ReviewSummary};
+use plangate_overview::{PlanSummary, ReviewSummary};
 use plangate_policy::never_applies;
 use plangate_policy_checks::forbid::recorded_matches;
 use plangate_policy_checks::prices::{MAX_PRICE_FILE_BYTES, Prices};
@@ -89,7 +89,8 @@ fn review(arguments: &ReviewArguments, wants_json: bool) -> Result<ReviewExit, F
         errors.extend(why_incomplete(plan, &summary).map(|why| FileError::invalid(&plan.path, why)));
         summaries.push(summary);
     }
-    let forbidden = Vec::from_iter(plans.iter().flat_map(|plan| &plan.forbid).filter(|entry| entry.is_blocking()));
+    let forbidden =
+        Vec::from_iter(plans.iter().flat_map(|plan| &plan.assessment.forbid).filter(|entry| entry.is_blocking()));
     if errors.is_empty() && forbidden.is_empty() {
         acceptance::accept(&mut summaries, &plans, &arguments.accepted)
             .iter()
@@ -186,20 +187,9 @@ fn judge_all(judge: &Judge, inputs: &[LoadedInput], errors: &mut Vec<FileError>)
 }
 
 fn summarize<'a>(judge: &Judge, plan: &'a JudgedPlan, view: &'a RedactedPlanView<'a>, name: &str) -> PlanSummary<'a> {
-    let judged = Judged {
-        limits: Some(judge.policy.limits()),
-        change: Some(view),
-        bytes: Some(plan.projection.len() as u64),
-        account: plan.account.as_deref(),
-        gaps: Some(&plan.gaps),
-        hidden: Some(&plan.hidden),
-        completion: Some(&plan.completion),
-        supplement: Some(&plan.supplement),
-    };
-
     let rules = || if plan.has_ignored_files { Vec::new() } else { judge.accepted(plan, view) };
-    let mut summary = PlanSummary::new(name, view, &plan.records, &plan.redactions, judged, &plan.severities, rules);
-    summary.judgement.cost.clone_from(&plan.cost);
+    let mut summary =
+        PlanSummary::new(name, view, &plan.records, &plan.redactions, &plan.assessment, &plan.severities, rules);
     summary.is_routine &= !plan.has_ignored_files;
     summary.locate(|address, path| plan.sources.locate(address, path), source_map::files_url().as_deref());
     for finding in summary.findings_mut() {
@@ -208,7 +198,7 @@ fn summarize<'a>(judge: &Judge, plan: &'a JudgedPlan, view: &'a RedactedPlanView
         rule_messages::add_to(finding, &plan.custom_rules, &plan.records);
     }
 
-    summary.facts.extend(plan.forbid.iter().map(Into::into));
+    summary.facts.extend(plan.assessment.forbid.iter().map(Into::into));
     summary.facts.extend(plan.facts.iter().cloned());
     summary
 }

@@ -4,9 +4,9 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use plangate_base::digest::Digest;
 use plangate_bundle::WorkingDirectory;
-use plangate_policy_checks::predictions::{EvaluatedPlan, PredictedPlan};
 use plangate_policy_checks::unknown_values::UnknownValues;
 use plangate_policy_checks::unset_values::{has_unreviewable_part, is_left_unset};
+use plangate_policy_checks::{Assessment, ParsedPlan};
 use plangate_predictions::{Sources, fingerprints};
 use plangate_redacted_plan::Shown;
 use plangate_secrets::{DeclaredSecrets, RedactionPolicy};
@@ -18,29 +18,29 @@ const MAX_VALUES: usize = 200;
 pub(crate) type Fingerprints = BTreeMap<String, Vec<Digest>>;
 
 pub(crate) fn of_unknown_values(
-    plan: EvaluatedPlan<'_>,
-    completion: &PredictedPlan,
+    plan: ParsedPlan<'_>,
+    assessment: &Assessment,
     directory: &WorkingDirectory,
     redactions: &RedactionPolicy,
 ) -> Fingerprints {
     // A redacted instance key is a secret.
     let view = plan
-        .projection
+        .redacted
         .partial_view(|one| one.attributes.iter().any(|part| part.after == Some(Shown::Unknown)).then_some(one));
-    let Some(view) = view.ok().filter(|_| !plan.projection.hides_instance_keys()) else { return Fingerprints::new() };
-    let view = view.with_expected(&completion.expected);
+    let Some(view) = view.ok().filter(|_| !plan.redacted.hides_instance_keys()) else { return Fingerprints::new() };
+    let view = view.with_expected(&assessment.predicted.expected);
 
     let definitions = UnknownValues::from_plan(&view).unreviewable;
     let mut addresses = BTreeSet::from_iter(definitions.iter().map(|one| one.location.address.as_str()));
-    let described = plan.findings.iter().filter(|one| one.reason.is_described() && !one.reason.is_breakage());
+    let described = assessment.findings.iter().filter(|one| one.reason.is_described() && !one.reason.is_breakage());
     addresses.extend(described.filter_map(|one| one.address.as_deref()));
+    let gaps = assessment.gaps.as_ref();
     let mut places = BTreeSet::new();
     for resource in view.resources.iter().filter(|one| addresses.contains(&*one.address)) {
         let unknown =
             resource.attributes.iter().filter(|part| part.after == Some(Shown::Unknown)).map(|part| part.name());
-        let open = unknown.filter(|name| {
-            !is_left_unset(resource, name, plan.gaps) && has_unreviewable_part(resource, Some(name), plan.gaps)
-        });
+        let open = unknown
+            .filter(|name| !is_left_unset(resource, name, gaps) && has_unreviewable_part(resource, Some(name), gaps));
         places.extend(open.map(|name| (&*resource.address, name)));
     }
     if places.is_empty() || places.len() > MAX_VALUES {
@@ -49,7 +49,7 @@ pub(crate) fn of_unknown_values(
 
     let places = Vec::from_iter(places);
     let (modules, files) = (directory.definitions(), directory.to_configuration(redactions.secret_variables.clone()));
-    let secrets = plan.projection.secrets();
+    let secrets = plan.redacted.secrets();
     let declared = &DeclaredSecrets::from_plan(&files, redactions, plan.document, &secrets);
     let sources = Sources { plan: plan.document, modules: &modules, files: &files, secrets: &secrets, declared };
     let mut by_address = BTreeMap::<&str, Vec<Option<Digest>>>::new();

@@ -8,18 +8,14 @@ use plangate_auto_approval::routine;
 use plangate_auto_approval::rules::Acceptance;
 use plangate_bundle::WorkingDirectory;
 use plangate_files::FileError;
-use plangate_findings::{Detail, Finding, FindingCode, FindingRecord, ForbidMatch, filter_path};
-use plangate_overview::{Fact, FactKind, Judged, KnownSeverity, UnreviewableWarning, Weight, redaction_notes};
+use plangate_findings::{Detail, FindingCode, FindingRecord, ForbidMatch, filter_path};
+use plangate_overview::{Fact, FactKind, KnownSeverity, UnreviewableWarning, Weight, redaction_notes};
 use plangate_plan::document::PlanDocument;
 use plangate_plan::provider_target::{ProviderTarget, Setting};
 use plangate_policy::{MaxChanges, Policy};
-use plangate_policy_checks::cost::{self, CostEstimate};
-use plangate_policy_checks::index::IndexSupplement;
-use plangate_policy_checks::predictions::{EvaluatedPlan, PredictedPlan};
 use plangate_policy_checks::prices::Prices;
-use plangate_policy_checks::unset_values::ConfigurationGaps;
 use plangate_policy_checks::users::PlanUsage;
-use plangate_policy_checks::{GuardContext, HiddenValues, PolicyChecks, providers};
+use plangate_policy_checks::{Assessment, NoRuleEngine, OfflineContext, ParsedPlan, judge_offline, providers};
 use plangate_records::rule_sets::NamedSet;
 use plangate_redacted_plan::{RedactedPlan, RedactedPlanView, own_account};
 use plangate_rego::{ExplainingEngine, Explanation, Sandbox};
@@ -57,20 +53,15 @@ pub(crate) struct JudgedPlan {
     /// As in [`PlanJson`].
     pub(crate) number: Option<usize>,
     pub(crate) projection: Vec<u8>,
+    pub(crate) assessment: Assessment,
+    /// Those of the assessment, and those that a guess has hidden or that other plans lead to.
     pub(crate) records: Vec<FindingRecord>,
-    pub(crate) forbid: Vec<ForbidMatch>,
     pub(crate) severities: Vec<KnownSeverity>,
     pub(crate) redactions: Vec<RedactionNote>,
-    pub(crate) account: Option<String>,
     /// The account for the rule sets, as `reviewer try` infers it.
     rules_account: Option<String>,
     /// Such files can have what plan JSON leaves out, so nothing is routine.
     pub(crate) has_ignored_files: bool,
-    pub(crate) gaps: ConfigurationGaps,
-    pub(crate) hidden: HiddenValues,
-    pub(crate) completion: PredictedPlan,
-    pub(crate) cost: Option<CostEstimate>,
-    pub(crate) supplement: IndexSupplement,
     /// For the unreviewable values whose sources are known, by their addresses and attributes.
     pub(crate) fingerprints: Fingerprints,
     pub(crate) facts: Vec<Fact>,
@@ -84,8 +75,9 @@ pub(crate) struct JudgedPlan {
 impl JudgedPlan {
     /// Adds the matches that are new, or more severe.
     pub(crate) fn add_forbid(&mut self, mut matches: Vec<ForbidMatch>) {
-        matches.retain(|new| !self.forbid.iter().any(|old| old.name == new.name && old.effect <= new.effect));
-        self.forbid.extend(matches);
+        let forbid = &mut self.assessment.forbid;
+        matches.retain(|new| !forbid.iter().any(|old| old.name == new.name && old.effect <= new.effect));
+        forbid.extend(matches);
     }
 
     fn add_unguessed(&mut self, result: UnguessedResult) {
@@ -95,7 +87,7 @@ impl JudgedPlan {
             certain.map(|one| FindingRecord { path: filter_path(one.path.as_deref(), |_| false), ..one.clone() });
         let mut known = BTreeSet::from_iter(without_path.chain(self.records.iter().cloned()));
         self.records.extend(result.records.into_iter().filter(|record| known.insert(record.clone())));
-        self.hidden.add_guessed_credentials(result.guessed_credentials);
+        self.assessment.hidden.add_guessed_credentials(result.guessed_credentials);
         self.severities = result.severities;
         self.objects = result.objects;
         self.add_forbid(result.forbid);
@@ -145,14 +137,13 @@ impl Judge {
         });
 
         let account = account.or_else(|| only_account(&targets));
-        let context = GuardContext {
-            account: account.clone(),
-            is_standalone: true,
-            prices: self.prices.clone(),
-            ..GuardContext::default()
-        };
+        let context = OfflineContext { account: account.clone(), prices: self.prices.clone() };
         let engine = ExplainingEngine::default();
-        let outcome = PolicyChecks::evaluate_with(&engine, Ok(&plan), Some(&projection), &self.policy, &context);
+        let parsed = ParsedPlan { document: &plan, redacted: &projection };
+        let mut assessment = judge_offline(&engine, parsed, &self.policy, context);
+        if !self.has_own_policy {
+            assessment.findings.retain(|finding| finding.reason != FindingCode::ProjectionOverBudget);
+        }
 
         let has_files = self.has_configuration_flag || json.configuration.as_deref().is_some_and(configuration::is_in);
         let mut facts =
@@ -161,7 +152,7 @@ impl Judge {
             let text = "The configuration files are newer than the plan, so nothing is predicted. If they are the files that were planned, pass `--configuration DIRECTORY`";
             facts.push(Fact::new("note", text, Weight::Notice).with_kind(FactKind::Limitation));
         }
-        facts.extend(Fact::from_rule_warnings(outcome.rule_warnings()));
+        facts.extend(Fact::from_rule_warnings(&assessment.rule_warnings));
         facts.extend(self.target_facts(&providers::targets_in_use(&targets, &plan, &projection)));
 
         // The notes would call a guess "marked as sensitive".
@@ -169,19 +160,14 @@ impl Judge {
         // A value can equal another plan's output by chance, as `0.0.0.0/0` does.
         let may_hide_output = !plan.foreign_outputs().is_empty() && !projection.redacted_changes().is_empty();
         let unguessed = if may_hide_output || redaction.gap.is_some() || redaction.secrets.has_unchecked_outputs {
-            Some(self.judge_unguessed(json, directory.as_ref(), is_outdated, &context, &projection)?)
+            Some(self.judge_unguessed(json, directory.as_ref(), is_outdated, account.clone(), &projection)?)
         } else {
             None
         };
 
-        let gaps = ConfigurationGaps::new(&plan, &projection);
-        let (document, findings, policy) = (&plan, outcome.findings(), &self.policy);
-        let evaluated =
-            EvaluatedPlan { document, projection: &projection, findings, policy, context: &context, gaps: Some(&gaps) };
-        let completion = PredictedPlan::new(evaluated);
         let files = directory.as_ref().filter(|_| redaction.has_all_files);
         let fingerprints =
-            files.map(|files| fingerprints::of_unknown_values(evaluated, &completion, files, &self.redactions));
+            files.map(|files| fingerprints::of_unknown_values(parsed, &assessment, files, &self.redactions));
 
         let usage =
             self.has_several_plans.then(|| PlanUsage::new(&plan, &projection, &self.policy, account.as_deref()));
@@ -190,31 +176,22 @@ impl Judge {
             number: json.number,
             custom_rules: engine.into_explanation().redacted(|text| projection.redact_message(text)),
             checks: self.failed_checks(json, &plan, directory.as_ref(), &redaction),
-            records: outcome
-                .findings()
-                .iter()
-                .filter(|finding| self.applies(finding))
-                .map(FindingRecord::with_whole_address)
-                .collect(),
-            forbid: outcome.forbid().to_vec(),
+            records: assessment.records(),
+            assessment,
             severities: Vec::new(),
             rules_account: unredacted_account.or_else(|| own_account::from_plan(&plan, &projection.view().ok()?)),
             has_ignored_files: why_ignored.is_some(),
-            gaps,
-            completion,
-            cost: self.prices.as_ref().map(|prices| cost::estimate(&plan, &projection, &self.redactions, prices)),
-            supplement: IndexSupplement::new(&plan, &projection, &self.redactions),
             fingerprints: fingerprints.unwrap_or_default(),
-            hidden: HiddenValues::new(&plan, &projection, &self.redactions, outcome.findings(), account.as_deref()),
             redactions: redaction_notes(&projection, &plan, &self.redactions, note_count),
             projection: projection.into_bytes(),
-            account,
             facts,
             objects: objects.unwrap_or_default(),
             usage: usage.unwrap_or_default(),
             sources: directory.as_ref().map(SourceMap::new).unwrap_or_default(),
         };
-        unguessed.into_iter().for_each(|result| judged.add_unguessed(result));
+        if let Some(result) = unguessed {
+            judged.add_unguessed(result);
+        }
         Ok(judged)
     }
 
@@ -250,7 +227,7 @@ impl Judge {
         json: &PlanJson,
         directory: Option<&WorkingDirectory>,
         is_outdated: bool,
-        context: &GuardContext,
+        account: Option<String>,
         displayed: &RedactedPlan,
     ) -> Result<UnguessedResult, FileError> {
         let mut plan = PlanDocument::parse_untrusted(&json.bytes).map_err(|error| json.explain(&error))?;
@@ -259,8 +236,8 @@ impl Judge {
         let projection = RedactedPlan::new(&redaction.secrets.search, &plan, &self.redactions);
 
         let policy = Policy { own_rules: None, max_monthly_increase: None, ..self.policy.clone() };
-        let outcome = PolicyChecks::evaluate(Ok(&plan), Some(&projection), &policy, context);
-        let records = Vec::from_iter(outcome.findings().iter().map(FindingRecord::with_whole_address));
+        let parsed = ParsedPlan { document: &plan, redacted: &projection };
+        let assessment = judge_offline(&NoRuleEngine, parsed, &policy, OfflineContext { account, prices: None });
 
         let account = plan.account().filter(|id| !redaction.secrets.search.is_in(id));
         let objects = self
@@ -269,18 +246,7 @@ impl Judge {
 
         let [view, displayed] =
             [&projection, displayed].map(|one| one.view().map_err(|error| FileError::invalid(&json.path, error)));
-        let gaps = Some(&ConfigurationGaps::new(&plan, &projection));
-        let account = context.account.as_deref();
-        let hidden = Some(&HiddenValues::new(&plan, &projection, &self.redactions, outcome.findings(), account));
-        let (document, projection, findings) = (&plan, &projection, outcome.findings());
-        let completion =
-            Some(&PredictedPlan::new(EvaluatedPlan { document, projection, findings, policy: &policy, context, gaps }));
-        let judged = Judged { change: Some(&view?), account, gaps, hidden, completion, ..Judged::default() };
-        Ok(UnguessedResult::new(&records, outcome.forbid(), objects.unwrap_or_default(), &judged, &displayed?))
-    }
-
-    fn applies(&self, finding: &Finding) -> bool {
-        self.has_own_policy || finding.reason != FindingCode::ProjectionOverBudget
+        Ok(UnguessedResult::new(&assessment, objects.unwrap_or_default(), &view?, &displayed?))
     }
 
     /// Names the accounts and regions that the plan reveals.

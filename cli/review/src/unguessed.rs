@@ -8,6 +8,7 @@ use plangate_findings::{Detail, FindingRecord, ForbidMatch, filter_path};
 use plangate_overview::{Judged, KnownSeverity, explain_all};
 use plangate_plan::address::block_of_address;
 use plangate_plan::path::is_name;
+use plangate_policy_checks::Assessment;
 use plangate_redacted_plan::RedactedPlanView;
 
 use crate::overwrites::PlanObjects;
@@ -23,16 +24,16 @@ pub(crate) struct UnguessedResult {
 }
 
 impl UnguessedResult {
-    /// `records` and `forbid` are about the plan in `judged`. `displayed` is the same plan with the guess.
+    /// `assessment` is about `unguessed`. `displayed` is the same plan with the guess.
     pub(crate) fn new(
-        records: &[FindingRecord],
-        forbid: &[ForbidMatch],
+        assessment: &Assessment,
         objects: PlanObjects,
-        judged: &Judged<'_>,
+        unguessed: &RedactedPlanView<'_>,
         displayed: &RedactedPlanView<'_>,
     ) -> Self {
+        let records = assessment.records();
         // The guess can redact instance keys, and keys in a path. Both plans list the same resources.
-        let resources = judged.change.iter().flat_map(|plan| &plan.resources).zip(&displayed.resources);
+        let resources = unguessed.resources.iter().zip(&displayed.resources);
         let addresses: HashMap<_, _> = resources.map(|(one, shown)| (one.address.as_ref(), &shown.address)).collect();
         let address =
             |address: &str| addresses.get(address).map_or_else(|| block_of_address(address), ToString::to_string);
@@ -47,12 +48,11 @@ impl UnguessedResult {
             let own = record.address.as_deref().filter(|own| addresses.contains_key(own) || !own.contains('['))?;
             Some(FindingRecord { reason: record.reason.clone(), address: Some(address(own)), path: path(&record.path) })
         };
-        let guessed =
-            records.iter().filter(|one| judged.hidden.is_some_and(|hidden| hidden.is_guessed_credential(one)));
+        let guessed = records.iter().filter(|one| assessment.hidden.is_guessed_credential(one));
         let guessed_credentials = guessed.filter_map(placed).collect();
 
         let mut severities = Vec::new();
-        for finding in explain_all(records, judged) {
+        for finding in explain_all(&records, &Judged { change: Some(unguessed), assessment }) {
             severities.extend(finding.subjects.iter().map(|subject| KnownSeverity {
                 address: address(&subject.address),
                 path: path(&subject.path),
@@ -62,8 +62,10 @@ impl UnguessedResult {
             }));
         }
 
-        let forbid =
-            forbid.iter().map(|one| ForbidMatch { address: one.address.as_deref().map(address), ..one.clone() });
+        let forbid = assessment
+            .forbid
+            .iter()
+            .map(|one| ForbidMatch { address: one.address.as_deref().map(address), ..one.clone() });
         Self {
             records: records.iter().filter_map(placed).collect(),
             guessed_credentials,

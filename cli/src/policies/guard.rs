@@ -11,9 +11,7 @@ use plangate_plan::provider_target::Setting;
 use plangate_policy::{CustomRules, UNNAMED_RULE, never_applies};
 use plangate_policy_checks::index::WorkspaceIndex;
 use plangate_policy_checks::objects::moved_blocks;
-use plangate_policy_checks::predictions::{EvaluatedPlan, PredictedPlan};
-use plangate_policy_checks::unset_values::ConfigurationGaps;
-use plangate_policy_checks::{Described, GuardContext, HiddenValues, PolicyChecks, describe, providers};
+use plangate_policy_checks::{Described, GuardContext, ParsedPlan, describe, judge, providers};
 use plangate_records::run::approvers::{in_words, missing};
 use plangate_redacted_plan::{Proof, RedactedPlan, RedactedPlanView};
 use plangate_rego::{ExplainingEngine, Explanation};
@@ -43,9 +41,12 @@ pub(crate) fn guard(console: &Console, args: &Guard) -> Result<Exit, CliError> {
     if let Err(error) = &analyzed {
         console.note(&format!("{} {}", console.err_paint.tone(Tone::Bad, "error:"), file.explain(error)));
     }
-    let projection = analyzed.as_ref().ok().map(|(document, search)| RedactedPlan::new(search, document, &redactions));
+    let redacted =
+        analyzed.as_ref().map(|(document, search)| (document, RedactedPlan::new(search, document, &redactions)));
+    let plan = redacted.as_ref().map(|(document, redacted)| ParsedPlan { document, redacted }).map_err(|error| *error);
+    let document = plan.map(|plan| plan.document);
+    let projection = plan.ok().map(|plan| plan.redacted);
     let engine = ExplainingEngine::default();
-    let (document, projection) = (analyzed.as_ref().map(|(document, _)| document), projection.as_ref());
     // Only the control plane knows the last applied run. An unknown role is a finding whatever that was.
     let targets = document.map(|document| providers::targets(document, &redactions, None)).unwrap_or_default();
     let mut provider_findings = providers::findings(&targets, &targets);
@@ -58,37 +59,18 @@ pub(crate) fn guard(console: &Console, args: &Guard) -> Result<Exit, CliError> {
         account: document.ok().and_then(|plan| plan.account().or_else(|| plan.allowed_account())),
         ..GuardContext::default()
     };
-    let outcome = PolicyChecks::evaluate_with(&engine, document, projection, &policy, &context);
+    let (outcome, assessment) = judge(&engine, plan, &policy, &context);
     let record = outcome.record(policy.digest(), policy.own_rules.as_ref().map(CustomRules::digest));
     let view = projection.map(|projection| projection::view(projection.bytes())).transpose()?;
-    let bytes = projection.map(|projection| projection.bytes().len() as u64);
-    let gaps = document.ok().zip(projection).map(|(document, projection)| ConfigurationGaps::new(document, projection));
-    let account = context.account.as_deref();
-    let hidden = document
-        .ok()
-        .zip(projection)
-        .map(|(plan, made)| HiddenValues::new(plan, made, &redactions, outcome.findings(), account));
-    let completion = document.ok().zip(projection).map(|(document, projection)| {
-        let (findings, gaps) = (outcome.findings(), gaps.as_ref());
-        PredictedPlan::new(EvaluatedPlan { document, projection, findings, policy: &policy, context: &context, gaps })
-    });
-    let judged = Judged {
-        limits: Some(policy.limits()),
-        change: view.as_ref(),
-        bytes,
-        account,
-        gaps: gaps.as_ref(),
-        hidden: hidden.as_ref(),
-        completion: completion.as_ref(),
-        supplement: None,
-    };
+    let judged = Judged { change: view.as_ref(), assessment: &assessment };
     let warning = view.as_ref().and_then(UnreviewableWarning::from_plan);
     let notes = record.forbid.iter().map(ToString::to_string).chain(warning.map(|warning| warning.to_note()));
     let warning: String = notes.chain(record.rule_warnings.to_sentences()).map(|note| format!("  {note}\n")).collect();
     let findings = plangate_overview::explain_all(&record.findings, &judged);
     if console.json {
         let approvals = Some(outcome.approvals()).filter(|approvals| !approvals.is_empty());
-        let mut described = describe(&record.findings, judged.change.map(WorkspaceIndex::new).as_ref(), judged.account);
+        let mut described =
+            describe(&record.findings, judged.change.map(WorkspaceIndex::new).as_ref(), context.account.as_deref());
         described.sort_by_key(Described::rank);
         let described = described.into_iter().filter_map(|one| {
             let severity = one.severity();

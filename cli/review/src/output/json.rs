@@ -109,13 +109,13 @@ fn to_plan<'a>(summary: &'a PlanSummary<'_>, plan: &'a JudgedPlan) -> JsonPlan<'
         name: &summary.name,
         file: plan.path.to_string_lossy().into_owned(),
         verdict: match summary.is_routine {
-            _ if plan.forbid.iter().any(ForbidMatch::is_blocking) => Verdict::Forbidden,
+            _ if plan.assessment.forbid.iter().any(ForbidMatch::is_blocking) => Verdict::Forbidden,
             true => Verdict::Routine,
             false => Verdict::NeedsReview,
         },
         changes: json!({ "add": counts.add, "change": counts.change, "destroy": counts.destroy }),
         summary: summary.judgement.what_changes.lines().collect(),
-        cost: plan.cost.as_ref(),
+        cost: plan.assessment.cost.as_ref(),
         has_changes: line.resources.is_none_or(|resources| (resources + line.outputs + line.others).total() > 0),
         unreviewable: !summary.unreviewable.is_empty(),
         unreviewable_changes: Vec::from_iter(summary.unreviewable.iter().map(|(address, change)| {
@@ -131,7 +131,7 @@ fn to_plan<'a>(summary: &'a PlanSummary<'_>, plan: &'a JudgedPlan) -> JsonPlan<'
             .map(|one| json!({ "address": one.address, "path": one.path }))
             .collect(),
         expected: to_expected(summary),
-        forbid: &plan.forbid,
+        forbid: &plan.assessment.forbid,
         records: &plan.records,
         projection: serde_json::from_slice(&plan.projection).ok(),
     }

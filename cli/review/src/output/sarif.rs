@@ -92,7 +92,7 @@ fn annotations<'a>(summary: &'a PlanSummary<'_>, plan: &JudgedPlan) -> Vec<Annot
         );
     }
 
-    for entry in &plan.forbid {
+    for entry in &plan.assessment.forbid {
         let source = entry.address.as_ref().and_then(|address| plan.sources.locate(address, None));
         let severity = if entry.is_blocking() { Severity::Critical } else { Severity::Medium };
         add("policy-forbidden", severity, &entry.to_string(), Vec::from_iter(source), None);

@@ -7,10 +7,10 @@ use plangate_api::{QueueView, RedactedPlanAnswer, RunAnswer, RunView};
 use plangate_base::ids::RunId;
 use plangate_comment::{PullRequestComment, Section, SectionContent, of_pull_request};
 use plangate_findings::FindingRecord;
-use plangate_overview::{Judged, Judgement};
+use plangate_overview::Judgement;
 use plangate_plan::document::PlanDocument;
 use plangate_policy::Policy;
-use plangate_policy_checks::{GuardContext, PolicyChecks};
+use plangate_policy_checks::{Assessment, GuardContext, PolicyChecks};
 use plangate_records::run::lifecycle::Status;
 use plangate_redacted_plan::RedactedPlan;
 use plangate_secrets::RedactionPolicy;
@@ -51,13 +51,14 @@ impl Waiting {
         (stored.object.digest, stored.object.bytes, stored.counts) = (digest, bytes, projection.counts());
         let queue = Some(QueueView { length: 2, ..QueueView::default() });
         let records = Vec::from_iter(outcome.findings().iter().map(FindingRecord::from));
-        let judged = Judged {
+        let assessment = Assessment {
+            findings: outcome.findings().to_vec(),
             limits: Some(policy.limits()),
             bytes: Some(bytes),
-            account: Some(record.own_account()),
-            ..Judged::default()
+            account: Some(record.own_account().to_owned()),
+            ..Assessment::default()
         };
-        let (judgement, _) = Judgement::new(&projection.view().unwrap(), &records, judged, Vec::new);
+        let (judgement, _) = Judgement::new(&projection.view().unwrap(), &assessment, Vec::new);
         let judgement = Some(Box::new(judgement.into_stored(digest, records.into_iter())));
         let view = RunView { judgement, queue, limits: Some(policy.limits()), ..record.into() };
         Self::serving(view, projection)

@@ -20,6 +20,7 @@ use plangate_plan::actions::Actions;
 use plangate_plan::document::PlanDocument;
 use plangate_plan::value::Value;
 use plangate_policy::{AccessWidening, Policy};
+use plangate_secrets::RedactionPolicy;
 
 use crate::access::StepBudget;
 use crate::description::Description;
@@ -43,13 +44,14 @@ pub(super) fn check<'m, 'd>(
     document: &'m PlanDocument<'d>,
     policies: &ResolvedPolicies<'_, 'd>,
     policy: &Policy,
+    redactions: &RedactionPolicy,
     budget: &StepBudget,
     findings: &mut Vec<Finding>,
 ) -> BTreeSet<SubjectKey<'m>> {
     let is_denied = |reason: FindingCode| {
         if reason.is_harm() { policy.deny_harm } else { policy.access_widening == AccessWidening::Deny }
     };
-    let (redactions, budget) = (policy.withhold().unwrap_or_default(), budget.another());
+    let budget = budget.another();
     let (mut tables, mut disabled) = (Tables::default(), BTreeSet::new());
     let new_objects = LazyCell::new(|| new_objects(document));
     for row in document.planned().rows.iter().filter(|row| row.actions.counted().is_some() || row.actions.replaces()) {
@@ -85,8 +87,13 @@ pub(super) fn check<'m, 'd>(
 }
 
 /// Returns the objects that a plan disables. No budget decides that, and the evaluation reports one that is spent.
-pub(super) fn disabled_objects<'m>(document: &'m PlanDocument<'_>, policy: &Policy) -> BTreeSet<SubjectKey<'m>> {
-    StepBudget::run(|budget| check(document, &ResolvedPolicies::default(), policy, budget, &mut Vec::new())).found
+pub(super) fn disabled_objects<'m>(
+    document: &'m PlanDocument<'_>,
+    policy: &Policy,
+    redactions: &RedactionPolicy,
+) -> BTreeSet<SubjectKey<'m>> {
+    StepBudget::run(|budget| check(document, &ResolvedPolicies::default(), policy, redactions, budget, &mut Vec::new()))
+        .found
 }
 
 /// The identities of the resources that the plan creates.

@@ -7,7 +7,7 @@ use plangate_plan::actions::Actions;
 use plangate_plan::document::PlanDocument;
 use plangate_plan::drift::{self, Drifted};
 use plangate_redacted_plan::{Excerpts, RedactedPlan};
-use plangate_secrets::{PlainCredential, RedactionPolicy, plain_credentials};
+use plangate_secrets::{PlainCredential, RedactionPolicy};
 
 use crate::access::StepBudget;
 use crate::consequences::staying_drift;
@@ -24,31 +24,19 @@ pub struct HiddenValues {
 }
 
 impl HiddenValues {
-    /// `findings` are those of `plan`, and `account` is the one in which it acts.
-    pub fn new(
+    /// `findings` and `credentials` are those of `plan`, and `account` is the one in which it acts.
+    pub(crate) fn new(
         plan: &PlanDocument<'_>,
         projection: &RedactedPlan,
         policy: &RedactionPolicy,
         findings: &[Finding],
+        credentials: &[PlainCredential],
         account: Option<&str>,
     ) -> Self {
-        let has = |reason| findings.iter().any(|finding| finding.reason == reason);
         let displayed = |address: &str| projection.addresses().displayed(address).to_owned();
-        let mut values = Self::default();
+        let mut values = Self { guessed_credentials: guessed_credentials(credentials, projection), ..Self::default() };
 
-        if has(FindingCode::CredentialInPlainText) {
-            let record = |one: PlainCredential| {
-                FindingRecord::with_whole_address(&to_finding(PlainCredential {
-                    address: displayed(&one.address),
-                    ..one
-                }))
-            };
-            let (guessed, certain): (Vec<_>, _) =
-                plain_credentials(plan, policy).into_iter().partition(|one| one.is_guess);
-            let [guessed, certain] = [guessed, certain].map(|all| BTreeSet::from_iter(all.into_iter().map(record)));
-            values.guessed_credentials = &guessed - &certain;
-        }
-        if has(FindingCode::DriftPresent) {
+        if findings.iter().any(|finding| finding.reason == FindingCode::DriftPresent) {
             let excerpts = Excerpts::new(plan, policy, projection.secrets());
             let drift = StepBudget::run(|budget| harmful_drift(plan, &excerpts, account, budget));
             values.is_over_budget = drift.is_over_budget;
@@ -78,6 +66,20 @@ impl HiddenValues {
 
 pub(crate) fn to_finding(PlainCredential { address, path, .. }: PlainCredential) -> Finding {
     Finding { detail: path.map(Detail::Attribute), ..Finding::at(FindingCode::CredentialInPlainText, address) }
+}
+
+/// Returns the record of a credential, at its displayed address.
+pub(crate) fn to_record(credential: &PlainCredential, projection: &RedactedPlan) -> FindingRecord {
+    let address = projection.addresses().displayed(&credential.address).to_owned();
+    FindingRecord::with_whole_address(&to_finding(PlainCredential { address, ..credential.clone() }))
+}
+
+/// Returns the records that stand for no credential but those that only a name suggests.
+pub(crate) fn guessed_credentials(all: &[PlainCredential], projection: &RedactedPlan) -> BTreeSet<FindingRecord> {
+    let records = |is_guess: bool| -> BTreeSet<_> {
+        all.iter().filter(|one| one.is_guess == is_guess).map(|one| to_record(one, projection)).collect()
+    };
+    &records(true) - &records(false)
 }
 
 fn harmful_drift<'p, 'd>(

@@ -17,12 +17,14 @@ mod default_region;
 mod describe;
 mod description;
 mod empty_blocks;
+mod evaluation;
 pub mod forbid;
 mod frozen_values;
 mod harm;
 mod hidden_denials;
 mod hidden_values;
 pub mod index;
+mod judge;
 mod metric_writers;
 mod object_name;
 pub mod objects;
@@ -56,16 +58,15 @@ use std::sync::LazyLock;
 
 use plangate_base::digest::Digest;
 use plangate_findings::{
-    Finding, FindingCode, FindingRecord, ForbidMatch, PolicyChecksRecord, RequiredApproval, RuleSetRecord, RuleWarnings,
+    Finding, FindingCode, ForbidMatch, PolicyChecksRecord, RequiredApproval, RuleSetRecord, RuleWarnings,
 };
-use plangate_plan::address::type_of_address;
 use plangate_plan::document::{DocumentError, PlanDocument, Row};
-use plangate_policy::{Policy, useless_patterns};
+use plangate_policy::Policy;
 use plangate_redacted_plan::{Excerpts, RedactedPlan};
-use plangate_secrets::plain_credentials;
+use plangate_secrets::RedactionPolicy;
 
 use crate::access::StepBudget;
-use crate::index::WorkspaceIndex;
+use crate::evaluation::{Evaluation, Purpose};
 use crate::resolved_policies::ResolvedPolicies;
 use crate::selection::Found;
 
@@ -77,6 +78,7 @@ pub use custom_rules::{Denial, NoRuleEngine, RuleEngine, RuleResult};
 pub use describe::{Described, describe};
 pub use description::{ANY_HOLDER, Description};
 pub use hidden_values::HiddenValues;
+pub use judge::{Assessment, OfflineContext, ParsedPlan, judge, judge_offline};
 pub use object_name::ObjectName;
 pub use plan_rules::option_findings;
 pub use plangate_resources::{GuardContext, Installation};
@@ -147,10 +149,20 @@ impl Eligible {
 }
 
 #[derive(Clone, Copy)]
-enum Checks<'e> {
-    All(&'e dyn RuleEngine),
+enum Checks {
+    All,
     /// For a plan with hidden values. Needs, constraints, costs and custom rules are left out, because their results would reveal them.
     OfSeverities,
+}
+
+/// What one pass of the checks reads.
+#[derive(Clone, Copy)]
+struct Pass<'p> {
+    document: &'p PlanDocument<'p>,
+    projection: Option<&'p RedactedPlan>,
+    policy: &'p Policy,
+    redactions: &'p RedactionPolicy,
+    context: &'p GuardContext,
 }
 
 /// The guardrails.
@@ -197,7 +209,7 @@ impl PolicyChecks {
         Self::evaluate_with(&NoRuleEngine, document, projection, policy, context)
     }
 
-    /// Like [`PolicyChecks::evaluate`], with an engine for the custom rules of the policy.
+    /// Like [`PolicyChecks::evaluate`], with an engine for the custom rules of the policy. To show the findings, use [`judge`].
     #[must_use]
     pub fn evaluate_with(
         engine: &dyn RuleEngine,
@@ -206,80 +218,18 @@ impl PolicyChecks {
         policy: &Policy,
         context: &GuardContext,
     ) -> Outcome {
-        Self::evaluate_checks(Checks::All(engine), document, projection, policy, context)
-    }
-
-    fn evaluate_checks(
-        checks: Checks<'_>,
-        document: Result<&PlanDocument<'_>, &DocumentError>,
-        projection: Option<&RedactedPlan>,
-        policy: &Policy,
-        context: &GuardContext,
-    ) -> Outcome {
-        let shown = projection;
-        let projection = shown.map(RedactedPlan::for_checks);
-        let mut findings = context.provider_findings.clone();
-        findings.extend(context.history_findings.iter().cloned());
-        if context.manages_gate {
-            findings.push(Finding::plan(FindingCode::ManagesGate));
-        }
-        let mut caller_grants = Vec::new();
-        match document {
-            Ok(document) => {
-                let checked = StepBudget::run(|budget| {
-                    caller_grants =
-                        check_document(checks, document, projection, policy, context, budget, &mut findings);
-                });
-                findings.extend(checked.is_over_budget.then(over_budget));
-            }
-            Err(error) => findings.push(Finding::plan(match error {
-                DocumentError::Unparseable { .. } | DocumentError::NameTooLong { .. } => FindingCode::PlanUnparseable,
-                DocumentError::FormatUnsupported => FindingCode::PlanFormatUnsupported,
-                DocumentError::Errored => FindingCode::PlanErrored,
-                DocumentError::Inconsistent => FindingCode::PlanInconsistent,
-            })),
-        }
-        let useless = useless_patterns(policy).into_iter();
-        findings.extend(useless.map(|one| Finding::plan(FindingCode::PolicyPatternUseless).attribute(&one.field)));
-        if policy.validate().is_err() || projection.is_none() && document.is_ok() {
-            findings.push(Finding::plan(FindingCode::GuardrailError));
-        }
-        let mut rule_warnings = RuleWarnings::default();
-        let size = projection.map_or(0, |projection| projection.bytes().len());
-        if u64::try_from(size).is_ok_and(|size| size > policy.projection_budget_bytes) {
-            // A projection over budget is not given to the custom rules either.
-            findings.push(Finding::plan(FindingCode::ProjectionOverBudget));
-        } else if let (Checks::All(engine), Some(rules), Ok(document), Some(projection)) =
-            (checks, &policy.own_rules, document, shown)
-        {
-            rule_warnings = custom_rules::check(engine, rules, document, projection, &mut findings);
-        }
-        if context.is_standalone {
-            findings.retain(|finding| !needs_installation(finding, policy));
-        }
-        if findings.is_empty() {
-            let warnings = forbid::matches(policy, rows(document.ok()), &[], projection);
-            return Outcome::Eligible(Eligible { policy: policy.digest(), warnings, rule_warnings });
-        }
-        let mut outcome = ineligible(checks, &findings, rule_warnings, document.ok(), projection, policy, context);
-        // Without an installation, the caller is whoever applies.
-        if let (Outcome::Ineligible { forbid, .. }, false) = (&mut outcome, context.is_standalone) {
-            forbid.splice(..0, forbid::of_caller_grants(policy, &caller_grants, projection));
-        }
-        outcome
+        Evaluation { purpose: Purpose::Gate, engine, document, shown: projection, policy, context }.run().outcome
     }
 }
 
 /// Adds the findings of the built-in checks that read the plan. Returns the rows that newly grant access to its caller.
-fn check_document<'m, 'd>(
-    checks: Checks<'_>,
-    document: &'m PlanDocument<'d>,
-    projection: Option<&RedactedPlan>,
-    policy: &Policy,
-    context: &GuardContext,
+fn check_document<'p>(
+    checks: Checks,
+    pass: Pass<'p>,
     budget: &StepBudget,
     findings: &mut Vec<Finding>,
-) -> Vec<&'m Row<'d>> {
+) -> Vec<&'p Row<'p>> {
+    let Pass { document, projection, policy, redactions, context } = pass;
     plan_rules::check(document, policy, context.applied_exec_blocks, findings);
     plangate_resources::check(document, policy, context, findings);
     let mut policies = ResolvedPolicies::of(document, projection);
@@ -287,115 +237,30 @@ fn check_document<'m, 'd>(
         policies.follow_next_versions(document);
     }
     let caller_grants = access::check(document, &policies, policy, context, budget, findings);
-    access::contents::check(document, policy, context.account.as_deref(), findings);
-    let disabled = harm::check(document, &policies, policy, budget, findings);
+    access::contents::check(document, policy, redactions, context.account.as_deref(), findings);
+    let disabled = harm::check(document, &policies, policy, redactions, budget, findings);
     default_region::check(document, findings);
     terragrunt_role::check(document, context.workspace_account.as_deref(), findings);
     permissions::check(document, budget, findings);
     frozen_values::check(document, findings);
     hidden_denials::check(document, findings);
 
-    let redactions = policy.withhold().unwrap_or_default();
     if let Some(projection) = projection {
-        objects::check(document, projection, &redactions, context.workspace_account.as_deref(), findings);
-        let excerpts = Excerpts::new(document, &redactions, projection.secrets());
+        objects::check(document, projection, redactions, context.workspace_account.as_deref(), findings);
+        let excerpts = Excerpts::new(document, redactions, projection.secrets());
         if policy.deny_harm {
             access::losses::check(document, projection, &excerpts, budget, findings);
             metric_writers::check(document, projection, &excerpts, findings);
             users::check(document, projection, &excerpts, &disabled, findings);
         }
-        if let Checks::All(_) = checks {
-            breakage::check(document, projection, &excerpts, &redactions, policy, budget, findings);
+        if let Checks::All = checks {
+            breakage::check(document, projection, &excerpts, redactions, policy, budget, findings);
             if let Some(limit) = policy.max_monthly_increase {
-                cost::check(document, projection, &redactions, context.prices.as_deref(), limit, findings);
+                cost::check(document, projection, redactions, context.prices.as_deref(), limit, findings);
             }
         }
     }
-    findings.extend(plain_credentials(document, &redactions).into_iter().map(hidden_values::to_finding));
     caller_grants
-}
-
-/// Whether a finding makes no sense without an installation.
-fn needs_installation(finding: &Finding, policy: &Policy) -> bool {
-    match finding.reason {
-        FindingCode::TouchesGate => policy.gate_resources.is_empty(),
-        FindingCode::PlanRoleGranted => true,
-        // A run reports only the states that belong to no workspace.
-        FindingCode::ProgramExecution => {
-            finding.address.as_deref().and_then(type_of_address) == Some("terraform_remote_state")
-        }
-        _ => false,
-    }
-}
-
-fn rows<'d, 'a>(document: Option<&'d PlanDocument<'a>>) -> &'d [Row<'a>] {
-    document.map_or(&[], |document| &document.planned().rows)
-}
-
-/// The outcome with these findings, which have the addresses of `document`.
-fn ineligible(
-    checks: Checks<'_>,
-    findings: &[Finding],
-    rule_warnings: RuleWarnings,
-    document: Option<&PlanDocument<'_>>,
-    projection: Option<&RedactedPlan>,
-    policy: &Policy,
-    context: &GuardContext,
-) -> Outcome {
-    // A finding shows no more than the projection: an address may contain a masked string.
-    let displayed = |address: &str| projection.map(|made| made.addresses().displayed(address).to_owned());
-    let shown =
-        findings.iter().map(|one| Finding { address: one.address.as_deref().and_then(displayed), ..one.clone() });
-    let shown: Vec<Finding> = shown.collect();
-
-    let is_graded = !policy.forbid.is_empty() || policy.approvals.iter().any(|rule| !rule.grades.is_empty());
-    // Ranking describes every finding, and only serves a record that must drop some.
-    let is_ranked = !context.is_standalone && PolicyChecksRecord::may_cut(&shown);
-    // A run's record must say if the severities that people will see can be too low.
-    let is_recorded = !context.is_standalone && matches!(checks, Checks::All(_));
-    let needs_consequences =
-        is_ranked || (is_recorded && shown.iter().any(|one| one.reason == FindingCode::DriftPresent));
-    let needs_view =
-        needs_consequences || ((is_graded || is_recorded) && shown.iter().any(|one| one.reason.is_described()));
-    let view = projection.filter(|_| needs_view).and_then(|made| made.view().ok());
-    let records: Vec<FindingRecord> = shown.iter().map(FindingRecord::with_whole_address).collect();
-    let index = view.as_ref().map(WorkspaceIndex::new);
-    let described = describe(&records, index.as_ref(), context.account.as_deref());
-    let consequences = index
-        .as_ref()
-        .filter(|_| needs_consequences)
-        .map(|index| consequences::consequences(index, context.account.as_deref()));
-    let hidden = document.zip(projection).filter(|_| needs_consequences).map(|(document, projection)| {
-        let redactions = policy.withhold().unwrap_or_default();
-        HiddenValues::new(document, projection, &redactions, findings, context.account.as_deref())
-    });
-    let hidden = hidden.unwrap_or_default();
-    let is_over_budget = described.iter().any(|one| one.is_over_budget)
-        || consequences.as_ref().is_some_and(|all| all.is_over_budget)
-        || hidden.is_over_budget;
-    if is_over_budget && !findings.contains(&over_budget()) {
-        let findings = [findings, &[over_budget()]].concat();
-        return ineligible(checks, &findings, rule_warnings, document, projection, policy, context);
-    }
-
-    let ranks = ranking::ranks(&described, &consequences.map(|all| all.found).unwrap_or_default(), &hidden);
-    let has_entries = !(policy.approvals.is_empty() && policy.forbid.is_empty());
-    let found = if has_entries { Found::all(document, findings, &described) } else { Vec::new() };
-    let approvals = approvals::required(policy, &found);
-    let forbid = forbid::matches(policy, rows(document), &found, projection);
-
-    let mut ranked: Vec<(Finding, _)> = shown.into_iter().zip(ranks).collect();
-    ranked.sort_unstable();
-    ranked.dedup_by(|(one, _), (other, _)| one == other);
-    if is_ranked {
-        ranked.sort_by_key(|(_, rank)| *rank);
-    }
-    Outcome::Ineligible {
-        findings: ranked.into_iter().map(|(finding, _)| finding).collect(),
-        approvals,
-        forbid,
-        rule_warnings,
-    }
 }
 
 impl Outcome {

@@ -33,8 +33,6 @@ pub struct GuardContext {
     pub is_run: bool,
     /// The installation that the run belongs to. `None` outside the control plane.
     pub installation: Option<Installation>,
-    /// Whether the plan is reviewed by a team that may have no installation.
-    pub is_standalone: bool,
     /// The result of [`findings`](crate::providers::findings), which needs the last applied run.
     pub provider_findings: Vec<Finding>,
     /// The findings that follow from what the workspace runs at present.

@@ -13,7 +13,6 @@ mod listed_fields;
 mod masks;
 mod selection;
 
-use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};
 
 use plangate_findings::{Finding, FindingCode, FindingRecord, Severity, filter_path};
@@ -25,13 +24,14 @@ use plangate_redacted_plan::{RedactedPlan, RedactedPlanView, Shown};
 use plangate_secrets::{PlainCredential, RedactionPolicy, SecretSearch, plain_credentials};
 
 use self::selection::OpenValues;
+use crate::access::StepBudget;
 use crate::access::definitions::{Definition, DefinitionKind};
 use crate::index::WorkspaceIndex;
 use crate::subject::Resource;
 use crate::unknown_values::UnknownValues;
 use crate::unset_values::{ConfigurationGaps, has_unreviewable_part};
 use crate::withheld::{has_unknown_withheld, reads_withheld};
-use crate::{Checks, GuardContext, PolicyChecks, describe, hidden_values, is_about_access, over_budget};
+use crate::{Checks, GuardContext, Pass, check_document, describe, hidden_values, is_about_access, over_budget};
 
 pub use listed_fields::ListedTexts;
 pub use selection::is_judged;
@@ -44,13 +44,15 @@ type Place = (String, String);
 
 /// A plan that the guardrails have evaluated.
 #[derive(Clone, Copy)]
-pub struct EvaluatedPlan<'e> {
-    pub document: &'e PlanDocument<'e>,
-    pub projection: &'e RedactedPlan,
-    pub findings: &'e [Finding],
-    pub policy: &'e Policy,
-    pub context: &'e GuardContext,
-    pub gaps: Option<&'e ConfigurationGaps>,
+pub(crate) struct EvaluatedPlan<'e> {
+    pub(crate) document: &'e PlanDocument<'e>,
+    pub(crate) projection: &'e RedactedPlan,
+    pub(crate) findings: &'e [Finding],
+    pub(crate) credentials: &'e [PlainCredential],
+    pub(crate) policy: &'e Policy,
+    pub(crate) redactions: &'e RedactionPolicy,
+    pub(crate) context: &'e GuardContext,
+    pub(crate) gaps: Option<&'e ConfigurationGaps>,
 }
 
 /// What the checks say about a record, once they have the values behind it.
@@ -87,7 +89,7 @@ pub struct PredictedPlan {
 
 impl PredictedPlan {
     /// Completes a plan with its [`PlanDocument::predictions`]. An ordinary plan costs no further evaluation.
-    pub fn new(plan: EvaluatedPlan<'_>) -> Self {
+    pub(crate) fn new(plan: EvaluatedPlan<'_>) -> Self {
         let records =
             Vec::from_iter(plan.findings.iter().map(FindingRecord::with_whole_address).filter(is_about_values));
         let predictions = plan.document.predictions();
@@ -105,9 +107,9 @@ impl PredictedPlan {
         let mut completion = Self::default();
         let view = (!wanted.is_empty())
             .then(|| plan.projection.partial_view(|one| wanted.contains(&*one.address).then_some(one)));
-        let (Some(Ok(view)), Ok(redactions)) = (view, plan.policy.withhold()) else { return completion };
+        let Some(Ok(view)) = view else { return completion };
         let useful = completion.select(plan, &OpenValues::new(&view.with_placeholders(), &records, plan.gaps));
-        let (mut hidden, mut omitted) = completion.add_expected(plan, &view, &redactions, &useful, &records);
+        let (mut hidden, mut omitted) = completion.add_expected(plan, &view, &useful, &records);
 
         let records = completion.records(&records);
         let expected = completion.expected.clone();
@@ -117,7 +119,7 @@ impl PredictedPlan {
             completion.hidden = hidden.iter().map(|place| (place.clone(), false)).collect();
             completion.add_grades(plan, &useful, &(&hidden | &omitted), &records);
         }
-        completion.add_credentials(plan, &redactions, &useful);
+        completion.add_credentials(plan, &useful);
         completion
     }
 
@@ -193,7 +195,6 @@ impl PredictedPlan {
         &mut self,
         plan: EvaluatedPlan<'_>,
         view: &RedactedPlanView<'_>,
-        redactions: &RedactionPolicy,
         predictions: &[&Prediction],
         records: &[FindingRecord],
     ) -> (BTreeSet<Place>, BTreeSet<Place>) {
@@ -201,6 +202,7 @@ impl PredictedPlan {
             return Default::default();
         }
         let secrets = plan.projection.secrets();
+        let redactions = plan.redactions;
         let are_withheld = has_unknown_withheld(plan.document, redactions);
         let (mut concealed, mut public, mut secret) = (Vec::new(), BTreeSet::new(), BTreeSet::new());
         for prediction in predictions.iter().copied() {
@@ -242,30 +244,23 @@ impl PredictedPlan {
         }
 
         self.expected = listed.expected;
-        let findings = evaluate(plan, &document, &projection, plan.policy.clone());
+        let findings = check_again(plan, &document, &projection, plan.redactions);
         self.note_budget(findings.contains(&over_budget()));
         self.compare(records, &BTreeSet::from_iter(findings.iter().map(FindingRecord::with_whole_address)), &public);
         (secret, listed.omitted.into_keys().collect())
     }
 
     /// Reports the credentials that the predicted values write in plain text.
-    fn add_credentials(&mut self, plan: EvaluatedPlan<'_>, redactions: &RedactionPolicy, predictions: &[&Prediction]) {
+    fn add_credentials(&mut self, plan: EvaluatedPlan<'_>, predictions: &[&Prediction]) {
         if predictions.is_empty() {
             return;
         }
         let objects = plan.document.complete_objects(predictions.iter().copied());
-        let known = LazyCell::new(|| plain_credentials(plan.document, redactions));
-        let found = plain_credentials(&plan.document.completed(&objects), redactions);
+        let mut found = plain_credentials(&plan.document.completed(&objects), plan.redactions);
+        found.retain(|one| !plan.credentials.contains(one));
 
-        let mut certain = BTreeSet::new();
-        for credential in found.into_iter().filter(|one| !known.contains(one)) {
-            let records = if credential.is_guess { &mut self.guessed_credentials } else { &mut certain };
-            let address = plan.projection.addresses().displayed(&credential.address).to_owned();
-            let finding = hidden_values::to_finding(PlainCredential { address, ..credential });
-            records.insert(FindingRecord::with_whole_address(&finding));
-        }
-        self.guessed_credentials.retain(|record| !certain.contains(record));
-        self.added.extend(certain.into_iter().chain(self.guessed_credentials.iter().cloned()));
+        self.guessed_credentials = hidden_values::guessed_credentials(&found, plan.projection);
+        self.added.extend(found.iter().map(|one| hidden_values::to_record(one, plan.projection)));
     }
 
     fn add_grades(
@@ -283,7 +278,7 @@ impl PredictedPlan {
         let unredacted = RedactedPlan::unredacted(&document);
         let displayed = |address: &str| plan.projection.addresses().displayed(address).to_owned();
         let addresses = BTreeSet::from_iter(places.iter().map(|(address, _)| address));
-        let findings = evaluate(plan, &document, &unredacted, Policy { withhold: Vec::new(), ..plan.policy.clone() });
+        let findings = check_again(plan, &document, &unredacted, &RedactionPolicy::default());
         self.note_budget(findings.contains(&over_budget()));
         let real = findings.iter().map(FindingRecord::with_whole_address).filter(is_about_values);
         let real = Vec::from_iter(
@@ -362,18 +357,22 @@ impl PredictedPlan {
     }
 }
 
-/// Custom rules do not run, because they must get nothing but the redacted plan.
-fn evaluate(
+/// Returns the findings with other values, at the addresses that `projection` displays.
+fn check_again(
     plan: EvaluatedPlan<'_>,
     document: &PlanDocument<'_>,
     projection: &RedactedPlan,
-    policy: Policy,
-) -> Vec<Finding> {
-    let policy = Policy { own_rules: None, approvals: Vec::new(), forbid: Vec::new(), ..policy };
-    let context = GuardContext { provider_findings: Vec::new(), history_findings: Vec::new(), ..plan.context.clone() };
-    PolicyChecks::evaluate_checks(Checks::OfSeverities, Ok(document), Some(projection), &policy, &context)
-        .findings()
-        .to_vec()
+    redactions: &RedactionPolicy,
+) -> BTreeSet<Finding> {
+    let EvaluatedPlan { policy, context, .. } = plan;
+    let pass = Pass { document, projection: Some(projection.for_checks()), policy, redactions, context };
+    let mut findings = Vec::new();
+    if StepBudget::run(|budget| check_document(Checks::OfSeverities, pass, budget, &mut findings)).is_over_budget {
+        findings.push(over_budget());
+    }
+
+    let displayed = |address: &str| projection.addresses().displayed(address).to_owned();
+    findings.into_iter().map(|one| Finding { address: one.address.as_deref().map(displayed), ..one }).collect()
 }
 
 fn is_about_values(record: &FindingRecord) -> bool {

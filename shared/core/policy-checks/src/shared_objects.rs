@@ -29,7 +29,7 @@ pub fn taken_away(
     if !policy.deny_harm {
         return Vec::new();
     }
-    let disabled = harm::disabled_objects(document, policy);
+    let disabled = harm::disabled_objects(document, policy, redactions);
     let is_routine = |row: &Row<'_>| {
         row.actions.replaces() && plangate_catalog::is_disposable(&row.kind)
             || is_planned_revision(row)

@@ -5,7 +5,6 @@ mod hidden_denials;
 mod module_idioms;
 
 use plangate_policy::{AccessWidening, MaxChanges};
-use plangate_secrets::RedactionPolicy;
 
 use super::*;
 

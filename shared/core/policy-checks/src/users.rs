@@ -68,7 +68,7 @@ impl PlanUsage {
         let mut usage = Self { account: account.map(str::to_owned), ..Self::default() };
         let Some(redactions) = policy.withhold().ok().filter(|_| policy.deny_harm) else { return usage };
         let excerpts = Excerpts::new(document, &redactions, projection.secrets());
-        let disabled = harm::disabled_objects(document, policy);
+        let disabled = harm::disabled_objects(document, policy, &redactions);
 
         for row in &document.planned().rows {
             let excerpt = excerpts.row(row, |_| true);

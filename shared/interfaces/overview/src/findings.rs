@@ -60,7 +60,7 @@ impl Explanation {
     fn completed(records: &[FindingRecord], judged: &Judged<'_>) -> Self {
         let Some(planned) = judged.change else { return Self::new(records, judged, &[], None) };
         let (plan, records) = judged.complete(planned, records);
-        let index = WorkspaceIndex::with_predictions(&plan, planned, judged.supplement);
+        let index = WorkspaceIndex::with_predictions(&plan, planned, Some(&judged.assessment.supplement));
         Self::new(&records, &Judged { change: Some(&plan), ..*judged }, &[], Some(&index))
     }
 
@@ -79,9 +79,9 @@ impl Explanation {
             let own = finding.subjects.iter().filter_map(|subject| by_subject.get(&(&subject.address, &subject.path)));
             let own = Vec::from_iter(own.flatten().filter(|one| one.is_breakage == finding.is_breakage()));
             finding.is_over_budget |= own.iter().any(|one| one.is_over_budget);
-            let hidden =
-                judged.hidden.filter(|_| finding.reasons.iter().any(|code| code == FindingCode::DriftPresent.code()));
-            let of_drift = finding.subjects.iter().filter_map(|subject| hidden?.severity_of_drift(&subject.address));
+            let is_drift = finding.reasons.iter().any(|code| code == FindingCode::DriftPresent.code());
+            let drifted = if is_drift { finding.subjects.as_slice() } else { &[] };
+            let of_drift = drifted.iter().filter_map(|one| judged.assessment.hidden.severity_of_drift(&one.address));
             let severity = Severity::highest(own.iter().filter_map(|one| one.severity).chain(of_drift));
             if let Some(severity) = severity.filter(|severity| finding.is_vague || severity.is_above(finding.severity))
             {

@@ -19,6 +19,7 @@ use plangate_base::display::inert;
 use plangate_findings::{ChangeVerdicts, FindingRecord, SeverityCounts};
 use plangate_plan::actions::Actions;
 use plangate_plan::address::is_data_source;
+use plangate_policy_checks::Assessment;
 use plangate_policy_checks::cost::CostEstimate;
 use plangate_policy_checks::index::WorkspaceIndex;
 use plangate_policy_checks::predictions::{MAX_EXPECTED_BYTES, PredictedPlan};
@@ -85,20 +86,22 @@ impl Judgement {
     /// [`PlanVerdicts::new`] explains `rules`.
     pub fn new(
         plan: &RedactedPlanView<'_>,
-        records: &[FindingRecord],
-        judged: Judged<'_>,
+        assessment: &Assessment,
         rules: impl FnOnce() -> Vec<Acceptance>,
     ) -> (Self, ChangeVerdicts) {
-        let (planned, (plan, records)) = (plan, judged.complete(plan, records));
-        let index = WorkspaceIndex::with_predictions(&plan, planned, judged.supplement);
+        let planned = plan;
+        let judged = Judged { change: None, assessment };
+        let (plan, records) = judged.complete(planned, &assessment.records());
+        let index = WorkspaceIndex::with_predictions(&plan, planned, Some(&assessment.supplement));
         let explanation = Explanation::new(&records, &Judged { change: Some(&plan), ..judged }, &[], Some(&index));
         let verdicts = PlanVerdicts::from_explanation(planned, &records, &explanation, rules);
-        let expected = judged.completion.map(|completion| completion.expected.clone()).unwrap_or_default();
+        let expected = assessment.predicted.expected.clone();
         let judgement = Self {
             has_listed_texts: !expected.is_empty(),
             expected,
+            cost: assessment.cost.clone(),
             what_changes: WhatChanges::new(planned, &index, &records, &explanation.effects),
-            ..Self::from_verdicts(&plan, &records, &explanation, &verdicts, judged.completion)
+            ..Self::from_verdicts(&plan, &records, &explanation, &verdicts, &assessment.predicted)
         };
         (judgement, verdicts.summary().into_record())
     }
@@ -108,7 +111,7 @@ impl Judgement {
         records: &[FindingRecord],
         explanation: &Explanation,
         verdicts: &PlanVerdicts,
-        completion: Option<&PredictedPlan>,
+        completion: &PredictedPlan,
     ) -> Self {
         let mut changes = verdicts.summary();
         changes.unchecked.truncate(MAX_UNCHECKED_CHANGES);

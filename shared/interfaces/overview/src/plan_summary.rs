@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use plangate_auto_approval::rules::Acceptance;
 use plangate_base::display::inert;
 use plangate_findings::{ChangeVerdicts, FindingRecord, SeverityCounts};
+use plangate_policy_checks::Assessment;
 use plangate_policy_checks::index::WorkspaceIndex;
 use plangate_redacted_plan::{PredictedView, RedactedPlanView};
 use plangate_secrets::RedactionNote;
@@ -57,21 +58,23 @@ impl<'a> PlanSummary<'a> {
         plan: &'a RedactedPlanView<'a>,
         records: &'a [FindingRecord],
         redactions: &[RedactionNote],
-        judged: Judged<'a>,
+        assessment: &'a Assessment,
         known: &[KnownSeverity],
         rules: impl FnOnce() -> Vec<Acceptance>,
     ) -> Self {
+        let judged = Judged { change: None, assessment };
         let (completed, shown) = judged.complete(plan, records);
         let (planned, plan, records) = (plan, &*completed, &*shown);
         let mut overview =
-            Overview::with_findings(plan, records).with_redaction_notes(redactions).with_grades(judged.completion);
+            Overview::with_findings(plan, records).with_redaction_notes(redactions).with_grades(&assessment.predicted);
 
-        let index = WorkspaceIndex::with_predictions(plan, planned, judged.supplement);
+        let index = WorkspaceIndex::with_predictions(plan, planned, Some(&assessment.supplement));
         let explanation = Explanation::new(records, &Judged { change: Some(plan), ..judged }, known, Some(&index));
         let all = PlanVerdicts::from_explanation(planned, records, &explanation, rules);
         let (verdicts, is_routine) = (all.summary(), all.is_routine);
         let mut judgement = Judgement::from_overview(plan, &explanation, &all, &verdicts, &overview);
         judgement.what_changes = WhatChanges::new(planned, &index, records, &explanation.effects);
+        judgement.cost.clone_from(&assessment.cost);
         overview.unchecked = judgement.unchecked_addresses();
 
         let mut facts = judgement.warnings.unreviewable(true);
@@ -88,7 +91,7 @@ impl<'a> PlanSummary<'a> {
             verdicts,
             is_routine,
             vague,
-            records: shown.into_owned(),
+            records: shown,
             plan: completed,
         };
         let addresses =

@@ -3,6 +3,7 @@
 use std::collections::{BTreeSet, HashSet};
 
 use plangate_findings::{Detail, FindingCode, FindingRecord, Severity};
+use plangate_policy_checks::Assessment;
 use plangate_policy_checks::index::WorkspaceIndex;
 use plangate_records::run::Run;
 use plangate_redacted_plan::RedactedPlanView;
@@ -126,8 +127,8 @@ impl Judgement {
 
     fn derived(run: &Run, records: &[FindingRecord], plan: &RedactedPlanView<'_>, context: RunContext<'_>) -> Self {
         let index = WorkspaceIndex::new(plan);
-        let explanation =
-            Explanation::new(records, &Judged { change: Some(plan), ..judged(run, context) }, &[], Some(&index));
+        let assessment = &recorded_assessment(run, context);
+        let explanation = Explanation::new(records, &Judged { change: Some(plan), assessment }, &[], Some(&index));
         let mut verdicts = PlanVerdicts::from_explanation(plan, records, &explanation, Vec::new);
         // The rule sets have accepted what a complete list in the record leaves out. Any other run has met none.
         if let Some(recorded) = &run.verdicts
@@ -145,14 +146,15 @@ impl Judgement {
             }
         }
 
-        let mut judgement = Self::from_verdicts(plan, records, &explanation, &verdicts, None);
+        let mut judgement = Self::from_verdicts(plan, records, &explanation, &verdicts, &assessment.predicted);
         judgement.what_changes = WhatChanges::new(plan, &index, records, &explanation.effects);
         judgement.locate(plan, |address, _| run.source_lines.locate(address).cloned());
         judgement
     }
 
     fn without_plan(run: &Run, context: RunContext<'_>) -> Self {
-        let mut effects = explain(run.findings(), &judged(run, context));
+        let mut effects =
+            explain(run.findings(), &Judged { change: None, assessment: &recorded_assessment(run, context) });
         for finding in effects.iter_mut().filter(|finding| needs_plan(finding)) {
             (finding.severity, finding.is_unrated) = (Severity::Critical, true);
         }
@@ -173,9 +175,9 @@ impl Judgement {
     }
 }
 
-fn judged<'r>(run: &'r Run, context: RunContext<'_>) -> Judged<'r> {
+fn recorded_assessment(run: &Run, context: RunContext<'_>) -> Assessment {
     let bytes = context.plan_bytes.or(run.projection.as_ref().map(|projection| projection.object.bytes));
-    Judged { limits: context.limits, bytes, account: Some(run.own_account()), ..Judged::default() }
+    Assessment { limits: context.limits, bytes, account: Some(run.own_account().to_owned()), ..Assessment::default() }
 }
 
 /// Whether the values of a resource decide the severity.

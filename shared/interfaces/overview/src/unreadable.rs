@@ -46,8 +46,7 @@ pub(super) fn rank(changes: &[RedactedChanges]) -> impl Iterator<Item = Unreadab
 
 impl Overview {
     /// A hidden value that the checks have judged is no longer one that nobody can review.
-    pub(crate) fn with_grades(mut self, completion: Option<&PredictedPlan>) -> Self {
-        let Some(completion) = completion else { return self };
+    pub(crate) fn with_grades(mut self, completion: &PredictedPlan) -> Self {
         self.unknown.unreviewable.retain(|one| !completion.is_graded(&one.location.address, &one.location.path));
         for one in self.unreadable.iter_mut().filter(|one| one.is_access) {
             one.is_access = !completion.is_graded(one.address.as_deref().unwrap_or_default(), &one.path);

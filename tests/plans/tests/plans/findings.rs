@@ -14,7 +14,7 @@ mod unset;
 use plangate_overview::{Finding, Judged, explain_all};
 use plangate_plan::document::PlanDocument;
 use plangate_policy::Policy;
-use plangate_policy_checks::{GuardContext, Outcome, PolicyChecks};
+use plangate_policy_checks::{Assessment, GuardContext, Outcome, PolicyChecks};
 use plangate_redacted_plan::{RedactedPlan, RedactedPlanView};
 use serde_json::{Value, json};
 
@@ -52,7 +52,8 @@ fn judge_by(plan: &Value, mut policy: Value, context: GuardContext) -> Judgement
     let context = GuardContext { account: Some(ACCOUNT.to_owned()), ..context };
     let outcome = PolicyChecks::evaluate(Ok(&document), Some(&projection), &policy, &context);
     let view = RedactedPlanView::parse(projection.bytes()).unwrap();
-    let judged = Judged { change: Some(&view), account: Some(ACCOUNT), ..Judged::default() };
+    let assessment = Assessment { account: context.account, ..Assessment::default() };
+    let judged = Judged { change: Some(&view), assessment: &assessment };
     Judgement {
         findings: outcome.findings().iter().map(ToString::to_string).collect(),
         texts: explain_all(&outcome.record(policy.digest(), None).findings, &judged)

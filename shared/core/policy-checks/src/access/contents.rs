@@ -9,14 +9,20 @@ use plangate_plan::references::Unproven;
 use plangate_plan::value::Value;
 use plangate_policy::{AccessWidening, Policy};
 use plangate_redacted_plan::Excerpts;
-use plangate_secrets::SecretSearch;
+use plangate_secrets::{RedactionPolicy, SecretSearch};
 
 use crate::access::{containers, destinations, pods};
 use crate::sides;
 use crate::sides::Change;
 
 /// Adds a finding for each such attribute, unless it or its resource has one about access.
-pub(crate) fn check(document: &PlanDocument<'_>, policy: &Policy, account: Option<&str>, findings: &mut Vec<Finding>) {
+pub(crate) fn check(
+    document: &PlanDocument<'_>,
+    policy: &Policy,
+    redactions: &RedactionPolicy,
+    account: Option<&str>,
+    findings: &mut Vec<Finding>,
+) {
     if policy.access_widening != AccessWidening::Deny {
         return;
     }
@@ -31,9 +37,8 @@ pub(crate) fn check(document: &PlanDocument<'_>, policy: &Policy, account: Optio
             )
         })
         .collect();
-    let redactions = policy.withhold().unwrap_or_default();
     // Only the paths of unknown values are read from them.
-    let excerpts = Excerpts::new(document, &redactions, SecretSearch::default());
+    let excerpts = Excerpts::new(document, redactions, SecretSearch::default());
     let unproven = Unproven::of(document);
     for row in document.planned().rows.iter().filter(|row| is_judged(row)) {
         let is_reported =

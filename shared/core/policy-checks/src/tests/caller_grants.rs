@@ -115,6 +115,18 @@ fn a_listed_or_literal_grant_is_only_a_finding_and_a_review_without_an_installat
     assert_eq!(result(evaluate(&of_caller, &listing("aws_kms_key.other"))), (true, 1));
     assert_eq!(result(evaluate(&of_caller, &listing("aws_kms_key.x"))), (true, 0));
     assert_eq!(result(evaluate(&literal, &lenient())), (true, 0));
-    let standalone = GuardContext { is_standalone: true, ..GuardContext::default() };
-    assert_eq!(result(evaluate_in(&of_caller, &lenient(), &standalone)), (false, 0));
+
+    let document = PlanDocument::parse_untrusted(of_caller.as_bytes()).unwrap();
+    let redacted = &RedactedPlan::from_plan(&document, &RedactionPolicy::default());
+    let plan = ParsedPlan { document: &document, redacted };
+    let offline: Assessment = judge_offline(&NoRuleEngine, plan, &lenient(), OfflineContext::default());
+    assert_eq!((offline.findings.len(), offline.forbid.len()), (0, 0));
+    // Only `judge` gives an outcome, and it has these findings with or without an installation.
+    for is_run in [false, true] {
+        let context = GuardContext { is_run, ..GuardContext::default() };
+        let (outcome, assessment) = judge(&NoRuleEngine, Ok(plan), &lenient(), &context);
+        assert_eq!(assessment.findings, outcome.findings());
+        assert!(Eligible::recorded(&outcome.record(lenient().digest(), None)).is_none());
+        assert_eq!(result(outcome), (true, 1));
+    }
 }

@@ -3,6 +3,8 @@
 use plangate_findings::Severity;
 use serde_json::{Value, json};
 
+use plangate_findings::FindingRecord;
+
 use super::*;
 
 /// The findings about reading, for a refresh from `stored` to `read`.

@@ -37,17 +37,17 @@ pub(super) fn describe<'a>(
     judged: &Judged<'a>,
     index: Option<&'a WorkspaceIndex<'a, 'a>>,
 ) -> Vec<Draft> {
-    let consequences = index.map(|index| consequences(index, judged.account));
+    let account = judged.assessment.account.as_deref();
+    let consequences = index.map(|index| consequences(index, account));
     let (mut consequences, is_over_budget) =
         consequences.map(|all| (all.found, all.is_over_budget)).unwrap_or_default();
     let kept = records.iter().filter(|record| record.detail() == Some(Detail::AccessStays));
     let kept = BTreeSet::from_iter(kept.filter_map(FindingRecord::object));
     consequences.iter_mut().filter(|one| kept.contains(&one.subject())).for_each(Consequence::keep_access);
     let plan = Effects::new(index, &consequences);
-    let mut described = plangate_policy_checks::describe(records, index, judged.account);
-    let is_over_budget = is_over_budget
-        || described.iter().any(|one| one.is_over_budget)
-        || judged.hidden.is_some_and(|hidden| hidden.is_over_budget);
+    let mut described = plangate_policy_checks::describe(records, index, account);
+    let is_over_budget =
+        is_over_budget || described.iter().any(|one| one.is_over_budget) || judged.assessment.hidden.is_over_budget;
     described.sort_by_cached_key(Described::rank);
     let (users, described): (Vec<_>, Vec<_>) = described.into_iter().partition(|one| names_users(one.finding));
 
@@ -201,9 +201,10 @@ impl<'a> Effects<'a> {
 
         let is_about_access = matches!(reason, Some(FindingCode::AccessWidened | FindingCode::AccessNotUnderstood));
         let (resource, attribute) = (self.index.and_then(|index| index.resource(subject)), record.attribute());
+        let gaps = judged.assessment.gaps.as_ref();
         let is_unreviewable = is_about_access
             && description.as_ref().zip(resource).is_none_or(|(description, resource)| {
-                description.has_unseen_part && has_unreviewable_part(resource, attribute.as_deref(), judged.gaps)
+                description.has_unseen_part && has_unreviewable_part(resource, attribute.as_deref(), gaps)
             });
         finding.subjects.push(Subject {
             address: address.to_owned(),
@@ -215,16 +216,16 @@ impl<'a> Effects<'a> {
         finding.is_over_budget = *is_over_budget;
 
         // The tags of a new role matter less than whatever else cannot be said about it.
-        let grade = judged.completion.and_then(|completion| completion.reassess(record));
+        let grade = judged.assessment.predicted.reassess(record);
         let is_minor = description.as_ref().is_some_and(|description| description.is_minor)
             || matches!(grade, Some(Reassessment::Graded { is_minor: true, is_unreviewable: false, .. }));
         finding.is_vague |= is_minor && description.as_ref().is_some_and(|description| !description.is_certain);
 
         // What the configuration does not set is not unknown: it gets the default.
         let unset = resource.zip(attribute.as_deref()).filter(|_| is_about_access);
-        let unset = unset.filter(|(resource, name)| is_left_unset(resource, name, judged.gaps));
+        let unset = unset.filter(|(resource, name)| is_left_unset(resource, name, gaps));
         if let Some((resource, name)) = unset {
-            let risk = risk_of_default(resource, name, judged.gaps);
+            let risk = risk_of_default(resource, name, gaps);
             finding.is_vague = risk.is_none();
             draft.headline = risk.unwrap_or(draft.headline);
         }

@@ -22,7 +22,7 @@ pub(super) fn apply(
 ) {
     let Some(subject) = finding.subjects.first_mut() else { return };
     let attribute = record.attribute();
-    let reassessed = judged.completion.and_then(|completion| completion.reassess(record));
+    let reassessed = judged.assessment.predicted.reassess(record);
     let is_complete = matches!(reassessed, Some(Reassessment::Graded { is_unreviewable: false, .. }));
     let grade = match reassessed {
         Some(Reassessment::Unfounded) => {

@@ -38,8 +38,8 @@ pub(super) fn from_record(record: &FindingRecord, judged: &Judged<'_>) -> Draft 
     let address = record.address.as_deref().filter(|_| !names_address);
     finding.resources.extend(place(address, record.path.as_deref().filter(|_| !names_detail)));
 
-    if judged.hidden.is_some_and(|hidden| hidden.is_guessed_credential(record))
-        || judged.completion.is_some_and(|completion| completion.is_guessed_credential(record))
+    if judged.assessment.hidden.is_guessed_credential(record)
+        || judged.assessment.predicted.is_guessed_credential(record)
     {
         finding.severity = Severity::Medium;
         draft.headline = say!("guessed-credential", "A value with the name of a credential is written in plain text");
@@ -98,7 +98,7 @@ pub(super) fn join_first_apply(findings: &mut Vec<Draft>) {
 
 /// Returns the setting of the first exceeded limit, and a headline with the numbers.
 fn exceeded_limit(reason: FindingCode, judged: &Judged<'_>) -> Option<(&'static str, Sentence)> {
-    let limits = judged.limits?;
+    let limits = judged.assessment.limits?;
     let over = |what: &str, count: String, max: u64| {
         say!("over-limit", "{what} ({count}) is over the policy's threshold of {max}", what, count, max)
     };
@@ -106,7 +106,7 @@ fn exceeded_limit(reason: FindingCode, judged: &Judged<'_>) -> Option<(&'static 
     match reason {
         FindingCode::ProjectionOverBudget => {
             let max = limits.projection_budget_bytes;
-            let bytes = judged.bytes.filter(|bytes| *bytes > max)?;
+            let bytes = judged.assessment.bytes.filter(|bytes| *bytes > max)?;
             Some((reason.setting()?, over("The plan's size in bytes", bytes.to_string(), max)))
         }
         FindingCode::ChangeCountExceeded => {

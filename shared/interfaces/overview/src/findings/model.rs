@@ -1,19 +1,15 @@
 //! A finding as people read it.
 
-use std::borrow::Cow;
 use std::collections::{BTreeSet, HashSet};
 use std::hash::Hash;
+use std::sync::LazyLock;
 
 use plangate_base::digest::Digest;
 use plangate_base::display::{and_more, capital, inert, list_some};
 use plangate_findings::FindingRecord;
 use plangate_findings::{FindingCode, Grade, Severity, quote};
 pub use plangate_plan::source_lines::SourceLine;
-use plangate_policy::Limits;
-use plangate_policy_checks::index::IndexSupplement;
-use plangate_policy_checks::predictions::PredictedPlan;
-use plangate_policy_checks::unset_values::ConfigurationGaps;
-use plangate_policy_checks::{HiddenValues, ObjectName};
+use plangate_policy_checks::{Assessment, ObjectName};
 use plangate_redacted_plan::{PredictedView, RedactedPlanView};
 use serde::{Deserialize, Serialize};
 
@@ -28,24 +24,19 @@ const MAX_NAMED_OBJECTS: usize = 3;
 const MAX_NAMED_IDS: usize = 30;
 
 /// What is known about the plan that has the findings. The more is known, the more specific they are.
-#[derive(Debug, Clone, Copy, Default)]
+#[derive(Debug, Clone, Copy)]
 pub struct Judged<'a> {
-    /// The limits of the policy.
-    pub limits: Option<Limits>,
     /// The redacted plan.
     pub change: Option<&'a RedactedPlanView<'a>>,
-    /// Its size in bytes.
-    pub bytes: Option<u64>,
-    /// The account in which the plan acts.
-    pub account: Option<&'a str>,
-    /// What the plan leaves open about its configuration. That of a run has no gaps.
-    pub gaps: Option<&'a ConfigurationGaps>,
-    /// What the values say that the redacted plan does not show.
-    pub hidden: Option<&'a HiddenValues>,
-    /// What the checks say with the predicted and the hidden values. Without it, no redacted change has a grade.
-    pub completion: Option<&'a PredictedPlan>,
-    /// The unchanged resources, and what else gives findings their names.
-    pub supplement: Option<&'a IndexSupplement>,
+    /// What the checks have said about it. A stored run has only its limits, size and account.
+    pub assessment: &'a Assessment,
+}
+
+impl Default for Judged<'_> {
+    fn default() -> Self {
+        static NOTHING_KNOWN: LazyLock<Assessment> = LazyLock::new(Assessment::default);
+        Self { change: None, assessment: &NOTHING_KNOWN }
+    }
 }
 
 impl<'a> Judged<'a> {
@@ -53,15 +44,13 @@ impl<'a> Judged<'a> {
     pub(crate) fn complete<'p>(
         &self,
         plan: &'p RedactedPlanView<'p>,
-        records: &'p [FindingRecord],
-    ) -> (PredictedView<'p>, Cow<'p, [FindingRecord]>)
+        records: &[FindingRecord],
+    ) -> (PredictedView<'p>, Vec<FindingRecord>)
     where
         'a: 'p,
     {
-        match self.completion {
-            Some(completion) => (plan.with_expected(&completion.expected), Cow::Owned(completion.records(records))),
-            None => (plan.with_placeholders(), Cow::Borrowed(records)),
-        }
+        let predicted = &self.assessment.predicted;
+        (plan.with_expected(&predicted.expected), predicted.records(records))
     }
 }
 

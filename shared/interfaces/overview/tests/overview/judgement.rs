@@ -3,9 +3,9 @@
 use plangate_base::digest::Digest;
 use plangate_findings::{Detail, Finding, FindingCode, FindingRecord};
 use plangate_overview::{
-    FactKind, Judged, Judgement, MAX_JUDGEMENT_BYTES, RunContext, RunSummary, Severity, SourceLine, TopFinding,
-    VerdictCounts,
+    FactKind, Judgement, MAX_JUDGEMENT_BYTES, RunContext, RunSummary, Severity, SourceLine, TopFinding, VerdictCounts,
 };
+use plangate_policy_checks::Assessment;
 use serde_json::{Value, json};
 
 use crate::planned_run::{PlannedRun, grouped, resource, update};
@@ -29,7 +29,8 @@ fn planned(resources: &[Value]) -> PlannedRun {
 /// The JSON that `guard` would store.
 fn stored(planned: &PlannedRun, records: &[FindingRecord]) -> Value {
     let view = planned.projection.view().unwrap();
-    let (mut judgement, _) = Judgement::new(&view, records, Judged::default(), Vec::new);
+    let findings = records.iter().map(|record| record.to_real_finding().unwrap()).collect();
+    let (mut judgement, _) = Judgement::new(&view, &Assessment { findings, ..Assessment::default() }, Vec::new);
     let line = |_: &str, path: Option<&str>| {
         Some(SourceLine {
             file: "../modules/my net.tf".to_owned(),

@@ -3,6 +3,7 @@
 use plangate_findings::FindingCode;
 use plangate_overview::{Finding, Judged, explain};
 use plangate_policy::{MaxChanges, Policy};
+use plangate_policy_checks::Assessment;
 use proptest::prelude::*;
 use proptest::test_runner::RngSeed;
 use serde_json::{Value, json};
@@ -30,7 +31,8 @@ fn finding(counts: [usize; 4], max_changes: MaxChanges, count_tag_updates_once: 
         PlannedRun::new("w", &json!({"format_version": "1.2", "resource_changes": changes}).to_string(), &policy);
 
     let view = planned.projection.view().unwrap();
-    let judged = Judged { limits: Some(policy.limits()), change: Some(&view), ..Judged::default() };
+    let assessment = Assessment { limits: Some(policy.limits()), ..Assessment::default() };
+    let judged = Judged { change: Some(&view), assessment: &assessment };
     explain(planned.run.findings(), &judged)
         .into_iter()
         .find(|one| one.reasons == [FindingCode::ChangeCountExceeded.code()])

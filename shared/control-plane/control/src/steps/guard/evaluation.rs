@@ -12,7 +12,7 @@ use plangate_plan::setup::{CheckoutPaths, PlanSetup};
 use plangate_policy::{CustomRules, Policy, useless_address};
 use plangate_policy_checks::recurring::{self, Recurring};
 use plangate_policy_checks::{
-    GuardContext, Installation, Outcome, PolicyChecks, objects, option_findings, providers, shared_objects,
+    GuardContext, Installation, Outcome, ParsedPlan, judge, objects, option_findings, providers, shared_objects,
 };
 use plangate_records::failure::FailureReason;
 use plangate_records::protocol::receipt::PhaseFailure;
@@ -83,16 +83,21 @@ pub(super) async fn evaluate(
         return Ok(not_evaluated(Some(&policy)));
     };
     let parsed = PlanDocument::parse_untrusted(&bytes);
-    let projection = parsed.as_ref().ok().and_then(|document| {
-        let projection = RedactedPlan::from_plan(document, &redactions(pinned, &policy).ok()?);
-        (projection.digest() == recorded.object.digest).then_some(projection)
-    });
-    // The guardrails must evaluate the plan that people see.
-    if parsed.is_ok() && projection.is_none() {
-        return Ok(not_evaluated(Some(&policy)));
-    }
-    let targets = match (&parsed, redactions(pinned, &policy)) {
-        (Ok(document), Ok(withhold)) => providers::targets(document, &withhold, run.account()),
+    let withhold = redactions(pinned, &policy).ok();
+    let projection = match (&parsed, &withhold) {
+        (Ok(document), Some(withhold)) => Some(RedactedPlan::from_plan(document, withhold)),
+        _ => None,
+    };
+    let plan = match (&parsed, &projection) {
+        (Err(error), _) => Err(error),
+        // The guardrails must evaluate the plan that people see.
+        (Ok(document), Some(redacted)) if redacted.digest() == recorded.object.digest => {
+            Ok(ParsedPlan { document, redacted })
+        }
+        (Ok(_), _) => return Ok(not_evaluated(Some(&policy))),
+    };
+    let targets = match (&parsed, &withhold) {
+        (Ok(document), Some(withhold)) => providers::targets(document, withhold, run.account()),
         _ => Vec::new(),
     };
     let impact = match parsed.as_ref().ok().zip(projection.as_ref()) {
@@ -138,13 +143,13 @@ pub(super) async fn evaluate(
         history_findings.push(Finding::plan(FindingCode::RefreshSkipped));
     }
     let (mut matches, mut users) = (Vec::new(), Vec::new());
-    if let (Ok(document), Some(projection), Ok(withhold)) = (&parsed, &projection, redactions(pinned, &policy)) {
-        let claims = objects::claims(document, projection, &withhold, run.account());
+    if let (Ok(document), Some(projection), Some(withhold)) = (&parsed, &projection, &withhold) {
+        let claims = objects::claims(document, projection, withhold, run.account());
         for (claim, workspace) in owned_objects::of_others(store, context.objects, &run.workspace, claims).await? {
             history_findings.push(claim.finding());
             matches.push(Match::new(projection.addresses().displayed(&claim.address), workspace));
         }
-        let taken = shared_objects::taken_away(document, projection, &policy, &withhold, run.account());
+        let taken = shared_objects::taken_away(document, projection, &policy, withhold, run.account());
         let used = owned_objects::other_users(store, context.objects, &run.workspace, taken).await?;
         for ((address, deposed), others) in used {
             history_findings.push(shared_objects::finding((&address, deposed.as_deref()), others.len()));
@@ -162,18 +167,10 @@ pub(super) async fn evaluate(
         prices: prices::load(context).await?,
         ..guard_context(pinned)
     };
-    let outcome = PolicyChecks::evaluate_with(engine, parsed.as_ref(), projection.as_ref(), &policy, &judged);
+    let (outcome, assessment) = judge(engine, plan, &policy, &judged);
     let mut record = outcome.record(pinned.policy, policy.own_rules.as_ref().map(CustomRules::digest));
     record.prices = judged.prices.as_ref().map(|prices| prices.digest);
-    let plan = parsed.as_ref().ok().zip(projection.as_ref());
-    let plan = plan.map(|(document, projection)| JudgedPlan {
-        document,
-        projection,
-        outcome: &outcome,
-        record: &record,
-        policy: &policy,
-        context: &judged,
-    });
+    let plan = plan.ok().map(|plan| JudgedPlan { plan, assessment: &assessment, record: &record });
     let summary = StoredSummary::new(context, engine, run, applied.as_ref(), plan);
     let is_unreadable =
         run.on_merge.is_some() && projection.as_ref().is_none_or(|projection| projection.view().is_err());
