@@ -89,10 +89,11 @@ pub(super) fn digest_lines() -> Vec<String> {
     words.chain(losses::digest_lines()).map(str::to_owned).chain([contents::digest_line()]).collect()
 }
 
-/// Adds a finding for each change that widens access or may widen it, and for each right of the plan role. Returns the rows that newly
+/// Adds a finding for each of the `rows` that widens access or may widen it, and for each right of the plan role. Returns the rows that newly
 /// grant one through `aws_caller_identity`.
 pub(super) fn check<'m, 'd>(
     document: &'m PlanDocument<'d>,
+    rows: &[&'m Row<'d>],
     policies: &ResolvedPolicies<'_, 'd>,
     policy: &Policy,
     context: &GuardContext,
@@ -107,7 +108,7 @@ pub(super) fn check<'m, 'd>(
     let mut to_caller = Vec::new();
     let deciding_tags = LazyCell::new(|| tags::deciding(document));
     // These actions grant nothing. Unknown actions are checked like changes.
-    let rows = document.planned().rows.iter();
+    let rows = rows.iter().copied();
     for row in rows.filter(|row| !matches!(row.actions, Actions::NoOp | Actions::Forget | Actions::Open)) {
         let names_plan_role = policies.fills(row) || plan_roles.may_be_in(row) && !policies.is_judged_elsewhere(row);
         if !is_denied && !names_plan_role {

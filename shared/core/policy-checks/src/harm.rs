@@ -17,7 +17,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use plangate_catalog::harm::{Direction, HarmRule, SettingOf};
 use plangate_findings::{Detail, Finding, FindingCode};
 use plangate_plan::actions::Actions;
-use plangate_plan::document::PlanDocument;
+use plangate_plan::document::{PlanDocument, Row};
 use plangate_plan::value::Value;
 use plangate_policy::{AccessWidening, Policy};
 use plangate_secrets::RedactionPolicy;
@@ -39,9 +39,10 @@ pub(super) use table::Tables;
 const NAMES: [&str; 8] =
     ["name", "rule_name", "id", "device_name", "log_type", "path_pattern", "region_name", "origin_id"];
 
-/// Adds a finding for each attribute with a harmful change. Returns the objects that are disabled.
+/// Adds a finding for each attribute of the `rows` with a harmful change. Returns the objects that are disabled.
 pub(super) fn check<'m, 'd>(
     document: &'m PlanDocument<'d>,
+    rows: &[&'m Row<'d>],
     policies: &ResolvedPolicies<'_, 'd>,
     policy: &Policy,
     redactions: &RedactionPolicy,
@@ -54,7 +55,7 @@ pub(super) fn check<'m, 'd>(
     let budget = budget.another();
     let (mut tables, mut disabled) = (Tables::default(), BTreeSet::new());
     let new_objects = LazyCell::new(|| new_objects(document));
-    for row in document.planned().rows.iter().filter(|row| row.actions.counted().is_some() || row.actions.replaces()) {
+    for row in rows.iter().copied().filter(|row| row.actions.counted().is_some() || row.actions.replaces()) {
         let entries = tables.of(&row.kind);
         if row.actions == Actions::Create && entries.owner.is_none() {
             continue;
@@ -92,8 +93,11 @@ pub(super) fn disabled_objects<'m>(
     policy: &Policy,
     redactions: &RedactionPolicy,
 ) -> BTreeSet<SubjectKey<'m>> {
-    StepBudget::run(|budget| check(document, &ResolvedPolicies::default(), policy, redactions, budget, &mut Vec::new()))
-        .found
+    let rows: Vec<_> = document.planned().rows.iter().collect();
+    StepBudget::run(|budget| {
+        check(document, &rows, &ResolvedPolicies::default(), policy, redactions, budget, &mut Vec::new())
+    })
+    .found
 }
 
 /// The identities of the resources that the plan creates.

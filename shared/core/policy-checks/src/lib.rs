@@ -149,10 +149,11 @@ impl Eligible {
 }
 
 #[derive(Clone, Copy)]
-enum Checks {
+enum Checks<'c> {
     All,
-    /// For a plan with hidden values. Needs, constraints, costs and custom rules are left out, because their results would reveal them.
-    OfSeverities,
+    /// For a further pass, which only needs the findings about the values of the selected resources. It has hidden values, so needs,
+    /// constraints and costs are left out: their results would reveal them.
+    OfValues(&'c dyn Fn(&Row<'_>) -> bool),
 }
 
 /// What one pass of the checks reads.
@@ -224,40 +225,52 @@ impl PolicyChecks {
 
 /// Adds the findings of the built-in checks that read the plan. Returns the rows that newly grant access to its caller.
 fn check_document<'p>(
-    checks: Checks,
+    checks: Checks<'_>,
     pass: Pass<'p>,
     budget: &StepBudget,
     findings: &mut Vec<Finding>,
 ) -> Vec<&'p Row<'p>> {
     let Pass { document, projection, policy, redactions, context } = pass;
+    let mut rows: Vec<_> = document.planned().rows.iter().collect();
+    if let Checks::OfValues(is_selected) = checks {
+        rows.retain(|row| is_selected(row));
+    }
+
     plan_rules::check(document, policy, context.applied_exec_blocks, findings);
     plangate_resources::check(document, policy, context, findings);
     let mut policies = ResolvedPolicies::of(document, projection);
     if policy.allow_release_replacements {
         policies.follow_next_versions(document);
     }
-    let caller_grants = access::check(document, &policies, policy, context, budget, findings);
-    access::contents::check(document, policy, redactions, context.account.as_deref(), findings);
-    let disabled = harm::check(document, &policies, policy, redactions, budget, findings);
+    let caller_grants = access::check(document, &rows, &policies, policy, context, budget, findings);
+    access::contents::check(document, &rows, policy, redactions, context.account.as_deref(), findings);
+    let disabled = harm::check(document, &rows, &policies, policy, redactions, budget, findings);
     default_region::check(document, findings);
     terragrunt_role::check(document, context.workspace_account.as_deref(), findings);
     permissions::check(document, budget, findings);
     frozen_values::check(document, findings);
     hidden_denials::check(document, findings);
 
-    if let Some(projection) = projection {
+    let Some(projection) = projection else { return caller_grants };
+    let excerpts = Excerpts::new(document, redactions, projection.secrets());
+    // Losses are compared across all resources, and depend on the findings before them, but arise only at those that give access.
+    if matches!(checks, Checks::All) || rows.iter().any(|row| access::losses::gives_access(&row.kind)) {
         objects::check(document, projection, redactions, context.workspace_account.as_deref(), findings);
-        let excerpts = Excerpts::new(document, redactions, projection.secrets());
         if policy.deny_harm {
             access::losses::check(document, projection, &excerpts, budget, findings);
-            metric_writers::check(document, projection, &excerpts, findings);
+        }
+    }
+    if policy.deny_harm {
+        metric_writers::check(document, projection, &excerpts, findings);
+    }
+
+    if let Checks::All = checks {
+        if policy.deny_harm {
             users::check(document, projection, &excerpts, &disabled, findings);
         }
-        if let Checks::All = checks {
-            breakage::check(document, projection, &excerpts, redactions, policy, budget, findings);
-            if let Some(limit) = policy.max_monthly_increase {
-                cost::check(document, projection, redactions, context.prices.as_deref(), limit, findings);
-            }
+        breakage::check(document, projection, &excerpts, redactions, policy, budget, findings);
+        if let Some(limit) = policy.max_monthly_increase {
+            cost::check(document, projection, redactions, context.prices.as_deref(), limit, findings);
         }
     }
     caller_grants

@@ -6,6 +6,8 @@
 //!   └──── real predictions, no redaction ──── checks ───────── a code and a severity for each change that is not all shown
 //! ```
 //!
+//! Both passes check only the resources with such values. Redaction still reads the whole plan, because a secret can be anywhere.
+//!
 //! This only changes what people read. Eligibility, `approvals` and `forbid` follow from the plan as the engine has made it.
 
 mod holes;
@@ -17,7 +19,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use plangate_findings::{Finding, FindingCode, FindingRecord, Severity, filter_path};
 use plangate_plan::address::type_of_address;
-use plangate_plan::document::{PlanDocument, Prediction, PredictionLimit, Secrecy};
+use plangate_plan::document::{PlanDocument, Prediction, PredictionLimit, Row, Secrecy};
 use plangate_plan::path::is_name;
 use plangate_policy::Policy;
 use plangate_redacted_plan::{RedactedPlan, RedactedPlanView, Shown};
@@ -244,7 +246,7 @@ impl PredictedPlan {
         }
 
         self.expected = listed.expected;
-        let findings = check_again(plan, &document, &projection, plan.redactions);
+        let findings = check_again(plan, &document, &projection, plan.redactions, &places);
         self.note_budget(findings.contains(&over_budget()));
         self.compare(records, &BTreeSet::from_iter(findings.iter().map(FindingRecord::with_whole_address)), &public);
         (secret, listed.omitted.into_keys().collect())
@@ -277,13 +279,9 @@ impl PredictedPlan {
         // This one has every secret. Only codes, names of attributes and severities may come out of it.
         let unredacted = RedactedPlan::unredacted(&document);
         let displayed = |address: &str| plan.projection.addresses().displayed(address).to_owned();
-        let addresses = BTreeSet::from_iter(places.iter().map(|(address, _)| address));
-        let findings = check_again(plan, &document, &unredacted, &RedactionPolicy::default());
+        let findings = check_again(plan, &document, &unredacted, &RedactionPolicy::default(), places);
         self.note_budget(findings.contains(&over_budget()));
-        let real = findings.iter().map(FindingRecord::with_whole_address).filter(is_about_values);
-        let real = Vec::from_iter(
-            real.filter(|one| one.address.as_deref().is_some_and(|own| addresses.contains(&displayed(own)))),
-        );
+        let real: Vec<_> = findings.iter().map(FindingRecord::with_whole_address).filter(is_about_values).collect();
         let view = unredacted.view().ok()?;
         let resources = WorkspaceIndex::new(&view);
 
@@ -357,17 +355,24 @@ impl PredictedPlan {
     }
 }
 
-/// Returns the findings with other values, at the addresses that `projection` displays.
+/// Returns the findings that other values lead to at the resources with `places`, by the addresses that `projection` displays.
 fn check_again(
     plan: EvaluatedPlan<'_>,
     document: &PlanDocument<'_>,
     projection: &RedactedPlan,
     redactions: &RedactionPolicy,
+    places: &BTreeSet<Place>,
 ) -> BTreeSet<Finding> {
+    let addresses: BTreeSet<&str> = places.iter().map(|(address, _)| address.as_str()).collect();
+    let is_selected = |address: &str| addresses.contains(plan.projection.addresses().displayed(address));
+
     let EvaluatedPlan { policy, context, .. } = plan;
     let pass = Pass { document, projection: Some(projection.for_checks()), policy, redactions, context };
+    let checks = Checks::OfValues(&|row: &Row<'_>| is_selected(&row.address));
     let mut findings = Vec::new();
-    if StepBudget::run(|budget| check_document(Checks::OfSeverities, pass, budget, &mut findings)).is_over_budget {
+    let is_over_budget = StepBudget::run(|budget| check_document(checks, pass, budget, &mut findings)).is_over_budget;
+    findings.retain(|finding| finding.address.as_deref().is_some_and(is_selected));
+    if is_over_budget {
         findings.push(over_budget());
     }
 
@@ -426,3 +431,6 @@ fn hidden_places(view: &RedactedPlanView<'_>, records: &[FindingRecord]) -> BTre
     };
     view.resources.iter().flat_map(of_resource).collect()
 }
+
+#[cfg(test)]
+mod tests;

@@ -16,8 +16,9 @@ use crate::sides;
 use crate::sides::Change;
 
 /// Adds a finding for each such attribute, unless it or its resource has one about access.
-pub(crate) fn check(
-    document: &PlanDocument<'_>,
+pub(crate) fn check<'d>(
+    document: &PlanDocument<'d>,
+    rows: &[&Row<'d>],
     policy: &Policy,
     redactions: &RedactionPolicy,
     account: Option<&str>,
@@ -40,7 +41,7 @@ pub(crate) fn check(
     // Only the paths of unknown values are read from them.
     let excerpts = Excerpts::new(document, redactions, SecretSearch::default());
     let unproven = Unproven::of(document);
-    for row in document.planned().rows.iter().filter(|row| is_judged(row)) {
+    for row in rows.iter().filter(|row| is_judged(row)) {
         let is_reported =
             |path: Option<&str>| reported.contains(&(Some(row.address.to_string()), path.map(str::to_owned)));
         if is_reported(None) {

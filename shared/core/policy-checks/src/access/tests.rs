@@ -11,8 +11,10 @@ fn found(kind: &str, change: &Json) -> Vec<String> {
     let text = json!({"format_version": "1.2", "resource_changes": [row]}).to_string();
     let document = PlanDocument::parse_untrusted(text.as_bytes()).unwrap();
     let mut findings = Vec::new();
+    let rows: Vec<_> = document.planned().rows.iter().collect();
     check(
         &document,
+        &rows,
         &ResolvedPolicies::default(),
         &Policy::default(),
         &GuardContext::default(),
