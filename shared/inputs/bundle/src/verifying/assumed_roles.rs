@@ -156,3 +156,40 @@ impl Assumed {
         format!("[for {iterator} in {instances} : {}]", enclosed(self.content.get("role_arn")))
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::configuration::config::tests::module;
+
+    fn overridden(files: &[(&str, &str)]) -> String {
+        let config = module(files);
+        let override_of = |one| Provider::from_definition(one).overridden(one.label(), "{}");
+        config.definitions_of("provider").map(override_of).collect()
+    }
+
+    #[test]
+    fn the_override_file_is_the_same_for_json_and_for_overridden_roles() {
+        let native = r#"
+            provider "aws" {
+              profile = "own"
+              assume_role { role_arn = "hub" }
+              dynamic "assume_role" {
+                for_each = ["${var.role}"]
+                iterator = role
+                content { role_arn = "${role.value}" }
+              }
+            }
+            provider "awscc" { assume_role = { ("role_arn") = "hub" } }"#;
+        let in_json = r#"{"provider": {
+            "aws": {"profile": "own", "assume_role": [{"//": "first", "role_arn": "hub"}], "dynamic": {"assume_role": {
+                "for_each": ["${var.role}"], "iterator": "role", "content": {"role_arn": "${role.value}"}}}},
+            "awscc": {"assume_role": {"role_arn": "hub"}}}}"#;
+        let expected = overridden(&[("main.tf", native)]);
+        assert!(expected.contains("iterator = role\n") && plangate_hcl::parse(expected.as_bytes()).is_ok());
+
+        let earlier = native.replace("hub", "old").replace("own", "old");
+        assert_eq!(overridden(&[("main.tf.json", in_json)]), expected);
+        assert_eq!(overridden(&[("main.tf", &earlier), ("override.tf.json", in_json)]), expected);
+    }
+}

@@ -2,7 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use plangate_bundle::{Bundle, CapturedModules, Dialect, FlowGraph, LOCK_FILE_NAME, Limits, Source, WorkingDirectory};
+use plangate_bundle::{
+    Bundle, CapturedModules, Dialect, FlowGraph, LOCK_FILE_NAME, Limits, Source, WorkingDirectory, examine_plain,
+};
 use serde_json::json;
 
 use super::{folder, unpack};
@@ -149,4 +151,16 @@ fn each_reader_gives_the_same_answers() {
     assert_eq!(answers(&[("main.tf.json", JSON)]), expected);
     assert_eq!(answers(&[("main.tf", &overridden), ("a_override.tf.json", OVERRIDE)]), expected);
     assert_eq!(answers(&[("main.tf", &overridden), ("main.tofu", NATIVE)]), expected);
+}
+
+#[test]
+fn a_program_in_the_data_source_of_a_check_is_found() {
+    for (name, text) in [
+        ("main.tf", "check \"a\" {\n data \"external\" \"b\" { program = [\"ruby\"] }\n}"),
+        ("main.tf.json", r#"{"check": {"a": {"data": {"external": {"b": {"program": ["ruby"]}}}}}}"#),
+    ] {
+        let files = folder(&[(name, text)]);
+        let found = examine_plain(&Source::alone(files.path()), &Limits::default());
+        assert!(found.iter().any(|obstacle| obstacle.code == "program"), "{name}");
+    }
 }
