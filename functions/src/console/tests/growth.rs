@@ -1,4 +1,6 @@
-//! The requests of each page in a large control plane. `make bench-growth` has 1,000 workspaces, 100,000 resources and 100,000 runs.
+//! The requests and the time of each page in a large control plane. `make bench-growth` has 1,000 workspaces, 100,000 resources and 100,000 runs.
+
+use std::time::{Duration, Instant};
 
 use plangate_control::memory::counted::{Counted, Meter};
 use plangate_control::memory::large_gate::fill;
@@ -9,10 +11,20 @@ use super::*;
 /// The most requests of a page. States of workspaces are read a hundred at a time, and runs never all.
 const MOST_REQUESTS: u64 = 250;
 
+/// How much longer a page may take with ten times the workspaces and runs.
+const MOST_SLOWDOWN: f64 = 20.0;
+
 const RESOURCES: u32 = 100;
 
-/// The requests of each page, for a reader of all workspaces and for a reader of half of them.
-async fn requests(workspaces: u32, runs: u32) -> Vec<(String, u64)> {
+#[derive(Debug)]
+struct Measured {
+    name: String,
+    requests: u64,
+    time: Duration,
+}
+
+/// Each page, for a reader of all workspaces and for a reader of half of them.
+async fn measure(workspaces: u32, runs: u32) -> Vec<Measured> {
     let world = World::new().await;
     let first = StepContext { now: world.now().minus_seconds(1_000 * 86_400), ..world.context() };
     assert_eq!(world.ask_through(&first, "administrator", "GET", "/v1/runs", None).await.0, 200);
@@ -57,29 +69,43 @@ async fn requests(workspaces: u32, runs: u32) -> Vec<(String, u64)> {
             ("decisions of a person without any", "/decisions?person=zoe".to_owned()),
         ]) {
             meter.take();
+            let start = Instant::now();
             let answer = world.send_through(&context, Request::get(&session, &place)).await;
+            let time = start.elapsed();
             assert_eq!(answer.status_code, 200, "{place}: {}", content(&answer));
-            measured.push((format!("{name}, for {role}"), meter.take().requests));
+            measured.push(Measured { name: format!("{name}, for {role}"), requests: meter.take().requests, time });
         }
+
+        let start = Instant::now();
+        assert_eq!(world.ask_through(&context, role, "GET", "/v1/workspaces?status=true", None).await.0, 200);
+        let name = format!("a page of `plangate status`, for {role}");
+        measured.push(Measured { name, requests: meter.take().requests, time: start.elapsed() });
     }
     measured
 }
 
 #[tokio::test]
 async fn no_page_makes_a_request_for_each_workspace() {
-    let measured = requests(300, 300).await;
-    assert!(measured.iter().all(|(_, requests)| *requests < 100), "{measured:#?}");
+    let measured = measure(300, 300).await;
+    assert!(measured.iter().all(|page| page.requests < 100), "{measured:#?}");
 }
 
 #[tokio::test]
 #[ignore = "`make bench-growth` runs it"]
 async fn bench() {
-    let (few, many) = (requests(1_000, 10_000).await, requests(1_000, 100_000).await);
-    println!("{:<56}{:>14}{:>14}", "requests of a page, with 1,000 workspaces", "10,000 runs", "100,000 runs");
-    for ((name, few), (_, many)) in few.iter().zip(&many) {
-        println!("{name:<56}{few:>14}{many:>14}");
+    let (small, few, many) = (measure(100, 1_000).await, measure(1_000, 10_000).await, measure(1_000, 100_000).await);
+    println!("{:<56}{:>20}{:>20}{:>20}", "workspaces, runs", "100, 1,000", "1,000, 10,000", "1,000, 100,000");
+    let mut grown = Vec::new();
+    for ((small, few), many) in small.iter().zip(&few).zip(&many) {
+        let cells = [small, few, many].map(|page| format!("{:>5} calls{:>6} ms", page.requests, page.time.as_millis()));
+        println!("{:<56}{}", small.name, cells.concat());
+        if many.requests > MOST_REQUESTS.min(few.requests + few.requests / 10)
+            || few.time.div_duration_f64(small.time) > MOST_SLOWDOWN
+        {
+            grown.push(&small.name);
+        }
     }
-    assert!(few.iter().zip(&many).all(|((_, few), (_, many))| *many <= MOST_REQUESTS && *many <= few + few / 10));
+    assert!(grown.is_empty(), "these pages grow faster than the installation: {grown:?}");
 }
 
 #[tokio::test]
