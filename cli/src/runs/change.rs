@@ -79,10 +79,13 @@ pub(crate) fn applied(api: &Api<'_>, view: &RunView) -> Option<String> {
     let outputs = overview.outputs.iter().map(|output| {
         let value = match &output.content {
             _ if output.mark == Mark::Remove => "(removed)",
+            Content::Value(value) | Content::Change(_, value) if value == plangate_plan::display::UNKNOWN => {
+                "(set by this apply)"
+            }
             Content::Value(value) | Content::Change(_, value) => value.as_str(),
             Content::Rows(_) => "(several lines)",
         };
-        format!("  {} = {}\n", output.path, value.replace("(known after apply)", "(set by this apply)"))
+        format!("  {} = {value}\n", output.path)
     });
     let outputs: String = outputs.collect();
     let heading = if outputs.is_empty() { "" } else { "outputs:\n" };

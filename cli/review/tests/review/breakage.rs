@@ -88,3 +88,25 @@ fn inline_rules_conflict_with_a_separate_one_unless_their_changes_are_ignored() 
         assert_eq!(conflicts(&files), expected, "{own}, then {later}");
     }
 }
+
+fn review_of_deletion(address: &str, before: &Value) -> String {
+    Project::with_plan(&plan([row(address, "delete", before, &Value::Null)])).json("-").to_string()
+}
+
+#[test]
+fn one_protected_replica_is_enough_to_fail_a_deletion() {
+    for (flags, fails) in [(&[false, true][..], true), (&[true, true], true), (&[false, false], false), (&[], false)] {
+        let replicas: Vec<_> = flags.iter().map(|flag| json!({ "deletion_protection_enabled": flag })).collect();
+        let review = review_of_deletion("aws_dynamodb_table.ledger", &json!({ "name": "ledger", "replica": replicas }));
+        assert_eq!(review.contains("apply-may-fail"), fails, "{flags:?}");
+    }
+}
+
+#[test]
+fn an_instance_loses_all_data_only_if_every_volume_goes_with_it() {
+    for (flags, is_all) in [(&[true, true][..], true), (&[true, false], false), (&[false], false)] {
+        let volumes: Vec<_> = flags.iter().map(|flag| json!({ "delete_on_termination": flag })).collect();
+        let instance = json!({ "root_block_device": [{ "delete_on_termination": true }], "ebs_block_device": volumes });
+        assert_eq!(review_of_deletion("aws_instance.web", &instance).contains("All data"), is_all, "{flags:?}");
+    }
+}

@@ -6,7 +6,7 @@ use plangate_base::pattern::Pattern;
 use plangate_findings::Grade;
 use serde::{Deserialize, Deserializer};
 
-use crate::conditions::Conditions;
+use crate::terms::Clauses;
 
 /// How a type affects access, and so which of its changes are findings.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize)]
@@ -163,7 +163,7 @@ fn static_words<'de, D: Deserializer<'de>>(deserializer: D) -> Result<&'static [
 }
 
 /// What an access finding says, and its grade.
-#[derive(Debug, PartialEq, Eq, Deserialize)]
+#[derive(Debug, PartialEq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Sentence {
     /// In shared rules: the types, if it is not for all.
@@ -173,7 +173,7 @@ pub struct Sentence {
     pub attribute: Option<String>,
     /// What the change makes true. A value that is unknown or redacted counts as `set`.
     #[serde(rename = "if")]
-    pub conditions: Option<Conditions>,
+    pub conditions: Option<Clauses>,
     /// The grade that is certain.
     pub grade: Option<Grade>,
     /// The grade that cannot be excluded.

@@ -2,10 +2,10 @@
 
 use serde::Deserialize;
 
-use crate::conditions::Conditions;
+use crate::terms::Clauses;
 
 /// What the deletion of a resource does.
-#[derive(Debug, Default, PartialEq, Eq, Deserialize)]
+#[derive(Debug, Default, PartialEq, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct Deletion {
     /// The flag with which the object only leaves the state. `fails` and `remains` then do not apply.
@@ -44,14 +44,14 @@ pub enum Routine {
 }
 
 /// A cause for which a deletion fails.
-#[derive(Debug, PartialEq, Eq, Deserialize)]
+#[derive(Debug, PartialEq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct DeletionFailure {
     /// The cause.
     pub because: Obstacle,
     /// When it applies. The finding names the attribute of the first condition.
     #[serde(rename = "if")]
-    pub conditions: Conditions,
+    pub conditions: Clauses,
 }
 
 /// Why a deletion fails.
@@ -69,12 +69,12 @@ pub enum Obstacle {
 }
 
 /// What remains of the data under some conditions.
-#[derive(Debug, PartialEq, Eq, Deserialize)]
+#[derive(Debug, PartialEq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct RemainsCase {
     /// When it applies.
     #[serde(default, rename = "if")]
-    pub conditions: Conditions,
+    pub conditions: Clauses,
     /// What happens to the data. This decides the severity.
     pub data: Fate,
     /// What remains, or for `lost` why nothing does. `{attribute}` inserts a value.

@@ -6,13 +6,13 @@ use plangate_base::pattern::Pattern;
 use serde::Deserialize;
 
 use crate::access::{AccessClass, AccessRules, PolicySize, Sends, Sentence};
-use crate::conditions::Conditions;
 use crate::constraint::Constraint;
 use crate::deletion::{Deletion, RoutineReplacement};
 use crate::harm::{HarmRule, SettingOf};
 use crate::name::{NameRule, Owner};
 use crate::need::{Need, ResourcePolicy};
 use crate::summary::SummaryRule;
+use crate::terms::Clauses;
 use crate::unsent::UnsentGroup;
 
 /// Everything that is known about one resource type. Each field is optional.
@@ -42,7 +42,7 @@ pub struct ResourceType {
     /// `{generated}` is a part that is not empty, that nobody can choose, and that has only letters, digits and `-.:`.
     pub results: BTreeMap<String, String>,
     /// When the `results` hold.
-    pub results_if: Conditions,
+    pub results_if: Clauses,
     /// Whether its `arn` is an argument, which can be any text.
     pub arn_is_argument: bool,
     /// How it affects access. Without a class, most changes to a type of a `complete` provider are not understood.

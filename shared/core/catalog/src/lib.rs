@@ -9,7 +9,6 @@
 //! ```
 
 pub mod access;
-pub mod conditions;
 pub mod constraint;
 pub mod cost;
 pub mod data_reads;

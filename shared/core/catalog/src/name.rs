@@ -5,12 +5,12 @@ use std::collections::BTreeMap;
 use plangate_base::pattern::Pattern;
 use serde::Deserialize;
 
-use crate::conditions::Conditions;
+use crate::terms::Clauses;
 
 /// Two resources with equal values in these attributes manage one object.
 ///
 /// Workspaces publish digests of such names. So a released rule must not change.
-#[derive(Debug, PartialEq, Eq, Deserialize)]
+#[derive(Debug, PartialEq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct NameRule {
     /// Where the name is unique.
@@ -26,7 +26,7 @@ pub struct NameRule {
     /// What a creation does if the object exists.
     pub second_creation: Collision,
     /// When a second creation overwrites instead.
-    pub overwrites_if: Option<Conditions>,
+    pub overwrites_if: Option<Clauses>,
 }
 
 /// Where a name is unique.

@@ -1,4 +1,4 @@
-//! The conditions of constraints and needs: terms, which read values, and the tests of those values. `constraints.md` explains them.
+//! The conditions of the catalog: terms, which read values, and the tests of those values. `constraints.md` explains them.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -101,6 +101,11 @@ impl PartialEq for Expression {
 }
 
 impl Clauses {
+    /// Iterates over the top-level attributes that they read, in their order.
+    pub fn attributes(&self) -> impl Iterator<Item = &str> {
+        self.paths().map(|path| path.attribute(None))
+    }
+
     /// Iterates over all that they read.
     pub fn paths(&self) -> impl Iterator<Item = &ValuePath> {
         self.0.iter().flat_map(|(term, test)| [term.paths(), test.paths()].concat())

@@ -97,7 +97,16 @@ fn rules_of_entry(entry: &ResourceType) -> Vec<(bool, &'static str)> {
     let patterns =
         entry.harms.iter().map(|rule| &rule.types).chain(entry.access_sentences.iter().map(|one| &one.types));
 
+    let mut own_conditions = (entry.deletion.fails.iter().map(|one| &one.conditions))
+        .chain(entry.deletion.remains.iter().map(|one| &one.conditions))
+        .chain(entry.access_sentences.iter().filter_map(|one| one.conditions.as_ref()))
+        .chain(entry.name.iter().filter_map(|one| one.overwrites_if.as_ref()))
+        .chain([&entry.results_if]);
     let mut rules = vec![
+        (
+            own_conditions.all(|one| one.paths().all(|path| path.hops.is_empty())),
+            "only constraints, needs and costs can read another resource",
+        ),
         (patterns.flatten().next().is_none(), "`types` is only for shared rules"),
         (entry.same_object_as.iter().all(has_name), "`same_object_as` replaces `name`, and needs a type that has one"),
         (

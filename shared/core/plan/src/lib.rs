@@ -6,6 +6,7 @@
 pub mod actions;
 pub mod address;
 pub mod canonical;
+pub mod clauses;
 pub mod comparison;
 pub mod data_reads;
 pub mod display;

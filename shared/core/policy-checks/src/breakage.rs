@@ -15,9 +15,7 @@ mod inline_rules;
 mod needs;
 mod record;
 mod rule_lists;
-mod schedules;
 mod sentences;
-pub(crate) mod values;
 pub(crate) mod workspace;
 
 use plangate_findings::{Finding, FindingCode};

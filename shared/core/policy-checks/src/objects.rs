@@ -4,7 +4,6 @@
 //! The catalog has the knowledge about AWS. Everything here reads values as a projection shows them, so the content of a
 //! hidden value influences no finding and no sentence.
 
-mod conditions;
 mod failures;
 mod names;
 pub(crate) mod places;
@@ -24,8 +23,8 @@ use plangate_secrets::{RedactionPolicy, SecretSearch};
 
 use crate::objects::names::Namer;
 
-pub(crate) use conditions::is_deletion_skipped;
 pub(crate) use names::arn_of_namesake;
+pub(crate) use remains::is_deletion_skipped;
 pub use remains::{Remains, remains};
 pub(super) use sentences::Sentences;
 pub use sentences::moved_blocks;

@@ -259,7 +259,8 @@ aws_instance:
       - {because: protected, if: {disable_api_termination: true, force_destroy: unset}}
       - {because: protected, if: {disable_api_stop: true, force_destroy: unset}}
     remains:
-      - {if: {root_block_device.delete_on_termination: true, ebs_block_device.delete_on_termination: true}, data: lost, text: its volumes go with it}
+      - {if: {root_block_device.delete_on_termination: true, ebs_block_device.delete_on_termination: {all: [true, {none: false}]}},
+        data: lost, text: its volumes go with it}
       - {if: {root_block_device.delete_on_termination: true}, data: partly-lost, text: nothing of its root volume}
       - {if: {root_block_device.delete_on_termination: false, ebs_block_device.delete_on_termination: unset}, data: recoverable, text: its EBS volumes}
   constraints:

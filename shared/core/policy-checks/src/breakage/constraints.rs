@@ -6,11 +6,12 @@ use std::collections::{BTreeMap, BTreeSet};
 use plangate_catalog::constraint::Constraint;
 use plangate_catalog::terms::Clauses;
 use plangate_findings::{Finding, Parties};
+use plangate_plan::clauses::Subject as _;
+use plangate_plan::clauses::values::{blocks_at, key_of};
 use plangate_plan::value::Value;
 
 use super::clauses::Scope;
 use super::record;
-use super::values::{blocks_at, key_of};
 use super::workspace::{Object, Side, Workspace};
 use crate::access::StepBudget;
 

@@ -4,11 +4,11 @@ use std::cell::LazyCell;
 
 use plangate_findings::{Finding, FindingCode, Parties};
 use plangate_plan::actions::Actions;
+use plangate_plan::clauses::values::values_at;
 use plangate_plan::value::Value;
 
 use super::record;
 use super::rule_lists::{ALL_KINDS, ListKind, SeparateRules, own_rules};
-use super::values::values_at;
 use super::workspace::{Object, Side, Workspace};
 
 pub(super) fn check(workspace: &Workspace<'_, '_>) -> Vec<Finding> {

@@ -12,13 +12,14 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use plangate_catalog::need::Need;
 use plangate_findings::{Finding, FindingCode, Parties};
+use plangate_plan::clauses::Subject as _;
+use plangate_plan::clauses::values::entered;
 use plangate_plan::value::Value;
 
 use self::policies::Policies;
 use self::traffic::Traffic;
 use super::clauses::Scope;
 use super::record;
-use super::values::entered;
 use super::workspace::{Kept, Object, Side, Workspace};
 use crate::access::StepBudget;
 use crate::access::losses::gives_access;

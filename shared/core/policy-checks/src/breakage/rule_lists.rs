@@ -2,9 +2,9 @@
 
 use std::collections::HashMap;
 
+use plangate_plan::clauses::values::values_at;
 use plangate_plan::value::Value;
 
-use super::values::values_at;
 use super::workspace::{Named, Object, Side, Workspace};
 use crate::access::Rule;
 use crate::access::losses::traffic::parse_rules;

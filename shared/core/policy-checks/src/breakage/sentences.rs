@@ -5,10 +5,10 @@ use plangate_catalog::constraint::Constraint;
 use plangate_catalog::need::Need;
 use plangate_catalog::noun;
 use plangate_findings::{BrokenRule, FindingCode, Parties, Severity, code};
+use plangate_plan::clauses::values::{blocks_at, key_of, values_at};
 use plangate_plan::value::Value;
 
 use super::needs::ROLE;
-use super::values::{blocks_at, key_of, values_at};
 use crate::description::{Description, OBJECT};
 use crate::sentence::{Sentence, say};
 use crate::sides;

@@ -8,6 +8,7 @@ use std::rc::Rc;
 
 use plangate_plan::actions::Actions;
 use plangate_plan::address::is_managed;
+use plangate_plan::clauses::values::from_json;
 use plangate_plan::document::{HOLE_BRACKETS, PlanDocument, Prediction, Reference, Referred, Row, Secrecy};
 use plangate_plan::path;
 use plangate_plan::references::{Block, Unproven};
@@ -16,7 +17,6 @@ use plangate_redacted_plan::{Attribute, Excerpts, RedactedPlan};
 use plangate_secrets::RedactionPolicy;
 
 use self::identifiers::Identifiers;
-use super::values::from_json;
 use crate::sides;
 use crate::withheld::{has_unknown_withheld, reads_withheld};
 

@@ -4,10 +4,11 @@ use std::cell::RefCell;
 
 use plangate_catalog::cost::{CostClass, NamedValue, PriceLine, PriceRule};
 use plangate_catalog::terms::{Clauses, Term, ValuePath};
+use plangate_plan::clauses::Subject as _;
+use plangate_plan::clauses::values::{from_json, from_number, number, plain, values_at};
 use plangate_plan::value::Value;
 
 use crate::breakage::clauses::Scope;
-use crate::breakage::values::{from_json, from_number, number, plain, values_at};
 use crate::breakage::workspace::{Object, Side, Workspace};
 
 /// What AWS charges for one resource, apart from the prices.

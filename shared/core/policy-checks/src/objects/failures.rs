@@ -4,11 +4,12 @@ use plangate_catalog::access::{PolicySize, SizeUnit};
 use plangate_catalog::deletion::{DeletionFailure, Obstacle};
 use plangate_findings::{Finding, FindingCode};
 use plangate_plan::actions::Actions;
+use plangate_plan::clauses::Subject as _;
 use plangate_plan::document::Row;
 use plangate_plan::value::Value;
 use plangate_redacted_plan::{Excerpt, Excerpts};
 
-use crate::objects::conditions::{hold, is_deletion_skipped};
+use crate::objects::remains::is_deletion_skipped;
 use crate::sides;
 
 /// Why a change fails.
@@ -76,7 +77,7 @@ pub(super) fn of(resource: &Excerpt<'_>) -> Vec<Failure> {
     let applies = |one: &&DeletionFailure| {
         is_deleted
             && (keeps_name || one.because != Obstacle::ReservedName)
-            && hold(&one.conditions, &before) == Some(true)
+            && before.holds(&one.conditions) == Some(true)
     };
     let of_deletion = risks.deletion.iter().filter(applies).filter_map(|one| {
         Some(Failure { cause: Cause::Deletion(one.because), attribute: one.conditions.attributes().next()? })

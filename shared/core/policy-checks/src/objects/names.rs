@@ -3,14 +3,14 @@
 use std::collections::HashMap;
 
 use plangate_base::digest::Digest;
-use plangate_catalog::conditions::Conditions;
 use plangate_catalog::name::{Collision, NameRule, Scope};
+use plangate_catalog::terms::Clauses;
 use plangate_plan::address::{is_managed, type_of_address};
+use plangate_plan::clauses::Subject as _;
 use plangate_plan::document::{PlanDocument, Reference, Row};
 use plangate_plan::value::Value;
 use plangate_redacted_plan::{Excerpt, Excerpts, Shown};
 
-use crate::objects::conditions::hold;
 use crate::objects::places::{Place, Places};
 
 /// The types with a `policy` of their own that is empty by default. Each has the type that sets the same policy, and the attribute by which
@@ -61,7 +61,7 @@ pub(super) fn is_wanted(kind: &str, attribute: &str) -> bool {
 
 fn wants(rule: Option<&NameRule>, attribute: &str) -> bool {
     let Some(rule) = rule else { return attribute == "id" };
-    let decides = rule.overwrites_if.iter().flat_map(Conditions::attributes).any(|name| name == attribute);
+    let decides = rule.overwrites_if.iter().flat_map(Clauses::attributes).any(|name| name == attribute);
     decides || matches!(attribute, "arn" | "region") || is_part(rule, attribute)
 }
 
@@ -86,7 +86,7 @@ pub(crate) fn arn_of_namesake<'e>(resource: &'e Excerpt<'_>, account: Option<&st
 /// What the creation of a resource with these values does to an existing object.
 pub(super) fn collision(kind: &str, after: &Value<'_>) -> Collision {
     let Some(rule) = name_rule(kind) else { return Collision::Either };
-    match rule.overwrites_if.as_ref().map_or(Some(false), |conditions| hold(conditions, after)) {
+    match rule.overwrites_if.as_ref().map_or(Some(false), |conditions| after.holds(conditions)) {
         Some(true) => Collision::Overwrites,
         Some(false) => rule.second_creation,
         None => Collision::Either,

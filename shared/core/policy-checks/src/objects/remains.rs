@@ -5,11 +5,11 @@ use std::collections::HashMap;
 use plangate_base::parallel;
 use plangate_catalog::deletion::Fate;
 use plangate_findings::code;
+use plangate_plan::clauses::Subject as _;
 use plangate_plan::value::Value;
 use plangate_redacted_plan::{Attribute, ResourceChange, Shown};
 
 use crate::index::WorkspaceIndex;
-use crate::objects::conditions::{hold, is_deletion_skipped, values_at};
 use crate::sides;
 
 /// What remains of some data, the gravest first.
@@ -101,8 +101,8 @@ fn by_itself(resource: &ResourceChange<'_, Value<'_>>) -> Option<Remains> {
         None => return Some(Remains::UNKNOWN),
     }
 
-    let first = cases.iter().find(|case| hold(&case.conditions, &before) != Some(false));
-    let certain = first.filter(|case| hold(&case.conditions, &before) == Some(true));
+    let first = cases.iter().find(|case| before.holds(&case.conditions) != Some(false));
+    let certain = first.filter(|case| before.holds(&case.conditions) == Some(true));
     let remains = certain.and_then(|case| Some(Remains { fate: case.data, words: filled(&case.text, &before)? }));
     Some(remains.unwrap_or(Remains::UNKNOWN))
 }
@@ -112,7 +112,8 @@ fn filled(template: &str, resource: &Value<'_>) -> Option<String> {
     let (mut text, mut rest) = (String::new(), template);
     while let Some((words, tail)) = rest.split_once('{') {
         let (path, tail) = tail.split_once('}')?;
-        let [value] = values_at(resource, path)[..] else { return None };
+        let values = resource.values(&path.to_owned().into());
+        let [value] = values.as_slice() else { return None };
         text.push_str(words);
         match value {
             Value::String(name) => text.push_str(&code(name)),
@@ -121,4 +122,13 @@ fn filled(template: &str, resource: &Value<'_>) -> Option<String> {
         rest = tail;
     }
     Some(text + rest)
+}
+
+/// Whether a resource with these stored values only leaves the state when it is destroyed. `None` if its flag is redacted.
+pub(crate) fn is_deletion_skipped(kind: &str, before: &Value<'_>) -> Option<bool> {
+    let flag = plangate_catalog::find(kind).and_then(|entry| entry.deletion.skipped_by.as_deref());
+    match flag.map(|flag| before.get_or_unseen(flag)) {
+        Some(value) if value.is_unseen() => None,
+        value => Some(value == Some(&Value::Bool(true))),
+    }
 }

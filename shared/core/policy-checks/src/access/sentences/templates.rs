@@ -2,9 +2,10 @@
 
 use std::collections::BTreeSet;
 
-use plangate_catalog::conditions::{Conditions, Expected};
+use plangate_catalog::terms::{Clauses, Test};
 use plangate_findings::Grade;
 use plangate_plan::actions::Actions;
+use plangate_plan::clauses::Subject as _;
 use plangate_plan::value::Value;
 
 use crate::access::sentences::wording::{all_quoted, at, visible};
@@ -56,17 +57,9 @@ fn only_loses_values(change: Change<'_>, name: &str) -> bool {
 }
 
 /// In a block, one element is enough.
-fn hold(conditions: &Conditions, resource: &Value<'_>) -> bool {
-    conditions.0.iter().all(|condition| {
-        let values = at(resource, &condition.path);
-        match &condition.expected {
-            Expected::Unset => values.is_empty(),
-            Expected::Set => !values.is_empty(),
-            Expected::OneOf(words) => {
-                values.into_iter().filter_map(visible).any(|text| words.iter().any(|word| word == text))
-            }
-        }
-    })
+/// A sentence may call an unknown or redacted value set, but claims nothing else about it.
+fn hold(clauses: &Clauses, resource: &Value<'_>) -> bool {
+    clauses.0.iter().all(|(term, test)| resource.judge(term, &resource.term(term), test).unwrap_or(*test == Test::Set))
 }
 
 /// Returns the words, and their values alone. `None` if a value outside of brackets is unset or cannot be seen.

@@ -5,13 +5,13 @@ use std::collections::HashMap;
 use std::rc::Rc;
 
 use plangate_plan::address::type_of_address;
+use plangate_plan::clauses::values::{plain, values_at, visible, with_holes};
 use plangate_plan::document::HOLE_BRACKETS;
 use plangate_plan::value::Value;
 use serde_json::json;
 
 use super::ROLE;
 use crate::access::{IamPolicy, Request, Ruling, StepBudget};
-use crate::breakage::values::{plain, values_at, visible, with_holes};
 use crate::breakage::workspace::{Named, Object, Side, Workspace};
 
 const INLINE: (&str, &str) = ("aws_iam_role_policy", "role");

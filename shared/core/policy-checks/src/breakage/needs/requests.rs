@@ -2,6 +2,8 @@
 
 use plangate_catalog::need::Need;
 use plangate_findings::Parties;
+use plangate_plan::clauses::Subject as _;
+use plangate_plan::clauses::values::visible;
 use plangate_plan::document::{HOLE_BRACKETS, OWN_ACCOUNT};
 use plangate_plan::value::Value;
 
@@ -9,7 +11,6 @@ use super::policies::Grants;
 use super::{Demand, Focus, Judge, ROLE};
 use crate::access::{Caller, Request, Ruling};
 use crate::breakage::clauses::Scope;
-use crate::breakage::values::visible;
 use crate::breakage::workspace::{Named, Object, fill};
 
 /// The object of a need.

@@ -6,13 +6,14 @@ use std::collections::HashMap;
 
 use plangate_catalog::need::Need;
 use plangate_findings::Parties;
+use plangate_plan::clauses::values::{values_at, with_holes};
+use plangate_plan::clauses::{Subject as _, any};
 use plangate_plan::value::Value;
 
 use super::Demand;
 use crate::access::{AddressRange, Peer, Protocol, Rule};
-use crate::breakage::clauses::{Scope, any};
+use crate::breakage::clauses::Scope;
 use crate::breakage::rule_lists::{GROUPS, SeparateRules, own_rules, parse};
-use crate::breakage::values::{values_at, with_holes};
 use crate::breakage::workspace::{Named, Object, Side, Workspace};
 
 const BALANCER: &str = "aws_lb";

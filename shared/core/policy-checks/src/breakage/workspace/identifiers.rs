@@ -2,13 +2,13 @@
 
 use std::collections::{BTreeMap, HashMap};
 
-use plangate_catalog::conditions::Expected;
+use plangate_plan::clauses::Subject as _;
+use plangate_plan::clauses::values::visible;
 use plangate_plan::document::{HOLE_BRACKETS, OWN_ACCOUNT, OWN_ACCOUNT_HOLE, REGION_HOLE};
 use plangate_plan::provider_target::is_account;
 use plangate_plan::value::Value;
 
 use super::{Object, Side, Workspace};
-use crate::breakage::values::visible;
 
 const RESULTS: [&str; 5] = ["arn", "id", "repository_url", "stream_arn", "url"];
 /// A secret's ARN can be followed by a key, a stage and a version.
@@ -101,9 +101,7 @@ pub(super) fn expected(object: &Object<'_, '_>, values: &Value<'_>, attribute: &
 
     let generated = || format!("{open}{}{close}", object.address());
     let Some(entry) = plangate_catalog::find(object.kind) else { return generated() };
-    let applies = entry.results_if.0.iter().all(|condition| {
-        matches!(&condition.expected, Expected::OneOf(words) if words.iter().any(|word| known(&condition.path) == Some(word)))
-    });
+    let applies = values.holds(&entry.results_if) == Some(true);
     let Some(template) = entry.results.get(attribute).filter(|_| applies) else { return generated() };
     fill(template, |token| match token {
         "generated" => generated(),

@@ -1,9 +1,10 @@
 //! The attributes of resources and data sources, as the apply will read them.
 
-use plangate_catalog::conditions::{Conditions, Expected};
+use plangate_catalog::terms::Clauses;
 use plangate_hcl::exact::{ExactValue, Form, hole_number};
 use plangate_plan::actions::Actions;
 use plangate_plan::address::{AddressParts, block_of_address};
+use plangate_plan::clauses::Subject as _;
 use plangate_plan::document::Row;
 use plangate_plan::references::{NAMING_ATTRIBUTES, is_renamed};
 use plangate_plan::value::Value;
@@ -185,17 +186,9 @@ fn is_naming(kind: &str, name: &str) -> bool {
         || entry.and_then(|entry| entry.name.as_ref()).is_some_and(|rule| rule.attributes.iter().any(|one| one == name))
 }
 
-fn holds(conditions: &Conditions, row: &Row<'_>) -> bool {
-    let after = row.excerpt(|name| conditions.attributes().any(|own| own == name)).after.unwrap_or(Value::Null);
-    conditions.0.iter().all(|condition| {
-        let value = after.get(&condition.path);
-        row.unknown().field(&condition.path).is_clear()
-            && match &condition.expected {
-                Expected::Unset => value.is_zero(),
-                Expected::Set => !value.is_zero(),
-                Expected::OneOf(words) => words.iter().any(|word| value.scalar() == Some(word)),
-            }
-    })
+fn holds(clauses: &Clauses, row: &Row<'_>) -> bool {
+    let after = row.excerpt(|name| clauses.attributes().any(|own| own == name)).after.unwrap_or(Value::Null);
+    clauses.attributes().all(|name| row.unknown().field(name).is_clear()) && after.holds(clauses) == Some(true)
 }
 
 /// Every argument of a policy document is made of strings, to which the engine converts numbers and booleans.

@@ -1,25 +1,27 @@
 //! Reads the values at a path, also inside JSON texts.
 
-use plangate_plan::document::HOLE_BRACKETS;
-use plangate_plan::value::Value;
 use serde_json::Value as Json;
 
+use crate::document::HOLE_BRACKETS;
+use crate::value::Value;
+
 /// Reads a text that plangate has composed, in which brackets enclose holes.
-pub(crate) fn with_holes<'v>(text: &str) -> Value<'v> {
+pub fn with_holes<'v>(text: &str) -> Value<'v> {
     if text.contains(HOLE_BRACKETS) { Value::Reference(text.into()) } else { plain(text) }
 }
 
-pub(crate) fn plain<'v>(text: &str) -> Value<'v> {
+/// Copies an ordinary text.
+pub fn plain<'v>(text: &str) -> Value<'v> {
     Value::String(text.to_owned().into())
 }
 
 /// A computed number is a text, because a [`Value::Number`] borrows its digits. Clauses read both alike.
-pub(crate) fn from_number<'v>(number: f64) -> Value<'v> {
+pub fn from_number<'v>(number: f64) -> Value<'v> {
     if number.is_finite() { Value::String(number.to_string().into()) } else { Value::Unknown }
 }
 
 /// Reads a prediction, or a value of the catalog.
-pub(crate) fn from_json(json: &Json) -> Value<'_> {
+pub fn from_json(json: &Json) -> Value<'_> {
     convert(json, with_holes, Value::Number)
 }
 
@@ -40,23 +42,24 @@ fn convert<'j, 'v>(json: &'j Json, text: fn(&str) -> Value<'v>, number: fn(&'j s
 }
 
 /// The text of a value that is neither unknown nor redacted. Null is empty.
-pub(crate) fn visible<'v>(value: &'v Value<'_>) -> Option<&'v str> {
+pub fn visible<'v>(value: &'v Value<'_>) -> Option<&'v str> {
     if *value == Value::Null { Some("") } else { value.text_with_holes() }
 }
 
 /// The values below `names`. Null and an empty text are left out.
-pub(crate) fn values_at<'v>(value: &Value<'v>, names: &[String]) -> Vec<Value<'v>> {
+pub fn values_at<'v>(value: &Value<'v>, names: &[String]) -> Vec<Value<'v>> {
     let mut found = Vec::new();
     collect(value, names, &mut found);
     found
 }
 
 /// Like [`values_at`], but a JSON text at the end of the path gives its elements.
-pub(crate) fn blocks_at<'v>(value: &Value<'v>, names: &[String]) -> Vec<Value<'v>> {
+pub fn blocks_at<'v>(value: &Value<'v>, names: &[String]) -> Vec<Value<'v>> {
     values_at(value, names).into_iter().flat_map(entered).collect()
 }
 
-pub(crate) fn entered(value: Value<'_>) -> Vec<Value<'_>> {
+/// The elements of a JSON text, or else the value itself.
+pub fn entered(value: Value<'_>) -> Vec<Value<'_>> {
     document(&value).map_or_else(|| vec![value], |document| values_at(&document, &[]))
 }
 
@@ -87,13 +90,14 @@ fn document<'v>(value: &Value<'_>) -> Option<Value<'v>> {
 }
 
 /// The name by which a block is paired with its former self.
-pub(crate) fn key_of(block: &Value<'_>) -> Option<String> {
+pub fn key_of(block: &Value<'_>) -> Option<String> {
     // The others are those of a firewall's rules in JSON, and of the classic firewall.
     let keys = plangate_catalog::block_keys().iter().map(String::as_str).chain(["Name", "rule_id"]);
     let key = keys.map(|key| block.get(key)).find(|key| visible(key) != Some(""))?;
     key.word().map(str::to_owned)
 }
 
-pub(crate) fn number(value: &Value<'_>) -> Option<f64> {
+/// A number, also if it is written as a text.
+pub fn number(value: &Value<'_>) -> Option<f64> {
     value.scalar()?.parse().ok()
 }
