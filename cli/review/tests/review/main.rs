@@ -21,6 +21,7 @@ mod inputs;
 mod large_plans;
 mod markdown_layouts;
 mod messages;
+mod network_rules;
 mod placeholders;
 mod predicted_secrets;
 mod project;

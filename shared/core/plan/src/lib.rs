@@ -14,6 +14,7 @@ pub mod document;
 pub mod drift;
 pub mod json;
 pub mod mask;
+pub mod network;
 pub mod path;
 pub mod provider_target;
 pub mod references;

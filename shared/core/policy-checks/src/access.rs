@@ -52,7 +52,6 @@ use crate::sides::Change;
 
 pub use iam::{ALL_RESOURCES, sort_actions};
 pub(super) use iam::{AllowedActions, Caller, IamPolicy, Request, Ruling};
-pub(super) use network::{AddressRange, Peer, Protocol, Rule};
 pub(super) use origins::{Origins, PLACEMENT};
 pub(super) use redacted_policies::describe_visible_part;
 pub(super) use sentences::describe;

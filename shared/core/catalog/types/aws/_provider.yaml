@@ -78,7 +78,7 @@ summaries:
   - {types: [aws_default_route_table], noun: default route table, part_of: {default_route_table_id: aws_vpc}, importance: low}
   - {types: [aws_route], part_of: {route_table_id: aws_route_table}, described_by: [destination_cidr_block]}
   - {types: [aws_route_table_association], noun: route table association, part_of: {subnet_id: aws_subnet}}
-  - {types: [aws_network_acl_rule], noun: rule, part_of: {network_acl_id: aws_network_acl}, described_by: [rule_action, from_port, cidr_block],
+  - {types: [aws_network_acl_rule], noun: rule, part_of: {network_acl_id: aws_network_acl}, described_by: [rule_action, from_port, cidr_block, ipv6_cidr_block],
      variants: {egress: {"false": ingress rule, "true": egress rule}}}
   - {types: [aws_vpc_security_group_ingress_rule], noun: ingress rule, part_of: {security_group_id: aws_security_group}, described_by: [from_port]}
   - {types: [aws_vpc_security_group_egress_rule], noun: egress rule, part_of: {security_group_id: aws_security_group}, described_by: [from_port]}

@@ -8,23 +8,11 @@ use std::sync::LazyLock;
 
 use crate::document::Row;
 use crate::drift::notation::{block, element, normalized};
+use crate::network::{ListKind, Protocol, is_outgoing};
 use crate::value::Value;
 
 /// The attributes by which a sibling can name a resource.
 const NAMES: [&str; 7] = ["arn", "bucket", "domain_name", "id", "identifier", "name", "url"];
-
-/// The fields in which the three forms of a security group rule name peers.
-const PEERS: [&str; 9] = [
-    "cidr_blocks",
-    "cidr_ipv4",
-    "cidr_ipv6",
-    "ipv6_cidr_blocks",
-    "prefix_list_id",
-    "prefix_list_ids",
-    "referenced_security_group_id",
-    "security_groups",
-    "source_security_group_id",
-];
 
 /// How an attribute is compared with its siblings.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -78,7 +66,10 @@ impl<'d> Siblings<'d> {
             let kind = row.kind.strip_prefix("aws_");
             for (line, mirror) in MIRRORS.iter().enumerate().filter(|(_, mirror)| Some(mirror.sibling) == kind) {
                 let Some(sibling) = row.change().before.map(Rc::new) else { continue };
-                for name in sibling.get(mirror.link).texts().filter(|_| mirror.has_direction_of(&sibling)) {
+                if !mirror.has_direction_of(&row.kind, &sibling) {
+                    continue;
+                }
+                for name in sibling.get(mirror.link).texts() {
                     siblings.entry((line, name.to_owned())).or_default().push(Rc::clone(&sibling));
                 }
             }
@@ -143,12 +134,8 @@ impl Mirror {
     }
 
     /// A rule for outgoing traffic does not explain one for incoming traffic.
-    fn has_direction_of(&self, sibling: &Value<'_>) -> bool {
-        match self.sibling {
-            "security_group_rule" => sibling.get("type").text() == Some(self.place.1),
-            "network_acl_rule" => (*sibling.get("egress") == Value::Bool(true)) == (self.place.1 == "egress"),
-            _ => true,
-        }
+    fn has_direction_of(&self, kind: &str, sibling: &Value<'_>) -> bool {
+        ListKind::of_rule(kind).is_none() || is_outgoing(kind, sibling) == Some(self.place.1 == "egress")
     }
 
     /// What a sibling declares for the resource `id`.
@@ -193,24 +180,17 @@ fn values(value: &Value<'_>) -> Vec<String> {
 /// A block that may name a protocol.
 fn rule_block<'v>(fields: impl Iterator<Item = (&'v str, &'v Value<'v>)>) -> String {
     let (protocols, others): (Vec<_>, Vec<_>) = fields.partition(|(key, _)| *key == "protocol");
-    block(others.into_iter()) + &protocols.first().map(|(_, name)| protocol(name)).unwrap_or_default()
-}
-
-fn protocol(name: &Value<'_>) -> String {
-    let name = name.text().map_or_else(|| name.to_json(), str::to_ascii_lowercase);
-    let numbers = [("all", "-1"), ("icmp", "1"), ("tcp", "6"), ("udp", "17"), ("icmpv6", "58")];
-    numbers.iter().find(|(known, _)| *known == name).map_or(name, |(_, number)| (*number).to_owned())
+    let protocol = protocols.first().map(|(_, name)| name.scalar().and_then(Protocol::parse).ok_or(name.to_json()));
+    format!("{} {protocol:?}", block(others.into_iter()))
 }
 
 /// One text for each peer of a rule. A group joins the rules with the same ports and description.
 fn traffic(rule: &Value<'_>, group: &Value<'_>) -> Vec<String> {
-    let protocol = protocol(rule.field("ip_protocol").unwrap_or(rule.get("protocol")));
-    let has_ports = matches!(protocol.as_str(), "1" | "6" | "17" | "58");
-    let ports = ["from_port", "to_port"].into_iter().filter(|_| has_ports);
-    let common = block(ports.chain(["description"]).map(|name| (name, rule.get(name))));
-    let own = (*rule.get("self") == Value::Bool(true)).then(|| group.text().unwrap_or("self"));
-    let peers = PEERS.iter().flat_map(|name| rule.get(name).texts()).chain(own);
-    peers.map(|peer| format!("{protocol} {common} {peer}")).collect()
+    let Some(rules) = ListKind::Group.parse_in(group.text().unwrap_or_default(), rule) else {
+        return vec![element(rule)];
+    };
+    let description = normalized(rule.get("description"));
+    rules.iter().map(|rule| format!("{rule:?} {description}")).collect()
 }
 
 #[cfg(test)]

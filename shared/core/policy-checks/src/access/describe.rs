@@ -4,11 +4,11 @@ use std::collections::BTreeSet;
 
 use plangate_findings::{Grade, Severity, code};
 use plangate_plan::actions::Actions;
+use plangate_plan::network::{ListKind, Peers, Rule, is_outgoing};
 use plangate_plan::value::Value;
 
 use crate::access::evaluate::merged_policies;
 use crate::access::iam::IamPolicy;
-use crate::access::network::Rule;
 use crate::access::row_shape::permission;
 use crate::access::step_budget::StepBudget;
 use crate::access::table::{AccessType, AttributeRule, RowShape};
@@ -83,17 +83,19 @@ fn unseen() -> Description {
     Description::unseen("widen access")
 }
 
-fn without_unseen_ranges<'v>(block: &Value<'v>) -> Value<'v> {
-    let Value::Object(fields) = block else { return block.clone() };
-    let visible =
-        |ranges: &Value<'v>| Value::Array(ranges.elements().iter().filter(|one| !one.is_unseen()).cloned().collect());
-    let fields = fields.iter().map(|(name, value)| {
-        (
-            name.clone(),
-            if RANGES.contains(&name.as_ref()) && value.has_unseen() { visible(value) } else { value.clone() },
-        )
-    });
-    Value::Object(fields.collect())
+/// The rules in the blocks of a security group, as far as they can be read, and whether there may be others.
+fn readable_rules(blocks: &Value<'_>) -> (Vec<Rule>, bool) {
+    let (mut rules, mut is_partial) = (Vec::new(), false);
+    for block in blocks.as_list() {
+        let Some(traffic) = ListKind::Group.parse_traffic(block) else {
+            is_partial = true;
+            continue;
+        };
+        let peers = Peers::parse(block);
+        is_partial |= !peers.is_complete;
+        rules.extend(peers.found.into_iter().map(|peer| Rule::allowing(traffic.clone(), peer)));
+    }
+    (rules, is_partial)
 }
 
 struct Subject<'s> {
@@ -116,10 +118,11 @@ impl Subject<'_> {
         {
             return Some(vec![unseen()]);
         }
-        let is_outgoing = self.kind.contains("egress") || after.get("type").text() == Some("egress");
         match shape {
-            RowShape::GroupRule => self.traffic(before, after, is_outgoing, network::group_rules),
-            RowShape::SingleRule => self.traffic(before, after, is_outgoing, network::single_rule),
+            RowShape::GroupRule | RowShape::SingleRule => {
+                // Incoming traffic is the graver reading of an unknown direction.
+                self.traffic(before, after, is_outgoing(self.kind, after).unwrap_or(false))
+            }
             RowShape::LambdaPermission => {
                 let gains = self.permission(before, after)?;
                 if !after.get("source_arn").has_unseen() {
@@ -143,29 +146,16 @@ impl Subject<'_> {
         Some(iam::gains([&old?, &new?], OBJECT, self.account, self.budget))
     }
 
-    fn traffic(
-        &self,
-        before: &Value<'_>,
-        after: &Value<'_>,
-        is_outgoing: bool,
-        parse: fn(&Value<'_>) -> Option<Vec<Rule>>,
-    ) -> Option<Vec<Description>> {
-        let read =
-            |block: &Value<'_>| parse(&without_unseen_ranges(block)).filter(|_| !block.get("protocol").has_unseen());
-        let [old, new] = [before, after].map(|side| side.as_list().iter().map(read).collect::<Vec<_>>());
-        let has_unseen_range = |block: &Value<'_>| RANGES.iter().any(|name| block.get(name).has_unseen());
-        let is_partial = new.contains(&None) || after.as_list().iter().any(has_unseen_range);
-        if before.is_unseen() || is_partial && !after.has_unseen() {
-            return before.is_unseen().then(|| vec![unseen()]);
+    fn traffic(&self, before: &Value<'_>, after: &Value<'_>, is_outgoing: bool) -> Option<Vec<Description>> {
+        if before.is_unseen() {
+            return Some(vec![unseen()]);
         }
-        let [old, new] = [old, new].map(|side| side.into_iter().flatten().flatten().collect::<Vec<_>>());
+        let (old, _) = readable_rules(before);
+        let (new, is_partial) = readable_rules(after);
+        if is_partial && !after.has_unseen() {
+            return None;
+        }
         let mut all = network::openings(&old, &new, is_outgoing, self.budget);
-        // The provider computes the group of a rule that names another peer.
-        if self.kind == "aws_security_group_rule"
-            && ["cidr_blocks", "ipv6_cidr_blocks", "self"].iter().any(|name| !after.get(name).is_zero())
-        {
-            all.retain(|one| one.is_certain);
-        }
         all.extend(is_partial.then(unseen));
         Some(all)
     }
@@ -193,7 +183,7 @@ impl Subject<'_> {
     fn attribute(&self, name: &str, before: &Value<'_>, after: &Value<'_>) -> Option<Vec<Description>> {
         let rule = self.entry.map_or_else(|| table::common_rule(name), |entry| entry.rule(name));
         if rule == Some(AttributeRule::GroupRules) {
-            return self.traffic(before, after, name == "egress", network::group_rules);
+            return self.traffic(before, after, name == "egress");
         }
         if before.has_unseen() || after.has_unseen() {
             return Some(vec![unseen()]);

@@ -3,14 +3,15 @@
 use std::collections::BTreeSet;
 
 use plangate_findings::FindingCode;
+use plangate_plan::network::{AddressRange, ListKind, Peer, Rule, Traffic};
 use plangate_plan::value::Value;
 
 use crate::access::diff::{AttributeDiff, ResourceDiff, is_unset};
 use crate::access::iam::{IamPolicy, Unclear};
-use crate::access::network::{AddressRange, Rule, allows_more};
+use crate::access::network::allows_more;
 use crate::access::step_budget::StepBudget;
 use crate::access::table::{AccessType, AttributeRule, Presence, WithoutPolicy};
-use crate::access::{iam, name_heuristics, network, row_shape};
+use crate::access::{iam, name_heuristics, row_shape};
 
 /// A reason, and the name of the attribute if the finding is about one.
 pub(super) type AccessFinding<'c> = (FindingCode, Option<&'c str>);
@@ -117,11 +118,9 @@ pub(super) fn widens(rule: AttributeRule, attribute: &AttributeDiff<'_, '_>, bud
         }
         AttributeRule::Ranges => ranges_widen(before, after, budget).unwrap_or(true),
         AttributeRule::GroupRules => {
-            rules_widen(before, after, &GROUP_RULE_FIELDS, network::group_rules, budget).unwrap_or(true)
+            rules_widen(before, after, &GROUP_RULE_FIELDS, ListKind::Group, budget).unwrap_or(true)
         }
-        AttributeRule::AclRules => {
-            rules_widen(before, after, &ACL_RULE_FIELDS, network::acl_rules, budget).unwrap_or(true)
-        }
+        AttributeRule::AclRules => rules_widen(before, after, &ACL_RULE_FIELDS, ListKind::Acl, budget).unwrap_or(true),
     }
 }
 
@@ -200,11 +199,12 @@ fn is_subset(before: Option<&Value<'_>>, after: Option<&Value<'_>>) -> bool {
 }
 
 fn ranges_widen(before: Option<&Value<'_>>, after: Option<&Value<'_>>, budget: &StepBudget) -> Result<bool, Unclear> {
-    let parse =
-        |block: &Value<'_>| block.field("cidr").and_then(Value::text).and_then(AddressRange::parse).ok_or(Unclear);
-    let rules = |side| -> Result<Vec<Rule>, Unclear> {
-        blocks(side, &["cidr", "description"])?.iter().map(|block| parse(block).map(Rule::any_traffic)).collect()
+    let parse = |block: &Value<'_>| {
+        let range = block.get("cidr").text().and_then(AddressRange::parse).ok_or(Unclear)?;
+        Ok(Rule::allowing(Traffic::ALL, Peer::Addresses(range)))
     };
+    let rules =
+        |side| -> Result<Vec<Rule>, Unclear> { blocks(side, &["cidr", "description"])?.iter().map(parse).collect() };
     Ok(allows_more(&rules(before)?, &rules(after)?, budget))
 }
 
@@ -212,11 +212,11 @@ fn rules_widen(
     before: Option<&Value<'_>>,
     after: Option<&Value<'_>>,
     known: &[&str],
-    parse: impl Fn(&Value<'_>) -> Option<Vec<Rule>>,
+    list: ListKind,
     budget: &StepBudget,
 ) -> Result<bool, Unclear> {
     let rules = |side| -> Result<Vec<Rule>, Unclear> {
-        let parsed: Option<Vec<Vec<Rule>>> = blocks(side, known)?.iter().map(&parse).collect();
+        let parsed: Option<Vec<Vec<Rule>>> = blocks(side, known)?.iter().map(|block| list.parse(block)).collect();
         Ok(parsed.ok_or(Unclear)?.concat())
     };
     Ok(allows_more(&rules(before)?, &rules(after)?, budget))

@@ -14,7 +14,7 @@ mod ledger;
 mod members;
 mod policies;
 mod row;
-pub(crate) mod traffic;
+mod traffic;
 
 use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};
@@ -22,6 +22,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use plangate_findings::{Detail, Finding, FindingCode, Severity};
 use plangate_plan::actions::Actions;
 use plangate_plan::document::{PlanDocument, Row as PlanRow};
+use plangate_plan::network::ListKind;
 use plangate_plan::value::Value;
 use plangate_redacted_plan::{Excerpts, RedactedPlan};
 
@@ -135,7 +136,7 @@ impl<'r> Losses<'r> {
         if found != Some(&true) {
             return description;
         }
-        if traffic::is_group_type(&resource.kind) {
+        if ListKind::of(&resource.kind) == Some(ListKind::Group) {
             let text = say!("rule-moves", "A security group rule moves to another address, and opens nothing new");
             return Description { text, details: Vec::new(), is_vague: false, ..description }
                 .with_severity(Severity::Low);
@@ -156,7 +157,7 @@ pub(super) fn digest_lines<'t>() -> impl Iterator<Item = &'t str> {
 
 /// Whether resources of a type take part in the comparison.
 pub(crate) fn gives_access(kind: &str) -> bool {
-    policies::reads(kind) || traffic::reads(kind) || members::reads(kind) || isolation::reads(kind)
+    policies::reads(kind) || ListKind::of(kind).is_some() || members::reads(kind) || isolation::reads(kind)
 }
 
 /// The findings about changed attributes that were not compared because they are redacted. The checks for wider access can read
@@ -211,8 +212,8 @@ pub(crate) fn check<'d>(
             address: finding.address_in_use().map_or("", |one| projection.addresses().displayed(one)),
             attribute,
         };
-        let is_about_rules =
-            finding.reason == FindingCode::ServiceStopped && attribute.is_some_and(traffic::is_list_of_rules);
+        let is_about_rules = finding.reason == FindingCode::ServiceStopped
+            && attribute.is_some_and(|name| ListKind::BLOCKS.contains(&name));
         !(is_about_rules && losses.compared.get(&place) == Some(&true) && !losses.found.contains_key(&place))
     });
 
@@ -255,7 +256,7 @@ pub(crate) fn check<'d>(
 /// Spares a plan that only changes tags, or adds rules, a second reading.
 fn may_take_away(row: &PlanRow<'_>) -> bool {
     match row.actions {
-        Actions::Create => !traffic::is_group_type(&row.kind),
+        Actions::Create => ListKind::of(&row.kind) != Some(ListKind::Group),
         Actions::Update if row.unknown().is_clear() => {
             let [before, after] = sides::of_row(&row.difference(), &[]);
             before.differing(&after).iter().any(|name| !matches!(*name, "description" | "tags" | "tags_all"))

@@ -1,18 +1,15 @@
-//! Network rules as sets of traffic: address ranges, protocols, ports, groups and prefix lists.
+//! Compares network rules as sets of traffic, and says what a change opens or closes.
 
 mod closings;
 mod coverage;
 mod openings;
-mod parse;
-mod range;
 mod rules;
 
 pub(super) use closings::{RuleList, in_words, list_name};
 pub(super) use coverage::Coverage;
 pub(super) use openings::{is_web_port, openings};
-pub(super) use parse::{acl_rules, group_rules, single_rule};
-pub(crate) use range::AddressRange;
-pub(crate) use rules::{Peer, Protocol, Rule};
+
+use plangate_plan::network::Rule;
 
 use crate::access::step_budget::StepBudget;
 

@@ -12,6 +12,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use plangate_findings::{Grade, code};
 use plangate_plan::actions::Actions;
 use plangate_plan::document::Reference;
+use plangate_plan::network::excludes_source_group;
 use plangate_plan::value::Value;
 use plangate_redacted_plan::{Attribute, Shown};
 
@@ -141,9 +142,7 @@ impl<'v, 'a> Origins<'v, 'a> {
         unknown: &[Unknown<'_, 'a>],
     ) -> Option<Description> {
         let mut stand_ins = StandIns::new(self.account, [change.before, change.after])?;
-        // The provider computes the group of a rule that names another peer.
-        let has_other_peer = change.kind == "aws_security_group_rule"
-            && ["cidr_blocks", "ipv6_cidr_blocks", "self"].iter().any(|peer| !change.after.get(peer).is_zero());
+        let has_other_peer = change.kind == "aws_security_group_rule" && excludes_source_group(change.after);
         let mut values = BTreeMap::new();
         for attribute in unknown {
             let value = match name_of(&attribute.path) {

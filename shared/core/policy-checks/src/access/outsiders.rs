@@ -3,10 +3,10 @@
 use std::collections::BTreeSet;
 
 use plangate_findings::code;
+use plangate_plan::network::AddressRange;
 use plangate_plan::provider_target::account_of;
 use plangate_plan::value::Value;
 
-use crate::access::network::AddressRange;
 use crate::description::listed;
 use crate::sides::Change;
 

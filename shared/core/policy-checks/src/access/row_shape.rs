@@ -1,10 +1,11 @@
 //! Evaluates resources that are one grant or one rule as a whole, spread over several attributes.
 
+use plangate_plan::network::{ListKind, Rule};
 use plangate_plan::value::Value;
 
 use crate::access::diff::{ResourceDiff, is_unset};
 use crate::access::iam::{self, IamPolicy, Unclear};
-use crate::access::network::{self, Rule, allows_more};
+use crate::access::network::allows_more;
 use crate::access::step_budget::StepBudget;
 use crate::access::table::RowShape;
 
@@ -33,21 +34,18 @@ pub(super) fn widened(shape: RowShape, diff: ResourceDiff<'_, '_>, budget: &Step
 
 fn is_wider(shape: RowShape, diff: ResourceDiff<'_, '_>, budget: &StepBudget) -> bool {
     // The rules before and after the change. `None` if one side cannot be parsed.
-    let rules = |parse: fn(&Value<'_>) -> Option<Vec<Rule>>| {
-        let parse_side = |side: Option<&Value<'_>>| side.map_or(Some(Vec::new()), parse);
+    let rules = |list: ListKind| {
+        let parse_side = |side: Option<&Value<'_>>| side.map_or(Some(Vec::new()), |rule| list.parse(rule));
         parse_side(diff.before).zip(parse_side(diff.after))
     };
     match shape {
         RowShape::Attributes => false,
         RowShape::LambdaPermission => permission_widens(diff, budget).unwrap_or(true),
-        RowShape::GroupRule => {
-            rules(network::group_rules).is_none_or(|(before, after)| allows_more(&before, &after, budget))
-        }
-        RowShape::SingleRule => {
-            rules(network::single_rule).is_none_or(|(before, after)| allows_more(&before, &after, budget))
+        RowShape::GroupRule | RowShape::SingleRule => {
+            rules(ListKind::Group).is_none_or(|(before, after)| allows_more(&before, &after, budget))
         }
         RowShape::AclRule => {
-            rules(network::acl_rules).is_none_or(|(before, after)| acl_rule_widens(&before, &after, budget))
+            rules(ListKind::Acl).is_none_or(|(before, after)| acl_rule_widens(&before, &after, budget))
         }
     }
 }

@@ -2,12 +2,11 @@
 
 use std::collections::HashMap;
 
-use plangate_plan::clauses::values::values_at;
+use plangate_plan::network::{self, Rule};
 use plangate_plan::value::Value;
 
+use plangate_plan::clauses::values::values_at;
 use super::workspace::{Named, Object, Side, Workspace};
-use crate::access::Rule;
-use crate::access::losses::traffic::parse_rules;
 
 pub(super) const GROUPS: ListKind = ListKind {
     lists: ["aws_security_group", "aws_default_security_group"],
@@ -97,7 +96,7 @@ fn attribute_for(kind: &str, rule: &Value<'_>) -> Option<&'static str> {
 
 /// The rules that `values` have, which are those of a separate rule or of one block. `None` if they cannot be read.
 pub(super) fn parse(kind: &str, list: &Value<'_>, values: &Value<'_>) -> Option<Vec<Rule>> {
-    parse_rules(kind, list.get("id").text_with_holes().unwrap_or("self"), values)
+    network::ListKind::of(kind)?.parse_in(list.get("id").text_with_holes().unwrap_or_default(), values)
 }
 
 /// The rules in an attribute of a list that no separate resource has made. The provider repeats those there.

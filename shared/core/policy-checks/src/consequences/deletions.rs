@@ -8,11 +8,12 @@ use plangate_catalog::canonical;
 use plangate_catalog::deletion::Fate;
 use plangate_findings::{Severity, code};
 use plangate_plan::actions::Actions;
+use plangate_plan::network::{ListKind, Peer, Peers, is_outgoing};
 
 use super::consequence::{Consequence, ConsequenceKind};
 use crate::access::StepBudget;
 use crate::access::losses::{Losses, gives_access};
-use crate::description::{Description, OBJECT, codes};
+use crate::description::{Description, OBJECT, codes, listed};
 use crate::index::WorkspaceIndex;
 use crate::object_name::ObjectName;
 use crate::objects::{Remains, is_deletion_skipped, remains};
@@ -21,8 +22,6 @@ use crate::sentence::{Sentence, say};
 use crate::sides;
 use crate::subject::{Resource, subject_key};
 
-const RULE_PEERS: &str = "cidr_blocks cidr_ipv4 cidr_ipv6 ipv6_cidr_blocks prefix_list_id prefix_list_ids \
-    referenced_security_group_id source_security_group_id";
 const MAX_NAMED_USERS: usize = 3;
 
 pub(super) fn describe<'v>(workspace: &WorkspaceIndex<'v, '_>, budget: &StepBudget) -> Vec<Consequence<'v>> {
@@ -108,7 +107,9 @@ fn removal(resource: &Resource<'_>, changed_users: &[&str]) -> Description {
         (causes, _) => Some(say!("replaced-by", "Changing {causes} forces the replacement", causes = codes(causes))),
     });
 
-    if let Some(traffic) = allowed_traffic(resource).filter(|_| resource.actions == Actions::Delete) {
+    if resource.actions == Actions::Delete
+        && let Some(traffic) = allowed_traffic(resource)
+    {
         description.text.append(&say!("allowed", ": it allows {traffic}", traffic));
     }
 
@@ -143,26 +144,23 @@ fn is_disposable(resource: &Resource<'_>) -> bool {
 
 /// Describes a security group rule, whose address rarely says what it is for.
 fn allowed_traffic(resource: &Resource<'_>) -> Option<String> {
-    if !resource.kind.contains("security_group") || !resource.kind.ends_with("_rule") {
+    if ListKind::of_rule(&resource.kind) != Some(ListKind::Group) {
         return None;
     }
-
     let rule = sides::before(resource);
-    let visible = |name: &str| Some(rule.get(name)).filter(|value| !value.has_unseen());
-    let port = |name| visible(name)?.to_json().parse::<u16>().ok();
-    let ports =
-        match (visible("protocol")?.text().or(visible("ip_protocol")?.text())?, port("from_port"), port("to_port")) {
-            ("-1" | "all", ..) => "all traffic".to_owned(),
-            ("tcp" | "udp" | "6" | "17", Some(from), Some(to)) if from == to => format!("port {from}"),
-            ("tcp" | "udp" | "6" | "17", Some(from), Some(to)) => format!("ports {from}–{to}"),
-            (protocol, ..) => format!("protocol {}", code(protocol)),
-        };
+    let traffic = ListKind::Group.parse_traffic(&rule)?;
 
-    let is_outgoing = resource.kind.contains("egress") || rule.get("type").text() == Some("egress");
-    let peers = RULE_PEERS.split(' ').filter_map(visible).flat_map(|value| value.texts());
-    Some(match codes(peers.filter(|peer| !peer.is_empty())).as_str() {
-        "" => ports,
-        peers => format!("{ports} {} {peers}", if is_outgoing { "to" } else { "from" }),
+    let name = |peer: &Peer| match peer {
+        Peer::Addresses(range) => Some(code(&range.to_string())),
+        Peer::Named(id) => Some(code(id)),
+        Peer::Itself => Some("the group itself".to_owned()),
+        Peer::Unseen { .. } => None,
+    };
+    let peers: Vec<String> = Peers::parse(&rule).found.iter().filter_map(name).collect();
+    Some(match (listed(&peers, ", ").as_str(), is_outgoing(&resource.kind, &rule)) {
+        ("", _) | (_, None) => traffic.to_string(),
+        (peers, Some(true)) => format!("{traffic} to {peers}"),
+        (peers, Some(false)) => format!("{traffic} from {peers}"),
     })
 }
 

@@ -1,6 +1,7 @@
 //! One thing that happens to an existing object, and how several are said together.
 
 use plangate_base::display::{count, list_some};
+use plangate_plan::network::Traffic;
 
 use crate::group::split;
 use crate::nouns::counted;
@@ -20,6 +21,15 @@ pub(super) enum Priority {
     Minor,
 }
 
+/// What a security group allows for one peer.
+#[derive(Debug, Clone, PartialEq, Eq, Hash)]
+pub(super) struct Flow {
+    pub(super) is_outgoing: bool,
+    /// In words.
+    pub(super) peer: String,
+    pub(super) traffic: Traffic,
+}
+
 #[derive(Debug, Clone, PartialEq, Eq, Hash)]
 pub(super) enum Edit {
     /// "`timeout` 3 → 30", or without an old value "sets `timeout` to 30".
@@ -33,6 +43,13 @@ pub(super) enum Edit {
         start: String,
         item: String,
         end: String,
+    },
+    /// "adds ingress from `lb` on port 80, port 443".
+    Traffic {
+        start: String,
+        item: String,
+        is_added: bool,
+        flow: Flow,
     },
     /// "adds 2 listeners (port 80, port 443)".
     Part {
@@ -50,7 +67,7 @@ impl Edit {
     pub(super) fn shape(&self) -> (&str, &str) {
         match self {
             Self::Value { label, .. } => ("→", label),
-            Self::Item { start, item, .. } => (start, item),
+            Self::Item { start, item, .. } | Self::Traffic { start, item, .. } => (start, item),
             Self::Part { verb, noun, .. } => (verb, noun),
             Self::Other(text) => (text, ""),
         }
@@ -77,6 +94,7 @@ pub(super) fn in_words(edits: &Edits, max: usize) -> String {
     sorted.sort_by_key(|(priority, _)| *priority);
     let kinds = split(sorted.into_iter().map(|(_, edit)| edit).collect(), |&edit| match edit {
         Edit::Item { start, end, .. } => Ok((start.as_str(), end.as_str())),
+        Edit::Traffic { start, .. } => Ok((start.as_str(), "")),
         Edit::Part { .. } => Ok(edit.shape()),
         _ => Err(edit),
     });
@@ -88,7 +106,7 @@ pub(super) fn in_words(edits: &Edits, max: usize) -> String {
 
 fn phrase(same: &[&Edit]) -> Option<String> {
     let items = same.iter().filter_map(|edit| match edit {
-        Edit::Item { item, .. } => Some(item),
+        Edit::Item { item, .. } | Edit::Traffic { item, .. } => Some(item),
         Edit::Part { description, .. } => description.as_ref(),
         _ => None,
     });
@@ -98,6 +116,7 @@ fn phrase(same: &[&Edit]) -> Option<String> {
         Edit::Value { label, old: Some(old), new } => format!("{label} {old} → {new}"),
         Edit::Value { label, old: None, new } => format!("sets {label} to {new}"),
         Edit::Item { start, end, .. } => format!("{start} {items}{end}").trim_start().to_owned(),
+        Edit::Traffic { start, .. } => format!("{start} {items}"),
         Edit::Part { verb, noun, .. } if items.is_empty() => format!("{verb} {}", counted(same.len(), noun)),
         Edit::Part { verb, noun, .. } => format!("{verb} {} ({items})", counted(same.len(), noun)),
         Edit::Other(text) => text.clone(),

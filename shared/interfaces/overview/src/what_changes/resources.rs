@@ -2,6 +2,7 @@
 
 use plangate_base::display::list_some;
 use plangate_findings::code;
+use plangate_plan::network::ListKind;
 use plangate_plan::value::Value;
 use plangate_redacted_plan::{Attribute, Shown};
 
@@ -158,6 +159,12 @@ pub(super) fn description(changed: Changed<'_>, changes: &Changes<'_>) -> Option
     let [before, after] = sides(&changed.shown.attributes);
     let resource = if changed.verb == Verb::Destroy { before } else { after }?;
     let values = changed.rule()?.described_by.iter().filter_map(|path| {
+        // What the number means depends on the protocol.
+        if path == "from_port"
+            && let Some(list) = ListKind::of_rule(&changed.entry.kind)
+        {
+            return Some(list.parse_traffic(&resource)?.to_string());
+        }
         let found = path
             .split('.')
             .fold(vec![&resource], |all, key| all.into_iter().flat_map(|one| elements(one.get(key))).collect());

@@ -1,12 +1,12 @@
 //! Conditions of a statement: whether one condition holds in every request in which another one holds.
 
+use plangate_plan::network::AddressRange;
 use plangate_plan::value::Value;
 
 use crate::access::iam::glob::Glob;
 use crate::access::iam::name_set::{NamePattern as _, Unclear, strings};
 use crate::access::iam::principal::account_of;
 use crate::access::iam::resource::Resource;
-use crate::access::network::AddressRange;
 use crate::access::step_budget::StepBudget;
 
 /// How an operator compares its values with those of a request.

@@ -3,82 +3,22 @@
 use std::collections::BTreeSet;
 
 use plangate_findings::{Severity, code};
+use plangate_plan::network::{ListKind, Peer, Protocol, Rule, is_outgoing};
 use plangate_plan::value::Value;
 
 use crate::access::losses::ledger::{Account, Comparison, Ledger};
 use crate::access::losses::row::Row;
-use crate::access::network::{self, AddressRange, Coverage, Peer, Protocol, Rule, RuleList, list_name};
+use crate::access::network::{self, Coverage, RuleList, list_name};
 use crate::access::step_budget::StepBudget;
 use crate::description::Description;
 use crate::index::Lifetimes;
 use crate::sentence::say;
-
-const DESTINATIONS: [&str; 5] = [
-    "cidr_block",
-    "destination_cidr_block",
-    "destination_ipv6_cidr_block",
-    "destination_prefix_list_id",
-    "ipv6_cidr_block",
-];
-/// An instance is reached through its interface, so the provider fills in both.
-const TARGETS: [&str; 11] = [
-    "carrier_gateway_id",
-    "core_network_arn",
-    "egress_only_gateway_id",
-    "gateway_id",
-    "local_gateway_id",
-    "nat_gateway_id",
-    "transit_gateway_id",
-    "vpc_endpoint_id",
-    "vpc_peering_connection_id",
-    "network_interface_id",
-    "instance_id",
-];
-
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-enum ListKind {
-    Group,
-    Acl,
-    Routes,
-}
 
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
 struct Holder {
     kind: ListKind,
     id: String,
     is_outgoing: bool,
-}
-
-/// Returns what a type has rules for, and the attribute with its id: `id`, unless the resource is a single rule.
-fn source(kind: &str) -> Option<(ListKind, &'static str)> {
-    Some(match kind.strip_prefix("aws_")?.trim_start_matches("default_") {
-        "security_group" => (ListKind::Group, "id"),
-        "security_group_rule" | "vpc_security_group_egress_rule" | "vpc_security_group_ingress_rule" => {
-            (ListKind::Group, "security_group_id")
-        }
-        "network_acl" => (ListKind::Acl, "id"),
-        "network_acl_rule" => (ListKind::Acl, "network_acl_id"),
-        "route_table" => (ListKind::Routes, "id"),
-        "route" => (ListKind::Routes, "route_table_id"),
-        _ => return None,
-    })
-}
-
-/// Parses a rule or route of a type, or one of its blocks. `id` is that of the list.
-pub(crate) fn parse_rules(kind: &str, id: &str, block: &Value<'_>) -> Option<Vec<Rule>> {
-    Holder { kind: source(kind)?.0, id: id.to_owned(), is_outgoing: false }.parse(block)
-}
-
-pub(super) fn reads(kind: &str) -> bool {
-    source(kind).is_some()
-}
-
-pub(super) fn is_group_type(kind: &str) -> bool {
-    matches!(source(kind), Some((ListKind::Group, _)))
-}
-
-pub(super) fn is_list_of_rules(attribute: &str) -> bool {
-    matches!(attribute, "egress" | "ingress" | "route")
 }
 
 pub(super) fn compare<'r>(
@@ -89,15 +29,15 @@ pub(super) fn compare<'r>(
 ) {
     let mut ledger = Ledger::new();
     let mut revoked = BTreeSet::new();
-    let (lists, single_rules): (Vec<_>, Vec<_>) =
-        rows.iter().filter_map(|row| Some((row, source(row.kind)?))).partition(|(_, (_, id))| *id == "id");
 
-    for (row, (kind, _)) in lists {
-        for attribute in ["egress", "ingress", "route"].into_iter().filter(|name| row.updates(name)) {
+    for row in rows {
+        let Some(kind) = ListKind::of_list(row.kind) else { continue };
+        for attribute in ListKind::BLOCKS.into_iter().filter(|name| row.updates(name)) {
             let id = row.before.get("id").text().unwrap_or(row.address).to_owned();
             let holder = Holder { kind, id, is_outgoing: attribute == "egress" };
             let rules = |side: &Value<'_>| {
-                let all: Option<Vec<_>> = side.get(attribute).as_list().iter().map(|one| holder.parse(one)).collect();
+                let all: Option<Vec<_>> =
+                    side.get(attribute).as_list().iter().map(|one| kind.parse_in(&holder.id, one)).collect();
                 all.map(|all| all.concat())
             };
             ledger.add(row, row.place(Some(attribute)), |_| Some(vec![holder.clone()]), |side, _| rules(side));
@@ -107,15 +47,17 @@ pub(super) fn compare<'r>(
         }
     }
 
-    for (row, (kind, id)) in single_rules {
+    for row in rows {
+        let Some(kind) = ListKind::of_rule(row.kind) else { continue };
         let holder = |side: &Value<'_>| {
-            let is_outgoing = row.kind.contains("egress")
-                || side.get("type").text() == Some("egress")
-                || *side.get("egress") == Value::Bool(true);
-            [id, "egress", "type"].iter().all(|name| !side.get(name).is_unseen()).then(|| Holder {
+            let id = side.get(kind.link());
+            if id.is_unseen() {
+                return None;
+            }
+            Some(Holder {
                 kind,
-                id: side.get(id).text().unwrap_or_default().to_owned(),
-                is_outgoing,
+                id: id.text().unwrap_or_default().to_owned(),
+                is_outgoing: is_outgoing(row.kind, side)?,
             })
         };
         ledger.add(
@@ -124,7 +66,7 @@ pub(super) fn compare<'r>(
             |side| Some(vec![holder(side)?]),
             |side, is_after| {
                 let holder = holder(side)?;
-                let mut rules = holder.parse(side)?;
+                let mut rules = kind.parse_in(&holder.id, side)?;
                 // A list in the group is the whole truth: its update also removes what an unchanged resource manages.
                 rules.retain(|rule| {
                     !(is_after && row.actions.is_no_op() && revoked.contains(&(holder.clone(), rule.clone())))
@@ -144,27 +86,6 @@ pub(super) fn compare<'r>(
 }
 
 impl Holder {
-    fn parse(&self, block: &Value<'_>) -> Option<Vec<Rule>> {
-        let mut rules = match self.kind {
-            _ if block.is_unseen() || block.get("protocol").has_unseen() || block.get("ip_protocol").has_unseen() => {
-                None
-            }
-            ListKind::Group if block.field("ip_protocol").is_some() => network::single_rule(block),
-            ListKind::Group => network::group_rules(block),
-            ListKind::Acl => network::acl_rules(block),
-            ListKind::Routes => route(block).map(|route| vec![route]),
-        }?;
-
-        // The provider computes the source group of a rule that names another peer.
-        if rules.len() > 1 && *block.get("source_security_group_id") == Value::Unknown {
-            rules.retain(|rule| rule.peer != Peer::Unknown);
-        }
-        for rule in rules.iter_mut().filter(|rule| matches!(&rule.peer, Peer::Named(name) if *name == self.id)) {
-            rule.peer = Peer::Named("self".to_owned());
-        }
-        Some(rules)
-    }
-
     fn compare<'r>(
         &self,
         account: &Account<'r, Rule>,
@@ -199,7 +120,7 @@ impl Holder {
             }));
             lost.extend(new.iter().filter(|rule| !rule.allows).filter_map(|rule| list.denial(rule, budget)));
 
-            let is_named = |rule: &Rule| !matches!(rule.peer, Peer::Unknown | Peer::Redacted(_));
+            let is_named = |rule: &Rule| !matches!(rule.peer, Peer::Unseen { .. });
             let is_repeated = !self.id.is_empty() && new.iter().all(|rule| is_named(rule) && had.covers(rule, budget));
             Comparison::new(*place, lost, old.iter().all(|rule| rule.allows), is_repeated)
         });
@@ -207,21 +128,11 @@ impl Holder {
     }
 }
 
-/// Reads a route as a rule whose protocol is its target. Routes to the same target then cover each other as rules do.
-fn route(block: &Value<'_>) -> Option<Rule> {
-    let set = |names: &[&'static str]| names.iter().find_map(|name| Some((*name, block.get(name).as_list().first()?)));
-    let destination = set(&DESTINATIONS)?.1.text_with_holes()?;
-    let (kind, target) = set(&TARGETS)?;
-
-    let peer = AddressRange::parse(destination).map_or_else(|| Peer::Named(destination.to_owned()), Peer::Addresses);
-    Some(Rule { order: 0, allows: true, protocol: Protocol::Route(kind, Peer::from_id(target)?), ports: (0, 0), peer })
-}
-
 fn lost_route(route: &Rule, remaining: &[Rule], table: &str) -> Description {
-    let target = |route: &Rule| match &route.protocol {
-        Protocol::Route(kind, Peer::Named(id)) => (*kind, code(id)),
-        Protocol::Route(kind, _) => (*kind, "a target that is unknown or redacted".to_owned()),
-        Protocol::All | Protocol::One(_) => Default::default(),
+    let target = |route: &Rule| match &route.traffic.protocol {
+        Protocol::Via(kind, Peer::Named(id)) => (*kind, code(id)),
+        Protocol::Via(kind, _) => (*kind, "a target that is unknown or redacted".to_owned()),
+        _ => Default::default(),
     };
     let (destination, (kind, old)) = (network::in_words(&route.peer), target(route));
 

@@ -2,10 +2,9 @@
 //! loses nothing here, and neither does the public.
 
 use plangate_findings::{Severity, code};
+use plangate_plan::network::{Peer, Rule, Traffic};
 
 use crate::access::network::coverage::Coverage;
-use crate::access::network::openings::ports;
-use crate::access::network::rules::{LAST_PORT, Peer, Protocol, Rule};
 use crate::access::step_budget::StepBudget;
 use crate::description::{Description, OBJECT};
 use crate::sentence::say;
@@ -28,19 +27,19 @@ impl RuleList<'_> {
     /// Describes what is lost with a rule that the remaining ones do not cover.
     pub(in crate::access) fn closing(&self, rule: &Rule, budget: &StepBudget) -> Option<Description> {
         budget.spend_many(self.before.len() + self.after.len()).then_some(())?;
-        let same_ports = || self.after.iter().filter(|other| other.allows && share_ports(rule, other));
+        let same_ports = || self.after.iter().filter(|other| other.allows && rule.traffic.overlaps(&other.traffic));
         let peers = Vec::from_iter(same_ports().map(|other| any_traffic(&other.peer)));
         let is_private = !matches!(&rule.peer, Peer::Addresses(range) if !range.is_private());
 
         let is_kept = match &rule.peer {
             _ if Coverage::of(&peers).covers(&any_traffic(&rule.peer), budget) => true,
-            Peer::Named(_) | Peer::Unknown | Peer::Redacted(_) => peers.iter().any(is_for_everything),
             Peer::Addresses(_) if is_private => false,
             Peer::Addresses(range) if self.is_outgoing && range.is_vast() => !peers.is_empty(),
             Peer::Addresses(range) if self.is_acl && range.is_everything() => {
                 !peers.is_empty() || is_administrative(rule)
             }
             Peer::Addresses(_) => !self.is_outgoing,
+            _ => peers.iter().any(is_for_everything),
         };
         if is_kept {
             return None;
@@ -54,13 +53,13 @@ impl RuleList<'_> {
                 "{list} can no longer reach {peer} on {ports}",
                 list = self.name,
                 peer,
-                ports = ports(rule)
+                ports = rule.traffic
             ),
             false => say!(
                 "ingress-lost",
                 "{peer} loses access to {ports} of {list}",
                 peer,
-                ports = ports(rule),
+                ports = rule.traffic,
                 list = self.name
             ),
         });
@@ -97,7 +96,7 @@ impl RuleList<'_> {
             "acl-denies",
             "{list} now denies {ports} {direction} {peer}",
             list = self.name,
-            ports = ports(rule),
+            ports = rule.traffic,
             direction,
             peer = in_words(&rule.peer)
         );
@@ -118,7 +117,7 @@ pub(in crate::access) fn list_name(noun: &str, id: &str, is_own_resource: bool) 
 }
 
 fn any_traffic(peer: &Peer) -> Rule {
-    Rule { order: 0, allows: true, protocol: Protocol::All, ports: (0, LAST_PORT), peer: peer.clone() }
+    Rule::allowing(Traffic::ALL, peer.clone())
 }
 
 fn is_for_everything(rule: &Rule) -> bool {
@@ -126,12 +125,8 @@ fn is_for_everything(rule: &Rule) -> bool {
 }
 
 fn is_administrative(rule: &Rule) -> bool {
-    rule.ports.0 == rule.ports.1 && ADMINISTRATIVE_PORTS.contains(&rule.ports.0)
-}
-
-fn share_ports(one: &Rule, other: &Rule) -> bool {
-    let has_protocol = one.protocol == other.protocol || [one, other].iter().any(|rule| rule.protocol == Protocol::All);
-    has_protocol && one.ports.0 <= other.ports.1 && other.ports.0 <= one.ports.1
+    let (first, last) = rule.traffic.ports;
+    first == last && ADMINISTRATIVE_PORTS.contains(&first)
 }
 
 fn share_addresses(one: &Peer, other: &Peer) -> bool {
@@ -142,8 +137,8 @@ pub(in crate::access) fn in_words(peer: &Peer) -> String {
     match peer {
         Peer::Addresses(range) if range.is_everything() => format!("any address ({range})"),
         Peer::Addresses(range) => range.to_string(),
-        Peer::Named(name) if name == "self" => "the group itself".to_owned(),
-        Peer::Unknown | Peer::Redacted(_) => "a group that is unknown or redacted".to_owned(),
+        Peer::Itself => "the group itself".to_owned(),
+        Peer::Unseen { .. } => "a group that is unknown or redacted".to_owned(),
         Peer::Named(name) => code(name),
     }
 }

@@ -3,8 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Bound::{Excluded, Unbounded};
 
-use crate::access::network::range::AddressRange;
-use crate::access::network::rules::{Peer, Protocol, Rule};
+use plangate_plan::network::{AddressRange, Peer, Protocol, Rule};
+
 use crate::access::step_budget::StepBudget;
 
 /// Sorted ranges of ports that do not touch each other.
@@ -21,12 +21,12 @@ impl<'r> Coverage<'r> {
     pub(in crate::access) fn of(rules: &'r [Rule]) -> Self {
         let mut coverage = Self { ports: BTreeMap::new(), sizes: BTreeSet::new() };
         let mut rules: Vec<&Rule> = rules.iter().collect();
-        rules.sort_unstable_by_key(|rule| rule.ports);
+        rules.sort_unstable_by_key(|rule| rule.traffic.ports);
         for rule in rules {
-            let ports = coverage.ports.entry(&rule.peer).or_default().entry(&rule.protocol).or_default();
-            match ports.last_mut().filter(|(_, last)| rule.ports.0 <= *last + 1) {
-                Some((_, last)) => *last = rule.ports.1.max(*last),
-                None => ports.push(rule.ports),
+            let ports = coverage.ports.entry(&rule.peer).or_default().entry(&rule.traffic.protocol).or_default();
+            match ports.last_mut().filter(|(_, last)| rule.traffic.ports.0 <= *last + 1) {
+                Some((_, last)) => *last = rule.traffic.ports.1.max(*last),
+                None => ports.push(rule.traffic.ports),
             }
             if let Peer::Addresses(range) = &rule.peer {
                 coverage.sizes.insert(range.last - range.first);
@@ -37,14 +37,14 @@ impl<'r> Coverage<'r> {
 
     /// Whether all traffic of `rule` is allowed. False if the budget is spent.
     pub(in crate::access) fn covers(&self, rule: &Rule, budget: &StepBudget) -> bool {
-        let mut open = vec![rule.ports];
+        let mut open = vec![rule.traffic.ports];
         if let Peer::Addresses(range) = &rule.peer {
             for size in self.sizes.range((Excluded(range.last - range.first), Unbounded)) {
                 let wider = AddressRange { first: range.first & !size, last: range.first | size, ..*range };
-                open = self.not_allowed(&Peer::Addresses(wider), &rule.protocol, open, budget);
+                open = self.not_allowed(&Peer::Addresses(wider), &rule.traffic.protocol, open, budget);
             }
         }
-        self.covers_within(&rule.peer, &rule.protocol, open, budget)
+        self.covers_within(&rule.peer, &rule.traffic.protocol, open, budget)
     }
 
     /// Whether the rules for `peer` and for its parts allow these ports.

@@ -1,9 +1,9 @@
 //! Says which traffic the rules of a security group newly allow.
 
 use plangate_findings::{Grade, Severity, code};
+use plangate_plan::network::{Peer, Protocol, Rule};
 
 use crate::access::network::coverage::Coverage;
-use crate::access::network::rules::{LAST_PORT, Peer, Protocol, Rule};
 use crate::access::step_budget::StepBudget;
 use crate::description::Description;
 use crate::sentence::say;
@@ -26,34 +26,31 @@ pub(in crate::access) fn openings(
             Peer::Addresses(range) if range.is_private() => (range.to_string(), Grade::FurtherActions, &[]),
             Peer::Addresses(range) if range.is_vast() => (range.to_string(), Grade::Public, &[]),
             Peer::Addresses(range) => (range.to_string(), Grade::OtherAccount, &[]),
-            Peer::Unknown | Peer::Redacted(_) => return Description::unseen("widen access"),
-            Peer::Named(name) if name == "self" => ("its own members".to_owned(), Grade::FurtherActions, &[]),
+            Peer::Unseen { .. } => return Description::unseen("widen access"),
+            Peer::Itself => ("its own members".to_owned(), Grade::FurtherActions, &[]),
             Peer::Named(name) if name.contains('/') => (code(name), Grade::OtherAccount, &[]),
             // A prefix list can have any address.
             Peer::Named(name) if name.starts_with("pl-") => (code(name), Grade::FurtherActions, &[Grade::Public]),
             Peer::Named(name) => (code(name), Grade::FurtherActions, &[]),
         };
+        let ports = &rule.traffic;
         if is_outgoing {
             return Description::graded(
-                say!("egress", "the security group can reach {peer} on {ports}", peer, ports = ports(rule))
-                    .about(GROUP),
+                say!("egress", "the security group can reach {peer} on {ports}", peer, ports).about(GROUP),
                 [Grade::FurtherActions],
             );
         }
-        let ports = ports(rule);
-        let verb = if ports.contains("ports") { "open" } else { "opens" };
+        let is_one = ports.protocol != Protocol::All && (!ports.protocol.has_ports() || ports.ports.0 == ports.ports.1);
+        let verb = if is_one { "opens" } else { "open" };
         // Only with both groups can a reader see that a rule is the wrong way round.
         let text = match &rule.peer {
-            Peer::Named(_) | Peer::Unknown | Peer::Redacted(_) => {
-                say!("admits", "the security group admits {peer} on {ports}", peer, ports).about(GROUP)
-            }
             Peer::Addresses(_) => say!("opens", "{ports} {verb} to {peer}", ports, verb, peer),
+            _ => say!("admits", "the security group admits {peer} on {ports}", peer, ports).about(GROUP),
         };
         let opening = Description { possible, ..Description::graded(text, [grade]) };
-        let is_icmp = matches!(&rule.protocol, Protocol::One(protocol) if protocol == "1" || protocol == "58");
         match is_web(rule) && grade != Grade::FurtherActions {
             true if !was_website => opening.into_website(),
-            is_web if is_web || is_icmp => opening.with_severity(Severity::Medium),
+            is_web if is_web || ports.protocol.is_icmp() => opening.with_severity(Severity::Medium),
             _ => opening,
         }
     };
@@ -67,19 +64,6 @@ pub(in crate::access) const fn is_web_port(port: u16) -> bool {
 
 /// HTTP/3 uses UDP.
 fn is_web(rule: &Rule) -> bool {
-    let (first, last) = rule.ports;
-    let has_ports = matches!(&rule.protocol, Protocol::One(protocol) if protocol == "6" || protocol == "17");
-    has_ports && first == last && u16::try_from(first).is_ok_and(is_web_port)
-}
-
-pub(super) fn ports(rule: &Rule) -> String {
-    let Protocol::One(protocol) = &rule.protocol else { return "all ports".to_owned() };
-    let udp = if protocol == "17" { "UDP " } else { "" };
-    match (protocol.as_str(), rule.ports) {
-        ("6" | "17", (0, LAST_PORT)) => format!("all {udp}ports"),
-        ("6" | "17", (first, last)) if first == last => format!("{udp}port {first}"),
-        ("6" | "17", (first, last)) => format!("{udp}ports {first}-{last}"),
-        ("1" | "58", _) => "ICMP".to_owned(),
-        _ => format!("protocol {}", code(protocol)),
-    }
+    let (first, last) = rule.traffic.ports;
+    rule.traffic.protocol.has_ports() && first == last && u16::try_from(first).is_ok_and(is_web_port)
 }

@@ -2,108 +2,9 @@
 
 use std::collections::BTreeSet;
 
-use plangate_plan::value::Value;
+use plangate_plan::network::{AddressRange, Peer, Protocol, Rule};
 
-use crate::access::network::range::AddressRange;
 use crate::access::step_budget::StepBudget;
-
-/// The other end of a connection.
-#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum Peer {
-    /// An address range.
-    Addresses(AddressRange),
-    /// A security group or a prefix list whose id is known only after the apply.
-    Unknown,
-    /// One whose id is redacted, with what tells it from other such ids.
-    Redacted(Box<str>),
-    /// A security group or a prefix list by id, or `self` for the security group of the rule.
-    Named(String),
-}
-
-impl Peer {
-    /// The object that an id names. `None` if the value is no id.
-    pub(in crate::access) fn from_id(id: &Value<'_>) -> Option<Self> {
-        match id {
-            Value::Unknown => Some(Self::Unknown),
-            Value::Redacted(identity) => Some(Self::Redacted(identity.clone())),
-            _ => id.text_with_holes().map(|id| Self::Named(id.to_owned())),
-        }
-    }
-}
-
-/// The protocol of a rule.
-#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum Protocol {
-    /// All protocols.
-    All,
-    /// One protocol: the number of TCP, UDP, ICMP or ICMPv6, and the text of the rule for any other.
-    One(String),
-    /// A route: the attribute that has its target, and that target.
-    Route(&'static str, Peer),
-}
-
-/// One rule, which allows or denies traffic.
-#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) struct Rule {
-    /// The position of the rule. The first rule that matches a packet decides.
-    pub(crate) order: u64,
-    /// Whether the rule allows the traffic.
-    pub(crate) allows: bool,
-    pub(crate) protocol: Protocol,
-    /// The first and the last port. An ICMP message has the number `type * 256 + code`.
-    pub(crate) ports: (u32, u32),
-    pub(crate) peer: Peer,
-}
-
-pub(super) const LAST_PORT: u32 = 0xffff;
-
-impl Rule {
-    /// A rule that allows all traffic from a range.
-    pub(in crate::access) const fn any_traffic(range: AddressRange) -> Self {
-        let (protocol, ports) = (Protocol::All, (0, LAST_PORT));
-        Self { order: 0, allows: true, protocol, ports, peer: Peer::Addresses(range) }
-    }
-}
-
-impl Protocol {
-    /// Parses a protocol with its two numbers as the provider writes them: first and last port, or ICMP type and code.
-    pub(in crate::access) fn parse(protocol: &str, from: i64, to: i64) -> Option<(Self, (u32, u32))> {
-        let name = protocol.to_ascii_lowercase();
-        let all_ports = (0, LAST_PORT);
-        match name.as_str() {
-            "-1" | "all" => Some((Self::All, all_ports)),
-            "tcp" | "6" => port_range(from, to).map(|ports| (Self::One("6".to_owned()), ports)),
-            "udp" | "17" => port_range(from, to).map(|ports| (Self::One("17".to_owned()), ports)),
-            "icmp" | "1" => icmp_range(from, to).map(|ports| (Self::One("1".to_owned()), ports)),
-            "icmpv6" | "58" => icmp_range(from, to).map(|ports| (Self::One("58".to_owned()), ports)),
-            // AWS ignores the numbers for other protocols and matches all their traffic.
-            other if !other.is_empty() => Some((Self::One(other.to_owned()), all_ports)),
-            _ => None,
-        }
-    }
-
-    fn includes(&self, protocol: &Self) -> bool {
-        *self == Self::All || self == protocol
-    }
-}
-
-fn port_range(from: i64, to: i64) -> Option<(u32, u32)> {
-    let port = |number: i64| u32::try_from(number).ok().filter(|port| *port <= LAST_PORT);
-    let (from, to) = (port(from)?, port(to)?);
-    (from <= to).then_some((from, to))
-}
-
-/// The numbers of the ICMP messages with this type and code. `-1` means all.
-fn icmp_range(kind: i64, code: i64) -> Option<(u32, u32)> {
-    match (u8::try_from(kind), u8::try_from(code)) {
-        (Ok(kind), Ok(code)) => {
-            Some((u32::from(kind) * 256 + u32::from(code), u32::from(kind) * 256 + u32::from(code)))
-        }
-        (Ok(kind), Err(_)) if code == -1 => Some((u32::from(kind) * 256, u32::from(kind) * 256 + 255)),
-        (Err(_), _) if kind == -1 && code == -1 => Some((0, LAST_PORT)),
-        _ => None,
-    }
-}
 
 /// Whether `after` allows any traffic that `before` does not, if the first matching rule decides. A network ACL has
 /// only a few dozen rules.
@@ -120,12 +21,12 @@ pub(super) fn allows_more_in_order(before: &[Rule], after: &[Rule], budget: &Ste
     if before == after {
         return false;
     }
-    let named: BTreeSet<&Protocol> = before.iter().chain(&after).map(|rule| &rule.protocol).collect();
-    let unnamed = Protocol::One(String::new());
+    let named: BTreeSet<&Protocol> = before.iter().chain(&after).map(|rule| &rule.traffic.protocol).collect();
+    let unnamed = Protocol::Other(String::new());
     for rule in after.iter().filter(|rule| rule.allows) {
         // Compare each protocol that a rule names, and one that no rule names.
         let protocols = named.iter().copied().filter(|one| **one != Protocol::All).chain([&unnamed]);
-        for protocol in protocols.filter(|one| rule.protocol.includes(one)) {
+        for protocol in protocols.filter(|one| rule.traffic.protocol.includes(one)) {
             if allows_more_of(&before, &after, rule, protocol, budget) {
                 return true;
             }
@@ -139,13 +40,13 @@ fn allows_more_of(before: &[Rule], after: &[Rule], rule: &Rule, protocol: &Proto
     if !budget.spend_many(before.len() + after.len()) {
         return true;
     }
-    let same_protocol = |other: &&Rule| other.protocol.includes(protocol);
+    let same_protocol = |other: &&Rule| other.traffic.protocol.includes(protocol);
     let before: Vec<&Rule> = before.iter().filter(same_protocol).collect();
     let after: Vec<&Rule> = after.iter().filter(same_protocol).collect();
-    let (first, last) = rule.ports;
+    let (first, last) = rule.traffic.ports;
     let mut ports = BTreeSet::from([first]);
     for other in before.iter().chain(&after) {
-        ports.extend([other.ports.0, other.ports.1.saturating_add(1)]);
+        ports.extend([other.traffic.ports.0, other.traffic.ports.1.saturating_add(1)]);
     }
     for port in ports.range(first..=last) {
         if !budget.spend_many(before.len() + after.len()) {
@@ -154,7 +55,10 @@ fn allows_more_of(before: &[Rule], after: &[Rule], rule: &Rule, protocol: &Proto
         for peer in segments(&rule.peer, before.iter().chain(&after).map(|other| &other.peer)) {
             let is_allowed = |rules: &[&Rule]| {
                 let matches = |rule: &&&Rule| {
-                    budget.spend() && rule.ports.0 <= *port && *port <= rule.ports.1 && includes(&rule.peer, &peer)
+                    budget.spend()
+                        && rule.traffic.ports.0 <= *port
+                        && *port <= rule.traffic.ports.1
+                        && includes(&rule.peer, &peer)
                 };
                 rules.iter().find(matches).is_some_and(|rule| rule.allows)
             };
@@ -191,15 +95,16 @@ fn includes(wide: &Peer, narrow: &Peer) -> bool {
 
 #[cfg(test)]
 mod tests {
+    use plangate_plan::network::Traffic;
     use proptest::prelude::*;
 
     use super::*;
     use crate::access::network::allows_more;
 
     fn rule(order: u64, allows: bool, protocol: &str, ports: (i64, i64), peer: &str) -> Rule {
-        let (protocol, ports) = Protocol::parse(protocol, ports.0, ports.1).unwrap();
+        let traffic = Traffic::new(Protocol::parse(protocol).unwrap(), ports.0, ports.1).unwrap();
         let peer = AddressRange::parse(peer).map_or_else(|| Peer::Named(peer.to_owned()), Peer::Addresses);
-        Rule { order, allows, protocol, ports, peer }
+        Rule { order, allows, traffic, peer }
     }
 
     fn more(before: &[Rule], after: &[Rule]) -> bool {
@@ -287,8 +192,9 @@ mod tests {
                 (Peer::Named(name), Peer::Named(one)) => name == one,
                 _ => false,
             };
-            let named = rule.protocol == Protocol::All || rule.protocol == Protocol::One(protocol.to_owned());
-            named && (rule.ports.0..=rule.ports.1).contains(&port) && within
+            let named =
+                rule.traffic.protocol == Protocol::All || rule.traffic.protocol == Protocol::parse(protocol).unwrap();
+            named && (rule.traffic.ports.0..=rule.traffic.ports.1).contains(&port) && within
         };
         rules.iter().find(speaks).is_some_and(|rule| rule.allows)
     }

@@ -5,9 +5,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use plangate_base::words::has_word;
 use plangate_findings::{Severity, code};
 use plangate_plan::actions::Actions;
+use plangate_plan::network::AddressRange;
 use plangate_plan::value::Value;
 
-use crate::access::network::AddressRange;
 use crate::access::sentences::sources::ADDRESS_LISTS;
 use crate::access::sentences::wording::{quoted, visible};
 use crate::access::table;

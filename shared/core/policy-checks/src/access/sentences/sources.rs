@@ -3,9 +3,10 @@
 use std::fmt;
 
 use plangate_findings::{Grade, code};
+use plangate_plan::network::AddressRange;
 use plangate_plan::value::Value;
 
-use crate::access::network::{AddressRange, is_web_port};
+use crate::access::network::is_web_port;
 use crate::access::sentences::wording::{named, visible};
 use crate::access::step_budget::StepBudget;
 use crate::description::{Description, OBJECT};

@@ -8,10 +8,10 @@ use plangate_catalog::need::Need;
 use plangate_findings::Parties;
 use plangate_plan::clauses::values::{values_at, with_holes};
 use plangate_plan::clauses::{Subject as _, any};
+use plangate_plan::network::{self, AddressRange, Peer, Protocol, Rule};
 use plangate_plan::value::Value;
 
 use super::Demand;
-use crate::access::{AddressRange, Peer, Protocol, Rule};
 use crate::breakage::clauses::Scope;
 use crate::breakage::rule_lists::{GROUPS, SeparateRules, own_rules, parse};
 use crate::breakage::workspace::{Named, Object, Side, Workspace};
@@ -20,7 +20,6 @@ const BALANCER: &str = "aws_lb";
 const LISTENER: &str = "aws_lb_listener";
 const LISTENER_RULE: &str = "aws_lb_listener_rule";
 const TARGET_GROUP: &str = "aws_lb_target_group";
-const TCP: &str = "6";
 
 pub(super) struct Traffic<'w, 'm, 'd> {
     workspace: &'w Workspace<'m, 'd>,
@@ -170,25 +169,19 @@ impl<'w, 'm, 'd> Traffic<'w, 'm, 'd> {
     }
 
     fn fits(&self, rule: &Rule, group: &'w Object<'m, 'd>, port: u16, peer: Option<&End<'w, 'm, 'd>>) -> Option<bool> {
-        let has_protocol =
-            matches!(&rule.protocol, Protocol::One(name) if name == TCP) || rule.protocol == Protocol::All;
-        if !has_protocol || !(i64::from(rule.ports.0)..=i64::from(rule.ports.1)).contains(&port.into()) {
+        if !rule.traffic.overlaps(&network::Traffic { protocol: Protocol::Tcp, ports: (port.into(), port.into()) }) {
             return Some(false);
         }
         let Some(peer) = peer else { return Some(true) };
-        let name = match &rule.peer {
+        let (name, named) = match &rule.peer {
             Peer::Addresses(range) => {
                 return Some(peer.ranges.is_empty() || peer.ranges.iter().any(|own| own.may_meet(range)));
             }
-            Peer::Named(name) => name,
-            Peer::Unknown | Peer::Redacted(_) => return any(peer.ids.iter().map(|_| None)),
+            Peer::Named(name) if name.starts_with("pl-") || name.contains("prefix_list") => return Some(true),
+            Peer::Named(name) => (name.as_str(), GROUPS.find(self.workspace, &with_holes(name), self.side)),
+            Peer::Itself => ("self", Named::Managed(group)),
+            Peer::Unseen { .. } => ("", Named::Unclear),
         };
-        if name.starts_with("pl-") || name.contains("prefix_list") {
-            return Some(true);
-        }
-
-        let id = with_holes(name);
-        let named = if name == "self" { Named::Managed(group) } else { GROUPS.find(self.workspace, &id, self.side) };
         any(peer.ids.iter().zip(&peer.groups).map(|(other_id, other)| match (named, other) {
             (Named::Managed(one), Named::Managed(other)) => Some(one.address() == other.address()),
             (Named::Unclear, _) | (_, Named::Unclear) => None,

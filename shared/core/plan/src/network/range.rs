@@ -4,17 +4,17 @@ use std::fmt;
 use std::net::IpAddr;
 
 /// A range of addresses of one family, from the first to the last address.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) struct AddressRange {
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, PartialOrd, Ord)]
+pub struct AddressRange {
     /// Whether the addresses are IPv6 addresses.
-    pub(super) v6: bool,
-    pub(super) first: u128,
-    pub(super) last: u128,
+    pub v6: bool,
+    pub first: u128,
+    pub last: u128,
 }
 
 impl AddressRange {
     /// Parses an address or a range such as `10.0.0.0/8`. Address bits after the prefix are ignored.
-    pub(crate) fn parse(text: &str) -> Option<Self> {
+    pub fn parse(text: &str) -> Option<Self> {
         let (address, bits) = match text.split_once('/') {
             Some((address, bits)) if bits.bytes().all(|byte| byte.is_ascii_digit()) => {
                 (address, Some(bits.parse::<u32>().ok()?))
@@ -31,27 +31,22 @@ impl AddressRange {
         Some(Self { v6, first: number & !rest, last: number | rest })
     }
 
-    /// Whether the addresses are IPv6 addresses.
-    pub(in crate::access) const fn is_v6(&self) -> bool {
-        self.v6
-    }
-
     /// Whether it has all addresses of its family.
-    pub(in crate::access) const fn is_everything(&self) -> bool {
+    pub const fn is_everything(&self) -> bool {
         self.prefix() == 0
     }
 
     /// Whether it is larger than the network of one company.
-    pub(in crate::access) fn is_vast(&self) -> bool {
+    pub fn is_vast(&self) -> bool {
         self.prefix() < if self.v6 { 32 } else { 16 } && !self.is_private()
     }
 
     /// Whether the internet does not route it.
-    pub(in crate::access) fn is_private(&self) -> bool {
+    pub fn is_private(&self) -> bool {
         Self::private().any(|range| range.covers(self))
     }
 
-    pub(in crate::access) fn has_private_part(&self) -> bool {
+    pub fn has_private_part(&self) -> bool {
         Self::private().any(|range| self.covers(&range))
     }
 
@@ -66,12 +61,12 @@ impl AddressRange {
     }
 
     /// Whether an address can be in both. One of the other family can belong to the same host.
-    pub(crate) const fn may_meet(&self, other: &Self) -> bool {
+    pub const fn may_meet(&self, other: &Self) -> bool {
         self.v6 != other.v6 || (self.first <= other.last && other.first <= self.last)
     }
 
     /// Whether this range contains all addresses of `other`.
-    pub(in crate::access) const fn covers(&self, other: &Self) -> bool {
+    pub const fn covers(&self, other: &Self) -> bool {
         self.v6 == other.v6 && self.first <= other.first && other.last <= self.last
     }
 }
