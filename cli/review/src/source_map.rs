@@ -6,6 +6,7 @@ use std::path::{Path, PathBuf};
 use plangate_bundle::WorkingDirectory;
 use plangate_overview::SourceLine;
 use plangate_plan::address::block_of_address;
+use plangate_plan::path;
 
 use crate::configuration::{TERRAGRUNT_FILE, data_directory, unit_of};
 
@@ -73,7 +74,7 @@ impl SourceMap {
             return calls.next().map(|call| &call.start).or(self.unit.as_ref()).cloned();
         };
 
-        let name = path.and_then(|path| path.split(['.', '[']).next());
+        let name = path.map(path::top);
         let only = block.arguments.iter().find(|(key, _)| Some(key.as_str()) == name);
         Some(SourceLine { line: only.map_or(block.start.line, |(_, line)| *line), ..block.start.clone() })
     }

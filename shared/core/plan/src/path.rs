@@ -116,6 +116,11 @@ pub fn parse(path: &str) -> Option<Vec<OwnedPathStep>> {
     Some(steps)
 }
 
+/// The attribute that a path begins with. Empty for the resource itself, and for a first key in brackets.
+pub fn top(path: &str) -> &str {
+    path.split(['.', '[']).next().unwrap_or_default()
+}
+
 /// Whether a key needs no quotes: `[A-Za-z_][A-Za-z0-9_]*`
 pub fn is_name(key: &str) -> bool {
     key.bytes()

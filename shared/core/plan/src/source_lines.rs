@@ -7,6 +7,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::address::block_of_address;
+use crate::path;
 
 /// The most blocks that the record of a run locates, and the most bytes of an address or a file there.
 const MOST_RECORDED: usize = 50;
@@ -48,7 +49,7 @@ impl SourceLines {
 
     /// The line of the argument that `path` begins with, if a runner has recorded it as `BLOCK.ARGUMENT`.
     pub fn locate_argument(&self, address: &str, path: Option<&str>) -> Option<&SourceLine> {
-        let argument = path.and_then(|path| path.split(['.', '[']).next());
+        let argument = path.map(path::top);
         argument
             .and_then(|name| self.0.get(&format!("{}.{name}", block_of_address(address))))
             .or_else(|| self.locate(address))

@@ -36,6 +36,7 @@ use plangate_findings::{Finding, FindingCode, Severity, code};
 use plangate_plan::actions::Actions;
 use plangate_plan::document::{PlanDocument, Row, RowChange};
 use plangate_plan::mask::CLEAR;
+use plangate_plan::path;
 use plangate_plan::value::Value;
 use plangate_policy::{AccessWidening, Policy};
 
@@ -61,7 +62,7 @@ pub use step_budget::{Budgeted, over_budget};
 
 /// Whether the value at `path` of a resource of this type is a policy, a network rule, or otherwise grants or limits access.
 pub fn is_about_access(kind: &str, path: &str) -> bool {
-    let attribute = path.split(['.', '[']).next().unwrap_or_default();
+    let attribute = path::top(path);
     let by_type = match table::find(kind) {
         Some(entry) if entry.shape.attributes().contains(&attribute) || entry.rule(attribute).is_some() => true,
         // The whole resource is hidden.

@@ -2,6 +2,7 @@
 
 use plangate_plan::actions::Actions;
 use plangate_plan::document::{PlanDocument, Row};
+use plangate_plan::path;
 use plangate_plan::value::Value;
 use plangate_policy::Limits;
 use plangate_redacted_plan::{RedactedPlanView, ResourceChange, Shown, count};
@@ -95,11 +96,7 @@ fn shows_only_changed_tags(resource: &ResourceChange<'_, Value<'_>>, redacted_va
     for attribute in resource.attributes.iter().filter(|attribute| !attribute.stays()) {
         let is_open = attribute.outline.is_none() && attribute.after == Some(Shown::Sensitive);
         // A redacted value can be the change of a tag, too.
-        changed.push(if is_open && redacted_values_stay {
-            "tags"
-        } else {
-            attribute.path.split(['.', '[']).next().unwrap_or_default()
-        });
+        changed.push(if is_open && redacted_values_stay { "tags" } else { path::top(&attribute.path) });
     }
     are_tags(&resource.kind, &changed)
 }

@@ -20,7 +20,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use plangate_findings::{Finding, FindingCode, FindingRecord, Severity, filter_path};
 use plangate_plan::address::type_of_address;
 use plangate_plan::document::{PlanDocument, Prediction, PredictionLimit, Row, Secrecy};
-use plangate_plan::path::is_name;
+use plangate_plan::path::{self, is_name};
 use plangate_policy::Policy;
 use plangate_redacted_plan::{RedactedPlan, RedactedPlanView, Shown};
 use plangate_secrets::{PlainCredential, RedactionPolicy, SecretSearch, plain_credentials};
@@ -153,7 +153,7 @@ impl PredictedPlan {
 
     /// Whether the value at `path` is hidden, and the checks have judged all of it.
     pub fn is_graded(&self, address: &str, path: &str) -> bool {
-        let name = path.split(['.', '[']).next().unwrap_or_default();
+        let name = path::top(path);
         [name, ""].iter().find_map(|name| self.hidden.get(&(address.to_owned(), (*name).to_owned()))) == Some(&true)
     }
 
@@ -323,7 +323,7 @@ impl PredictedPlan {
         for (address, path) in
             unknown.chain(open.filter_map(|(one, _)| Some((one.address.clone()?, one.attribute().unwrap_or_default()))))
         {
-            let name = path.split(['.', '[']).next().unwrap_or_default();
+            let name = path::top(&path);
             let of_resource =
                 self.hidden.range_mut((address.clone(), String::new())..).take_while(|((own, _), _)| *own == address);
             of_resource

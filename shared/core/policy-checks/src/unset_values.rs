@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 
 use plangate_plan::address::block_of_address;
 use plangate_plan::document::{PlanDocument, Reference};
+use plangate_plan::path;
 use plangate_plan::value::Value;
 use plangate_redacted_plan::{Attribute, RedactedPlan, Shown};
 
@@ -102,8 +103,7 @@ pub fn is_left_unset(resource: &Resource<'_>, name: &str, gaps: Option<&Configur
 }
 
 fn parts<'r, 'a>(resource: &'r Resource<'a>, name: Option<&'r str>) -> impl Iterator<Item = &'r Attribute<Value<'a>>> {
-    let is_part =
-        move |path: &str| name.is_none_or(|name| path.is_empty() || path.split(['.', '[']).next() == Some(name));
+    let is_part = move |path: &str| name.is_none_or(|name| path.is_empty() || path::top(path) == name);
     resource.attributes.iter().filter(move |attribute| is_part(&attribute.path))
 }
 

@@ -2,6 +2,7 @@
 
 use plangate_plan::address::block_of_address;
 use plangate_plan::document::{PlanDocument, Prediction};
+use plangate_plan::path;
 use plangate_plan::value::Value;
 use plangate_secrets::{RedactionPolicy, is_withheld};
 
@@ -22,8 +23,7 @@ pub(crate) fn has_unknown_withheld(plan: &PlanDocument<'_>, redactions: &Redacti
         let paths = redactions.paths_for(&row.kind);
         let mut names = row.unknown().keys().iter().map(|(name, _)| name.as_ref());
         names.any(|name| {
-            let is_covered =
-                paths.iter().any(|path| path.matches(name) || path.as_str().split(['.', '[']).next() == Some(name));
+            let is_covered = paths.iter().any(|path| path.matches(name) || path::top(path.as_str()) == name);
             let written = || arguments.get(&block_of_address(&row.address)).and_then(|json| Value::of_document(json));
             is_covered && written().is_none_or(|written| written.field(name).is_some())
         })

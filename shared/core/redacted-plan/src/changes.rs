@@ -5,6 +5,7 @@ use std::borrow::Cow;
 use plangate_base::types::{Counts, PlanOptions, VariableSource};
 use plangate_plan::actions::{Actions, Counted};
 use plangate_plan::document::Referred;
+use plangate_plan::path;
 use plangate_secrets::change::outline::Outline;
 use serde::Deserialize;
 
@@ -72,7 +73,7 @@ pub enum Proof {
 impl<V> Attribute<V> {
     /// Returns the top-level attribute that the path is in.
     pub fn name(&self) -> &str {
-        self.path.split(['.', '[']).next().unwrap_or_default()
+        path::top(&self.path)
     }
 }
 

@@ -4,6 +4,7 @@ use std::borrow::Cow;
 
 use plangate_plan::actions::Actions;
 use plangate_plan::document::{PlanDocument, Reference, Referred, Row, RowChange};
+use plangate_plan::path;
 use plangate_plan::state::State;
 use plangate_plan::value::Value;
 use plangate_secrets::{RedactionPolicy, SecretSearch, is_withheld};
@@ -54,7 +55,7 @@ impl<'m, 'd> Excerpts<'m, 'd> {
         let mut attributes = ChangeProjector::new(&self.search, &withheld).attributes(change);
 
         // The mask of unknown values still names the other attributes.
-        attributes.retain(|one| one.path.is_empty() || one.path.split(['.', '[']).next().is_some_and(&is_wanted));
+        attributes.retain(|one| one.path.is_empty() || is_wanted(path::top(&one.path)));
         let owned = |one: Attribute<&Value<'v>>| Attribute {
             path: one.path,
             before: one.before.map(Shown::cloned),

@@ -10,6 +10,7 @@ use plangate_plan::actions::Actions;
 use plangate_plan::address::is_managed;
 use plangate_plan::document::RowChange;
 use plangate_plan::mask::Mask;
+use plangate_plan::path;
 use plangate_plan::state::{State, StateObject};
 use plangate_plan::value::Value;
 use plangate_secrets::{SecretSearch, is_generated};
@@ -117,7 +118,7 @@ impl Excerpts<'_, '_> {
         let marked = Vec::from_iter(object.sensitive_values(&values).map(|(path, _)| path));
         let is_marked = |name: &str| {
             // A path with an unusual first key cannot be told from any other.
-            let mut tops = marked.iter().map(|path| path.split(['.', '[']).next().unwrap_or_default());
+            let mut tops = marked.iter().map(|one| path::top(one));
             tops.any(|top| top.is_empty() || top == name)
         };
         // The id of a file is the checksum of its content, and lets anybody test a guess.

@@ -69,11 +69,6 @@ impl Line {
     }
 }
 
-/// The attribute that a path begins with.
-pub(super) fn top(path: &str) -> &str {
-    path.split(['.', '[']).next().unwrap_or_default()
-}
-
 /// Whether `rest` continues a path, or is its end.
 pub(super) fn is_below(rest: &str) -> bool {
     rest.is_empty() || rest.starts_with(['.', '['])

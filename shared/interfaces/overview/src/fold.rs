@@ -4,11 +4,12 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use plangate_base::display::inert;
 use plangate_findings::FindingRecord;
+use plangate_plan::path::top;
 use plangate_plan::value::Value;
 use plangate_policy_checks::is_about_access;
 use plangate_redacted_plan::{ResourceChange, Shown};
 
-use crate::compare::{UNKNOWN, top};
+use crate::compare::UNKNOWN;
 use crate::model::{Content, Folded, Line, Mark};
 
 /// The attributes that findings are about, by the address of their resource.

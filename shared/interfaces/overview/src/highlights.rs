@@ -4,8 +4,9 @@ use std::cmp::Reverse;
 use std::collections::HashSet;
 
 use plangate_base::display::list_some;
+use plangate_plan::path::top;
 
-use crate::compare::{UNKNOWN, VARIOUS, top};
+use crate::compare::{UNKNOWN, VARIOUS};
 use crate::group::split;
 use crate::hidden::PARTLY;
 use crate::model::{Content, Effect, Group, Line, Mark, Overview};

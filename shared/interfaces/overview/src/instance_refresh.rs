@@ -4,10 +4,11 @@ use std::collections::BTreeSet;
 
 use plangate_base::display::inert;
 use plangate_plan::actions::Actions;
+use plangate_plan::path::top;
 use plangate_plan::value::Value;
 use plangate_redacted_plan::{Attribute, ResourceChange, Shown};
 
-use crate::compare::{joined, top};
+use crate::compare::joined;
 use crate::members::few;
 use crate::model::{InstanceRefresh, Overview};
 

@@ -4,7 +4,8 @@ use std::collections::HashSet;
 
 use serde::{Deserialize, Serialize};
 
-use crate::compare::top;
+use plangate_plan::path::top;
+
 use crate::fact::{Fact, FactKind, Weight};
 use crate::findings::{Explanation, Finding};
 use crate::model::Overview;

@@ -1,10 +1,11 @@
 //! The lines of a replacement: its cause first, and last what only follows from making a new object.
 
 use plangate_base::display::inert;
+use plangate_plan::path::top;
 use plangate_plan::value::Value;
 use plangate_redacted_plan::{Attribute, Shown};
 
-use crate::compare::{MAY_CHANGE, ONLY_MOVES, is_below, top};
+use crate::compare::{MAY_CHANGE, ONLY_MOVES, is_below};
 use crate::model::{Content, Line, Mark};
 
 /// The attributes without the differences between null and `""`. A provider stores `""` for a text that is not set, and plans null for

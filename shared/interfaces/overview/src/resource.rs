@@ -10,12 +10,13 @@ use plangate_catalog::plan_needs;
 use plangate_findings::FindingRecord;
 use plangate_plan::actions::Actions;
 use plangate_plan::display::inline;
+use plangate_plan::path::top;
 use plangate_plan::value::Value;
 use plangate_policy_checks::policy_preview::PolicyPreview;
 use plangate_policy_checks::revisions::reads_as_revision;
 use plangate_redacted_plan::{Attribute, Origin, Proof, RedactedPlanView, ResourceChange, Shown};
 
-use crate::compare::{UNKNOWN, borrow, is_below, top};
+use crate::compare::{UNKNOWN, borrow, is_below};
 use crate::fold::Found;
 use crate::heading::{action, because, origin};
 use crate::model::{Content, Effect, Folded, Line, Loss, Mark, Member};

@@ -2,9 +2,9 @@
 
 use plangate_base::display::{and_more, count};
 use plangate_findings::{ChangePlace, code};
+use plangate_plan::path::top;
 use serde::{Deserialize, Serialize};
 
-use crate::compare::top;
 use crate::fact::{Fact, FactKind, NOT_CHECKED, Weight};
 use crate::group::split;
 

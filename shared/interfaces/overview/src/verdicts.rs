@@ -6,13 +6,13 @@ use plangate_auto_approval::changes::{self, Change, Subject};
 use plangate_auto_approval::rules::Acceptance;
 use plangate_findings::{ChangePlace, ChangeVerdicts, FindingCode, FindingRecord};
 use plangate_plan::address::{is_data_source, type_of_address};
+use plangate_plan::path::top;
 use plangate_policy_checks::SubjectKey;
 use plangate_policy_checks::index::WorkspaceIndex;
 use plangate_policy_checks::policy_documents;
 use plangate_redacted_plan::RedactedPlanView;
 use serde::{Deserialize, Serialize};
 
-use crate::compare::top;
 use crate::findings::{Explanation, Judged, names_users};
 
 /// What plangate can say about one change. The worst sorts first.

@@ -10,6 +10,7 @@ use crate::actions::Actions;
 use crate::document::rows::RowChange;
 use crate::json::{JsonKind, MAX_DEPTH, ReadResult, Reader};
 use crate::mask::{CLEAR, Mask, RecentMasks};
+use crate::path;
 use crate::value::Value;
 
 /// The text of each section. It is empty if the section is missing.
@@ -184,7 +185,7 @@ fn passed_to_sensitive(calls: &[(Cow<'_, str>, Value<'_>)]) -> BTreeSet<String> 
                 || *at(call, &["module", "variables", input, "sensitive"]) == Value::Bool(true)
             {
                 let references = at(argument, &["references"]).elements().iter();
-                let variables = references.filter_map(|one| one.text()?.strip_prefix("var.")?.split(['.', '[']).next());
+                let variables = references.filter_map(|one| one.text()?.strip_prefix("var.").map(path::top));
                 names.extend(variables.map(str::to_owned));
             }
         }

@@ -1,6 +1,7 @@
 //! Recognizes the attributes that hold a policy, a network rule or a container definition.
 
 use plangate_base::words::{has_part, has_word};
+use plangate_plan::path;
 
 use crate::access::sentences::ADDRESS_LISTS;
 use crate::access::table::{self, AccessType, AttributeRule, RowShape, WithoutPolicy};
@@ -54,7 +55,7 @@ pub(crate) struct Definition {
 impl Definition {
     /// Classifies the attribute at `path`: by the access table where it has a rule, otherwise by name.
     pub(crate) fn from_path(resource_type: &str, path: &str) -> Option<Self> {
-        let attribute = path.split(['.', '[']).next()?;
+        let attribute = path::top(path);
         let leaf = path.rsplit('.').next()?.split('[').next()?;
         if table::is_harmless(attribute) || has_word(IDENTIFIER_WORDS, leaf.rsplit('_').next()?) {
             return None;

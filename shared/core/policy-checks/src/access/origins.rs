@@ -13,6 +13,7 @@ use plangate_findings::{Grade, code};
 use plangate_plan::actions::Actions;
 use plangate_plan::document::Reference;
 use plangate_plan::network::excludes_source_group;
+use plangate_plan::path;
 use plangate_plan::value::Value;
 use plangate_redacted_plan::{Attribute, Shown};
 
@@ -69,8 +70,8 @@ impl<'v, 'a> Origins<'v, 'a> {
         let entry = table::find(change.kind);
         let shape = entry.map_or(RowShape::Attributes, |entry| entry.shape);
         let matters = |attribute: &Unknown<'_, 'a>| match name {
-            _ if shape != RowShape::Attributes => shape.attributes().contains(&first_name(&attribute.path)),
-            Some(name) => first_name(&attribute.path) == name,
+            _ if shape != RowShape::Attributes => shape.attributes().contains(&path::top(&attribute.path)),
+            Some(name) => path::top(&attribute.path) == name,
             None => attribute.origin.is_some(),
         };
         let all = resource.attributes.iter().filter(|attribute| attribute.after == Some(Shown::Unknown));
@@ -291,15 +292,10 @@ fn is_role(kind: &str, name: &str) -> bool {
     names_role && (!kind.starts_with("aws_iam_") || kind == "aws_iam_instance_profile")
 }
 
-/// The attribute of a resource in which `path` lies.
-fn first_name(path: &str) -> &str {
-    path.split(['.', '[']).next().unwrap_or_default()
-}
-
 /// The names of the other parts of the attribute `name` that get a new value.
 fn other_changes<'r>(resource: &'r Resource<'_>, name: &str) -> Vec<&'r str> {
     let mut names = Vec::new();
-    for attribute in resource.attributes.iter().filter(|attribute| first_name(&attribute.path) == name) {
+    for attribute in resource.attributes.iter().filter(|attribute| path::top(&attribute.path) == name) {
         let is_unset = |side: &Option<Shown<Value<'_>>>| match side {
             Some(Shown::Known(value)) => value.is_zero(),
             other => other.is_none(),

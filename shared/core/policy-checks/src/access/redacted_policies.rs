@@ -4,6 +4,7 @@
 //! value nor on whether that value changes.
 
 use plangate_findings::Grade;
+use plangate_plan::path;
 use plangate_plan::value::Value;
 use plangate_redacted_plan::Shown;
 use plangate_secrets::change::outline::is_mask;
@@ -29,7 +30,7 @@ pub(crate) fn describe_visible_part(
     budget: &StepBudget,
 ) -> Option<Description> {
     let rule = table::find(&resource.kind)?.rule(name)?;
-    let is_part = |path: &str| path.split(['.', '[']).next() == Some(name);
+    let is_part = |path: &str| path::top(path) == name;
     let is_redacted = resource.attributes.iter().any(|part| is_part(&part.path) && part.outline.is_some());
     if !is_redacted || !matches!(rule, AttributeRule::Document(_) | AttributeRule::Documents) {
         return None;

@@ -6,6 +6,7 @@ use plangate_hcl::{Attribute, Block, Body, Expression};
 use plangate_plan::address::block_of_address;
 use plangate_plan::document::PlanDocument;
 use plangate_plan::mask::Mask;
+use plangate_plan::path;
 
 use super::arguments::{self, ArgumentPath};
 use super::named_parts::{secret_parts, setting_name};
@@ -133,9 +134,8 @@ impl<'c> Finder<'c> {
         // With a plan, the search finds what a pattern withholds at any depth.
         let attributes = block.body.attributes.iter().map(|attribute| attribute.key.as_str());
         let names = attributes.chain(block.body.blocks.iter().map(|inner| inner.label().unwrap_or(&inner.kind)));
-        let is_withheld = |name: &&str| {
-            withheld.iter().any(|path| path.matches(name) || path.as_str().split(['.', '[']).next() == Some(name))
-        };
+        let is_withheld =
+            |name: &&str| withheld.iter().any(|path| path.matches(name) || path::top(path.as_str()) == *name);
         paths.extend(names.filter(is_withheld).map(|name| vec![name]));
 
         self.read_body(address, scope, &block.body, &paths, stores_secret);

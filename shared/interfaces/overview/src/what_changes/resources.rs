@@ -3,6 +3,7 @@
 use plangate_base::display::list_some;
 use plangate_findings::code;
 use plangate_plan::network::ListKind;
+use plangate_plan::path::top;
 use plangate_plan::value::Value;
 use plangate_redacted_plan::{Attribute, Shown};
 
@@ -10,7 +11,6 @@ use super::changes::{Changed, Changes, Verb, is_document};
 use super::edit::{Edit, Edits, Priority, in_words};
 use super::values::{elements, short, sides};
 use super::{comparison, statements, traffic};
-use crate::compare::top;
 use crate::nouns;
 
 const MAX_DESCRIBING_EDITS: usize = 4;
