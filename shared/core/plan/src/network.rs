@@ -6,7 +6,7 @@ mod parse;
 mod range;
 mod rule;
 
-pub use lists::{ListKind, is_outgoing};
+pub use lists::{ListKind, attribute_of_rule, is_outgoing};
 pub use parse::{Peers, excludes_source_group, is_rule_attribute};
 pub use range::AddressRange;
 pub use rule::{Peer, Protocol, Rule, Traffic};

@@ -67,3 +67,11 @@ pub fn is_outgoing(kind: &str, rule: &Value<'_>) -> Option<bool> {
     }
     Some(kind.ends_with("_egress_rule") || word.text() == Some("egress") || *flag == Value::Bool(true))
 }
+
+/// The attribute of its list to which a separate rule adds.
+pub fn attribute_of_rule(kind: &str, rule: &Value<'_>) -> Option<&'static str> {
+    if ListKind::of_rule(kind)? == ListKind::Routes {
+        return Some("route");
+    }
+    Some(if is_outgoing(kind, rule)? { "egress" } else { "ingress" })
+}

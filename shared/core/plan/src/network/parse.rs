@@ -110,6 +110,15 @@ impl ListKind {
         Some(rules)
     }
 
+    /// The same for all blocks in an attribute of that list.
+    pub fn parse_blocks(self, id: &str, blocks: &Value<'_>) -> Option<Vec<Rule>> {
+        let mut rules = Vec::new();
+        for block in blocks.as_list() {
+            rules.extend(self.parse_in(id, block)?);
+        }
+        Some(rules)
+    }
+
     /// Parses only the protocol and the ports of a block.
     pub fn parse_traffic(self, block: &Value<'_>) -> Option<Traffic> {
         let protocol = Protocol::parse(either(block, "ip_protocol", "protocol").scalar()?)?;

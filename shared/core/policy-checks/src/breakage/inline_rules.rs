@@ -1,38 +1,36 @@
 //! Finds a separate rule on a list that has inline rules too. The list then removes that rule in one apply, and the next one restores it.
 
-use std::cell::LazyCell;
-
 use plangate_findings::{Finding, FindingCode, Parties};
 use plangate_plan::actions::Actions;
-use plangate_plan::clauses::values::values_at;
+use plangate_plan::network::ListKind;
 use plangate_plan::value::Value;
 
 use super::record;
-use super::rule_lists::{ALL_KINDS, ListKind, SeparateRules, own_rules};
+use super::rule_lists::RuleLists;
 use super::workspace::{Object, Side, Workspace};
 
 pub(super) fn check(workspace: &Workspace<'_, '_>) -> Vec<Finding> {
-    ALL_KINDS.into_iter().flat_map(|kind| conflicts(workspace, kind)).collect()
+    ListKind::ALL.into_iter().flat_map(|kind| conflicts(workspace, kind)).collect()
 }
 
 fn conflicts(workspace: &Workspace<'_, '_>, kind: ListKind) -> Vec<Finding> {
-    let mut involved = kind.lists.iter().chain(kind.rules).flat_map(|kind| workspace.existing(kind, Side::After));
+    let existing = |kind: &'static str| workspace.existing(kind, Side::After);
+    let mut involved = kind.list_types().into_iter().chain(kind.rule_types().iter().copied()).flat_map(existing);
     if !involved.any(Object::is_changed) {
         return Vec::new();
     }
 
-    let rules = kind.separate_rules(workspace, Side::After);
-    let former = LazyCell::new(|| kind.separate_rules(workspace, Side::Before));
+    let lists = RuleLists::new(workspace, kind);
     let mut findings = Vec::new();
-    for list in kind.lists.iter().flat_map(|kind| workspace.existing(kind, Side::After)) {
-        for attribute in ["egress", "ingress", "route"] {
-            let separate = rules.of(list, attribute);
+    for list in kind.list_types().into_iter().flat_map(existing) {
+        for attribute in ListKind::BLOCKS {
+            let separate = lists.separate(list, attribute, Side::After);
             let new = Vec::from_iter(separate.iter().filter(|rule| rule.row.actions == Actions::Create));
             let [before, after] =
                 [Side::Before, Side::After].map(|side| move || workspace.values(list, side).get(attribute));
             let Some(first) = separate.first() else { continue };
             if (new.is_empty() && (!list.is_changed() || before() == after()))
-                || !has_inline(workspace, list, attribute, &former)
+                || !has_inline(workspace, list, attribute, &lists)
             {
                 continue;
             }
@@ -46,16 +44,10 @@ fn conflicts(workspace: &Workspace<'_, '_>, kind: ListKind) -> Vec<Finding> {
             findings.extend(
                 new.iter().map(|rule| record::finding(FindingCode::RulesConflict, rule, "", id, parties(None))),
             );
-            let of_list = || {
-                record::finding(
-                    FindingCode::RulesConflict,
-                    list,
-                    attribute,
-                    id,
-                    parties(Some(workspace.displayed(first))),
-                )
-            };
-            findings.extend(new.is_empty().then(of_list));
+            if new.is_empty() {
+                let parties = parties(Some(workspace.displayed(first)));
+                findings.push(record::finding(FindingCode::RulesConflict, list, attribute, id, parties));
+            }
         }
     }
     findings
@@ -66,20 +58,18 @@ fn has_inline<'m, 'd>(
     workspace: &Workspace<'m, 'd>,
     list: &Object<'m, 'd>,
     attribute: &'static str,
-    former: &SeparateRules<'_, 'm, 'd>,
+    lists: &RuleLists<'_, 'm, 'd>,
 ) -> bool {
     let block = workspace.configuration_of(list);
     let Some(block) = block.filter(|block| block.has_argument(attribute) && !block.ignores(attribute)) else {
         return false;
     };
-    let has_blocks = || {
-        values_at(workspace.values(list, Side::After), &[attribute.to_owned()])
-            .iter()
-            .any(|one| matches!(one, Value::Object(_)))
-    };
-    block.has_constant(attribute)
-        || match list.row.actions {
-            Actions::Create => has_blocks(),
-            _ => own_rules(workspace, list, attribute, Side::After, former).is_some_and(|rules| !rules.is_empty()),
-        }
+    if block.has_constant(attribute) {
+        return true;
+    }
+    if list.row.actions == Actions::Create {
+        let blocks = workspace.values(list, Side::After).get(attribute).as_list();
+        return blocks.iter().any(|one| matches!(one, Value::Object(_)));
+    }
+    lists.inline(list, attribute, Side::After).is_some_and(|rules| !rules.is_empty())
 }

@@ -1,118 +1,97 @@
 //! The rules of security groups and network ACLs, and the routes of tables, from inline blocks and separate resources.
 
-use std::collections::HashMap;
+use std::cell::OnceCell;
+use std::collections::{BTreeSet, HashMap};
 
-use plangate_plan::network::{self, Rule};
+use plangate_plan::network::{ListKind, Rule, attribute_of_rule};
 use plangate_plan::value::Value;
 
-use plangate_plan::clauses::values::values_at;
 use super::workspace::{Named, Object, Side, Workspace};
 
-pub(super) const GROUPS: ListKind = ListKind {
-    lists: ["aws_security_group", "aws_default_security_group"],
-    rules: &["aws_security_group_rule", "aws_vpc_security_group_egress_rule", "aws_vpc_security_group_ingress_rule"],
-    link: "security_group_id",
-};
-pub(super) const ALL_KINDS: [ListKind; 3] = [
-    GROUPS,
-    ListKind {
-        lists: ["aws_network_acl", "aws_default_network_acl"],
-        rules: &["aws_network_acl_rule"],
-        link: "network_acl_id",
-    },
-    ListKind { lists: ["aws_route_table", "aws_default_route_table"], rules: &["aws_route"], link: "route_table_id" },
-];
-
-/// The attributes in which a separate rule has its direction.
-const DIRECTIONS: [&str; 2] = ["type", "egress"];
-
-#[derive(Clone, Copy)]
-pub(super) struct ListKind {
-    pub(super) lists: [&'static str; 2],
-    /// The types of separate rules.
-    pub(super) rules: &'static [&'static str],
-    /// Their attribute with the id of the list.
-    pub(super) link: &'static str,
+/// All lists of one kind.
+pub(super) struct RuleLists<'w, 'm, 'd> {
+    workspace: &'w Workspace<'m, 'd>,
+    kind: ListKind,
+    before: OnceCell<SeparateRules<'w, 'm, 'd>>,
+    after: OnceCell<SeparateRules<'w, 'm, 'd>>,
 }
 
-/// The separate rules of one side.
-pub(super) struct SeparateRules<'w, 'm, 'd> {
+#[derive(Default)]
+struct SeparateRules<'w, 'm, 'd> {
     /// By the address of their list, and its attribute for such rules.
     by_list: HashMap<(&'m str, &'static str), Vec<&'w Object<'m, 'd>>>,
-    /// Whether one may belong to any list.
-    pub(super) has_unclear: bool,
+    has_unclear: bool,
 }
 
-impl ListKind {
-    pub(super) fn find<'w, 'm, 'd>(
-        self,
-        workspace: &'w Workspace<'m, 'd>,
-        id: &Value<'_>,
-        side: Side,
-    ) -> Named<'w, 'm, 'd> {
-        let mut found = self.lists.into_iter().map(|kind| workspace.find(kind, id, side));
+impl<'w, 'm, 'd> RuleLists<'w, 'm, 'd> {
+    pub(super) const fn new(workspace: &'w Workspace<'m, 'd>, kind: ListKind) -> Self {
+        Self { workspace, kind, before: OnceCell::new(), after: OnceCell::new() }
+    }
+
+    pub(super) fn find(&self, id: &Value<'_>, side: Side) -> Named<'w, 'm, 'd> {
+        let mut found = self.kind.list_types().into_iter().map(|kind| self.workspace.find(kind, id, side));
         found.find(|named| !matches!(named, Named::Outside)).unwrap_or(Named::Outside)
     }
 
-    pub(super) fn separate_rules<'w, 'm, 'd>(
-        self,
-        workspace: &'w Workspace<'m, 'd>,
+    /// Each resource that gives a list rules of this attribute, with those rules if they can be read.
+    pub(super) fn rules_of(
+        &self,
+        list: &'w Object<'m, 'd>,
+        attribute: &'static str,
         side: Side,
-    ) -> SeparateRules<'w, 'm, 'd> {
-        let mut all = SeparateRules { by_list: HashMap::new(), has_unclear: false };
-        for rule in self.rules.iter().flat_map(|kind| workspace.existing(kind, side)) {
-            let [before, after] = &workspace.read(rule, |name| name == self.link || DIRECTIONS.contains(&name));
-            let values = if side == Side::Before { before } else { after };
-            let list = self.find(workspace, values.field(self.link).unwrap_or(values), side);
-            match (list, attribute_for(rule.kind, values)) {
-                (Named::Managed(list), Some(attribute)) => {
-                    all.by_list.entry((list.address(), attribute)).or_default().push(rule)
-                }
-                (Named::Outside, _) => {}
-                _ => all.has_unclear = true,
-            }
+    ) -> Vec<(&'w Object<'m, 'd>, Option<Vec<Rule>>)> {
+        let mut all = Vec::new();
+        for rule in self.separate(list, attribute, side) {
+            all.push((*rule, self.kind.parse_in(self.id(list, side), self.workspace.values(rule, side))));
         }
+        all.push((list, self.inline(list, attribute, side)));
         all
     }
-}
 
-impl<'w, 'm, 'd> SeparateRules<'w, 'm, 'd> {
-    pub(super) fn of(&self, list: &Object<'m, 'd>, attribute: &'static str) -> &[&'w Object<'m, 'd>] {
-        self.by_list.get(&(list.address(), attribute)).map_or(&[], Vec::as_slice)
-    }
-}
+    /// The rules in an attribute of a list that no separate resource has made. The provider repeats those there.
+    pub(super) fn inline(&self, list: &Object<'m, 'd>, attribute: &'static str, side: Side) -> Option<Vec<Rule>> {
+        let id = self.id(list, side);
+        let mut rules = self.kind.parse_blocks(id, self.workspace.values(list, side).get_or_unseen(attribute))?;
 
-fn attribute_for(kind: &str, rule: &Value<'_>) -> Option<&'static str> {
-    let [direction, flag] = DIRECTIONS.map(|name| rule.get(name));
-    match kind {
-        "aws_route" => Some("route"),
-        _ if direction.is_unseen() || flag.is_unseen() => None,
-        _ if kind.contains("egress") || direction.text() == Some("egress") || *flag == Value::Bool(true) => {
-            Some("egress")
+        let mut repeated = BTreeSet::new();
+        for rule in self.separate(list, attribute, Side::Before) {
+            repeated.extend(self.kind.parse_in(id, self.workspace.values(rule, Side::Before))?);
         }
-        _ => Some("ingress"),
-    }
-}
-
-/// The rules that `values` have, which are those of a separate rule or of one block. `None` if they cannot be read.
-pub(super) fn parse(kind: &str, list: &Value<'_>, values: &Value<'_>) -> Option<Vec<Rule>> {
-    network::ListKind::of(kind)?.parse_in(list.get("id").text_with_holes().unwrap_or_default(), values)
-}
-
-/// The rules in an attribute of a list that no separate resource has made. The provider repeats those there.
-pub(super) fn own_rules<'m, 'd>(
-    workspace: &Workspace<'m, 'd>,
-    list: &Object<'m, 'd>,
-    attribute: &'static str,
-    side: Side,
-    former: &SeparateRules<'_, 'm, 'd>,
-) -> Option<Vec<Rule>> {
-    let values = workspace.values(list, side);
-    let blocks = values_at(values, &[attribute.to_owned()]);
-    let mut rules = blocks.iter().map(|block| parse(list.kind, values, block)).collect::<Option<Vec<_>>>()?.concat();
-    for separate in former.of(list, attribute) {
-        let repeated = parse(separate.kind, values, workspace.values(separate, Side::Before))?;
         rules.retain(|rule| !repeated.contains(rule));
+        Some(rules)
     }
-    Some(rules)
+
+    pub(super) fn separate(&self, list: &Object<'m, 'd>, attribute: &'static str, side: Side) -> &[&'w Object<'m, 'd>] {
+        self.all_separate(side).by_list.get(&(list.address(), attribute)).map_or(&[], Vec::as_slice)
+    }
+
+    /// Whether a separate rule may belong to any list.
+    pub(super) fn has_unclear_rule(&self, side: Side) -> bool {
+        self.all_separate(side).has_unclear
+    }
+
+    fn id<'o>(&self, list: &'o Object<'m, 'd>, side: Side) -> &'o str {
+        self.workspace.values(list, side).get("id").text_with_holes().unwrap_or_default()
+    }
+
+    fn all_separate(&self, side: Side) -> &SeparateRules<'w, 'm, 'd> {
+        let Self { workspace, kind, .. } = *self;
+        let cell = if side == Side::Before { &self.before } else { &self.after };
+        cell.get_or_init(|| {
+            let mut all = SeparateRules::default();
+            for rule in kind.rule_types().iter().flat_map(|kind| workspace.existing(kind, side)) {
+                let [before, after] = &workspace.read(rule, |name| [kind.link(), "egress", "type"].contains(&name));
+                let values = if side == Side::Before { before } else { after };
+                let list = self.find(values.get(kind.link()), side);
+                match (list, attribute_of_rule(rule.kind, values)) {
+                    (Named::Managed(list), Some(attribute)) => {
+                        all.by_list.entry((list.address(), attribute)).or_default().push(rule);
+                    }
+                    (Named::Outside, _) => {}
+                    _ => all.has_unclear = true,
+                }
+            }
+            all
+        })
+    }
 }

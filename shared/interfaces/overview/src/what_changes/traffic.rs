@@ -88,9 +88,7 @@ fn flows(resource: &Value<'_>, changed: Changed<'_>, changes: &Changes<'_>) -> O
         blocks.push((is_outgoing(kind, resource)?, resource));
     }
     // The provider computes the lists that a new group leaves out.
-    for list in
-        LISTS.into_iter().filter(|list| !changed.entry.is_created || *resource.get(list) != Value::Unknown)
-    {
+    for list in LISTS.into_iter().filter(|list| !changed.entry.is_created || *resource.get(list) != Value::Unknown) {
         blocks.extend(elements(resource.get(list)).iter().map(|block| (list == "egress", block)));
     }
 

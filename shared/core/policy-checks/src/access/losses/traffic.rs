@@ -35,11 +35,7 @@ pub(super) fn compare<'r>(
         for attribute in ListKind::BLOCKS.into_iter().filter(|name| row.updates(name)) {
             let id = row.before.get("id").text().unwrap_or(row.address).to_owned();
             let holder = Holder { kind, id, is_outgoing: attribute == "egress" };
-            let rules = |side: &Value<'_>| {
-                let all: Option<Vec<_>> =
-                    side.get(attribute).as_list().iter().map(|one| kind.parse_in(&holder.id, one)).collect();
-                all.map(|all| all.concat())
-            };
+            let rules = |side: &Value<'_>| kind.parse_blocks(&holder.id, side.get(attribute));
             ledger.add(row, row.place(Some(attribute)), |_| Some(vec![holder.clone()]), |side, _| rules(side));
 
             let [old, new] = [&row.before, &row.after].map(|side| BTreeSet::from_iter(rules(side).unwrap_or_default()));

@@ -8,12 +8,12 @@ use plangate_catalog::need::Need;
 use plangate_findings::Parties;
 use plangate_plan::clauses::values::{values_at, with_holes};
 use plangate_plan::clauses::{Subject as _, any};
-use plangate_plan::network::{self, AddressRange, Peer, Protocol, Rule};
+use plangate_plan::network::{self, AddressRange, ListKind, Peer, Protocol, Rule};
 use plangate_plan::value::Value;
 
 use super::Demand;
 use crate::breakage::clauses::Scope;
-use crate::breakage::rule_lists::{GROUPS, SeparateRules, own_rules, parse};
+use crate::breakage::rule_lists::RuleLists;
 use crate::breakage::workspace::{Named, Object, Side, Workspace};
 
 const BALANCER: &str = "aws_lb";
@@ -26,8 +26,7 @@ pub(super) struct Traffic<'w, 'm, 'd> {
     side: Side,
     /// By the address of a target group: each load balancer that forwards to it, and the listener or rule that does.
     balancers: OnceCell<HashMap<&'m str, Vec<[&'w Object<'m, 'd>; 2]>>>,
-    /// Those before the apply, and those of this side.
-    rules: OnceCell<[SeparateRules<'w, 'm, 'd>; 2]>,
+    groups: RuleLists<'w, 'm, 'd>,
 }
 
 /// The security groups of one end.
@@ -61,7 +60,7 @@ impl<'w, 'm, 'd> End<'w, 'm, 'd> {
 
 impl<'w, 'm, 'd> Traffic<'w, 'm, 'd> {
     pub(super) const fn new(workspace: &'w Workspace<'m, 'd>, side: Side) -> Self {
-        Self { workspace, side, balancers: OnceCell::new(), rules: OnceCell::new() }
+        Self { workspace, side, balancers: OnceCell::new(), groups: RuleLists::new(workspace, ListKind::Group) }
     }
 
     pub(super) fn demands(
@@ -118,11 +117,7 @@ impl<'w, 'm, 'd> Traffic<'w, 'm, 'd> {
     }
 
     fn end(&self, ids: Vec<Value<'m>>) -> End<'w, 'm, 'd> {
-        End {
-            groups: ids.iter().map(|id| GROUPS.find(self.workspace, id, self.side)).collect(),
-            ids,
-            ranges: Vec::new(),
-        }
+        End { groups: ids.iter().map(|id| self.groups.find(id, self.side)).collect(), ids, ranges: Vec::new() }
     }
 
     fn end_of_balancer(&self, balancer: &Object<'m, 'd>) -> End<'w, 'm, 'd> {
@@ -145,21 +140,17 @@ impl<'w, 'm, 'd> Traffic<'w, 'm, 'd> {
         peer: Option<&End<'w, 'm, 'd>>,
         granted_by: &mut Vec<&'w Object<'m, 'd>>,
     ) -> Option<bool> {
-        let Self { workspace, side, .. } = *self;
-        let [former, separate] =
-            self.rules.get_or_init(|| [Side::Before, side].map(|side| GROUPS.separate_rules(workspace, side)));
-        let mut answers = Vec::from_iter((own.groups.is_empty() || separate.has_unclear).then_some(None));
+        let mut answers = Vec::new();
+        if own.groups.is_empty() || self.groups.has_unclear_rule(self.side) {
+            answers.push(None);
+        }
 
         for group in own.groups.iter().map(|group| group.managed()) {
             let Some(group) = group else {
                 answers.push(None);
                 continue;
             };
-            let of_resource = |rule: &&'w Object<'m, 'd>| {
-                (*rule, parse(rule.kind, workspace.values(group, side), workspace.values(rule, side)))
-            };
-            let inline = (group, own_rules(workspace, group, attribute, side, former));
-            for (source, rules) in separate.of(group, attribute).iter().map(of_resource).chain([inline]) {
+            for (source, rules) in self.groups.rules_of(group, attribute, self.side) {
                 let answer = rules.and_then(|rules| any(rules.iter().map(|rule| self.fits(rule, group, port, peer))));
                 granted_by.extend((answer == Some(true)).then_some(source));
                 answers.push(answer);
@@ -178,7 +169,7 @@ impl<'w, 'm, 'd> Traffic<'w, 'm, 'd> {
                 return Some(peer.ranges.is_empty() || peer.ranges.iter().any(|own| own.may_meet(range)));
             }
             Peer::Named(name) if name.starts_with("pl-") || name.contains("prefix_list") => return Some(true),
-            Peer::Named(name) => (name.as_str(), GROUPS.find(self.workspace, &with_holes(name), self.side)),
+            Peer::Named(name) => (name.as_str(), self.groups.find(&with_holes(name), self.side)),
             Peer::Itself => ("self", Named::Managed(group)),
             Peer::Unseen { .. } => ("", Named::Unclear),
         };
