@@ -14,36 +14,23 @@ mod constraints;
 mod inline_rules;
 mod needs;
 mod record;
-mod rule_lists;
 mod sentences;
-pub(crate) mod workspace;
 
 use plangate_findings::{Finding, FindingCode};
-use plangate_plan::document::PlanDocument;
 use plangate_policy::{AccessWidening, Policy};
-use plangate_redacted_plan::{Excerpts, RedactedPlan};
-use plangate_secrets::RedactionPolicy;
 
-use self::workspace::Workspace;
 use crate::access::StepBudget;
+use crate::workspace::Workspace;
 
 pub(crate) use sentences::describe;
 
-pub(crate) fn check<'d>(
-    document: &PlanDocument<'d>,
-    projection: &RedactedPlan,
-    excerpts: &Excerpts<'_, 'd>,
-    redactions: &RedactionPolicy,
-    policy: &Policy,
-    budget: &StepBudget,
-    findings: &mut Vec<Finding>,
-) {
-    let workspace = Workspace::new(document, projection, excerpts, redactions);
-    let mut found = constraints::check(&workspace, budget);
-    found.extend(inline_rules::check(&workspace));
+pub(crate) fn check(workspace: &Workspace<'_, '_>, policy: &Policy, budget: &StepBudget, findings: &mut Vec<Finding>) {
+    let document = workspace.document;
+    let mut found = constraints::check(workspace, budget);
+    found.extend(inline_rules::check(workspace));
     // What a partial plan leaves out may meet any need.
     if policy.deny_harm && !document.is_partial() && !document.leaves_out_resources() {
-        found.extend(needs::check(&workspace, budget));
+        found.extend(needs::check(workspace, budget));
     }
 
     findings.extend(found.into_iter().filter(|finding| match finding.reason {

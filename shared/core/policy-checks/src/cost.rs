@@ -16,13 +16,13 @@ use plangate_findings::{Detail, Finding, FindingCode};
 use plangate_plan::actions::Actions;
 use plangate_plan::document::PlanDocument;
 use plangate_plan::value::Value;
-use plangate_redacted_plan::{Excerpts, RedactedPlan};
+use plangate_redacted_plan::RedactedPlan;
 use plangate_secrets::RedactionPolicy;
 
 use self::charges::Charges;
-use crate::breakage::workspace::{Object, Side, Workspace};
 use crate::objects::places::{Place, Places};
 use crate::prices::Prices;
+use crate::workspace::{Object, Side, Workspace};
 
 pub use estimate::{CostEstimate, CostItem, Usd};
 
@@ -45,24 +45,17 @@ pub fn estimate(
     redactions: &RedactionPolicy,
     prices: &Prices,
 ) -> CostEstimate {
-    estimate_with_gaps(document, projection, redactions, prices).0
+    estimate_with_gaps(Workspace::new(document, projection, redactions), prices).0
 }
 
 /// Reports an increase over `limit` dollars a month, and whatever could hide one.
-pub(crate) fn check(
-    document: &PlanDocument<'_>,
-    projection: &RedactedPlan,
-    redactions: &RedactionPolicy,
-    prices: Option<&Prices>,
-    limit: u32,
-    findings: &mut Vec<Finding>,
-) {
+pub(crate) fn check(workspace: Workspace<'_, '_>, prices: Option<&Prices>, limit: u32, findings: &mut Vec<Finding>) {
     let Some(prices) = prices else {
         findings.push(Finding::plan(FindingCode::CostUnknown).with(Detail::NoPrices));
         return;
     };
 
-    let (estimate, unpriced) = estimate_with_gaps(document, projection, redactions, prices);
+    let (estimate, unpriced) = estimate_with_gaps(workspace, prices);
     if let Some(increase) = estimate.monthly_usd.filter(|increase| *increase > Usd::from_dollars(limit.into())) {
         let amounts = format!("{} USD, over the limit of {limit}", increase.beyond(limit));
         findings.push(Finding::plan(FindingCode::CostExceeded).with(Detail::CostIncrease(amounts)));
@@ -71,15 +64,10 @@ pub(crate) fn check(
 }
 
 /// Also returns the unredacted addresses of the resources that can cost more than the estimate says.
-fn estimate_with_gaps(
-    document: &PlanDocument<'_>,
-    projection: &RedactedPlan,
-    redactions: &RedactionPolicy,
-    prices: &Prices,
-) -> (CostEstimate, Vec<String>) {
-    let excerpts = Excerpts::new(document, redactions, projection.secrets());
-    let workspace = Workspace::new(document, projection, &excerpts, redactions).with_defaults();
-    let estimator = Estimator { workspace: &workspace, places: Places::of(document, excerpts.secrets(), None), prices };
+fn estimate_with_gaps(workspace: Workspace<'_, '_>, prices: &Prices) -> (CostEstimate, Vec<String>) {
+    let workspace = workspace.with_defaults();
+    let places = Places::of(workspace.document, workspace.excerpts.secrets(), None);
+    let estimator = Estimator { workspace: &workspace, places, prices };
 
     let mut estimate = CostEstimate::empty(prices);
     let mut unpriced = Vec::new();

@@ -1,4 +1,4 @@
-//! The one place that finds the resources of a workspace, before and after the apply. It has only redacted values.
+//! Finds the resources of a redacted plan, to describe them. The checks decide with `Workspace`, which has the whole plan.
 //!
 //! | from | to | |
 //! |---|---|---|
@@ -19,7 +19,7 @@ use std::collections::BTreeSet;
 
 use plangate_redacted_plan::{NameSearch, Names, RedactedPlanView};
 
-use crate::subject::{Resource, SubjectKey, subject_key};
+use crate::subject::{Resource, SubjectKey, Subjects};
 pub use directory::{Directory, Owner};
 pub use entry::Entry;
 pub(crate) use entry::{name_attributes, visible_text};
@@ -31,8 +31,7 @@ pub struct WorkspaceIndex<'v, 'a> {
     pub plan: &'v RedactedPlanView<'a>,
     unpredicted: &'v RedactedPlanView<'a>,
     supplement: Option<&'v IndexSupplement>,
-    /// Positions in the plan, sorted by their subjects.
-    subjects: OnceCell<Vec<usize>>,
+    subjects: Subjects<'v, Resource<'a>>,
     destroyed: OnceCell<Option<NameSearch>>,
     lifetimes: OnceCell<Lifetimes>,
     directory: OnceCell<Directory>,
@@ -53,7 +52,7 @@ impl<'v, 'a> WorkspaceIndex<'v, 'a> {
             plan,
             unpredicted,
             supplement,
-            subjects: OnceCell::new(),
+            subjects: Subjects::new(plan.resources.as_slice()),
             destroyed: OnceCell::new(),
             lifetimes: OnceCell::new(),
             directory: OnceCell::new(),
@@ -62,32 +61,17 @@ impl<'v, 'a> WorkspaceIndex<'v, 'a> {
 
     /// Iterates over the object in use and the deposed ones.
     pub(crate) fn at_address(&self, address: &str) -> impl Iterator<Item = &'v Resource<'a>> {
-        let all = &self.plan.resources;
-        let subjects = self.subjects.get_or_init(|| {
-            let mut positions: Vec<usize> = (0..all.len()).collect();
-            positions.sort_by_key(|position| all.get(*position).map(subject_key));
-            positions
-        });
-        let first = subjects.partition_point(|position| all.get(*position).is_some_and(|one| *one.address < *address));
-        subjects
-            .iter()
-            .skip(first)
-            .filter_map(|position| all.get(*position))
-            .take_while(move |one| one.address == address)
+        self.subjects.at_address(address)
     }
 
     /// `None` also if two resources have this key, which no engine writes.
     pub fn resource(&self, subject: SubjectKey<'_>) -> Option<&'v Resource<'a>> {
-        let mut found = self.at_address(subject.0).filter(|one| subject_key(one) == subject);
-        match (found.next(), found.next()) {
-            (only, None) => only,
-            _ => None,
-        }
+        self.subjects.get(subject)
     }
 
     /// The object in use, which is what a reference means.
     pub fn in_use(&self, address: &str) -> Option<&'v Resource<'a>> {
-        self.resource((address, None))
+        self.subjects.in_use(address)
     }
 
     /// The destroyed objects whose id or ARN `user` has before its change, each with its position in the plan.

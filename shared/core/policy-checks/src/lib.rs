@@ -53,6 +53,7 @@ pub mod unknown_values;
 pub mod unset_values;
 pub mod users;
 mod withheld;
+mod workspace;
 
 use std::sync::LazyLock;
 
@@ -62,13 +63,14 @@ use plangate_findings::{
 };
 use plangate_plan::document::{DocumentError, PlanDocument, Row};
 use plangate_policy::Policy;
-use plangate_redacted_plan::{Excerpts, RedactedPlan};
+use plangate_redacted_plan::RedactedPlan;
 use plangate_secrets::RedactionPolicy;
 
 use crate::access::StepBudget;
 use crate::evaluation::{Evaluation, Purpose};
 use crate::resolved_policies::ResolvedPolicies;
 use crate::selection::Found;
+use crate::workspace::Workspace;
 
 pub use access::tags::DESCRIBING_TAGS;
 pub use access::{ALL_RESOURCES, Budgeted, is_about_access, over_budget, sort_actions};
@@ -252,25 +254,25 @@ fn check_document<'p>(
     hidden_denials::check(document, findings);
 
     let Some(projection) = projection else { return caller_grants };
-    let excerpts = Excerpts::new(document, redactions, projection.secrets());
+    let workspace = Workspace::new(document, projection, redactions);
     // Losses are compared across all resources, and depend on the findings before them, but arise only at those that give access.
     if matches!(checks, Checks::All) || rows.iter().any(|row| access::losses::gives_access(&row.kind)) {
-        objects::check(document, projection, redactions, context.workspace_account.as_deref(), findings);
+        objects::check_workspace(&workspace, context.workspace_account.as_deref(), findings);
         if policy.deny_harm {
-            access::losses::check(document, projection, &excerpts, budget, findings);
+            access::losses::check(&workspace, budget, findings);
         }
     }
     if policy.deny_harm {
-        metric_writers::check(document, projection, &excerpts, findings);
+        metric_writers::check(&workspace, findings);
     }
 
     if let Checks::All = checks {
         if policy.deny_harm {
-            users::check(document, projection, &excerpts, &disabled, findings);
+            users::check(&workspace, &disabled, findings);
         }
-        breakage::check(document, projection, &excerpts, redactions, policy, budget, findings);
+        breakage::check(&workspace, policy, budget, findings);
         if let Some(limit) = policy.max_monthly_increase {
-            cost::check(document, projection, redactions, context.prices.as_deref(), limit, findings);
+            cost::check(workspace, context.prices.as_deref(), limit, findings);
         }
     }
     caller_grants

@@ -4,11 +4,11 @@ use std::cell::LazyCell;
 
 use plangate_findings::{Detail, Finding, FindingCode};
 use plangate_plan::actions::Actions;
-use plangate_plan::document::{PlanDocument, Row};
+use plangate_plan::document::Row;
 use plangate_plan::value::Value;
-use plangate_redacted_plan::{Excerpts, RedactedPlan};
 
 use crate::sides;
+use crate::workspace::Workspace;
 
 /// AWS creates alarms for a scaling policy that tracks a target.
 const READERS: [&str; 3] = ["aws_cloudwatch_metric_alarm", "aws_appautoscaling_policy", "aws_autoscaling_policy"];
@@ -42,14 +42,9 @@ impl Metric {
     }
 }
 
-pub(crate) fn check<'d>(
-    document: &PlanDocument<'d>,
-    projection: &RedactedPlan,
-    excerpts: &Excerpts<'_, 'd>,
-    findings: &mut Vec<Finding>,
-) {
-    let rows = |kind: &'static str| document.planned().rows.iter().filter(move |row| row.kind == kind);
-    let values = |row: &Row<'d>| sides::of_projection(&excerpts.row(row, may_name_metric));
+pub(crate) fn check<'d>(workspace: &Workspace<'_, 'd>, findings: &mut Vec<Finding>) {
+    let rows = |kind: &'static str| workspace.document.planned().rows.iter().filter(move |row| row.kind == kind);
+    let values = |row: &Row<'d>| sides::of_projection(&workspace.excerpts.row(row, may_name_metric));
     let watched = LazyCell::new(|| {
         let alarms =
             READERS.into_iter().flat_map(rows).filter(|row| !matches!(row.actions, Actions::Create | Actions::Delete));
@@ -65,7 +60,7 @@ pub(crate) fn check<'d>(
 
         let is_written = |metric: &Metric| after.iter().any(|written| written.may_be(metric));
         if let Some((alarm, _)) = watched.iter().find(|(_, metrics)| metrics.iter().any(is_written)) {
-            let alarm = projection.addresses().displayed(&alarm.address).to_owned();
+            let alarm = workspace.projection.addresses().displayed(&alarm.address).to_owned();
             findings
                 .push(Finding::about(FindingCode::MonitoringReduced, row.object()).with(Detail::WritesMetricOf(alarm)));
         }

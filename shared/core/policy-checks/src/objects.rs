@@ -22,6 +22,8 @@ use plangate_redacted_plan::{Excerpts, RedactedPlan};
 use plangate_secrets::{RedactionPolicy, SecretSearch};
 
 use crate::objects::names::Namer;
+use crate::subject::Subjects;
+use crate::workspace::Workspace;
 
 pub(crate) use names::arn_of_namesake;
 pub(crate) use remains::is_deletion_skipped;
@@ -37,13 +39,16 @@ pub fn check(
     account: Option<&str>,
     findings: &mut Vec<Finding>,
 ) {
-    let excerpts = Excerpts::new(document, redactions, projection.secrets());
-    let rows = &document.planned().rows;
-    let namer = Namer::new(document, &excerpts, account);
-    let certain = same_object::findings(rows, &namer, projection);
-    findings.extend(unknown_names::findings(document, &namer, &certain));
+    check_workspace(&Workspace::new(document, projection, redactions), account, findings);
+}
+
+pub(crate) fn check_workspace(workspace: &Workspace<'_, '_>, account: Option<&str>, findings: &mut Vec<Finding>) {
+    let rows = &workspace.document.planned().rows;
+    let namer = Namer::from_workspace(workspace, account);
+    let certain = same_object::findings(rows, &namer, workspace.projection);
+    findings.extend(unknown_names::findings(workspace, &namer, &certain));
     findings.extend(certain);
-    findings.extend(rows.iter().flat_map(|row| failures::findings(row, &excerpts)));
+    findings.extend(rows.iter().flat_map(|row| failures::findings(row, &workspace.excerpts)));
 }
 
 /// An object, and the address that a plan has for it.
@@ -83,8 +88,8 @@ pub fn claims(
     account: Option<&str>,
 ) -> Vec<Claim> {
     let is_claim = |row: &&Row<'_>| row.actions.creates() || row.actions.destroys() || row.is_imported();
-    let excerpts = Excerpts::new(document, redactions, projection.secrets());
-    let namer = Namer::new(document, &excerpts, account);
+    let workspace = Workspace::new(document, projection, redactions);
+    let namer = Namer::from_workspace(&workspace, account);
     let mut claims = Vec::new();
     for row in document.planned().rows.iter().filter(is_claim) {
         let objects = namer.of_row(row).into_iter().flatten().filter_map(|name| name.digest());
@@ -101,8 +106,8 @@ pub fn managed_after_apply(
     redactions: &RedactionPolicy,
     account: Option<&str>,
 ) -> Vec<Claim> {
-    let excerpts = Excerpts::new(document, redactions, projection.secrets());
-    let namer = Namer::new(document, &excerpts, account);
+    let workspace = Workspace::new(document, projection, redactions);
+    let namer = Namer::from_workspace(&workspace, account);
 
     let objects = document.planned().rows.iter().filter_map(|row| {
         let [_, after] = namer.of_row(row);
@@ -120,7 +125,8 @@ pub fn owned(
     secrets: &SecretSearch,
 ) -> BTreeSet<Digest> {
     let excerpts = Excerpts::new(document, redactions, SecretSearch::from_plan(document, redactions));
-    let namer = Namer::new(document, &excerpts, account);
+    let rows = Subjects::new(&document.planned().rows);
+    let namer = Namer::new(document, &rows, &excerpts, account);
     let stored = excerpts.state_resources(state, secrets, names::is_wanted);
     stored.iter().filter_map(|excerpt| namer.after(excerpt)?.digest()).collect()
 }

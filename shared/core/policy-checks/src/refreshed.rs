@@ -17,7 +17,7 @@ use crate::access::StepBudget;
 use crate::consequences::staying_drift;
 use crate::harm;
 use crate::sides;
-use crate::subject::{Resource, subject_key};
+use crate::subject::{Resource, Subjects, subject_key};
 
 /// An attribute that has changed outside plangate, or an object that is gone. It has nothing that the redacted plan lacks.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -51,7 +51,7 @@ pub fn find(
     let Ok(view) = projection.view() else { return Vec::new() };
     let shown = BTreeMap::from_iter(view.plan.drift.iter().map(|one| (subject_key(one), one)));
     let harmful = harmful_addresses(&view, account);
-    let planned = BTreeMap::from_iter(document.planned().rows.iter().map(|row| (row.object(), row)));
+    let planned = Subjects::new(&document.planned().rows);
     let mut attempts = BTreeMap::<&str, Vec<&Resource<'_>>>::new();
     for one in failed.iter().flat_map(|view| &view.resources) {
         attempts.entry(&one.address).or_default().push(one);
@@ -61,7 +61,7 @@ pub fn find(
     let mut found = Vec::new();
     for Drifted { row, explained } in drift::of(document) {
         let address = projection.addresses().displayed(&row.address);
-        let planned = planned.get(&row.object()).copied().filter(|one| !one.actions.is_no_op());
+        let planned = planned.get(row.object()).filter(|one| !one.actions.is_no_op());
         let attempts = attempts.get(address).map_or(&[][..], Vec::as_slice);
         if !attempts.is_empty() && planned.is_some_and(is_tainted) {
             continue;

@@ -7,7 +7,7 @@ use plangate_plan::actions::Actions;
 use plangate_plan::document::{PlanDocument, Row, RowChange};
 use plangate_plan::mask::Mask;
 use plangate_plan::value::Value;
-use plangate_redacted_plan::{RedactedPlan, RedactedPlanView};
+use plangate_redacted_plan::RedactedPlan;
 
 use crate::index::WorkspaceIndex;
 use crate::policy_documents::{KIND, PolicyDocuments};
@@ -37,7 +37,7 @@ impl<'m, 'd> ResolvedPolicies<'m, 'd> {
         if !rows.iter().any(|row| is_read(&row)) {
             return resolved;
         }
-        let Ok(view) = RedactedPlanView::parse(projection.bytes()) else { return resolved };
+        let Ok(view) = projection.view() else { return resolved };
         let (resources, documents) = (WorkspaceIndex::new(&view), PolicyDocuments::of(&view));
         let shown = |row: &Row<'_>| resources.in_use(projection.addresses().displayed(&row.address));
         let mut has_unknown_policy = false;

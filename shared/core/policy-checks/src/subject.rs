@@ -1,7 +1,10 @@
 //! Names the resource that a finding is about. An address alone does not tell: an interrupted replacement leaves
 //! deposed objects at the address of the one in use.
 
+use std::cell::OnceCell;
+
 use plangate_findings::deposed_key;
+use plangate_plan::document::Row;
 use plangate_plan::value::Value;
 use plangate_redacted_plan::ResourceChange;
 
@@ -13,4 +16,60 @@ pub(crate) type Resource<'a> = ResourceChange<'a, Value<'a>>;
 /// Returns the key by which findings name `resource`.
 pub fn subject_key<'v>(resource: &'v Resource<'_>) -> SubjectKey<'v> {
     (&resource.address, resource.details.deposed.as_deref().map(deposed_key))
+}
+
+/// A resource of a plan, or of a redacted plan.
+pub(crate) trait Subject {
+    fn key(&self) -> SubjectKey<'_>;
+}
+
+impl Subject for Row<'_> {
+    fn key(&self) -> SubjectKey<'_> {
+        self.object()
+    }
+}
+
+impl Subject for Resource<'_> {
+    fn key(&self) -> SubjectKey<'_> {
+        subject_key(self)
+    }
+}
+
+/// Finds resources by their addresses. They are sorted at the first question.
+pub(crate) struct Subjects<'r, R> {
+    all: &'r [R],
+    sorted: OnceCell<Vec<usize>>,
+}
+
+impl<'r, R: Subject> Subjects<'r, R> {
+    pub(crate) const fn new(all: &'r [R]) -> Self {
+        Self { all, sorted: OnceCell::new() }
+    }
+
+    /// Iterates over the object in use and the deposed ones.
+    pub(crate) fn at_address(&self, address: &str) -> impl Iterator<Item = &'r R> {
+        let all = self.all;
+        let sorted = self.sorted.get_or_init(|| {
+            let mut positions: Vec<usize> = (0..all.len()).collect();
+            positions.sort_by_key(|position| all.get(*position).map(R::key));
+            positions
+        });
+        let first = sorted.partition_point(|position| all.get(*position).is_some_and(|one| one.key().0 < address));
+        let rest = sorted.iter().skip(first).filter_map(move |position| all.get(*position));
+        rest.take_while(move |one| one.key().0 == address)
+    }
+
+    /// `None` also if two resources have this key, which no engine writes.
+    pub(crate) fn get(&self, subject: SubjectKey<'_>) -> Option<&'r R> {
+        let mut found = self.at_address(subject.0).filter(|one| one.key() == subject);
+        match (found.next(), found.next()) {
+            (only, None) => only,
+            _ => None,
+        }
+    }
+
+    /// The object in use, which is what a reference means.
+    pub(crate) fn in_use(&self, address: &str) -> Option<&'r R> {
+        self.get((address, None))
+    }
 }

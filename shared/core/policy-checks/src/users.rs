@@ -12,17 +12,13 @@ use plangate_redacted_plan::{Excerpt, Excerpts, Mentions, Names, RedactedPlan, S
 
 use crate::harm;
 use crate::subject::SubjectKey;
+use crate::workspace::Workspace;
 
 const MAX_NAMED_USERS: usize = 3;
 
 /// Adds a finding for each of the `disabled` objects that has users.
-pub(super) fn check<'d>(
-    document: &PlanDocument<'d>,
-    projection: &RedactedPlan,
-    excerpts: &Excerpts<'_, 'd>,
-    disabled: &BTreeSet<SubjectKey<'_>>,
-    findings: &mut Vec<Finding>,
-) {
+pub(super) fn check(workspace: &Workspace<'_, '_>, disabled: &BTreeSet<SubjectKey<'_>>, findings: &mut Vec<Finding>) {
+    let Workspace { document, projection, excerpts, .. } = workspace;
     let rows = &document.planned().rows;
     let mut names = Names::default();
     for (index, row) in rows.iter().enumerate().filter(|(_, row)| disabled.contains(&row.object())) {

@@ -21,10 +21,10 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use plangate_findings::{Detail, Finding, FindingCode, Severity};
 use plangate_plan::actions::Actions;
-use plangate_plan::document::{PlanDocument, Row as PlanRow};
+use plangate_plan::document::Row as PlanRow;
 use plangate_plan::network::ListKind;
 use plangate_plan::value::Value;
-use plangate_redacted_plan::{Excerpts, RedactedPlan};
+use plangate_redacted_plan::Excerpts;
 
 use crate::access::losses::ledger::Comparison;
 use crate::access::losses::row::{Place, Row};
@@ -35,6 +35,7 @@ use crate::policy_documents::{self, PolicyDocuments};
 use crate::sentence::say;
 use crate::sides::{self, Change};
 use crate::subject::Resource;
+use crate::workspace::Workspace;
 
 /// What the changed resources of a plan take away.
 #[derive(Default)]
@@ -186,15 +187,10 @@ fn redacted_losses<'d>(
 
 /// Adds the findings `access-lost` and `access-reduced`. It also corrects those that are about less than they seem: a list of rules that becomes empty
 /// without a loss, and the deletion of what unchanged resources give too.
-pub(crate) fn check<'d>(
-    document: &PlanDocument<'d>,
-    projection: &RedactedPlan,
-    excerpts: &Excerpts<'_, 'd>,
-    budget: &StepBudget,
-    findings: &mut Vec<Finding>,
-) {
-    let rows = document.planned().rows.iter().filter(|row| gives_access(&row.kind) && !row.is_deposed());
-    let (unchanged, changed): (Vec<&PlanRow<'d>>, Vec<_>) = rows.partition(|row| row.actions.is_no_op());
+pub(crate) fn check(workspace: &Workspace<'_, '_>, budget: &StepBudget, findings: &mut Vec<Finding>) {
+    let Workspace { document, projection, excerpts, .. } = workspace;
+    let rows = document.planned().rows.iter().filter(|row| !row.actions.is_no_op() && !row.is_deposed());
+    let changed: Vec<_> = rows.filter(|row| gives_access(&row.kind)).collect();
     if !changed.iter().any(|row| may_take_away(row)) {
         return;
     }
@@ -203,7 +199,9 @@ pub(crate) fn check<'d>(
         return findings.push(Finding::plan(FindingCode::GuardrailError));
     };
     let index = WorkspaceIndex::new(&view);
-    let losses = Losses::new(&index, unchanged.into_iter().map(|row| Row::from_unchanged(row, excerpts)), budget);
+    let objects = workspace.kinds().flat_map(|(_, objects)| objects);
+    let unchanged = objects.filter(|object| object.row.actions.is_no_op() && gives_access(&object.row.kind));
+    let losses = Losses::new(&index, unchanged.map(|object| Row::from_unchanged(object, workspace)), budget);
     let displayed = |address| projection.addresses().displayed(address);
 
     findings.retain(|finding| {

@@ -7,8 +7,8 @@ use plangate_plan::clauses::Subject;
 use plangate_plan::clauses::values::{values_at, with_holes};
 use plangate_plan::value::Value;
 
-use super::workspace::{Object, Side, Workspace};
 use crate::access::IamPolicy;
+use crate::workspace::{Object, Side, Workspace};
 
 /// Where terms are read.
 #[derive(Clone, Copy)]

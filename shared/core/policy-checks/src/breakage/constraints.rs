@@ -12,8 +12,8 @@ use plangate_plan::value::Value;
 
 use super::clauses::Scope;
 use super::record;
-use super::workspace::{Object, Side, Workspace};
 use crate::access::StepBudget;
+use crate::workspace::{Object, Side, Workspace};
 
 /// More blocks than AWS allows in a firewall. Each removed block is compared with each new one.
 const MAX_RENAMED: usize = 200;

@@ -6,8 +6,7 @@ use plangate_plan::network::ListKind;
 use plangate_plan::value::Value;
 
 use super::record;
-use super::rule_lists::RuleLists;
-use super::workspace::{Object, Side, Workspace};
+use crate::workspace::{Object, RuleLists, Side, Workspace};
 
 pub(super) fn check(workspace: &Workspace<'_, '_>) -> Vec<Finding> {
     ListKind::ALL.into_iter().flat_map(|kind| conflicts(workspace, kind)).collect()

@@ -8,7 +8,8 @@ mod requests;
 mod traffic;
 
 use std::cell::{LazyCell, RefCell};
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::{BTreeMap, BTreeSet, HashMap};
+use std::rc::Rc;
 
 use plangate_catalog::need::Need;
 use plangate_findings::{Finding, FindingCode, Parties};
@@ -16,15 +17,13 @@ use plangate_plan::clauses::Subject as _;
 use plangate_plan::clauses::values::entered;
 use plangate_plan::value::Value;
 
-use self::policies::Policies;
+use self::policies::Grants;
 use self::traffic::Traffic;
 use super::clauses::Scope;
 use super::record;
-use super::workspace::{Kept, Object, Side, Workspace};
 use crate::access::StepBudget;
 use crate::access::losses::gives_access;
-
-pub(super) const ROLE: &str = "aws_iam_role";
+use crate::workspace::{Kept, Object, Side, Workspace};
 
 /// Who wants what, of which object.
 type Key = [String; 3];
@@ -43,7 +42,7 @@ struct Demand<'w, 'm, 'd> {
 #[derive(Clone, Copy)]
 enum Focus<'f, 'w, 'm, 'd> {
     /// Those that a change can reach, also through a policy before the apply.
-    Changes(&'f Policies<'w, 'm, 'd>),
+    Changes(&'f Judge<'w, 'm, 'd>),
     Keys(&'f BTreeSet<Key>),
 }
 
@@ -59,7 +58,10 @@ struct Holder<'w, 'm, 'd> {
 struct Judge<'w, 'm, 'd> {
     workspace: &'w Workspace<'m, 'd>,
     side: Side,
-    policies: Policies<'w, 'm, 'd>,
+    budget: StepBudget,
+    /// By the address of their holder.
+    of_roles: RefCell<HashMap<&'m str, Rc<Grants<'w, 'm, 'd>>>>,
+    of_targets: RefCell<HashMap<&'m str, Rc<Grants<'w, 'm, 'd>>>>,
     traffic: Traffic<'w, 'm, 'd>,
 }
 
@@ -81,7 +83,7 @@ pub(super) fn check(workspace: &Workspace<'_, '_>, budget: &StepBudget) -> Vec<F
     let mut unmet = Vec::new();
     // The guesses come last, because they only add what is not yet named.
     for (holder, need) in each().filter(|(_, need)| !need.is_guess).chain(each().filter(|(_, need)| need.is_guess)) {
-        let mut demands = after.demands(holder, need, Focus::Changes(&before.policies)).unwrap_or_default();
+        let mut demands = after.demands(holder, need, Focus::Changes(&before)).unwrap_or_default();
         demands.retain(|demand| demand.is_met == Some(false));
         if !demands.is_empty() {
             unmet.push((holder, need, demands));
@@ -144,7 +146,9 @@ impl<'w, 'm, 'd> Judge<'w, 'm, 'd> {
         Self {
             workspace,
             side,
-            policies: Policies::new(workspace, side, budget.another()),
+            budget: budget.another(),
+            of_roles: RefCell::default(),
+            of_targets: RefCell::default(),
             traffic: Traffic::new(workspace, side),
         }
     }

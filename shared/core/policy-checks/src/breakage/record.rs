@@ -2,7 +2,7 @@
 
 use plangate_findings::{BrokenRule, Detail, Finding, FindingCode, Parties};
 
-use super::workspace::Object;
+use crate::workspace::Object;
 
 /// The finding that the `attribute` of a changed resource breaks the rule with a type and an id.
 pub(super) fn finding(

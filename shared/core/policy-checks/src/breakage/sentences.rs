@@ -8,11 +8,11 @@ use plangate_findings::{BrokenRule, FindingCode, Parties, Severity, code};
 use plangate_plan::clauses::values::{blocks_at, key_of, values_at};
 use plangate_plan::value::Value;
 
-use super::needs::ROLE;
 use crate::description::{Description, OBJECT};
 use crate::sentence::{Sentence, say};
 use crate::sides;
 use crate::subject::Resource;
+use crate::workspace::ROLE;
 
 /// Stands for the name of the block in the text of a constraint.
 pub(super) const BLOCK: &str = "{block}";

@@ -9,7 +9,7 @@ use plangate_plan::clauses::values::{from_json, from_number, number, plain, valu
 use plangate_plan::value::Value;
 
 use crate::breakage::clauses::Scope;
-use crate::breakage::workspace::{Object, Side, Workspace};
+use crate::workspace::{Object, Side, Workspace};
 
 /// What AWS charges for one resource, apart from the prices.
 #[derive(Default)]

@@ -1,17 +1,17 @@
 //! The name by which AWS knows the object of a resource.
 
-use std::collections::HashMap;
-
 use plangate_base::digest::Digest;
 use plangate_catalog::name::{Collision, NameRule, Scope};
 use plangate_catalog::terms::Clauses;
-use plangate_plan::address::{is_managed, type_of_address};
+use plangate_plan::address::is_managed;
 use plangate_plan::clauses::Subject as _;
 use plangate_plan::document::{PlanDocument, Reference, Row};
 use plangate_plan::value::Value;
 use plangate_redacted_plan::{Excerpt, Excerpts, Shown};
 
 use crate::objects::places::{Place, Places};
+use crate::subject::Subjects;
+use crate::workspace::{Side, Workspace};
 
 /// The types with a `policy` of their own that is empty by default. Each has the type that sets the same policy, and the attribute by which
 /// that one names it.
@@ -137,30 +137,26 @@ pub(super) enum Segment {
     Missing,
 }
 
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Side {
-    Before,
-    After,
-}
-
 /// Finds the names of the objects of one plan.
 pub(super) struct Namer<'m, 'd> {
     excerpts: &'m Excerpts<'m, 'd>,
     places: Places<'m>,
-    /// The new resources whose `id` repeats an attribute.
-    owners: HashMap<&'m str, &'m Row<'d>>,
+    rows: &'m Subjects<'m, Row<'d>>,
 }
 
 impl<'m, 'd> Namer<'m, 'd> {
     /// `account` is that of the workspace's own roles.
     pub(super) fn new(
         document: &'m PlanDocument<'d>,
+        rows: &'m Subjects<'m, Row<'d>>,
         excerpts: &'m Excerpts<'m, 'd>,
         account: Option<&'m str>,
     ) -> Self {
-        let is_owner = |row: &&Row<'_>| row.actions.creates() && id_attribute(&row.kind).is_some();
-        let owners = document.planned().rows.iter().filter(is_owner).map(|row| (row.address.as_ref(), row)).collect();
-        Self { excerpts, places: Places::of(document, excerpts.secrets(), account), owners }
+        Self { excerpts, places: Places::of(document, excerpts.secrets(), account), rows }
+    }
+
+    pub(super) fn from_workspace(workspace: &'m Workspace<'_, 'd>, account: Option<&'m str>) -> Self {
+        Self::new(workspace.document, &workspace.rows, &workspace.excerpts, account)
     }
 
     /// The attributes of a row that matter for its name.
@@ -265,9 +261,12 @@ impl<'m, 'd> Namer<'m, 'd> {
 
     /// The id of a new resource, if it will be its visible name.
     fn future_id(&self, reference: &Reference) -> Option<String> {
-        let kind = type_of_address(&reference.address).filter(|_| reference.attribute == "id")?;
-        let attribute = id_attribute(kind)?;
-        let owner = self.excerpts.row(self.owners.get(reference.address.as_str())?, |name| name == attribute);
+        let row = self.rows.in_use(&reference.address)?;
+        if reference.attribute != "id" || !row.actions.creates() {
+            return None;
+        }
+        let attribute = id_attribute(&row.kind)?;
+        let owner = self.excerpts.row(row, |name| name == attribute);
         known(&owner, attribute, Side::After).map(str::to_owned)
     }
 }

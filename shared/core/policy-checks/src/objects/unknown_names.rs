@@ -6,12 +6,12 @@ use plangate_catalog::name::Collision;
 use plangate_findings::{Detail, Finding, FindingCode};
 use plangate_plan::actions::Actions;
 use plangate_plan::address::is_managed;
-use plangate_plan::document::{PlanDocument, Row};
-use plangate_plan::references::Unproven;
+use plangate_plan::document::Row;
 
-use crate::objects::names::{Namer, Segment, Side, collision, family, is_required, name_rule};
+use crate::objects::names::{Namer, Segment, collision, family, is_required, name_rule};
 use crate::reference_types::is_proven_to_fit;
 use crate::sides;
+use crate::workspace::{Side, Workspace};
 
 /// Each open name is compared with all others of its type. If there are more, all count as matching.
 const MAX_OPEN_NAMES: usize = 1000;
@@ -29,11 +29,11 @@ struct Holder<'m, 'd> {
 }
 
 /// The findings about the creations that have none among the `certain` ones.
-pub(super) fn findings<'d>(document: &PlanDocument<'d>, namer: &Namer<'_, 'd>, certain: &[Finding]) -> Vec<Finding> {
+pub(super) fn findings<'d>(workspace: &Workspace<'_, 'd>, namer: &Namer<'_, 'd>, certain: &[Finding]) -> Vec<Finding> {
     let reported: HashSet<&str> = certain.iter().filter_map(Finding::address_in_use).collect();
     let mut findings = Vec::new();
 
-    for holders in holders_by_family(document, namer).values() {
+    for holders in holders_by_family(workspace, namer).values() {
         let open = Vec::from_iter(holders.iter().filter(|holder| holder.is_open));
         let has_rival =
             |new: &Holder<'_, 'd>| open.len() > MAX_OPEN_NAMES || holders.iter().any(|other| new.may_be(other));
@@ -42,7 +42,7 @@ pub(super) fn findings<'d>(document: &PlanDocument<'d>, namer: &Namer<'_, 'd>, c
             // A name with a random suffix is ordinary, and at worst stops the apply.
             Some(Collision::Fails) => new.segments.contains(&Segment::Redacted) && has_rival(new),
             // A run also compares known names with those of other workspaces.
-            Some(_) if new.is_open => !new.is_fresh && !document.is_bare() || has_rival(new),
+            Some(_) if new.is_open => !new.is_fresh && !workspace.document.is_bare() || has_rival(new),
             Some(_) => {
                 open.len() > MAX_OPEN_NAMES || open.iter().any(|other| other.collision.is_none() && new.may_be(other))
             }
@@ -57,11 +57,10 @@ pub(super) fn findings<'d>(document: &PlanDocument<'d>, namer: &Namer<'_, 'd>, c
 }
 
 fn holders_by_family<'m, 'd>(
-    document: &'m PlanDocument<'d>,
+    workspace: &Workspace<'m, 'd>,
     namer: &Namer<'_, 'd>,
 ) -> HashMap<&'m str, Vec<Holder<'m, 'd>>> {
-    let rows = &document.planned().rows;
-    let unproven = Unproven::of(document);
+    let rows = &workspace.document.planned().rows;
     let created = rows.iter().filter(|row| row.actions.creates() && name_rule(&row.kind).is_some());
     let mut families: HashMap<_, _> = created.filter_map(|row| Some((family(&row.kind)?, Vec::new()))).collect();
 
@@ -79,7 +78,7 @@ fn holders_by_family<'m, 'd>(
         if row.actions.creates() {
             let [_, after] = sides::of_projection(&excerpt);
             let mut new = Holder { collision: Some(collision(&row.kind, &after)), ..holder(Side::After) };
-            new.resolve_unknown_segments(document, &unproven);
+            new.resolve_unknown_segments(workspace);
             holders.push(new);
         }
     }
@@ -87,13 +86,13 @@ fn holders_by_family<'m, 'd>(
 }
 
 impl Holder<'_, '_> {
-    fn resolve_unknown_segments(&mut self, document: &PlanDocument<'_>, unproven: &Unproven<'_, '_>) {
+    fn resolve_unknown_segments(&mut self, workspace: &Workspace<'_, '_>) {
         let row = self.row;
         for segment in &mut self.segments {
             let Segment::Unknown(attribute) = *segment else { continue };
-            if names_parent(&row.kind, attribute) && is_proven_to_fit(document, row, attribute) {
+            if names_parent(&row.kind, attribute) && is_proven_to_fit(workspace.document, row, attribute) {
                 self.is_fresh = true;
-            } else if !unproven.is_unset(row, attribute) {
+            } else if !workspace.unproven.is_unset(row, attribute) {
                 self.is_open = true;
             } else if is_required(&row.kind, attribute) {
                 self.is_fresh = true;

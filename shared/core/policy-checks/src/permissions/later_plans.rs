@@ -1,6 +1,6 @@
 //! Finds new resources that the plan role cannot refresh. Their apply succeeds, and every plan after it fails.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 use plangate_base::display::capital;
 use plangate_catalog::plan_needs;
@@ -14,6 +14,7 @@ use super::roles::{readable_roles, role_of};
 use crate::access::StepBudget;
 use crate::description::Description;
 use crate::sentence::{Sentence, say};
+use crate::subject::Subjects;
 
 pub(super) fn plan_roles_to_check(document: &PlanDocument<'_>) -> BTreeSet<String> {
     creations(document).map(|(_, role, _)| role).collect()
@@ -26,7 +27,7 @@ pub(super) fn check(document: &PlanDocument<'_>, budget: &StepBudget, findings: 
     }
 
     let roles = readable_roles(document);
-    let rows = BTreeMap::from_iter(document.planned().rows.iter().map(|row| (row.address.as_ref(), row)));
+    let rows = Subjects::new(&document.planned().rows);
     for (row, role, action) in creations {
         let Some(role) = roles.get(role.as_str()) else { continue };
         let is_unlisted = |arn: String| !role.policies.may_allow_on(action, &arn, &budget.another());
@@ -54,7 +55,7 @@ fn need_of(kind: &str) -> Option<&'static PlanNeed> {
 }
 
 /// A pattern for the ARN of the secret that a version belongs to, if its name is known.
-fn secret_arn(document: &PlanDocument<'_>, rows: &BTreeMap<&str, &Row<'_>>, version: &Row<'_>) -> Option<String> {
+fn secret_arn(document: &PlanDocument<'_>, rows: &Subjects<'_, Row<'_>>, version: &Row<'_>) -> Option<String> {
     let text = |row: &Row<'_>, name: &str| Some(row.excerpt(|one| one == name).after?.get(name).text()?.to_owned());
     let of_name = |name: String| format!("arn:*:secretsmanager:*:*:secret:{name}-??????");
     if let Some(id) = text(version, "secret_id") {
@@ -63,7 +64,7 @@ fn secret_arn(document: &PlanDocument<'_>, rows: &BTreeMap<&str, &Row<'_>>, vers
 
     let references = document.sole_references()?.0.get(version.address.as_ref())?;
     let Referred::One(secret) = references.get("secret_id")? else { return None };
-    let secret = rows.get(secret.address.as_str()).filter(|row| row.kind == "aws_secretsmanager_secret")?;
+    let secret = rows.in_use(&secret.address).filter(|row| row.kind == "aws_secretsmanager_secret")?;
     text(secret, "name").or_else(|| Some(text(secret, "name_prefix")? + "?*")).map(of_name)
 }
 

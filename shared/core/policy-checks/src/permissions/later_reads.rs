@@ -1,6 +1,6 @@
 //! Finds new resources whose objects or items the plan role is denied, and the entries of `plan_reads` that allow them.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 use plangate_base::display::list_some;
 use plangate_catalog::plan_needs;
@@ -19,7 +19,7 @@ use crate::index::WorkspaceIndex;
 use crate::policy_documents::proven;
 use crate::sentence::{Sentence, say};
 use crate::sides;
-use crate::subject::Resource;
+use crate::subject::{Resource, Subjects};
 
 const MAX_NAMED_ENTRIES: usize = 10;
 const GUIDE: &str = "docs/guides/permissions.md#let-plans-read-data";
@@ -44,8 +44,7 @@ pub(super) fn check(document: &PlanDocument<'_>, budget: &StepBudget, findings: 
     }
 
     let roles = readable_roles(document);
-    let rows: BTreeMap<&str, &Row<'_>> =
-        document.planned().rows.iter().map(|row| (row.address.as_ref(), row)).collect();
+    let rows = Subjects::new(&document.planned().rows);
     for (row, kind, role) in readers {
         let Some(role) = roles.get(role.as_str()) else { continue };
         let Some(after) = row.excerpt(|name| DataKind::ARGUMENTS.contains(&name)).after else { continue };
@@ -53,7 +52,7 @@ pub(super) fn check(document: &PlanDocument<'_>, budget: &StepBudget, findings: 
             let Referred::One(other) = document.sole_references()?.0.get(row.address.as_ref())?.get(name)? else {
                 return None;
             };
-            let other = rows.get(other.address.as_str())?;
+            let other = rows.in_use(&other.address)?;
             let named = other.excerpt(|name| ["bucket", "bucket_prefix", "name"].contains(&name)).after?;
             container_name(&other.kind, &named)
         };

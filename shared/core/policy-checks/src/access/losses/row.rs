@@ -3,13 +3,12 @@
 use std::rc::Rc;
 
 use plangate_plan::actions::Actions;
-use plangate_plan::document::Row as PlanRow;
 use plangate_plan::value::Value;
-use plangate_redacted_plan::Excerpts;
 
 use crate::policy_documents::PolicyDocuments;
 use crate::sides::{self, Change};
 use crate::subject::Resource;
+use crate::workspace::{Object, Workspace};
 
 /// A changed resource, or one of its attributes.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -39,11 +38,9 @@ impl<'r> Row<'r> {
         Self { address, kind, actions, before: before.into(), after: after.into(), resource: Some(resource) }
     }
 
-    /// Most resources of a large plan are unchanged. So this keeps one copy of their values, without the tags, which no comparison reads.
-    pub(super) fn from_unchanged<'d: 'r>(row: &'r PlanRow<'d>, excerpts: &Excerpts<'_, 'd>) -> Self {
-        let excerpt = excerpts.row(row, |name| !matches!(name, "tags" | "tags_all"));
-        let [before, after] = sides::of_projection(&excerpt).map(Rc::new);
-        let after = if after == before { Rc::clone(&before) } else { after };
+    pub(super) fn from_unchanged<'m: 'r, 'd>(object: &Object<'m, 'd>, workspace: &Workspace<'m, 'd>) -> Self {
+        let [before, after] = workspace.sides(object).clone();
+        let row = object.row;
         Self { address: &row.address, kind: &row.kind, actions: &row.actions, before, after, resource: None }
     }
 

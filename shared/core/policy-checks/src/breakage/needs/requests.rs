@@ -1,5 +1,7 @@
 //! Judges what a role or a service must be allowed to call.
 
+use std::rc::Rc;
+
 use plangate_catalog::need::Need;
 use plangate_findings::Parties;
 use plangate_plan::clauses::Subject as _;
@@ -8,10 +10,10 @@ use plangate_plan::document::{HOLE_BRACKETS, OWN_ACCOUNT};
 use plangate_plan::value::Value;
 
 use super::policies::Grants;
-use super::{Demand, Focus, Judge, ROLE};
+use super::{Demand, Focus, Judge};
 use crate::access::{Caller, Request, Ruling};
 use crate::breakage::clauses::Scope;
-use crate::breakage::workspace::{Named, Object, fill};
+use crate::workspace::{Named, Object, ROLE, fill};
 
 /// The object of a need.
 struct Target<'w, 'm, 'd> {
@@ -56,7 +58,9 @@ impl<'w, 'm, 'd> Judge<'w, 'm, 'd> {
             let mut objects = [holder].into_iter().chain(role).chain(target.object);
             let is_reached = objects.any(Object::may_break)
                 || scope.visited.borrow().iter().any(|object| object.may_break())
-                || [former, &self.policies].iter().any(|policies| policies.may_change(role, target.object));
+                || [former, self]
+                    .iter()
+                    .any(|judge| judge.grants(role, target.object).iter().any(|one| one.may_change()));
             if !is_reached {
                 return Vec::new();
             }
@@ -72,8 +76,9 @@ impl<'w, 'm, 'd> Judge<'w, 'm, 'd> {
             ..Parties::default()
         };
 
-        let of_role = role.map(|role| self.policies.of_role(role));
-        let of_target = target.object.map(|object| self.policies.of_resource(object));
+        let grants = self.grants(role, target.object);
+        let rule = target.object.and_then(|object| plangate_catalog::find(object.kind)?.resource_policy.as_ref());
+        let is_required = rule.is_some_and(|rule| rule.is_required);
         let what = target.object.map(Object::address).or(target.arns.first().map(String::as_str)).unwrap_or_default();
         let demands = need.actions.iter().enumerate().filter_map(|(action, name)| {
             let key = [who.clone(), name.clone(), what.to_owned()];
@@ -82,27 +87,43 @@ impl<'w, 'm, 'd> Judge<'w, 'm, 'd> {
             }
             let request = Request { caller, action: name, resources: &target.arns };
             let mut involved = Vec::new();
-            let is_met = self.is_allowed(request, of_role.as_deref(), of_target.as_deref(), &mut involved);
+            let is_met = self.is_allowed(request, &grants, is_required, &mut involved);
             involved.extend(role.into_iter().chain(target.object));
             Some(Demand { key, is_met, parties: Parties { action, ..parties.clone() }, involved })
         });
         demands.collect()
     }
 
+    /// The policies of the caller's role, and those of the target.
+    fn grants(
+        &self,
+        role: Option<&'w Object<'m, 'd>>,
+        target: Option<&'w Object<'m, 'd>>,
+    ) -> [Rc<Grants<'w, 'm, 'd>>; 2] {
+        let Self { workspace, side, .. } = *self;
+        let of_role = role.map(|role| {
+            let read = || Rc::new(Grants::new(workspace.policies_of(role, side)));
+            Rc::clone(self.of_roles.borrow_mut().entry(role.address()).or_insert_with(read))
+        });
+        let of_target = target.map(|target| {
+            let read = || Rc::new(Grants::new(workspace.policies_on(target, side)));
+            Rc::clone(self.of_targets.borrow_mut().entry(target.address()).or_insert_with(read))
+        });
+        [of_role, of_target].map(Option::unwrap_or_default)
+    }
+
+    /// `is_required` says that a role's permission counts only if the target's policy admits its account.
     fn is_allowed(
         &self,
         request: Request<'_>,
-        of_role: Option<&Grants<'w, 'm, 'd>>,
-        of_target: Option<&Grants<'w, 'm, 'd>>,
+        [of_role, of_target]: &[Rc<Grants<'w, 'm, 'd>>; 2],
+        is_required: bool,
         granted_by: &mut Vec<&'w Object<'m, 'd>>,
     ) -> Option<bool> {
-        let mut ask = |grants: Option<&Grants<'w, 'm, 'd>>, request| {
-            grants.map_or(Some(Ruling::Silent), |grants| self.policies.rule_on(grants, request, granted_by))
-        };
-        let by_target = ask(of_target, request);
-        let mut by_role = ask(of_role, request);
-        if by_role == Some(Ruling::MayAllow) && of_target.is_some_and(|grants| grants.is_required) {
-            by_role = ask(of_target, Request { caller: Caller::Account, ..request });
+        let by_target = of_target.rule_on(request, &self.budget, granted_by);
+        let mut by_role = of_role.rule_on(request, &self.budget, granted_by);
+        if by_role == Some(Ruling::MayAllow) && is_required {
+            by_role = of_target.rule_on(Request { caller: Caller::Account, ..request }, &self.budget, granted_by);
         }
 
         let rulings = [by_role, by_target];

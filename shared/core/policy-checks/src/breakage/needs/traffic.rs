@@ -13,8 +13,7 @@ use plangate_plan::value::Value;
 
 use super::Demand;
 use crate::breakage::clauses::Scope;
-use crate::breakage::rule_lists::RuleLists;
-use crate::breakage::workspace::{Named, Object, Side, Workspace};
+use crate::workspace::{Named, Object, RuleLists, Side, Workspace};
 
 const BALANCER: &str = "aws_lb";
 const LISTENER: &str = "aws_lb_listener";

@@ -1,6 +1,12 @@
-//! All managed resources of a plan, the unchanged ones too, before and after the apply. Each is read when it is first asked for.
+//! All resources of a plan, the unchanged ones too, before and after the apply. The checks of one pass share it, and each resource is
+//! read when one of them first asks for it.
+//!
+//! Its values are redacted, but its addresses are not, and it has texts that people may not see. So it only decides: sentences are made
+//! from a [`crate::index::WorkspaceIndex`].
 
 mod identifiers;
+mod policies;
+mod rule_lists;
 
 use std::cell::{LazyCell, OnceCell, RefCell};
 use std::collections::{BTreeMap, HashMap};
@@ -17,10 +23,14 @@ use plangate_redacted_plan::{Attribute, Excerpts, RedactedPlan};
 use plangate_secrets::RedactionPolicy;
 
 use self::identifiers::Identifiers;
+use self::policies::Parts;
 use crate::sides;
+use crate::subject::Subjects;
 use crate::withheld::{has_unknown_withheld, reads_withheld};
 
-pub(super) use identifiers::fill;
+pub(crate) use identifiers::fill;
+pub(crate) use policies::{HeldPolicy, ROLE};
+pub(crate) use rule_lists::RuleLists;
 
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
 pub(crate) enum Side {
@@ -38,15 +48,19 @@ impl Side {
 }
 
 pub(crate) struct Workspace<'m, 'd> {
-    document: &'m PlanDocument<'d>,
-    projection: &'m RedactedPlan,
-    excerpts: &'m Excerpts<'m, 'd>,
+    pub(crate) document: &'m PlanDocument<'d>,
+    pub(crate) projection: &'m RedactedPlan,
+    pub(crate) rows: Subjects<'m, Row<'d>>,
+    pub(crate) excerpts: Excerpts<'m, 'd>,
+    pub(crate) unproven: Unproven<'m, 'd>,
     redactions: &'m RedactionPolicy,
-    unproven: Unproven<'m, 'd>,
-    by_kind: BTreeMap<&'m str, Vec<Object<'m, 'd>>>,
+    /// The managed resources that are in use.
+    by_kind: OnceCell<BTreeMap<&'m str, Vec<Object<'m, 'd>>>>,
     /// Those without any secret, by their addresses.
     predictions: OnceCell<HashMap<&'m str, Vec<&'m Prediction>>>,
     identifiers: RefCell<HashMap<(&'m str, Side), Rc<Identifiers>>>,
+    /// By the type of the parts.
+    parts: RefCell<HashMap<(&'m str, Side), Parts<'m>>>,
     has_defaults: bool,
 }
 
@@ -64,12 +78,16 @@ pub(crate) struct Kept<'m>(OnceCell<Box<[Rc<Value<'m>>; 2]>>);
 
 impl<'m> Kept<'m> {
     pub(crate) fn get_or_read(&self, side: Side, read: impl FnOnce() -> [Value<'m>; 2]) -> &Value<'m> {
-        let [before, after] = &**self.0.get_or_init(|| {
+        let [before, after] = self.both(read);
+        if side == Side::Before { before } else { after }
+    }
+
+    fn both(&self, read: impl FnOnce() -> [Value<'m>; 2]) -> &[Rc<Value<'m>>; 2] {
+        self.0.get_or_init(|| {
             let [before, after] = read().map(Rc::new);
             let after = if after == before { Rc::clone(&before) } else { after };
             Box::new([before, after])
-        });
-        if side == Side::Before { before } else { after }
+        })
     }
 }
 
@@ -118,45 +136,52 @@ impl<'m, 'd> Workspace<'m, 'd> {
     pub(crate) fn new(
         document: &'m PlanDocument<'d>,
         projection: &'m RedactedPlan,
-        excerpts: &'m Excerpts<'m, 'd>,
         redactions: &'m RedactionPolicy,
     ) -> Self {
-        let mut by_kind = BTreeMap::<_, Vec<_>>::new();
-        for row in document.planned().rows.iter().filter(|row| !row.is_deposed() && is_managed(&row.address)) {
-            let kind = plangate_catalog::canonical(&row.kind);
-            by_kind.entry(kind).or_default().push(Object {
-                kind,
-                row,
-                values: Kept::default(),
-                may_break: OnceCell::new(),
-            });
-        }
-        let (predictions, identifiers) = Default::default();
         Self {
             document,
             projection,
-            excerpts,
-            redactions,
+            rows: Subjects::new(&document.planned().rows),
+            excerpts: Excerpts::new(document, redactions, projection.secrets()),
             unproven: Unproven::of(document),
-            by_kind,
-            predictions,
-            identifiers,
+            redactions,
+            by_kind: OnceCell::new(),
+            predictions: OnceCell::new(),
+            identifiers: RefCell::default(),
+            parts: RefCell::default(),
             has_defaults: false,
         }
     }
 
     /// Makes every argument null that the configuration leaves to the provider, so that a reader can put in AWS's default.
-    pub(crate) fn with_defaults(self) -> Self {
-        Self { has_defaults: true, ..self }
+    pub(crate) fn with_defaults(mut self) -> Self {
+        // Only unknown values are read in another way.
+        let objects = self.by_kind.get_mut().into_iter().flat_map(BTreeMap::values_mut).flatten();
+        for object in objects.filter(|object| !object.row.unknown().is_clear()) {
+            object.values = Kept::default();
+        }
+        Self { has_defaults: true, identifiers: RefCell::default(), parts: RefCell::default(), ..self }
+    }
+
+    fn by_kind(&self) -> &BTreeMap<&'m str, Vec<Object<'m, 'd>>> {
+        self.by_kind.get_or_init(|| {
+            let mut all = BTreeMap::<_, Vec<_>>::new();
+            for row in self.document.planned().rows.iter().filter(|row| !row.is_deposed() && is_managed(&row.address)) {
+                let kind = plangate_catalog::canonical(&row.kind);
+                let object = Object { kind, row, values: Kept::default(), may_break: OnceCell::new() };
+                all.entry(kind).or_default().push(object);
+            }
+            all
+        })
     }
 
     /// Iterates over the types, each with its resources.
     pub(crate) fn kinds(&self) -> impl Iterator<Item = (&'m str, &[Object<'m, 'd>])> {
-        self.by_kind.iter().map(|(kind, objects)| (*kind, objects.as_slice()))
+        self.by_kind().iter().map(|(kind, objects)| (*kind, objects.as_slice()))
     }
 
     pub(crate) fn all(&self, kind: &str) -> &[Object<'m, 'd>] {
-        self.by_kind.get(kind).map_or(&[], Vec::as_slice)
+        self.by_kind().get(kind).map_or(&[], Vec::as_slice)
     }
 
     pub(crate) fn existing(&self, kind: &str, side: Side) -> impl Iterator<Item = &Object<'m, 'd>> + use<'_, 'm, 'd> {
@@ -174,7 +199,13 @@ impl<'m, 'd> Workspace<'m, 'd> {
     /// The values of a resource without its tags, which are kept for the next question. A pass over all resources of a type uses
     /// [`Self::read`] instead, or its memory would grow with the unchanged ones.
     pub(crate) fn values<'o>(&self, object: &'o Object<'m, 'd>, side: Side) -> &'o Value<'m> {
-        object.values.get_or_read(side, || self.read(object, |name| !matches!(name, "tags" | "tags_all")))
+        let [before, after] = self.sides(object);
+        if side == Side::Before { before } else { after }
+    }
+
+    /// The same before and after the apply.
+    pub(crate) fn sides<'o>(&self, object: &'o Object<'m, 'd>) -> &'o [Rc<Value<'m>>; 2] {
+        object.values.both(|| self.read(object, |name| !matches!(name, "tags" | "tags_all")))
     }
 
     /// Some attributes of both sides. An unknown value has its prediction, or is a reference to the address that it comes from.
@@ -245,7 +276,7 @@ impl<'m, 'd> Workspace<'m, 'd> {
 
     /// All resources of a type that `text` can name.
     pub(crate) fn find_all(&self, kind: &str, text: &str, side: Side) -> Vec<&Object<'m, 'd>> {
-        let Some((kind, objects)) = self.by_kind.get_key_value(kind) else { return Vec::new() };
+        let Some((kind, objects)) = self.by_kind().get_key_value(kind) else { return Vec::new() };
 
         let known = self.identifiers.borrow().get(&(*kind, side)).cloned();
         let identifiers = known.unwrap_or_else(|| Rc::new(Identifiers::new(self, objects, side)));

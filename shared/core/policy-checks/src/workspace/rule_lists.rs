@@ -6,10 +6,10 @@ use std::collections::{BTreeSet, HashMap};
 use plangate_plan::network::{ListKind, Rule, attribute_of_rule};
 use plangate_plan::value::Value;
 
-use super::workspace::{Named, Object, Side, Workspace};
+use super::{Named, Object, Side, Workspace};
 
 /// All lists of one kind.
-pub(super) struct RuleLists<'w, 'm, 'd> {
+pub(crate) struct RuleLists<'w, 'm, 'd> {
     workspace: &'w Workspace<'m, 'd>,
     kind: ListKind,
     before: OnceCell<SeparateRules<'w, 'm, 'd>>,
@@ -24,17 +24,17 @@ struct SeparateRules<'w, 'm, 'd> {
 }
 
 impl<'w, 'm, 'd> RuleLists<'w, 'm, 'd> {
-    pub(super) const fn new(workspace: &'w Workspace<'m, 'd>, kind: ListKind) -> Self {
+    pub(crate) const fn new(workspace: &'w Workspace<'m, 'd>, kind: ListKind) -> Self {
         Self { workspace, kind, before: OnceCell::new(), after: OnceCell::new() }
     }
 
-    pub(super) fn find(&self, id: &Value<'_>, side: Side) -> Named<'w, 'm, 'd> {
+    pub(crate) fn find(&self, id: &Value<'_>, side: Side) -> Named<'w, 'm, 'd> {
         let mut found = self.kind.list_types().into_iter().map(|kind| self.workspace.find(kind, id, side));
         found.find(|named| !matches!(named, Named::Outside)).unwrap_or(Named::Outside)
     }
 
     /// Each resource that gives a list rules of this attribute, with those rules if they can be read.
-    pub(super) fn rules_of(
+    pub(crate) fn rules_of(
         &self,
         list: &'w Object<'m, 'd>,
         attribute: &'static str,
@@ -49,7 +49,7 @@ impl<'w, 'm, 'd> RuleLists<'w, 'm, 'd> {
     }
 
     /// The rules in an attribute of a list that no separate resource has made. The provider repeats those there.
-    pub(super) fn inline(&self, list: &Object<'m, 'd>, attribute: &'static str, side: Side) -> Option<Vec<Rule>> {
+    pub(crate) fn inline(&self, list: &Object<'m, 'd>, attribute: &'static str, side: Side) -> Option<Vec<Rule>> {
         let id = self.id(list, side);
         let mut rules = self.kind.parse_blocks(id, self.workspace.values(list, side).get_or_unseen(attribute))?;
 
@@ -61,12 +61,12 @@ impl<'w, 'm, 'd> RuleLists<'w, 'm, 'd> {
         Some(rules)
     }
 
-    pub(super) fn separate(&self, list: &Object<'m, 'd>, attribute: &'static str, side: Side) -> &[&'w Object<'m, 'd>] {
+    pub(crate) fn separate(&self, list: &Object<'m, 'd>, attribute: &'static str, side: Side) -> &[&'w Object<'m, 'd>] {
         self.all_separate(side).by_list.get(&(list.address(), attribute)).map_or(&[], Vec::as_slice)
     }
 
     /// Whether a separate rule may belong to any list.
-    pub(super) fn has_unclear_rule(&self, side: Side) -> bool {
+    pub(crate) fn has_unclear_rule(&self, side: Side) -> bool {
         self.all_separate(side).has_unclear
     }
 

@@ -112,7 +112,7 @@ pub(super) fn expected(object: &Object<'_, '_>, values: &Value<'_>, attribute: &
 }
 
 /// Fills in a template of the catalog's `results`. `part` gives the parts that depend on the resource.
-pub(in crate::breakage) fn fill(template: &str, part: impl Fn(&str) -> String) -> String {
+pub(crate) fn fill(template: &str, part: impl Fn(&str) -> String) -> String {
     let pieces = template.split(['{', '}']).enumerate().map(|(position, piece)| match piece {
         _ if position % 2 == 0 => piece.to_owned(),
         // The partition follows from the account.
