@@ -87,6 +87,26 @@ fn a_need_is_high_with_both_ends_medium_with_the_role_and_otherwise_no_finding()
 }
 
 #[test]
+fn a_permission_for_a_reference_admits_only_that_source() {
+    let added = "{aws_cloudwatch_event_target.t: {rule: nightly, arn: $function}, \
+        aws_cloudwatch_event_rule.other: {name: other, arn: $rule-other}, \
+        aws_lambda_permission.p: {function_name: $function, action: 'lambda:InvokeFunction', principal: events.amazonaws.com}}";
+    let unknown = json!({ "after_unknown": { "source_arn": true } });
+    for (rule, is_missing) in [("aws_cloudwatch_event_rule.other", true), ("aws_cloudwatch_event_rule.rule", false)] {
+        let mut plan = plan(&with_change(adding(added, &[]), "aws_lambda_permission.p", &unknown));
+        let references =
+            json!({ "aws_lambda_permission.p": { "source_arn": { "address": rule, "attribute": "arn" } } });
+        plan["plangate_proofs"] = json!({ "references": references, "nulls": {} });
+        let (_, findings) = judge_by(&plan, json!({}));
+        assert_eq!(
+            findings.iter().any(|one| one.reasons.iter().any(|own| own == "access-missing")),
+            is_missing,
+            "{rule}"
+        );
+    }
+}
+
+#[test]
 fn a_service_needs_its_own_source_and_a_load_balancer_both_directions() {
     let target = "{aws_cloudwatch_event_target.t: {rule: nightly, arn: $function}}";
     let permission = |source: &str| {
@@ -94,7 +114,6 @@ fn a_service_needs_its_own_source_and_a_load_balancer_both_directions() {
             "{{aws_lambda_permission.p: {{function_name: $function, action: 'lambda:InvokeFunction', principal: events.amazonaws.com, source_arn: '{source}'}}}}"
         )
     };
-    let other_rule = "{aws_cloudwatch_event_rule.other: {name: other, arn: $rule-other}}";
     let service = "{aws_ecs_service.web: {name: web, network_configuration: [{security_groups: [sg-inner]}], load_balancer: [{target_group_arn: $targets, container_port: 8080}]}}";
     let rule = |port: u16, peer: &str| {
         format!(
@@ -112,7 +131,6 @@ fn a_service_needs_its_own_source_and_a_load_balancer_both_directions() {
         vec![
             ("another source", adding(target, &[&permission("$rule-old")]), HIGH),
             ("!a disabled rule", adding(target, &["{aws_cloudwatch_event_rule.rule: {state: DISABLED}}"]), None),
-            ("another new rule", adding(target, &[other_rule, &permission("⟨aws_cloudwatch_event_rule.other⟩")]), HIGH),
             ("!any rule", adding(target, &[&permission("arn:aws:events:*:111122223333:rule/*")]), None),
             ("!a function of another workspace", adding(&target.replace("$function", "$function-2"), &[]), None),
             ("the wrong way round", adding(service, &[backwards]), HIGH),
