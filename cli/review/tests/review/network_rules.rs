@@ -95,6 +95,22 @@ fn a_rule_with_an_unseen_part_has_no_wrong_port_in_the_summary() {
 }
 
 #[test]
+fn what_is_visible_of_a_rule_is_said_beside_an_unseen_port() {
+    let findings = |change| Project::with_plan(&plan([change])).json("plan.json")["plans"][0]["findings"].take();
+    let mut rule = separate("udp", 4711, 4711);
+    rule["cidr_blocks"] = json!(["0.0.0.0/0"]);
+    let deletion = row("aws_security_group_rule.a", "delete", &rule, &Value::Null);
+    let found = findings(with(deletion, "before_sensitive", json!({ "from_port": true, "to_port": true })));
+    let words = format!("{} {}", found[0]["headline"], found[0]["details"]);
+    assert!(words.contains("0.0.0.0/0") && !words.contains("4711"), "{words}");
+
+    (rule["protocol"], rule["from_port"], rule["to_port"]) = (json!("-1"), Value::Null, Value::Null);
+    let unknown = json!({ "from_port": true, "to_port": true });
+    let found = findings(with(create("aws_security_group_rule.a", &rule), "after_unknown", unknown));
+    assert_eq!(found[0]["severity"], "critical");
+}
+
+#[test]
 fn a_rule_of_an_acl_has_its_protocol_in_the_summary() {
     let rule = json!({ "network_acl_id": "acl-1", "rule_number": 10, "rule_action": "deny", "protocol": "17",
         "from_port": 123, "to_port": 123, "ipv6_cidr_block": "fd00::/48" });

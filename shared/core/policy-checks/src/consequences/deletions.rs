@@ -148,7 +148,7 @@ fn allowed_traffic(resource: &Resource<'_>) -> Option<String> {
         return None;
     }
     let rule = sides::before(resource);
-    let traffic = ListKind::Group.parse_traffic(&rule)?;
+    let traffic = ListKind::Group.parse_traffic(&rule).map(|traffic| traffic.to_string());
 
     let name = |peer: &Peer| match peer {
         Peer::Addresses(range) => Some(code(&range.to_string())),
@@ -157,11 +157,13 @@ fn allowed_traffic(resource: &Resource<'_>) -> Option<String> {
         Peer::Unseen { .. } => None,
     };
     let peers: Vec<String> = Peers::parse(&rule).found.iter().filter_map(name).collect();
-    Some(match (listed(&peers, ", ").as_str(), is_outgoing(&resource.kind, &rule)) {
-        ("", _) | (_, None) => traffic.to_string(),
-        (peers, Some(true)) => format!("{traffic} to {peers}"),
-        (peers, Some(false)) => format!("{traffic} from {peers}"),
-    })
+    match is_outgoing(&resource.kind, &rule) {
+        Some(is_outgoing) if !peers.is_empty() => {
+            let direction = if is_outgoing { "to" } else { "from" };
+            Some(format!("{} {direction} {}", traffic.as_deref().unwrap_or("traffic"), listed(&peers, ", ")))
+        }
+        _ => traffic,
+    }
 }
 
 fn users_sentence(resource: &Resource<'_>, changed_users: &[&str]) -> Option<Sentence> {
