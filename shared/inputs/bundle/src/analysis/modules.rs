@@ -34,7 +34,7 @@ pub(crate) struct Modules<'a> {
     pub(super) files: Files<'a>,
     /// The values for the variables of the planned folder.
     pub(super) given: &'a BTreeMap<String, Expression>,
-    pub(super) instances: Vec<Instance>,
+    pub(crate) instances: Vec<Instance>,
     pub(super) listings: Listings,
     /// By the number of a module and a name.
     /// Each value, and whether a result has influenced it.
@@ -56,11 +56,11 @@ pub(super) struct InModule<'a> {
 }
 
 impl<'a> Modules<'a> {
-    pub(crate) fn new(files: Files<'a>, given: &'a BTreeMap<String, Expression>, instances: Vec<Instance>) -> Self {
+    pub(super) fn new(files: Files<'a>, given: &'a BTreeMap<String, Expression>) -> Self {
         Self {
             files,
             given,
-            instances,
+            instances: Vec::new(),
             listings: Listings::default(),
             values: RefCell::default(),
             has_read_result: Cell::new(false),

@@ -75,8 +75,66 @@ impl Analysis {
         given: &BTreeMap<String, Expression>,
         follows_links: bool,
     ) -> Self {
+        let (mut found, modules) = Self::of_calls(files, definitions, captured, given, follows_links);
+        let renders = |part: &Expression| matches!(part, Expression::Call(call) if call.name == "templatestring");
+        let renders_strings = modules.instances.iter().any(|module| module.config.has_expression(renders));
+        for (number, instance) in modules.instances.iter().enumerate() {
+            for definition in instance.config.definitions() {
+                let address = definition.name();
+                if modules.is_switched_off(number, address) {
+                    found.switched_off.insert((number, address.to_owned()));
+                    continue;
+                }
+                let Some(scope) = modules.scope(number, address) else { continue };
+                let is_absent = address.strip_prefix("module.").is_some_and(|name| !instance.called.contains_key(name));
+                for (file, block) in definition.parts() {
+                    let file = &file.path;
+                    if block.kind == "provider" {
+                        for (name, value) in identities(&modules, &scope, &block.body) {
+                            found.identities.entry(((file.clone(), block.line), name)).or_default().insert(value);
+                        }
+                    }
+                    let texts = |expression: &Expression| programs::texts(&scope.evaluate(expression));
+                    let read_script =
+                        |path: &str| files.tree.read_disk(&join(&files.tree.planned, path)?, files.limits).ok();
+                    for (name, line) in programs::in_block(block, &texts, &read_script) {
+                        found.programs.entry(name).or_insert_with(|| (file.clone(), line));
+                        found.has_unpredictable_reads = true;
+                    }
+                    found.has_unpredictable_reads |= has_local_chart(block, &texts);
+                    let arguments = match block.kind.as_str() {
+                        "module" if is_absent => Some(Access::Passed),
+                        "module" | "locals" | "variable" | "output" | "terraform" => None,
+                        _ => Some(Access::Mentioned),
+                    };
+                    let (file, templates) = (file.clone(), BTreeSet::new());
+                    Finder {
+                        found: &mut found,
+                        modules: &modules,
+                        file,
+                        address,
+                        arguments,
+                        templates,
+                        renders_strings,
+                        is_from_result: false,
+                    }
+                    .body(&scope, &block.body);
+                }
+            }
+        }
+        Self { modules: modules.instances, ..found }
+    }
+
+    /// Only finds the modules, which is far less work than finding what they read.
+    pub(crate) fn of_calls<'a>(
+        files: Files<'a>,
+        definitions: &mut Definitions,
+        captured: &BTreeMap<String, Captured>,
+        given: &'a BTreeMap<String, Expression>,
+        follows_links: bool,
+    ) -> (Self, Modules<'a>) {
         let mut found = Self::default();
-        let mut modules = Modules::new(files, given, Vec::new());
+        let mut modules = Modules::new(files, given);
         let mut open = vec![(String::new(), files.tree.planned.clone(), None::<(usize, String)>)];
         let mut by_folder: BTreeMap<String, Rc<ModuleConfig>> = BTreeMap::new();
         while let Some((key, folder, caller)) = open.pop() {
@@ -119,54 +177,13 @@ impl Analysis {
         }
         // Until now, the outputs of some modules were unknown.
         modules.forget_values();
-        let renders = |part: &Expression| matches!(part, Expression::Call(call) if call.name == "templatestring");
-        let renders_strings = by_folder.values().any(|config| config.has_expression(renders));
-        for (number, instance) in modules.instances.iter().enumerate() {
-            for definition in instance.config.definitions() {
-                let address = definition.name();
-                if modules.is_switched_off(number, address) {
-                    found.switched_off.insert((number, address.to_owned()));
-                    continue;
-                }
-                let Some(scope) = modules.scope(number, address) else { continue };
-                let is_absent = address.strip_prefix("module.").is_some_and(|name| !instance.called.contains_key(name));
-                found.has_absent_module |= is_absent;
-                for (file, block) in definition.parts() {
-                    let file = &file.path;
-                    if block.kind == "provider" {
-                        for (name, value) in identities(&modules, &scope, &block.body) {
-                            found.identities.entry(((file.clone(), block.line), name)).or_default().insert(value);
-                        }
-                    }
-                    let texts = |expression: &Expression| programs::texts(&scope.evaluate(expression));
-                    let read_script =
-                        |path: &str| files.tree.read_disk(&join(&files.tree.planned, path)?, files.limits).ok();
-                    for (name, line) in programs::in_block(block, &texts, &read_script) {
-                        found.programs.entry(name).or_insert_with(|| (file.clone(), line));
-                        found.has_unpredictable_reads = true;
-                    }
-                    found.has_unpredictable_reads |= has_local_chart(block, &texts);
-                    let arguments = match block.kind.as_str() {
-                        "module" if is_absent => Some(Access::Passed),
-                        "module" | "locals" | "variable" | "output" | "terraform" => None,
-                        _ => Some(Access::Mentioned),
-                    };
-                    let (file, templates) = (file.clone(), BTreeSet::new());
-                    Finder {
-                        found: &mut found,
-                        modules: &modules,
-                        file,
-                        address,
-                        arguments,
-                        templates,
-                        renders_strings,
-                        is_from_result: false,
-                    }
-                    .body(&scope, &block.body);
-                }
-            }
-        }
-        Self { modules: modules.instances, ..found }
+        found.has_absent_module = modules.instances.iter().enumerate().any(|(number, instance)| {
+            let mut calls = instance.config.definitions_of("module");
+            calls.any(|call| {
+                !instance.called.contains_key(call.label()) && !modules.is_switched_off(number, call.name())
+            })
+        });
+        (found, modules)
     }
 
     /// The modules that are not known to have no instance, each with its number and the prefix of its addresses.

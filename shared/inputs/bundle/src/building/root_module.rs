@@ -9,7 +9,7 @@ use plangate_records::settings::workspace::EngineName;
 use crate::analysis::backend::{self, BackendInputs};
 use crate::analysis::data_reads::{DataBlock, data_blocks};
 use crate::analysis::definitions::{Definitions, Files, configuration_files};
-use crate::analysis::modules::{ENGINE_WORKSPACE, Modules};
+use crate::analysis::modules::ENGINE_WORKSPACE;
 use crate::analysis::reads::Analysis;
 use crate::analysis::states::{self, RemoteStateBlock};
 use crate::configuration::backend::Backend;
@@ -62,18 +62,19 @@ impl RootModule {
         given.insert(ENGINE_WORKSPACE.to_owned(), Expression::String(engine_workspace.to_owned()));
         let tree = source.tree();
         let files = Files { tree: &tree, dialect: Dialect::OpenTofu, is_excluded: &|_| false, limits };
-        let analysis = Analysis::of(files, &mut Definitions::default(), &BTreeMap::new(), &given, true);
+        let (analysis, modules) =
+            Analysis::of_calls(files, &mut Definitions::default(), &BTreeMap::new(), &given, true);
         analysis.error.map_or(Ok(()), Err)?;
         let is_workspace = |part: &Expression| matches!(part.reference(), Some(("terraform" | "tofu", "workspace")));
-        let reads_workspace = analysis.modules.iter().any(|module| module.config.has_expression(is_workspace));
+        let reads_workspace = modules.instances.iter().any(|module| module.config.has_expression(is_workspace));
         let mut required_versions = BTreeSet::new();
-        for module in &analysis.modules {
+        for module in &modules.instances {
             required_versions.extend(required_versions_of(&module.config));
         }
         let settings_blocks = generated.iter().flat_map(|body| body.blocks_of("terraform"));
         required_versions.extend(settings_blocks.filter_map(required_version));
 
-        let own = analysis.modules.iter().take(1).flat_map(|root| root.config.located_blocks());
+        let own = modules.instances.iter().take(1).flat_map(|root| root.config.located_blocks());
         let own = Vec::from_iter(own.map(|(_, block)| block).chain(generated.iter().flat_map(|body| &body.blocks)));
         let is_sensitive =
             |block: &&&Block| block.kind == "output" && block.body.value("sensitive") == Some(&Expression::Bool(true));
@@ -81,7 +82,6 @@ impl RootModule {
         let has_encryption =
             own.iter().any(|block| block.kind == "terraform" && block.body.blocks_of("encryption").next().is_some());
 
-        let modules = Modules::new(files, &given, analysis.modules);
         Ok(Self {
             backend: backend::resolve(&modules, inputs, &values)?,
             remote_states: states::remote_states(&modules),
