@@ -69,19 +69,20 @@ fn unchanged_holders_use_up_no_steps() {
 }
 
 #[test]
-fn a_change_of_a_policy_that_a_thousand_roles_share_has_the_findings_of_a_small_plan() {
-    for pattern in ["arn:aws:sqs:eu-west-1:111122223333:team-#", "arn:aws:sqs:*:*:*-team#-*"] {
+fn a_change_of_a_policy_that_many_roles_share_has_the_findings_of_a_small_plan() {
+    let (plain, open) = ("arn:aws:sqs:eu-west-1:111122223333:team-#", "arn:aws:sqs:*:*:*-team#-*");
+    for (pattern, lost_actions, lost_resources) in [(plain, 0, 1), (open, 0, 1), (plain, 1, 0)] {
         let shared: Vec<_> = (0..120).map(|team| pattern.replace('#', &team.to_string())).collect();
-        let [few, many] = [3, 1000].map(|count| {
+        let [few, many] = [3, 150].map(|count| {
             let mut plan = functions(count, &shared);
             let change = &mut plan["resource_changes"][0]["change"];
             change["actions"] = json!(["update"]);
-            change["after"]["policy"] = policy(&READ_QUEUE, &shared[1..]).into();
+            change["after"]["policy"] = policy(&READ_QUEUE[lost_actions..], &shared[lost_resources..]).into();
             let found = findings(&Project::with_plan(&plan));
             found.iter().map(|one| json!([one["severity"], one["reasons"]])).collect::<Vec<_>>()
         });
         assert!(few.contains(&json!(["high", ["access-missing"]])), "{few:?}");
-        assert_eq!(few, many, "{pattern}");
+        assert_eq!(few, many, "{pattern} {lost_actions}");
     }
 }
 

@@ -130,12 +130,18 @@ fn lost_resources(statement: &Statement, allowed: &[&Statement], context: &LossC
     };
     let keeps = |service: &str, resource: &str| {
         let actions = NameSet::In(vec![Glob::pattern(&format!("{service}:*"), false)]);
+        let candidates: Vec<_> = allowed.iter().filter(|one| overlap(&one.actions, &actions, context.budget)).collect();
+        // This spares each holder of a long policy the comparison of all pairs of its resources.
+        let is_listed = |one: &Statement| {
+            matches!(one.resources, NameSet::In(_)) && one.resource_names.iter().any(|name| name == resource)
+        };
+        if candidates.iter().any(|one| is_listed(one)) {
+            return true;
+        }
         // Access to the objects of a bucket is access to the bucket.
         let parts = ["", "/*", ":*"].map(|part| Resource::new(&format!("{resource}{part}"), true));
         let resources = NameSet::In(parts.into());
-        allowed.iter().any(|one| {
-            overlap(&one.actions, &actions, context.budget) && overlap(&one.resources, &resources, context.budget)
-        })
+        candidates.iter().any(|one| overlap(&one.resources, &resources, context.budget))
     };
 
     let names = if let NameSet::In(_) = statement.resources { statement.resource_names.as_slice() } else { &[] };
