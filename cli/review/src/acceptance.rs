@@ -66,6 +66,7 @@ fn read_address<'p>(change: &mut Reader<'p>) -> ReadResult<Cow<'p, str>> {
 /// A finding without a resource depends on the whole plan. `review_name` tells apart the reviews of a pipeline whose plans have equal names.
 pub(crate) fn identify(summary: &mut PlanSummary<'_>, plan: &JudgedPlan, review_name: &str) {
     let JudgedPlan { projection, checks, assessment, fingerprints, .. } = plan;
+    let projection = projection.as_slice();
     let completion = &assessment.predicted;
     if summary.findings().next().is_none() && summary.unreviewable.is_empty() {
         return;

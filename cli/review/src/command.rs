@@ -76,14 +76,12 @@ fn review(arguments: &ReviewArguments, wants_json: bool) -> Result<ReviewExit, F
         plan.records.extend(records);
     }
 
-    let views = plans
-        .iter()
-        .map(|plan| RedactedPlanView::read(&plan.projection).map_err(|error| FileError::invalid(&plan.path, error)));
     // The process ends after the review, sooner than a large plan could be freed.
-    let views = ManuallyDrop::new(views.collect::<Result<Vec<_>, _>>()?);
+    let plans = ManuallyDrop::new(plans);
     let mut summaries = Vec::new();
     let review_name = std::env::var("PLANGATE_REVIEW_NAME").unwrap_or_default();
-    for ((plan, view), name) in plans.iter().zip(views.iter()).zip(&names) {
+    for (plan, name) in plans.iter().zip(&names) {
+        let view = plan.projection.view().map_err(|error| FileError::invalid(&plan.path, error))?;
         let mut summary = summarize(&judge, plan, view, name);
         acceptance::identify(&mut summary, plan, &review_name);
         errors.extend(why_incomplete(plan, &summary).map(|why| FileError::invalid(&plan.path, why)));

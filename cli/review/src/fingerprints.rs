@@ -24,10 +24,11 @@ pub(crate) fn of_unknown_values(
     redactions: &RedactionPolicy,
 ) -> Fingerprints {
     // A redacted instance key is a secret.
-    let view = plan
-        .redacted
-        .partial_view(|one| one.attributes.iter().any(|part| part.after == Some(Shown::Unknown)).then_some(one));
-    let Some(view) = view.ok().filter(|_| !plan.redacted.hides_instance_keys()) else { return Fingerprints::new() };
+    if plan.redacted.hides_instance_keys() {
+        return Fingerprints::new();
+    }
+    let Ok(whole) = plan.redacted.view() else { return Fingerprints::new() };
+    let view = whole.select(|one| one.attributes.iter().any(|part| part.after == Some(Shown::Unknown)));
     let view = view.with_expected(&assessment.predicted.expected);
 
     let definitions = UnknownValues::from_plan(&view).unreviewable;

@@ -17,7 +17,7 @@ use plangate_policy_checks::prices::Prices;
 use plangate_policy_checks::users::PlanUsage;
 use plangate_policy_checks::{Assessment, NoRuleEngine, OfflineContext, ParsedPlan, judge_offline, providers};
 use plangate_records::rule_sets::NamedSet;
-use plangate_redacted_plan::{RedactedPlan, RedactedPlanView, own_account};
+use plangate_redacted_plan::{RedactedBytes, RedactedPlan, RedactedPlanView, own_account};
 use plangate_rego::{ExplainingEngine, Explanation, Sandbox};
 use plangate_secrets::{CheckMessages, PlanOutline, RedactionNote, RedactionPolicy};
 
@@ -52,7 +52,7 @@ pub(crate) struct JudgedPlan {
     pub(crate) path: PathBuf,
     /// As in [`PlanJson`].
     pub(crate) number: Option<usize>,
-    pub(crate) projection: Vec<u8>,
+    pub(crate) projection: RedactedBytes,
     pub(crate) assessment: Assessment,
     /// Those of the assessment, and those that a guess has hidden or that other plans lead to.
     pub(crate) records: Vec<FindingRecord>,
@@ -148,7 +148,7 @@ impl Judge {
         let has_files = self.has_configuration_flag || json.configuration.as_deref().is_some_and(configuration::is_in);
         let mut facts =
             limitations(why_ignored.as_deref(), plan.is_bare() && has_files && directory.is_none(), &redaction);
-        if is_outdated && projection.view().is_ok_and(|view| UnreviewableWarning::from_plan(&view).is_some()) {
+        if is_outdated && projection.view().is_ok_and(|view| UnreviewableWarning::from_plan(view).is_some()) {
             let text = "The configuration files are newer than the plan, so nothing is predicted. If they are the files that were planned, pass `--configuration DIRECTORY`";
             facts.push(Fact::new("note", text, Weight::Notice).with_kind(FactKind::Limitation));
         }
@@ -179,11 +179,11 @@ impl Judge {
             records: assessment.records(),
             assessment,
             severities: Vec::new(),
-            rules_account: unredacted_account.or_else(|| own_account::from_plan(&plan, &projection.view().ok()?)),
+            rules_account: unredacted_account.or_else(|| own_account::from_plan(&plan, projection.view().ok()?)),
             has_ignored_files: why_ignored.is_some(),
             fingerprints: fingerprints.unwrap_or_default(),
             redactions: redaction_notes(&projection, &plan, &self.redactions, note_count),
-            projection: projection.into_bytes(),
+            projection: projection.into_shown(),
             facts,
             objects: objects.unwrap_or_default(),
             usage: usage.unwrap_or_default(),
@@ -246,7 +246,7 @@ impl Judge {
 
         let [view, displayed] =
             [&projection, displayed].map(|one| one.view().map_err(|error| FileError::invalid(&json.path, error)));
-        Ok(UnguessedResult::new(&assessment, objects.unwrap_or_default(), &view?, &displayed?))
+        Ok(UnguessedResult::new(&assessment, objects.unwrap_or_default(), view?, displayed?))
     }
 
     /// Names the accounts and regions that the plan reveals.

@@ -26,7 +26,6 @@ use crate::files::plan_file::read_plan;
 use crate::files::text_file::invalid;
 use crate::format::{count, inert, provider};
 use crate::output::console::Console;
-use crate::runs::projection;
 
 /// Evaluates the guardrails of a policy on a plan document. The control plane also knows which resources the workspace
 /// manages; rules about that have no effect here.
@@ -61,9 +60,10 @@ pub(crate) fn guard(console: &Console, args: &Guard) -> Result<Exit, CliError> {
     };
     let (outcome, assessment) = judge(&engine, plan, &policy, &context);
     let record = outcome.record(policy.digest(), policy.own_rules.as_ref().map(CustomRules::digest));
-    let view = projection.map(|projection| projection::view(projection.bytes())).transpose()?;
-    let judged = Judged { change: view.as_ref(), assessment: &assessment };
-    let warning = view.as_ref().and_then(UnreviewableWarning::from_plan);
+    let view =
+        projection.map(RedactedPlan::view).transpose().map_err(|error| CliError::Projection(error.to_string()))?;
+    let judged = Judged { change: view, assessment: &assessment };
+    let warning = view.and_then(UnreviewableWarning::from_plan);
     let notes = record.forbid.iter().map(ToString::to_string).chain(warning.map(|warning| warning.to_note()));
     let warning: String = notes.chain(record.rule_warnings.to_sentences()).map(|note| format!("  {note}\n")).collect();
     let findings = plangate_overview::explain_all(&record.findings, &judged);
@@ -104,7 +104,7 @@ pub(crate) fn guard(console: &Console, args: &Guard) -> Result<Exit, CliError> {
         let moves: String = moves.map(|block| format!("\n{block}")).collect();
         console.out(&format!("{outcome}\n{warning}{findings}{more}{approvals}{moves}"))?;
     }
-    if view.as_ref().is_some_and(|view| lacks_proof(&record.findings, view)) {
+    if view.is_some_and(|view| lacks_proof(&record.findings, view)) {
         console.note(
             "some unknown values refer to other resources in this plan; `--configuration DIRECTORY` may resolve them",
         );

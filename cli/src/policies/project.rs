@@ -57,9 +57,9 @@ pub(crate) fn project(console: &Console, args: &Project) -> Result<Exit, CliErro
     drop(document);
     drop(file);
 
-    let build = || projected.view().map(|view| (Overview::of(&view).with_redaction_notes(&notes), view));
+    let build = || projected.view().map(|view| Overview::of(view).with_redaction_notes(&notes));
     let (built, digest) = parallel::join(projected.bytes().len() / 1024, build, || projected.digest());
-    let (mut overview, view) = built.map_err(|error| CliError::Projection(error.to_string()))?;
+    let mut overview = built.map_err(|error| CliError::Projection(error.to_string()))?;
     overview.notes.extend(overview.unreadable_changes().filter(|_| notes.is_empty()));
     overview.notes.extend(overview.unreviewable_warning().map(|warning| warning.to_note()));
     overview.notes.extend(overview.unreadable_access().map(|note| format!("Warning: {note}")));
@@ -76,7 +76,7 @@ pub(crate) fn project(console: &Console, args: &Project) -> Result<Exit, CliErro
     change::print(console, &overview, &args.change, "")?;
     console.note(&console.err_paint.tone(Tone::Dim, &format!("projection {digest}")));
     // The process ends now, and freeing these piece by piece would take a tenth of its time.
-    std::mem::forget((view, overview));
+    std::mem::forget((projected, overview));
     Ok(Exit::Success)
 }
 

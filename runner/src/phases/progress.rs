@@ -19,5 +19,5 @@ pub(super) fn count(log: &mut Log, plan: &Publisher) -> Option<ProgressCounts> {
     }
 
     let document = PlanDocument::parse_untrusted(&plan.document).ok()?;
-    progress.counts(&RedactedPlan::from_plan(&document, &plan.redactions).view().ok()?)
+    progress.counts(RedactedPlan::from_plan(&document, &plan.redactions).view().ok()?)
 }

@@ -133,7 +133,7 @@ fn to_plan<'a>(summary: &'a PlanSummary<'_>, plan: &'a JudgedPlan) -> JsonPlan<'
         expected: to_expected(summary),
         forbid: &plan.assessment.forbid,
         records: &plan.records,
-        projection: serde_json::from_slice(&plan.projection).ok(),
+        projection: serde_json::from_slice(plan.projection.as_slice()).ok(),
     }
 }
 

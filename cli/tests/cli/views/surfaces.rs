@@ -58,7 +58,7 @@ impl Waiting {
             account: Some(record.own_account().to_owned()),
             ..Assessment::default()
         };
-        let (judgement, _) = Judgement::new(&projection.view().unwrap(), &assessment, Vec::new);
+        let (judgement, _) = Judgement::new(projection.view().unwrap(), &assessment, Vec::new);
         let judgement = Some(Box::new(judgement.into_stored(digest, records.into_iter())));
         let view = RunView { judgement, queue, limits: Some(policy.limits()), ..record.into() };
         Self::serving(view, projection)
@@ -160,7 +160,7 @@ fn slack_messages(runs: &[(&str, &Waiting)]) -> [String; 2] {
 }
 
 fn comment(runs: &[(&str, &Waiting)]) -> String {
-    let changes = Vec::from_iter(runs.iter().map(|(_, one)| one.projection.view().unwrap()));
+    let changes = Vec::from_iter(runs.iter().map(|(_, one)| one.projection.view().unwrap().clone()));
     let checklist = &runs[0].1.view.to_checklist();
     let workspaces = &Vec::from_iter(runs.iter().zip(&changes).map(|((name, one), change)| {
         let content = SectionContent::Run { view: &one.view, change: Some(change) };

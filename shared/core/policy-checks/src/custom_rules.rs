@@ -9,7 +9,7 @@ use std::collections::BTreeSet;
 use plangate_findings::{Detail, Finding, FindingCode, RuleWarning, RuleWarnings};
 use plangate_plan::document::PlanDocument;
 use plangate_policy::{CustomRules, UNNAMED_RULE, is_valid_id};
-use plangate_redacted_plan::{RedactedPlan, RedactedPlanView, rule_input};
+use plangate_redacted_plan::{RedactedPlan, rule_input};
 
 /// A denial by a custom rule. The message of the rule is dropped, because a finding never contains a value.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -60,8 +60,8 @@ pub(super) fn check(
     projection: &RedactedPlan,
     findings: &mut Vec<Finding>,
 ) -> RuleWarnings {
-    let view = RedactedPlanView::parse(projection.for_checks().bytes()).ok();
-    let input = view.as_ref().and_then(|view| rule_input(view, document, projection.addresses()));
+    let view = projection.for_checks().view().ok();
+    let input = view.and_then(|view| rule_input(view, document, projection.addresses()));
     let (Some(view), Some(input)) = (view, input) else {
         findings.push(Finding::plan(FindingCode::CustomRuleError));
         return RuleWarnings::default();

@@ -1,6 +1,7 @@
 //! Describes findings from the projection, and orders them by severity.
 
 use std::cell::LazyCell;
+use std::collections::BTreeMap;
 
 use plangate_findings::{Detail, FindingCode, FindingRecord, Grade, Severity, other_workspaces_use};
 use plangate_plan::actions::Actions;
@@ -31,6 +32,26 @@ pub struct Described<'f> {
     pub object: Option<ObjectName>,
     /// Whether the comparisons ran out of steps, so that the severity can be too low.
     pub is_over_budget: bool,
+}
+
+/// The descriptions that the decision about a plan has needed, if they are also those that people see.
+#[derive(Debug, Clone, Default)]
+pub struct Descriptions(BTreeMap<FindingRecord, (Option<Description>, Option<ObjectName>)>);
+
+impl Descriptions {
+    /// None of `described` may be over budget.
+    pub(crate) fn new(described: Vec<Described<'_>>) -> Self {
+        Self(described.into_iter().map(|one| (one.finding.clone(), (one.description, one.object))).collect())
+    }
+
+    /// Returns `None` unless it has all `findings`, because a sentence can be about several.
+    pub fn get<'f>(&self, findings: &'f [FindingRecord]) -> Option<Vec<Described<'f>>> {
+        let described = |finding: &'f FindingRecord| {
+            let (description, object) = self.0.get(finding)?.clone();
+            Some(Described { finding, description, object, is_over_budget: false })
+        };
+        findings.iter().map(described).collect()
+    }
 }
 
 /// Describes findings, in their order. `account` is the one in which the plan acts, if it is known.

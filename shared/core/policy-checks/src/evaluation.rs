@@ -4,12 +4,12 @@ use plangate_findings::{Finding, FindingCode, FindingRecord, PolicyChecksRecord,
 use plangate_plan::address::type_of_address;
 use plangate_plan::document::{DocumentError, PlanDocument, Row};
 use plangate_policy::{Policy, useless_patterns};
-use plangate_redacted_plan::RedactedPlan;
+use plangate_redacted_plan::{RedactedPlan, RedactedPlanView};
 use plangate_secrets::{PlainCredential, RedactionPolicy, plain_credentials};
 
 use crate::access::{StepBudget, over_budget};
 use crate::consequences::consequences;
-use crate::describe::describe;
+use crate::describe::{Descriptions, describe};
 use crate::hidden_values::{self, HiddenValues};
 use crate::index::WorkspaceIndex;
 use crate::selection::Found;
@@ -38,6 +38,7 @@ pub(crate) struct Evaluation<'e> {
 /// The outcome, and what was computed for it that an assessment needs too.
 pub(crate) struct Evaluated {
     pub(crate) outcome: Outcome,
+    pub(crate) descriptions: Descriptions,
     pub(crate) hidden: HiddenValues,
     pub(crate) credentials: Vec<PlainCredential>,
     /// `None` if the policy is invalid.
@@ -87,9 +88,9 @@ impl<'e> Evaluation<'e> {
             findings.retain(|finding| !needs_installation(finding, policy));
         }
 
-        let mut outcome = if findings.is_empty() {
+        let (mut outcome, descriptions) = if findings.is_empty() {
             let warnings = forbid::matches(policy, self.rows(), &[], projection);
-            Outcome::Eligible(Eligible { policy: policy.digest(), warnings, rule_warnings })
+            (Outcome::Eligible(Eligible { policy: policy.digest(), warnings, rule_warnings }), Descriptions::default())
         } else {
             self.ineligible(&findings, rule_warnings, &hidden)
         };
@@ -99,7 +100,7 @@ impl<'e> Evaluation<'e> {
         {
             forbid.splice(..0, forbid::of_caller_grants(policy, &caller_grants, projection));
         }
-        Evaluated { outcome, hidden, credentials, redactions: withheld }
+        Evaluated { outcome, descriptions, hidden, credentials, redactions: withheld }
     }
 
     /// The redacted plan that the checks judge.
@@ -131,7 +132,12 @@ impl<'e> Evaluation<'e> {
     }
 
     /// The outcome with these findings, which have the addresses of the plan JSON.
-    fn ineligible(&self, findings: &[Finding], rule_warnings: RuleWarnings, hidden: &HiddenValues) -> Outcome {
+    fn ineligible(
+        &self,
+        findings: &[Finding],
+        rule_warnings: RuleWarnings,
+        hidden: &HiddenValues,
+    ) -> (Outcome, Descriptions) {
         let policy = self.policy;
         let projection = self.projection();
         let account = self.context.account.as_deref();
@@ -153,7 +159,7 @@ impl<'e> Evaluation<'e> {
             needs_consequences || ((is_graded || is_recorded) && shown.iter().any(|one| one.reason.is_described()));
 
         let view = if needs_view { projection.and_then(|made| made.view().ok()) } else { None };
-        let index = view.as_ref().map(WorkspaceIndex::new);
+        let index = view.map(WorkspaceIndex::new);
         let records: Vec<FindingRecord> = shown.iter().map(FindingRecord::with_whole_address).collect();
         let described = describe(&records, index.as_ref(), account);
         let mut is_over_budget = described.iter().any(|one| one.is_over_budget);
@@ -183,7 +189,13 @@ impl<'e> Evaluation<'e> {
             ranked.sort_by_key(|(_, rank)| *rank);
         }
         let findings = ranked.into_iter().map(|(finding, _)| finding).collect();
-        Outcome::Ineligible { findings, approvals, forbid, rule_warnings }
+
+        // A sentence can quote any text of its view, so people get it only if they may see all of that view.
+        let is_shown =
+            view.is_some_and(RedactedPlanView::is_public) && self.shown.is_some_and(|shown| !shown.omits_texts());
+        let descriptions =
+            if is_shown && !is_over_budget { Descriptions::new(described) } else { Descriptions::default() };
+        (Outcome::Ineligible { findings, approvals, forbid, rule_warnings }, descriptions)
     }
 }
 

@@ -18,7 +18,7 @@ use crate::index::IndexSupplement;
 use crate::predictions::{EvaluatedPlan, PredictedPlan};
 use crate::prices::Prices;
 use crate::unset_values::ConfigurationGaps;
-use crate::{GuardContext, HiddenValues, Outcome, RuleEngine};
+use crate::{Descriptions, GuardContext, HiddenValues, Outcome, RuleEngine};
 
 /// A plan with its redacted form.
 #[derive(Clone, Copy)]
@@ -41,6 +41,8 @@ pub struct OfflineContext {
 pub struct Assessment {
     /// All findings, also those that do not fit into the record of a run.
     pub findings: Vec<Finding>,
+    /// Their sentences and severities, if the decision has needed them.
+    pub descriptions: Descriptions,
     /// The entries of `forbid` that match, the gravest first.
     pub forbid: Vec<ForbidMatch>,
     /// The notes of custom rules.
@@ -100,7 +102,7 @@ pub fn judge_offline(
 
 fn assess(evaluation: &Evaluation<'_>) -> (Outcome, Assessment) {
     let Evaluation { policy, context, .. } = *evaluation;
-    let Evaluated { outcome, hidden, credentials, redactions } = evaluation.run();
+    let Evaluated { outcome, descriptions, hidden, credentials, redactions } = evaluation.run();
     let mut assessment = Assessment {
         findings: outcome.findings().to_vec(),
         forbid: outcome.forbid().to_vec(),
@@ -130,6 +132,10 @@ fn assess(evaluation: &Evaluation<'_>) -> (Outcome, Assessment) {
         context,
         gaps: assessment.gaps.as_ref(),
     });
+    // Predicted values give other sentences.
+    if assessment.predicted.expected.is_empty() {
+        assessment.descriptions = descriptions;
+    }
     assessment.supplement = IndexSupplement::new(document, projection, redactions);
     assessment.cost = context.prices.as_ref().map(|prices| cost::estimate(document, projection, redactions, prices));
     (outcome, assessment)

@@ -77,7 +77,7 @@ pub use access::{ALL_RESOURCES, Budgeted, is_about_access, over_budget, sort_act
 pub use approvals::{add_required_approvals, are_recorded};
 pub use change_limits::{ExceededLimit, kept_replacements};
 pub use custom_rules::{Denial, NoRuleEngine, RuleEngine, RuleResult};
-pub use describe::{Described, describe};
+pub use describe::{Described, Descriptions, describe};
 pub use description::{ANY_HOLDER, Description};
 pub use hidden_values::HiddenValues;
 pub use judge::{Assessment, OfflineContext, ParsedPlan, judge, judge_offline};

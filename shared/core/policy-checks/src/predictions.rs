@@ -97,26 +97,28 @@ impl PredictedPlan {
         let predictions = plan.document.predictions();
         let predicted =
             predictions.values.iter().map(|one| &one.address).chain(predictions.limited.iter().map(|one| &one.0));
-        let predicted = predicted.map(|address| plan.projection.addresses().displayed(address));
+        let predicted: BTreeSet<_> = predicted.map(|address| plan.projection.addresses().displayed(address)).collect();
         let changes = plan.projection.redacted_changes().iter();
         let redacted = changes.filter(|one| one.paths.iter().any(|path| is_about_access(&one.kind, path)));
-        let wanted = BTreeSet::from_iter(
-            predicted
-                .chain(redacted.filter_map(|one| one.address.as_deref()))
-                .chain(records.iter().filter_map(|one| one.address.as_deref())),
-        );
+        let redacted = redacted.filter_map(|one| one.address.as_deref());
+        let recorded = records.iter().filter_map(|one| one.address.as_deref());
+        let unpredicted: BTreeSet<_> = redacted.chain(recorded).filter(|one| !predicted.contains(one)).collect();
 
         let mut completion = Self::default();
-        let view = (!wanted.is_empty())
-            .then(|| plan.projection.partial_view(|one| wanted.contains(&*one.address).then_some(one)));
-        let Some(Ok(view)) = view else { return completion };
+        if predicted.is_empty() && unpredicted.is_empty() {
+            return completion;
+        }
+        let Ok(whole) = plan.projection.view() else { return completion };
+        let view = whole.select(|one| predicted.contains(&*one.address));
         let useful = completion.select(plan, &OpenValues::new(&view.with_placeholders(), &records, plan.gaps));
         let (mut hidden, mut omitted) = completion.add_expected(plan, &view, &useful, &records);
 
         let records = completion.records(&records);
         let expected = completion.expected.clone();
-        hidden.extend(hidden_places(&view.with_expected(&expected), &records));
-        omitted.extend(omitted_places(&view, &records));
+        let completed = view.with_expected(&expected);
+        let others = whole.resources.iter().filter(|one| unpredicted.contains(&*one.address));
+        hidden.extend(hidden_places(completed.resources.iter().chain(others), &records));
+        omitted.extend(omitted_places(whole, &records));
         if !hidden.is_empty() || !omitted.is_empty() {
             completion.hidden = hidden.iter().map(|place| (place.clone(), false)).collect();
             completion.add_grades(plan, &useful, &(&hidden | &omitted), &records);
@@ -283,7 +285,7 @@ impl PredictedPlan {
         self.note_budget(findings.contains(&over_budget()));
         let real: Vec<_> = findings.iter().map(FindingRecord::with_whole_address).filter(is_about_values).collect();
         let view = unredacted.view().ok()?;
-        let resources = WorkspaceIndex::new(&view);
+        let resources = WorkspaceIndex::new(view);
 
         let mut grades = BTreeMap::new();
         for one in describe(&real, Some(&resources), plan.context.account.as_deref()) {
@@ -314,7 +316,7 @@ impl PredictedPlan {
         grades.retain(|record, _| is_at(record, places));
 
         self.hidden.values_mut().for_each(|is_graded| *is_graded = true);
-        let unknown = UnknownValues::from_plan(&view)
+        let unknown = UnknownValues::from_plan(view)
             .unreviewable
             .into_iter()
             .map(|one| (displayed(&one.location.address), one.location.path));
@@ -411,7 +413,7 @@ fn omitted_places(view: &RedactedPlanView<'_>, records: &[FindingRecord]) -> BTr
 }
 
 /// The redacted attributes that a record is about, or that change access.
-fn hidden_places(view: &RedactedPlanView<'_>, records: &[FindingRecord]) -> BTreeSet<Place> {
+fn hidden_places<'r>(resources: impl Iterator<Item = &'r Resource<'r>>, records: &[FindingRecord]) -> BTreeSet<Place> {
     let recorded =
         BTreeSet::from_iter(records.iter().filter_map(|one| Some((one.address.as_deref()?, one.attribute()))));
     let of_resource = |resource: &Resource<'_>| {
@@ -429,7 +431,7 @@ fn hidden_places(view: &RedactedPlanView<'_>, records: &[FindingRecord]) -> BTre
         });
         Vec::from_iter(wanted.map(|part| (resource.address.to_string(), part.name().to_owned())))
     };
-    view.resources.iter().flat_map(of_resource).collect()
+    resources.flat_map(|resource| of_resource(&resource.with_placeholders())).collect()
 }
 
 #[cfg(test)]

@@ -50,7 +50,7 @@ pub fn find(
 ) -> Vec<RefreshedChange> {
     let Ok(view) = projection.view() else { return Vec::new() };
     let shown = BTreeMap::from_iter(view.plan.drift.iter().map(|one| (subject_key(one), one)));
-    let harmful = harmful_addresses(&view, account);
+    let harmful = harmful_addresses(view, account);
     let planned = Subjects::new(&document.planned().rows);
     let mut attempts = BTreeMap::<&str, Vec<&Resource<'_>>>::new();
     for one in failed.iter().flat_map(|view| &view.resources) {

@@ -38,7 +38,7 @@ impl<'m, 'd> ResolvedPolicies<'m, 'd> {
             return resolved;
         }
         let Ok(view) = projection.view() else { return resolved };
-        let (resources, documents) = (WorkspaceIndex::new(&view), PolicyDocuments::of(&view));
+        let (resources, documents) = (WorkspaceIndex::new(view), PolicyDocuments::of(view));
         let shown = |row: &Row<'_>| resources.in_use(projection.addresses().displayed(&row.address));
         let mut has_unknown_policy = false;
         for row in rows.iter().filter(|row| !row.is_unchanged() && !row.is_deposed() && !is_read(row)) {

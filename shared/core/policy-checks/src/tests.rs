@@ -1,6 +1,7 @@
 //! Each reason, with a plan that results in it and a plan that does not.
 
 mod caller_grants;
+mod descriptions;
 mod hidden_denials;
 mod module_idioms;
 

@@ -31,6 +31,7 @@
 
 mod assemble;
 mod attributes;
+mod bytes;
 mod changes;
 mod difference;
 mod engine_form;
@@ -66,6 +67,7 @@ use crate::attributes::project_output;
 use crate::omitted::{omit_in_attributes, omit_in_output};
 use crate::origins::Origins;
 
+pub use bytes::RedactedBytes;
 pub use changes::{
     ActionInvocation, Attribute, DeferredChange, Details, FORMAT, Origin, OutputChange, PlanWide, Proof,
     ResourceChange, Shown, Users, VariableValue, count,
@@ -85,7 +87,7 @@ pub use view::{OmittedChange, RedactedPlanView, ViewError};
 /// A projection as canonical bytes. It is always complete: no function truncates one (`R27`).
 #[derive(Clone)]
 pub struct RedactedPlan {
-    bytes: Vec<u8>,
+    bytes: RedactedBytes,
     counts: Counts,
     addresses: DisplayedAddresses,
     redacted_changes: Vec<RedactedChanges>,
@@ -97,7 +99,7 @@ pub struct RedactedPlan {
 
 impl PartialEq for RedactedPlan {
     fn eq(&self, other: &Self) -> bool {
-        self.bytes == other.bytes && self.addresses == other.addresses
+        self.bytes() == other.bytes() && self.addresses == other.addresses
     }
 }
 
@@ -128,12 +130,17 @@ impl RedactedPlan {
         self.checked.as_deref().unwrap_or(self)
     }
 
+    /// Whether [`Self::for_checks`] has texts that people must not see.
+    pub const fn omits_texts(&self) -> bool {
+        self.checked.is_some()
+    }
+
     /// Redacts the message of a custom rule, which can quote any part of [`Self::for_checks`].
     pub fn redact_message(&self, message: &str) -> String {
-        if self.checked.is_none() {
+        if !self.omits_texts() {
             return message.to_owned();
         }
-        let is_shown = |word: &str| memchr::memmem::find(&self.bytes, word.as_bytes()).is_some();
+        let is_shown = |word: &str| memchr::memmem::find(self.bytes(), word.as_bytes()).is_some();
         replace_doubtful(message, |word| if is_shown(word) { word } else { NOT_SHOWN }.to_owned())
     }
 
@@ -218,7 +225,15 @@ impl RedactedPlan {
         write::close(&mut bytes, &plan_wide);
         let secrets = search.clone();
         (
-            Self { bytes, counts, addresses, redacted_changes, secrets, outside, checked: None },
+            Self {
+                bytes: RedactedBytes::new(bytes),
+                counts,
+                addresses,
+                redacted_changes,
+                secrets,
+                outside,
+                checked: None,
+            },
             has_omissions.into_inner(),
         )
     }
@@ -235,15 +250,15 @@ impl RedactedPlan {
 
     /// The canonical bytes, the same for every consumer (`R28`).
     pub fn bytes(&self) -> &[u8] {
-        &self.bytes
+        self.bytes.as_slice()
     }
 
-    /// Parses the bytes. Unlike [`RedactedPlanView::parse`], it need not check that they are canonical.
+    /// Returns the content of the bytes, which the first call parses.
     ///
     /// # Errors
     /// A value is nested too deeply to be read back.
-    pub fn view(&self) -> Result<RedactedPlanView<'_>, ViewError> {
-        RedactedPlanView::read(&self.bytes)
+    pub fn view(&self) -> Result<&RedactedPlanView<'_>, ViewError> {
+        self.bytes.view()
     }
 
     /// Like [`Self::view`], with only what `select` leaves of each resource. That needs much less memory.
@@ -251,7 +266,7 @@ impl RedactedPlan {
         &'a self,
         select: impl Fn(ResourceChange<'a, Value<'a>>) -> Option<ResourceChange<'a, Value<'a>>>,
     ) -> Result<RedactedPlanView<'a>, ViewError> {
-        RedactedPlanView::read_resources(&self.bytes, select)
+        RedactedPlanView::read_resources(self.bytes(), select)
     }
 
     /// Returns the redacted values that change, without the memory of a whole [`RedactedPlanView`].
@@ -261,12 +276,17 @@ impl RedactedPlan {
 
     /// The canonical bytes, without a copy.
     pub fn into_bytes(self) -> Vec<u8> {
+        self.bytes.into_vec()
+    }
+
+    /// Keeps only the bytes and their view, which have no secret.
+    pub fn into_shown(self) -> RedactedBytes {
         self.bytes
     }
 
     /// The digest of the bytes. An approval and the record of a review name it (`R42`).
     pub fn digest(&self) -> Digest {
-        Digest::of(&self.bytes)
+        Digest::of(self.bytes())
     }
 
     /// The displayed addresses of the plan. Findings use them too.
@@ -303,7 +323,7 @@ impl RedactedPlan {
 /// Shows sizes only: a projection is for authorized people, and debug output ends in logs.
 impl std::fmt::Debug for RedactedPlan {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.debug_struct("Projection").field("bytes", &self.bytes.len()).field("counts", &self.counts).finish()
+        f.debug_struct("Projection").field("bytes", &self.bytes().len()).field("counts", &self.counts).finish()
     }
 }
 

@@ -88,6 +88,13 @@ impl<'a> RedactedPlanView<'a> {
         Ok(Self { counts: count(view.resources.iter().map(|resource| &resource.actions)), ..view })
     }
 
+    /// Copies the wanted resources, and nothing else.
+    #[must_use]
+    pub fn select(&self, is_wanted: impl Fn(&ResourceChange<'a, Value<'a>>) -> bool) -> Self {
+        let resources = self.resources.iter().filter(|resource| is_wanted(resource)).cloned().collect();
+        Self { resources, ..Self::without_changes(PlanOptions::default()) }
+    }
+
     /// Serializes the projection. [`Self::parse`] reads it back.
     pub fn canonical_bytes(&self) -> Vec<u8> {
         self.to_bytes(&self.plan, &self.outputs, write::resource)
@@ -110,7 +117,7 @@ impl<'a> RedactedPlanView<'a> {
     ///
     /// # Errors
     /// A value is nested too deeply to be read back.
-    pub fn read(bytes: &'a [u8]) -> Result<Self, ViewError> {
+    pub(crate) fn read(bytes: &'a [u8]) -> Result<Self, ViewError> {
         let mut reader = Reader::new(bytes)?;
         let mut counts = None;
         let mut view = Self { format: 0, ..Self::without_changes(PlanOptions::default()) };
@@ -179,10 +186,15 @@ impl<'a> RedactedPlanView<'a> {
     /// to mark, so only its public forms stay.
     #[must_use]
     pub fn for_public(mut self) -> Self {
-        if self.plan.options.refresh_only {
+        if !self.is_public() {
             omitted::keep_public_forms(&mut self.plan.drift, &mut self.outputs);
         }
         self
+    }
+
+    /// Whether [`Self::for_public`] would leave it as it is.
+    pub const fn is_public(&self) -> bool {
+        !self.plan.options.refresh_only
     }
 
     fn to_bytes(

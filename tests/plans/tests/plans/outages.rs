@@ -57,7 +57,7 @@ fn judge_by(plan: &Value, fields: Value) -> (Outcome, Vec<Finding>) {
 
     let view = projection.view().unwrap();
     let findings =
-        explain(&outcome.record(policy.digest(), None).findings, &Judged { change: Some(&view), ..Judged::default() });
+        explain(&outcome.record(policy.digest(), None).findings, &Judged { change: Some(view), ..Judged::default() });
     (outcome, findings)
 }
 

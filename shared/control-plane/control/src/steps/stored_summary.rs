@@ -1,5 +1,7 @@
 //! What the step `guard` stores for display, so that lists and messages need no plan. No decision depends on it.
 
+use std::borrow::Cow;
+
 use plangate_auto_approval::routine;
 use plangate_auto_approval::rules::AcceptanceEngine;
 use plangate_findings::{ChangeVerdicts, FindingRecord, PolicyChecksRecord, SeverityCounts};
@@ -53,7 +55,7 @@ impl StoredSummary {
         };
         let Ok(view) = redacted.view() else { return Ok(Self::default()) };
         // Comments and cards show the judgement.
-        let view = view.for_public();
+        let view = if view.is_public() { Cow::Borrowed(view) } else { Cow::Owned(view.clone().for_public()) };
         let is_small = redacted.bytes().len() <= MAX_PLAN_BYTES;
 
         let sets = run.pinned.as_ref().map_or(&[][..], |pinned| pinned.spec.reviewer.sets());

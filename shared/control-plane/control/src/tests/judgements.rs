@@ -105,7 +105,7 @@ async fn a_run_shows_and_judges_a_prediction_and_its_records_stay() {
         let shows = |judgement: &Judgement, is_for_signer| {
             let summary = RunSummary::new(
                 &run,
-                Some(&view),
+                Some(view),
                 RunContext { judgement: Some(judgement), is_for_signer, ..RunContext::default() },
             );
             let overview = summary.overview.unwrap();

@@ -11,7 +11,7 @@ use plangate_plan::value::Value;
 use plangate_records::run::Run;
 use plangate_records::settings::DocumentKind;
 use plangate_records::settings::workspace::WorkspaceSpec;
-use plangate_redacted_plan::{OutputChange, RedactedPlan, RedactedPlanView, Shown};
+use plangate_redacted_plan::{OutputChange, RedactedPlan, Shown};
 
 use crate::context::StepContext;
 use crate::documents::{current, workspace_spec};
@@ -73,7 +73,9 @@ pub(crate) async fn impact(
     if readers.is_empty() || run.unlocks() {
         return Ok(Impact::default());
     }
-    let view = RedactedPlanView::parse(projection.for_checks().bytes())
+    let view = projection
+        .for_checks()
+        .view()
         .map_err(|error| Error::RecordInvalid { what: "a redacted plan", error: error.to_string() })?;
     let ended = view.outputs.iter().filter(|output| ends(output)).map(|output| output.name.to_string());
     // No record tells which outputs a reader uses, so each published one counts.

@@ -85,7 +85,7 @@ fn rules_cannot_accept_what_has_no_name_of_its_own() {
     let all = [resource("aws_s3_bucket.a"), resource("a.b"), output("url")];
     assert_eq!(judged(&projection(deposed), &all).decision(), Judgement::Escalate);
     let complete = projection("");
-    let mut view = complete.view().unwrap();
+    let mut view = complete.view().unwrap().clone();
     assert!(plan_wide(&view).iter().all(|(holds, _)| !holds));
     view.plan.incomplete = true;
     assert!(plan_wide(&view).iter().any(|(holds, _)| *holds));

@@ -45,7 +45,8 @@ pub(super) fn describe<'a>(
     let kept = BTreeSet::from_iter(kept.filter_map(FindingRecord::object));
     consequences.iter_mut().filter(|one| kept.contains(&one.subject())).for_each(Consequence::keep_access);
     let plan = Effects::new(index, &consequences);
-    let mut described = plangate_policy_checks::describe(records, index, account);
+    let known = judged.assessment.descriptions.get(records);
+    let mut described = known.unwrap_or_else(|| plangate_policy_checks::describe(records, index, account));
     let is_over_budget =
         is_over_budget || described.iter().any(|one| one.is_over_budget) || judged.assessment.hidden.is_over_budget;
     described.sort_by_cached_key(Described::rank);

@@ -10,7 +10,7 @@ use crate::planned_run::{PlannedRun, update};
 /// The variables of the diff, and whether a fact names the region.
 fn shown(planned: &PlannedRun) -> (Vec<String>, bool) {
     let view = planned.projection.view().unwrap();
-    let summary = RunSummary::new(&planned.run, Some(&view), RunContext::default());
+    let summary = RunSummary::new(&planned.run, Some(view), RunContext::default());
     let names = summary.overview.unwrap().variables.into_iter().map(|variable| variable.path).collect();
     (names, summary.facts.iter().any(|fact| fact.label == "region" && fact.text.contains("eu-west-1")))
 }

@@ -30,14 +30,14 @@ fn planned(resources: &[Value]) -> PlannedRun {
 fn stored(planned: &PlannedRun, records: &[FindingRecord]) -> Value {
     let view = planned.projection.view().unwrap();
     let findings = records.iter().map(|record| record.to_real_finding().unwrap()).collect();
-    let (mut judgement, _) = Judgement::new(&view, &Assessment { findings, ..Assessment::default() }, Vec::new);
+    let (mut judgement, _) = Judgement::new(view, &Assessment { findings, ..Assessment::default() }, Vec::new);
     let line = |_: &str, path: Option<&str>| {
         Some(SourceLine {
             file: "../modules/my net.tf".to_owned(),
             line: if path == Some("cidr_ipv4") { 7 } else { 3 },
         })
     };
-    judgement.locate(&view, line);
+    judgement.locate(view, line);
     json!(judgement.into_stored(planned.projection.digest(), records.iter().cloned()))
 }
 
@@ -50,7 +50,7 @@ fn read(planned: &PlannedRun, stored: &Value, is_for_signer: bool) -> Judgement 
         directory: Some("live/app"),
         ..RunContext::default()
     };
-    Judgement::of_run(&planned.run, view.as_ref(), context)
+    Judgement::of_run(&planned.run, view, context)
 }
 
 #[test]
@@ -63,7 +63,7 @@ fn each_resource_counts_once_and_a_late_finding_is_added() {
 
     let before = read(&planned, &json, false).verdict;
     let view = planned.projection.view().unwrap();
-    assert_eq!(before, Judgement::of_run(&planned.run, Some(&view), RunContext::default()).verdict);
+    assert_eq!(before, Judgement::of_run(&planned.run, Some(view), RunContext::default()).verdict);
     assert_eq!(before.resources, Some(VerdictCounts { with_findings: 2, unchecked: 1, routine: 0 }));
 
     planned.run.guardrails.as_mut().unwrap().add_finding(&Finding::plan(FindingCode::WorkspacePaused));

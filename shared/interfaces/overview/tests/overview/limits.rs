@@ -32,7 +32,7 @@ fn finding(counts: [usize; 4], max_changes: MaxChanges, count_tag_updates_once: 
 
     let view = planned.projection.view().unwrap();
     let assessment = Assessment { limits: Some(policy.limits()), ..Assessment::default() };
-    let judged = Judged { change: Some(&view), assessment: &assessment };
+    let judged = Judged { change: Some(view), assessment: &assessment };
     explain(planned.run.findings(), &judged)
         .into_iter()
         .find(|one| one.reasons == [FindingCode::ChangeCountExceeded.code()])

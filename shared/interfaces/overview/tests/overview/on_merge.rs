@@ -24,7 +24,7 @@ fn facts(edit: impl FnOnce(&mut Run)) -> Vec<Fact> {
     edit(&mut run);
 
     let context = RunContext { waiting: Waiting { queued: Some(3), ..Waiting::default() }, ..RunContext::default() };
-    RunSummary::new(&run, Some(&projection.view().unwrap()), context).facts
+    RunSummary::new(&run, Some(projection.view().unwrap()), context).facts
 }
 
 fn on_merge(run: &mut Run) -> &mut OnMerge {

@@ -49,7 +49,7 @@ pub(crate) fn update(address: &str, before: Value, after: Value) -> Value {
 }
 
 pub(crate) fn grouped(runs: &[PlannedRun]) -> GroupSummary {
-    let plans = Vec::from_iter(runs.iter().map(|one| one.projection.view().unwrap()));
+    let plans = Vec::from_iter(runs.iter().map(|one| one.projection.view().unwrap().clone()));
     let summaries =
         runs.iter().zip(&plans).map(|(one, plan)| RunSummary::new(&one.run, Some(plan), RunContext::default()));
     GroupSummary::new(&Vec::from_iter(&Vec::from_iter(summaries)))

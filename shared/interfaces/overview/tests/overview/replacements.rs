@@ -14,7 +14,7 @@ fn overview(kind: &str, before: Value, after: Value, unknown: &[&str], configure
     let plan = json!({"format_version": "1.2", "resource_changes": [change], "configuration": {"root_module": {"resources": [block]}}});
 
     let planned = PlannedRun::new("w", &plan.to_string(), &Default::default());
-    Overview::from_run(&planned.projection.view().unwrap(), &planned.run)
+    Overview::from_run(planned.projection.view().unwrap(), &planned.run)
 }
 
 fn paths(overview: &Overview) -> Vec<&str> {
@@ -59,6 +59,6 @@ fn what_a_replacement_also_exposes_is_a_finding_of_its_own() {
     let view = planned.projection.view().unwrap();
 
     let counts =
-        plangate_overview::RunSummary::new(&planned.run, Some(&view), Default::default()).judgement.verdict.severities;
+        plangate_overview::RunSummary::new(&planned.run, Some(view), Default::default()).judgement.verdict.severities;
     assert_eq!((counts.critical, counts.high), (2, 1));
 }

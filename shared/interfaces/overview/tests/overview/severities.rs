@@ -13,7 +13,7 @@ use crate::planned_run::{PlannedRun, resource, update};
 const REPLACE: [&str; 2] = ["delete", "create"];
 
 fn explained(planned: &PlannedRun) -> Vec<Finding> {
-    RunSummary::new(&planned.run, Some(&planned.projection.view().unwrap()), RunContext::default()).findings
+    RunSummary::new(&planned.run, Some(planned.projection.view().unwrap()), RunContext::default()).findings
 }
 
 fn findings(resources: &[Value]) -> Vec<Finding> {
@@ -180,7 +180,7 @@ fn a_deletion_that_the_policy_allows_is_a_note_and_no_finding() {
     let PlannedRun { run, projection } =
         PlannedRun::new("a", &plan, &Policy { protect: Vec::new(), ..Policy::default() });
     let plan = projection.view().unwrap();
-    let summary = RunSummary::new(&run, Some(&plan), RunContext::default());
+    let summary = RunSummary::new(&run, Some(plan), RunContext::default());
 
     assert_eq!(summary.findings, []);
     assert_eq!(
@@ -242,7 +242,7 @@ fn drift_is_reverted_only_if_the_former_value_returns() {
             json!({"format_version": "1.2", "resource_drift": [count(2, 4)], "resource_changes": [count(4, planned)]});
         let run = PlannedRun::new("shop", &plan.to_string(), &Policy::default());
         let plan = run.projection.view().unwrap();
-        let headline = plangate_policy_checks::consequences::consequences(&WorkspaceIndex::new(&plan), None)
+        let headline = plangate_policy_checks::consequences::consequences(&WorkspaceIndex::new(plan), None)
             .found
             .remove(0)
             .description

@@ -9,8 +9,8 @@ fn differences(plan: &[Value], applied: &[&[Value]]) -> Vec<String> {
     let plan = PlannedRun::from_resources("production", plan);
     let applied = Vec::from_iter(applied.iter().map(|plan| PlannedRun::from_resources("staging", plan)));
     upstream_differences(
-        &plan.projection.view().unwrap(),
-        &Vec::from_iter(applied.iter().map(|one| one.projection.view().unwrap())),
+        plan.projection.view().unwrap(),
+        &Vec::from_iter(applied.iter().map(|one| one.projection.view().unwrap().clone())),
     )
 }
 

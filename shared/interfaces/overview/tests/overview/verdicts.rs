@@ -16,9 +16,7 @@ const ATTRIBUTES: [(&str, Option<Verdict>); 3] =
 
 fn verdicts(planned: &PlannedRun, accepted: &[Acceptance]) -> PlanVerdicts {
     let view = planned.projection.view().unwrap();
-    PlanVerdicts::new(planned.run.findings(), &Judged { change: Some(&view), ..Judged::default() }, || {
-        accepted.to_vec()
-    })
+    PlanVerdicts::new(planned.run.findings(), &Judged { change: Some(view), ..Judged::default() }, || accepted.to_vec())
 }
 
 proptest! {
@@ -55,7 +53,7 @@ proptest! {
         prop_assert_eq!(found.changes.len(), expected.len());
         prop_assert_eq!(&BTreeMap::from_iter(found.changes.into_iter().map(|(place, verdict)| ((place.address, place.path), verdict))), &expected);
 
-        let reviewed: Value = serde_json::from_str(&rules::verdict(&planned.projection.view().unwrap(), &accepted)).unwrap();
+        let reviewed: Value = serde_json::from_str(&rules::verdict(planned.projection.view().unwrap(), &accepted)).unwrap();
         prop_assert_eq!(found.is_routine, rows.is_empty() || planned.run.findings().is_empty() && reviewed["decision"] == "approve");
         prop_assert_eq!(found.is_routine, expected.values().all(|verdict| *verdict == Verdict::Routine));
     }
@@ -66,7 +64,7 @@ fn the_rules_are_skipped_if_every_change_has_a_record() {
     let planned = PlannedRun::from_resources("w", &[resource("a.b", &["delete"], json!({}), Value::Null)]);
     let view = planned.projection.view().unwrap();
     let found =
-        PlanVerdicts::new(planned.run.findings(), &Judged { change: Some(&view), ..Judged::default() }, || panic!());
+        PlanVerdicts::new(planned.run.findings(), &Judged { change: Some(view), ..Judged::default() }, || panic!());
     assert_eq!(found.changes[0].1, Verdict::Finding);
 }
 
@@ -81,7 +79,7 @@ fn one_line_counts_what_was_not_checked_and_names_the_updates() {
     let shown = [&all[2..4], &all].map(|rows| {
         let planned = PlannedRun::from_resources("w", rows);
         let view = planned.projection.view().unwrap();
-        let RunSummary { facts, judgement, .. } = RunSummary::new(&planned.run, Some(&view), RunContext::default());
+        let RunSummary { facts, judgement, .. } = RunSummary::new(&planned.run, Some(view), RunContext::default());
         let facts = facts.iter().filter(|fact| fact.kind == FactKind::Unchecked);
         String::from_iter(facts.map(|fact| format!("{}: {}\n", fact.label, fact.text)))
             + &format!("{}\n", judgement.verdict)

@@ -12,7 +12,7 @@ fn shown(before: &str, after: &str) -> String {
         "w",
         &[update("acme_app.a", json!({ "text": before }), json!({ "text": after })), secret],
     );
-    let text = Overview::of(&planned.projection.view().unwrap()).text(&TextStyle::default());
+    let text = Overview::of(planned.projection.view().unwrap()).text(&TextStyle::default());
     let lines =
         text.lines().skip_while(|line| !line.contains("~ acme_app.a")).skip(1).take_while(|line| !line.is_empty());
     lines.map(|line| format!("{line}\n")).collect()
