@@ -13,4 +13,4 @@ pub(crate) mod rule;
 pub(crate) mod shown;
 
 pub use late_findings::show_late_findings;
-pub use shown::{end_shown_pause, end_shown_stops};
+pub use shown::{end_shown_pause, end_shown_stops, repeated_rejection};

@@ -21,9 +21,8 @@ use serde_json::{Value, json};
 
 use crate::checklist::{Lister, Offers};
 use crate::commands::FORK;
-use crate::settled_rejections::SettledRejection;
 use crate::side::Side;
-use crate::situation::Situation;
+use crate::situation::{SettledRejection, Situation};
 use crate::statuses::{StatusLine, earlier_applies_of_all, subject, subject_of_all};
 
 /// How long the pipeline has for its first report, in seconds. Then the pull request says what is missing.

@@ -4,28 +4,14 @@ use std::collections::BTreeMap;
 
 use plangate_control::pull_requests::records::{MergeRejection, PullRequestRecord};
 use plangate_control::workspaces::apply_history::ApplyHistory;
-use plangate_control::workspaces::plan_comparison::{AppliedPart, applied_part};
+use plangate_control::workspaces::plan_comparison::AppliedPart;
+use plangate_control::workspaces::stops::applied_part;
 use plangate_control::{Error, StepContext};
 use plangate_records::pull_request::status::Outcome;
 use plangate_records::run::Run;
 
-use crate::situation::Situation;
+use crate::situation::{SettledRejection, Situation};
 use crate::survey::Surveyor;
-
-#[derive(Debug, Clone)]
-pub(crate) struct SettledRejection {
-    pub(crate) run: Run,
-    /// What has taken the change back, if it is shown that none of it was applied.
-    pub(crate) reverted_by: Option<String>,
-}
-
-impl SettledRejection {
-    /// What has become of the change, as a clause.
-    pub(crate) fn remark(&self) -> String {
-        let reverted = self.reverted_by.as_deref().and_then(|by| Outcome::Reverted(by).remark());
-        reverted.unwrap_or_else(|| "a later apply may have made some or all of this change".to_owned())
-    }
-}
 
 /// Notes the rejections of a merge in its record, and finds the settled ones. It needs the reverts.
 pub(crate) async fn update(

@@ -29,7 +29,6 @@ use crate::expected_approval::ExpectedApproval;
 use crate::forecasts::{BranchForecast, MergeForecast};
 use crate::newer_files::NewerFiles;
 use crate::requirements::ReviewState;
-use crate::settled_rejections::SettledRejection;
 use crate::side::Side;
 use crate::targets::{ReportMismatch, has_new_target, is_for_other_target};
 
@@ -146,6 +145,22 @@ pub(crate) struct Survey {
     pub(crate) sides: BTreeMap<WorkspaceId, Side>,
     /// The merges that share the push of this one.
     pub(crate) batch: Option<MergeBatch>,
+}
+
+/// A rejected merge that needs nothing more.
+#[derive(Debug, Clone)]
+pub(crate) struct SettledRejection {
+    pub(crate) run: Run,
+    /// What has taken the change back, if it is shown that none of it was applied.
+    pub(crate) reverted_by: Option<String>,
+}
+
+impl SettledRejection {
+    /// What has become of the change, as a clause.
+    pub(crate) fn remark(&self) -> String {
+        let reverted = self.reverted_by.as_deref().and_then(|by| Outcome::Reverted(by).remark());
+        reverted.unwrap_or_else(|| "a later apply may have made some or all of this change".to_owned())
+    }
 }
 
 /// Several merges that share the report of one push.

@@ -118,7 +118,7 @@ impl From<Box<ReadError>> for DocumentError {
     fn from(error: Box<ReadError>) -> Self {
         match error.problem {
             UNSUPPORTED_FORMAT => Self::FormatUnsupported,
-            LONG_NAME => Self::NameTooLong { path: error.path },
+            rows::LONG_NAME => Self::NameTooLong { path: error.path },
             problem => Self::Unparseable { problem, offset: error.offset, path: error.path },
         }
     }
@@ -134,7 +134,6 @@ pub struct Program {
 }
 
 const UNSUPPORTED_FORMAT: &str = "an unsupported format version";
-const LONG_NAME: &str = "a name that is too long";
 
 /// Whether a plan changes anything, as the document and the exit code of the engine agree.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

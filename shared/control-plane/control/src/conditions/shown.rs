@@ -1,7 +1,7 @@
 //! The violations, stops and pause behind the findings of a run. Later decisions read these, and never the text of a finding.
 
 use plangate_base::ids::RunId;
-use plangate_findings::Finding;
+use plangate_findings::{Finding, FindingCode};
 use plangate_records::run::Run;
 use serde::{Deserialize, Serialize};
 
@@ -93,6 +93,17 @@ impl ShownReasons {
     pub(crate) fn rolled_back_in(&self) -> Option<&str> {
         self.violations.iter().find_map(Violation::rolled_back_in)
     }
+}
+
+/// Who has rejected a change that `run` may bring back whole, if that rejection has no stop.
+pub async fn repeated_rejection(store: &dyn Store, run: &Run) -> Result<Option<String>, Error> {
+    // Most plans need no request.
+    if !run.findings().iter().any(|one| one.reason == FindingCode::StoppedChange.code()) {
+        return Ok(None);
+    }
+    let stops = Stops::load(store, &run.workspace).await?;
+    let compared = ShownReasons::load(store, &run.id).await?.rejections;
+    Ok(stops.repeated_rejection(&compared).map(str::to_owned))
 }
 
 /// Ends those of `candidates` that the approvers of `run` were shown. The caller knows that the run, which no pull request proposed,

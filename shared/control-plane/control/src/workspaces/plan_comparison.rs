@@ -7,7 +7,8 @@ mod reverts;
 mod stopped_values;
 mod touched;
 
-pub use self::applied_values::{AppliedPart, applied_part};
+pub use self::applied_values::AppliedPart;
+pub(crate) use self::applied_values::replay_applies;
 pub(crate) use self::moves::{Move, Moves};
 pub(crate) use self::parsed::{ParsedPlan, PlanBytes};
 pub(crate) use self::reverts::{is_carried_out, is_full, undoes};

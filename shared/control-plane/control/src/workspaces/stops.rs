@@ -23,7 +23,7 @@ pub(crate) use self::findings::ComparedStop;
 pub use self::findings::refused_merge;
 pub(crate) use self::rejections::ComparedRejections;
 use self::rejections::Rejections;
-pub use self::rejections::repeated_rejection;
+pub use self::rejections::applied_part;
 pub(crate) use self::run_end::{overrules, record_end};
 pub use self::stop::{Cause, Stop, StoppedMerge, UpstreamGap};
 pub(crate) use self::stop::{change_name, people_behind, permit_approver, permit_dismissal, rolls_back};

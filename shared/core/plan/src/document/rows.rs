@@ -3,7 +3,6 @@
 use std::borrow::Cow;
 
 use crate::actions::Actions;
-use crate::document::LONG_NAME;
 use crate::document::details::RowDetails;
 use crate::document::facts::{GuardFacts, RowFacts};
 use crate::json::{ReadResult, Reader};
@@ -11,6 +10,7 @@ use crate::mask::{Mask, RecentMasks};
 use crate::value::{RawValue, Value};
 
 const MAX_NAME_BYTES: usize = 2 * 1024 * 1024;
+pub(super) const LONG_NAME: &str = "a name that is too long";
 
 /// The planned changes, in document order.
 #[derive(Clone, Default)]

@@ -8,7 +8,7 @@ use plangate_plan::document::{HOLE_BRACKETS, OWN_ACCOUNT, OWN_ACCOUNT_HOLE, REGI
 use plangate_plan::provider_target::is_account;
 use plangate_plan::value::Value;
 
-use super::{Object, Side, Workspace};
+use super::object::{Object, Side};
 
 const RESULTS: [&str; 5] = ["arn", "id", "repository_url", "stream_arn", "url"];
 /// A secret's ARN can be followed by a key, a stage and a version.
@@ -29,10 +29,14 @@ pub(super) struct Identifiers {
 }
 
 impl Identifiers {
-    pub(super) fn new<'m, 'd>(workspace: &Workspace<'m, 'd>, objects: &[Object<'m, 'd>], side: Side) -> Self {
+    pub(super) fn new<'o, 'm, 'd>(
+        objects: &'o [Object<'m, 'd>],
+        side: Side,
+        values_of: impl Fn(&'o Object<'m, 'd>) -> &'o Value<'m>,
+    ) -> Self {
         let mut all = Self::default();
         for (position, object) in objects.iter().enumerate().filter(|(_, object)| object.exists(side)) {
-            let values = workspace.values(object, side);
+            let values = values_of(object);
             let add = |index: &mut HashMap<_, Vec<_>>, text: String| {
                 let positions = index.entry(text).or_default();
                 positions.extend((positions.last() != Some(&position)).then_some(position));

@@ -1,14 +1,13 @@
 //! Gathers all policies of a role, and of an object that callers use.
 
-use std::collections::HashMap;
-
 use plangate_plan::address::type_of_address;
 use plangate_plan::clauses::values::{plain, values_at, visible, with_holes};
 use plangate_plan::document::HOLE_BRACKETS;
 use plangate_plan::value::Value;
 use serde_json::json;
 
-use super::{Named, Object, Side, Workspace};
+use super::lookup::Workspace;
+use super::object::{Object, Side};
 
 pub(crate) const ROLE: &str = "aws_iam_role";
 const INLINE: (&str, &str) = ("aws_iam_role_policy", "role");
@@ -30,14 +29,6 @@ impl HeldPolicy<'_, '_, '_> {
     const fn unknown() -> Self {
         Self { text: Value::Unknown, sources: Vec::new() }
     }
-}
-
-/// The positions of the resources of one type, by the address of the object that they belong to.
-#[derive(Default)]
-pub(super) struct Parts<'m> {
-    by_owner: HashMap<&'m str, Vec<usize>>,
-    /// Whether one may belong to any object.
-    has_unclear: bool,
 }
 
 impl<'m, 'd> Workspace<'m, 'd> {
@@ -132,27 +123,6 @@ impl<'m, 'd> Workspace<'m, 'd> {
         let kind = address.filter(|address| !address.contains(HOLE_BRACKETS)).and_then(type_of_address);
         let object = kind.and_then(|kind| self.find(kind, source, side).managed());
         object.map_or_else(|| source.clone(), |object| with_holes(&self.expected(object, "arn", side)))
-    }
-
-    /// The resources of a type whose attribute names `owner`, and whether another one may.
-    fn parts_of(&self, owner: &Object<'m, 'd>, (kind, link): (&str, &str), side: Side) -> (Vec<&Object<'m, 'd>>, bool) {
-        let Some((kind, all)) = self.by_kind().get_key_value(kind) else { return (Vec::new(), false) };
-        let mut known = self.parts.borrow_mut();
-        let parts = known.entry((*kind, side)).or_insert_with(|| {
-            let mut parts = Parts::default();
-            for (position, part) in all.iter().enumerate().filter(|(_, part)| part.exists(side)) {
-                for name in values_at(self.values(part, side), &[link.to_owned()]) {
-                    match self.find(owner.kind, &name, side) {
-                        Named::Managed(owner) => parts.by_owner.entry(owner.address()).or_default().push(position),
-                        Named::Outside => {}
-                        Named::Unclear => parts.has_unclear = true,
-                    }
-                }
-            }
-            parts
-        });
-        let positions = parts.by_owner.get(owner.address()).into_iter().flatten();
-        (positions.filter_map(|position| all.get(*position)).collect(), parts.has_unclear)
     }
 
     fn field(&self, object: &Object<'m, 'd>, name: &str, side: Side) -> Value<'m> {

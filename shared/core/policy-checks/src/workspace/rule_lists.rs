@@ -6,7 +6,8 @@ use std::collections::{BTreeSet, HashMap};
 use plangate_plan::network::{ListKind, Rule, attribute_of_rule};
 use plangate_plan::value::Value;
 
-use super::{Named, Object, Side, Workspace};
+use super::lookup::Workspace;
+use super::object::{Named, Object, Side};
 
 /// All lists of one kind.
 pub(crate) struct RuleLists<'w, 'm, 'd> {

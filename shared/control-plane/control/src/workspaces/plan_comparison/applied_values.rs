@@ -9,13 +9,11 @@ use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
 use plangate_redacted_plan::{RedactedPlanView, Shown};
 
-use super::moves::LaterMoves;
+use super::moves::{LaterMoves, Moves};
 use super::parsed::PlanBytes;
 use super::reverts::attribute;
 use super::stopped_values::{Resource, StoppedPlan, StoppedSide, addresses, can_be_paired, configured_changes};
 use crate::context::StepContext;
-use crate::error::Error;
-use crate::workspaces::stops::Stops;
 
 /// What the plans of some applies show about a change.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -29,17 +27,21 @@ pub enum AppliedPart {
 }
 
 /// Replays `applies`, which have followed the `rejected` run, oldest first.
-pub async fn applied_part(context: &StepContext<'_>, rejected: &Run, applies: &[Run]) -> Result<AppliedPart, Error> {
+pub(crate) async fn replay_applies(
+    context: &StepContext<'_>,
+    moves: &Moves,
+    rejected: &Run,
+    applies: &[Run],
+) -> AppliedPart {
     let is_same = |run: &Run| run.has_configuration_of(rejected) && run.options == rejected.options;
     if applies.iter().any(|run| run.status == Status::Applied && is_same(run)) {
-        return Ok(AppliedPart::Whole);
+        return AppliedPart::Whole;
     }
 
-    let stops = Stops::load(context.store, &rejected.workspace).await?;
     let bytes = PlanBytes::read(context.objects, rejected).await;
     // Its stop can have ended, and since then nothing keeps its moves.
-    let stopped = StoppedPlan::new(bytes.parse(), StoppedSide::After, stops.moves(), context.now);
-    let Some(wanted) = &stopped.plan.view else { return Ok(AppliedPart::Unclear) };
+    let stopped = StoppedPlan::new(bytes.parse(), StoppedSide::After, moves, context.now);
+    let Some(wanted) = &stopped.plan.view else { return AppliedPart::Unclear };
 
     let mut part = AppliedPart::Nothing;
     let mut made = MadeChanges::default();
@@ -54,10 +56,10 @@ pub async fn applied_part(context: &StepContext<'_>, rejected: &Run, applies: &[
             None => made = MadeChanges::default(),
         }
         if part == AppliedPart::Unclear && made.are_all_of(wanted) {
-            return Ok(AppliedPart::Whole);
+            return AppliedPart::Whole;
         }
     }
-    Ok(part)
+    part
 }
 
 /// The changes of a plan that the workspace is shown to have, by their positions in that plan.
@@ -167,7 +169,6 @@ mod tests {
     use plangate_base::time::Timestamp;
     use serde_json::{Value as Json, json};
 
-    use super::super::moves::Moves;
     use super::super::stopped_values::tests::{at, plan, update};
     use super::*;
 

@@ -12,11 +12,9 @@ use serde::{Deserialize, Serialize};
 use super::findings::{Overlap, likeness_to};
 use super::stop::{Cause, Stop, can_be_stored};
 use super::{Compared, Stops};
-use crate::conditions::shown::ShownReasons;
 use crate::context::StepContext;
 use crate::error::Error;
-use crate::ports::store::Store;
-use crate::workspaces::plan_comparison::{Likeness, Moves, ParsedPlan};
+use crate::workspaces::plan_comparison::{AppliedPart, Likeness, Moves, ParsedPlan, replay_applies};
 
 /// Each costs a run the reading of a redacted plan.
 const MAX_REJECTIONS: usize = 20;
@@ -110,19 +108,21 @@ pub(super) async fn compare(
     Ok(findings)
 }
 
-/// Who has rejected a change that `run` may bring back whole, and that has no stop because it was not on the branch then.
-pub async fn repeated_rejection(store: &dyn Store, run: &Run) -> Result<Option<String>, Error> {
-    // Most plans need no request.
-    if !run.findings().iter().any(|one| one.reason == FindingCode::StoppedChange.code()) {
-        return Ok(None);
+impl Stops {
+    /// Who has made the latest rejection that a run may bring back whole, and that has no stop because it was not on the branch then.
+    pub(crate) fn repeated_rejection(&self, compared: &ComparedRejections) -> Option<&str> {
+        let repeated = self.rejected.0.iter().rfind(|rejection| {
+            let has_stop = self.open().iter().any(|stop| stop.run == rejection.run);
+            !rejection.has_older && !has_stop && compared.overlap(rejection) == Some(&Overlap::Whole)
+        });
+        repeated.map(|rejection| rejection.by.as_str())
     }
-    let stops = Stops::load(store, &run.workspace).await?;
-    let compared = ShownReasons::load(store, &run.id).await?.compared().rejections;
-    let is_repeated = |rejection: &&Stop| {
-        let has_stop = stops.open().iter().any(|stop| stop.run == rejection.run);
-        !rejection.has_older && !has_stop && compared.overlap(rejection) == Some(&Overlap::Whole)
-    };
-    Ok(stops.rejected.0.iter().rfind(is_repeated).map(|rejection| rejection.by.clone()))
+}
+
+/// How much of the `rejected` run's change the `applies` after it have made. They come oldest first.
+pub async fn applied_part(context: &StepContext<'_>, rejected: &Run, applies: &[Run]) -> Result<AppliedPart, Error> {
+    let stops = Stops::load(context.store, &rejected.workspace).await?;
+    Ok(replay_applies(context, stops.moves(), rejected, applies).await)
 }
 
 async fn overlap(
