@@ -33,7 +33,8 @@ fn statements(change: Value) -> Vec<String> {
 
 fn assert_all_name(change: Value, traffic: &str, peer: &str) {
     for text in statements(change) {
-        let (before, after) = text.split_once(traffic).unwrap_or_else(|| panic!("no {traffic} in: {text}"));
+        assert!(text.contains(traffic), "no {traffic} in: {text}");
+        let (before, after) = text.split_once(traffic).unwrap();
         assert!(!before.ends_with("udp ") && !after.starts_with(char::is_alphanumeric), "{traffic}: {text}");
         assert!(text.contains(peer), "{peer}: {text}");
     }

@@ -154,9 +154,9 @@ fn what_is_routine_does_not_depend_on_the_creations_that_the_sets_are_spared() {
     };
 
     let circumstances = Circumstances { policy: "", account: "" };
-    let of_all = counting(evaluate(&InProcess, &ReviewRules::for_routine(ALL), &view, circumstances).unwrap());
+    let of_all = counting(evaluate(&InProcess, &ReviewRules::for_routine(ALL), view, circumstances).unwrap());
     assert_eq!(of_all, ["aws_kms_key.x", "aws_sqs_queue.x"]);
-    assert_eq!(counting(routine::accepted(&InProcess, ALL, &view, "")), of_all);
+    assert_eq!(counting(routine::accepted(&InProcess, ALL, view, "")), of_all);
 }
 
 #[test]

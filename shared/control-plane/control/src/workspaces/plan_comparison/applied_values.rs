@@ -177,9 +177,9 @@ mod tests {
         let (wanted, moves) = (plan(wanted.clone()), Moves::default().since(Timestamp::EPOCH, Timestamp::EPOCH));
         let mut made = MadeChanges::default();
         for (applied, has_succeeded) in applies {
-            made.replay(&wanted.view().unwrap(), &plan((*applied).clone()).view().unwrap(), &moves, *has_succeeded);
+            made.replay(wanted.view().unwrap(), plan((*applied).clone()).view().unwrap(), &moves, *has_succeeded);
         }
-        made.are_all_of(&wanted.view().unwrap())
+        made.are_all_of(wanted.view().unwrap())
     }
 
     #[test]

@@ -248,7 +248,7 @@ pub(super) mod tests {
         let [stopped, new] = [stopped, new].map(plan);
         let (stopped, new) = (stopped.view().unwrap(), new.view().unwrap());
         let moves = moves.since(Timestamp::EPOCH, Timestamp::EPOCH);
-        let (found, concerned) = (of_plans(&stopped, side, &new, &moves), Touched::by_plan(&stopped));
+        let (found, concerned) = (of_plans(stopped, side, new, &moves), Touched::by_plan(stopped));
         (found.changed.may_overlap(&concerned), found.returning.may_overlap(&concerned))
     }
 
@@ -365,7 +365,7 @@ pub(super) mod tests {
         }
 
         let mut moves = Moves::default();
-        moves.add(Move::in_plan(&plan(moved(unchanged())).view().unwrap(), Timestamp::EPOCH));
+        moves.add(Move::in_plan(plan(moved(unchanged())).view().unwrap(), Timestamp::EPOCH));
         for (value, expected) in [(30, (true, true)), (3, (true, false))] {
             let new = at("a.new", None, edit(value));
             assert_eq!(relation(at("a.b", None, edit(30)), StoppedSide::After, new, &moves), expected, "{value}");
