@@ -15,7 +15,7 @@ from . import grown_plans, large_plans
 # On a shared host, fewer rounds often have none in which the machine is quiet.
 CHANGES, ROUNDS = 6000, 15
 MAX_MEMORY_BY_SIZE, MAX_GROWTH = 4.0, 12.0
-MAX_AGAINST_JQ = {"fleet": 1.0, "retentions": 1.3, "ports": 2.4, "modules": 4.0}
+MAX_AGAINST_JQ = {"fleet": 1.0, "retentions": 1.3, "ports": 2.4, "modules": 3.2}
 
 
 class Usage(NamedTuple):
