@@ -16,6 +16,8 @@ pub(crate) struct NewerFiles {
     pub(crate) upload: Upload,
     /// Whether its own pull request leads to their run.
     pub(crate) has_own_run: bool,
+    /// Whether a person has rejected or canceled it in this workspace.
+    pub(crate) is_withdrawn: bool,
     /// A merge in them that too few people can approve. Each merge then keeps a run of its own, which may need nobody.
     pub(crate) unapprovable: Option<IncludedMerge>,
     /// The workspaces that come first, and lack a merge in them.
@@ -32,6 +34,7 @@ impl NewerFiles {
             commit,
             upload,
             has_own_run,
+            is_withdrawn: false,
             unapprovable: None,
             lacking_upstream: BTreeSet::new(),
             stalled_upstream: None,

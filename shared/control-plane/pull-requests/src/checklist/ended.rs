@@ -29,9 +29,13 @@ impl Lister<'_> {
         }
 
         let replan = self.plan_again();
-        let (comment, retry) = match run.is_preview() {
-            true => (replan.comment.as_deref(), Some(replan.action.trim_end_matches('.').to_owned())),
-            false => self.apply_comment().unzip(),
+        let (comment, retry) = if run.is_preview() {
+            (replan.comment.as_deref(), Some(replan.action.trim_end_matches('.').to_owned()))
+        } else if self.situation.superseded_by(self.workspace).is_some_and(|newer| newer.is_withdrawn) {
+            // A retry applies the newest files, which people do not want.
+            (None, None)
+        } else {
+            self.apply_comment().unzip()
         };
         let is_in_configuration = failure.known_cause().is_none()
             && matches!(

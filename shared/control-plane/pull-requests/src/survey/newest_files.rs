@@ -38,9 +38,12 @@ impl Surveyor<'_> {
                 return Ok(());
             }
 
-            let has_own_run = self.leads_to_run(situation, landing, workspace).await?;
+            let pause = situation.survey.pauses.get(workspace);
+            let is_withdrawn =
+                pause.zip(landing.number()).is_some_and(|(pause, number)| pause.withdrawal_of(number).is_some());
+            let has_own_run = !is_withdrawn && self.leads_to_run(landing, workspace).await?;
             let newer = NewerFiles::new(landing.name(), commit_of(landing).clone(), upload, has_own_run);
-            situation.survey.newer.insert(workspace.clone(), newer);
+            situation.survey.newer.insert(workspace.clone(), NewerFiles { is_withdrawn, ..newer });
             return Ok(());
         }
         if later.is_complete {
@@ -97,18 +100,9 @@ impl Surveyor<'_> {
         })
     }
 
-    /// Whether a landing has a pull request that says what its files need. One without changes has nothing to say, and
-    /// a rejected or canceled one gets no run.
-    async fn leads_to_run(
-        &self,
-        situation: &Situation,
-        landing: &Landing,
-        workspace: &WorkspaceId,
-    ) -> Result<bool, Error> {
+    /// Whether a landing has a pull request that says what its files need. One without changes has nothing to say.
+    async fn leads_to_run(&self, landing: &Landing, workspace: &WorkspaceId) -> Result<bool, Error> {
         let Some(number) = landing.number() else { return Ok(false) };
-        if situation.survey.pauses.get(workspace).is_some_and(|pause| pause.withdrawal_of(number).is_some()) {
-            return Ok(false);
-        }
         let record = records::find(self.store, &self.sibling(number)).await?;
         let run = match self.run(record.runs.get(workspace).filter(|_| !self.predates_merge(&record))).await? {
             None => self.plan_of_landing(landing, workspace).await?,

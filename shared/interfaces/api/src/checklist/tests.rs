@@ -47,6 +47,9 @@ fn the_critical_findings_of_one_workspace_do_not_pass_for_those_of_all() {
     assert_eq!(named(&[("a", &one), ("b", &two)]), ["a", "b"]);
     assert_eq!(named(&[("a", &one)]), [""]);
     assert_eq!(named(&[("a", &none), ("b", &none)]), [""]);
+
+    let shared = Checklist::combine([("a", &one), ("b", &one)]).steps.remove(0);
+    assert_ne!(shared.scoped_action(), Step { accepts_critical: false, ..shared }.scoped_action());
 }
 
 #[test]

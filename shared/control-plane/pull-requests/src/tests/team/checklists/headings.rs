@@ -229,3 +229,19 @@ async fn a_fix_whose_plan_fails_shows_the_failed_apply_and_another_workspace_doe
         assert!(texts.iter().all(|text| text.contains("2 of 4 done") == is_shown), "{texts:#?}");
     }
 }
+
+#[tokio::test]
+async fn a_failed_apply_advises_no_retry_that_would_apply_a_rejected_fix() {
+    let mut team = shop_team(false).await;
+    team.fails_halfway(BILLING);
+    let failed = team.lands_change(ANA, &FOUR_VALUES).await;
+    assert!(team.decides_in(BILLING, DAN, Choice::Approve).await);
+    let has_retry = |checklist: Checklist| checklist.open().any(|step| step.comment.is_some());
+    assert!(has_retry(team.checklist(failed).await));
+
+    team.lands_change(ANA, &[(BILLING, "budget", "150")]).await;
+    assert!(team.decides_in(BILLING, DAN, Choice::Reject).await);
+    team.webhook(failed).await;
+    assert_eq!(team.checklist(failed).await.state, ChangeState::ApplyFailed);
+    assert!(!has_retry(team.checklist(failed).await), "{:#?}", team.texts(failed).await);
+}
