@@ -434,6 +434,7 @@ impl Day {
         }
         self.team.merges(&[number], ANA, Method::Merge).await;
         Box::pin(self.follow_advice()).await?;
+        let overwritten = self.rejected_and_overwritten().await;
         let repository = self.team.host.get();
         let is_done = |number| {
             let status = repository.status(number);
@@ -442,12 +443,25 @@ impl Day {
                 || repository.pulls.values().any(|top| !own.is_disjoint(&top.inherited));
             reports_applied(&status)
                 || status.starts_with("No changes")
+                || overwritten.contains(&number) && status.starts_with("Rejected")
                 || is_withdrawn && ["Dropped: reverted", "Rejected: reverted"].iter().any(|end| status.starts_with(end))
         };
         let stuck =
             repository.pulls.values().find(|pull| pull.facts.merged_as.is_some() && !is_done(pull.facts.number));
         let differs = (self.team.estate != repository.resources(&repository.tip())).then(|| &repository.pulls[&number]);
         differs.or(stuck).map_or(Ok(()), |pull| Err(Harm::DeadEnd(pull.shown.clone())))
+    }
+
+    /// The merges whose rejected plan has a value of the service that no apply has set. Their rejection stays, although the rest has come.
+    async fn rejected_and_overwritten(&self) -> Vec<u64> {
+        let mut numbers = Vec::new();
+        for run in self.team.world.runs().iter().filter(|run| self.team.has_service && run.rejected_by().is_some()) {
+            let wanted = self.team.resources_of(run).await;
+            if self.team.applies.iter().all(|(_, _, after)| *after != wanted) {
+                numbers.extend(run.pull_request_id().map(|id| id.number));
+            }
+        }
+        numbers
     }
 
     async fn follow_advice(&mut self) -> Result<(), Harm> {
