@@ -132,3 +132,15 @@ fn all_protocols_in_place_of_all_tcp_ports_are_no_move() {
     };
     assert!(moves("6") && !moves("-1"));
 }
+
+#[test]
+fn a_protocol_that_is_no_word_still_opens_and_is_not_printed() {
+    for (peer, severity) in [("0.0.0.0/0", "critical"), ("10.4.0.0/16", "medium")] {
+        let mut rule = separate("sctp `v2`", 0, 0);
+        rule["cidr_blocks"] = json!([peer]);
+        let review = Project::with_plan(&plan([create("aws_security_group_rule.a", &rule)])).json("plan.json");
+        let finding = &review["plans"][0]["findings"][0];
+        assert_eq!(finding["severity"], severity);
+        assert!(!finding["headline"].as_str().unwrap().contains("v2"), "{finding}");
+    }
+}

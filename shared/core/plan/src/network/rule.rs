@@ -45,7 +45,7 @@ pub enum Protocol {
     Udp,
     Icmp,
     IcmpV6,
-    /// A number or a keyword. AWS ignores the ports of these.
+    /// A number, a keyword or any other text. AWS ignores the ports of these.
     Other(String),
     /// A route's target, with its attribute. Routes to the same target cover each other as rules of one protocol do.
     Via(&'static str, Peer),
@@ -54,16 +54,14 @@ pub enum Protocol {
 impl Protocol {
     pub fn parse(text: &str) -> Option<Self> {
         let name = text.to_ascii_lowercase();
-        let is_word = (1..=MAX_PROTOCOL_BYTES).contains(&name.len())
-            && name.bytes().all(|byte| byte.is_ascii_alphanumeric() || byte == b'-');
         match name.as_str() {
             "-1" | "all" => Some(Self::All),
             "tcp" | "6" => Some(Self::Tcp),
             "udp" | "17" => Some(Self::Udp),
             "icmp" | "1" => Some(Self::Icmp),
             "icmpv6" | "58" => Some(Self::IcmpV6),
-            _ if is_word => Some(Self::Other(name)),
-            _ => None,
+            "" => None,
+            _ => Some(Self::Other(name)),
         }
     }
 
@@ -131,10 +129,16 @@ impl fmt::Display for Traffic {
         match (&self.protocol, self.ports) {
             (Protocol::Icmp, _) => f.write_str("ICMP"),
             (Protocol::IcmpV6, _) => f.write_str("ICMPv6"),
-            (Protocol::Other(name), _) => write!(f, "protocol `{name}`"),
+            (Protocol::Other(name), _) if is_word(name) => write!(f, "protocol `{name}`"),
+            (Protocol::Other(_), _) => f.write_str("another protocol"),
             (_, Self::ALL_PORTS) => write!(f, "all {udp}ports"),
             (_, (first, last)) if first == last => write!(f, "{udp}port {first}"),
             (_, (first, last)) => write!(f, "{udp}ports {first}-{last}"),
         }
     }
+}
+
+/// Whether a name is safe to print.
+fn is_word(name: &str) -> bool {
+    name.len() <= MAX_PROTOCOL_BYTES && name.bytes().all(|byte| byte.is_ascii_alphanumeric() || byte == b'-')
 }
