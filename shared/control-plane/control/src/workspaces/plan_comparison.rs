@@ -10,7 +10,7 @@ mod touched;
 pub use self::applied_values::AppliedPart;
 pub(crate) use self::applied_values::replay_applies;
 pub(crate) use self::moves::{Move, Moves};
-pub(crate) use self::parsed::{ParsedPlan, PlanBytes};
+pub(crate) use self::parsed::{ComparablePlan, PlanBytes};
 pub(crate) use self::reverts::{is_carried_out, is_full, undoes};
 pub use self::reverts::{keeps, reverts};
 pub(crate) use self::stopped_values::{Likeness, StoppedPlan, StoppedSide};

@@ -8,14 +8,14 @@ use plangate_redacted_plan::RedactedPlanView;
 use super::touched::Touched;
 use crate::ports::objects::{Objects, read_to_compare};
 
-/// What a [`ParsedPlan`] borrows from.
+/// What a [`ComparablePlan`] borrows from.
 pub(crate) struct PlanBytes {
     /// `None` if they cannot be read. A plan without changes has no bytes.
     bytes: Option<Vec<u8>>,
     planned_at: Timestamp,
 }
 
-pub(crate) struct ParsedPlan<'a> {
+pub(crate) struct ComparablePlan<'a> {
     /// `None` if there is no plan, or it cannot be read.
     pub(super) view: Option<RedactedPlanView<'a>>,
     pub(crate) touched: Touched,
@@ -42,9 +42,9 @@ impl PlanBytes {
         }
     }
 
-    pub(crate) fn parse(&self) -> ParsedPlan<'_> {
+    pub(crate) fn parse(&self) -> ComparablePlan<'_> {
         let view = self.view();
         let touched = view.as_ref().map_or(Touched::Unknown, Touched::by_plan);
-        ParsedPlan { view, touched, planned_at: self.planned_at }
+        ComparablePlan { view, touched, planned_at: self.planned_at }
     }
 }

@@ -10,7 +10,7 @@ use plangate_redacted_plan::{Attribute, RedactedPlanView, ResourceChange, Shown}
 use serde::{Deserialize, Serialize};
 
 use super::moves::{LaterMoves, Moves};
-use super::parsed::ParsedPlan;
+use super::parsed::ComparablePlan;
 use super::reverts::attribute;
 use super::touched::{HIDDEN_KEY, Touched, may_be_same};
 
@@ -40,13 +40,13 @@ pub(crate) struct Likeness {
 
 /// A stopped change, to compare later plans with.
 pub(crate) struct StoppedPlan<'a> {
-    pub(super) plan: ParsedPlan<'a>,
+    pub(super) plan: ComparablePlan<'a>,
     side: StoppedSide,
     pub(super) moves: LaterMoves,
 }
 
 impl<'a> StoppedPlan<'a> {
-    pub(crate) fn new(plan: ParsedPlan<'a>, side: StoppedSide, moves: &Moves, stopped_at: Timestamp) -> Self {
+    pub(crate) fn new(plan: ComparablePlan<'a>, side: StoppedSide, moves: &Moves, stopped_at: Timestamp) -> Self {
         Self { moves: moves.since(plan.planned_at, stopped_at), plan, side }
     }
 
@@ -55,7 +55,7 @@ impl<'a> StoppedPlan<'a> {
     }
 
     /// Where values cannot be compared, all that `later` touches may return.
-    pub(crate) fn likeness(&self, later: &ParsedPlan<'_>) -> Likeness {
+    pub(crate) fn likeness(&self, later: &ComparablePlan<'_>) -> Likeness {
         let touched = self.moves.with_former(&later.touched);
         match (&self.plan.view, &later.view) {
             (Some(stopped), Some(later)) if self.moves.are_known() && touched.may_overlap(&self.plan.touched) => {
@@ -66,7 +66,7 @@ impl<'a> StoppedPlan<'a> {
     }
 
     /// Whether `later` may make any part of the change.
-    pub(crate) fn may_return_in(&self, later: &ParsedPlan<'_>) -> bool {
+    pub(crate) fn may_return_in(&self, later: &ComparablePlan<'_>) -> bool {
         self.likeness(later).returning.may_overlap(&self.plan.touched)
     }
 }

@@ -17,7 +17,7 @@ use crate::ports::store::Store;
 use crate::pull_requests::records;
 use crate::table::rows::RunRow;
 use crate::workspaces::branch_facts::{BranchFacts, BranchHead};
-use crate::workspaces::plan_comparison::{Likeness, Moves, ParsedPlan, PlanBytes, StoppedPlan, Touched, keeps};
+use crate::workspaces::plan_comparison::{ComparablePlan, Likeness, Moves, PlanBytes, StoppedPlan, Touched, keeps};
 
 /// How much of a stopped change a run may bring back.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -82,7 +82,7 @@ pub(super) async fn compare(
     context: &StepContext<'_>,
     moves: &Moves,
     stops: &[&Stop],
-    (run, plan): (&Run, &ParsedPlan<'_>),
+    (run, plan): (&Run, &ComparablePlan<'_>),
     compared: &mut Vec<ComparedStop>,
 ) -> Result<Vec<Finding>, Error> {
     let mut findings = Vec::new();
@@ -133,7 +133,7 @@ pub(super) async fn likeness_to(
     context: &StepContext<'_>,
     moves: &Moves,
     stop: &Stop,
-    plan: &ParsedPlan<'_>,
+    plan: &ComparablePlan<'_>,
 ) -> Result<(Touched, Likeness), Error> {
     let bytes = read_plan(context, stop).await?;
     let stopped = parse_plan(&bytes, stop);
@@ -164,7 +164,7 @@ async fn read_plan(context: &StepContext<'_>, stop: &Stop) -> Result<PlanBytes, 
     })
 }
 
-fn parse_plan<'a>(bytes: &'a PlanBytes, stop: &Stop) -> ParsedPlan<'a> {
+fn parse_plan<'a>(bytes: &'a PlanBytes, stop: &Stop) -> ComparablePlan<'a> {
     let mut plan = bytes.parse();
     if let Some(addresses) = &stop.remaining {
         plan.touched = Touched::These(addresses.clone());

@@ -14,7 +14,7 @@ use super::stop::{Cause, Stop, can_be_stored};
 use super::{Compared, Stops};
 use crate::context::StepContext;
 use crate::error::Error;
-use crate::workspaces::plan_comparison::{AppliedPart, Likeness, Moves, ParsedPlan, replay_applies};
+use crate::workspaces::plan_comparison::{AppliedPart, ComparablePlan, Likeness, Moves, replay_applies};
 
 /// Each costs a run the reading of a redacted plan.
 const MAX_REJECTIONS: usize = 20;
@@ -89,7 +89,7 @@ pub(super) async fn compare(
     context: &StepContext<'_>,
     moves: &Moves,
     rejections: &[&Stop],
-    plan: &ParsedPlan<'_>,
+    plan: &ComparablePlan<'_>,
     compared: &mut Compared,
 ) -> Result<Vec<Finding>, Error> {
     let mut findings = Vec::new();
@@ -129,7 +129,7 @@ async fn overlap(
     context: &StepContext<'_>,
     moves: &Moves,
     rejection: &Stop,
-    plan: &ParsedPlan<'_>,
+    plan: &ComparablePlan<'_>,
 ) -> Result<Overlap, Error> {
     let (concerned, Likeness { returning, .. }) = likeness_to(context, moves, rejection, plan).await?;
     if !returning.may_overlap(&concerned) {

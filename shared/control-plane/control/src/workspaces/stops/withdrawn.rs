@@ -15,7 +15,7 @@ use crate::table::retry::{Attempt, commit};
 use crate::table::rows::RunRow;
 use crate::workspaces::apply_history::ApplyHistory;
 use crate::workspaces::branch_facts::BranchFacts;
-use crate::workspaces::plan_comparison::{Moves, ParsedPlan, PlanBytes, StoppedPlan, StoppedSide, Touched, undoes};
+use crate::workspaces::plan_comparison::{ComparablePlan, Moves, PlanBytes, StoppedPlan, StoppedSide, Touched, undoes};
 
 const MAX_REMEMBERED_CHANGES: usize = 50;
 
@@ -81,7 +81,7 @@ impl WithdrawnChange {
         &self,
         context: &StepContext<'_>,
         moves: &Moves,
-        plan: &ParsedPlan<'_>,
+        plan: &ComparablePlan<'_>,
     ) -> Result<bool, Error> {
         let StepContext { store, objects, .. } = *context;
         let Some(id) = &self.run else { return Ok(true) };
