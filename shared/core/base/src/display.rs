@@ -7,7 +7,8 @@ use crate::time::Timestamp;
 /// Escapes each character of `text` that is not plain and visible as `\u{...}`: control characters, escape sequences,
 /// bidirectional overrides, invisible and tag characters, line separators.
 pub fn inert(text: &str) -> String {
-    if text.bytes().all(|byte| matches!(byte, b' '..=b'~')) {
+    // Without an early exit, the compiler tests many bytes at once.
+    if text.bytes().fold(true, |is_plain, byte| is_plain & matches!(byte, b' '..=b'~')) {
         return text.to_owned();
     }
     let mut out = String::with_capacity(text.len());

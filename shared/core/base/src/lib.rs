@@ -7,6 +7,7 @@ mod macros;
 
 pub mod digest;
 pub mod display;
+pub mod hashing;
 pub mod ids;
 pub mod ordering;
 pub mod outputs;

@@ -35,6 +35,13 @@ impl Pattern {
 
     /// Whether the pattern matches the whole `text`.
     pub fn matches(&self, text: &str) -> bool {
+        // The catalog has thousands of patterns, and most differ from a name at one of its ends.
+        let differs = |own: Option<u8>, other: Option<u8>| own != Some(b'*') && own != other;
+        if differs(self.0.bytes().next(), text.bytes().next())
+            || differs(self.0.bytes().next_back(), text.bytes().next_back())
+        {
+            return false;
+        }
         let Some(star) = self.0.bytes().position(|byte| byte == b'*') else { return self.0 == text };
         let (first, others) = self.0.split_at(star);
         let Some(mut rest) = text.strip_prefix(first) else { return false };

@@ -2,11 +2,11 @@
 //!
 //! An entry that cannot be parsed counts as missing. The tests parse them all.
 
-use std::cell::Cell;
 use std::collections::BTreeMap;
 use std::sync::{LazyLock, OnceLock};
 
 use plangate_base::digest::Digest;
+use plangate_base::hashing::NameCache;
 use serde::de::DeserializeOwned;
 
 use crate::cost::{Costs, PriceKey};
@@ -88,12 +88,11 @@ fn name_at((start, end): Span) -> &'static str {
 }
 
 fn position(kind: &str) -> Option<usize> {
-    // The checks ask about one type many times in a row.
-    thread_local!(static LAST_FOUND: Cell<usize> = const { Cell::new(0) });
-    if name_at(NAMES.get(LAST_FOUND.get())?.0) != kind {
-        LAST_FOUND.set(NAMES.binary_search_by(|(name, _)| name_at(*name).cmp(kind)).ok()?);
-    }
-    NAMES.get(LAST_FOUND.get()).map(|(_, position)| *position)
+    thread_local!(static KNOWN: NameCache<Option<usize>> = NameCache::new(|kind| {
+        let found = NAMES.binary_search_by(|(name, _)| name_at(*name).cmp(kind)).ok()?;
+        NAMES.get(found).map(|(_, position)| *position)
+    }));
+    KNOWN.with(|known| known.get(kind))
 }
 
 fn entry_at(position: usize) -> Option<&'static ResourceType> {

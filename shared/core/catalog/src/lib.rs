@@ -31,6 +31,7 @@ pub use index::{canonical, common, costs, digest, find, plan_needs, price_keys, 
 pub use noun::noun;
 pub use secret_arguments::secret_arguments;
 
+use plangate_base::hashing::NameCache;
 use plangate_base::pattern::Pattern;
 
 use crate::access::Sentence;
@@ -54,14 +55,19 @@ pub fn access_sentences(kind: &str) -> impl Iterator<Item = &'static Sentence> {
 
 /// The object that a type only configures, if sentences should name that object instead.
 pub fn owner(kind: &str) -> Option<&'static Owner> {
-    let name = canonical(kind);
-    shared(kind).flat_map(|rules| &rules.owners).find(|owner| covers(&owner.types, name))
+    thread_local!(static KNOWN: NameCache<Option<&'static Owner>> = NameCache::new(|kind| {
+        shared(kind).flat_map(|rules| &rules.owners).find(|owner| covers(&owner.types, canonical(kind)))
+    }));
+    KNOWN.with(|known| known.get(kind))
 }
 
 /// The rule by which a summary names a type, with its position among all rules.
 pub fn summary_rule(kind: &str) -> Option<(usize, &'static SummaryRule)> {
-    let name = canonical(kind);
-    shared(kind).flat_map(|rules| &rules.summaries).enumerate().find(|(_, rule)| covers(&rule.types, name))
+    thread_local!(static KNOWN: NameCache<Option<(usize, &'static SummaryRule)>> = NameCache::new(|kind| {
+        let name = canonical(kind);
+        shared(kind).flat_map(|rules| &rules.summaries).enumerate().find(|(_, rule)| covers(&rule.types, name))
+    }));
+    KNOWN.with(|known| known.get(kind))
 }
 
 /// The fields that name an element of a list. The first that an element has is its key.

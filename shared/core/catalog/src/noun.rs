@@ -1,5 +1,7 @@
 //! What a sentence calls a type.
 
+use plangate_base::hashing::NameCache;
+
 use crate::index::{canonical, find};
 
 /// These say too little without the word before them, as in `security_group`.
@@ -12,6 +14,11 @@ const ACRONYMS: [&str; 19] = [
 /// The `noun` of a type, or else its name without the provider and the service: `aws_cloudwatch_log_group` is a `log group`.
 /// It is safe to print.
 pub fn noun(kind: &str) -> String {
+    thread_local!(static KNOWN: NameCache<String> = NameCache::new(find_noun));
+    KNOWN.with(|known| known.get(kind))
+}
+
+fn find_noun(kind: &str) -> String {
     if let Some(noun) = find(kind).and_then(|entry| entry.noun.clone()) {
         return noun;
     }

@@ -12,12 +12,17 @@ pub fn type_of_address(address: &str) -> Option<&str> {
 
 /// Whether an address is that of a managed resource.
 pub fn is_managed(address: &str) -> bool {
-    AddressParts::of(address).is_some_and(|parts| parts.mode == "managed")
+    mode_of(address) == Some("managed")
 }
 
 /// Whether an address is that of a data source.
 pub fn is_data_source(address: &str) -> bool {
-    AddressParts::of(address).is_some_and(|parts| parts.mode == "data")
+    mode_of(address) == Some("data")
+}
+
+fn mode_of(address: &str) -> Option<&'static str> {
+    let (mode, rest) = split_mode(split_module(address)?.1);
+    rest.bytes().any(|byte| byte == b'.').then_some(mode)
 }
 
 /// The address of the block that declares a resource: its own without instance keys.
@@ -81,22 +86,30 @@ impl InstanceKey<'_> {
 impl<'a> AddressParts<'a> {
     /// `None` if the text has no type and name.
     pub fn of(address: &'a str) -> Option<Self> {
-        let mut module = None;
-        let mut rest = address;
-        while let Some(path) = rest.strip_prefix("module.") {
-            let (_, after) = split_step(path);
-            rest = after.strip_prefix('.')?;
-            module = address.get(..address.len() - after.len());
-        }
-        let modes = [("data.", "data"), ("ephemeral.", "ephemeral")];
-        let other = modes.into_iter().find_map(|(prefix, mode)| Some((mode, rest.strip_prefix(prefix)?)));
-        let (mode, rest) = other.unwrap_or(("managed", rest));
+        let (module, rest) = split_module(address)?;
+        let (mode, rest) = split_mode(rest);
         let (kind, path) = rest.split_once('.')?;
         let (step, _) = split_step(path);
         let (name, key) = step.split_once('[').map_or((step, None), |(name, key)| (name, Some(key)));
         let index = key.map(|key| InstanceKey(key.strip_suffix(']').unwrap_or(key)));
         Some(Self { module, mode, kind, name, index })
     }
+}
+
+fn split_module(address: &str) -> Option<(Option<&str>, &str)> {
+    let mut module = None;
+    let mut rest = address;
+    while let Some(path) = rest.strip_prefix("module.") {
+        let (_, after) = split_step(path);
+        rest = after.strip_prefix('.')?;
+        module = address.get(..address.len() - after.len());
+    }
+    Some((module, rest))
+}
+
+fn split_mode(address: &str) -> (&'static str, &str) {
+    let data = address.strip_prefix("data.").map(|rest| ("data", rest));
+    data.or_else(|| Some(("ephemeral", address.strip_prefix("ephemeral.")?))).unwrap_or(("managed", address))
 }
 
 /// Splits a path before the first point that is not part of an instance key.

@@ -118,15 +118,19 @@ pub fn parse(path: &str) -> Option<Vec<OwnedPathStep>> {
 
 /// The attribute that a path begins with. Empty for the resource itself, and for a first key in brackets.
 pub fn top(path: &str) -> &str {
-    path.split(['.', '[']).next().unwrap_or_default()
+    path.split_at(path.bytes().position(|byte| matches!(byte, b'.' | b'[')).unwrap_or(path.len())).0
+}
+
+/// Whether `path` begins with the attribute `name`.
+pub fn is_in(path: &str, name: &str) -> bool {
+    // This rules out most paths without reading them.
+    matches!(path.as_bytes().get(name.len()), None | Some(b'.' | b'[')) && path.len() >= name.len() && top(path) == name
 }
 
 /// Whether a key needs no quotes: `[A-Za-z_][A-Za-z0-9_]*`
 pub fn is_name(key: &str) -> bool {
-    key.bytes()
-        .enumerate()
-        .all(|(at, byte)| byte == b'_' || byte.is_ascii_alphabetic() || (at > 0 && byte.is_ascii_digit()))
-        && !key.is_empty()
+    key.bytes().next().is_some_and(|first| !first.is_ascii_digit())
+        && key.bytes().all(|byte| byte == b'_' || byte.is_ascii_alphanumeric())
 }
 
 /// The value with these parts at these paths. `None` if the paths do not fit together.

@@ -191,7 +191,8 @@ impl<'a> Value<'a> {
         self.has_leaf(|leaf| leaf.is_unseen() || matches!(leaf, Self::Reference(_)))
     }
 
-    fn has_leaf(&self, is_wanted: fn(&Self) -> bool) -> bool {
+    /// Whether any value that is no container is wanted.
+    pub fn has_leaf(&self, is_wanted: fn(&Self) -> bool) -> bool {
         match self {
             Self::Array(items) => items.iter().any(|item| item.has_leaf(is_wanted)),
             Self::Object(fields) => fields.iter().any(|(_, field)| field.has_leaf(is_wanted)),

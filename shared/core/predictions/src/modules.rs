@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use plangate_hcl::{Body, Definition, Expression, ModuleConfig};
 use plangate_plan::address::steps_of_address;
+use plangate_plan::path;
 
 /// The modules by their keys: the names of the calls that lead to them, joined by points.
 pub type Modules = BTreeMap<String, Arc<ModuleConfig>>;
@@ -55,7 +56,7 @@ pub(crate) fn may_ignore_changes(resource: &Definition, name: &str) -> bool {
     let mut lists = resource.nested("lifecycle").filter_map(|block| block.body.value("ignore_changes"));
     let may_cover = |entry: &Expression| {
         let address = entry.address();
-        matches!(address.split(['.', '[']).next().map(str::trim), Some(first) if ["", "*", name].contains(&first))
+        ["", "*", name].contains(&path::top(&address).trim())
     };
     lists.any(|list| list.as_array().is_none_or(|entries| entries.iter().any(may_cover)))
 }

@@ -5,6 +5,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use plangate_base::words::has_word;
 use plangate_hcl::{Definition, Expression};
 
 use crate::modules::{Modules, names_of};
@@ -168,5 +169,5 @@ impl<'m> Steadiness<'m> {
 }
 
 pub(crate) fn is_pure(function: &str) -> bool {
-    PURE_FUNCTIONS.split(' ').any(|name| name == function)
+    has_word(PURE_FUNCTIONS, function)
 }

@@ -1,7 +1,8 @@
 //! The entry point: alternates between the search and the taint analysis until neither finds more.
 
-use std::collections::{BTreeSet, HashMap};
+use std::collections::BTreeSet;
 
+use plangate_base::hashing::HashMap;
 use plangate_plan::address::{block_of_address, is_data_source, steps_of_address};
 use plangate_plan::document::{MarkedSides, PlanDocument};
 use plangate_plan::json::Reader;

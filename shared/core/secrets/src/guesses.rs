@@ -1,7 +1,6 @@
 //! Decides which of the values that are only guessed to come from a secret stay redacted.
 
-use std::collections::HashSet;
-
+use plangate_base::hashing::HashSet;
 use plangate_plan::document::PlanDocument;
 use plangate_plan::mask::Mask;
 use plangate_plan::value::Value;
@@ -58,7 +57,7 @@ impl GuessFilter {
 
 /// Collects the values of attributes such as `username` and `master_username`.
 fn user_names(plan: &PlanDocument<'_>) -> HashSet<String> {
-    let mut names = HashSet::new();
+    let mut names = HashSet::default();
     for row in &plan.planned().rows {
         let change = row.change();
         let fields = change.before.iter().chain(&change.after).flat_map(Value::fields);

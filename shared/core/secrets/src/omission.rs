@@ -5,9 +5,11 @@ mod outside;
 mod readable;
 
 use std::borrow::Cow;
+use std::cell::OnceCell;
 use std::collections::BTreeSet;
 use std::sync::OnceLock;
 
+use plangate_base::hashing::NameCache;
 use plangate_plan::document::{PlanDocument, TextOrigins};
 use plangate_plan::path::{self, OwnedPathStep};
 use plangate_plan::state::State;
@@ -111,6 +113,8 @@ pub struct Omitter<'o> {
     omissions: &'o Omissions<'o>,
     /// The type, or nothing for an output, all of which is a setting.
     kind: &'o str,
+    /// The further names of settings in this type.
+    own_settings: OnceCell<Vec<&'static str>>,
     texts: TextOmitter,
     omits_free_text: bool,
     /// The attributes that count as settings in this resource.
@@ -126,7 +130,14 @@ struct Place<'k> {
 impl<'o> Omitter<'o> {
     /// Creates one for a resource of the type `kind`. An output has an empty one.
     pub fn new(omissions: &'o Omissions<'o>, kind: &'o str) -> Self {
-        Self { omissions, kind, texts: TextOmitter::default(), omits_free_text: false, replaced: BTreeSet::new() }
+        Self {
+            omissions,
+            kind,
+            own_settings: OnceCell::new(),
+            texts: TextOmitter::default(),
+            omits_free_text: false,
+            replaced: BTreeSet::new(),
+        }
     }
 
     /// From now on, also leaves out the free text that the engine does not print.
@@ -259,7 +270,7 @@ impl<'o> Omitter<'o> {
             && text.bytes().all(|byte| byte.is_ascii_hexdigit());
         // The words of a document or an encoded script show only once it is read.
         let is_wrapped = text.starts_with(['{', '[']) || is_user_data(place.key);
-        !is_digest && (is_wrapped || !is_harmless(text)) && self.is_setting(place)
+        !is_digest && self.is_setting(place) && (is_wrapped || !is_harmless(text))
     }
 
     fn omit_words(&mut self, text: &str, is_setting: bool) -> String {
@@ -278,11 +289,13 @@ impl<'o> Omitter<'o> {
     }
 
     fn is_setting(&self, place: &Place<'_>) -> bool {
-        let catalog = plangate_catalog::texts();
-        let mut keys = std::iter::successors(Some(place), |place| place.parent).map(|place| place.key);
-        self.kind.is_empty() || keys.clone().any(|key| catalog.is_setting(key) || self.replaced.contains(key)) || {
-            let own = catalog.settings_of(self.kind);
-            keys.any(|key| own.contains(&key))
+        thread_local! {
+            static IS_SETTING: NameCache<bool> = NameCache::new(|name| plangate_catalog::texts().is_setting(name));
+            static OF_TYPE: NameCache<Vec<&'static str>> = NameCache::new(|kind| plangate_catalog::texts().settings_of(kind));
         }
+        let own = self.own_settings.get_or_init(|| OF_TYPE.with(|known| known.get(self.kind)));
+        let is_listed = |key: &str| own.contains(&key) || IS_SETTING.with(|known| known.get(key));
+        let mut keys = std::iter::successors(Some(place), |place| place.parent).map(|place| place.key);
+        self.kind.is_empty() || keys.any(|key| is_listed(key) || self.replaced.contains(key))
     }
 }

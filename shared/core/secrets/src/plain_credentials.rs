@@ -33,12 +33,18 @@ pub fn plain_credentials(plan: &PlanDocument<'_>, policy: &RedactionPolicy) -> V
 
     let mut found = Vec::new();
     let mut compare = |address: &str, name: &str, [before, after]: [Option<&Value<'_>>; 2], mask: &Mask<'_>| {
+        // Building the paths costs more than the scan.
+        let mut has_candidate = false;
+        scanner.scan_value(name, after.unwrap_or(&Value::Null), None, &mut |_, _, _| has_candidate = true);
+        if !has_candidate {
+            return;
+        }
         let mut candidates = Vec::new();
         scanner.scan_value(name, after.unwrap_or(&Value::Null), Some(&mut String::new()), &mut |path, text, sign| {
             candidates.push((path.to_owned(), text.to_owned(), sign));
         });
         let mut known = BTreeSet::new();
-        if let Some(before) = before.filter(|_| !candidates.is_empty()) {
+        if let Some(before) = before {
             scanner.scan_value(name, before, None, &mut |_, text, _| known.extend([text.to_owned()]));
         }
         let mut new = Vec::new();

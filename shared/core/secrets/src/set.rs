@@ -6,9 +6,9 @@ pub(crate) mod parts;
 pub(crate) mod vocabulary;
 
 use std::borrow::Cow;
-use std::collections::{BTreeSet, HashMap};
+use std::collections::BTreeSet;
 
-use foldhash::fast::RandomState;
+use plangate_base::hashing::HashMap;
 use plangate_plan::value::Value;
 
 pub use crate::cause::SecretCause;
@@ -26,7 +26,7 @@ pub(crate) const NOWHERE: Location<'static> = ("", "");
 /// The secrets of a plan or a state.
 pub(crate) struct SecretSet<'d> {
     /// Each secret has its first location.
-    secrets: HashMap<(Cow<'d, str>, SecretCause), String, RandomState>,
+    secrets: HashMap<(Cow<'d, str>, SecretCause), String>,
     public_values: &'d [String],
     /// The names of the AWS resources.
     pub(crate) resource_names: BTreeSet<String>,

@@ -4,10 +4,9 @@
 //! same lines, or differ only in lines that are shown for each of them, such as names. A value that most of the others
 //! share, and this one does not, keeps a resource out of the group.
 
-use foldhash::fast::RandomState;
-
-use std::collections::HashMap;
 use std::hash::Hash;
+
+use plangate_base::hashing::HashMap;
 
 use crate::compare::UNKNOWN;
 use crate::model::{Content, Group, Line};
@@ -56,7 +55,7 @@ pub(super) fn split<T, K: Eq + Hash>(items: Vec<T>, key: impl Fn(&T) -> K) -> Ve
 
 /// Numbers the distinct keys in the order in which they first occur.
 fn number_keys<K: Eq + Hash>(keys: impl Iterator<Item = K>) -> Vec<usize> {
-    let mut numbers = HashMap::<_, _, RandomState>::default();
+    let mut numbers = HashMap::<_, _>::default();
     keys.map(|key| {
         let next = numbers.len();
         *numbers.entry(key).or_insert(next)
@@ -123,7 +122,7 @@ fn forget_values_that_end(resources: &mut [(usize, Resource)], at: usize) {
 
 /// The most common line at a position, and how many resources have it.
 fn most_common(resources: &[(usize, Resource)], at: usize) -> Option<(Line, usize)> {
-    let mut counts: HashMap<&Line, usize, RandomState> = HashMap::default();
+    let mut counts: HashMap<&Line, usize> = HashMap::default();
     for line in resources.iter().filter_map(|(_, one)| one.lines.get(at)) {
         *counts.entry(line).or_default() += 1;
     }

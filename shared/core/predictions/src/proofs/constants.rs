@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use plangate_base::words::has_word;
 use plangate_plan::document::{PlanDocument, Proofs, Referred};
 use plangate_plan::value::Value;
 use plangate_secrets::DeclaredSecrets;
@@ -41,9 +42,7 @@ impl Omitter<'_> {
             Json::Array(items) => items.iter_mut().for_each(|item| self.omit(item, key, is_free)),
             Json::Object(fields) if fields.keys().any(|key| self.declared.is_in(key)) => *value = Json::Null,
             Json::Object(fields) => {
-                fields.iter_mut().for_each(|(key, field)| {
-                    self.omit(field, key, is_free || !LISTED.split(' ').any(|one| one == key))
-                });
+                fields.iter_mut().for_each(|(key, field)| self.omit(field, key, is_free || !has_word(LISTED, key)));
             }
             Json::String(text) if self.declared.is_in(text) => *value = Json::Null,
             Json::String(text) if !is_free || is_public_in_policy(key, text) || self.present.contains(&**text) => {}

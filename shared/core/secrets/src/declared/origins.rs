@@ -2,9 +2,11 @@
 //!
 //! What only chooses a secret is none. Nor are the other fields of an object from which it is selected.
 
-use std::collections::{BTreeMap, BTreeSet, HashSet};
+use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
+use plangate_base::hashing::HashSet;
+use plangate_base::words::has_word;
 use plangate_hcl::{Block, Expression, ForExpression, FunctionCall};
 
 use crate::set::exceptions::is_exempt;
@@ -143,7 +145,7 @@ impl<'c> Origins<'c> {
     }
 
     pub(super) fn follow(mut self) -> Followed {
-        let mut seen = HashSet::new();
+        let mut seen = HashSet::default();
         loop {
             if let Some((address, part)) = self.values.pop() {
                 if !self.switches.contains(&address) {
@@ -298,7 +300,7 @@ fn follow_loop<'c>(each: &'c ForExpression, part: Part<'c>) -> Vec<(&'c Expressi
 }
 
 fn follow_call<'c>(call: &'c FunctionCall, part: Part<'c>) -> Vec<(&'c Expression, Part<'c>)> {
-    let keeps_fields = KEEP_FIELDS.split(' ').any(|name| name == call.name) || call.name == "sensitive";
+    let keeps_fields = has_word(KEEP_FIELDS, &call.name) || call.name == "sensitive";
     match (call.name.as_str(), call.arguments.as_slice(), part) {
         ("lookup", [map, Expression::String(name), default @ ..], Part::Whole | Part::Piece | Part::Label) => {
             let field = (map, Part::Field { name, is_nested: false });

@@ -1,7 +1,6 @@
 //! The texts that stay readable although they look like keys. What a plan shows in one place, it shows in all.
 
-use std::collections::HashSet;
-
+use plangate_base::hashing::HashSet;
 use plangate_plan::address::is_data_source;
 use plangate_plan::document::{PlanDocument, TextOrigins};
 use plangate_plan::value::Value;

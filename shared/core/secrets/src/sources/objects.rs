@@ -1,8 +1,8 @@
 //! The resources, data sources and outputs in which unmarked secrets are looked for.
 
-use std::collections::{BTreeSet, HashSet};
+use std::collections::BTreeSet;
 
-use foldhash::fast::RandomState;
+use plangate_base::hashing::HashSet;
 use plangate_plan::document::PlanDocument;
 use plangate_plan::json::Reader;
 use plangate_plan::state::{StateObject, unwrap_types};
@@ -28,7 +28,7 @@ impl<'d> ScannedObject<'d> {
             Self { address: &row.address, kind: &row.kind, sources, is_shown: !row.is_unchanged() }
         });
 
-        let planned: HashSet<&str, RandomState> = rows.iter().map(|row| row.address.as_ref()).collect();
+        let planned: HashSet<&str> = rows.iter().map(|row| row.address.as_ref()).collect();
         let others = plan.sources().stored.iter().filter(|object| !planned.contains(object.address.as_ref()));
         let others = others.map(|object| Self {
             address: &object.address,

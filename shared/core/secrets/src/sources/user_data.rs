@@ -1,8 +1,9 @@
 //! Finds the removed lines of user data that may have held a secret, when no apply has recorded where secrets were.
 
 use std::borrow::Cow;
-use std::collections::{BTreeMap, HashSet};
+use std::collections::BTreeMap;
 
+use plangate_base::hashing::HashSet;
 use plangate_base::parallel;
 use plangate_plan::document::PlanDocument;
 use plangate_plan::json::{JsonKind, ReadResult, Reader};

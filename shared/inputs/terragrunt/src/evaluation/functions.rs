@@ -2,6 +2,7 @@
 
 use std::path::Path;
 
+use plangate_base::words::has_word;
 use plangate_bundle::unit_support::{Account, EnvValue, UNIT_FILE, relative};
 use plangate_hcl::FunctionCall;
 use plangate_hcl::eval::{AbstractValue, EvalScope, ValueOrigin};
@@ -21,7 +22,7 @@ const SAFE_FUNCTIONS: &str = "abs abspath alltrue anytrue base64decode base64enc
     trimprefix trimspace trimsuffix try upper urlencode uuid uuidv5 values yamldecode yamlencode zipmap";
 
 pub(super) fn is_safe_function(function: &str) -> bool {
-    SAFE_FUNCTIONS.split(' ').any(|safe| safe == function)
+    has_word(SAFE_FUNCTIONS, function)
 }
 
 impl FileContext<'_> {
